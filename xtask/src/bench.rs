@@ -17,7 +17,13 @@ pub fn bench() -> Outcome {
 
     println!("\nin Chromium");
     let (tools, driver) = (tools::for_trunk()?, browser::chromium()?);
-    test::in_browser(&tools, "CHROMEDRIVER", &driver, &["--release", "--", "--ignored", "--nocapture"])?;
+    // With `--ignored` this runner selects the test and then skips it.
+    test::in_browser(
+        &tools,
+        "CHROMEDRIVER",
+        &driver,
+        &["--release", "--", "--include-ignored", "--nocapture", "figures"],
+    )?;
 
     println!("\nthe built page");
     let site = root().join("dist");
