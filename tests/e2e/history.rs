@@ -52,11 +52,12 @@ fn what_cannot_be_placed_leads_to_its_messages() {
 /// Half of a transfer contradicts the bank that clients believe to be talking to, a token that comes again the lock.
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn transactions_and_locks_are_held_to_their_promises() {
+fn transactions_locks_and_registries_are_judged() {
     for (scenario, held_to, wrong) in [
         ("two_phase_commit/no_overlooked", "as a bank", "Not linearizable: no order explains c1, read a b"),
         ("mutex/unlock_by_anyone", "as a mutex", "Not linearizable: no order explains n1 t2, unlock a"),
         ("lock_queue/volatile_tokens", "as a fenced-lock", "Not linearizable: no order explains c3, lock printer"),
+        ("nacos/own_registration", "Held to: linearizable", "Not linearizable: no order explains c2"),
     ] {
         let page = Page::open_at(View::DESKTOP, &format!("#{scenario}")).patient(40);
         page.wait_until("it plays or stands", |page| page.has("button", "Pause") || page.has("button", "Play"));
@@ -158,7 +159,8 @@ fn a_recorded_history_is_judged() {
     page.screenshot("history-4-many-phone");
     page.look(View::DESKTOP);
     page.click("button", "Back to the run's own history");
-    page.wait_for_text("Promised: linearizable");
+    page.wait_until("the recording is gone", |page| !page.text().contains("many.txt"));
+    page.wait_for_text("Held to: linearizable");
 }
 
 #[test]

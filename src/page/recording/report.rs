@@ -17,7 +17,7 @@ pub fn report(words: &'static Words, name: &str, verdict: &Verdict) -> String {
     let Verdict { hearing, format, notes, .. } = verdict;
     let found = Found::of(hearing, None);
     let mut text = format!("{name}\n{}: {format}\n", words.format);
-    if let Some(held_to) = held_to(words, hearing, false) {
+    if let Some(held_to) = held_to(words, hearing) {
         let _ = writeln!(text, "{held_to}");
     }
     let _ = writeln!(text, "{}\n", fill(words.history_counts, &[&hearing.operations.len(), &hearing.rows.len()]));

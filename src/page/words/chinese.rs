@@ -444,7 +444,6 @@ pub static ZH: Words = Words {
     verdict_unknown: "未知：要尝试的情形过多",
     linearizable: "可线性化",
     sequential: "顺序一致",
-    promised: "承诺：{}，模型为 {}",
     held_to: "检验：{}，模型为 {}",
     first_error: "第一个错误",
     cannot_be_placed: "没有顺序能解释这个回答",

@@ -442,7 +442,6 @@ pub static EN: Words = Words {
     verdict_unknown: "Unknown: there was more to try than time to try it",
     linearizable: "linearizable",
     sequential: "sequentially consistent",
-    promised: "Promised: {}, as a {}",
     held_to: "Held to: {}, as a {}",
     first_error: "First error",
     cannot_be_placed: "No order explains this answer",

@@ -457,7 +457,6 @@ pub struct Words {
     pub verdict_unknown: &'static str,
     pub linearizable: &'static str,
     pub sequential: &'static str,
-    pub promised: &'static str,
     pub held_to: &'static str,
     pub first_error: &'static str,
     pub cannot_be_placed: &'static str,

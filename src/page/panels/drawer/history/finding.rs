@@ -34,14 +34,14 @@ fn is_linearizable(hearing: &Hearing) -> bool {
     hearing.judgement.as_ref().is_some_and(|judgement| judgement.property == Property::Linearizable)
 }
 
-/// What was promised, or what a recording is held to.
-pub fn held_to(words: &'static Words, hearing: &Hearing, is_run: bool) -> Option<String> {
+/// What the judge asks of the history, which may be more than its system promises.
+pub fn held_to(words: &'static Words, hearing: &Hearing) -> Option<String> {
     let property = if is_linearizable(hearing) { words.linearizable } else { words.sequential };
     let judgement = hearing.judgement.as_ref()?;
-    Some(fill(if is_run { words.promised } else { words.held_to }, &[&property, &judgement.model]))
+    Some(fill(words.held_to, &[&property, &judgement.model]))
 }
 
-/// What was promised and whether it is so, of so many operations that are told; `jump` goes to the first error, where there
+/// What is asked and whether it is so, of so many operations that are told; `jump` goes to the first error, where there
 /// is one to be seen, and `go` to any operation.
 pub fn finding(
     words: &'static Words,
@@ -62,7 +62,7 @@ pub fn finding(
     if !hearing.faults.is_empty() {
         counts += &format!(" · {}: {}", words.track_faults, hearing.faults.len());
     }
-    let held_to = held_to(words, hearing, is_run);
+    let held_to = held_to(words, hearing);
     let conflict = hearing.judgement.as_ref().and_then(|judgement| judgement.conflict.as_ref());
     html! {
         <div {class} role="status">
