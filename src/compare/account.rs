@@ -4,6 +4,7 @@ use describe::Course;
 use engine::Engine;
 use sim::Time;
 use wire::beside::{Account, SideAccount};
+use wire::frame::Frame;
 
 use crate::ages::ages;
 use crate::run::{Run, stand_at};
@@ -15,8 +16,8 @@ fn totals(course: &Course) -> Vec<(String, u32)> {
 }
 
 /// None unless servers are split.
-fn sides(engine: &dyn Engine) -> Option<Vec<SideAccount>> {
-    let sides = engine.frame().readout.sides;
+fn sides(engine: &dyn Engine, frame: &Frame) -> Option<Vec<SideAccount>> {
+    let sides = &frame.readout.sides;
     let told = sides.iter().map(|side| SideAccount {
         members: side.members.iter().map(|id| engine.node_name(*id)).collect(),
         operations: [side.answered, side.refused, side.unknown],
@@ -29,12 +30,14 @@ fn healed_sides(run: &Run, engine: &dyn Engine) -> Option<Vec<SideAccount>> {
     let mut ends: Vec<Time> = engine.record().faults.iter().filter_map(|fault| fault.to).collect();
     ends.sort_unstable();
     let mut again = run.begin();
-    ends.into_iter()
-        .fold(None, |last, end| sides(stand_at(&mut again, Time(end.0.saturating_sub(1))).as_ref()).or(last))
+    ends.into_iter().fold(None, |last, end| {
+        let before = stand_at(&mut again, Time(end.0.saturating_sub(1)));
+        sides(before.as_ref(), &before.frame()).or(last)
+    })
 }
 
-pub fn account(run: &Run, engine: &dyn Engine) -> Account {
-    let (system, frame, ended) = (run.system, engine.frame(), engine.completed());
+pub fn account(run: &Run, engine: &dyn Engine, frame: &Frame) -> Account {
+    let (system, ended) = (run.system, engine.completed());
     let readout = &frame.readout;
     let broken = frame.claims.iter().filter(|claim| claim.violation.is_some());
     Account {
@@ -42,7 +45,7 @@ pub fn account(run: &Run, engine: &dyn Engine) -> Account {
         title: system.title().to_owned(),
         leaderless: readout.leaderless,
         operations: [ended.answered, ended.refused, ended.unknown],
-        sides: sides(engine).or_else(|| healed_sides(run, engine)).unwrap_or_default(),
+        sides: sides(engine, frame).or_else(|| healed_sides(run, engine)).unwrap_or_default(),
         lost: (readout.voters > 0).then_some((readout.lost, readout.kept + readout.lost)),
         reads: ages(&engine.record().testimony.statement()),
         calls: frame.courses.iter().flat_map(totals).collect(),

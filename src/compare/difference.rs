@@ -9,7 +9,7 @@ use judges::history::Outcome as Ended;
 use judges::value::Value;
 use sim::{Span, Time};
 use wire::beside::{CallsParted, Difference, End, Happened, Parted};
-use wire::frame::Outcome;
+use wire::frame::{Frame, Outcome};
 use wire::hearing::Told;
 use wire::{MarkKind, Problem};
 
@@ -28,12 +28,14 @@ pub fn differ(systems: Systems, scripts: &[String; 2], until: Time) -> Result<Di
     let until = if until == Time::MAX { runs[0].end.max(runs[1].end) } else { until };
     let engines = [runs[0].at(until), runs[1].at(until)];
     let is_one_system = runs[0].system.name() == runs[1].system.name();
+    let frames = engines.each_ref().map(|engine| engine.frame());
+    let asked = [0, 1].map(|side| asked(engines[side].as_ref(), &frames[side], until));
     Ok(Difference {
         until,
-        parted: parted(&engines, is_one_system, until),
-        calls: calls(&engines, until),
+        parted: parted(&asked, is_one_system),
+        calls: calls(&frames, until),
         happened: if is_one_system { happened(&engines) } else { None },
-        accounts: [0, 1].map(|side| account(&runs[side], engines[side].as_ref())),
+        accounts: [0, 1].map(|side| account(&runs[side], engines[side].as_ref(), &frames[side])),
     })
 }
 
@@ -65,7 +67,9 @@ impl Asked {
 }
 
 /// By client, and by the place among its questions.
-fn asked(engine: &dyn Engine, until: Time) -> BTreeMap<(String, u32), Asked> {
+type Questions = BTreeMap<(String, u32), Asked>;
+
+fn asked(engine: &dyn Engine, frame: &Frame, until: Time) -> Questions {
     let testimony = engine.record().testimony;
     let hearing = testimony.hearing(None, |client| engine.node_name(client));
     let statement = testimony.statement();
@@ -75,7 +79,7 @@ fn asked(engine: &dyn Engine, until: Time) -> BTreeMap<(String, u32), Asked> {
             values[*call as usize] = Some(plain(value));
         }
     }
-    let names: BTreeSet<String> = engine.frame().nodes.into_iter().map(|node| node.name).collect();
+    let names: BTreeSet<String> = frame.nodes.iter().map(|node| node.name.clone()).collect();
     let mut counts = vec![0; hearing.rows.len()];
     let asked = hearing.operations.into_iter().zip(values).map(|(told, value)| {
         let row = told.row as usize;
@@ -89,8 +93,7 @@ fn asked(engine: &dyn Engine, until: Time) -> BTreeMap<(String, u32), Asked> {
 }
 
 /// Of the questions that did not end alike, the one that ended first in either run.
-fn parted(engines: &[Box<dyn Engine>; 2], is_one_system: bool, until: Time) -> Option<Parted> {
-    let [left, right] = engines.each_ref().map(|engine| asked(engine.as_ref(), until));
+fn parted([left, right]: &[Questions; 2], is_one_system: bool) -> Option<Parted> {
     let twins =
         left.keys().chain(right.keys()).map(|question| (&question.0, [left.get(question), right.get(question)]));
     let differing =
@@ -102,16 +105,15 @@ fn parted(engines: &[Box<dyn Engine>; 2], is_one_system: bool, until: Time) -> O
 }
 
 /// The first whole stretch in which both had calls, and one answered clearly fewer, or only one answered all.
-fn calls(engines: &[Box<dyn Engine>; 2], until: Time) -> Option<CallsParted> {
-    let [left, right] = engines.each_ref().map(|engine| engine.frame().courses.into_iter().next());
-    let (left, right) = (left?, right?);
+fn calls([left, right]: &[Frame; 2], until: Time) -> Option<CallsParted> {
+    let (left, right) = (left.courses.first()?, right.courses.first()?);
     let share = |course: &Course, at: Time| {
         let bar = course.bars.get((at.0 / course.width.0) as usize)?;
         (bar.first()? * 100).checked_div(bar.iter().sum())
     };
     let width = left.width.min(right.width).0;
     (0..until.0 / width).map(|place| Time(place * width)).find_map(|at| {
-        let answered = [share(&left, at)?, share(&right, at)?];
+        let answered = [share(left, at)?, share(right, at)?];
         let noticed = if answered.contains(&100) { 1 } else { NOTICED_CALLS };
         (answered[0].abs_diff(answered[1]) >= noticed).then_some(CallsParted { at, answered })
     })
