@@ -53,9 +53,8 @@ pub fn ways(layout: &Layout, frame: &Frame) -> Vec<Way> {
             let Some(place) = layout.place(stream.to) else { continue };
             let Some(start) = layout.place(node.id) else { continue };
             if stream.is_accusation() {
-                let way = start.at.to(place.at).unit();
-                let (a, b) = (start.at.plus(way, start.half.x + 4.0), place.at.plus(way, -place.half.x - 6.0));
-                accusations.push(Way { from: node.id, line: Segment { a, b }, rate: 0, failing: 0, accuses: true });
+                let line = Segment { a: start.at, b: place.at }.trimmed(start.half.x + 4.0, place.half.x + 6.0);
+                accusations.push(Way { from: node.id, line, rate: 0, failing: 0, accuses: true });
                 continue;
             }
             let in_row = |other: &&Place| other.kind == Kind::Instance && (other.at.y - place.at.y).abs() < 0.5;
@@ -113,8 +112,7 @@ pub fn draw_streams(brush: &Brush, layout: &Layout, frame: &Frame, run: f64) {
     brush.stroke(&palette.ink, 1.8);
     for Way { line, .. } in ways.iter().filter(|way| way.accuses) {
         brush.line(*line, &palette.ink, 1.4);
-        let neck = Segment { a: line.b.plus(line.b.to(line.a).unit(), 10.0), b: line.b };
-        brush.path(&[line.b, neck.shifted(4.5).a, neck.shifted(-4.5).a], true);
+        brush.path(&line.arrowhead(10.0), true);
         brush.fill(&palette.ink);
     }
     brush.solid();

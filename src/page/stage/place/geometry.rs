@@ -86,6 +86,16 @@ impl Segment {
         let direction = self.direction();
         Segment { a: self.a.plus(direction, from), b: self.b.plus(direction, -to) }
     }
+
+    /// The corners of a tip of this length at its end.
+    pub fn arrowhead(&self, size: f64) -> [Point; 3] {
+        let Segment { a, b } = *self;
+        let (dx, dy) = (b.x - a.x, b.y - a.y);
+        let length = self.length().max(1.0);
+        let (ux, uy) = (dx / length * size, dy / length * size);
+        let back = point(b.x - ux, b.y - uy);
+        [b, point(back.x - uy * 0.42, back.y + ux * 0.42), point(back.x + uy * 0.42, back.y - ux * 0.42)]
+    }
 }
 
 /// A box that is kept free: left, top, width, height.

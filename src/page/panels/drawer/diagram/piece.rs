@@ -169,7 +169,7 @@ impl Arrow {
         match self.ended {
             Some(Code::Deliver) => {
                 lines.line(pen, self.line);
-                ends.polygon(Pen::fill(shade, alpha), &self.head(if self.routine { 4.0 } else { 6.5 }));
+                ends.polygon(Pen::fill(shade, alpha), &self.line.arrowhead(if self.routine { 4.0 } else { 6.5 }));
             }
             Some(_) => {
                 lines.line(Pen { dash: &[4.0, 3.0], ..pen }, self.line);
@@ -182,14 +182,5 @@ impl Arrow {
                 ends.line(Pen::stroke(Shade::Ink2, 1.8, alpha), bar);
             }
         }
-    }
-
-    fn head(&self, size: f64) -> [Point; 3] {
-        let Segment { a, b } = self.line;
-        let (dx, dy) = (b.x - a.x, b.y - a.y);
-        let length = self.line.length().max(1.0);
-        let (ux, uy) = (dx / length * size, dy / length * size);
-        let back = point(b.x - ux, b.y - uy);
-        [b, point(back.x - uy * 0.42, back.y + ux * 0.42), point(back.x + uy * 0.42, back.y - ux * 0.42)]
     }
 }
