@@ -322,6 +322,20 @@ fn an_operation_is_selected_by_hand_and_by_keyboard_and_travels_with_a_link() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
+fn a_link_and_the_message_that_rests_on_it_can_each_be_clicked() {
+    let text = "system replication\nrun 1s\ncrash n1\nn2 promote\nrun 2350us";
+    let page = Page::open_script(View::DESKTOP, text).patient(40);
+    for name in ["link n2 n3", "message LEAD p2, n2 to n3"] {
+        page.click_at(centre(&page, name));
+        page.wait_until(&format!("{name} is selected"), |page| {
+            page.find("button", name).attribute("aria-pressed").as_deref() == Some("true")
+        });
+        page.press("Escape");
+    }
+}
+
+#[test]
+#[ignore = "needs the built page: `cargo xtask e2e`"]
 fn a_message_says_why_it_flies() {
     let text = "system replication\nuntil backup joined x2\nc1 put x 1\nuntil write committed\nrun 200us";
     let page = Page::open_script(View::DESKTOP, text).patient(40);

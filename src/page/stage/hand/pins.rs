@@ -68,13 +68,17 @@ impl Pins<'_> {
         // Hundreds of ways to instances are no stops for a keyboard, unless something is the matter with them.
         let is_one_of_many = |id: NodeId| layout.place(id).is_some_and(|place| place.kind == Kind::Instance);
         let are_many = frame.links.len() > MANY_LINKS;
+        let resting = self.resting();
+        let mut grips: Vec<Point> = self.grips.iter().flatten().copied().collect();
         let links = frame.links.iter().zip(self.grips).filter_map(|(link, grip)| {
             let here = Selection::Link(link.a, link.b);
             let is_plain = !link.a_to_b.cut && !link.b_to_a.cut && selection != Some(here);
             if are_many && is_plain && (is_one_of_many(link.a) || is_one_of_many(link.b)) {
                 return None;
             }
-            let at = (*grip)?;
+            // Among so many there is no room to give way.
+            let at = if are_many { (*grip)? } else { layout.grip_beside(link.a, link.b, (*grip)?, &resting, &grips)? };
+            grips.push(at);
             let label = link_name(frame, link, words);
             Some(html! {
                 <button key={format!("{}-{}", link.a.0, link.b.0)} class="pin round" style={around(at, GRIP, GRIP)} aria-label={label}
@@ -103,9 +107,16 @@ impl Pins<'_> {
                 <>{ for links }</>
                 <>{ for operations }</>
                 if !self.playing { { for self.messages() } }
-                if let Some(pair) = self.marked { { self.tools_of(pair) } }
+                if let Some(pair) = self.marked { { self.tools_of(pair, &resting) } }
             </div>
         }
+    }
+
+    /// Where messages stand still. They can be selected, so a link's own buttons keep off them.
+    fn resting(&self) -> Vec<Point> {
+        let frame = &self.seen.frame;
+        let flights = frame.flights.iter().filter(|_| !self.playing);
+        flights.filter_map(|flight| Some(position(self.layout, flight, frame.at.time)?.0)).collect()
     }
 
     /// Messages that look the same and fly together share a button.
@@ -135,21 +146,18 @@ impl Pins<'_> {
     }
 
     /// Scissors that cut with one click, and on a cut link mend at the same place; and the ports.
-    fn tools_of(&self, (a, b): (NodeId, NodeId)) -> Html {
+    fn tools_of(&self, (a, b): (NodeId, NodeId), resting: &[Point]) -> Html {
         let Pins { seen, layout, selection, words, on, .. } = *self;
         let frame = &seen.frame;
         let Some(link) = frame.links.iter().find(|link| (link.a, link.b) == (a, b)) else { return Html::default() };
         let verbs = verbs::of_link(frame, link, words);
         let verb = verbs::by_key(&verbs, "x");
-        // What stands still can be selected, and no click that is meant for it may cut.
-        let resting = || frame.flights.iter().filter_map(|flight| Some(position(layout, flight, frame.at.time)?.0));
-        let taken: Vec<Point> = if self.playing { Vec::new() } else { resting().collect() };
-        let (Some(verb), Some(at)) = (verb, layout.snip_beside(a, b, &taken)) else { return Html::default() };
+        let (Some(verb), Some(at)) = (verb, layout.snip_beside(a, b, resting)) else { return Html::default() };
         let line = verb.line.clone();
         let label = format!("{} {} {}", verb.word, name(frame, a), name(frame, b));
         html! {
             <>
-            { ports(frame, layout, link, &taken, words, on) }
+            { ports(frame, layout, link, resting, words, on) }
             <button class="snip" style={format!("left:{:.1}px;top:{:.1}px", at.x, at.y)} aria-label={label.clone()}
                 title={format!("{label} (X)")} onclick={Intent::Act(line.clone()).on_click(on)}>
                 { icon(verbs::icon(verb)) }

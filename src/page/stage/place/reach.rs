@@ -89,20 +89,34 @@ impl Layout {
     /// The same of all links: each as far from the others' and from nodes as it needs.
     pub fn grips(&self, links: impl Iterator<Item = (NodeId, NodeId)>) -> Vec<Option<Point>> {
         let mut taken: Vec<Point> = Vec::new();
-        let room = |at: Point, taken: &[Point]| {
-            let others = taken.iter().map(|other| other.distance(at));
-            let nodes = self.places.iter().map(|place| place.glyph().distance(at) + GRIP);
-            others.chain(nodes).fold(2.0 * GRIP, f64::min)
-        };
         let grip = |(a, b)| {
-            let axis = self.axis(a, b)?;
-            // The last of equals is taken.
-            let spots = [0.42, 0.58, 0.73, 0.5, 1.0 - SNIP].map(|share| axis.at(share));
-            let best = spots.into_iter().max_by(|p, q| room(*p, &taken).total_cmp(&room(*q, &taken)))?;
+            let best = self.roomiest(a, b, &[0.42, 0.58, 0.73, 0.5, 1.0 - SNIP], &taken)?;
             taken.push(best);
             Some(best)
         };
         links.map(grip).collect()
+    }
+
+    /// A link's `usual` grip, or another where a resting message, or the scissors that gave way to one, would take its click.
+    pub fn grip_beside(&self, a: NodeId, b: NodeId, usual: Point, resting: &[Point], grips: &[Point]) -> Option<Point> {
+        let mut taken = resting.to_vec();
+        taken.extend(self.snip_beside(a, b, resting));
+        if resting.is_empty() || taken.iter().all(|other| other.distance(usual) >= 2.0 * GRIP) {
+            return Some(usual);
+        }
+        taken.extend(grips.iter().filter(|grip| **grip != usual));
+        self.roomiest(a, b, &[0.27, SNIP, 0.42, 0.46, 0.73, 0.5, 0.54, 0.58, 1.0 - SNIP], &taken)
+    }
+
+    /// Of those shares of a link, the one with most room for a grip; the last of equals.
+    fn roomiest(&self, a: NodeId, b: NodeId, shares: &[f64], taken: &[Point]) -> Option<Point> {
+        let axis = self.axis(a, b)?;
+        let room = |at: &Point| {
+            let others = taken.iter().map(|other| other.distance(*at));
+            let nodes = self.places.iter().map(|place| place.glyph().distance(*at) + GRIP);
+            others.chain(nodes).fold(2.0 * GRIP, f64::min)
+        };
+        shares.iter().map(|share| axis.at(*share)).max_by(|p, q| room(p).total_cmp(&room(q)))
     }
 
     pub fn node_at(&self, at: Point) -> Option<NodeId> {
@@ -164,6 +178,25 @@ mod tests {
                     let (snip, lane) = (layout.snip(a, b).unwrap(), layout.lane(a, b).unwrap());
                     let ports = lane.length() >= 2.0 * BEYOND_PORTS;
                     assert!(!ports || snip.distance(lane.a) > BEYOND_PORTS - 0.1, "{servers} at {width}x{height}");
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn a_grip_gives_way_wherever_two_messages_rest() {
+        for servers in [3, 5] {
+            let layout = Layout::new(Screen::Desk, &roster(servers, 2), 1040.0, 620.0);
+            let (a, b) = (NodeId(1), NodeId(2));
+            let usual = layout.grip(a, b).unwrap();
+            assert_eq!(layout.grip_beside(a, b, usual, &[], &[usual]), Some(usual));
+            let along = |from, to, step: u32| layout.lane(from, to).unwrap().at(f64::from(step) / 50.0);
+            for (there, back) in (0..=50).flat_map(|there| (0..=50).map(move |back| (there, back))) {
+                let resting = [along(a, b, there), along(b, a, back)];
+                let grip = layout.grip_beside(a, b, usual, &resting, &[usual]).unwrap();
+                // The corner of a message's button is 17 px from its middle, the rim of the scissors 15.
+                for other in resting.into_iter().chain(layout.snip_beside(a, b, &resting)) {
+                    assert!(other.distance(grip) > 17.0, "{servers} servers, {there} and {back}");
                 }
             }
         }
