@@ -27,7 +27,12 @@ fn two_settings_are_told_apart() {
     page.find("region", "left run: etcd");
     page.find("region", "right run: etcd");
     page.wait_for_text("n3 campaigns");
-    for words in ["pre_vote off", "pre_vote on", "What happened next", "Clients have seen the same in both so far."] {
+    for words in [
+        "pre_vote off",
+        "pre_vote on",
+        "What happened next",
+        "Clients have seen the same in both so far, give or take a second.",
+    ] {
         page.wait_for_text(words);
     }
     assert!(page.nameless().is_empty(), "{:?}", page.nameless());
@@ -115,6 +120,12 @@ fn two_runs_on_a_phone_and_in_chinese() {
     page.fits();
     is_accessible(&page, "two runs on a phone");
     page.screenshot("pair-5-phone");
+    page.wait_for_text("Up to ");
+    page.find("region", "What differs?").focus();
+    page.press("ArrowRight");
+    page.wait_until("the keys scroll what differs", |page| {
+        page.run("return document.querySelector('.differs').scrollLeft > 0") == true
+    });
     let page = at_their_ends(View::DESKTOP.dark(), LOCKS);
     page.click("button", "中文");
     page.find("region", "左边的运行：etcd");

@@ -49,6 +49,11 @@ pub fn heard(event: &KeyboardEvent, driver: &Driver, state: &State) -> Option<Op
     }
     let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
     let within = |selector| target.as_ref().is_some_and(|at| at.closest(selector).ok().flatten().is_some());
+    // A table that is wider than its window has no other keys to be read with.
+    let is_wide = |at: &Element| at.matches(".differs").unwrap_or(false) && at.scroll_width() > at.client_width();
+    if key.starts_with("Arrow") && !alt && !shift && target.as_ref().is_some_and(is_wide) {
+        return None;
+    }
     let (on_button, in_drawer, in_field) = (within("button"), within(DRAWER), within("input, textarea"));
     let press = Press { key: &key, alt, shift, command, on_button, in_drawer, in_field, hover: driver.hover() };
     intent(&press, state).map(Some)
