@@ -49,14 +49,18 @@ pub fn heard(event: &KeyboardEvent, driver: &Driver, state: &State) -> Option<Op
     }
     let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
     let within = |selector| target.as_ref().is_some_and(|at| at.closest(selector).ok().flatten().is_some());
-    // A table that is wider than its window has no other keys to be read with.
-    let is_wide = |at: &Element| at.matches(".differs").unwrap_or(false) && at.scroll_width() > at.client_width();
-    if key.starts_with("Arrow") && !alt && !shift && target.as_ref().is_some_and(is_wide) {
+    if key.starts_with("Arrow") && !alt && !shift && target.as_ref().is_some_and(scrolls_sideways) {
         return None;
     }
     let (on_button, in_drawer, in_field) = (within("button"), within(DRAWER), within("input, textarea"));
     let press = Press { key: &key, alt, shift, command, on_button, in_drawer, in_field, hover: driver.hover() };
     intent(&press, state).map(Some)
+}
+
+/// Then it has no other keys to be read with than the arrows.
+fn scrolls_sideways(element: &Element) -> bool {
+    let overflow = || gloo::utils::window().get_computed_style(element).ok()??.get_property_value("overflow-x").ok();
+    overflow().as_deref() == Some("auto") && element.scroll_width() > element.client_width()
 }
 
 /// What a key press asks for, if it is one of the page's. X is not among them: see [`cut`].
