@@ -48,9 +48,7 @@ fn a_lasso_separates_from_the_rest() {
     let page = Page::standing(View::DESKTOP);
     let (x, y) = centre(&page, "n2, …");
     page.stroke(&[(x - 70, y - 70), (x + 70, y - 70), (x + 70, y + 70), (x - 70, y + 70), (x - 70, y - 60)]);
-    page.wait_until("n2 alone is selected", |page| {
-        page.find("button", "n2, …").attribute("aria-pressed").as_deref() == Some("true")
-    });
+    page.wait_until("n2 alone is selected", |page| is_pressed(page, "n2, …"));
     let (x3, y3) = centre(&page, "n3, …");
     let (left, right) = (x.min(x3) - 70, x.max(x3) + 70);
     let (top, bottom) = (y.min(y3) - 70, y.max(y3) + 70);
@@ -183,8 +181,7 @@ fn a_finger_on_a_link_selects_it_and_cuts_nothing() {
     let ((ax, ay), (bx, by)) = (centre(&page, "n1, …"), centre(&page, "n3, …"));
     // Where its scissors appear.
     let snip = ((ax * 655 + bx * 345) / 1000, (ay * 655 + by * 345) / 1000);
-    let is_selected =
-        |page: &Page| page.find("button", "link n1 n3").attribute("aria-pressed").as_deref() == Some("true");
+    let is_selected = |page: &Page| is_pressed(page, "link n1 n3");
     page.swipe(&[snip]);
     page.wait_until("it is selected", is_selected);
     page.press("Escape");
@@ -327,9 +324,7 @@ fn a_link_and_the_message_that_rests_on_it_can_each_be_clicked() {
     let page = Page::open_script(View::DESKTOP, text).patient(40);
     for name in ["link n2 n3", "message LEAD p2, n2 to n3"] {
         page.click_at(centre(&page, name));
-        page.wait_until(&format!("{name} is selected"), |page| {
-            page.find("button", name).attribute("aria-pressed").as_deref() == Some("true")
-        });
+        page.wait_until(&format!("{name} is selected"), |page| is_pressed(page, name));
         page.press("Escape");
     }
 }

@@ -99,9 +99,12 @@ impl Layout {
 
     /// A link's `usual` grip, or another where a resting message, or the scissors that gave way to one, would take its click.
     pub fn grip_beside(&self, a: NodeId, b: NodeId, usual: Point, resting: &[Point], grips: &[Point]) -> Option<Point> {
+        if resting.is_empty() {
+            return Some(usual);
+        }
         let mut taken = resting.to_vec();
         taken.extend(self.snip_beside(a, b, resting));
-        if resting.is_empty() || taken.iter().all(|other| other.distance(usual) >= 2.0 * GRIP) {
+        if taken.iter().all(|other| other.distance(usual) >= 2.0 * GRIP) {
             return Some(usual);
         }
         taken.extend(grips.iter().filter(|grip| **grip != usual));
