@@ -1,14 +1,14 @@
-// Starts the page, and says so where it cannot. Its own script element carries the names that the build chose. An address that
-// begins with #both is of two runs, which have a page of their own.
+// Starts the page, or reports why it cannot. This script's own element carries the file names that trunk chose.
 const names = document.getElementById("start").dataset;
 const at = (name) => new URL(name, document.baseURI);
-const forTwo = /^#both(=|$)/.test(location.hash);
 
 try {
-  const pair = `${document.getElementById("site").dataset.built}/pair`;
-  if (forTwo) document.getElementById("first").remove();
-  const { default: init } = await import(at(forTwo ? `${pair}.js` : names.js));
-  await init({ module_or_path: at(forTwo ? `${pair}_bg.wasm` : names.wasm) });
+  // The first picture shows the opening scenario, which neither the two-run view nor the manual has.
+  if (/^#both(=|$)/.test(location.hash) || new URLSearchParams(location.search).has("manual")) {
+    document.getElementById("first").remove();
+  }
+  const { default: init } = await import(at(names.js));
+  await init({ module_or_path: at(names.wasm) });
 } catch (error) {
   console.error(error);
   const notice = document.getElementById("loading");

@@ -1,16 +1,16 @@
 //! What it costs to judge many clients at one register.
 
-use judges::drawn::{crowd, spoil};
-use judges::history::{Entry, History};
-use judges::models::{self, Kind, Premises, Property};
-use judges::value::Value;
+use checkers::drawn::{crowd, spoil};
+use checkers::history::{Entry, History};
+use checkers::models::{self, ModelKind, Premises, Property};
+use checkers::value::Value;
 
 use super::{Clock, Figure, Unit};
 
 const OPERATIONS: u64 = 10_000;
 
 pub fn figures(clock: Clock<'_>) -> Vec<Figure> {
-    let kind = Kind::Register;
+    let kind = ModelKind::Register;
     let lost = crowd(20, OPERATIONS, 5, 1);
     [
         ("20 clients at a register, 10000 operations", crowd(20, OPERATIONS, 0, 1)),
@@ -25,7 +25,6 @@ fn judging(clock: Clock<'_>, entries: Vec<Entry>) -> u64 {
     let Ok(history) = History::from_entries(entries) else { return 0 };
     let premises = Premises { initial: Some(Value::Int(0)), ..Premises::default() };
     let began = clock();
-    let _verdict =
-        models::judge(&history, Kind::Register.specification(), &premises, Property::Linearizable, &mut |_| true);
+    let _verdict = models::judge(&history, ModelKind::Register, &premises, Property::Linearizable, &mut |_| true);
     (clock() - began) * 1_000
 }

@@ -1,19 +1,20 @@
 //! What it costs to know, after each answer that a client gets, whether the guarantee still holds.
 
+use checkers::drawn::Run;
+use checkers::history::Phase;
+use checkers::models::ModelKind;
 use describe::{Guarantee, Premises, Property};
 use engine::testimony::{Testimony, Watch, hear};
-use judges::drawn::Run;
-use judges::history::Phase;
-use judges::models::{KEY_VALUE, Kind};
 
 use super::{Clock, Figure, Unit};
 
 const OPERATIONS: u64 = 2_000;
 
 pub fn figures(clock: Clock<'_>) -> Vec<Figure> {
-    let run = Run { kind: Kind::KeyValue, clients: 5, operations: OPERATIONS, unknown: 1, size: 5 };
+    let run = Run { kind: ModelKind::KeyValue, clients: 5, operations: OPERATIONS, unknown: 1, size: 5 };
     let entries = run.entries(1);
-    let guarantee = Guarantee { model: &KEY_VALUE, property: Property::Linearizable, premises: Premises::default() };
+    let guarantee =
+        Guarantee { model: ModelKind::KeyValue, property: Property::Linearizable, premises: Premises::default() };
     let began = clock();
     let (mut testimony, mut watch) = (Testimony::default(), Watch::default());
     for (entry, at) in entries.iter().zip(0..) {

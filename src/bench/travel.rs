@@ -7,8 +7,8 @@ use engine::system::Keep;
 use lab::timeline::Timeline;
 use sim::Time;
 use sim::random::{below, fold};
-use wire::frame::{Frame, Position};
-use wire::{decode, encode};
+use worker_api::frame::{Frame, Position};
+use worker_api::{decode, encode};
 
 use super::{Clock, Figure, Unit, time};
 

@@ -3,8 +3,8 @@
 use describe::Course;
 use engine::Engine;
 use sim::Time;
-use wire::beside::{Account, SideAccount};
-use wire::frame::Frame;
+use worker_api::beside::{Account, SideAccount};
+use worker_api::frame::Frame;
 
 use crate::ages::ages;
 use crate::run::{Run, stand_at};

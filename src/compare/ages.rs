@@ -1,9 +1,9 @@
 //! How old what was read was: since when something newer had been acknowledged.
 
+use checkers::history::{EventNumber, Operation, Outcome};
+use checkers::value::Value;
 use engine::testimony::Statement;
-use judges::history::{EventNumber, Operation, Outcome};
-use judges::value::Value;
-use wire::beside::Reads;
+use worker_api::beside::Reads;
 
 /// The key and what was put or read there.
 fn under(value: &Value) -> Option<(&Value, &Value)> {
@@ -49,9 +49,9 @@ pub fn ages(statement: &Statement) -> Reads {
 
 #[cfg(test)]
 mod tests {
-    use judges::history::{History, Place};
+    use checkers::history::{History, Place};
     use sim::{Span, Time};
-    use wire::frame::Position;
+    use worker_api::frame::Position;
 
     use super::*;
 

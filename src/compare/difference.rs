@@ -2,16 +2,16 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use checkers::history::Outcome as Ended;
+use checkers::value::Value;
 use describe::Course;
 use engine::Engine;
 use engine::system::Systems;
-use judges::history::Outcome as Ended;
-use judges::value::Value;
 use sim::{Span, Time};
-use wire::beside::{CallsParted, Difference, End, Happened, Parted};
-use wire::frame::{Frame, Outcome};
-use wire::hearing::Told;
-use wire::{MarkKind, Problem};
+use worker_api::beside::{CallsParted, Difference, End, Happened, Parted};
+use worker_api::frame::{Frame, Outcome};
+use worker_api::hearing::Told;
+use worker_api::{MarkKind, Problem};
 
 use crate::account::account;
 use crate::run::Run;

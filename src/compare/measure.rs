@@ -2,17 +2,17 @@
 
 use std::collections::BTreeSet;
 
+use checkers::history::{Operation, Outcome};
+use checkers::models::{self, ModelKind, Premises, Property};
+use checkers::value::Value;
 use describe::{NodeId, Span, Store, Time};
 use engine::Engine;
 use engine::script::Script;
 use engine::system::System;
 use engine::testimony::Statement;
-use judges::history::{Operation, Outcome};
-use judges::models::{self, KEY_VALUE, Premises, Property};
-use judges::value::Value;
-use wire::Problem;
-use wire::beside::{Judged, Measured, Moments, Served};
-use wire::frame::Position;
+use worker_api::Problem;
+use worker_api::beside::{Judged, Measured, Moments, Served};
+use worker_api::frame::Position;
 
 use crate::ages::ages;
 use crate::partition::{ASKED_FROM, CUT, END, HEALED, TIMED, is_own, partition};
@@ -118,7 +118,7 @@ fn client(operation: &Operation) -> Option<NodeId> {
 fn judged(statement: &Statement, name: impl Fn(NodeId) -> String) -> (Judged, Position) {
     let Statement { history, times, .. } = statement;
     let goes_on = &mut |tried| tried < EFFORT;
-    let verdict = models::judge(history, &KEY_VALUE, &Premises::default(), Property::Linearizable, goes_on);
+    let verdict = models::judge(history, ModelKind::KeyValue, &Premises::default(), Property::Linearizable, goes_on);
     let Ok(verdict) = verdict else { return Default::default() };
     let illegal = verdict.illegal.as_ref();
     let at = illegal.and_then(|illegal| times.get(illegal.prefix.saturating_sub(1) as usize)).copied();

@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 use describe::{Kind, NodeId, Store, Time};
 use engine::Engine;
 use engine::system::{self, Keep, Settings, System};
-use wire::Problem;
+use worker_api::Problem;
 
 /// Even servers that bear ten seconds of silence have a leader by then. A client connects, and is then timed.
 const CONNECTS: u64 = 11_000;

@@ -7,7 +7,7 @@ use engine::script::Script;
 use engine::system::{self, Keep, Settings, System, Systems};
 use lab::timeline::{Ahead, Timeline};
 use sim::Time;
-use wire::Problem;
+use worker_api::Problem;
 
 /// What a script comes to, ready to be run.
 pub struct Run {

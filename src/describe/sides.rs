@@ -1,6 +1,5 @@
 //! Who can reach whom.
 
-use parts::sorting::sort;
 use sim::{Protocol, World};
 
 use super::NodeId;
@@ -27,10 +26,10 @@ pub fn joined(nodes: &[NodeId], is_near: &dyn Fn(NodeId, NodeId) -> bool) -> Vec
             }
             !is_near
         });
-        sort(&mut joined);
+        joined.sort();
         groups.push(joined);
     }
-    sort(&mut groups);
+    groups.sort();
     groups
 }
 

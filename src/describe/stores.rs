@@ -1,5 +1,10 @@
 //! How a system keeps data for its clients, so that it can be measured beside others: all are asked in the same words.
 
+use std::sync::Arc;
+
+use checker_types::Value;
+use machines::key_value::{Answer, Op as Request, Word};
+
 /// A way to run it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Store {
@@ -27,5 +32,22 @@ impl Store {
 
     pub fn read(&self, key: &str, writer: &str) -> String {
         self.read.replace("KEY", key).replace("WRITER", writer)
+    }
+}
+
+/// Converts a key-value request, and its answer if there is one, to the checker's function name and value.
+pub fn key_value_operation(op: &Request, answer: Option<&Answer>) -> (&'static str, Value) {
+    let text = |word: &Word| Value::Text(Arc::clone(word));
+    let pair = |key: &Word, value: Value| Value::list([text(key), value]);
+    match (op, answer) {
+        // A cas that found something else has changed nothing and seen what there is.
+        (Request::Get { key }, Some(Answer::Value(seen))) | (Request::Cas { key, .. }, Some(Answer::Differs(seen))) => {
+            ("get", pair(key, text(seen)))
+        }
+        (Request::Get { key }, _) | (Request::Cas { key, .. }, Some(Answer::Absent)) => ("get", pair(key, Value::Nil)),
+        (Request::Put { key, value }, _) => ("put", pair(key, text(value))),
+        (Request::Append { key, value }, _) => ("append", pair(key, text(value))),
+        (Request::Delete { key }, _) => ("delete", pair(key, Value::Nil)),
+        (Request::Cas { key, expected, value }, _) => ("cas", pair(key, Value::list([text(expected), text(value)]))),
     }
 }

@@ -6,16 +6,16 @@ use std::hash::Hash as _;
 use std::hash::Hasher as _;
 use std::sync::Arc;
 
+use collections::ChunkedLog;
 use describe::{Describe, Epoch, Guarantee, Said};
+use itertools::Itertools;
 use litemap::LiteMap;
-use parts::ChunkedLog;
-use parts::sorting::sorted_by_key;
 use sim::fingerprint::Stable;
 use sim::observer::{Arg, fill};
 use sim::{Completion, Fault, FlightId, Kind, NodeId, OperationId, Roster, Span, Time};
-use wire::TraceLine;
-use wire::frame::{OperationFrame, Outcome, Position, Violation};
-use wire::{Arrival, LeaderBar, Mark, MarkKind};
+use worker_api::TraceLine;
+use worker_api::frame::{OperationFrame, Outcome, Position, Violation};
+use worker_api::{Arrival, LeaderBar, Mark, MarkKind};
 
 use crate::entry::{Body, Names, Plain, PlainEntry};
 use crate::faults::{Faults, Order};
@@ -492,7 +492,7 @@ impl Operations {
     /// By client, oldest first: the newest that ended, then those still open.
     pub fn frames(&self) -> Vec<OperationFrame> {
         let ended = self.recent.values().flatten();
-        sorted_by_key(ended.chain(&self.open).cloned(), |frame: &OperationFrame| frame.id.client)
+        ended.chain(&self.open).cloned().sorted_by_key(|frame: &OperationFrame| frame.id.client).collect_vec()
     }
 }
 

@@ -1,8 +1,8 @@
 //! Faults that last, as the timeline's bars: a line that cuts many links is one bar, which ends with the last of its parts.
 
-use parts::ChunkedLog;
+use collections::ChunkedLog;
 use sim::{Fault, NodeId, Span, Time};
-use wire::FaultBar;
+use worker_api::FaultBar;
 
 /// Those that have ended, and those that last.
 #[derive(Clone, Debug, Default)]

@@ -2,10 +2,9 @@
 
 use std::collections::VecDeque;
 
-use parts::ChunkedLog;
-use parts::sorting::sort_by_key;
+use collections::ChunkedLog;
 use sim::{Arg, Span, Time};
-use wire::{Mark, MarkKind, Sentence, SentenceKind};
+use worker_api::{Mark, MarkKind, Sentence, SentenceKind};
 
 use crate::deed::deed;
 
@@ -73,7 +72,7 @@ impl Notes {
             let line = if note.by_line { behind.find(|(_, mark)| mark.kind == MarkKind::Fault) } else { None };
             all.push((line.map_or((note.after, 0), |(line, _)| (line, 2)), Topic::Noted(vec![note])));
         }
-        sort_by_key(&mut all, |(place, _)| *place);
+        all.sort_by_key(|(place, _)| *place);
         let mut told: Vec<Topic> = Vec::new();
         for (_, next) in all {
             match (next, told.last_mut()) {
@@ -134,7 +133,7 @@ fn differing(one: &Note, other: &Note) -> Option<usize> {
 #[cfg(test)]
 mod tests {
     use sim::NodeId;
-    use wire::frame::Position;
+    use worker_api::frame::Position;
 
     use super::*;
 

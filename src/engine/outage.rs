@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use describe::sides::joined;
 use describe::{Describe, Need, WaitsFor};
 use sim::{Health, NodeId, World};
-use wire::why::Outage;
+use worker_api::why::Outage;
 
 /// Whole systems first, then those that wait for someone who cannot answer.
 pub fn outages<P: Describe>(world: &World<P>, waits: &[WaitsFor]) -> Vec<Outage> {

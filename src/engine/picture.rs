@@ -4,7 +4,7 @@ use describe::sides::joined;
 use describe::{Deadline, Describe, Standing, WaitsFor};
 use litemap::LiteMap;
 use sim::{End, Expectation, Health as WorldHealth, Kind, LaneFaults, NodeId, World};
-use wire::frame::{
+use worker_api::frame::{
     ClaimFrame, ClaimKind, Flight, Frame, Health, Lane, LinkFrame, LinkState, NodeFrame, Position, Readout, Side, Verb,
 };
 

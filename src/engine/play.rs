@@ -3,8 +3,8 @@
 use std::fmt::Write as _;
 
 use sim::{Expectation, Settings, Span, Time};
-use wire::Problem;
-use wire::frame::{Position, Violation};
+use worker_api::Problem;
+use worker_api::frame::{Position, Violation};
 
 use crate::schedule::{Entry, Schedule};
 use crate::script::{Condition, Item, Script, alone};

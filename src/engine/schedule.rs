@@ -1,6 +1,6 @@
 //! The only input of a run: what is commanded, and when.
 
-use wire::frame::Position;
+use worker_api::frame::Position;
 
 use crate::command::Command;
 

@@ -3,8 +3,8 @@
 //! A scenario file, a link and a recorded session are all scripts. Reading stops at the first mistake and gives its place.
 
 use sim::{Span, Time};
-use wire::frame::Position;
-use wire::{LONGEST_SCRIPT, Problem, nearest};
+use worker_api::frame::Position;
+use worker_api::{LONGEST_SCRIPT, Problem, nearest};
 
 use crate::command::{Command, Pick};
 use crate::words::{Line, Word, Wrong};

@@ -5,8 +5,8 @@ use std::marker::PhantomData;
 use describe::{Describe, OwnVerb, Store};
 pub use sim::Settings;
 use sim::{Flaw, NodeId, OptionSpec, PHYSICS, Range, World};
-use wire::naming::no_system;
-use wire::{Problem, ScenarioCard, SystemCard, Vocabulary, nearest};
+use worker_api::naming::no_system;
+use worker_api::{Problem, ScenarioCard, SystemCard, Vocabulary, nearest};
 
 use crate::Engine;
 use crate::chronicle::Chronicle;

@@ -2,8 +2,8 @@
 
 use sim::observer::fill;
 use sim::{Completion, NodeId};
-use wire::TraceLine;
-use wire::frame::{OperationFrame, Outcome, Position};
+use worker_api::TraceLine;
+use worker_api::frame::{OperationFrame, Outcome, Position};
 
 use crate::entry::{Names, Plain, PlainEntry};
 use crate::plain::plain;

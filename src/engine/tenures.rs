@@ -1,12 +1,12 @@
 //! Turns what a protocol says at each instant into bars and times: who held what from when to when, and for how long
 //! something was so.
 
+use collections::ChunkedLog;
 use describe::{Figure, Reading, Tenure};
 use litemap::LiteMap;
-use parts::ChunkedLog;
 use sim::{Span, Time};
-use wire::TenureBar;
-use wire::frame::{FigureFrame, FigureValue};
+use worker_api::TenureBar;
+use worker_api::frame::{FigureFrame, FigureValue};
 
 /// The bars of all rows, as they end, and those that last.
 #[derive(Clone, Debug, Default)]

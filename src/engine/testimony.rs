@@ -3,17 +3,16 @@
 
 use std::collections::BTreeMap;
 
+use checkers::history::{self, Entry, EventNumber, History, Operation, Phase, Place};
+use checkers::models::{self, Follow, Property};
+use checkers::value::Value;
+use checkers::verdict::{Ruling, Verdict};
+use collections::ChunkedLog;
 use describe::{Guarantee, Said};
-use judges::history::{self, Entry, EventNumber, History, Operation, Phase, Place};
-use judges::models::{self, Follow, Property};
-use judges::value::Value;
-use judges::verdict::{Ruling, Verdict};
 use litemap::LiteMap;
-use parts::ChunkedLog;
-use parts::sorting::sort;
 use sim::{NodeId, OperationId};
-use wire::frame::{Outcome, Position};
-use wire::hearing::{Hearing, Judgement, Row, Told};
+use worker_api::frame::{Outcome, Position};
+use worker_api::hearing::{Hearing, Judgement, Row, Told};
 
 /// Calls and returns in their order.
 #[derive(Clone, Debug, Default)]
@@ -295,7 +294,7 @@ impl Testimony {
         let mut hearing = Hearing { heard: self.length(), ..Hearing::default() };
         let mut open: BTreeMap<OperationId, (usize, u32)> = BTreeMap::new();
         let mut rows: Vec<(NodeId, Option<&str>)> = self.heard.iter().map(|(_, heard)| heard.who()).collect();
-        sort(&mut rows);
+        rows.sort();
         rows.dedup();
         for (_, heard) in self.heard.iter() {
             let outcome = match &heard.what {
@@ -340,9 +339,7 @@ impl Testimony {
         let Account { history, calls, .. } = self.account();
         let verdict = Testimony::verdict(&history, guarantee)?;
         let end = |prefix| Some(self.end_of(prefix)?.at);
-        Some(Judgement::of(verdict, guarantee.model.kind, guarantee.property, end, |operation| {
-            calls[operation as usize]
-        }))
+        Some(Judgement::of(verdict, guarantee.model, guarantee.property, end, |operation| calls[operation as usize]))
     }
 }
 
@@ -364,9 +361,9 @@ pub fn hear(testimony: &mut Testimony, entry: &Entry, at: u32) {
 
 #[cfg(test)]
 mod tests {
-    use judges::drawn::Run;
-    use judges::models::{Kind, Premises};
-    use judges::value::Value;
+    use checkers::drawn::Run;
+    use checkers::models::{ModelKind, Premises};
+    use checkers::value::Value;
 
     use super::*;
 
@@ -374,7 +371,7 @@ mod tests {
     fn after_a_look_that_took_too_long_it_rests() {
         // What a queue gave in a wrong order is not refuted with reasonable effort where real time does not count and values are
         // put more than once.
-        let run = Run { kind: Kind::Queue, clients: 10, operations: 400, unknown: 0, size: 5 };
+        let run = Run { kind: ModelKind::Queue, clients: 10, operations: 400, unknown: 0, size: 5 };
         let mut entries = run.entries(1);
         for entry in &mut entries {
             entry.value = entry.value.as_int().map_or(Value::Nil, |number| Value::Int(number % 7));
@@ -386,7 +383,7 @@ mod tests {
         let value = entries[one].value.clone();
         entries[one].value = std::mem::replace(&mut entries[other].value, value);
         let property = Property::SequentiallyConsistent;
-        let guarantee = Guarantee { model: run.kind.specification(), property, premises: Premises::default() };
+        let guarantee = Guarantee { model: run.kind, property, premises: Premises::default() };
         let (mut testimony, mut watch) = (Testimony::default(), Watch::default());
         entries.iter().zip(0..).for_each(|(entry, at)| hear(&mut testimony, entry, at));
         let heard = testimony.length();

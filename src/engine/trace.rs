@@ -1,9 +1,9 @@
 //! The trace in short: 24 bytes an entry, each naming its cause. Kept since the last checkpoint and computed again for
 //! whatever lies before; "why?" is walked along the causes.
 
-use parts::ChunkedLog;
+use collections::ChunkedLog;
 use sim::{Completion, NodeId, Time};
-use wire::Code;
+use worker_api::Code;
 
 use crate::entry::{Plain, PlainEntry};
 

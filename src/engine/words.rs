@@ -2,7 +2,7 @@
 //! a grammar would be larger than what it reads.
 
 use sim::Span;
-use wire::{Problem, nearest};
+use worker_api::{Problem, nearest};
 
 /// A mistake in one line; the line's number is added by whoever knows it.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -6,8 +6,8 @@ use engine::Record;
 use engine::schedule::{Entry, Schedule};
 use engine::system::System;
 use sim::{PHYSICS, Settings, Time};
-use wire::frame::{Position, Violation};
-use wire::{Mark, MarkKind};
+use worker_api::frame::{Position, Violation};
+use worker_api::{Mark, MarkKind};
 
 use crate::timeline::Timeline;
 

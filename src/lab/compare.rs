@@ -1,8 +1,8 @@
 //! "What differs": two schedules run beside each other to the first entry that is not the same, and on to an instant.
 
 use sim::Time;
-use wire::TraceLine;
-use wire::{Balance, Comparison};
+use worker_api::TraceLine;
+use worker_api::{Balance, Comparison};
 
 use crate::timeline::Ahead;
 

@@ -5,10 +5,10 @@ use std::ops::Range;
 use engine::play;
 use engine::script::Script;
 use engine::system::{Keep, Systems};
-use wire::frame::Position;
-use wire::hunting::{Find, Quarry, Tried};
-use wire::tally::Tally;
-use wire::{Problem, Reply};
+use worker_api::frame::Position;
+use worker_api::hunting::{Find, Quarry, Tried};
+use worker_api::tally::Tally;
+use worker_api::{Problem, Reply};
 
 use crate::hunt::{Found, Hunt};
 use crate::shrink;

@@ -5,8 +5,8 @@
 
 use engine::story::Story;
 use sim::{Span, Time};
-use wire::Pace;
-use wire::pace::flight_ms;
+use worker_api::Pace;
+use worker_api::pace::flight_ms;
 
 use crate::timeline::Timeline;
 

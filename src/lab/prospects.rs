@@ -5,8 +5,8 @@ use engine::command::Command;
 use engine::deed::deed;
 use engine::words::Line;
 use sim::Span;
-use wire::FaultBar;
-use wire::why::{Brings, Outage, Prospect};
+use worker_api::FaultBar;
+use worker_api::why::{Brings, Outage, Prospect};
 
 /// How far ahead it is looked, and what one copy may carry out.
 const AHEAD: Span = Span::seconds(60);

@@ -2,7 +2,7 @@
 
 use engine::Engine;
 use sim::Time;
-use wire::TraceLine;
+use worker_api::TraceLine;
 
 use crate::timeline::{Ahead, Timeline};
 

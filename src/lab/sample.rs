@@ -5,9 +5,8 @@ use std::collections::BTreeMap;
 
 use engine::schedule::Schedule;
 use engine::system::{self, Keep, System};
-use parts::sorting::sort_by_key;
 use sim::{Settings, Span, Time};
-use wire::{Outcomes, SampledOutcome};
+use worker_api::{Outcomes, SampledOutcome};
 
 use crate::timeline::{Ahead, Timeline};
 
@@ -107,7 +106,7 @@ impl Sample {
                 seed: *seed,
             })
             .collect();
-        sort_by_key(&mut outcomes, |outcome| std::cmp::Reverse(outcome.times));
+        outcomes.sort_by_key(|outcome| std::cmp::Reverse(outcome.times));
         let leaderless = self.leaderless.clone();
         Outcomes { until: self.until, done: self.done, seeds: self.seeds, outcomes, leaderless }
     }

@@ -7,7 +7,7 @@ use engine::schedule::Schedule;
 use engine::trace::Short;
 use litemap::LiteMap;
 use sim::Time;
-use wire::frame::Position;
+use worker_api::frame::Position;
 
 /// Things (events and entries) between checkpoints at first; doubled whenever there would be too many.
 const SPACING: u64 = 4_096;

@@ -4,8 +4,8 @@
 use engine::play;
 use engine::script::Script;
 use engine::system::{Keep, Systems};
-use wire::why::Inquiry;
-use wire::{Problem, Reply, Request};
+use worker_api::why::Inquiry;
+use worker_api::{Problem, Reply, Request};
 
 use crate::hunting;
 use crate::session::Session;

@@ -4,7 +4,6 @@
 use std::fmt;
 
 use litemap::LiteMap;
-use parts::sorting::sort_by_key;
 
 /// What every account holds at first.
 pub const INITIAL: i64 = 100;
@@ -111,7 +110,7 @@ impl Order {
             }
             Order::Read(accounts) => accounts.iter().map(|account| (*account, Step::Get)).collect(),
         };
-        sort_by_key(&mut steps, |(account, _)| *account);
+        steps.sort_by_key(|(account, _)| *account);
         steps
     }
 

@@ -1,6 +1,6 @@
 //! First in, first out.
 
-use parts::ChunkedLog;
+use collections::ChunkedLog;
 
 /// Copies share what waits in both.
 #[derive(Clone, Debug, Default)]

@@ -3,8 +3,8 @@
 use std::rc::Rc;
 
 use describe::{Span, Time};
-use wire::TimelineView;
-use wire::pace::crossing_ms;
+use worker_api::TimelineView;
+use worker_api::pace::crossing_ms;
 
 use crate::words::digits;
 
@@ -177,7 +177,7 @@ fn text_width(words: &str) -> f64 {
 
 #[cfg(test)]
 mod tests {
-    use wire::Stretch;
+    use worker_api::Stretch;
 
     use super::*;
 

@@ -1,6 +1,6 @@
 //! How long the main thread works for each animation frame: the page's own performance figure.
 
-use parts::sorting::sorted_by;
+use itertools::Itertools;
 
 const KEPT: usize = 240;
 
@@ -31,7 +31,7 @@ impl FrameTimes {
     }
 
     pub fn figures(&self) -> Option<Figures> {
-        let times = sorted_by(self.recent.iter().copied(), f64::total_cmp);
+        let times = self.recent.iter().copied().sorted_by(f64::total_cmp).collect_vec();
         let at = |share: usize| times.get(times.len() * share / 100).copied();
         Some(Figures { median: at(50)?, p95: at(95)?, worst: *times.last()? })
     }

@@ -1,8 +1,8 @@
 //! A run as a page of its own, to be read and kept by whoever was not there: what was noted at which instant, with pictures,
 //! what was set, the script, and links to each instant. One file, without programs, that opens anywhere.
 
-use wire::RunCard;
-use wire::frame::Position;
+use worker_api::RunCard;
+use worker_api::frame::Position;
 
 use crate::words::{Words, digits, fill};
 

@@ -6,8 +6,8 @@
 use std::fmt::Write as _;
 
 use describe::Time;
-use wire::frame::Position;
-use wire::{Source, share};
+use worker_api::frame::Position;
+use worker_api::{Source, share};
 
 /// What a link begins with that carries one.
 const LINK: &str = "lecture.";

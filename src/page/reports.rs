@@ -3,8 +3,8 @@
 use std::rc::Rc;
 
 use wasm_bindgen_futures::spawn_local;
-use wire::hearing::Terms;
-use wire::{Problem, Request, Source};
+use worker_api::hearing::Terms;
+use worker_api::{Problem, Request, Source};
 use yew::{Callback, UseReducerDispatcher};
 
 use crate::browser::entries;

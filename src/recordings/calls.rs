@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use judges::history::{Complaint, Entry, Phase, Place};
-use judges::value::Value;
+use checkers::history::{Complaint, Entry, Phase, Place};
+use checkers::value::Value;
 
 /// A call or a return, as far as its line tells it.
 pub(super) struct Draft {

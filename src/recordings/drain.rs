@@ -1,8 +1,8 @@
 //! What a `drain` took out of a queue, as Jepsen's tests end with it: one item after the other, all of them between its call
 //! and its return.
 
-use judges::history::{Entry, Phase};
-use judges::value::Value;
+use checkers::history::{Entry, Phase};
+use checkers::value::Value;
 
 const DRAIN: &str = "drain";
 

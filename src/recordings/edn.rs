@@ -2,10 +2,10 @@
 
 use std::borrow::Cow;
 
+use checkers::history::{Complaint, Phase, Place};
+use checkers::value::Value;
 use clojure_reader::edn::{self, Edn};
 use clojure_reader::error::{Code, Error};
-use judges::history::{Complaint, Phase, Place};
-use judges::value::Value;
 
 use super::Lines;
 use super::calls::{Calls, Draft, no_function};

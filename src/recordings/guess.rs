@@ -1,9 +1,9 @@
 //! Which model a history was recorded for, told from its functions.
 
-use super::{History, Kind, Value};
+use super::{History, ModelKind, Value};
 
 /// The model that has all functions of a history; none where they belong to no single one.
-pub fn guess(history: &History) -> Option<Kind> {
+pub fn guess(history: &History) -> Option<ModelKind> {
     let any = |names: &[&str]| history.operations.iter().any(|operation| names.contains(&&*operation.function));
     let has_keys = history.operations.iter().all(|operation| operation.asked.as_pair().is_some());
     let appends = history.operations.iter().filter(|operation| &*operation.function == "txn").any(|operation| {
@@ -12,23 +12,23 @@ pub fn guess(history: &History) -> Option<Kind> {
         parts.iter().any(|part| function(part) == Some(true))
     });
     Some(if appends {
-        Kind::ListAppend
+        ModelKind::ListAppend
     } else if any(&["txn"]) {
-        Kind::MultiRegister
+        ModelKind::MultiRegister
     } else if any(&["transfer"]) {
-        Kind::Bank
+        ModelKind::Bank
     } else if any(&["add"]) {
-        Kind::Set
+        ModelKind::Set
     } else if any(&["acquire", "release", "lock", "unlock"]) {
-        Kind::Mutex
+        ModelKind::Mutex
     } else if any(&["enqueue", "dequeue", "push", "pop", "take", "drain"]) {
-        Kind::Queue
+        ModelKind::Queue
     } else if any(&["append", "delete", "remove"]) || has_keys && any(&["get", "put", "set"]) {
-        Kind::KeyValue
+        ModelKind::KeyValue
     } else if any(&["cas", "compare-and-set"]) {
-        Kind::CasRegister
+        ModelKind::CasRegister
     } else if any(&["read", "write", "get", "put", "set", "r", "w"]) {
-        Kind::Register
+        ModelKind::Register
     } else {
         return None;
     })
@@ -36,22 +36,22 @@ pub fn guess(history: &History) -> Option<Kind> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{Format, Kind, guess, read};
+    use super::super::{Format, ModelKind, guess, read};
 
     #[test]
     fn models_are_told_from_functions() {
         for (function, value, model) in [
-            ("read", "null", Some(Kind::Register)),
-            ("cas", "[1, 2]", Some(Kind::CasRegister)),
-            ("put", "[\"x\", 1]", Some(Kind::KeyValue)),
-            ("put", "1", Some(Kind::Register)),
-            ("append", "[\"x\", 1]", Some(Kind::KeyValue)),
-            ("enqueue", "1", Some(Kind::Queue)),
-            ("acquire", "null", Some(Kind::Mutex)),
-            ("txn", "[]", Some(Kind::MultiRegister)),
-            ("txn", "[[\"append\", 1, 1]]", Some(Kind::ListAppend)),
-            ("transfer", "{}", Some(Kind::Bank)),
-            ("add", "1", Some(Kind::Set)),
+            ("read", "null", Some(ModelKind::Register)),
+            ("cas", "[1, 2]", Some(ModelKind::CasRegister)),
+            ("put", "[\"x\", 1]", Some(ModelKind::KeyValue)),
+            ("put", "1", Some(ModelKind::Register)),
+            ("append", "[\"x\", 1]", Some(ModelKind::KeyValue)),
+            ("enqueue", "1", Some(ModelKind::Queue)),
+            ("acquire", "null", Some(ModelKind::Mutex)),
+            ("txn", "[]", Some(ModelKind::MultiRegister)),
+            ("txn", "[[\"append\", 1, 1]]", Some(ModelKind::ListAppend)),
+            ("transfer", "{}", Some(ModelKind::Bank)),
+            ("add", "1", Some(ModelKind::Set)),
             ("dance", "null", None),
         ] {
             let line = format!(r#"{{"process": 0, "type": "invoke", "f": "{function}", "value": {value}}}"#);

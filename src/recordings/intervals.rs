@@ -3,8 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use judges::history::{Complaint, Phase, Place};
-use judges::value::Value;
+use checkers::history::{Complaint, Phase, Place};
+use checkers::value::Value;
 use serde_json::Value as Json;
 
 use super::Lines;

@@ -3,8 +3,8 @@
 //! A log may end with Jepsen's verdict, which quotes operations without a logger's level or name before them. Where some lines
 //! have one, only those count. Any other mark before a line says nothing.
 
-use judges::history::{Complaint, Phase, Place};
-use judges::value::Value;
+use checkers::history::{Complaint, Phase, Place};
+use checkers::value::Value;
 
 use super::calls::{Calls, Draft};
 use super::nemesis::Deed;

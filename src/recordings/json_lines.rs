@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use judges::history::{Complaint, Phase, Place};
-use judges::value::Value;
+use checkers::history::{Complaint, Phase, Place};
+use checkers::value::Value;
 use serde_json::Value as Json;
 use serde_json::value::RawValue;
 

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use judges::models::{self, Property};
-use judges::verdict::{Conflict, Verdict};
+use checkers::models::{self, Property};
+use checkers::verdict::{Conflict, Verdict};
 use sim::Time;
-use wire::frame::{Outcome, Position};
-use wire::hearing::{Hearing, Judged, Judgement, Recording, Row, Terms, Told};
-use wire::{FaultBar, Problem, Reply};
+use worker_api::frame::{Outcome, Position};
+use worker_api::hearing::{Hearing, Judged, Judgement, Recording, Row, Terms, Told};
+use worker_api::{FaultBar, Problem, Reply};
 
-use crate::{Account, Fault, History, Kind, Recorded, Value};
+use crate::{Account, Fault, History, ModelKind, Recorded, Value};
 
 /// Microseconds after which nobody knows, and after which it is told again how far the work has come.
 const LIMIT: u64 = 60_000_000;
@@ -18,7 +18,7 @@ const TELL_EVERY: u64 = 200_000;
 /// A recording, what it was held to, and what came of it.
 pub struct Examined {
     pub account: Account,
-    pub kind: Kind,
+    pub kind: ModelKind,
     pub verdict: Verdict,
     /// What stands against the operation that no order explains, as far as that is certain.
     pub conflict: Option<Conflict>,
@@ -55,7 +55,7 @@ pub fn examine(text: &str, terms: &Terms, keep_going: &mut dyn FnMut(u32, u64) -
 
 fn unjudged(history: &History) -> Problem {
     let function = history.operations.first().map(|operation| operation.function.to_string()).unwrap_or_default();
-    let models = Kind::ALL.map(Kind::name).join(", ");
+    let models = ModelKind::ALL.map(ModelKind::name).join(", ");
     Problem::new(format!("no model judges `{function}`"), format!("choose one of the models that there are: {models}"))
 }
 
@@ -141,7 +141,7 @@ fn hearing(history: &History) -> Hearing {
 
 #[cfg(test)]
 mod tests {
-    use wire::dictionary::{COMMON, Dictionary};
+    use worker_api::dictionary::{COMMON, Dictionary};
 
     use super::*;
 

@@ -1,8 +1,8 @@
 //! What was done to the system while clients were at work: the lines of the process `nemesis`. They are not judged, so none
 //! of them is an error: what cannot be understood is left out.
 
-use judges::history::EventNumber;
-use judges::value::Value;
+use checkers::history::EventNumber;
+use checkers::value::Value;
 
 /// A line of the nemesis.
 #[derive(Clone, Debug)]

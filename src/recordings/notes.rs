@@ -1,13 +1,19 @@
 //! What is to be said beside a verdict: what was taken for granted, and where it says nothing.
 
-use judges::history::Outcome;
-use judges::verdict::Verdict;
+use checkers::history::Outcome;
+use checkers::verdict::Verdict;
 
 use super::start::{self, Start};
-use super::{History, Kind, Premises, Value};
+use super::{History, ModelKind, Premises, Value};
 
 /// Sentences for people; `is_given` where somebody said what there was at the start.
-pub fn notes(history: &History, kind: Kind, premises: &Premises, is_given: bool, verdict: &Verdict) -> Vec<String> {
+pub fn notes(
+    history: &History,
+    kind: ModelKind,
+    premises: &Premises,
+    is_given: bool,
+    verdict: &Verdict,
+) -> Vec<String> {
     let mut notes = Vec::new();
     notes.extend(emptiness(history, kind).map(str::to_owned));
     if !is_given {
@@ -17,12 +23,12 @@ pub fn notes(history: &History, kind: Kind, premises: &Premises, is_given: bool,
     notes
 }
 
-fn emptiness(history: &History, kind: Kind) -> Option<&'static str> {
+fn emptiness(history: &History, kind: ModelKind) -> Option<&'static str> {
     let answered = || history.operations.iter().filter(|operation| matches!(operation.outcome, Outcome::Done { .. }));
     let is_write = |function: &str| matches!(function, "write" | "w" | "put" | "set" | "append" | "add" | "transfer");
     if answered().next().is_none() {
         Some("warning: nothing was answered, so the verdict says nothing of the system")
-    } else if kind != Kind::Queue && answered().all(|operation| is_write(&operation.function)) {
+    } else if kind != ModelKind::Queue && answered().all(|operation| is_write(&operation.function)) {
         Some("warning: no read was answered, so the verdict says nothing of the system")
     } else {
         None
@@ -30,8 +36,8 @@ fn emptiness(history: &History, kind: Kind) -> Option<&'static str> {
 }
 
 /// What registers are taken to have held, where that matters.
-fn beginning(history: &History, kind: Kind, taken: &Premises) -> Option<String> {
-    if !matches!(kind, Kind::Register | Kind::CasRegister | Kind::MultiRegister) {
+fn beginning(history: &History, kind: ModelKind, taken: &Premises) -> Option<String> {
+    if !matches!(kind, ModelKind::Register | ModelKind::CasRegister | ModelKind::MultiRegister) {
         return None;
     }
     let reads_nil = history.operations.iter().any(|operation| match &operation.outcome {
@@ -52,8 +58,8 @@ fn beginning(history: &History, kind: Kind, taken: &Premises) -> Option<String> 
 }
 
 /// What somebody read that nobody had written.
-fn leftover(history: &History, kind: Kind, verdict: &Verdict) -> Option<String> {
-    if !matches!(kind, Kind::Register | Kind::CasRegister | Kind::MultiRegister | Kind::KeyValue) {
+fn leftover(history: &History, kind: ModelKind, verdict: &Verdict) -> Option<String> {
+    if !matches!(kind, ModelKind::Register | ModelKind::CasRegister | ModelKind::MultiRegister | ModelKind::KeyValue) {
         return None;
     }
     let operation = &history.operations[verdict.illegal.as_ref()?.operation as usize];

@@ -3,9 +3,9 @@
 
 use std::collections::BTreeMap;
 
-use judges::history::{EventNumber, Operation, Outcome};
-use judges::models;
-use judges::value::Value;
+use checkers::history::{EventNumber, Operation, Outcome};
+use checkers::models;
+use checkers::value::Value;
 
 use super::History;
 

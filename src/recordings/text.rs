@@ -3,8 +3,8 @@
 use std::io::Read;
 
 use flate2::read::MultiGzDecoder;
-use parts::wide_text;
-use wire::Problem;
+use worker_api::Problem;
+use worker_api::decode_utf16;
 
 /// More would not fit into memory many times over: a browser's program has less of it.
 const UNPACKED_AT_MOST: u64 = if usize::BITS < 64 { 1 << 27 } else { 1 << 30 };
@@ -15,7 +15,7 @@ const UNPACKED_AT_MOST: u64 = if usize::BITS < 64 { 1 << 27 } else { 1 << 30 };
 /// The line from which on it is something else, or what is wrong with what is packed.
 pub fn decoded(bytes: Vec<u8>) -> Result<String, Problem> {
     let bytes = if bytes.starts_with(&[0x1f, 0x8b]) { unpacked(&bytes)? } else { bytes };
-    if let Some(text) = wide_text(&bytes) {
+    if let Some(text) = decode_utf16(&bytes) {
         return Ok(text);
     }
     String::from_utf8(bytes).map_err(|error| {

@@ -10,7 +10,7 @@ use page::words::EN;
 use sim::Time;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_test::{console_log, wasm_bindgen_test};
-use wire::frame::{Flight, Frame, Health, NodeFrame, Position};
+use worker_api::frame::{Flight, Frame, Health, NodeFrame, Position};
 
 #[wasm_bindgen_test]
 fn the_tests_run_where_the_page_runs() {

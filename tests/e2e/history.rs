@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
-use judges::drawn::Run;
-use judges::history::{Entry, Phase};
-use judges::models::Kind;
+use checkers::drawn::Run;
+use checkers::history::{Entry, Phase};
+use checkers::models::ModelKind;
 
 use crate::page::{Page, View};
 
@@ -235,7 +235,7 @@ fn made(run: &Run) -> String {
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn ten_thousand_operations_are_judged_and_walked_through() {
     let page = broken(View::DESKTOP);
-    let run = Run { kind: Kind::KeyValue, clients: 50, operations: 10_000, unknown: 0, size: 10 };
+    let run = Run { kind: ModelKind::KeyValue, clients: 50, operations: 10_000, unknown: 0, size: 10 };
     hand(&page, "long.edn", &made(&run), true);
     page.wait_for_text("Held to: linearizable, as a key-value");
     page.wait_for_text("Linearizable");
@@ -261,7 +261,7 @@ fn ten_thousand_operations_are_judged_and_walked_through() {
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn a_long_judgement_says_how_far_it_has_come_and_stops() {
     let page = broken(View::DESKTOP);
-    let run = Run { kind: Kind::MultiRegister, clients: 30, operations: 10_000, unknown: 3, size: 10 };
+    let run = Run { kind: ModelKind::MultiRegister, clients: 30, operations: 10_000, unknown: 3, size: 10 };
     hand(&page, "hard.edn", &made(&run), false);
     page.wait_for_text("configurations tried, ");
     page.screenshot("history-7-judging");

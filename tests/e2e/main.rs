@@ -1,4 +1,4 @@
-//! The built page, end to end: dist/ as any static host would serve it, in a real Chromium.
+//! The built page, end to end: the site as any static host would serve it, in a real Chromium.
 //!
 //! `cargo xtask e2e` builds the page and runs these; a plain `cargo test` leaves them out.
 //! The vocabulary is in `page`: open, find, click, press, wait for, screenshot.
@@ -21,13 +21,13 @@ mod ownership;
 mod page;
 mod pair;
 mod present;
+mod published;
 mod services;
 mod setup;
 mod shots;
 mod site;
 mod telling;
 mod timeline;
-mod size;
 mod vocabulary;
 mod webdriver;
 mod why;

@@ -1,7 +1,7 @@
 //! Locks and transactions as a person sees them: a paused holder with and without fencing, a blocked coordinator, and a
 //! majority that was taken for everybody.
 
-use wire::share;
+use worker_api::share;
 
 use crate::page::{Page, View};
 

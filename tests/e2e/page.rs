@@ -13,7 +13,7 @@ use base64::{Engine as _, engine::general_purpose::STANDARD};
 use engine::script::Script;
 use engine::system::Keep;
 use serde_json::{Value, json};
-use wire::share;
+use worker_api::share;
 
 use crate::{
     site::Site,

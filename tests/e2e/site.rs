@@ -15,7 +15,10 @@ const GIVEN: (&str, &[u8]) = ("given/an incident.txt", b"system replication\nc1 
 
 pub fn dist() -> PathBuf {
     let dist = Path::new(env!("CARGO_MANIFEST_DIR")).join(env::var("NETSPLIT_DIST").unwrap_or("dist".to_owned()));
-    assert!(dist.join("index.html").is_file(), "dist/ is not built: `cargo xtask e2e` builds it and runs these tests");
+    assert!(
+        dist.join("index.html").is_file(),
+        "the site is not built: `cargo xtask e2e` builds it and runs these tests"
+    );
     dist
 }
 
@@ -26,7 +29,7 @@ pub struct Site {
 impl Site {
     /// Serves until the process ends.
     pub fn start() -> Site {
-        let mut site = host::Site::of(&dist()).expect("dist/ can be read");
+        let mut site = site_server::Site::of(&dist()).expect("dist/ can be read");
         site.add(GIVEN.0.to_owned(), GIVEN.1).expect("memory takes it");
         let listener = TcpListener::bind(("127.0.0.1", 0)).expect("a free port");
         let port = listener.local_addr().expect("a bound socket has an address").port();

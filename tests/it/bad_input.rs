@@ -4,7 +4,7 @@ use catalogue::SYSTEMS;
 use engine::script::Script;
 use engine::system::Keep;
 use sim::random::{below, fold};
-use wire::share;
+use worker_api::share;
 
 fn mutate(text: &str, seed: u64) -> String {
     let mut chars: Vec<char> = text.chars().collect();

@@ -15,11 +15,11 @@ use lab::why;
 use recordings::decoded;
 use recordings::judging::examine;
 use sim::NodeId;
-use wire::dictionary::{COMMON, Dictionary, fixed_parts, hole_numbers, pairs};
-use wire::frame::Position;
-use wire::hearing::Terms;
-use wire::why::Question;
-use wire::{Code, Problem, Reply, Request, Source, TraceLine, TracePart, spoken};
+use worker_api::dictionary::{COMMON, Dictionary, fixed_parts, hole_numbers, pairs};
+use worker_api::frame::Position;
+use worker_api::hearing::Terms;
+use worker_api::why::Question;
+use worker_api::{Code, Problem, Reply, Request, Source, TraceLine, TracePart, spoken};
 
 fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))

@@ -5,8 +5,8 @@ use engine::script::Script;
 use engine::system::Keep;
 use lab::session::Session;
 use sim::{Span, Time};
-use wire::frame::Position;
-use wire::{Change, FaultBar, Reply, Request, Source, View};
+use worker_api::frame::Position;
+use worker_api::{Change, FaultBar, Reply, Request, Source, View};
 
 use crate::command_line::{netsplit, script};
 
@@ -111,7 +111,7 @@ fn a_workload_goes_on_after_a_hold() {
         let script = Script::parse(text).expect("reads");
         let played = catalogue::play(&script, Keep { trace: true, ..Keep::default() }).expect("plays");
         assert!(played.ok(), "{:?}", played.failures);
-        let invoked = played.engine.trace().iter().filter(|line| line.code == wire::Code::Invoke);
+        let invoked = played.engine.trace().iter().filter(|line| line.code == worker_api::Code::Invoke);
         assert_eq!(invoked.map(|line| line.at.time.0 / 1_000_000).collect::<Vec<_>>(), asked, "{text}");
     }
 }

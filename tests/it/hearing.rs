@@ -8,9 +8,9 @@ use std::path::Path;
 use catalogue::SYSTEMS;
 use lab::session::Session;
 use recordings::judging;
-use wire::frame::Outcome;
-use wire::hearing::{Hearing, Judged, Judgement, Recording, Ruling, Terms};
-use wire::{Problem, Reply, Request, Source};
+use worker_api::frame::Outcome;
+use worker_api::hearing::{Hearing, Judged, Judgement, Recording, Ruling, Terms};
+use worker_api::{Problem, Reply, Request, Source};
 
 /// A scenario, known to its end.
 fn open(system: &str, name: &str) -> Session {
@@ -29,7 +29,7 @@ fn hear(session: &mut Session) -> Hearing {
 
 fn words(hearing: &Hearing) -> Vec<String> {
     let row = |row: u32| &hearing.rows[row as usize].name;
-    let told = |told: &wire::hearing::Told| {
+    let told = |told: &worker_api::hearing::Told| {
         let (row, asked, answered) = (row(told.row), &told.asked, &told.answered);
         format!("{row} {asked} {:?} {answered}", told.outcome)
     };
@@ -74,7 +74,7 @@ fn what_holds_has_an_order_of_all_that_was_answered() {
     is_sound(&hearing, judgement);
     assert_eq!((judgement.ruling, judgement.broken, judgement.nearest), (Ruling::Holds, None, 0));
     // A sync tells nothing of what is stored.
-    let tells = |told: &wire::hearing::Told| told.outcome == Outcome::Done && told.asked != "sync";
+    let tells = |told: &worker_api::hearing::Told| told.outcome == Outcome::Done && told.asked != "sync";
     for (told, operation) in hearing.operations.iter().zip(0..).filter(|(told, _)| tells(told)) {
         assert!(judgement.orders.iter().any(|order| order.contains(&operation)), "{told:?}");
     }
@@ -109,7 +109,7 @@ fn the_threads_of_a_machine_have_rows_of_their_own() {
     assert_eq!(judgement.ruling, Ruling::Holds);
     let waits = hearing.operations.iter().filter(|told| told.ended.is_some_and(|ended| ended.time > told.called.time));
     assert!(waits.count() > 1);
-    let overlap = |one: &wire::hearing::Told, other: &wire::hearing::Told| {
+    let overlap = |one: &worker_api::hearing::Told, other: &worker_api::hearing::Told| {
         one.row != other.row && one.called < other.called && one.ended > Some(other.called)
     };
     assert!(hearing.operations.iter().any(|one| hearing.operations.iter().any(|other| overlap(one, other))));

@@ -10,9 +10,9 @@ use engine::script::Script;
 use engine::system::Keep;
 use lab::hunt::Hunt;
 use lab::worker::Worker;
-use wire::hunting::{Find, Quarry, Tried};
-use wire::seeds::Seeds;
-use wire::{Reply, Request, decode, encode};
+use worker_api::hunting::{Find, Quarry, Tried};
+use worker_api::seeds::Seeds;
+use worker_api::{Reply, Request, decode, encode};
 
 /// A clock that moves on by so much whenever it is read.
 fn hunter(microseconds: u64) -> Worker {

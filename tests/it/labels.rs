@@ -7,7 +7,7 @@ use lab::timeline::Timeline;
 use page::stage::place::layout::Screen;
 use page::stage::svg::words;
 use sim::{Settings, Time};
-use wire::frame::Position;
+use worker_api::frame::Position;
 
 /// The stage of a page and of a projector, in windows of 1280, 1440 and 1920 pixels.
 const STAGES: [(Screen, (f64, f64)); 6] = [

@@ -5,7 +5,7 @@ use engine::command::VERBS;
 use engine::script::{ITEM_WORDS, Script};
 use engine::system::Keep;
 use lab::session::Session;
-use wire::{Reply, Request, Source};
+use worker_api::{Reply, Request, Source};
 
 const SCRIPTS: &str = include_str!("../../docs/scripts.md");
 

@@ -77,7 +77,7 @@ fn it_opens_on_what_is_named() {
     assert!(name.contains("%20an%20incident"), "{name}");
     assert!(site.get(&format!("/given/{name}"), "").ends_with("system replication\ncrash n1\n"));
     assert!(served("scenario", &["zab/opening"]).address.ends_with("/#zab/opening"));
-    let link = wire::share::pack("system zab\n");
+    let link = worker_api::share::pack("system zab\n");
     assert!(served("link", &[&format!("https://example.org/#{link}")]).address.ends_with(&format!("/#{link}")));
 }
 

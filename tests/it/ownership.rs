@@ -3,8 +3,8 @@
 use catalogue::SYSTEMS;
 use describe::{Admission, Certainty, Time, Viewpoint};
 use lab::session::Session;
-use wire::frame::{FigureValue, NodeFrame, Position};
-use wire::{Reply, Request, Source, View};
+use worker_api::frame::{FigureValue, NodeFrame, Position};
+use worker_api::{Reply, Request, Source, View};
 
 /// A scenario's run, gone to its end, so that all of its timeline is known.
 fn played(system: &str, name: &str) -> (Session, View) {

@@ -6,8 +6,8 @@ use engine::script::Script;
 use engine::system::Keep;
 use lab::session::Session;
 use sim::{Span, Time};
-use wire::frame::{Flight, Health, LinkFrame, Position};
-use wire::{
+use worker_api::frame::{Flight, Health, LinkFrame, Position};
+use worker_api::{
     Change, Code, Comparison, LONGEST_NAME, MarkKind, Numbered, Outcomes, Problem, Reply, Request, Source, TraceLine,
     View, decode, encode,
 };
@@ -62,7 +62,7 @@ impl Page {
 /// As the page does.
 fn packed(reply: Reply) -> String {
     let Reply::Link { script } = reply else { panic!("a link") };
-    wire::share::pack(&script)
+    worker_api::share::pack(&script)
 }
 
 /// By its own pace, as a person watches it. No clock of this machine is asked.
@@ -222,12 +222,12 @@ fn a_link_of_a_run_that_differs_says_from_when_on() {
     let (mut page, _) = Page::open();
     let at = page.play_to(Time::ZERO + Span::seconds(4)).frame.at;
     let fragment = packed(page.ask(Request::Link { at, selection: None }));
-    let text = wire::share::unpack(&fragment).expect("unpacks");
+    let text = worker_api::share::unpack(&fragment).expect("unpacks");
     let (head, digest) = text.split_once("digest ").expect("a digest");
     let mut words: Vec<&str> = digest.split_whitespace().collect();
     let last = words.len() - 1;
     words[last] = if words[last] == "0000" { "0001" } else { "0000" };
-    let forged = wire::share::pack(&format!("{head}digest {}\n", words.join(" ")));
+    let forged = worker_api::share::pack(&format!("{head}digest {}\n", words.join(" ")));
     let view = page.view(Request::Open { source: Source::Link { fragment: forged } });
     let notice = view.notice.expect("a notice");
     assert!(notice.contains("another revision") && notice.contains("3.7"), "{notice}");
@@ -706,7 +706,7 @@ fn what_should_be_so_eventually_is_marked_where_its_script_ends() {
     assert!(is_marked(&view) && broken(&view));
     // A link keeps it, also where it is read beside another run.
     let fragment = packed(page.ask(Request::Link { at: view.frame.at, selection: None }));
-    let text = wire::share::unpack(&fragment).expect("unpacks");
+    let text = worker_api::share::unpack(&fragment).expect("unpacks");
     let view = page.view(Request::Open { source: Source::Found { text, words: "found".to_owned() } });
     assert!(is_marked(&view) && broken(&view));
     // Another past may end otherwise; and where something is broken to the end, nothing was promised yet.

@@ -8,8 +8,8 @@ use expect_test::expect_file;
 use lab::pace::pace;
 use lab::timeline::Timeline;
 use sim::{Span, Time};
-use wire::Stretch;
-use wire::frame::Position;
+use worker_api::Stretch;
+use worker_api::frame::Position;
 
 const TOLD: [(&str, &str); 5] = [
     ("zab", "opening"),

@@ -6,8 +6,8 @@ use engine::script::Script;
 use engine::system::Keep;
 use lab::timeline::Timeline;
 use sim::Time;
-use wire::Code;
-use wire::frame::Position;
+use worker_api::Code;
+use worker_api::frame::Position;
 
 fn recorded(text: &str) -> (Timeline, Position) {
     let script = Script::parse(text).expect("reads");

@@ -13,7 +13,7 @@ pub fn bench() -> Outcome {
     run(Command::new("cargo").args(["run", "--release", "--bin", "netsplit", "--", "bench"]).current_dir(root()))?;
 
     println!("\nbeside stateright and TiKV's raft");
-    run(Command::new("cargo").args(["run", "--release", "--bin", "beside"]).current_dir(root().join("beside")))?;
+    run(Command::new("cargo").args(["run", "--release", "--bin", "baselines"]).current_dir(root().join("baselines")))?;
 
     println!("\nin Chromium");
     let (tools, driver) = (tools::for_trunk()?, browser::chromium()?);
@@ -29,7 +29,7 @@ pub fn bench() -> Outcome {
     let site = root().join("dist");
     if site.is_dir() {
         size::print(&site)?;
-        test::end_to_end(&driver, &["--ignored", "--nocapture", "figures"])
+        test::end_to_end(&driver, &site, &["--ignored", "--nocapture", "figures"])
     } else {
         println!("not built; `cargo xtask build` leaves it in dist/");
         Ok(())

@@ -7,30 +7,10 @@ use std::{
 };
 
 use crate::{
+    install::on_path,
     run::{Outcome, printed, run},
-    tools::{geckodriver, on_path},
+    tools::geckodriver,
 };
-
-pub struct Browsers {
-    pub chromedriver: PathBuf,
-    /// Or why the tests do without Firefox.
-    pub geckodriver: Outcome<PathBuf>,
-}
-
-impl Browsers {
-    pub fn names(&self) -> String {
-        match &self.geckodriver {
-            Ok(_) => "Chromium and Firefox".into(),
-            Err(reason) => format!("Chromium, not in Firefox ({reason})"),
-        }
-    }
-}
-
-/// Chromium is required, Firefox is welcome.
-pub fn find() -> Outcome<Browsers> {
-    let chromedriver = chromium()?;
-    Ok(Browsers { chromedriver, geckodriver: firefox() })
-}
 
 const CHROMIUMS: [&str; 5] = ["chromium", "chromium-browser", "google-chrome", "google-chrome-stable", "chrome"];
 const ELSEWHERE: [&str; 3] = [
@@ -39,6 +19,7 @@ const ELSEWHERE: [&str; 3] = [
     "C:\\Program Files\\Google\\Chrome\\Application\\chrome.exe",
 ];
 
+/// Returns the path of chromedriver.
 pub fn chromium() -> Outcome<PathBuf> {
     let mut pair = installed();
     if pair.is_none() && apt_may_install() {
@@ -76,7 +57,8 @@ fn installed() -> Option<(PathBuf, PathBuf)> {
     Some((browser, driver))
 }
 
-fn firefox() -> Outcome<PathBuf> {
+/// Returns the path of geckodriver.
+pub fn firefox() -> Outcome<PathBuf> {
     let browser = || on_path("firefox").or_else(|| on_path("firefox-esr"));
     if browser().is_none() && apt_may_install() {
         println!("installing firefox-esr with apt (1 to 3 minutes)");

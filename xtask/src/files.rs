@@ -1,7 +1,6 @@
 //! Files and folders, with failures that name them.
 
 use std::{
-    ffi::OsStr,
     fs,
     path::{Path, PathBuf},
 };
@@ -30,21 +29,8 @@ pub fn within(folder: &Path) -> Outcome<Vec<PathBuf>> {
     Ok(paths)
 }
 
-/// A file, or a folder with all that is below it.
-pub fn copy(from: &Path, to: &Path) -> Outcome {
-    if !from.is_dir() {
-        return fs::copy(from, to).map(drop).map_err(|error| failed(from, &error));
-    }
-    renewed(to)?;
-    within(from)?.iter().try_for_each(|path| copy(path, &to.join(path.file_name().unwrap_or_default())))
-}
-
-/// Copies a file under a name that changes with its content, so that a browser may keep it for good.
-pub fn copy_by_content(file: &Path, into: &Path) -> Outcome<String> {
-    let part = |part: Option<&OsStr>| part.unwrap_or_default().to_string_lossy().into_owned();
-    let name = format!("{}-{}.{}", part(file.file_stem()), hashed(file)?, part(file.extension()));
-    copy(file, &into.join(&name))?;
-    Ok(name)
+pub fn rename(from: &Path, to: &Path) -> Outcome {
+    fs::rename(from, to).map_err(|error| failed(from, &error))
 }
 
 /// A name for the content of a file, or of all that is in a folder.

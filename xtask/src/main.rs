@@ -2,9 +2,8 @@
 
 mod bench;
 mod browser;
-mod crate_tool;
-mod engines;
 mod files;
+mod install;
 mod package;
 mod run;
 mod serve;
@@ -12,7 +11,6 @@ mod site;
 mod size;
 mod test;
 mod tools;
-mod trunk;
 
 use std::{env, path::PathBuf, process::ExitCode};
 
@@ -21,29 +19,37 @@ use run::Outcome;
 const HELP: &str = "\
 cargo xtask <verb>
 
-  serve    install what is missing, then serve the optimised page
-             --port <n>   instead of 8080     --open   in the browser
-  build    install what is missing, then leave the static site in dist/
-             --quick      twice as large, but soon there; for e2e and shots too
+  serve    install missing tools, then run `trunk serve`
+             --port <n>        instead of 8080
+             --open            also open a browser
+  build    build the size-optimised static site in dist/
+             --quick           one worker and no link-time optimisation: larger, but built sooner
              --into <folder>   instead of dist/
-  test     formatting, lints, native tests, tests in browsers, the built page end to end
-             --fast       leave out what needs a browser
-  e2e      build the page, then only its end-to-end tests
-             <words>      only tests with this in their name     --no-build   take dist/ as it is
-  shots    build the page, then pictures of it in target/e2e/
-             <page#link>  of this address inside the site         --no-build   take dist/ as it is
-             --scenes     of instants that show what can be drawn, or only of those with a word in their name
-  bench    measure the engines natively and in Chromium, and the size of the built page
-  package  a release archive for this machine: the program with the page inside, its manual, completions for shells
-  engines  only what lies beside the page: each system's program, the menu, the first picture (trunk calls this)
-  setup    only install what is missing, and say how a plain `trunk serve` finds it
-             --test       also what the tests need
+  test     format, clippy, native tests, tests in Chromium, end-to-end tests of the page that trunk builds
+             --fast            skip everything that needs a browser
+             --all             also Firefox, the size-optimised site and long fuzzing
+  e2e      build the page with trunk, then run the end-to-end tests
+             <words>           only tests with one of these in their name
+             --published       test the size-optimised site in dist/ (with --quick: the quick one)
+             --no-build        use the last build
+  shots    take screenshots of the page into target/e2e/; takes the flags of e2e
+             <page#link>       of this address in the site
+             --scenes          of instants that show each kind of drawing, or those with a word in their name
+  bench    measure the engines natively and in Chromium, and the size of the site in dist/
+  package  build a release archive for this machine: the program with the page, man pages and shell completions
+  setup    install missing tools, and print the PATH that a plain `trunk serve` needs
+             --test            also the browsers
 ";
 
 /// The top of the checkout. cargo says where it is, so that a moved checkout is not mistaken for its old place.
 pub fn root() -> PathBuf {
     let xtask = env::var_os("CARGO_MANIFEST_DIR").map_or_else(|| env!("CARGO_MANIFEST_DIR").into(), PathBuf::from);
     xtask.parent().expect("xtask lies in the checkout").to_path_buf()
+}
+
+/// Cargo's target folder.
+pub fn target() -> PathBuf {
+    env::var_os("CARGO_TARGET_DIR").map_or_else(|| root().join("target"), |folder| root().join(folder))
 }
 
 fn main() -> ExitCode {
@@ -61,7 +67,6 @@ fn main() -> ExitCode {
         "bench" => rest.none().and_then(|()| bench::bench()),
         "setup" => setup(rest),
         "package" => package::package(rest),
-        "engines" => engines::engines(rest),
         "help" | "--help" | "-h" => {
             print!("{HELP}");
             Ok(())
@@ -82,8 +87,10 @@ fn setup(mut args: Args) -> Outcome {
     args.none()?;
     let tools = tools::for_trunk()?;
     if for_tests {
-        let browsers = browser::find()?;
-        println!("browser tests will run in {}", browsers.names());
+        browser::chromium()?;
+        if let Err(reason) = browser::firefox() {
+            println!("`cargo xtask test --all` will skip Firefox: {reason}");
+        }
     }
     match tools.folders() {
         [] => println!("everything is there; `trunk serve` works as it is"),

@@ -5,24 +5,23 @@ use std::{env, fs, path::Path, process::Command};
 use flate2::{Compression, write::GzEncoder};
 
 use crate::{
-    Args, engines, root,
+    Args, root,
     run::{Outcome, failed, printed, run},
-    site, tools,
+    site, target, tools,
 };
 
 const PAPERS: [&str; 3] = ["LICENSE-APACHE", "LICENSE-MIT", "README.md"];
 
 pub fn package(args: Args) -> Outcome {
     args.none()?;
-    let tools = tools::for_building()?;
-    site::put_together(&tools, &root().join("dist"))?;
+    site::published(&tools::for_trunk()?, &root().join("dist"))?;
     run(Command::new("cargo")
         .args(["build", "--release", "--package", "netsplit"])
         .env("NETSPLIT_SITE", root().join("dist"))
         .current_dir(root()))?;
 
     let program = format!("netsplit{}", env::consts::EXE_SUFFIX);
-    let built = engines::target().join("release").join(&program);
+    let built = target().join("release").join(&program);
     let version = printed(&built, &["--version"]).ok_or("the program does not start")?;
     let rustc = printed("rustc", &["-vV"]).unwrap_or_default();
     let host = rustc.lines().find_map(|line| line.strip_prefix("host: ")).unwrap_or(env::consts::ARCH);

@@ -1,79 +1,112 @@
-//! `cargo xtask build`: the static site, put together from index.html as trunk would, without trunk.
+//! `cargo xtask build`: the static site. trunk builds it; the published site then gets smaller workers and wasm-opt.
 
-use std::path::{Path, PathBuf};
-
-use lol_html::{RewriteStrSettings, element, html_content::ContentType::Html, rewrite_str};
+use std::{
+    path::{Path, PathBuf},
+    process::Command,
+    thread,
+};
 
 use crate::{
     Args,
-    engines::{self, Start},
-    files::{copy, copy_by_content, read, renewed, write},
+    files::{hashed, read, rename, renewed, within, write},
     root,
-    run::Outcome,
-    size,
-    tools::{self, Tools},
+    run::{Outcome, run},
+    size, target,
+    tools::{self, TARGET, Tools},
 };
 
-/// As Trunk.toml has it, but for the two names.
-const SCRIPT: &str =
-    r#"<script type="module" src="{base}start.js" id="start" data-js="{base}{js}" data-wasm="{base}{wasm}"></script>"#;
-/// The browser asks for both before it has read the script.
-const AHEAD: &str = r#"<link rel="modulepreload" href="{base}{js}" crossorigin="anonymous"><link rel="preload" href="{base}{wasm}" crossorigin="anonymous" as="fetch" type="application/wasm">"#;
+/// The two skipped passes make a file smaller but compress worse. The lowest kilobyte of memory is the unused end of the
+/// stack.
+const OPTIMISE: [&str; 5] =
+    ["-Os", "--skip-pass=inlining-optimizing", "--skip-pass=local-cse", "--low-memory-unused", "--debuginfo"];
+/// Functions with similar names have similar code, and compress better next to each other.
+const SORT_AND_STRIP: [&str; 3] = ["--reorder-functions-by-name", "--strip-debug", "--strip-producers"];
+/// The one binary in `src/worker/published` that is native and not a worker.
+const EXPORT_FILES: &str = "export_files";
 
 pub fn build(mut args: Args) -> Outcome {
-    let tools = tools::asked_for(&mut args)?;
-    let into = args.value("--into")?;
+    let is_quick = args.flag("--quick");
+    let into = args.value("--into")?.map_or_else(|| Ok(root().join("dist")), std::path::absolute);
+    let into = into.map_err(|error| format!("--into: {error}"))?;
     args.none()?;
-    let into = into.map_or_else(|| root().join("dist"), PathBuf::from);
-    put_together(&tools, &into)?;
+    let tools = tools::for_trunk()?;
+    if is_quick { quick(&tools, &into) } else { published(&tools, &into) }?;
     size::print(&into)?;
     println!("the site is in {}: any static host will do, from any path", into.display());
     Ok(())
 }
 
-pub fn put_together(tools: &Tools, into: &Path) -> Outcome {
-    let parts = engines::target().join("site");
-    engines::prepare(tools, &parts)?;
-    let program = engines::program(tools, "page", Start::AsModule, &parts)?;
-    renewed(into)?;
-    let links = element!("link[data-trunk]", |link| {
-        let kind = link.get_attribute("rel").unwrap_or_default();
-        let file = found(&link.get_attribute("href").unwrap_or_default(), &parts);
-        match kind.as_str() {
-            "inline" => link.replace(&read(&file)?, Html),
-            "copy-file" | "copy-dir" => {
-                copy(&file, &into.join(file.file_name().unwrap_or_default()))?;
-                link.remove();
-            }
-            "rust" => {
-                let [js, wasm] =
-                    engines::FILES.map(|ending| copy_by_content(&program.join(format!("page{ending}")), into));
-                let start = format!("{SCRIPT}\n    {AHEAD}").replace("{base}", "./").replace("{js}", &js?);
-                link.replace(&start.replace("{wasm}", &wasm?), Html);
-            }
-            _ => {
-                link.remove_attribute("data-trunk");
-                link.set_attribute("rel", if kind == "css" { "stylesheet" } else { &kind })?;
-                link.set_attribute("href", &format!("./{}", copy_by_content(&file, into)?))?;
-            }
-        }
-        Ok(())
-    });
-    let settings = RewriteStrSettings::new().append_element_content_handler(links);
-    let page =
-        rewrite_str(&read(&root().join("index.html"))?, settings).map_err(|error| format!("index.html: {error}"))?;
-    write(&into.join("index.html"), &page)
+/// Builds the page as `trunk serve` does.
+pub fn development(tools: &Tools, into: &Path) -> Outcome {
+    run(&mut trunk_build(tools, into)?)
 }
 
-/// index.html names what is built where it lies unless CARGO_TARGET_DIR is set.
-fn found(href: &str, parts: &Path) -> PathBuf {
-    href.strip_prefix("target/site/").map_or_else(|| root().join(href), |below| parts.join(below))
+/// Builds an optimised page and the full worker without link-time optimisation, for use on this machine.
+pub fn quick(tools: &Tools, into: &Path) -> Outcome {
+    let profile = [("LTO", "off"), ("CODEGEN_UNITS", "16"), ("OPT_LEVEL", "2"), ("STRIP", "true")];
+    let profile = profile.map(|(setting, value)| (format!("CARGO_PROFILE_SITE_{setting}"), value));
+    run(trunk_build(tools, into)?.arg("--release").envs(profile))
 }
 
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn trunk_writes_the_same_script() {
-        assert!(include_str!("../../Trunk.toml").contains(super::SCRIPT));
+/// Builds the size-optimised site. Its workers and generated files are in `built/<hash of their content>/`, so browsers
+/// may cache them for ever and an old page never loads newer ones.
+pub fn published(tools: &Tools, into: &Path) -> Outcome {
+    let workers = small_workers()?;
+    let mut cargo = tools.command("cargo");
+    cargo.args(["build", "--target", TARGET, "--profile", "site", "--package", "worker", "--features", "published"]);
+    run(cargo.args(workers.iter().flat_map(|name| ["--bin", name])))?;
+    run(trunk_build(tools, into)?.arg("--release"))?;
+
+    let staging = into.join("built").join("new");
+    renewed(&staging)?;
+    for file in ["start-worker.js", "worker.js", "worker_bg.wasm"] {
+        rename(&into.join(file), &staging.join(file))?;
     }
+    for name in &workers {
+        let binary = target().join(TARGET).join("site").join(format!("{name}.wasm"));
+        let flags = ["--target", "no-modules", "--no-typescript", "--out-dir"];
+        run(tools.command("wasm-bindgen").args(flags).arg(&staging).arg(binary))?;
+    }
+    let export = ["run", "--profile", "tool", "--package", "worker", "--features", "published", "--bin", EXPORT_FILES];
+    run(tools.command("cargo").args(export).arg("--").arg(&staging))?;
+    match tools::wasm_opt() {
+        Ok(wasm_opt) => shrink(&wasm_opt, &[within(into)?, within(&staging)?].concat())?,
+        Err(reason) => println!("skipping wasm-opt ({reason}): the site will work, but be larger"),
+    }
+
+    let folder = format!("built/{}", hashed(&staging)?);
+    rename(&staging, &into.join(&folder))?;
+    let index = into.join("index.html");
+    let site = format!(r#"id="site" data-published="{folder}" data-workers="{}""#, workers.join(" "));
+    write(&index, &read(&index)?.replacen(r#"id="site""#, &site, 1))
+}
+
+fn trunk_build(tools: &Tools, into: &Path) -> Outcome<Command> {
+    renewed(into)?;
+    let mut trunk = tools.trunk("build");
+    trunk.arg("--dist").arg(into);
+    Ok(trunk)
+}
+
+/// The names of the workers that the published site has besides the full one.
+fn small_workers() -> Outcome<Vec<String>> {
+    let sources = within(&root().join("src/worker/published"))?;
+    let names = sources.iter().filter_map(|source| source.file_stem()?.to_str());
+    Ok(names.filter(|name| *name != EXPORT_FILES).map(str::to_owned).collect())
+}
+
+/// Runs wasm-opt on the wasm files among `files`, two at a time.
+fn shrink(wasm_opt: &Path, files: &[PathBuf]) -> Outcome {
+    let shrink_one = |file: &&PathBuf| {
+        [&OPTIMISE[..], &SORT_AND_STRIP[..]]
+            .iter()
+            .try_for_each(|passes| run(Command::new(wasm_opt).args(*passes).arg("--output").arg(file).arg(file)))
+    };
+    let binaries: Vec<_> = files.iter().filter(|file| file.extension().is_some_and(|kind| kind == "wasm")).collect();
+    let (first, second) = binaries.split_at(binaries.len() / 2);
+    thread::scope(|scope| {
+        let other = scope.spawn(|| second.iter().try_for_each(shrink_one));
+        first.iter().try_for_each(shrink_one)?;
+        other.join().map_err(|_| "a thread panicked".to_owned())?
+    })
 }

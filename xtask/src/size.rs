@@ -9,7 +9,7 @@ use crate::{files::within, run::Outcome};
 /// The page's program, and each that it may need beside it.
 pub fn print(site: &Path) -> Outcome {
     let mut folders = vec![site.to_path_buf()];
-    folders.extend(within(&site.join("built"))?);
+    folders.extend(within(&site.join("built")).unwrap_or_default());
     for folder in folders {
         for path in within(&folder)?.iter().filter(|path| path.extension().is_some_and(|ending| ending == "wasm")) {
             let bytes = fs::read(path).map_err(|error| format!("{}: {error}", path.display()))?;

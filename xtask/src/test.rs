@@ -1,124 +1,125 @@
-//! `cargo xtask test`: everything that must hold before a change is kept, quickest to fail first.
+//! `cargo xtask test`, `e2e` and `shots`. The checks that fail soonest run first.
 
 use std::{
-    env,
     path::{Path, PathBuf},
     process::Command,
     time::Instant,
 };
 
 use crate::{
-    Args, browser, engines, root,
+    Args, browser, root,
     run::{Outcome, run},
-    site, size,
-    tools::{self, Tools},
-    trunk::trunk,
+    site, size, target,
+    tools::{self, TARGET, Tools},
 };
 
-/// The comparisons, a workspace of their own.
-const BESIDE: &str = "beside/Cargo.toml";
+/// The comparisons with other crates, which are a workspace of their own.
+const BASELINES: &str = "baselines/Cargo.toml";
 
-/// What is tested natively: the same in every step, or cargo compiles what is shared anew.
+/// The package selection of every native step. With another one, cargo would unify features differently and recompile.
 const TESTED: [&str; 3] = ["--workspace", "--exclude", "xtask"];
 
+/// The prefix of the end-to-end "tests" that only take screenshots.
+const SHOTS: &str = "shots::pictures";
+const SCENES: &str = "shots::pictures_of_scenes";
+/// The end-to-end tests that only print measurements, for `cargo xtask bench`.
+const MEASUREMENTS: &str = "figures::";
+/// The end-to-end tests that only apply to the size-optimised site.
+const PUBLISHED_ONLY: &str = "published::";
+
 pub fn test(mut args: Args) -> Outcome {
-    let fast = args.flag("--fast");
+    let (fast, all) = (args.flag("--fast"), args.flag("--all"));
     args.none()?;
     let mut steps = Steps::start();
 
     steps.step("tools", || {
         tools::component(&["fmt", "--version"], "rustfmt")?;
-        tools::component(&["clippy", "--version"], "clippy")?;
-        tools::wasm_target()
+        tools::component(&["clippy", "--version"], "clippy")
     })?;
     steps.step("format", || {
         cargo(&["fmt", "--all", "--check"])?;
-        cargo(&["fmt", "--manifest-path", BESIDE, "--check"])
+        cargo(&["fmt", "--manifest-path", BASELINES, "--check"])
     })?;
-    steps.step("lints", || {
-        cargo(&["clippy", "--workspace", "--all-targets", "--", "-D", "warnings"])?;
-        cargo(&["clippy", "--manifest-path", BESIDE, "--all-targets", "--", "-D", "warnings"])
+    steps.step("clippy", || {
+        cargo(&["clippy", "--workspace", "--all-targets", "--all-features", "--", "-D", "warnings"])?;
+        cargo(&["clippy", "--manifest-path", BASELINES, "--all-targets", "--", "-D", "warnings"])
     })?;
     steps.step("native tests", || {
         cargo(&["test", "--package", "xtask", "--profile", "tool"])?;
         cargo(&[&["test"], &TESTED[..]].concat())
     })?;
     if fast {
-        steps.end("; what needs a browser was left out");
+        steps.end("; the browser tests were skipped");
         return Ok(());
     }
 
-    let tools = steps.step("tools for the page", tools::for_trunk)?;
-    let browsers = steps.step("browsers", browser::find)?;
-    steps.step("tests in Chromium", || in_browser(&tools, "CHROMEDRIVER", &browsers.chromedriver, &[]))?;
-    let ending = match &browsers.geckodriver {
-        Ok(driver) => {
-            steps.step("tests in Firefox", || in_browser(&tools, "GECKODRIVER", driver, &[]))?;
-            String::new()
+    let (tools, chromedriver) = steps.step("browser tools", || Ok((tools::for_trunk()?, browser::chromium()?)))?;
+    steps.step("trunk build", || site::development(&tools, &development_site()))?;
+    steps.step("tests in Chromium", || in_browser(&tools, "CHROMEDRIVER", &chromedriver, &[]))?;
+    steps.step("end-to-end tests", || end_to_end(&chromedriver, &development_site(), &checks(false)))?;
+    let mut ending = String::new();
+    if all {
+        match browser::firefox() {
+            Ok(driver) => steps.step("tests in Firefox", || in_browser(&tools, "GECKODRIVER", &driver, &[]))?,
+            Err(reason) => ending = format!("; Firefox was skipped: {reason}"),
         }
-        Err(reason) => {
-            println!("\nFirefox was left out: {reason}");
-            format!("; Firefox was left out: {reason}")
-        }
-    };
-    let tools = steps.step("build of the page", || built(tools))?;
-    steps.step("end-to-end tests", || end_to_end(&browsers.chromedriver, &JUDGES))?;
-    steps.step("the page as trunk builds it", || {
-        run(&mut trunk(&tools, "build")?)?;
-        let mut tests = end_to_end_tests(&browsers.chromedriver, &["--ignored", "--exact", OPENS]);
-        run(tests.env("NETSPLIT_DIST", "target/served"))
-    })?;
+        let dist = root().join("dist");
+        steps.step("published site", || site::published(&tools, &dist).and_then(|()| size::print(&dist)))?;
+        steps.step("end-to-end tests of the published site", || end_to_end(&chromedriver, &dist, &checks(true)))?;
+    }
     steps.end(&ending);
     Ok(())
 }
 
-/// Only the end-to-end tests, for whoever works on the page.
+/// Runs only the end-to-end tests.
 pub fn e2e(mut args: Args) -> Outcome {
-    let driver = prepared(&mut args)?;
-    let mut chosen = JUDGES.map(str::to_string).to_vec();
-    while let Some(word) = args.word() {
-        chosen.push(word);
-    }
+    let (site, is_published) = built_site(&mut args)?;
+    let filters: Vec<String> = std::iter::from_fn(|| args.word()).collect();
     args.none()?;
-    end_to_end(&driver, &chosen.iter().map(String::as_str).collect::<Vec<_>>())
+    let mut chosen = checks(is_published);
+    chosen.extend(filters.iter().map(String::as_str));
+    end_to_end(&browser::chromium()?, &site, &chosen)
 }
 
-/// Pictures of the page at the sizes and in the schemes that it is made for.
+/// Takes screenshots of the page at each supported size, in light and dark.
 pub fn shots(mut args: Args) -> Outcome {
     let which = if args.flag("--scenes") { SCENES } else { SHOTS };
-    let driver = prepared(&mut args)?;
+    let (site, _) = built_site(&mut args)?;
     let address = args.word().unwrap_or_default();
     args.none()?;
-    let mut tests = end_to_end_tests(&driver, &["--ignored", "--exact", which]);
+    let mut tests = end_to_end_tests(&browser::chromium()?, &site, &["--ignored", "--exact", which]);
     run(tests.env("NETSPLIT_SHOTS", address))?;
-    println!("the pictures are in target/e2e/");
+    println!("the screenshots are in target/e2e/");
     Ok(())
 }
 
-/// The end-to-end "tests" that judge nothing; to skip the first is to skip the second.
-const SHOTS: &str = "shots::pictures";
-const SCENES: &str = "shots::pictures_of_scenes";
-/// Fails if the page does not start.
-const OPENS: &str = "opening::the_page_opens_and_its_worker_answers";
-/// All others.
-const JUDGES: [&str; 3] = ["--ignored", "--skip", SHOTS];
-
-fn prepared(args: &mut Args) -> Outcome<PathBuf> {
-    let driver = browser::chromium()?;
-    let tools = tools::asked_for(args)?;
-    if !args.flag("--no-build") {
-        built(tools)?;
-    }
-    Ok(driver)
+/// Not trunk's own output folder, which a running `trunk serve` rewrites.
+fn development_site() -> PathBuf {
+    target().join("tested-site")
 }
 
-/// The tests have built all that writes menu and first picture.
-fn built(mut tools: Tools) -> Outcome<Tools> {
-    cargo(&[&["build", "--bin", "cover"], &TESTED[..]].concat())?;
-    tools.cover = Some(engines::target().join("debug").join(format!("cover{}", env::consts::EXE_SUFFIX)));
-    site::put_together(&tools, &root().join("dist"))?;
-    size::print(&root().join("dist"))?;
-    Ok(tools)
+/// The arguments that select the end-to-end tests for a site.
+fn checks<'a>(is_published: bool) -> Vec<&'a str> {
+    let mut args = vec!["--ignored", "--skip", SHOTS];
+    if !is_published {
+        args.extend(["--skip", PUBLISHED_ONLY, "--skip", MEASUREMENTS]);
+    }
+    args
+}
+
+/// Builds the site that the flags select. Returns its folder, and whether it is the size-optimised one.
+fn built_site(args: &mut Args) -> Outcome<(PathBuf, bool)> {
+    let (is_quick, is_published) = (args.flag("--quick"), args.flag("--published"));
+    let folder = if is_quick || is_published { root().join("dist") } else { development_site() };
+    if !args.flag("--no-build") {
+        let build = match (is_quick, is_published) {
+            (true, _) => site::quick,
+            (false, true) => site::published,
+            (false, false) => site::development,
+        };
+        build(&tools::for_trunk()?, &folder)?;
+    }
+    Ok((folder, is_published && !is_quick))
 }
 
 fn cargo(args: &[&str]) -> Outcome {
@@ -129,7 +130,7 @@ fn cargo(args: &[&str]) -> Outcome {
 pub fn in_browser(tools: &Tools, variable: &str, driver: &Path, which: &[&str]) -> Outcome {
     let runner = tools.find("wasm-bindgen-test-runner").ok_or("wasm-bindgen came without its test runner")?;
     let mut tests = Command::new("cargo");
-    tests.args(["test", "--target", "wasm32-unknown-unknown", "--package", "browser"]).args(which).current_dir(root());
+    tests.args(["test", "--target", TARGET, "--package", "browser"]).args(which).current_dir(root());
     for other in ["CHROMEDRIVER", "GECKODRIVER", "SAFARIDRIVER"] {
         tests.env_remove(other);
     }
@@ -137,11 +138,11 @@ pub fn in_browser(tools: &Tools, variable: &str, driver: &Path, which: &[&str]) 
     run(tests.env(variable, driver))
 }
 
-pub fn end_to_end(driver: &Path, args: &[&str]) -> Outcome {
-    run(end_to_end_tests(driver, args).env("NETSPLIT_AXE", tools::axe()?))
+pub fn end_to_end(driver: &Path, site: &Path, args: &[&str]) -> Outcome {
+    run(end_to_end_tests(driver, site, args).env("NETSPLIT_AXE", tools::axe()?))
 }
 
-pub fn end_to_end_tests(driver: &Path, args: &[&str]) -> Command {
+fn end_to_end_tests(driver: &Path, site: &Path, args: &[&str]) -> Command {
     let mut tests = Command::new("cargo");
     tests
         .arg("test")
@@ -149,6 +150,7 @@ pub fn end_to_end_tests(driver: &Path, args: &[&str]) -> Command {
         .args(["--test", "e2e", "--"])
         .args(args)
         .current_dir(root())
+        .env("NETSPLIT_DIST", site)
         .env("CHROMEDRIVER", driver);
     tests
 }

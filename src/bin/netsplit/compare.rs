@@ -8,10 +8,10 @@ use catalogue::SYSTEMS;
 use clap::Args;
 use serde_json::{Value, json};
 use sim::Time;
-use wire::Problem;
-use wire::beside::{self, Account, CallsParted, Difference, End, Happened, Measured, Reads, SideAccount};
-use wire::frame::Outcome;
-use wire::hearing::Ruling;
+use worker_api::Problem;
+use worker_api::beside::{self, Account, CallsParted, Difference, End, Happened, Measured, Reads, SideAccount};
+use worker_api::frame::Outcome;
+use worker_api::hearing::Ruling;
 
 use super::{BadInput, cannot_be, millis, print, progress, read, span};
 

@@ -10,9 +10,9 @@ use engine::system::Settings;
 use lab::hunt::{Found, Hunt};
 use lab::shrink;
 use serde_json::json;
-use wire::Problem;
-use wire::seeds::{Seeds, Sound};
-use wire::tally::Tally;
+use worker_api::Problem;
+use worker_api::seeds::{Seeds, Sound};
+use worker_api::tally::Tally;
 
 use super::{BadInput, Changes, cannot_be, change, jobs, print, progress};
 

@@ -9,8 +9,8 @@ use clap::Args;
 use recordings::judging::Examined;
 use recordings::{Account, Conflict, Fault, History, Illegal, Ruling};
 use serde_json::{Value as Json, json};
-use wire::Problem;
-use wire::hearing::Terms;
+use worker_api::Problem;
+use worker_api::hearing::Terms;
 
 use super::{BadInput, cannot_be, print, progress};
 

@@ -23,7 +23,7 @@ use engine::script::Script;
 use engine::system::{self, Keep, Settings, System};
 use serde_json::json;
 use sim::{OptionSpec, PHYSICS, Span};
-use wire::{Problem, Vocabulary};
+use worker_api::{Problem, Vocabulary};
 
 /// A laboratory of distributed coordination.
 #[derive(Parser)]

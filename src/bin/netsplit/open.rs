@@ -6,9 +6,9 @@ use std::process::ExitCode;
 
 use clap::Args;
 use engine::system;
-use host::Site;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
-use wire::{Problem, recorded, share};
+use site_server::Site;
+use worker_api::{Problem, recorded, share};
 
 use super::{BadInput, cannot_be, print};
 

@@ -6,7 +6,7 @@ use std::process::ExitCode;
 use clap::ValueEnum;
 use engine::system::Keep;
 use serde_json::{Map, Value, json};
-use wire::{Code, Problem, TraceLine};
+use worker_api::{Code, Problem, TraceLine};
 
 use super::{BadInput, RunArgs, millis, played};
 

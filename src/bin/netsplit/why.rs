@@ -7,9 +7,9 @@ use engine::system::Keep;
 use lab::why;
 use serde_json::json;
 use sim::{OperationId, Span, Time};
-use wire::frame::{Frame, Position};
-use wire::why::{Answer, Cause, Question};
-use wire::{Problem, nearest};
+use worker_api::frame::{Frame, Position};
+use worker_api::why::{Answer, Cause, Question};
+use worker_api::{Problem, nearest};
 
 use super::{BadInput, RunArgs, millis, played, print, progress, span};
 

@@ -2,8 +2,8 @@
 
 use describe::{Describe, Guarantee, Property};
 use sim::{Expectation, Health, Kind, NodeId, Time, Verdict};
-use wire::MarkKind;
-use wire::frame::{Outcome, Violation};
+use worker_api::MarkKind;
+use worker_api::frame::{Outcome, Violation};
 
 use super::Run;
 use super::orders::known;

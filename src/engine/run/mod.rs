@@ -6,14 +6,14 @@ mod orders;
 use std::cell::RefCell;
 use std::sync::Arc;
 
+use collections::ChunkedLog;
 use describe::{Describe, Epoch, Standing};
-use parts::ChunkedLog;
 use sim::random;
 use sim::{Action, Kind, NoEffect, NodeId, Settings, Span, Time, World};
-use wire::TraceLine;
-use wire::frame::{Frame, Position, Violation};
-use wire::why::Outage;
-use wire::{Arrival, Sentence};
+use worker_api::TraceLine;
+use worker_api::frame::{Frame, Position, Violation};
+use worker_api::why::Outage;
+use worker_api::{Arrival, Sentence};
 
 use crate::chronicle::{Chronicle, Counts, Tap};
 use crate::command::Command;

@@ -3,9 +3,8 @@
 use std::sync::Arc;
 
 use describe::Describe;
-use parts::sorting::sort;
 use sim::{Action, CONTROL, Due, Fault, FlightId, Interrupt, LaneFaults, NoEffect, NodeId, Span};
-use wire::{MarkKind, nearest};
+use worker_api::{MarkKind, nearest};
 
 use super::{Run, Workload};
 use crate::command::{Command, LinkPick, MessagePick, Pick};
@@ -75,7 +74,7 @@ impl<P: Describe> Run<P> {
         let control = network.control(from, to).filter(|(_, name)| name.eq_ignore_ascii_case(&message.name));
         let mut numbers: Vec<u32> =
             named.map(|flight| flight.id.number).chain(control.map(|(id, _)| id.number)).collect();
-        sort(&mut numbers);
+        numbers.sort();
         let index = message.nth as usize - 1;
         let number = numbers.get(index).ok_or_else(|| NoEffect(format!("no {message} is in flight")))?;
         Ok(FlightId { from, to, number: *number })

@@ -19,9 +19,9 @@ use engine::command::{Command, Pick};
 use engine::system::{self, Settings, System, Systems};
 use sim::dice::Dice;
 use sim::{Span, Time};
-use wire::Problem;
-use wire::hunting::Quarry;
-use wire::tally::{Runs, Tally};
+use worker_api::Problem;
+use worker_api::hunting::Quarry;
+use worker_api::tally::{Runs, Tally};
 
 use harm::HARMS;
 pub use plan::{Cue, Part, Plan, Tried, Violated};

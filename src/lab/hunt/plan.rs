@@ -6,7 +6,7 @@ use engine::command::Command;
 use engine::system::{Keep, System};
 use engine::{Claim, Engine, Reached};
 use sim::{Expectation, Settings, Span, Time};
-use wire::Code;
+use worker_api::Code;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Plan {

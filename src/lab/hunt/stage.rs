@@ -4,7 +4,7 @@ use engine::command::{LinkPick, Pick};
 use engine::system::{Keep, System};
 use sim::dice::Dice;
 use sim::{Kind, NodeId, Settings};
-use wire::frame::NodeFrame;
+use worker_api::frame::NodeFrame;
 
 pub struct Stage {
     /// Clients; where there are none, whoever there is asks itself.

@@ -2,7 +2,7 @@
 
 use engine::script::DIGESTS;
 use sim::Time;
-use wire::frame::Position;
+use worker_api::frame::Position;
 
 use super::{OpenRun, SEEK_BUDGET};
 use crate::timeline::Timeline;

@@ -15,9 +15,9 @@ use engine::system::{self, Keep, System, Systems};
 use engine::words::Line;
 use engine::{Engine, Reached};
 use sim::{Span, Time};
-use wire::frame::Position;
-use wire::news::news;
-use wire::{Change, Comparison, LONGEST_NAME, Pace, Problem, Reply, Request, Source, TracePart, share};
+use worker_api::frame::Position;
+use worker_api::news::news;
+use worker_api::{Change, Comparison, LONGEST_NAME, Pace, Problem, Reply, Request, Source, TracePart, share};
 
 use crate::branch::{Branch, Written};
 use crate::compare::compare;
@@ -266,7 +266,8 @@ impl OpenRun {
             | Request::Shrink { .. }
             | Request::Why { .. }
             | Request::Judge { .. }
-            | Request::Beside { .. } => {}
+            | Request::Beside { .. }
+            | Request::File { .. } => {}
         }
         Ok(None)
     }

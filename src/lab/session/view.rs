@@ -2,9 +2,10 @@
 
 use engine::deed::deed;
 use engine::schedule::Entry;
-use parts::sorting::sort_by_key;
 use sim::{OptionSpec, PHYSICS, Range, Time};
-use wire::{BranchView, EntryView, FaultBar, FlawView, MarkKind, OptionView, RunCard, Stretch, TimelineView, View};
+use worker_api::{
+    BranchView, EntryView, FaultBar, FlawView, MarkKind, OptionView, RunCard, Stretch, TimelineView, View,
+};
 
 use super::OpenRun;
 
@@ -97,11 +98,11 @@ impl OpenRun {
         for bar in &mut faults {
             self.place(bar);
         }
-        sort_by_key(&mut faults, |bar| bar.from);
+        faults.sort_by_key(|bar| bar.from);
         let mut marks = record.marks[newest(record.marks.len())..].to_vec();
         marks.iter_mut().filter(|mark| mark.kind == MarkKind::Fault).for_each(|mark| mark.words = deed(&mark.words));
         let mut tenures = record.tenures[newest(record.tenures.len())..].to_vec();
-        sort_by_key(&mut tenures, |bar| bar.from);
+        tenures.sort_by_key(|bar| bar.from);
         TimelineView {
             end: branch.end.max(branch.known.time),
             marks,

@@ -2,8 +2,8 @@
 
 use engine::{Claim, Engine, Promise};
 use sim::{Expectation, Kind, NodeId, Span, Time};
-use wire::hearing::Told;
-use wire::{Code, TraceLine};
+use worker_api::hearing::Told;
+use worker_api::{Code, TraceLine};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Fact {
@@ -159,7 +159,7 @@ fn service(engine: &dyn Engine, since: Option<Time>) -> Finding {
 }
 
 fn operation(told: &Told) -> Finding {
-    use wire::frame::Outcome;
+    use worker_api::frame::Outcome;
     let Told { asked, answered, outcome, called, ended, .. } = told;
     let lasted = ended.map(|ended| ended.time.since(called.time));
     let says = match outcome {

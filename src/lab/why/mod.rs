@@ -11,9 +11,9 @@ use engine::Engine;
 use engine::play::Played;
 use engine::schedule::Schedule;
 use sim::{Kind, NodeId, Span, Time};
-use wire::frame::{OperationFrame, Outcome, Position};
-use wire::why::{Answer, Cause, Lack, Outage, Proof, Question, Undo};
-use wire::{Code, Problem, TraceLine};
+use worker_api::frame::{OperationFrame, Outcome, Position};
+use worker_api::why::{Answer, Cause, Lack, Outage, Proof, Question, Undo};
+use worker_api::{Code, Problem, TraceLine};
 
 use crate::timeline::Timeline;
 use fact::{Event, Fact, Finding, MISSING, all_told, broken, told};
@@ -134,7 +134,7 @@ impl Case {
     fn try_together(&mut self, suspects: &[Cause], tell: &mut dyn FnMut(&Answer) -> bool) {
         let differs = |case: &Case, set: &[&Cause]| !case.without(set).is_as(&case.finding);
         // Without requests nothing happens at all, and the end of a fault needs the fault.
-        let all: Vec<&Cause> = suspects.iter().filter(|cause| cause.kind < wire::why::Kind::Request).collect();
+        let all: Vec<&Cause> = suspects.iter().filter(|cause| cause.kind < worker_api::why::Kind::Request).collect();
         let is_known = |proof: &Proof| proof.decides && proof.without.iter().any(|cause| all.contains(&cause));
         if self.answer.proofs.iter().any(is_known) || all.len() < 2 || !differs(self, &all) {
             return;
@@ -326,7 +326,7 @@ fn fact_of(
         Question::Last(client) => operation(engine, *client, None).ok_or_else(not_asked)?,
         Question::Claim(name) => {
             if !engine.claims().iter().any(|claim| claim.name == name) {
-                let hint = wire::nearest(name, inputs.system.claims().into_iter());
+                let hint = worker_api::nearest(name, inputs.system.claims().into_iter());
                 return Err(Problem::new(format!("{} promises nothing called {name}", inputs.system.name()), hint));
             }
             Fact::Claim(name.clone())
@@ -391,6 +391,6 @@ fn because(decisive: &[&Cause]) -> Vec<Cause> {
     let mut causes: Vec<Cause> = decisive.iter().filter(|cause| cause.kind == kind).copied().cloned().collect();
     causes.sort_by_key(|cause| cause.at);
     causes.dedup_by(|next, last| next.words == last.words);
-    let named = if kind == wire::why::Kind::Deed { NAMED } else { 1 };
+    let named = if kind == worker_api::why::Kind::Deed { NAMED } else { 1 };
     causes.split_off(causes.len().saturating_sub(named))
 }

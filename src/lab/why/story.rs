@@ -2,10 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use parts::sorting::sort_by_key;
 use sim::Time;
-use wire::why::{Cause, Proof};
-use wire::{Code, Sentence, SentenceKind, TraceLine};
+use worker_api::why::{Cause, Proof};
+use worker_api::{Code, Sentence, SentenceKind, TraceLine};
 
 /// A story has so many sentences at most, and so many of them are about what was done.
 const SENTENCES: usize = 5;
@@ -18,7 +17,7 @@ pub fn story(trace: &[TraceLine], anchor: u32, proofs: &[Proof]) -> Vec<Sentence
         .iter()
         .filter_map(|cause| Some(Sentence { at: cause.at?, words: cause.words.clone(), kind: SentenceKind::Done }))
         .collect();
-    sort_by_key(&mut deeds, |deed| deed.at);
+    deeds.sort_by_key(|deed| deed.at);
     deeds.dedup();
     let deeds = deeds.split_off(deeds.len().saturating_sub(DEEDS));
     let begun = deeds.first().map_or(Time::ZERO, |deed| deed.at);
@@ -42,7 +41,7 @@ pub fn story(trace: &[TraceLine], anchor: u32, proofs: &[Proof]) -> Vec<Sentence
         notes.drain(1..end);
     }
     let mut story: Vec<Sentence> = deeds.into_iter().chain(notes).collect();
-    sort_by_key(&mut story, |sentence| sentence.at);
+    story.sort_by_key(|sentence| sentence.at);
     story
 }
 

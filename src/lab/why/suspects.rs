@@ -6,8 +6,8 @@ use engine::deed::deed;
 use engine::schedule::Schedule;
 use engine::system::{self, Keep, System};
 use sim::{PHYSICS, Settings, Span};
-use wire::frame::Position;
-use wire::why::{Cause, Kind, Undo};
+use worker_api::frame::Position;
+use worker_api::why::{Cause, Kind, Undo};
 
 use crate::timeline::{Ahead, Timeline};
 

@@ -4,7 +4,7 @@ use gloo::timers::callback::Timeout;
 use js_sys::{Array, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
-use web_sys::{Blob, BlobPropertyBag, Clipboard, HtmlElement, Url, window};
+use web_sys::{Blob, BlobPropertyBag, Clipboard, HtmlElement, Url, UrlSearchParams, window};
 
 /// What stands behind `#`, if anything.
 pub fn current() -> Option<String> {
@@ -13,19 +13,24 @@ pub fn current() -> Option<String> {
     (!fragment.is_empty()).then(|| fragment.to_string())
 }
 
+/// A parameter of the address's query.
+pub fn parameter(name: &str) -> Option<String> {
+    UrlSearchParams::new_with_str(&window()?.location().search().ok()?).ok()?.get(name)
+}
+
 /// `system/scenario`: one by its name. No shared run has a slash.
 pub fn named(fragment: &str) -> Option<(String, String)> {
     fragment.split_once('/').map(|(system, name)| (system.into(), name.into()))
 }
 
-/// Two runs have a page of their own, and their addresses this sign (`static/start.js` knows it as well).
+/// Two runs have a page of their own, and their addresses this sign.
 const BOTH: &str = "both";
 
 /// What stands behind that sign; none where the address is of one run.
 pub fn both() -> Option<String> {
     let fragment = current()?;
     let rest = fragment.strip_prefix(BOTH)?;
-    Some(rest.strip_prefix('=').unwrap_or(rest).to_owned())
+    rest.strip_prefix('=').or(rest.is_empty().then_some(rest)).map(str::to_owned)
 }
 
 pub fn put_both(runs: &str) {

@@ -3,11 +3,10 @@
 use js_sys::{Array, encode_uri_component};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::JsFuture;
-use web_sys::{File, Response, UrlSearchParams, window};
+use web_sys::{File, Response, window};
 
 pub fn name() -> Option<String> {
-    let search = window()?.location().search().ok()?;
-    UrlSearchParams::new_with_str(&search).ok()?.get("given")
+    super::fragment::parameter("given")
 }
 
 /// None where it is not there.

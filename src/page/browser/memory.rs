@@ -3,7 +3,7 @@
 
 use describe::Time;
 use web_sys::Storage;
-use wire::frame::Position;
+use worker_api::frame::Position;
 
 /// The opening was finished or skipped.
 const OPENED: &str = "netsplit.opening";

@@ -1,17 +1,10 @@
-//! What there is to run, as a file of the build in each language.
+//! The menu of systems and scenarios, in each language.
 
-use js_sys::Uint8Array;
-use wasm_bindgen::JsCast;
-use wasm_bindgen_futures::JsFuture;
-use web_sys::{Response, window};
-use wire::{SystemCard, decode};
+use worker_api::{SystemCard, decode};
 
-use super::site;
+use super::files;
 
-/// None where it cannot be had.
+/// `None` if it cannot be loaded.
 pub async fn fetch(language: &str) -> Option<Vec<SystemCard>> {
-    let asked = window()?.fetch_with_str(&site::built(&format!("menu/{language}.bin"))?);
-    let response: Response = JsFuture::from(asked).await.ok()?.dyn_into().ok()?;
-    let bytes = JsFuture::from(response.ok().then(|| response.array_buffer().ok())??).await.ok()?;
-    decode(&Uint8Array::new(&bytes).to_vec())
+    decode(&files::bytes(&format!("menu/{language}.bin")).await?)
 }

@@ -2,6 +2,7 @@
 //! that lie beside it.
 
 pub mod entries;
+pub mod files;
 pub mod fragment;
 pub mod given;
 pub mod memory;

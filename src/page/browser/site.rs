@@ -1,16 +1,26 @@
-//! What the build says of the site (`cargo xtask engines`): where its engines lie, which systems there are, and what a
-//! newcomer sees first. It stands in an element of index.html.
+//! Facts about the site, from the `#site` element of index.html: its systems, its first scenario and its workers.
 
-use wire::naming::{no_system, system_of};
-use wire::{Problem, Source, share};
+use worker_api::naming::{no_system, system_of};
+use worker_api::{Problem, Source, share};
 
 fn said(name: &str) -> Option<String> {
     gloo::utils::document().get_element_by_id("site")?.get_attribute(name)
 }
 
-/// The address of a file of this build: an older page asks for older ones, and never gets others.
-pub fn built(file: &str) -> Option<String> {
-    Some(format!("{}/{file}", said("data-built")?))
+/// The worker with all systems, which answers every request.
+pub const FULL_WORKER: &str = "worker";
+
+/// The folder of a published site's workers and generated files; `None` under trunk. Its name is a hash of its content,
+/// so an old page never loads newer workers.
+pub fn published() -> Option<String> {
+    said("data-published")
+}
+
+/// The address of the smallest worker that can do the work of `name`: a system, `recordings` or [`FULL_WORKER`].
+pub fn worker(name: &str) -> String {
+    let is_built = said("data-workers").is_some_and(|workers| workers.split(' ').any(|built| built == name));
+    let folder = published().unwrap_or_else(|| ".".to_owned());
+    format!("{folder}/start-worker.js?{}", if is_built { name } else { FULL_WORKER })
 }
 
 /// A scenario, playing.

@@ -3,13 +3,10 @@
 
 use std::cell::{Cell, RefCell};
 
-use wasm_bindgen::JsCast;
-use wasm_bindgen_futures::JsFuture;
-use web_sys::{Response, window};
-use wire::dictionary::Dictionary;
-use wire::spoken;
+use worker_api::dictionary::Dictionary;
+use worker_api::spoken;
 
-use super::site;
+use super::files;
 use crate::words::Words;
 
 pub struct Language {
@@ -58,17 +55,9 @@ impl Language {
 }
 
 async fn fetch(systems: &[String]) -> Option<Dictionary> {
-    let names = std::iter::once("common").chain(systems.iter().map(String::as_str));
-    // All are asked for before the first is waited for.
-    let ask = |name| Some(JsFuture::from(window()?.fetch_with_str(&site::built(&format!("chinese/{name}.txt"))?)));
-    let asked: Vec<_> = names.map(ask).collect::<Option<_>>()?;
     let mut tables = String::new();
-    for response in asked {
-        let response: Response = response.await.ok()?.dyn_into().ok()?;
-        if !response.ok() {
-            return None;
-        }
-        tables += &JsFuture::from(response.text().ok()?).await.ok()?.as_string()?;
+    for name in std::iter::once("common").chain(systems.iter().map(String::as_str)) {
+        tables += &files::text(&format!("chinese/{name}.txt")).await?;
         tables.push('\n');
     }
     Some(Dictionary::new(&tables))

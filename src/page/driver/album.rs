@@ -3,8 +3,8 @@
 use std::cell::RefCell;
 use std::collections::VecDeque;
 
-use wire::Request;
-use wire::frame::Position;
+use worker_api::Request;
+use worker_api::frame::Position;
 
 use super::{Driver, Report};
 use crate::incident::Plate;

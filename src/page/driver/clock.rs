@@ -3,8 +3,8 @@
 use std::cell::{Cell, RefCell};
 
 use describe::{Span, Time};
-use wire::frame::Position;
-use wire::{Pace, Request, View};
+use worker_api::frame::Position;
+use worker_api::{Pace, Request, View};
 
 use super::playback::{Metronome, Mode, Tempo};
 use super::{Driver, Report};

@@ -4,7 +4,7 @@
 use std::cell::{Cell, RefCell};
 
 use wasm_bindgen_futures::spawn_local;
-use wire::{Reply, Request, Source};
+use worker_api::{Reply, Request, Source};
 
 use super::{Driver, Report};
 use crate::browser::site;

@@ -2,9 +2,9 @@
 
 use std::cell::{Cell, RefCell};
 
-use wire::frame::Position;
-use wire::recorded::is_recorded;
-use wire::{Source, View, beside};
+use worker_api::frame::Position;
+use worker_api::recorded::is_recorded;
+use worker_api::{Source, View, beside};
 
 use super::{Driver, Report};
 use crate::browser::{entries, fragment, memory};
@@ -47,7 +47,7 @@ impl Driver {
             Source::Link { fragment } => Some(format!("#{fragment}")),
             Source::Resume { .. } => Some(fragment::bare()),
             Source::Script { text } | Source::Found { text, .. } => {
-                let other = wire::naming::system_of(text).is_some_and(|(system, _)| system != self.system());
+                let other = worker_api::naming::system_of(text).is_some_and(|(system, _)| system != self.system());
                 other.then(fragment::bare)
             }
         };

@@ -4,7 +4,7 @@ use std::cell::{Cell, RefCell};
 
 use describe::Time;
 use web_sys::{Element, HtmlElement};
-use wire::View;
+use worker_api::View;
 use yew::NodeRef;
 
 use crate::axis::Axis;

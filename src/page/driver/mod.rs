@@ -18,10 +18,10 @@ use std::cell::{Cell, Ref, RefCell};
 use std::rc::{Rc, Weak};
 
 use gloo::timers::callback::Timeout;
-use wire::frame::Position;
-use wire::hearing::Hearing;
-use wire::why::Prospect;
-use wire::{Outcomes, Problem, Request, View};
+use worker_api::frame::Position;
+use worker_api::hearing::Hearing;
+use worker_api::why::Prospect;
+use worker_api::{Outcomes, Problem, Request, View};
 
 use self::album::Album;
 use self::clock::Clock;

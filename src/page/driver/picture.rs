@@ -4,7 +4,7 @@ use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use web_sys::HtmlCanvasElement;
-use wire::frame::Position;
+use worker_api::frame::Position;
 
 use super::Driver;
 use super::clock::rests;

@@ -1,7 +1,7 @@
 //! How fast the virtual clock goes on the screen. Pure: the driver feeds it the milliseconds that passed.
 
 use describe::Time;
-use wire::Pace;
+use worker_api::Pace;
 
 /// The rates of the steady pace in virtual microseconds a second: ×1/10000 to ×100, three to a decade.
 const STEADY: [f64; 19] =

@@ -4,9 +4,9 @@ use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use describe::OperationId;
-use wire::Request;
-use wire::frame::Position;
-use wire::why::Outage;
+use worker_api::Request;
+use worker_api::frame::Position;
+use worker_api::why::Outage;
 
 use super::{Driver, Report};
 use crate::animation::performance_now;

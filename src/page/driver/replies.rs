@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use wire::{Reply, Request, Source, View, share, spoken};
+use worker_api::{Reply, Request, Source, View, share, spoken};
 
 use super::{Driver, Report, Said};
 use crate::animation::performance_now;
@@ -71,7 +71,8 @@ impl Driver {
             | Reply::Because(_)
             | Reply::Judging { .. }
             | Reply::Judged(_)
-            | Reply::Beside { .. } => {}
+            | Reply::Beside { .. }
+            | Reply::File { .. } => {}
             Reply::Refused(problem) => {
                 match request {
                     Request::Open { .. } => self.enter(None),

@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use wire::why::{Cause, Inquiry, Question, Undo};
-use wire::{Change, Request};
+use worker_api::why::{Cause, Inquiry, Question, Undo};
+use worker_api::{Change, Request};
 use yew::UseReducerDispatcher;
 
 use crate::driver::Driver;
@@ -41,11 +41,11 @@ pub fn ask(driver: &Rc<Driver>, dispatch: &UseReducerDispatcher<State>, state: &
         asked.is_over = !matches!(found, Found::So(_));
         match found {
             Found::So(mut answer) | Found::All(mut answer) => {
-                speaker.desk.language.translate(|say| wire::spoken::in_answer(&mut answer, say));
+                speaker.desk.language.translate(|say| worker_api::spoken::in_answer(&mut answer, say));
                 asked.answer = Some(answer);
             }
             Found::Nothing(mut problem) => {
-                speaker.desk.language.translate(|say| wire::spoken::in_problem(&mut problem, say));
+                speaker.desk.language.translate(|say| worker_api::spoken::in_problem(&mut problem, say));
                 asked.problem = Some(problem);
             }
         }

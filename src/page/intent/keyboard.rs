@@ -2,7 +2,7 @@
 
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent};
-use wire::Change;
+use worker_api::Change;
 
 use super::reshape::removal;
 use super::telling::Telling;

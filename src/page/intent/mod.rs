@@ -11,11 +11,11 @@ use std::rc::Rc;
 use describe::NodeId;
 use wasm_bindgen::JsCast;
 use web_sys::{File, HtmlElement, MouseEvent};
-use wire::frame::Position;
-use wire::hearing::Terms;
-use wire::hunting::{Find, Quarry};
-use wire::why::{Cause, Question};
-use wire::{Change, Request, Source, beside};
+use worker_api::frame::Position;
+use worker_api::hearing::Terms;
+use worker_api::hunting::{Find, Quarry};
+use worker_api::why::{Cause, Question};
+use worker_api::{Change, Request, Source, beside};
 use yew::{Callback, UseReducerDispatcher};
 
 use self::telling::Telling;

@@ -1,7 +1,7 @@
 //! A fault's bar taken by its middle or an end: what it becomes, and which changes of the schedule that means.
 
 use describe::Time;
-use wire::{Change, FaultBar};
+use worker_api::{Change, FaultBar};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Grip {

@@ -2,9 +2,8 @@
 
 use std::rc::Rc;
 
-use parts::sorting::sort;
-use wire::MarkKind;
-use wire::frame::Position;
+use worker_api::MarkKind;
+use worker_api::frame::Position;
 use yew::UseReducerDispatcher;
 
 use crate::browser::{fragment, memory, notes};
@@ -139,7 +138,7 @@ fn say(driver: &Driver, state: &State, lecture: &Lecture, place: Place) {
 pub fn photograph(driver: &Driver, seen: &Seen) {
     let said = seen.timeline.marks.iter().filter(|mark| mark.kind == MarkKind::Say).map(|mark| mark.at);
     let mut instants: Vec<Position> = said.chain([driver.position()]).collect();
-    sort(&mut instants);
+    instants.sort();
     instants.dedup();
     driver.photograph(instants);
 }

@@ -1,7 +1,7 @@
 //! What can be done with a selection, and which key and icon a verb has: by the command that it stands for.
 
-use parts::sorting::sorted_by_key;
-use wire::frame::{Flight, Frame, Health, LinkFrame, Verb};
+use itertools::Itertools;
+use worker_api::frame::{Flight, Frame, Health, LinkFrame, Verb};
 
 use crate::stage::hand::severance;
 use crate::state::group::Group;
@@ -149,7 +149,7 @@ pub fn split(verbs: &[Verb]) -> (Vec<Verb>, Vec<Verb>) {
     let (mut first, mut rest): (Vec<Verb>, Vec<Verb>) = verbs.iter().cloned().partition(|verb| verb.primary);
     if first.len() > 4 {
         // What cannot be done now gives way.
-        first = sorted_by_key(first, |verb| verb.refused.is_some());
+        first = first.into_iter().sorted_by_key(|verb| verb.refused.is_some()).collect_vec();
         rest.splice(0..0, first.split_off(4));
     }
     (first, rest)

@@ -1,7 +1,7 @@
 //! Two runs in an address, `#both=LEFT~RIGHT`: each by the name of its scenario, or packed with the instant at which it stands.
 
-use wire::frame::Position;
-use wire::{Source, beside, share};
+use worker_api::frame::Position;
+use worker_api::{Source, beside, share};
 
 use crate::browser::{entries, fragment, memory, site};
 

@@ -5,9 +5,9 @@ use std::rc::Rc;
 use gloo::events::EventListener;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::{File, KeyboardEvent};
-use wire::frame::Position;
-use wire::spoken::in_difference;
-use wire::{Source, beside};
+use worker_api::frame::Position;
+use worker_api::spoken::in_difference;
+use worker_api::{Source, beside};
 use yew::{Callback, ContextProvider, Html, component, html, use_effect_with, use_memo, use_mut_ref, use_state_eq};
 
 use super::address::{self, Shown};

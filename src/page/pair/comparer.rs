@@ -4,15 +4,14 @@ use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::Rc;
 
 use gloo::timers::callback::Interval;
-use wire::beside::{Difference, Finding, Question};
-use wire::encode;
+use worker_api::beside::{Difference, Finding, Question};
+use worker_api::encode;
 use yew::{UseStateSetter, hook, use_effect_with, use_state};
 
 use super::half::Half;
 use crate::animation::performance_now;
 use crate::driver::Driver;
 use crate::workers::beside::{self, Asked};
-use crate::workers::engine::BESIDE;
 
 const LOOK_MS: u32 = 400;
 /// Each answer plays both runs from their start. While they play on the screen, it rests so many times as long as that took.
@@ -59,7 +58,7 @@ impl Comparer {
             }
             found.set(if let Finding::Difference(difference) = finding { Some(*difference) } else { None });
         };
-        self.program.get_or_init(|| beside::ask(BESIDE, question, hear));
+        self.program.get_or_init(|| beside::ask(question, hear));
     }
 }
 

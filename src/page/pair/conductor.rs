@@ -4,8 +4,8 @@ use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use describe::Time;
-use wire::frame::Position;
-use wire::{Pace, Request, View};
+use worker_api::frame::Position;
+use worker_api::{Pace, Request, View};
 
 use super::counterparts::{Counterparts, is_calm};
 use crate::driver::Driver;

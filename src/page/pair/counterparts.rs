@@ -1,8 +1,8 @@
 //! Who is in another run what a node is in this one: whoever leads for whoever leads, and the others of a kind by their order.
 
 use describe::Kind;
-use parts::sorting::sorted_by_key;
-use wire::frame::{Frame, Health, Lane};
+use itertools::Itertools;
+use worker_api::frame::{Frame, Health, Lane};
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Counterparts {
@@ -24,7 +24,7 @@ impl Counterparts {
         let ordered = |frame: &Frame, kind: Kind| -> Vec<String> {
             let leader = frame.readout.leader;
             let nodes = frame.nodes.iter().filter(|node| node.kind == kind);
-            let nodes = sorted_by_key(nodes, |node| Some(node.id) != leader);
+            let nodes = nodes.sorted_by_key(|node| Some(node.id) != leader).collect_vec();
             nodes.into_iter().map(|node| node.name.clone()).collect()
         };
         let of_kind = |kind| ordered(frames[0], kind).into_iter().zip(ordered(frames[1], kind));

@@ -1,8 +1,8 @@
 //! Where two runs part and what each has come to: a row for each run, and a column for all that either has something to say of.
 
 use describe::Time;
-use wire::beside::{Account, Difference, End, Happened, Reads, SideAccount};
-use wire::frame::{Outcome, Position};
+use worker_api::beside::{Account, Difference, End, Happened, Reads, SideAccount};
+use worker_api::frame::{Outcome, Position};
 use yew::{Callback, Html, html};
 
 use super::words::Words as Own;

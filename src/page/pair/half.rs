@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use wire::RunCard;
+use worker_api::RunCard;
 use yew::{AttrValue, Callback, Html, UseReducerHandle, hook, html, use_memo, use_mut_ref, use_reducer};
 
 use super::address::packed;

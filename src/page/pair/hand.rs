@@ -3,8 +3,8 @@
 use std::rc::Rc;
 
 use wasm_bindgen_futures::spawn_local;
-use wire::Source;
-use wire::frame::Position;
+use worker_api::Source;
+use worker_api::frame::Position;
 
 use super::address;
 use super::conductor::Conductor;

@@ -1,4 +1,4 @@
-//! Two runs on one page, which is a program of its own: what the usual page loads does not grow.
+//! Two runs on one page, at addresses that begin with `#both`.
 //!
 //! Each run has its seat as on the usual page: state, driver and stage (`half`). `hand` is what a person does, `conductor` moves both
 //! clocks and passes on what is done to one, `counterparts` says to whom; `chrome` lies around the runs, `timeline` draws what was in
@@ -19,9 +19,4 @@ mod slide;
 mod timeline;
 mod words;
 
-pub fn start() {
-    crate::browser::theme::project(false);
-    let Some(place) = gloo::utils::document().get_element_by_id("page") else { return };
-    place.set_inner_html("");
-    yew::Renderer::<app::Pair>::with_root(place).render();
-}
+pub use app::Pair;

@@ -4,10 +4,10 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use wasm_bindgen_futures::spawn_local;
-use wire::beside::{Finding, Measured, Moments, Question};
-use wire::encode;
-use wire::frame::Position;
-use wire::spoken::in_measured;
+use worker_api::beside::{Finding, Measured, Moments, Question};
+use worker_api::encode;
+use worker_api::frame::Position;
+use worker_api::spoken::in_measured;
 use yew::{Callback, Html, MouseEvent, hook, html, use_effect_with, use_force_update, use_mut_ref};
 
 use super::address::packed;
@@ -19,7 +19,6 @@ use crate::desk::Desk;
 use crate::panels::icon;
 use crate::words::{Words, digits, fill};
 use crate::workers::beside::{self, Asked};
-use crate::workers::engine::BESIDE;
 
 #[derive(Clone)]
 struct Row {
@@ -57,7 +56,7 @@ pub fn use_partition(desk: &Rc<Desk>, words: &'static Words, wanted: bool) -> Rc
                 return;
             }
             let kept = table.clone();
-            let asked = beside::ask(BESIDE, &encode(&Question::Measure { store: 0 }), move |finding| {
+            let asked = beside::ask(&encode(&Question::Measure { store: 0 }), move |finding| {
                 let (table, desk, update) = (kept.clone(), desk.clone(), update.clone());
                 // Whoever speaks is not let go while it does.
                 spawn_local(async move {

@@ -3,8 +3,8 @@
 
 use std::fmt::Write as _;
 
-use wire::beside::Measured;
-use wire::hearing::Ruling;
+use worker_api::beside::Measured;
+use worker_api::hearing::Ruling;
 
 use super::words::Words as Own;
 use crate::words::digits;
@@ -101,7 +101,7 @@ pub fn slide(rows: &[Measured], own: &Own) -> String {
 
 #[cfg(test)]
 mod tests {
-    use wire::beside::Served;
+    use worker_api::beside::Served;
 
     use super::*;
     use crate::pair::words::words;

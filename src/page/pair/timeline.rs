@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use describe::Time;
 use web_sys::{Element, PointerEvent};
-use wire::frame::Position;
-use wire::{FaultBar, Stretch, TimelineView};
+use worker_api::frame::Position;
+use worker_api::{FaultBar, Stretch, TimelineView};
 use yew::{AttrValue, Callback, Html, Properties, component, html, use_mut_ref, use_node_ref};
 
 use crate::axis::{Axis, Scale};

@@ -1,7 +1,7 @@
 //! A log as cells: dashed is not durable, filled is agreed, a foot is applied; what is cut off is struck and falls away.
 
 use describe::{Cell, CellState, Lane, LedgerEntry};
-use wire::frame::{Frame, Position};
+use worker_api::frame::{Frame, Position};
 use yew::{Html, Properties, component, html, use_mut_ref};
 
 use crate::tint::tint;

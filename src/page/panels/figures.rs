@@ -1,6 +1,6 @@
 //! The protocol's own readout: what the experiment is about, large, and below it what else is counted.
 
-use wire::frame::{FigureFrame, FigureValue};
+use worker_api::frame::{FigureFrame, FigureValue};
 use yew::{Html, html};
 
 use crate::state::seen::Seen;

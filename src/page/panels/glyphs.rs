@@ -1,7 +1,7 @@
 //! The drawing grammar's signs for the chrome, as the canvas draws them.
 
 use describe::{Fill, Shape};
-use wire::frame::Outcome;
+use worker_api::frame::Outcome;
 use yew::{Html, html};
 
 /// A message's sign, in ink, since a legend is of no epoch.

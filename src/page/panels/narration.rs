@@ -1,8 +1,8 @@
 //! What happened, in sentences; the speaker speaks them to those who listen.
 
 use describe::Time;
-use wire::frame::Position;
-use wire::{SentenceKind, Stretch};
+use worker_api::frame::Position;
+use worker_api::{SentenceKind, Stretch};
 use yew::{Callback, Html, html};
 
 use super::icon;

@@ -2,7 +2,7 @@
 
 use describe::NodeId;
 use gloo::timers::callback::Timeout;
-use wire::frame::Health;
+use worker_api::frame::Health;
 use yew::{Html, Properties, component, html, use_effect_with, use_mut_ref, use_state_eq};
 
 use super::side::claims;

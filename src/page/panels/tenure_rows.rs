@@ -1,8 +1,8 @@
 //! Rows of ownership and progress: in the dock what is so, and in the side beside it what each node believes.
 
 use describe::{Certainty, Time, Viewpoint};
-use parts::sorting::{sort_by_key, sorted_by_key};
-use wire::{TenureBar, TimelineView};
+use itertools::Itertools;
+use worker_api::{TenureBar, TimelineView};
 use yew::{Html, classes, html};
 
 use crate::state::seen::Seen;
@@ -42,7 +42,7 @@ pub fn truths(timeline: &TimelineView, now: Time) -> Vec<Row<'_>> {
             _ => (1, now.since(ends)),
         }
     };
-    let nearest = sorted_by_key(rows.iter().map(apart).zip(0..), |(apart, _)| *apart);
+    let nearest = rows.iter().map(apart).zip(0..).sorted_by_key(|(apart, _)| *apart).collect_vec();
     let chosen: Vec<usize> = nearest.into_iter().take(ROWS).map(|(_, place)| place).collect();
     rows.into_iter().zip(0..).filter(|(_, place)| chosen.contains(place)).map(|(row, _)| row).collect()
 }
@@ -113,7 +113,7 @@ fn section(seen: &Seen, subject: &str, words: &'static Words) -> Html {
             rows.push(&bar.tenure.row);
         }
     }
-    sort_by_key(&mut rows, |row| (row.len(), *row));
+    rows.sort_by_key(|row| (row.len(), *row));
     let washes = overlaps(&bars, now);
     html! {
         <section class="ownership" aria-label={fill(words.who_holds, &[&subject])}>
@@ -133,7 +133,7 @@ fn overlaps(bars: &[&TenureBar], now: Time) -> Vec<(Time, Time)> {
         bars.iter().filter(|bar| bar.tenure.view == Viewpoint::Belief && bar.tenure.certainty != Certainty::Open);
     let edges = beliefs.flat_map(|bar| [(bar.from, 1), (bar.to.unwrap_or(now).min(now), -1)]);
     // Whoever stops at an instant does so before another begins.
-    let edges = sorted_by_key(edges, |(time, change)| time.0 * 2 + u64::from(*change > 0));
+    let edges = edges.sorted_by_key(|(time, change)| time.0 * 2 + u64::from(*change > 0)).collect_vec();
     let (mut many, mut began, mut found) = (0, None, Vec::new());
     for (time, change) in edges {
         many += change;

@@ -2,7 +2,7 @@
 
 use describe::Time;
 use web_sys::{HtmlInputElement, HtmlSelectElement, KeyboardEvent, PointerEvent};
-use wire::TimelineView;
+use worker_api::TimelineView;
 use yew::{Callback, Event, Html, InputEvent, Properties, TargetCast, component, html, use_mut_ref};
 
 use super::icon;

@@ -1,6 +1,6 @@
 //! What is wrong with what a person wrote or brought.
 
-use wire::Problem;
+use worker_api::Problem;
 use yew::{Html, html};
 
 use crate::words::{Words, fill};

@@ -1,6 +1,6 @@
 //! A verb as a button; one that cannot be done now says why.
 
-use wire::frame::Verb;
+use worker_api::frame::Verb;
 use yew::{Callback, Html, html};
 
 use super::icon;

@@ -2,6 +2,7 @@
 
 mod controls;
 mod qr;
+mod qr_code;
 mod side;
 mod timeline;
 mod veil;

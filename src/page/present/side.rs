@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use describe::Standing;
-use wire::frame::{NodeFrame, Outcome};
+use worker_api::frame::{NodeFrame, Outcome};
 use yew::{Callback, Html, html};
 
 use crate::driver::Driver;

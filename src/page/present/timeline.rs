@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use describe::{Certainty, Time};
 use web_sys::PointerEvent;
-use wire::frame::Position;
-use wire::{FaultBar, TenureBar, TimelineView};
+use worker_api::frame::Position;
+use worker_api::{FaultBar, TenureBar, TimelineView};
 use yew::{Callback, Html, Properties, classes, component, html, use_node_ref};
 
 use crate::axis::{Axis, Scale};

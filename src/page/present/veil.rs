@@ -3,9 +3,9 @@
 use std::rc::Rc;
 
 use describe::Time;
-use wire::frame::{Outcome, Position};
-use wire::hearing::Hearing;
-use wire::{Stretch, View};
+use worker_api::frame::{Outcome, Position};
+use worker_api::hearing::Hearing;
+use worker_api::{Stretch, View};
 
 use crate::state::seen::Seen;
 
@@ -63,8 +63,8 @@ fn so_far(story: &[Stretch], now: Time) -> Vec<Stretch> {
 #[cfg(test)]
 mod tests {
     use describe::NodeId;
-    use wire::frame::{Frame, Violation};
-    use wire::{LeaderBar, Mark, MarkKind, Pace, RunCard, TimelineView};
+    use worker_api::frame::{Frame, Violation};
+    use worker_api::{LeaderBar, Mark, MarkKind, Pace, RunCard, TimelineView};
 
     use super::*;
 

@@ -8,8 +8,8 @@ use gloo::events::EventListener;
 use js_sys::{Array, Uint8Array};
 use wasm_bindgen_futures::spawn_local;
 use web_sys::File;
-use wire::hearing::Recording;
-use wire::recorded::{self, Named};
+use worker_api::hearing::Recording;
+use worker_api::recorded::{self, Named};
 use yew::{Callback, UseReducerDispatcher, hook, use_effect_with};
 
 use crate::browser::fragment;

@@ -2,8 +2,7 @@
 
 use std::fmt::Write as _;
 
-use parts::sorting::sort;
-use wire::hearing::Hearing;
+use worker_api::hearing::Hearing;
 
 use crate::panels::history::{Found, finding_says, held_to, in_recording, label};
 use crate::words::{Words, fill};
@@ -39,7 +38,7 @@ fn around(words: &'static Words, hearing: &Hearing, operation: u32, named: &[u32
     let here = operation as usize;
     let near = here.saturating_sub(BEFORE)..(here + BEHIND + 1).min(hearing.operations.len());
     let mut all: Vec<usize> = near.chain(named.iter().map(|one| *one as usize)).collect();
-    sort(&mut all);
+    all.sort();
     all.dedup();
     let (mut text, mut next) = (String::new(), None);
     for place in all {

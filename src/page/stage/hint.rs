@@ -1,6 +1,6 @@
 //! A hint over the stage, with a line to what it speaks of; and a scenario's own words in the same place.
 
-use wire::{Sentence, SentenceKind};
+use worker_api::{Sentence, SentenceKind};
 use yew::{Callback, Html, html};
 
 use crate::intent::Intent;

@@ -2,7 +2,7 @@
 
 use describe::{Admission, Certainty, Flow, Kind, Petal, Shape, Standing, Stream, Vote};
 use litemap::LiteMap;
-use wire::frame::{Frame, Health, NodeFrame, Outcome};
+use worker_api::frame::{Frame, Health, NodeFrame, Outcome};
 use yew::{Html, Properties, component, html, use_mut_ref};
 
 use crate::animation::performance_now;

@@ -22,7 +22,7 @@ pub mod svg;
 use std::rc::Rc;
 
 use web_sys::HtmlCanvasElement;
-use wire::frame::Frame;
+use worker_api::frame::Frame;
 use yew::{
     AttrValue, Callback, Html, Properties, component, html, use_context, use_effect_with, use_memo, use_node_ref,
     use_state_eq,

@@ -3,9 +3,9 @@
 use std::rc::Rc;
 
 use describe::{Kind, NodeId, Shape, Territory};
-use parts::sorting::sorted_by_key;
+use itertools::Itertools;
 use web_sys::HtmlCanvasElement;
-use wire::frame::{Flight, Frame, Health, LinkFrame, NodeFrame};
+use worker_api::frame::{Flight, Frame, Health, LinkFrame, NodeFrame};
 
 use super::brush::{Align, Brush};
 use super::canvas::{self, Canvas};
@@ -282,7 +282,7 @@ impl Picture<'_> {
             .iter()
             .filter(|flight| flight.tag.shape != Shape::Routine)
             .map(|flight| pair_number(flight.from, flight.to));
-        let busy = sorted_by_key(busy, |pair| *pair);
+        let busy = busy.sorted().collect_vec();
         let hovered = look.hover.and_then(|hit| match hit {
             Hit::Link(a, b) => Some((a, b)),
             Hit::Node(_) => None,

@@ -6,7 +6,7 @@ use std::f64::consts::{PI, TAU};
 use std::fmt::Write as _;
 
 use describe::NodeId;
-use wire::frame::Frame;
+use worker_api::frame::Frame;
 
 use super::paint::{Look, Painter};
 use super::palette::Palette;

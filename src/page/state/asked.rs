@@ -1,8 +1,8 @@
 //! What a person wants to know the cause of, and what is known of it.
 
-use wire::Problem;
-use wire::frame::Position;
-use wire::why::{Answer, Question};
+use worker_api::Problem;
+use worker_api::frame::Position;
+use worker_api::why::{Answer, Question};
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Asked {

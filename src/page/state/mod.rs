@@ -11,9 +11,9 @@ pub mod selection;
 use std::rc::Rc;
 
 use describe::Time;
-use wire::hearing::Hearing;
-use wire::why::Prospect;
-use wire::{Comparison, Outcomes, Problem, ScenarioCard, SystemCard};
+use worker_api::hearing::Hearing;
+use worker_api::why::Prospect;
+use worker_api::{Comparison, Outcomes, Problem, ScenarioCard, SystemCard};
 use yew::Reducible;
 
 use crate::axis::Scale;

@@ -2,7 +2,7 @@
 //! dismisses it.
 
 use describe::{NodeId, Standing};
-use wire::frame::{Frame, Health, LinkFrame};
+use worker_api::frame::{Frame, Health, LinkFrame};
 
 use crate::intent::Intent;
 use crate::stage::place::reach::Hit;
@@ -130,7 +130,7 @@ impl Opening {
 #[cfg(test)]
 mod tests {
     use describe::Territory;
-    use wire::frame::Side;
+    use worker_api::frame::Side;
 
     use super::*;
     use crate::state::Panel;

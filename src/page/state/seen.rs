@@ -3,7 +3,7 @@
 use std::ops::Deref;
 use std::rc::Rc;
 
-use wire::View;
+use worker_api::View;
 
 #[derive(Clone, Debug)]
 pub struct Seen(pub Rc<View>);

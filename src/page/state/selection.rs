@@ -1,7 +1,7 @@
 //! What the person has picked out, and its name in a link.
 
 use describe::{NodeId, OperationId};
-use wire::frame::Frame;
+use worker_api::frame::Frame;
 
 use super::group::Group;
 

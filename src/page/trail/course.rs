@@ -2,8 +2,8 @@
 //! was written for it. Pure.
 
 use describe::{NodeId, OperationId, Time};
-use wire::frame::{Flight, Frame, OperationFrame, Outcome, Position};
-use wire::{Code, Pace, TraceLine};
+use worker_api::frame::{Flight, Frame, OperationFrame, Outcome, Position};
+use worker_api::{Code, Pace, TraceLine};
 
 use super::{Cone, Trail, receiver};
 
@@ -156,7 +156,7 @@ impl Course {
 #[cfg(test)]
 mod tests {
     use describe::{Epoch, Fill, Shape, Tag};
-    use wire::{Stretch, TimelineView, TracePart};
+    use worker_api::{Stretch, TimelineView, TracePart};
 
     use super::*;
 

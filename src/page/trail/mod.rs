@@ -10,8 +10,8 @@ use std::ops::Range;
 
 use describe::{NodeId, Time};
 use rustc_hash::FxHashMap;
-use wire::frame::{Outcome, Position};
-use wire::{Code, TimelineView, TraceLine, TracePart};
+use worker_api::frame::{Outcome, Position};
+use worker_api::{Code, TimelineView, TraceLine, TracePart};
 
 /// A page keeps no more; of a longer run the oldest entries go.
 const MOST: usize = 120_000;
@@ -331,7 +331,7 @@ pub struct Counts {
 #[cfg(test)]
 mod tests {
     use describe::NodeId;
-    use wire::Stretch;
+    use worker_api::Stretch;
 
     use super::*;
 

@@ -1,6 +1,6 @@
 //! Which entries of the trace one wants to see.
 
-use wire::{Code, TraceLine};
+use worker_api::{Code, TraceLine};
 
 use super::Trail;
 use crate::words::Words;
@@ -86,8 +86,8 @@ fn says(trail: &Trail, entry: &TraceLine, names: &[String], words: &Words, text:
 #[cfg(test)]
 mod tests {
     use describe::{NodeId, Time};
-    use wire::frame::Position;
-    use wire::{TimelineView, TracePart};
+    use worker_api::frame::Position;
+    use worker_api::{TimelineView, TracePart};
 
     use super::*;
     use crate::words::EN;

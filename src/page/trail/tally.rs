@@ -1,8 +1,8 @@
 //! A run in numbers: what happened in each of many short stretches of the axis.
 
 use describe::Time;
-use wire::Code;
-use wire::frame::Outcome;
+use worker_api::Code;
+use worker_api::frame::Outcome;
 
 use super::Trail;
 use crate::axis::Axis;
@@ -48,8 +48,8 @@ pub fn seconds(axis: &Axis, index: usize, count: usize) -> f64 {
 #[cfg(test)]
 mod tests {
     use describe::NodeId;
-    use wire::frame::Position;
-    use wire::{TimelineView, TraceLine, TracePart};
+    use worker_api::frame::Position;
+    use worker_api::{TimelineView, TraceLine, TracePart};
 
     use super::*;
     use crate::axis::Scale;

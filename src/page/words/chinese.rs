@@ -1,4 +1,4 @@
-use wire::Code;
+use worker_api::Code;
 
 use super::Words;
 

@@ -6,7 +6,7 @@ mod english;
 pub mod state_text;
 pub mod terms;
 
-use wire::Code;
+use worker_api::Code;
 
 pub use chinese::ZH;
 pub use english::EN;

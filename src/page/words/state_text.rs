@@ -1,7 +1,7 @@
 //! A node's state as text, to be pasted into a question or a report.
 
 use describe::{CellState, Vote};
-use wire::frame::{Frame, NodeFrame};
+use worker_api::frame::{Frame, NodeFrame};
 
 use super::Words;
 use super::digits;

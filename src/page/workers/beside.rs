@@ -1,57 +1,68 @@
-//! Questions to a program that is started for them, and that alone knows what is in them.
+//! Requests to a full worker that is started only for them.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use serde::de::DeserializeOwned;
-use wire::{Numbered, Reply, Request, decode};
+use worker_api::beside::Finding;
+use worker_api::{Numbered, Reply, Request, decode};
 
 use super::thread::Thread;
+use crate::browser::site::FULL_WORKER;
 
-/// Who is asked, as long as this is kept.
-pub struct Asked(Rc<Desk>);
+/// A running worker; dropping this terminates it.
+pub struct Asked(Rc<Mailbox>);
 
 #[derive(Default)]
-struct Desk {
+struct Mailbox {
     thread: RefCell<Option<Thread>>,
-    /// What is sent before it listens is lost.
+    /// Requests sent before the worker listens would be lost.
     listens: Cell<bool>,
-    newest: RefCell<Vec<u8>>,
+    pending: Cell<Option<Request>>,
 }
 
-impl Desk {
-    fn put(&self) {
-        if let (Some(thread), true) = (&*self.thread.borrow(), self.listens.get()) {
-            let question = self.newest.borrow().clone();
-            thread.send(&Numbered { number: 0, body: Request::Beside { question } });
+impl Mailbox {
+    fn flush(&self) {
+        if let (Some(thread), true) = (&*self.thread.borrow(), self.listens.get())
+            && let Some(body) = self.pending.take()
+        {
+            thread.send(&Numbered { number: 0, body });
         }
     }
 }
 
 impl Asked {
-    /// The next question; where the program has not begun to listen, the last is forgotten.
+    /// Sends another comparison question. While the worker is starting, it replaces the previous one.
     pub fn ask(&self, question: &[u8]) {
-        *self.0.newest.borrow_mut() = question.to_vec();
-        self.0.put();
+        self.0.pending.set(Some(Request::Beside { question: question.to_vec() }));
+        self.0.flush();
     }
 }
 
-pub fn ask<T: DeserializeOwned>(program: &str, question: &[u8], tell: impl Fn(T) + 'static) -> Asked {
-    let desk = Rc::new(Desk::default());
-    *desk.newest.borrow_mut() = question.to_vec();
-    let asked = Rc::downgrade(&desk);
-    let started = Thread::start(program, move |bytes| {
-        if bytes.is_empty() {
-            if let Some(desk) = asked.upgrade() {
-                desk.listens.set(true);
-                desk.put();
-            }
-        } else if let Some(Numbered { body: Reply::Beside { finding }, .. }) = decode::<Numbered<Reply>>(&bytes)
+/// Starts a worker for a comparison question; `on_finding` gets the answer to it and to each later one.
+pub fn ask(question: &[u8], on_finding: impl Fn(Finding) + 'static) -> Asked {
+    request(Request::Beside { question: question.to_vec() }, move |reply| {
+        if let Reply::Beside { finding } = reply
             && let Some(finding) = decode(&finding)
         {
-            tell(finding);
+            on_finding(finding);
+        }
+    })
+}
+
+/// Starts a worker and sends it `request`.
+pub fn request(request: Request, on_reply: impl Fn(Reply) + 'static) -> Asked {
+    let mailbox = Rc::new(Mailbox { pending: Cell::new(Some(request)), ..Mailbox::default() });
+    let weak = Rc::downgrade(&mailbox);
+    let started = Thread::start(FULL_WORKER, move |bytes| {
+        if bytes.is_empty() {
+            if let Some(mailbox) = weak.upgrade() {
+                mailbox.listens.set(true);
+                mailbox.flush();
+            }
+        } else if let Some(Numbered { body, .. }) = decode(&bytes) {
+            on_reply(body);
         }
     });
-    *desk.thread.borrow_mut() = started;
-    Asked(desk)
+    *mailbox.thread.borrow_mut() = started;
+    Asked(mailbox)
 }

@@ -1,13 +1,10 @@
 //! An engine as the page sees it: a system's own program, away from the page's thread. Requests go in, replies come out, and
 //! it may die. It is ended by being let go, whatever it does.
 
-use wire::{Numbered, Reply, Request, decode};
+use worker_api::{Numbered, Reply, Request, decode};
 
 use super::queue::Queue;
 use super::thread::Thread;
-
-/// The program that does for any system what takes long: it is loaded once somebody asks for that.
-pub const BESIDE: &str = "lab";
 
 /// Silence, in milliseconds of waking time, after which it is given up.
 const PATIENCE: f64 = 20_000.0;

@@ -6,14 +6,15 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::rc::{Rc, Weak};
 
-use wire::hunting::{Find, Quarry};
-use wire::seeds::Seeds;
-use wire::spoken::{Say, fault, in_find, in_problem};
-use wire::tally::Tally;
-use wire::{Problem, Reply, Request};
+use worker_api::hunting::{Find, Quarry};
+use worker_api::seeds::Seeds;
+use worker_api::spoken::{Say, fault, in_find, in_problem};
+use worker_api::tally::Tally;
+use worker_api::{Problem, Reply, Request};
 
-use super::engine::{BESIDE, Engine};
+use super::engine::Engine;
 use crate::animation::performance_now;
+use crate::browser::site::FULL_WORKER;
 
 /// Seeds after which a hunt ends by itself.
 const SEEDS: u64 = 100_000;
@@ -115,7 +116,7 @@ impl Hunting {
     pub fn start(&self, quarry: Quarry, from: u64) {
         let posts = (0..workers()).filter_map(|place| {
             let me = self.me.clone();
-            let engine = Engine::start(BESIDE, move |bytes| {
+            let engine = Engine::start(FULL_WORKER, move |bytes| {
                 if let Some(hunting) = me.upgrade() {
                     hunting.hear(place, &bytes);
                 }

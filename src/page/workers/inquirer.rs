@@ -3,10 +3,11 @@
 use std::cell::RefCell;
 use std::rc::{Rc, Weak};
 
-use wire::why::{Answer, Inquiry};
-use wire::{Problem, Reply, Request};
+use worker_api::why::{Answer, Inquiry};
+use worker_api::{Problem, Reply, Request};
 
-use super::engine::{BESIDE, Engine};
+use super::engine::Engine;
+use crate::browser::site::FULL_WORKER;
 
 /// How far an inquiry has come.
 #[derive(Clone, Debug, PartialEq)]
@@ -40,7 +41,7 @@ impl Inquirer {
         let idle = self.work.take().filter(|work| work.engine.is_free());
         let engine = idle.map(|work| work.engine).or_else(|| {
             let me = self.me.clone();
-            Engine::start(BESIDE, move |bytes| me.upgrade().into_iter().for_each(|inquirer| inquirer.take(&bytes)))
+            Engine::start(FULL_WORKER, move |bytes| me.upgrade().into_iter().for_each(|inquirer| inquirer.take(&bytes)))
         });
         let Some(mut engine) = engine else {
             return hear(Found::Nothing(Problem::new("the engine did not start", "reload the page")));

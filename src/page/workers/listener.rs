@@ -1,7 +1,7 @@
 //! When what clients saw is asked for again: while somebody looks at it and there is more, but not so often that the
 //! asking is most of the work.
 
-use wire::TimelineView;
+use worker_api::TimelineView;
 
 /// After an answer that took so many milliseconds it is left alone for so many times as long, and for a while at least.
 const REST: f64 = 8.0;

@@ -3,7 +3,7 @@
 
 use std::collections::VecDeque;
 
-use wire::Request;
+use worker_api::Request;
 
 #[derive(Debug, Default)]
 pub struct Queue {
@@ -55,7 +55,7 @@ fn moves_the_clock(request: &Request) -> bool {
 #[cfg(test)]
 mod tests {
     use describe::Time;
-    use wire::frame::Position;
+    use worker_api::frame::Position;
 
     use super::*;
 

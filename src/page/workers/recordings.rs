@@ -7,11 +7,11 @@ use std::string::FromUtf8Error;
 
 use configurations::configured;
 use js_sys::Uint8Array;
-use parts::wide_text;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::File;
-use wire::hearing::{Hearing, Judged, Recording, Terms};
-use wire::{Problem, Reply, Request, spoken};
+use worker_api::decode_utf16;
+use worker_api::hearing::{Hearing, Judged, Recording, Terms};
+use worker_api::{Problem, Reply, Request, spoken};
 
 use super::engine::Engine;
 use crate::state::DrawerView;
@@ -104,7 +104,7 @@ pub async fn script_in(file: &File) -> Option<String> {
 
 /// The script, if it is one or configures a cluster; else the bytes again.
 fn script(bytes: Vec<u8>) -> Result<String, Vec<u8>> {
-    let text = match wide_text(&bytes) {
+    let text = match decode_utf16(&bytes) {
         Some(text) => text,
         None => String::from_utf8(bytes).map_err(FromUtf8Error::into_bytes)?,
     };

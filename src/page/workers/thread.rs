@@ -7,7 +7,7 @@ use js_sys::{Array, Uint8Array};
 use serde::Serialize;
 use wasm_bindgen::{JsCast, closure::Closure};
 use web_sys::{Event, MessageEvent, Url, Worker};
-use wire::encode;
+use worker_api::encode;
 
 use crate::browser::site;
 
@@ -23,7 +23,7 @@ impl Thread {
     /// is sent before is lost.
     pub fn start(system: &str, hear: impl Fn(Vec<u8>) + 'static) -> Option<Thread> {
         let base = web_sys::window()?.document()?.base_uri().ok()??;
-        let address = Url::new_with_base(&site::built(&format!("start.js?{system}"))?, &base).ok()?.href();
+        let address = Url::new_with_base(&site::worker(system), &base).ok()?.href();
         let worker = Worker::new(&address).ok()?;
         let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
             hear(event.data().unchecked_into::<Uint8Array>().to_vec());

@@ -4,7 +4,6 @@
 
 use std::collections::VecDeque;
 
-use parts::sorting::sort;
 use sim::{Event, Loss, NodeId, Span, Time};
 
 use super::delivery::Delivery;
@@ -287,6 +286,6 @@ impl Broker {
                 self.returned.push(number);
             }
         }
-        sort(&mut self.returned);
+        self.returned.sort();
     }
 }

@@ -5,12 +5,12 @@ pub mod ownership;
 pub mod parties;
 pub mod tags;
 
+use checker_types::ModelKind;
+use checker_types::Value;
 use describe::{
     Deadline, Describe, Epoch, Figure, Guarantee, LegendLine, Need, NodeView, OwnVerb, Premises, Property, Said, Tag,
     Tenure, Trap, WaitsFor, deadlines, scenario,
 };
-use judges::models::FENCED_LOCK;
-use judges::value::Value;
 use sim::{NodeId, World};
 
 use super::node::Node;
@@ -18,7 +18,7 @@ use super::{Answer, LockQueue, Message, Operation};
 
 /// A lease may end without its holder's knowledge, so what clients may rely on is the order of tokens.
 pub fn guarantee() -> Guarantee {
-    Guarantee { model: &FENCED_LOCK, property: Property::Linearizable, premises: Premises::default() }
+    Guarantee { model: ModelKind::FencedLock, property: Property::Linearizable, premises: Premises::default() }
 }
 
 pub fn said(operation: &Operation, answer: Option<&Answer>) -> Option<Said> {

@@ -2,12 +2,12 @@
 
 mod ownership;
 
+use checker_types::ModelKind;
+use checker_types::Value;
 use describe::{
     Deadline, Describe, Epoch, Figure, Fill, Guarantee, LegendLine, Limit, NodeView, OwnVerb, Party, Premises, Program,
     Property, Row, Said, Shape, Tag, Tenure, WaitsFor, deadlines, scenario,
 };
-use judges::models::MUTEX;
-use judges::value::Value;
 use sim::{NodeId, Settings, Time, World};
 
 use super::invariants::hopeless;
@@ -155,7 +155,7 @@ impl Describe for Mutex {
     fn guarantee(world: &World<Self>) -> Option<Guarantee> {
         let config = world.config();
         let premises = Premises { is_reentrant: config.rules.is_reentrant, ..Premises::default() };
-        let guarantee = Guarantee { model: &MUTEX, property: Property::Linearizable, premises };
+        let guarantee = Guarantee { model: ModelKind::Mutex, property: Property::Linearizable, premises };
         (config.machines == 1 || !config.shares_locks).then_some(guarantee)
     }
 

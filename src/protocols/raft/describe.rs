@@ -4,12 +4,12 @@ pub mod nodes;
 pub mod sides;
 pub mod tags;
 
+use checker_types::ModelKind;
+use describe::key_value_operation;
 use describe::{
     Deadline, Describe, Epoch, Guarantee, Ledger, LegendLine, Need, NodeView, OwnVerb, Premises, Property, Reign, Said,
     Tag, Territory, WaitsFor, deadlines, scenario,
 };
-use judges::models::KEY_VALUE;
-use judges::models::key_value::recorded;
 use sim::{NodeId, Settings, World};
 
 use super::machine::KeyValue;
@@ -132,7 +132,7 @@ impl Describe for Raft {
     }
 
     fn guarantee(_world: &World<Self>) -> Option<Guarantee> {
-        Some(Guarantee { model: &KEY_VALUE, property: Property::Linearizable, premises: Premises::default() })
+        Some(Guarantee { model: ModelKind::KeyValue, property: Property::Linearizable, premises: Premises::default() })
     }
 
     /// A leader that trusts its clock may be wrong: that is for people to see, and no find.
@@ -143,7 +143,7 @@ impl Describe for Raft {
     /// Local reads may be old, and are not held to be new.
     fn said(call: &Call, answer: Option<&<KeyValue as super::Machine>::Answer>) -> Option<Said> {
         let Call::Do(op) = call else { return None };
-        let (function, value) = recorded(op, answer);
+        let (function, value) = key_value_operation(op, answer);
         Some(Said { function, value })
     }
 

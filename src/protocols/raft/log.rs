@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use parts::ChunkedLog;
+use collections::ChunkedLog;
 use sim::NodeId;
 use sim::fingerprint::hash_of;
 

@@ -3,7 +3,6 @@
 
 use std::fmt;
 
-use parts::sorting::sort;
 use sim::NodeId;
 
 /// Servers that a configuration has at most.
@@ -115,7 +114,7 @@ impl Members {
         if steps.is_empty() {
             next.outgoing.clear();
             next.learners.append(&mut next.demoted);
-            sort(&mut next.learners);
+            next.learners.sort();
             return next;
         }
         if steps.len() > 1 {
@@ -133,15 +132,15 @@ impl Members {
                 Step::Leave(_) => {}
             }
         }
-        sort(&mut next.voters);
-        sort(&mut next.learners);
+        next.voters.sort();
+        next.learners.sort();
         next
     }
 }
 
 fn united(one: &[NodeId], other: &[NodeId]) -> Vec<NodeId> {
     let mut all: Vec<NodeId> = one.iter().chain(other.iter().filter(|id| !one.contains(id))).copied().collect();
-    sort(&mut all);
+    all.sort();
     all
 }
 

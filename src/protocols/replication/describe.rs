@@ -5,12 +5,12 @@ mod nodes;
 mod standing;
 mod tags;
 
+use checker_types::ModelKind;
+use describe::key_value_operation;
 use describe::{
     Deadline, Describe, Epoch, Guarantee, Ledger, LedgerEntry, LegendLine, Need, NodeView, OwnVerb, Premises, Property,
     Reign, Said, Store, Tag, Territory, WaitsFor, deadlines, scenario,
 };
-use judges::models::KEY_VALUE;
-use judges::models::key_value::recorded;
 use machines::key_value::{Answer, Op};
 use sim::{NodeId, World};
 
@@ -153,7 +153,11 @@ impl Describe for Replication {
             Reads::Anywhere if config.sessions => Property::SequentiallyConsistent,
             Reads::Anywhere => return None,
         };
-        (!may_have_lost(world)).then_some(Guarantee { model: &KEY_VALUE, property, premises: Premises::default() })
+        (!may_have_lost(world)).then_some(Guarantee {
+            model: ModelKind::KeyValue,
+            property,
+            premises: Premises::default(),
+        })
     }
 
     fn over(world: &World<Self>) -> Option<&'static str> {
@@ -161,7 +165,7 @@ impl Describe for Replication {
     }
 
     fn said(op: &Op, answer: Option<&Answer>) -> Option<Said> {
-        let (function, value) = recorded(op, answer);
+        let (function, value) = key_value_operation(op, answer);
         Some(Said { function, value })
     }
 

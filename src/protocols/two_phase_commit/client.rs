@@ -4,7 +4,6 @@
 use std::collections::{BTreeSet, VecDeque};
 
 use machines::bank::{Account, Order};
-use parts::sorting::sort;
 use sim::{Completion, Event, NodeId, OperationId};
 
 use super::config::Config;
@@ -129,7 +128,7 @@ impl Client {
         if readings.is_empty() {
             ctx.note("{0} has done its work in {1}, which stays open", [me, tx]);
         } else {
-            sort(&mut readings);
+            readings.sort();
             ctx.note("{0} reads {2} in {1}, which stays open", [me, tx, Answer::of(&readings).to_string().into()]);
         }
     }
@@ -181,7 +180,7 @@ impl Client {
         let completion = match outcome {
             Ok(readings) if readings.is_empty() => Completion::Done(Answer::Committed),
             Ok(mut readings) => {
-                sort(&mut readings);
+                readings.sort();
                 Completion::Done(Answer::of(&readings))
             }
             Err(why) => Completion::Refused(why),

@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
+use crate::strict_locks::StrictLocks;
 use litemap::LiteMap;
 use machines::bank::{Account, Bank};
-use parts::StrictLocks;
 use sim::{Context, Event, NodeId, Span};
 
 use super::client::Client;

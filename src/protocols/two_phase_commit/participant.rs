@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
+use crate::strict_locks::Mode;
 use machines::bank::{Account, Change, Step};
-use parts::strict_locks::Mode;
 use sim::{NodeId, Time};
 
 use super::Timer;

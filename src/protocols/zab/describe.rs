@@ -7,12 +7,12 @@ mod nodes;
 pub mod standing;
 pub mod tags;
 
+use checker_types::ModelKind;
+use describe::key_value_operation;
 use describe::{
     Deadline, Describe, Epoch, Guarantee, Ledger, LegendLine, Need, NodeView, OwnVerb, Premises, Property, Reign, Said,
     Tag, Territory, WaitsFor, deadlines, scenario,
 };
-use judges::models::KEY_VALUE;
-use judges::models::key_value::recorded;
 use sim::{NodeId, Settings, World};
 
 use super::invariants::{established, server, servers};
@@ -143,12 +143,16 @@ impl Describe for Zab {
     /// Reads are answered by the client's own server and may be old; together with the writes they stand in one order, and
     /// for each client in its own.
     fn guarantee(_world: &World<Self>) -> Option<Guarantee> {
-        Some(Guarantee { model: &KEY_VALUE, property: Property::SequentiallyConsistent, premises: Premises::default() })
+        Some(Guarantee {
+            model: ModelKind::KeyValue,
+            property: Property::SequentiallyConsistent,
+            premises: Premises::default(),
+        })
     }
 
     fn said(call: &Call, answer: Option<&Self::Answer>) -> Option<Said> {
         let Call::Do(op) = call else { return None };
-        let (function, value) = recorded(op, answer);
+        let (function, value) = key_value_operation(op, answer);
         Some(Said { function, value })
     }
 

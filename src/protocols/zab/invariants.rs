@@ -1,6 +1,5 @@
 //! The claims: those of Zab's formal specification, each quantified over all, and what servers and clients may rely on.
 
-use parts::sorting::sort;
 use sim::{Claim, Expectation, NodeId, Verdict, World};
 
 use super::Zab;
@@ -122,7 +121,7 @@ fn leadership(world: &World<Zab>) -> Verdict {
             _ => None,
         })
         .collect();
-    sort(&mut leaders);
+    leaders.sort();
     match leaders.windows(2).find(|pair| pair[0].0 == pair[1].0) {
         Some(pair) => violated(format!("two servers lead in epoch {}", pair[0].0), vec![pair[0].1, pair[1].1]),
         None if leaders.is_empty() => Verdict::Vacuous,

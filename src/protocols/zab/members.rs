@@ -169,7 +169,7 @@ impl Electorate {
         let mut voters: Vec<NodeId> = self.current.voters.keys().copied().collect();
         if let Some(pending) = self.pending() {
             voters.extend(pending.voters.keys().filter(|id| !self.current.is_voter(**id)));
-            parts::sorting::sort(&mut voters);
+            voters.sort();
         }
         voters
     }

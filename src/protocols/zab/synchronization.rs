@@ -4,7 +4,7 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use parts::ChunkedLog;
+use collections::ChunkedLog;
 use sim::NodeId;
 
 use super::Timer;

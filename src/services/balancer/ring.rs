@@ -1,6 +1,5 @@
 //! Consistent hashing: each instance has many points on a ring, and a call goes to the next one behind its key that has room.
 
-use parts::sorting::sort_by_key;
 use sim::random::{fold, mix};
 
 use super::Seat;
@@ -21,7 +20,7 @@ impl Ring {
             (0..POINTS).map(move |point| (fold(&[name, point]), place))
         };
         let mut points: Vec<(u64, u32)> = seats.iter().zip(0..).flat_map(of_one).collect();
-        sort_by_key(&mut points, |point| *point);
+        points.sort_by_key(|point| *point);
         Ring { points }
     }
 

@@ -1,7 +1,7 @@
 //! What can be chosen before a run, and the milestones that scripts wait for.
 
+use collections::joined;
 use machines::key_value::Word;
-use parts::joined;
 use raft::Raft;
 use sim::{Flaw, Milestone, NodeId, OptionSpec, Protocol, Range, Settings, Span};
 use swim::Swim;

@@ -5,11 +5,11 @@ mod catalog;
 mod locks;
 mod nodes;
 
+use collections::joined;
 use describe::{
     Course, Deadline, Describe, Epoch, Fill, Ledger, LegendLine, Limit, Need, NodeView, Opinions, OwnVerb, Row, Said,
     Shape, Store, Table, Tag, Territory, Trap, WaitsFor, deadlines, scenario,
 };
-use parts::joined;
 use raft::describe::{has_room, sides, tags as raft_tags, term};
 use raft::replicated::{copies, leader};
 use sim::{NodeId, Settings, World};

@@ -4,11 +4,11 @@ mod beside;
 mod nodes;
 mod store;
 
+use collections::joined;
 use describe::{
     Course, Deadline, Describe, Epoch, Fill, Ledger, LegendLine, Limit, Need, NodeView, OwnVerb, Row, Said, Shape,
     Store, Table, Tag, Territory, Trap, WaitsFor, deadlines, scenario,
 };
-use parts::joined;
 use raft::describe::{has_room, sides, tags as raft_tags, term};
 use raft::replicated::{copies, leader};
 use sim::{NodeId, Settings, World};

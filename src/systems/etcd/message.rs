@@ -1,7 +1,7 @@
 //! What members, clients and the resource say beside Raft.
 
+use collections::joined;
 use machines::key_value::Word;
-use parts::joined;
 use sim::NodeId;
 
 use super::Log;

@@ -1,6 +1,6 @@
 //! What can be chosen before a run, flaws, and the milestones that scripts wait for.
 
-use parts::joined;
+use collections::joined;
 use raft::Raft;
 use services::Address;
 use sim::{Flaw, Milestone, NodeId, OptionSpec, Protocol, Range, Settings, Span};

@@ -4,14 +4,14 @@ mod locks;
 mod nodes;
 mod registry;
 
+use checker_types::ModelKind;
+use collections::joined;
+use describe::key_value_operation;
 use describe::{
     Course, Deadline, Describe, Epoch, Fill, Guarantee, Ledger, LegendLine, Limit, Need, NodeView, OwnVerb, Premises,
     Property, Row, Said, Shape, Store, Table, Tag, Territory, WaitsFor, deadlines, scenario,
 };
-use judges::models::SMALL_STORE;
-use judges::models::key_value::recorded;
 use machines::key_value;
-use parts::joined;
 use raft::describe::{has_room, sides, tags as raft_tags, term};
 use raft::replicated::leader;
 use sim::{NodeId, Settings, Span, World};
@@ -169,7 +169,7 @@ impl Describe for Nacos {
     /// Nobody has promised it: whoever asks for a judge sees where it is not so.
     fn guarantee(world: &World<Self>) -> Option<Guarantee> {
         let guarantee =
-            Guarantee { model: &SMALL_STORE, property: Property::Linearizable, premises: Premises::default() };
+            Guarantee { model: ModelKind::KeyValue, property: Property::Linearizable, premises: Premises::default() };
         world.config().is_judged.then_some(guarantee)
     }
 
@@ -178,7 +178,7 @@ impl Describe for Nacos {
             Some(Outcome::Value(Some(value))) => Some(key_value::Answer::Value(value.clone())),
             _ => None,
         };
-        let (function, value) = recorded(&operation.on_keys()?, seen.as_ref());
+        let (function, value) = key_value_operation(&operation.on_keys()?, seen.as_ref());
         Some(Said { function, value })
     }
 

@@ -1,8 +1,8 @@
 //! What servers and clients say beside Raft, Distro and services.
 
+use collections::joined;
 use distro::Id;
 use machines::key_value::Word;
-use parts::joined;
 use sim::NodeId;
 
 use super::directory::Directory;

@@ -1,8 +1,8 @@
 //! What one state cannot tell, remembered for the claims.
 
+use collections::ChunkedLog;
 use litemap::LiteMap;
 use machines::key_value::Word;
-use parts::ChunkedLog;
 use services::Address;
 use sim::{Judgements, NodeId, What, Witness};
 use zab::{Acknowledged, Zxid};

@@ -1,7 +1,7 @@
 //! What servers, clients and the resource say beside Zab.
 
+use collections::joined;
 use machines::key_value::Word;
-use parts::joined;
 use services::Services;
 use sim::{Kinds, NodeId, Route, Span};
 use zab::Zxid;

@@ -1,8 +1,8 @@
 //! A name of the person's own for a branch: a pencil beside it opens a field.
 
 use web_sys::{HtmlInputElement, KeyboardEvent, SubmitEvent};
-use wire::BranchView;
-use wire::LONGEST_NAME;
+use worker_api::BranchView;
+use worker_api::LONGEST_NAME;
 use yew::{Callback, Html, Properties, component, html, use_effect_with, use_node_ref, use_state_eq};
 
 use crate::hooks::use_focus_back;

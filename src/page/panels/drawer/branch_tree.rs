@@ -1,6 +1,6 @@
 //! All branches as a tree, and what differs between the present one and another.
 
-use wire::{Balance, BranchView, TraceLine};
+use worker_api::{Balance, BranchView, TraceLine};
 use yew::{Callback, Html, html};
 
 use super::branch_name::BranchName;

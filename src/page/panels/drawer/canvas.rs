@@ -5,7 +5,7 @@ use std::rc::Rc;
 use gloo::events::{EventListener, EventListenerOptions};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlCanvasElement, PointerEvent, WheelEvent};
-use wire::frame::Position;
+use worker_api::frame::Position;
 use yew::{Callback, NodeRef, hook, use_effect_with, use_mut_ref};
 
 use crate::driver::Driver;

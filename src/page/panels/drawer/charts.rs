@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use describe::Time;
-use wire::{Outcomes, SampledOutcome};
+use worker_api::{Outcomes, SampledOutcome};
 use yew::{Callback, Html, html};
 
 use super::courses::{course, tables};

@@ -1,7 +1,7 @@
 //! What a system counts by itself: over time, on the timeline's own axis, and in tables.
 
 use describe::{Course, Table, Time};
-use wire::frame::Frame;
+use worker_api::frame::Frame;
 use yew::{Html, html};
 
 use super::charts::{BARS, HIGH, PITCH, chart, line_at};

@@ -4,10 +4,9 @@ use std::cmp::Reverse;
 use std::rc::Rc;
 
 use describe::Time;
-use parts::sorting::sort_by_key;
 use web_sys::{HtmlInputElement, HtmlSelectElement, KeyboardEvent};
-use wire::frame::Position;
-use wire::{Code, FaultBar, TraceLine};
+use worker_api::frame::Position;
+use worker_api::{Code, FaultBar, TraceLine};
 use yew::{
     Callback, Event, Html, InputEvent, Properties, TargetCast, classes, component, html, use_memo, use_node_ref,
     use_state_eq,
@@ -227,7 +226,7 @@ fn meanwhile(seen: &Seen, effect: Time, reasons: impl Iterator<Item = Time>) -> 
     let faults = seen.timeline.faults.iter();
     let mut faults: Vec<&FaultBar> =
         faults.filter(|bar| bar.from <= effect && bar.to.is_none_or(|to| to >= began)).collect();
-    sort_by_key(&mut faults, |bar| Reverse(bar.from));
+    faults.sort_by_key(|bar| Reverse(bar.from));
     faults.truncate(MOST_FAULTS);
     faults
 }

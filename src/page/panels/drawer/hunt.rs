@@ -3,11 +3,11 @@
 use std::cmp::Reverse;
 use std::rc::Rc;
 
-use parts::sorting::sorted_by_key;
+use itertools::Itertools;
 use web_sys::HtmlSelectElement;
-use wire::SystemCard;
-use wire::hunting::{Find, Quarry};
-use wire::tally::{Runs, Tally};
+use worker_api::SystemCard;
+use worker_api::hunting::{Find, Quarry};
+use worker_api::tally::{Runs, Tally};
 use yew::{Callback, Event, Html, Properties, TargetCast, component, html, use_state};
 
 use crate::intent::Intent;
@@ -185,7 +185,7 @@ fn figures(words: &Words, hunted: &Hunted) -> Html {
     let Tally { runs, counted, faults, milestones, messages, .. } = &hunted.tally;
     let rate = *runs as f64 / hunted.seconds.max(0.001);
     let rate = if rate < 10.0 { format!("{rate:.1}") } else { format!("{rate:.0}") };
-    let by_number = sorted_by_key(faults, |(_, times)| Reverse(**times));
+    let by_number = faults.into_iter().sorted_by_key(|(_, times)| Reverse(**times)).collect_vec();
     html! {
         <dl class="rows">
             <dt>{ words.hunt_tried }</dt>

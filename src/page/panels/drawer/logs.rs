@@ -1,7 +1,7 @@
 //! All nodes' logs, one below the other, with the same position in the same column.
 
 use describe::{Lane, LedgerEntry};
-use wire::frame::NodeFrame;
+use worker_api::frame::NodeFrame;
 use yew::{Callback, Html, html};
 
 use crate::intent::Intent;

@@ -17,7 +17,7 @@ use std::rc::Rc;
 
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
-use wire::hearing::Hearing;
+use worker_api::hearing::Hearing;
 use yew::{Callback, Html, html};
 
 use super::icon;

@@ -1,6 +1,6 @@
 //! The claims and how each stands now.
 
-use wire::frame::{ClaimFrame, ClaimKind, Violation};
+use worker_api::frame::{ClaimFrame, ClaimKind, Violation};
 use yew::{Callback, Html, html};
 
 use crate::intent::Intent;

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlTextAreaElement};
-use wire::{Problem, SystemCard, Vocabulary};
+use worker_api::{Problem, SystemCard, Vocabulary};
 use yew::{Callback, Html, InputEvent, Properties, TargetCast, component, html, use_effect_with, use_node_ref};
 
 use crate::browser::fragment::text_address;

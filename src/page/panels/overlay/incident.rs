@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use web_sys::{HtmlInputElement, InputEvent, SubmitEvent};
-use wire::MarkKind;
+use worker_api::MarkKind;
 use yew::{AttrValue, Callback, Html, Properties, TargetCast, component, html, use_state_eq};
 
 use crate::intent::Intent;

@@ -2,8 +2,8 @@
 
 use yew::{Html, Properties, component, html, use_context};
 
-use crate::browser::site;
 use crate::intent::keyboard;
+use crate::manual;
 use crate::words::Words;
 use crate::words::terms::Names;
 
@@ -18,7 +18,7 @@ pub fn Keys(props: &KeysProps) -> Html {
     let names = use_context::<Names>().unwrap_or_default();
     html! {
         <>
-            <p><a href={site::built("manual/using.html")} target="_blank">{ words.manual }</a></p>
+            <p><a href={manual::address(manual::START)} target="_blank">{ words.manual }</a></p>
             <dl class="key-list">
                 { for keyboard::list(words).into_iter().map(|(keys, does)| html! {
                     <><dt>{ for keys.iter().map(|key| html! { <kbd>{ *key }</kbd> }) }</dt><dd>{ does }</dd></>

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use wire::SystemCard;
+use worker_api::SystemCard;
 use yew::{AttrValue, Callback, Html, html};
 
 use super::scenarios::Scenarios;

@@ -13,8 +13,8 @@ use std::rc::Rc;
 
 use wasm_bindgen::JsCast;
 use web_sys::{Event, HtmlDialogElement, HtmlElement, MouseEvent};
-use wire::recorded::is_recorded;
-use wire::{Problem, SystemCard};
+use worker_api::recorded::is_recorded;
+use worker_api::{Problem, SystemCard};
 use yew::{Callback, Html, Properties, component, html, use_effect_with, use_node_ref};
 
 use super::about::about;

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use web_sys::{HtmlInputElement, KeyboardEvent};
-use wire::{ScenarioCard, SystemCard};
+use worker_api::{ScenarioCard, SystemCard};
 use yew::{AttrValue, Callback, Html, InputEvent, Properties, TargetCast, component, html, use_state_eq};
 
 use crate::intent::Intent;

@@ -1,7 +1,7 @@
 //! How many there are of each, the seed, flaws and options: each change is a line of script.
 
 use web_sys::HtmlSelectElement;
-use wire::{FlawView, OptionView, Problem};
+use worker_api::{FlawView, OptionView, Problem};
 use yew::{Callback, Event, Html, TargetCast, html};
 
 use super::workload::Workload;

@@ -2,8 +2,8 @@
 
 use describe::Kind;
 use web_sys::HtmlSelectElement;
-use wire::EntryView;
-use wire::frame::Position;
+use worker_api::EntryView;
+use worker_api::frame::Position;
 use yew::{Callback, Event, Html, Properties, TargetCast, component, html, use_state_eq};
 
 use crate::intent::Intent;

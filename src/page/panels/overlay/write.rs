@@ -2,7 +2,7 @@
 
 use describe::Kind;
 use web_sys::{HtmlInputElement, HtmlSelectElement, SubmitEvent};
-use wire::Problem;
+use worker_api::Problem;
 use yew::{Callback, Event, Html, InputEvent, Properties, TargetCast, component, html, use_state_eq};
 
 use crate::intent::Intent;

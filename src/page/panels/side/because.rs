@@ -1,8 +1,8 @@
 //! The answer to "Why?": the cause in a sentence, what is missing, how it came about, and what decides.
 
-use wire::RunCard;
-use wire::frame::Position;
-use wire::why::{Answer, Cause, Kind, Proof, clause};
+use worker_api::RunCard;
+use worker_api::frame::Position;
+use worker_api::why::{Answer, Cause, Kind, Proof, clause};
 use yew::{Callback, Html, html};
 
 use crate::intent::Intent;

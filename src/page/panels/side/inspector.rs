@@ -2,8 +2,8 @@
 
 use describe::{Belief, Certainty, Gauge, Queue, Row, Standing, Tally, Vote};
 use describe::{Span, Time};
-use parts::sorting::sorted_by_key;
-use wire::frame::{Flight, Frame, Health, Lane, LinkFrame, LinkState, NodeFrame, OperationFrame};
+use itertools::Itertools;
+use worker_api::frame::{Flight, Frame, Health, Lane, LinkFrame, LinkState, NodeFrame, OperationFrame};
 use yew::{Callback, Html, html};
 
 use super::operation::{operation_body, operation_row, operation_title, told};
@@ -230,7 +230,7 @@ pub fn rows(rows: impl Iterator<Item = Row>) -> Html {
 /// Who has given what is counted, first, and a notch where they are enough.
 fn tally_row(frame: &Frame, tally: &Tally, words: &Words) -> Html {
     let given = tally.votes.iter().filter(|(_, vote)| *vote == Vote::Given).count();
-    let votes = sorted_by_key(tally.votes.iter().copied(), |(_, vote)| vote_order(*vote));
+    let votes = tally.votes.iter().copied().sorted_by_key(|(_, vote)| vote_order(*vote)).collect_vec();
     let notch = fill(words.enough, &[&tally.needed]);
     html! {
         <div class="tally">

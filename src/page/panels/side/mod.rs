@@ -12,8 +12,8 @@ mod waiting;
 
 use std::rc::Rc;
 
-use wire::frame::Frame;
-use wire::why::{Prospect, Question};
+use worker_api::frame::Frame;
+use worker_api::why::{Prospect, Question};
 use yew::{AttrValue, Callback, Html, Properties, component, html, use_mut_ref, use_state_eq};
 
 use super::about::Intro;

@@ -1,7 +1,7 @@
 //! A selected operation in full: what came of it, and the messages that it has caused.
 
 use describe::{Cell, CellState, OperationId, Row};
-use wire::frame::{Frame, OperationFrame, Outcome};
+use worker_api::frame::{Frame, OperationFrame, Outcome};
 use yew::{Callback, Html, html};
 
 use super::inspector::rows;

@@ -1,9 +1,8 @@
 //! What cannot be had, said before all else; what stands in the way, and what the end of each fault would bring.
 
 use describe::Span;
-use parts::sorting::sort_by_key;
-use wire::frame::Frame;
-use wire::why::{Brings, Outage, Prospect, Question};
+use worker_api::frame::Frame;
+use worker_api::why::{Brings, Outage, Prospect, Question};
 use yew::{Callback, Html, html};
 
 use crate::intent::Intent;
@@ -53,7 +52,7 @@ fn mend(words: &'static Words, frame: &Frame, prospect: &Prospect, on: &Callback
 /// What ends by itself for those who wait, and which option says when.
 pub fn deadlines(words: &'static Words, frame: &Frame) -> Html {
     let mut next: Vec<_> = frame.deadlines.iter().filter(|deadline| deadline.ends > frame.at.time).collect();
-    sort_by_key(&mut next, |deadline| deadline.ends);
+    next.sort_by_key(|deadline| deadline.ends);
     let row = |deadline: &&describe::Deadline| {
         let left = span_text(deadline.ends.since(frame.at.time));
         html! {

@@ -2,7 +2,7 @@
 
 use describe::{LedgerEntry, WaitsFor};
 use describe::{Span, Time};
-use wire::frame::{Frame, Outcome, Readout, Side};
+use worker_api::frame::{Frame, Outcome, Readout, Side};
 use yew::{Html, html};
 
 use super::outage::deadlines;

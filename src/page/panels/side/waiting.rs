@@ -1,7 +1,7 @@
 //! Who waits for whom: as a sentence where nobody will come, and as boxes with arrows.
 
 use describe::{NodeId, Party, WaitsFor};
-use wire::frame::Frame;
+use worker_api::frame::Frame;
 use yew::{Html, html};
 
 use crate::state::selection::name;

@@ -3,8 +3,8 @@
 use std::iter;
 
 use describe::Time;
-use parts::sorting::sorted_by;
-use wire::{BranchView, TimelineView};
+use itertools::Itertools;
+use worker_api::{BranchView, TimelineView};
 use yew::{Callback, Html, classes, html};
 
 use super::marks::text_width;
@@ -130,7 +130,7 @@ fn name_place(row: usize, lanes: &[Lane], length: f64, width: f64) -> String {
         let parent = lane.parent?;
         (other != row && (parent.min(other)..=parent.max(other)).contains(&row)).then_some(lane.from)
     };
-    let forks = sorted_by(lanes.iter().enumerate().filter_map(crosses), f64::total_cmp);
+    let forks = lanes.iter().enumerate().filter_map(crosses).sorted_by(f64::total_cmp).collect_vec();
     let mut left = lanes[row].from + BEFORE_NAME;
     for fork in forks {
         if fork + BEFORE_NAME > left && fork - BEND < left + length {

@@ -6,8 +6,8 @@ use gloo::events::{EventListener, EventListenerOptions};
 use gloo::utils::document;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, KeyboardEvent, PointerEvent};
-use wire::FaultBar;
-use wire::frame::Position;
+use worker_api::FaultBar;
+use worker_api::frame::Position;
 use yew::{Callback, Html, NodeRef, Properties, classes, component, html, use_effect_with, use_mut_ref, use_state_eq};
 
 use super::room::{LOW_ROW, MARGIN, ROW};

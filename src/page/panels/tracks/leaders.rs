@@ -1,7 +1,7 @@
 //! Who led when: bars with the tint of their epoch, thin and hatched where somebody led by belief alone.
 
 use describe::Time;
-use wire::LeaderBar;
+use worker_api::LeaderBar;
 use yew::{Html, classes, html};
 
 use crate::axis::Axis;

@@ -1,7 +1,7 @@
 //! How much there was of something over time, as steps with their numbers where there is room.
 
 use describe::Time;
-use wire::TenureBar;
+use worker_api::TenureBar;
 use yew::{Html, html};
 
 use super::marks::text_width;

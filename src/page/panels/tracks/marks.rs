@@ -1,8 +1,8 @@
 //! What is worth going back to, as flags whose names keep out of each other's way.
 
-use wire::frame::Position;
-use wire::news::news;
-use wire::{Mark, MarkKind, TimelineView};
+use worker_api::frame::Position;
+use worker_api::news::news;
+use worker_api::{Mark, MarkKind, TimelineView};
 use yew::{Callback, Classes, Html, classes, html};
 
 use crate::axis::Axis;

@@ -17,7 +17,7 @@ use std::rc::Rc;
 use describe::Time;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, KeyboardEvent, PointerEvent};
-use wire::frame::Position;
+use worker_api::frame::Position;
 use yew::{Callback, Html, NodeRef, Properties, component, hook, html, use_effect_with, use_mut_ref, use_node_ref};
 
 use super::tenure_rows::{Row, levels, row, truths};

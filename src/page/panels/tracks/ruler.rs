@@ -1,7 +1,7 @@
 //! The ruler's labels, and the zig-zags where the story leaves time out.
 
 use describe::Time;
-use wire::TimelineView;
+use worker_api::TimelineView;
 use yew::{Html, html};
 
 use crate::axis::{Axis, Scale};

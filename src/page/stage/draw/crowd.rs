@@ -2,7 +2,7 @@
 
 use describe::{NodeId, Shape, Standing, Time};
 use litemap::LiteMap;
-use wire::frame::{Flight, NodeFrame};
+use worker_api::frame::{Flight, NodeFrame};
 
 use super::flight::{draw_message, position, size};
 use super::node::NodeLook;

@@ -1,7 +1,7 @@
 //! Beside a node what it keeps for others, where there is room: what it gives away, and the log that others read.
 
 use describe::{Kind, Queue, Time};
-use wire::frame::NodeFrame;
+use worker_api::frame::NodeFrame;
 
 use super::{lane, queue};
 use crate::stage::brush::Brush;

@@ -2,7 +2,7 @@
 
 use describe::Time;
 use describe::{Fill, Shape, Tag};
-use wire::frame::Flight;
+use worker_api::frame::Flight;
 
 use super::link::stub_length;
 use crate::stage::brush::{Align, Brush};

@@ -1,7 +1,7 @@
 //! Keys: filled is held, hatched is only believed, dashed is offered. A client's stands above it, with its place in line beside it.
 
 use describe::{Certainty, Gauge, NodeId, Time};
-use wire::frame::{Frame, Health, NodeFrame};
+use worker_api::frame::{Frame, Health, NodeFrame};
 
 use crate::stage::brush::{Align, Brush};
 use crate::stage::place::geometry::{Area, Point, point};

@@ -1,7 +1,7 @@
 //! The words about a node: its role, what else there is to say, and on a large screen its positions, its tally or its disk.
 
 use describe::{CellState, Emblem, Kind, Lane, NodeView, Span, Standing, Tally, Time};
-use wire::frame::{Health, NodeFrame};
+use worker_api::frame::{Health, NodeFrame};
 
 use super::tally::{draw_tally, figures, given, tally_size};
 use crate::stage::brush::{Align, Brush};

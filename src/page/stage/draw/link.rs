@@ -1,7 +1,7 @@
 //! Links: two lanes on which one drives on the right; a cut lane keeps a stub and a bar at its sender's end.
 
 use describe::{Kind, Span};
-use wire::frame::{Lane, LinkFrame, LinkState};
+use worker_api::frame::{Lane, LinkFrame, LinkState};
 
 use crate::stage::brush::{Align, Brush};
 use crate::stage::place::geometry::{Point, Segment, point};

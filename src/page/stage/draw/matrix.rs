@@ -2,7 +2,7 @@
 //! the broader and darker the bar; who refutes has a ring around its own cell.
 
 use describe::{NodeId, Opinion};
-use wire::frame::Frame;
+use worker_api::frame::Frame;
 
 use crate::stage::brush::{Align, Brush};
 use crate::stage::place::geometry::{Point, point};

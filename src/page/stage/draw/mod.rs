@@ -21,7 +21,7 @@ pub mod tally;
 pub mod territory;
 pub mod traffic;
 
-use wire::frame::NodeFrame;
+use worker_api::frame::NodeFrame;
 
 use super::place::geometry::Area;
 use super::place::layout::{Layout, Place};

@@ -2,7 +2,7 @@
 
 use describe::{Gauge, Standing};
 use describe::{Kind, Time};
-use wire::frame::{Health, NodeFrame};
+use worker_api::frame::{Health, NodeFrame};
 
 use super::emblem::draw_emblem;
 use super::traffic::{draw_level, draw_waiting};

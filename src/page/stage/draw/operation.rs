@@ -1,7 +1,7 @@
 //! Operations as bubbles at their client: pending hollow, done ✓, refused ✕, unknown hatched with a question mark.
 
 use describe::{Kind, NodeId, OperationId};
-use wire::frame::{Frame, OperationFrame, Outcome};
+use worker_api::frame::{Frame, OperationFrame, Outcome};
 
 use crate::stage::brush::{Align, Brush};
 use crate::stage::font::Font;
@@ -22,7 +22,7 @@ pub struct Bubbles<'a> {
 
 const HEIGHT: f64 = 24.0;
 /// What a bubble has beside its words, and how wide one of their letters is.
-const BESIDE_WORDS: f64 = 36.0;
+const FULL_WORKER_WORDS: f64 = 36.0;
 const LETTER: f64 = 7.2;
 
 impl<'a> Bubbles<'a> {
@@ -43,7 +43,7 @@ impl<'a> Bubbles<'a> {
     pub fn areas(&self) -> impl Iterator<Item = (&'a OperationFrame, Area)> {
         self.shown.iter().enumerate().map(|(i, &operation)| {
             let place = self.place(i);
-            let wide = BESIDE_WORDS + LETTER * caption(operation).chars().count() as f64;
+            let wide = FULL_WORKER_WORDS + LETTER * caption(operation).chars().count() as f64;
             (operation, Area { w: place.w.min(if self.in_words { wide } else { place.w }), ..place })
         })
     }
@@ -105,8 +105,8 @@ fn chosen<'a>(operations: &[&'a OperationFrame], places: usize) -> (Vec<&'a Oper
 fn draw_bubble(brush: &Brush, at: Point, room: f64, operation: &OperationFrame, selected: bool) {
     let palette = brush.palette;
     let font = palette.mono(400, 12.0);
-    let words = briefly(brush, &caption(operation), font, room - BESIDE_WORDS);
-    let (w, h) = (brush.measure(&words, font) + BESIDE_WORDS, HEIGHT);
+    let words = briefly(brush, &caption(operation), font, room - FULL_WORKER_WORDS);
+    let (w, h) = (brush.measure(&words, font) + FULL_WORKER_WORDS, HEIGHT);
     let y = at.y - h / 2.0;
     let unknown = operation.outcome == Outcome::Unknown;
     brush.rounded(at.x, y, w, h, 12.0);
@@ -224,7 +224,7 @@ mod tests {
             bubbles.areas().map(|(_, area)| area).collect::<Vec<_>>()
         };
         let words = areas(118.0, 84.0);
-        assert!(words.iter().all(|area| area.w == BESIDE_WORDS + LETTER && area.h >= 24.0), "{words:?}");
+        assert!(words.iter().all(|area| area.w == FULL_WORKER_WORDS + LETTER && area.h >= 24.0), "{words:?}");
         assert_eq!(words[1].y - words[0].y, ROW);
         assert_eq!(areas(60.0, 18.0).iter().map(|area| area.x).collect::<Vec<_>>(), [10.0, 10.0 + SIGN]);
     }

@@ -1,7 +1,7 @@
 //! What a node's threads are at, under it: each with its name, the line that it performs next, and how it stands.
 
 use describe::Program;
-use wire::frame::NodeFrame;
+use worker_api::frame::NodeFrame;
 
 use crate::stage::brush::{Align, Brush};
 use crate::stage::font::Font;

@@ -1,7 +1,7 @@
 //! A count on its way to a quorum: a dot for each who is asked, the given ones first, and a notch where they are enough.
 
 use describe::{Tally, Vote};
-use parts::sorting::sorted_by_key;
+use itertools::Itertools;
 
 use crate::stage::brush::{Align, Brush};
 use crate::stage::font::Font;
@@ -46,7 +46,7 @@ pub fn draw_tally(brush: &Brush, tally: &Tally, figures: &str, at: Point) {
     let palette = brush.palette;
     brush.text_over(figures, point(at.x, at.y + 4.4), font(brush), &palette.ink, Align::Left);
     let start = at.x + brush.measure(figures, font(brush)) + GAP + DOT;
-    let votes = sorted_by_key(tally.votes.iter().map(|(_, vote)| *vote), |vote| vote_order(*vote));
+    let votes = tally.votes.iter().map(|(_, vote)| *vote).sorted_by_key(|vote| vote_order(*vote)).collect_vec();
     for (i, vote) in votes.into_iter().enumerate() {
         let dot = point(start + i as f64 * PITCH, at.y);
         brush.circle(dot, DOT);

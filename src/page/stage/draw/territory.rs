@@ -2,7 +2,7 @@
 //! stands outside of the servers, wherever it belongs: it has its side's outline around itself, and the side's first words.
 
 use describe::{Kind, NodeId, Territory};
-use wire::frame::{Frame, LinkFrame};
+use worker_api::frame::{Frame, LinkFrame};
 
 use crate::stage::brush::{Align, Brush};
 use crate::stage::hand::severance::is_server;
@@ -199,7 +199,7 @@ fn spot(layout: &Layout, corners: &[Point], avoid: &[Area], w: f64, h: f64) -> P
 
 #[cfg(test)]
 mod tests {
-    use wire::frame::{Lane, LinkState};
+    use worker_api::frame::{Lane, LinkState};
 
     use super::*;
 

@@ -2,7 +2,7 @@
 //! a node has to do, as a level in it, with who waits as a queue below it.
 
 use describe::{Kind, Load, NodeId, Shape};
-use wire::frame::{Flight, Frame};
+use worker_api::frame::{Flight, Frame};
 
 use crate::stage::brush::{Align, Brush};
 use crate::stage::place::geometry::{Point, Segment, point};

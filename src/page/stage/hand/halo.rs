@@ -1,6 +1,6 @@
 //! The verbs of a selection, fanned out beside it.
 
-use wire::frame::Verb;
+use worker_api::frame::Verb;
 use yew::{Callback, Html, Properties, component, html, use_effect_with, use_state_eq};
 
 use crate::hooks::use_media;

@@ -15,7 +15,7 @@ use gloo::events::{EventListener, EventListenerOptions};
 use gloo::timers::callback::Timeout;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, MouseEvent, PointerEvent, WheelEvent};
-use wire::frame::Frame;
+use worker_api::frame::Frame;
 use yew::{Callback, NodeRef, hook, use_effect_with, use_mut_ref};
 
 use crate::driver::Driver;

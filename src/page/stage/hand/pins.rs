@@ -4,7 +4,7 @@
 use describe::{Epoch, Kind, NodeId, Reign};
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, KeyboardEvent, MouseEvent};
-use wire::frame::{Frame, Health, LinkFrame, NodeFrame, OperationFrame, Outcome};
+use worker_api::frame::{Frame, Health, LinkFrame, NodeFrame, OperationFrame, Outcome};
 use yew::{Callback, FocusEvent, Html, html};
 
 use super::ports::ports;

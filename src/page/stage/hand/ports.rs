@@ -1,7 +1,7 @@
 //! The four ports of a link at hand: each end's way out and way in. A click cuts that direction alone, or mends it.
 
 use describe::NodeId;
-use wire::frame::{Frame, LinkFrame, Verb};
+use worker_api::frame::{Frame, LinkFrame, Verb};
 use yew::{Callback, Html, html};
 
 use crate::intent::{Intent, verbs};

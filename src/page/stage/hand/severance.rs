@@ -2,7 +2,7 @@
 
 use describe::sides::joined;
 use describe::{Kind, NodeId};
-use wire::frame::{Frame, LinkFrame, LinkState};
+use worker_api::frame::{Frame, LinkFrame, LinkState};
 
 use crate::stage::place::geometry::{Point, Segment};
 use crate::stage::place::layout::Layout;

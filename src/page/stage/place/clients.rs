@@ -16,7 +16,7 @@ pub const ROW: f64 = 30.0;
 pub const SIGN: f64 = 20.0;
 pub const SIGNS_HIGH: f64 = 18.0;
 /// Between a client and its operations, between one client and the next, and to the edge of the stage.
-const BESIDE: f64 = 13.0;
+const FULL_WORKER: f64 = 13.0;
 const APART: f64 = 16.0;
 const EDGE: f64 = 10.0;
 /// Between a client and its words where they stand below it.
@@ -81,7 +81,7 @@ pub fn roomiest(layout: &Layout, turn: usize, nodes: &[Area], kept_free: &[Area]
     let candidates = shares.iter().map(|share| {
         let at = point(x, share * layout.height);
         let bubbles = if right && !layout.compact {
-            let x = at.x + half.x + BESIDE;
+            let x = at.x + half.x + FULL_WORKER;
             Area { x, y: at.y - 27.0, w: layout.width - 4.0 - x, h: THREE_IN_WORDS }
         } else {
             below(at, half, layout.compact)
@@ -124,7 +124,7 @@ impl Form {
     }
 
     fn gap(self) -> f64 {
-        if self == Form::Words { BESIDE } else { 8.0 }
+        if self == Form::Words { FULL_WORKER } else { 8.0 }
     }
 }
 

@@ -2,7 +2,7 @@
 //! lead everywhere. Pure; the halo sets buttons there.
 
 use describe::{Kind, NodeId};
-use wire::frame::Frame;
+use worker_api::frame::Frame;
 
 use super::geometry::{Area, Point, Segment, point};
 use super::labels::{Scene, burden};

@@ -1,6 +1,6 @@
 //! Points, segments and outlines: arithmetic without a browser.
 
-use parts::sorting::sorted_by;
+use itertools::Itertools;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Point {
@@ -184,7 +184,7 @@ impl Area {
 /// The convex hull, counter-clockwise as one sees it; one or two points stay as they are.
 pub fn hull(points: &[Point]) -> Vec<Point> {
     let across = |a: &Point, b: &Point| a.x.total_cmp(&b.x).then(a.y.total_cmp(&b.y));
-    let mut points = sorted_by(points.iter().copied(), across);
+    let mut points = points.iter().copied().sorted_by(across).collect_vec();
     points.dedup();
     if points.len() < 3 {
         return points;

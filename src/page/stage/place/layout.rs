@@ -83,7 +83,7 @@ const DENSE: f64 = 24.0;
 /// Where stations are beside a drawer, in pixels from the stage's edges.
 const UNDER_THE_CLOCK: f64 = 132.0;
 const OVER_THE_TOOLS: f64 = 112.0;
-const BESIDE_A_GAUGE: f64 = 62.0;
+const FULL_WORKER_A_GAUGE: f64 = 62.0;
 /// How far columns move together on a projector.
 const PROJECTED_COLUMNS: f64 = 0.84;
 
@@ -213,7 +213,7 @@ impl Layout {
         }
         let down = (share.y - HIGHEST) / (LOWEST - HIGHEST);
         let (top, bottom) = (UNDER_THE_CLOCK, (self.height - OVER_THE_TOOLS).max(UNDER_THE_CLOCK));
-        point(at.x.max(BESIDE_A_GAUGE), top + (bottom - top) * down)
+        point(at.x.max(FULL_WORKER_A_GAUGE), top + (bottom - top) * down)
     }
 
     /// As a person arranged it: what they moved stands where they put it, and all is as near as they want it.

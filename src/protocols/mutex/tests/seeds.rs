@@ -3,11 +3,11 @@
 
 use std::collections::BTreeMap;
 
+use checkers::history::{History, Operation, Outcome, Place};
+use checkers::models;
+use checkers::value::Value;
+use checkers::verdict::Ruling;
 use describe::Describe;
-use judges::history::{History, Operation, Outcome, Place};
-use judges::models;
-use judges::value::Value;
-use judges::verdict::Ruling;
 use sim::dice::Dice;
 use sim::trial::Told;
 use sim::{Completion, Crash, NodeId, Span, Verdict};

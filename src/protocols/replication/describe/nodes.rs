@@ -1,7 +1,6 @@
 //! One node: what stands at it and in the inspector.
 
 use describe::{Cell, CellState, Gauge, Lane, NodeView, Pointer, Row, Standing, Tally, Vote};
-use parts::sorting::sort_by_key;
 use sim::{NodeId, World};
 
 use super::{epoch, is_primary, lag};
@@ -184,7 +183,7 @@ fn votes(server: &Server, primary: &Primary, index: u64) -> Vec<(NodeId, Vote)> 
     let vote = |held: u64| if held >= index { Vote::Given } else { Vote::Awaited };
     let mut votes: Vec<_> = primary.followers.iter().map(|(peer, follower)| (*peer, vote(follower.held))).collect();
     votes.push((server.me, vote(server.journal.durable())));
-    sort_by_key(&mut votes, |(id, _)| *id);
+    votes.sort_by_key(|(id, _)| *id);
     votes
 }
 

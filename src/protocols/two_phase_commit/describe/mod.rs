@@ -6,12 +6,12 @@ mod tags;
 mod verbs;
 mod waiting;
 
+use checker_types::ModelKind;
+use checker_types::Value;
 use describe::{
     Deadline, Describe, Epoch, Figure, Guarantee, LegendLine, NodeView, OwnVerb, Premises, Property, Said, Tag, Tenure,
     Territory, Trap, WaitsFor, deadlines, scenario,
 };
-use judges::models::BANK;
-use judges::value::Value;
 use machines::bank::{Account, INITIAL, Order};
 use sim::{Kind, NodeId, World};
 
@@ -164,7 +164,7 @@ impl Describe for TwoPhaseCommit {
     fn guarantee(_world: &World<Self>) -> Option<Guarantee> {
         let accounts = (b'a'..=b'z').map(|letter| (account(Account(letter - b'a')), Value::Int(INITIAL)));
         let premises = Premises { initial: Some(Value::map(accounts)), ..Premises::default() };
-        Some(Guarantee { model: &BANK, property: Property::Linearizable, premises })
+        Some(Guarantee { model: ModelKind::Bank, property: Property::Linearizable, premises })
     }
 
     fn said(order: &Order, answer: Option<&Answer>) -> Option<Said> {

@@ -1,7 +1,7 @@
 //! One node in the viewer's words.
 
+use crate::strict_locks::Mode;
 use describe::{Cell, CellState, Gauge, Lane, NodeView, Row, Tally, Vote};
-use parts::strict_locks::Mode;
 use sim::{Kind, NodeId, World};
 
 use super::super::client::Client;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use describe::{Certainty, Emblem, Figure, Holder, Queue, Reading, Tenure, Ticket, Viewpoint};
-use parts::sorting::sorted_by;
+use itertools::Itertools;
 use sim::{NodeId, Time, World};
 
 use super::super::TwoPhaseCommit;
@@ -80,7 +80,7 @@ pub fn tenures(world: &TheWorld) -> Vec<Tenure> {
     let known = servers(world).flat_map(|server| {
         server.coordinated.keys().copied().chain(server.outcomes.latest(8).map(|(tx, _)| tx)).collect::<Vec<_>>()
     });
-    let known = sorted_by(known, Tx::cmp);
+    let known = known.sorted_by(Tx::cmp).collect_vec();
     for of in (0..world.config().clients).map(|place| NodeId(world.config().first_client() + place)) {
         rows.extend(known.iter().rev().find(|tx| client(world, **tx) == of));
     }
@@ -167,7 +167,7 @@ pub fn queues(world: &TheWorld, server: &Server) -> Vec<Queue> {
         Some(Stage::Prepared) => Certainty::Uncertain,
         _ => Certainty::Settled,
     };
-    let queue = |(account, lock): (machines::bank::Account, &parts::strict_locks::Lock<Tx>)| Queue {
+    let queue = |(account, lock): (machines::bank::Account, &crate::strict_locks::Lock<Tx>)| Queue {
         resource: account.to_string(),
         holders: lock
             .holders

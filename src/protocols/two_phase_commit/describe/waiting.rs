@@ -2,7 +2,6 @@
 
 use describe::sides::{Nearness, among};
 use describe::{Limit, Party, Territory, WaitsFor};
-use parts::sorting::sort;
 use sim::{Kind, NodeId, World};
 
 use super::super::disk::Outcome;
@@ -184,7 +183,7 @@ fn client_of(world: &TheWorld, tx: Tx) -> Option<NodeId> {
 pub fn territories(world: &TheWorld) -> Vec<Territory> {
     let stuck = waits(world).into_iter().filter(|wait| wait.blocked.is_some());
     let mut stuck: Vec<NodeId> = stuck.filter_map(|wait| wait.who.node).collect();
-    sort(&mut stuck);
+    stuck.sort();
     stuck.dedup();
     let is_server = |id| world.roster().get(id).kind != Kind::Client;
     let home = |client| among(world, client, world.roster().ids().filter(|id| is_server(*id)));

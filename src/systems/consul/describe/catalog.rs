@@ -1,7 +1,7 @@
 //! The catalog as the leader has it, beside what is so.
 
 use describe::Table;
-use parts::sorting::sorted_by_key;
+use itertools::Itertools;
 use raft::replicated::{leader, servers};
 use sim::World;
 
@@ -23,10 +23,16 @@ pub fn tables(world: &World<Consul>) -> Vec<Table> {
         vec![name.to_string(), health.to_owned(), if offers.is_empty() { "–".to_owned() } else { offers }]
     };
     let columns = ["host", "gossip", "services"].map(str::to_owned).to_vec();
-    let hosts = sorted_by_key(&server.machine.catalog.hosts, |(name, host)| {
-        let is_well = host.is_alive && host.offers.values().all(|offer| offer.is_passing);
-        (is_well, host.offers.is_empty(), name.bytes().next(), name.len())
-    });
+    let hosts = server
+        .machine
+        .catalog
+        .hosts
+        .iter()
+        .sorted_by_key(|(name, host)| {
+            let is_well = host.is_alive && host.offers.values().all(|offer| offer.is_passing);
+            (is_well, host.offers.is_empty(), name.bytes().next(), name.len())
+        })
+        .collect_vec();
     let rows = hosts.into_iter().take(MOST).map(row).collect();
     vec![Table { title: "The catalog".to_owned(), columns, rows, is_beside: true }]
 }

@@ -1,7 +1,7 @@
 //! What it is beside other stores: the ways to read it, and what its history says to a judge.
 
+use checker_types::Value;
 use describe::{Said, Store};
-use judges::value::Value;
 use raft::Call;
 
 use crate::store::{Body, Keys, Pick, Range, Request};

@@ -2,7 +2,6 @@
 
 use describe::Table;
 use machines::key_value::Word;
-use parts::sorting::{sort, sort_by_key};
 use sim::{Kind, NodeId, World};
 
 use crate::server::Server;
@@ -36,7 +35,7 @@ pub fn table(world: &World<Nacos>) -> Option<Table> {
         let says = servers.iter().map(|server| server.map_or("", |server| value(server, key)));
         rows.push(row(key.to_owned(), says.collect(), String::new()));
     }
-    sort_by_key(&mut rows, |row| !row[0].starts_with(DIFFERS));
+    rows.sort_by_key(|row| !row[0].starts_with(DIFFERS));
     rows.truncate(MOST);
     let title = "Registry: ✓ healthy, ✕ not, ‖ offline, – unknown".to_owned();
     let names = nodes.iter().map(|id| world.roster().name(*id).to_owned());
@@ -45,7 +44,7 @@ pub fn table(world: &World<Nacos>) -> Option<Table> {
 }
 
 fn once<T: Ord + Copy>(mut all: Vec<T>) -> Vec<T> {
-    sort(&mut all);
+    all.sort();
     all.dedup();
     all
 }

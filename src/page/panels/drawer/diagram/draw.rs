@@ -1,7 +1,7 @@
 //! The space-time diagram on its canvas.
 
-use wire::frame::Position;
-use wire::{Code, FaultBar, TraceLine, View};
+use worker_api::frame::Position;
+use worker_api::{Code, FaultBar, TraceLine, View};
 
 use super::lay::{GUTTER, HEAD, Lay};
 use super::layer::Layer;

@@ -3,7 +3,7 @@
 use std::collections::vec_deque::Iter;
 
 use describe::{NodeId, Time};
-use wire::{Code, TraceLine};
+use worker_api::{Code, TraceLine};
 
 use crate::axis::Axis;
 use crate::stage::place::geometry::{Segment, point};
@@ -116,8 +116,8 @@ const REACH: f64 = 8.0;
 
 #[cfg(test)]
 mod tests {
-    use wire::frame::Position;
-    use wire::{TimelineView, TracePart};
+    use worker_api::frame::Position;
+    use worker_api::{TimelineView, TracePart};
 
     use super::*;
     use crate::axis::Scale;

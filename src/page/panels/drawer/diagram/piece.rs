@@ -2,8 +2,8 @@
 
 use describe::{NodeId, Time};
 use rustc_hash::FxHashMap;
-use wire::frame::Outcome;
-use wire::{Code, TraceLine};
+use worker_api::frame::Outcome;
+use worker_api::{Code, TraceLine};
 
 use super::draw::Scene;
 use super::lay::Lay;

@@ -4,9 +4,8 @@
 use std::ops::Range;
 
 use describe::{NodeId, Time};
-use parts::sorting::sort;
 use rustc_hash::FxHashMap;
-use wire::Code;
+use worker_api::Code;
 
 use super::draw::Scene;
 use super::piece::Piece;
@@ -74,7 +73,7 @@ impl Sketch {
             let left = self.refresh(scene, numbers).left.iter().map(|number| number / size);
             above.extend(left.filter(|at| *at < first.number / size));
         }
-        sort(&mut above);
+        above.sort();
         above.dedup();
         let above: Vec<Range<u32>> = above.into_iter().flat_map(cut).collect();
         for numbers in &above {

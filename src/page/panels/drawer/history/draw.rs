@@ -1,8 +1,8 @@
 //! A history on its canvas.
 
 use describe::{Span, Time};
-use wire::frame::Outcome;
-use wire::hearing::Told;
+use worker_api::frame::Outcome;
+use worker_api::hearing::Told;
 
 use super::order::points;
 use super::plan::{Place, label_of};

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use web_sys::{File, HtmlInputElement, HtmlSelectElement};
-use wire::hearing::{Format, Terms, models};
+use worker_api::hearing::{Format, Terms, models};
 use yew::{Callback, Event, Html, TargetCast, html};
 
 use super::History;

@@ -1,7 +1,7 @@
 //! The verdict above a history, and what is to be said of one operation below it.
 
-use wire::frame::Position;
-use wire::hearing::{Anomaly, Hearing, Property, Told};
+use worker_api::frame::Position;
+use worker_api::hearing::{Anomaly, Hearing, Property, Told};
 use yew::{Callback, Html, html};
 
 use super::order::{Found, Standing};

@@ -3,8 +3,8 @@
 use std::rc::Rc;
 
 use web_sys::KeyboardEvent;
-use wire::frame::Position;
-use wire::hearing::Hearing;
+use worker_api::frame::Position;
+use worker_api::hearing::Hearing;
 use yew::{Callback, Html, Properties, classes, component, html, use_node_ref};
 
 use super::finding::{in_recording, stamp};

@@ -14,8 +14,8 @@ use std::rc::Rc;
 
 use describe::OperationId;
 use web_sys::{HtmlCanvasElement, KeyboardEvent, PointerEvent};
-use wire::frame::Position;
-use wire::hearing::Hearing;
+use worker_api::frame::Position;
+use worker_api::hearing::Hearing;
 use yew::{
     Callback, Html, NodeRef, Properties, component, html, use_effect_with, use_memo, use_mut_ref, use_node_ref,
     use_state_eq,

@@ -1,7 +1,7 @@
 //! In which order an operation is shown, and where in it each takes effect. Pure.
 
-use wire::frame::{Outcome, Position};
-use wire::hearing::{Hearing, Ruling};
+use worker_api::frame::{Outcome, Position};
+use worker_api::hearing::{Hearing, Ruling};
 
 /// For each operation the order that it is shown in.
 #[derive(Debug, Default, PartialEq)]
@@ -120,7 +120,7 @@ impl Found {
 #[cfg(test)]
 pub(super) mod tests {
     use describe::Time;
-    use wire::hearing::{Broken, Judgement, Property, Row, Told};
+    use worker_api::hearing::{Broken, Judgement, Property, Row, Told};
 
     use super::*;
 

@@ -1,7 +1,7 @@
 //! Where operations stand: rows of clients, in each as many lanes as it does things at once, time to the right. Pure.
 
-use wire::frame::Outcome;
-use wire::hearing::{Hearing, Told};
+use worker_api::frame::Outcome;
+use worker_api::hearing::{Hearing, Told};
 
 use super::warp::{Span, Warp};
 use crate::axis::Scale;
@@ -154,7 +154,7 @@ impl Plan {
 
 #[cfg(test)]
 mod tests {
-    use wire::hearing::Row;
+    use worker_api::hearing::Row;
 
     use super::super::order::tests::{hearing, told};
     use super::*;

@@ -2,9 +2,9 @@
 
 use std::ops::Deref;
 
-use wire::FaultBar;
-use wire::frame::{Outcome, Position};
-use wire::hearing::{Hearing, Told};
+use worker_api::FaultBar;
+use worker_api::frame::{Outcome, Position};
+use worker_api::hearing::{Hearing, Told};
 
 use super::order::{Choice, Found};
 use super::plan::Plan;
@@ -209,7 +209,7 @@ fn stacked<'a>(faults: impl Iterator<Item = &'a FaultBar>) -> Vec<(&'a FaultBar,
 #[cfg(test)]
 mod tests {
     use describe::Time;
-    use wire::hearing::Row;
+    use worker_api::hearing::Row;
 
     use super::super::order::tests::{hearing, told};
     use super::*;

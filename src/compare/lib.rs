@@ -1,0 +1,34 @@
+//! Runs beside each other: what differs between two, and what one partition does to every store.
+//!
+//! In reading order: `run` plays a script to an instant, `ages` says how old what was read was, `account` what a run had come to,
+//! `difference` where two part; `partition` is the script that all stores go through, and `measure` what comes of it.
+
+mod account;
+mod ages;
+mod difference;
+mod measure;
+mod partition;
+mod run;
+
+pub use difference::differ;
+use engine::system::{System, Systems};
+pub use measure::measure;
+use worker_api::beside::{Finding, Question};
+
+/// All ways of all systems to keep data, in the order of the menu.
+pub fn stores(systems: Systems) -> impl Iterator<Item = (&'static dyn System, &'static describe::Store)> {
+    systems.iter().flat_map(|system| system.stores().iter().map(|store| (*system, store)))
+}
+
+pub fn answer(systems: Systems, question: &Question) -> Finding {
+    let found = match question {
+        Question::Differ { scripts, until } => {
+            differ(systems, scripts, *until).map(|found| Finding::Difference(Box::new(found)))
+        }
+        Question::Measure { store } => {
+            let measured = stores(systems).nth(*store as usize).map(|(system, store)| measure(system, store));
+            measured.transpose().map(|found| Finding::Measured(found.map(Box::new)))
+        }
+    };
+    found.unwrap_or_else(Finding::Nothing)
+}

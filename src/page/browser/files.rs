@@ -1,0 +1,47 @@
+//! The site's generated files: menu, translation tables and manual.
+//!
+//! A published site has them as static files. Under trunk the worker generates them on request.
+
+use std::cell::Cell;
+
+use futures_channel::oneshot;
+use js_sys::Uint8Array;
+use wasm_bindgen::JsCast;
+use wasm_bindgen_futures::JsFuture;
+use web_sys::{Response, window};
+use worker_api::{Reply, Request};
+
+use super::site;
+use crate::workers::beside;
+
+/// `None` if there is no such file or it cannot be loaded.
+pub async fn bytes(path: &str) -> Option<Vec<u8>> {
+    match site::published() {
+        Some(folder) => download(&format!("{folder}/{path}")).await,
+        None => generate(path).await,
+    }
+}
+
+pub async fn text(path: &str) -> Option<String> {
+    String::from_utf8(bytes(path).await?).ok()
+}
+
+async fn download(address: &str) -> Option<Vec<u8>> {
+    let response: Response = JsFuture::from(window()?.fetch_with_str(address)).await.ok()?.dyn_into().ok()?;
+    let bytes = JsFuture::from(response.ok().then(|| response.array_buffer().ok())??).await.ok()?;
+    Some(Uint8Array::new(&bytes).to_vec())
+}
+
+async fn generate(path: &str) -> Option<Vec<u8>> {
+    let (sender, receiver) = oneshot::channel();
+    let sender = Cell::new(Some(sender));
+    let _worker = beside::request(Request::File { path: path.to_owned() }, move |reply| {
+        if let Some(sender) = sender.take() {
+            let _ = sender.send(reply);
+        }
+    });
+    match receiver.await {
+        Ok(Reply::File { bytes }) => Some(bytes),
+        _ => None,
+    }
+}

@@ -1,5 +1,0 @@
-//! The page with two runs. index.html loads it for addresses that name two.
-
-fn main() {
-    page::pair::start();
-}

@@ -1,5 +1,0 @@
-//! The lock queue in the browser.
-
-fn main() {
-    worker::start::<lock_queue::LockQueue>();
-}

@@ -1,5 +1,0 @@
-//! The mutex in the browser.
-
-fn main() {
-    worker::start::<mutex::Mutex>();
-}

@@ -1,0 +1,250 @@
+//! Raft, as etcd's library runs it: one log, written by one leader at a time, the same on a majority of disks.
+//!
+//! # How it goes
+//!
+//! Time is divided into *terms*, each with at most one leader. Who hears no leader for a drawn time asks for votes
+//! (`election`); a server gives one a term, and none to a log older than its own. The leader appends what clients want and
+//! sends each follower what that lacks (`leader`, `progress`, `follower`). What a majority has on disk is committed, and with
+//! it all that stands before; then every server applies it. Who lacks what the leader has forgotten is sent the whole state
+//! (`snapshots`).
+//!
+//! # What the common accounts get wrong
+//!
+//! - *"An entry on a majority is committed."* Only one of the leader's own term is. An older one may still be overwritten:
+//!   the scenario `figure_8`.
+//! - *"Reads from the leader are fresh."* Others may have elected a new one. It asks a quorum first (`reads`), or trusts its
+//!   clock.
+//! - *"The server with the longest log wins."* The term of the last entry counts first.
+//! - *"A server that was cut off comes back and disturbs nobody."* Its term has grown meanwhile and ends the leader's, unless
+//!   it had to ask first whether it could win (PreVote).
+//! - *"A leader that is cut off knows it."* Only with CheckQuorum, after an election time-out.
+//!
+//! # Names
+//!
+//! Those of etcd's library, without their `Msg`: `App` is AppendEntries in the paper, `Vote` is RequestVote, `Snap` is
+//! InstallSnapshot, and `Prop` carries what a client wants to the leader.
+//!
+//! # Where this differs from etcd's library
+//!
+//! - Time-outs are kept by a clock and not counted in ticks; they are drawn in whole heartbeats as there.
+//! - A leader that is removed steps down once a majority has its log; etcd's server stops after a while.
+//! - A cluster of one answers reads only after the first commit of its term; etcd's answers at once, and after a loss of power
+//!   may not know yet how much is committed.
+//! - A change of members that comes too early becomes an empty entry, as there, and its client waits in vain.
+
+#![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
+
+pub mod client;
+pub mod config;
+pub mod describe;
+mod election;
+mod follower;
+mod ghost;
+mod input;
+pub mod invariants;
+pub mod leader;
+pub mod log;
+mod machine;
+pub mod members;
+pub mod message;
+pub mod progress;
+mod reads;
+mod ready;
+pub mod replicated;
+pub mod server;
+mod service;
+mod snapshots;
+mod storage;
+#[cfg(test)]
+mod tests;
+mod told;
+
+use std::fmt;
+use std::marker::PhantomData;
+
+use sim::{
+    Claim, Context, Event, Flaw, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Roster, Route, Settings, Setup,
+    Witness,
+};
+
+pub use config::{AS_CONSUL, AS_NACOS, Config};
+pub use ghost::{Ghost, Output};
+pub use input::Input;
+use machine::KeyValue;
+pub use machine::Machine;
+pub use members::{Change, Members};
+pub use message::Message;
+pub use server::Node;
+pub use storage::{Record, Stable};
+
+/// The system, as a type.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Raft<M = KeyValue>(PhantomData<M>);
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Role {
+    Server,
+    Client,
+}
+
+/// What a client asks of its server.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Call<M: Machine = KeyValue> {
+    Do(M::Op),
+    /// A read that the server answers from what it has, however old.
+    Local(M::Op),
+    Change(Change),
+    /// Have this server lead.
+    Transfer(NodeId),
+}
+
+impl<M: Machine> Call<M> {
+    pub fn is_write(&self) -> bool {
+        match self {
+            Call::Do(op) => !M::is_read(op),
+            Call::Change(_) => true,
+            Call::Local(_) | Call::Transfer(_) => false,
+        }
+    }
+}
+
+impl<M: Machine> fmt::Display for Call<M> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Call::Do(op) => op.fmt(f),
+            Call::Local(op) => write!(f, "local {op}"),
+            Call::Change(change) => write!(f, "member {change}"),
+            Call::Transfer(to) => write!(f, "transfer n{}", to.0 + 1),
+        }
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Timer {
+    /// No leader was heard from.
+    Election,
+    /// Leader: time to say that it is there.
+    Heartbeat,
+    /// Leader: time to see whether a quorum was heard from.
+    Quorum,
+    /// The leader has not said up to where to read.
+    Read,
+    /// Client: the answer to this request has not come in time.
+    Request(u64),
+    /// Client: time to try another server.
+    Retry,
+}
+
+impl<M: Machine> Kinds for Raft<M> {
+    type Message = Message<M>;
+    type Timer = Timer;
+    type Record = Record<M>;
+    type Input = Input<M>;
+    type Output = Output<M>;
+    type Operation = Call<M>;
+    type Answer = M::Answer;
+
+    const MESSAGES: &'static [&'static str] = message::MESSAGES;
+    const FILES: &'static [&'static str] = storage::FILES;
+
+    fn kind(message: &Message<M>) -> u8 {
+        message.kind()
+    }
+
+    fn route(message: &Message<M>) -> Route {
+        message.route()
+    }
+
+    fn size(message: &Message<M>) -> u32 {
+        message.size()
+    }
+
+    fn routine(message: &Message<M>) -> bool {
+        message.is_routine()
+    }
+
+    fn file(record: &Record<M>) -> u8 {
+        record.file()
+    }
+
+    fn timer_name(timer: &Timer) -> String {
+        match timer {
+            Timer::Election => "election".to_owned(),
+            Timer::Heartbeat => "heartbeat".to_owned(),
+            Timer::Quorum => "quorum".to_owned(),
+            Timer::Read => "read".to_owned(),
+            Timer::Request(number) => format!("request {number}"),
+            Timer::Retry => "retry".to_owned(),
+        }
+    }
+}
+
+impl Protocol for Raft {
+    const NAME: &'static str = "raft";
+    const TITLE: &'static str = "Raft, as etcd runs it";
+    const SUMMARY: &'static str = "One leader a term writes the log, and what a majority has on disk is committed.";
+    const SAMPLE_INPUT: &'static str = "put x 1";
+
+    type Role = Role;
+    type Config = Config;
+    type Node = Node;
+    type Stable = Stable;
+    type Ghost = Ghost;
+
+    fn options() -> &'static [OptionSpec] {
+        config::OPTIONS
+    }
+
+    fn flaws() -> &'static [Flaw] {
+        config::FLAWS
+    }
+
+    fn milestones() -> &'static [Milestone] {
+        config::MILESTONES
+    }
+
+    fn claims() -> &'static [Claim<Self>] {
+        invariants::CLAIMS
+    }
+
+    fn configure(settings: &Settings) -> Config {
+        Config::new(settings)
+    }
+
+    fn roster(config: &Config) -> Roster<Role> {
+        let mut roster = Roster::default();
+        for _ in 0..config.servers() {
+            roster.add(Kind::Server, Role::Server);
+        }
+        for _ in 0..config.clients {
+            roster.add(Kind::Client, Role::Client);
+        }
+        roster
+    }
+
+    fn boot(setup: Setup<'_, Self>, stable: &Stable, ctx: &mut Context<'_, Self>) -> Node {
+        Node::boot(setup.role, *setup.config, stable, ctx)
+    }
+
+    fn step(node: &mut Node, event: Event<Self>, ctx: &mut Context<'_, Self>) {
+        node.step(event, ctx);
+    }
+
+    fn replay(stable: &mut Stable, record: &Record) {
+        stable.replay(record);
+    }
+
+    fn parse_input(text: &str) -> Result<Input, String> {
+        Input::parse(text)
+    }
+
+    fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Input> {
+        input::workload(kind, client, ordinal, bits)
+    }
+
+    const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
+
+    fn witness(ghost: &mut Ghost, seen: Witness<'_, Self>) {
+        ghost.witness(&seen);
+    }
+}

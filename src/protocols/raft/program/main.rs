@@ -1,5 +1,0 @@
-//! Raft in the browser.
-
-fn main() {
-    worker::start::<raft::Raft>();
-}

@@ -1,5 +1,0 @@
-//! Primary and backups in the browser.
-
-fn main() {
-    worker::start::<replication::Replication>();
-}

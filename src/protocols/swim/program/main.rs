@@ -1,5 +1,0 @@
-//! SWIM in the browser.
-
-fn main() {
-    worker::start::<swim::Swim>();
-}

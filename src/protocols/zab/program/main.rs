@@ -1,5 +1,0 @@
-//! Zab in the browser.
-
-fn main() {
-    worker::start::<zab::Zab>();
-}

@@ -1,0 +1,306 @@
+//! Recorded histories of real systems: read, and held to a model (`judging`). There are four formats, told from the content
+//! where nobody says which.
+//!
+//! - `jepsen-edn`: Jepsen's and Knossos's histories. A vector, a list or a row of maps such as
+//!   `{:process 0, :type :invoke, :f :write, :value 3}`; types are `:invoke`, `:ok`, `:fail` and `:info`. Where every value
+//!   is `[key value]`, each key is judged apart. Where the history does not tell (`start.rs`), a register's read that answers
+//!   nil did not learn the value, and registers hold 0 at the start.
+//! - `jepsen-log`: the same as lines of a log, `INFO  jepsen.util - 0  :invoke  :write  3`. Where the history does not tell,
+//!   nil means unset, which registers are at the start.
+//! - `porcupine-kv`: a map a line, with a key: `{:process 0, :type :invoke, :f :put, :key "a", :value "x"}`.
+//! - `jsonl`: an object a line: `{"process": 0, "type": "invoke", "f": "write", "value": 3}`, with "key" for stores; or one an
+//!   operation (`intervals.rs`). A "time" must not go backwards, unless an "index" tells the order; null means what nil does in a
+//!   log. What "value" holds is what it holds in the other formats: `[from, to]` for a cas, `[["r", "x", null], ["w", "y", 1]]`
+//!   for a txn, `{"from": "a", "to": "b", "amount": 5}` for a transfer, `["a-lock", 7]` for the token that an acquire was
+//!   answered with. Of a mutex's `acquire` and `release` a key names the lock, and any other value is passed over.
+//!
+//! An answer need not repeat anything of its call (`calls.rs`).
+//!
+//! What a `drain` took out of a queue counts as so many dequeues that lasted as long (`drain.rs`). Registers whose values are
+//! `[version value]` count their changes.
+//!
+//! A process does one thing at a time. What has no return, or an `info`, may have happened at any later time, or never;
+//! what failed did not happen. What the process `nemesis` does are faults (`nemesis.rs`): shown and not judged, from a line
+//! such as `{"process": "nemesis", "type": "info", "f": "kill", "value": ["n1"]}` to one whose `f` ends it. `stop` ends
+//! `start`, `stop-partition` and `heal` a partition, `resume` a pause, `start` and `restart` what was killed.
+
+mod calls;
+mod drain;
+mod edn;
+mod guess;
+mod intervals;
+mod jepsen_log;
+mod json_lines;
+pub mod judging;
+mod nemesis;
+mod notes;
+mod start;
+mod text;
+
+use std::borrow::Cow;
+
+use checkers::history::{Complaint, Entry};
+pub use checkers::history::{History, Operation, Outcome as Recorded};
+pub use checkers::models::ModelKind;
+/// The name under which [`ModelKind`] was first released.
+pub use checkers::models::ModelKind as Kind;
+pub use checkers::models::Premises;
+use checkers::models::{self, Property};
+pub use checkers::value::Value;
+pub use checkers::verdict::{Conflict, Illegal, Ruling, Verdict};
+use worker_api::Problem;
+pub use worker_api::hearing::Format;
+use worker_api::hearing::Terms;
+
+pub use self::guess::guess;
+pub use self::nemesis::Fault;
+pub use self::notes::notes;
+use self::start::Start;
+pub use self::text::decoded;
+
+/// The format that a text looks like, and where its history begins: behind a title or remarks.
+fn format_of(text: &str) -> Option<(Format, usize)> {
+    let is_remark = |line: &str| ["; ", ";;", "# ", "//"].iter().any(|mark| line.starts_with(mark)) || line == ";";
+    let lines = text.lines().filter(|line| !line.trim().is_empty() && !is_remark(line.trim()));
+    let told = lines.take(2).find_map(|line| {
+        let begins = line.as_ptr() as usize - text.as_ptr() as usize;
+        Some((format_of_line(line.trim(), &text[begins..])?, begins))
+    });
+    told.or_else(|| text.lines().any(jepsen_log::is_line).then_some((Format::JepsenLog, 0)))
+}
+
+/// Of the first line, and all that comes from there on.
+fn format_of_line(first: &str, text: &str) -> Option<Format> {
+    if jepsen_log::is_line(first) {
+        return Some(Format::JepsenLog);
+    }
+    let inside = text.trim_start_matches(|c: char| c.is_whitespace() || ['[', '(', '{'].contains(&c));
+    match first.chars().next()? {
+        '{' | '[' if inside.starts_with('"') => Some(Format::JsonLines),
+        '{' if first.contains(":key ") && !first.contains(":index ") => Some(Format::PorcupineKv),
+        '[' | '(' | '{' | '#' => Some(Format::JepsenEdn),
+        _ => None,
+    }
+}
+
+/// The lines of a recording.
+#[derive(Default)]
+struct Lines {
+    /// The clients' calls and returns, and which entries of the recording they are.
+    entries: Vec<Entry>,
+    numbers: Vec<u32>,
+    deeds: Vec<nemesis::Deed>,
+}
+
+/// What a recording tells.
+pub struct Account {
+    pub history: History,
+    pub faults: Vec<Fault>,
+    pub format: Format,
+}
+
+/// Reads a recording.
+///
+/// # Errors
+/// The first mistake, with its place.
+pub fn read(text: &str, format: Option<Format>) -> Result<Account, Problem> {
+    let text = text.strip_prefix('\u{feff}').unwrap_or(text);
+    // Some end their lines with this alone.
+    let text = if text.contains('\n') { Cow::from(text) } else { Cow::from(text.replace('\r', "\n")) };
+    let text = &*text;
+    // It is wrong from its first line on.
+    let wrong = |message: String| {
+        let blank = text.lines().take_while(|line| line.trim().is_empty()).count() as u32;
+        let line = if text.trim().is_empty() { 1 } else { 1 + blank };
+        let hint = format!("say which format it is: {}", Format::ALL.map(Format::name).join(", "));
+        Problem { line, column: 1, message, hint }
+    };
+    // As it was copied from a page.
+    let text = text.trim_end().strip_suffix("\n```").unwrap_or(text);
+    let told = format_of(text);
+    let format = format
+        .or(told.map(|(format, _)| format))
+        .ok_or_else(|| wrong("this looks like no history that can be read".to_owned()))?;
+    // What stands before it leaves its lines empty.
+    let (title, history) = text.split_at(told.map_or(0, |(_, begins)| begins));
+    let text = if title.trim().is_empty() {
+        Cow::from(text)
+    } else {
+        Cow::from("\n".repeat(title.matches('\n').count()) + history)
+    };
+    let text = &*text;
+    let lines = match format {
+        Format::JepsenEdn | Format::PorcupineKv => edn::lines(text),
+        Format::JepsenLog => jepsen_log::lines(text),
+        Format::JsonLines => json_lines::lines(text),
+    };
+    let Lines { mut entries, numbers, deeds } = lines.map_err(problem)?;
+    calls::number(&mut entries, &numbers);
+    let history = History::from_entries(drain::as_dequeues(entries)).map_err(problem)?;
+    if history.operations.is_empty() {
+        return Err(wrong(format!("there is no operation in it, read as {}", format.name())));
+    }
+    Ok(Account { history, faults: nemesis::faults(&deeds), format })
+}
+
+/// What a format and a model take for granted, unless somebody or the history itself says otherwise.
+pub fn premises(format: Format, kind: ModelKind, initial: Option<Value>, history: &History) -> Premises {
+    let edn = format == Format::JepsenEdn;
+    if !matches!(kind, ModelKind::Register | ModelKind::CasRegister | ModelKind::MultiRegister) {
+        return Premises { initial, nil_says_nothing: edn, is_reentrant: false };
+    }
+    let (usual, nil_says_nothing) = match start::told(history) {
+        Start::Zero => (Value::Int(0), true),
+        Start::Nothing => (Value::Nil, false),
+        Start::Untold if edn => (Value::Int(0), true),
+        Start::Untold => (Value::Nil, false),
+    };
+    let initial = initial.map(|initial| start::by_key(&initial, &usual, history).unwrap_or(initial));
+    Premises { initial: Some(initial.unwrap_or(usual)), nil_says_nothing, is_reentrant: false }
+}
+
+/// Says whether a history is linearizable; `keep_going` is asked now and then, with the number of configurations tried.
+///
+/// # Errors
+/// The first operation that the model does not understand.
+pub fn judge(
+    history: &History,
+    kind: ModelKind,
+    premises: &Premises,
+    keep_going: &mut dyn FnMut(u64) -> bool,
+) -> Result<Verdict, Problem> {
+    models::judge(history, kind, premises, Property::Linearizable, keep_going).map_err(problem)
+}
+
+/// [`Terms`] by name, if they exist.
+///
+/// # Errors
+/// There is no such model or format.
+pub fn named(terms: &Terms) -> Result<(Option<ModelKind>, Option<Format>), Problem> {
+    let kind = terms.model.as_deref().map(|name| {
+        let names = || format!("the models are {}", ModelKind::ALL.map(ModelKind::name).join(", "));
+        ModelKind::named(name).ok_or_else(|| Problem::new(format!("there is no model `{name}`"), names()))
+    });
+    let format = terms.format.as_deref().map(|name| {
+        let names = || format!("the formats are {}", Format::ALL.map(Format::name).join(", "));
+        let format = Format::ALL.into_iter().find(|format| format.name() == name);
+        format.ok_or_else(|| Problem::new(format!("there is no format `{name}`"), names()))
+    });
+    Ok((kind.transpose()?, format.transpose()?))
+}
+
+/// Reads what there is at the start as EDN writes it: numbers, nil, "texts", [lists], {maps}.
+///
+/// # Errors
+/// What is wrong with it, or that the model cannot start so.
+pub fn initial(text: &str, kind: ModelKind) -> Result<Value, Problem> {
+    let value = edn::only_value(text).map_err(problem)?;
+    let unsuited = |message: String, hint: &str| Problem { line: 1, column: 1, message, hint: hint.to_owned() };
+    match kind {
+        ModelKind::KeyValue if !value.is_nil() && value.as_map().is_none() => {
+            return Err(unsuited(format!("{value} is no store"), "write {key value, …}"));
+        }
+        ModelKind::Queue if !value.is_nil() && value.as_list().is_none() => {
+            return Err(unsuited(format!("{value} is no queue"), "write [first second …]"));
+        }
+        ModelKind::Set if !value.is_nil() && value.as_list().is_none() => {
+            return Err(unsuited(format!("{value} is no set"), "write #{one another …}"));
+        }
+        ModelKind::ListAppend if !value.is_nil() && value.as_map().is_none() => {
+            return Err(unsuited(format!("{value} are no lists"), "write {key [first second …], …}"));
+        }
+        ModelKind::FencedLock if !value.is_nil() => {
+            return Err(unsuited(
+                format!("a fenced lock does not start with {value}"),
+                "leave it out: no token was handed out yet",
+            ));
+        }
+        _ => {}
+    }
+    // What the model says by itself.
+    let premises = Premises { initial: Some(value.clone()), ..Premises::default() };
+    let empty = judge(&History::default(), kind, &premises, &mut |_| true);
+    empty.map_err(|Problem { message, hint, .. }| unsuited(message, &hint))?;
+    Ok(value)
+}
+
+/// What there is at the start if nobody says so; none where a recording's first answer does.
+pub fn usual(format: Format, kind: ModelKind, history: &History) -> Option<Value> {
+    match kind {
+        ModelKind::Bank => None,
+        ModelKind::KeyValue | ModelKind::ListAppend => Some(Value::map([])),
+        ModelKind::Queue | ModelKind::Set => Some(Value::list([])),
+        _ => Some(premises(format, kind, None, history).initial.unwrap_or_default()),
+    }
+}
+
+/// A complaint as what the laboratory shows.
+pub fn problem(complaint: Complaint) -> Problem {
+    let Complaint { place, message, hint } = complaint;
+    Problem { line: place.line, column: place.column, message, hint }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_there_is_at_the_start() {
+        for (kind, text, shown) in [
+            (ModelKind::Register, "3", "3"),
+            (ModelKind::CasRegister, " nil ", "nil"),
+            (ModelKind::MultiRegister, "{:x 1}", "{:x 1}"),
+            (ModelKind::KeyValue, "{\"a\" \"b\"}", "{\"a\" \"b\"}"),
+            (ModelKind::Queue, "[1 2]", "[1 2]"),
+            (ModelKind::Bank, "{0 10, 1 20}", "{0 10, 1 20}"),
+        ] {
+            assert_eq!(initial(text, kind).map(|value| value.to_string()), Ok(shown.to_owned()), "{text}");
+        }
+        for (kind, text, column, says) in [
+            (ModelKind::Register, "", 1, "ends inside"),
+            (ModelKind::Register, "1x", 1, "no number"),
+            (ModelKind::Register, "[1 2", 5, "ends inside"),
+            (ModelKind::Register, "[1] 2", 5, "more than one value"),
+            (ModelKind::KeyValue, "3", 1, "no store"),
+            (ModelKind::Queue, "{}", 1, "no queue"),
+            (ModelKind::Bank, "7", 1, "no balances"),
+            (ModelKind::FencedLock, "99", 1, "does not start with 99"),
+        ] {
+            let problem = initial(text, kind).expect_err(text);
+            assert!(problem.message.contains(says) && !problem.hint.is_empty(), "{text}: {problem:?}");
+            assert_eq!((problem.line, problem.column), (1, column), "{text}");
+        }
+    }
+
+    #[test]
+    fn what_there_usually_is_at_the_start_can_be_said() {
+        for format in Format::ALL {
+            for kind in ModelKind::ALL {
+                let Some(value) = usual(format, kind, &History::default()) else { continue };
+                assert_eq!(initial(&value.to_string(), kind), Ok(value), "{kind:?}");
+            }
+        }
+    }
+
+    #[test]
+    fn a_fence_is_no_part_of_a_history() {
+        let entry = r#"{"process": 0, "type": "invoke", "f": "read"}"#;
+        for text in [format!("```json\n{entry}\n```\n"), format!("```\n[{entry}]\n```"), format!("{entry}\n")] {
+            let account = read(&text, None).unwrap_or_else(|problem| panic!("{text}: {problem:?}"));
+            assert_eq!(account.history.operations.len(), 1, "{text}");
+        }
+    }
+
+    #[test]
+    fn what_does_not_exist_is_refused_with_names() {
+        let terms = |model: &str, format: &str| Terms {
+            model: Some(model.to_owned()),
+            format: Some(format.to_owned()),
+            initial: None,
+        };
+        assert_eq!(named(&terms("kv", "jsonl")), Ok((Some(ModelKind::KeyValue), Some(Format::JsonLines))));
+        assert!(named(&terms("kv", "xml")).is_err_and(|problem| problem.hint.contains("jepsen-log")));
+        assert!(named(&terms("tree", "jsonl")).is_err_and(|problem| problem.hint.contains("mutex")));
+        assert_eq!(named(&Terms::default()), Ok((None, None)));
+    }
+}

@@ -1,5 +1,0 @@
-//! Consul in the browser.
-
-fn main() {
-    worker::start::<consul::Consul>();
-}

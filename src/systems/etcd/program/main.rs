@@ -1,5 +1,0 @@
-//! etcd in the browser.
-
-fn main() {
-    worker::start::<etcd::Etcd>();
-}

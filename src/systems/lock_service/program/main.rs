@@ -1,5 +1,0 @@
-//! The lock service in the browser.
-
-fn main() {
-    worker::start::<lock_service::LockService>();
-}

@@ -1,5 +1,0 @@
-//! Nacos in the browser.
-
-fn main() {
-    worker::start::<nacos::Nacos>();
-}

@@ -1,0 +1,357 @@
+//! ZooKeeper: a small tree that a few servers keep alike, sessions that end when their clients are not heard from, and watches
+//! that tell of a change. Locks, leaders and registries are what clients make of it.
+//!
+//! # What is in the log, and what is not
+//! *In it*: every change of the tree, and the beginning and end of every session, which takes its ephemeral nodes along. *Not in
+//! it*: when a session ends. Only the leader's clock knows, and a new leader gives each its full time again.
+//!
+//! # What the common accounts get wrong
+//! - *"Connection loss means that the session is over."* It means that nobody knows. Whether it is over the client learns when it
+//!   is connected again, and until then it must not act on what it held.
+//! - *"An ephemeral node goes when its client dies."* It goes when the session does: a time-out and up to a tick later.
+//! - *"A watch tells of every change."* It tells of the first, once. What happens before it is set again nobody tells.
+//! - *"Reads are consistent."* They are the server's own, and may be old; never older than what the same client has seen.
+//! - *"Whoever has the lock is alone."* In the tree, yes. A client that was paused does not know that its session is over; only the
+//!   resource can refuse it, by the zxid at which its node was created.
+//!
+//! # Where this differs from ZooKeeper
+//! - A transaction has the time of the server that took it, and not of the leader.
+//! - Sessions are numbered in order; ZooKeeper makes up their names. There are no access rights, quotas, and no `/zookeeper`.
+//! - Anybody may change the members, as with `reconfigEnabled` and `skipACL`.
+//! - A client that comes from a read-only server is told of all that it watches: what it was shown there may be old, or never have
+//!   been committed. ZooKeeper tells it only of what is newer than that.
+//! - A client asks for a session as soon as it has something to do, and for a new one when the old is over, as Curator does.
+
+#![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
+
+pub mod client;
+mod config;
+mod describe;
+mod ghost;
+mod input;
+pub mod invariants;
+mod message;
+mod node;
+pub mod resource;
+pub mod server;
+#[cfg(test)]
+mod tests;
+pub mod tracker;
+pub mod tree;
+pub mod watches;
+
+use std::fmt;
+
+use machines::key_value::Word;
+use services::Services;
+use sim::{
+    Claim, Context, Embeds, Event, Flaw, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Roster, Route, Settings,
+    Setup, Witness,
+};
+use zab::{Call, Zab, Zxid};
+
+pub use config::Config;
+pub use ghost::{Ghost, Output};
+pub use input::Input;
+pub use message::Message;
+pub use node::Node;
+use tree::{Body, Tree};
+
+/// The replicated tree.
+type Log = Zab<Tree>;
+
+/// The system, as a type.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct ZooKeeper;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Role {
+    Server,
+    Client,
+    Resource,
+    /// A client that also takes part in a service.
+    Service(services::Role),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Timer {
+    Zab(zab::Timer),
+    Service(services::Timer),
+    /// Server: half a tick has passed.
+    Look,
+    /// Server: there was no leader for long enough.
+    ReadOnly,
+    /// Client: time to say that it is there.
+    Ping,
+    /// Client: its server is silent.
+    Read,
+    /// Client: time to try another server.
+    Retry,
+    /// Client: time to ask another server whether it also writes.
+    Seek,
+    /// Client: the resource has not answered this write.
+    Write(u64),
+}
+
+/// What a client does, for its history.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Operation {
+    Ask(Call<Tree>),
+    /// As other stores have it.
+    Put {
+        path: Word,
+        data: Word,
+    },
+    /// To be first in a line, in the words of its recipe.
+    Enter(client::line::Aim, Word),
+    Leave(Word),
+    Write {
+        lock: Word,
+        value: Word,
+    },
+    Service(services::Operation),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Outcome {
+    Tree(Body),
+    /// By this transaction.
+    First(Zxid),
+    Service(services::Answer),
+    Ok,
+}
+
+impl fmt::Display for Operation {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Operation::Ask(call) => call.fmt(f),
+            Operation::Put { path, data } => write!(f, "put {path} {data}"),
+            Operation::Enter(aim, name) => write!(f, "{aim} {name}"),
+            Operation::Leave(name) => write!(f, "leave {name}"),
+            Operation::Write { lock, value } => write!(f, "write {lock} {value}"),
+            Operation::Service(operation) => operation.fmt(f),
+        }
+    }
+}
+
+impl fmt::Display for Outcome {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Outcome::Tree(body) => body.fmt(f),
+            Outcome::First(zxid) => write!(f, "#{zxid}"),
+            Outcome::Service(answer) => answer.fmt(f),
+            Outcome::Ok => f.write_str("ok"),
+        }
+    }
+}
+
+pub type Ctx<'a> = Context<'a, ZooKeeper>;
+
+impl Kinds for ZooKeeper {
+    type Message = Message;
+    type Timer = Timer;
+    type Record = zab::Record<Tree>;
+    type Input = Input;
+    type Output = Output;
+    type Operation = Operation;
+    type Answer = Outcome;
+
+    const MESSAGES: &'static [&'static str] = &message::MESSAGES;
+    const FILES: &'static [&'static str] = <Log as Kinds>::FILES;
+
+    fn kind(message: &Message) -> u8 {
+        message.kind()
+    }
+
+    fn route(message: &Message) -> Route {
+        message.route()
+    }
+
+    fn size(message: &Message) -> u32 {
+        match message {
+            Message::Zab(message) => message.size(),
+            _ => 48,
+        }
+    }
+
+    fn routine(message: &Message) -> bool {
+        match message {
+            Message::Zab(message) => <Log as Kinds>::routine(message),
+            Message::Service(message) => message.is_traffic(),
+            Message::Ping | Message::Pong | Message::Touch { .. } => true,
+            _ => false,
+        }
+    }
+
+    fn flows(message: &Message) -> bool {
+        matches!(message, Message::Service(message) if message.is_traffic())
+    }
+
+    fn file(record: &zab::Record<Tree>) -> u8 {
+        record.file()
+    }
+
+    fn timer_name(timer: &Timer) -> String {
+        match timer {
+            Timer::Zab(timer) => <Log as Kinds>::timer_name(timer),
+            Timer::Service(timer) => <Services as Kinds>::timer_name(timer),
+            Timer::Look => "look".to_owned(),
+            Timer::ReadOnly => "read-only".to_owned(),
+            Timer::Ping => "ping".to_owned(),
+            Timer::Read => "silence".to_owned(),
+            Timer::Retry => "retry".to_owned(),
+            Timer::Seek => "seek".to_owned(),
+            Timer::Write(number) => format!("write {number}"),
+        }
+    }
+}
+
+impl Embeds<Log> for ZooKeeper {
+    fn message(child: zab::Message<Tree>) -> Message {
+        Message::Zab(child)
+    }
+
+    fn timer(child: zab::Timer) -> Timer {
+        Timer::Zab(child)
+    }
+
+    fn record(child: zab::Record<Tree>) -> zab::Record<Tree> {
+        child
+    }
+
+    fn operation(child: Call<Tree>) -> Operation {
+        Operation::Ask(child)
+    }
+
+    fn answer(child: Body) -> Outcome {
+        Outcome::Tree(child)
+    }
+}
+
+impl Embeds<Services> for ZooKeeper {
+    fn message(child: services::Message) -> Message {
+        Message::Service(child)
+    }
+
+    fn timer(child: services::Timer) -> Timer {
+        Timer::Service(child)
+    }
+
+    fn record(child: services::Nothing) -> zab::Record<Tree> {
+        match child {}
+    }
+
+    fn operation(child: services::Operation) -> Operation {
+        Operation::Service(child)
+    }
+
+    fn answer(child: services::Answer) -> Outcome {
+        Outcome::Service(child)
+    }
+}
+
+impl zab::Replicated for ZooKeeper {
+    type Machine = Tree;
+
+    fn zab(config: &Config) -> &zab::Config {
+        &config.zab
+    }
+
+    fn disk(stable: &zab::Stable<Tree>) -> &zab::Stable<Tree> {
+        stable
+    }
+}
+
+/// An event as a server's replica perceives it; none if it is for others.
+fn zab_event(event: Event<ZooKeeper>) -> Option<Event<Log>> {
+    Some(match event {
+        Event::Timer(Timer::Zab(timer)) => Event::Timer(timer),
+        Event::Durable { file, upto } => Event::Durable { file, upto },
+        Event::Connected { peer, channel } => Event::Connected { peer, channel },
+        Event::Lost { peer, channel, why } => Event::Lost { peer, channel, why },
+        _ => return None,
+    })
+}
+
+impl Protocol for ZooKeeper {
+    const NAME: &'static str = "zookeeper";
+    const TITLE: &'static str = "ZooKeeper";
+    const SUMMARY: &'static str =
+        "A tree that a few servers keep alike, with sessions, watches, and the locks and registries made of them.";
+    const SAMPLE_INPUT: &'static str = "put x 1";
+
+    type Role = Role;
+    type Config = Config;
+    type Node = Node;
+    type Stable = zab::Stable<Tree>;
+    type Ghost = Ghost;
+
+    fn options() -> &'static [OptionSpec] {
+        &config::OPTIONS
+    }
+
+    fn flaws() -> &'static [Flaw] {
+        &config::FLAWS
+    }
+
+    fn milestones() -> &'static [Milestone] {
+        &config::MILESTONES
+    }
+
+    fn claims() -> &'static [Claim<Self>] {
+        &invariants::CLAIMS
+    }
+
+    fn configure(settings: &Settings) -> Config {
+        Config::new(settings)
+    }
+
+    fn roster(config: &Config) -> Roster<Role> {
+        let mut roster = Roster::default();
+        for _ in 0..config.zab.servers() {
+            roster.add(Kind::Server, Role::Server);
+        }
+        for _ in 0..config.clients {
+            roster.add(Kind::Client, Role::Client);
+        }
+        if config.clients > 0 {
+            roster.add(Kind::Resource, Role::Resource);
+        }
+        services::enlist(&mut roster, &config.services, Role::Service);
+        roster
+    }
+
+    fn boot(setup: Setup<'_, Self>, stable: &zab::Stable<Tree>, ctx: &mut Context<'_, Self>) -> Node {
+        Node::boot(setup.role, *setup.config, stable, ctx)
+    }
+
+    fn step(node: &mut Node, event: Event<Self>, ctx: &mut Context<'_, Self>) {
+        node.step(event, ctx);
+    }
+
+    fn replay(stable: &mut zab::Stable<Tree>, record: &zab::Record<Tree>) {
+        stable.replay(record);
+    }
+
+    fn listens(node: &Node, channel: u8) -> bool {
+        node.listens(channel)
+    }
+
+    fn erase(stable: &mut zab::Stable<Tree>, file: u8) {
+        stable.erase(file);
+    }
+
+    fn parse_input(text: &str) -> Result<Input, String> {
+        Input::parse(text)
+    }
+
+    fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Input> {
+        input::workload(kind, client, ordinal, bits)
+    }
+
+    const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
+
+    fn witness(ghost: &mut Ghost, seen: Witness<'_, Self>) {
+        ghost.witness(&seen);
+    }
+}

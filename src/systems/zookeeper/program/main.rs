@@ -1,5 +1,0 @@
-//! ZooKeeper in the browser.
-
-fn main() {
-    worker::start::<zookeeper::ZooKeeper>();
-}

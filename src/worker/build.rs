@@ -1,0 +1,76 @@
+//! Renders the Markdown pages of `docs` to the HTML fragments that the page shows as its manual.
+
+use std::fmt::Write as _;
+use std::path::{Path, PathBuf};
+use std::{env, fs, io};
+
+use pulldown_cmark::{Event, Options, Parser, Tag, html};
+
+const DOCS: &str = "../../docs";
+
+/// The navigation above every page.
+const GUIDE: [(&str, &str); 6] = [
+    ("using", "The page"),
+    ("scripts", "Scripts"),
+    ("why", "Why?"),
+    ("judging", "Judging"),
+    ("searching", "Hunts and searches"),
+    ("promises", "Releases"),
+];
+
+fn main() -> io::Result<()> {
+    println!("cargo::rerun-if-changed={DOCS}");
+    let mut names = Vec::new();
+    list_pages("", &mut names)?;
+    names.sort();
+    let mut table = String::from("&[");
+    for name in names {
+        let markdown = fs::read_to_string(Path::new(DOCS).join(format!("{name}.md")))?;
+        write!(table, "({name:?}, {:?}),", render(&name, &markdown)).expect("writing to a string cannot fail");
+    }
+    table.push(']');
+    fs::write(PathBuf::from(env::var_os("OUT_DIR").expect("cargo sets it")).join("manual.rs"), table)
+}
+
+/// Appends the pages below `docs/<folder>`, as paths without `.md`. `folder` is empty or ends with a slash.
+fn list_pages(folder: &str, names: &mut Vec<String>) -> io::Result<()> {
+    for entry in fs::read_dir(Path::new(DOCS).join(folder))? {
+        let entry = entry?;
+        let name = format!("{folder}{}", entry.file_name().to_string_lossy());
+        if entry.path().is_dir() {
+            list_pages(&format!("{name}/"), names)?;
+        } else if let Some(page) = name.strip_suffix(".md") {
+            names.push(page.to_owned());
+        }
+    }
+    Ok(())
+}
+
+fn render(name: &str, markdown: &str) -> String {
+    let events = Parser::new_ext(markdown, Options::ENABLE_TABLES).map(|event| match event {
+        Event::Start(Tag::Link { link_type, dest_url, title, id }) => {
+            let dest_url = page_address(name, &dest_url).map_or(dest_url, Into::into);
+            Event::Start(Tag::Link { link_type, dest_url, title, id })
+        }
+        other => other,
+    });
+    let mut body = String::new();
+    html::push_html(&mut body, events);
+    let guide = GUIDE.map(|(name, title)| format!("<a href=\"?manual={name}\">{title}</a>")).concat();
+    format!("<nav>{guide}</nav><main>{body}</main>")
+}
+
+/// The address in the site for a relative link from page `from` to another Markdown page; `None` for any other link.
+fn page_address(from: &str, link: &str) -> Option<String> {
+    let (target, fragment) = link.split_once(".md").filter(|_| !link.contains("://"))?;
+    let mut path: Vec<&str> = from.split('/').collect();
+    path.pop();
+    for part in target.split('/') {
+        if part == ".." {
+            path.pop()?;
+        } else {
+            path.push(part);
+        }
+    }
+    Some(format!("?manual={}{fragment}", path.join("/")))
+}

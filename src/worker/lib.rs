@@ -1,0 +1,54 @@
+//! The Web Worker that runs simulations off the page's thread.
+//!
+//! [`serve_all`] answers every request and is all that the page needs. The published site also has smaller workers
+//! (`published/`) for the requests of a first visit.
+
+pub mod files;
+mod scope;
+
+use catalogue::SYSTEMS;
+use describe::Describe;
+use engine::system::Entry;
+use lab::session::Session;
+use lab::worker::Worker;
+use recordings::judging::judge;
+use worker_api::beside::Finding;
+use worker_api::{Problem, Reply, Request, decode, encode};
+
+use scope::{clock, listen};
+
+/// Answers every kind of request, for all systems.
+pub fn serve_all() {
+    let (mut lab, clock) = (Worker::new(SYSTEMS, clock()), clock());
+    listen(move |request, progress| match request {
+        Request::Beside { question } => Reply::Beside { finding: encode(&compare_runs(&question)) },
+        Request::Judge { recording } => judge(recording, &clock, progress).unwrap_or_else(Reply::Refused),
+        Request::File { path } => {
+            files::read(&path).map_or_else(|| Reply::Refused(unsupported()), |bytes| Reply::File { bytes })
+        }
+        request => lab.answer(request, progress),
+    });
+}
+
+/// Answers the requests of an interactive session with one system.
+pub fn serve_system<P: Describe>() {
+    let mut session = Session::new(Entry::<P>::ALONE);
+    listen(move |request, _| session.answer(request));
+}
+
+/// Answers requests to check a recorded history.
+pub fn serve_recordings() {
+    let clock = clock();
+    listen(move |request, progress| match request {
+        Request::Judge { recording } => judge(recording, &clock, progress).unwrap_or_else(Reply::Refused),
+        _ => Reply::Refused(unsupported()),
+    });
+}
+
+fn compare_runs(question: &[u8]) -> Finding {
+    decode(question).map_or_else(|| Finding::Nothing(unsupported()), |question| compare::answer(SYSTEMS, &question))
+}
+
+fn unsupported() -> Problem {
+    Problem::new("the question cannot be read", "load the page again")
+}

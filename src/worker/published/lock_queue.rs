@@ -1,0 +1,5 @@
+//! A worker with only the `lock_queue` system.
+
+fn main() {
+    worker::serve_system::<catalogue::LockQueue>();
+}

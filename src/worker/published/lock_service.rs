@@ -1,0 +1,5 @@
+//! A worker with only the `lock_service` system.
+
+fn main() {
+    worker::serve_system::<catalogue::LockService>();
+}

@@ -1,0 +1,5 @@
+//! A worker that only checks recorded histories.
+
+fn main() {
+    worker::serve_recordings();
+}

@@ -1,0 +1,154 @@
+//! What contradicts itself in sets and lists is called as Elle calls it, and named with its operations.
+
+use checkers::drawn::Run;
+use checkers::history::{Entry, History, Phase};
+use checkers::models::{self, ModelKind, Premises, Property};
+use checkers::value::Value;
+use checkers::verdict::Ruling;
+use recordings::judging::examine;
+use worker_api::hearing::Terms;
+
+/// A line is `process: parts`, called and answered at once; `process( parts` is called alone, `process) parts` answered, and
+/// `process! parts` fails. A part is `a key element` or `r key elements…`.
+fn run(lines: &[&str]) -> String {
+    let part = |part: &str| {
+        let words: Vec<&str> = part.split_whitespace().collect();
+        match words[..] {
+            ["a", key, element] => format!("[:append {key} {element}]"),
+            ["r", key, ref list @ ..] => format!("[:r {key} [{}]]", list.join(" ")),
+            _ => panic!("{part}"),
+        }
+    };
+    let entry = |process: &str, phase: &str, parts: &str| {
+        let parts: Vec<String> = parts.split(',').map(part).collect();
+        format!("{{:process {process}, :type :{phase}, :f :txn, :value [{}]}}\n", parts.join(" "))
+    };
+    let line = |line: &&str| {
+        let (process, rest) = line.split_at(1);
+        let (mark, parts) = rest.split_at(1);
+        let phases: &[&str] = match mark {
+            "(" => &["invoke"],
+            ")" => &["ok"],
+            "!" => &["invoke", "fail"],
+            _ => &["invoke", "ok"],
+        };
+        phases.iter().map(|phase| entry(process, phase, parts)).collect::<String>()
+    };
+    lines.iter().map(line).collect()
+}
+
+/// The anomaly's name, and the operations that form it.
+fn anomaly(text: &str) -> Option<(String, Vec<u32>)> {
+    let examined =
+        examine(text, &Terms::default(), &mut |_, _| true).unwrap_or_else(|problem| panic!("{problem:?}\n{text}"));
+    let anomaly = examined.verdict.illegal.and_then(|illegal| illegal.anomaly);
+    assert_eq!(anomaly.is_some(), examined.verdict.ruling == Ruling::Violated, "{text}");
+    let mut operations: Vec<u32> =
+        anomaly.iter().flat_map(|anomaly| &anomaly.steps).map(|step| step.operation).collect();
+    operations.sort_unstable();
+    anomaly.map(|anomaly| (anomaly.name, operations))
+}
+
+#[test]
+fn lists_that_contradict_themselves() {
+    let table: [(&[&str], &str, &[u32]); 15] = [
+        (&["0: a 1 1", "0: r 1 1", "1: a 1 2", "0: r 1 1 2"], "", &[]),
+        // Each wrote over the other.
+        (
+            &["0( a 1 1, a 2 1", "1( a 1 2, a 2 2", "0) a 1 1, a 2 1", "1) a 1 2, a 2 2", "2: r 1 1 2, r 2 2 1"],
+            "G0",
+            &[0, 1],
+        ),
+        (&["0! a 1 1", "1: r 1 1"], "G1a", &[0, 1]),
+        (&["0( a 1 1, a 1 2", "1: r 1 1", "0) a 1 1, a 1 2"], "G1b", &[0, 1]),
+        // Each read what the other appended.
+        (&["0( a 1 1, r 2", "1( a 2 1, r 1", "0) a 1 1, r 2 1", "1) a 2 1, r 1 1"], "G1c", &[0, 1]),
+        // It saw one append of a transaction, and not the other.
+        (&["0( a 1 1, a 2 1", "1: r 1 1, r 2", "0) a 1 1, a 2 1"], "G-single-item", &[0, 1]),
+        // Write skew.
+        (&["0( r 1, a 2 1", "1( r 2, a 1 1", "0) r 1, a 2 1", "1) r 2, a 1 1"], "G2-item", &[0, 1]),
+        // A long fork: each of two reads lacks what the other has.
+        (
+            &["0( a 1 1", "1( a 2 1", "2: r 1 1, r 2", "3: r 1, r 2 1", "0) a 1 1", "1) a 2 1"],
+            "G-nonadjacent-item",
+            &[0, 1, 2, 3],
+        ),
+        (&["0: a 1 1", "1: r 1"], "G-single-item-realtime", &[0, 1]),
+        (&["0: a 1 1", "0: a 1 2", "0: r 1 2 1"], "G0-realtime", &[0, 1]),
+        (&["0: r 1 1 1", "0: a 1 1"], "duplicate-elements", &[0]),
+        (&["0: a 1 1", "0: r 1 1 7"], "garbage-read", &[1]),
+        (&["0( a 1 1", "1( a 1 2", "2: r 1 1 2", "3: r 1 2", "0) a 1 1", "1) a 1 2"], "incompatible-order", &[2, 3]),
+        (&["0: a 1 1, r 1"], "internal", &[0]),
+        (&["0: r 1 1, a 1 1"], "future-read", &[0]),
+    ];
+    for (lines, name, operations) in table {
+        let expected = (!name.is_empty()).then(|| (name.to_owned(), operations.to_vec()));
+        assert_eq!(anomaly(&run(lines)), expected, "{lines:?}");
+    }
+}
+
+#[test]
+fn sets_that_contradict_themselves() {
+    let entry = |process: u32, phase: &str, function: &str, value: &str| {
+        format!("{{:process {process}, :type :{phase}, :f :{function}, :value {value}}}\n")
+    };
+    let add = |value: &str| entry(0, "invoke", "add", value) + &entry(0, "ok", "add", value);
+    let read = |value: &str| entry(1, "invoke", "read", "nil") + &entry(1, "ok", "read", value);
+    let open = entry(2, "invoke", "add", "8") + &entry(3, "invoke", "add", "9");
+    for (text, name, operations) in [
+        (add("1") + &add("2") + &read("#{1 2}"), "", vec![]),
+        (open.clone() + &add("1") + &read("#{1}") + &read("[9 1]"), "", vec![]),
+        (add("1") + &add("2") + &read("#{2}"), "lost element", vec![0, 2]),
+        (add("1") + &read("[1 1]"), "doubled element", vec![1]),
+        (add("1") + &read("[1 5]"), "unexpected element", vec![1]),
+        (open.clone() + &add("1") + &read("[1 8]") + &read("[1 9]"), "contradicting reads", vec![3, 4]),
+        (open + &add("1") + &read("[1 8 9]") + &read("[1 9]"), "contradicting reads", vec![3, 4]),
+    ] {
+        let expected = (!name.is_empty()).then(|| (name.to_owned(), operations));
+        assert_eq!(anomaly(&text), expected, "{text}");
+    }
+}
+
+/// The last long answer lacks its second element.
+fn spoiled(mut entries: Vec<Entry>) -> Vec<Entry> {
+    let is_long = |value: &Value| value.as_list().is_some_and(|list| list.len() > 3);
+    let without = |value: &Value| {
+        let list = value.as_list().unwrap_or_default();
+        Value::list([&list[..1], &list[2..]].concat())
+    };
+    for entry in entries.iter_mut().rev().filter(|entry| entry.phase == Phase::Ok) {
+        if &*entry.function == "read" && is_long(&entry.value) {
+            entry.value = without(&entry.value);
+            return entries;
+        }
+        if let Some([part]) = entry.value.as_list()
+            && let Some([function, key, read]) = part.as_list()
+            && is_long(read)
+        {
+            entry.value = Value::list([Value::list([function.clone(), key.clone(), without(read)])]);
+            return entries;
+        }
+    }
+    panic!("nothing to spoil")
+}
+
+#[test]
+fn long_runs_are_judged_at_once() {
+    for kind in [ModelKind::Set, ModelKind::ListAppend] {
+        let run = Run { kind, clients: 20, operations: 2_000, unknown: 10, size: 100 };
+        for seed in 1..4 {
+            let entries = run.entries(seed);
+            let ruling = |entries| {
+                let history = History::from_entries(entries).expect("well formed");
+                let model = kind;
+                models::judge(&history, model, &Premises::default(), Property::Linearizable, &mut |tried| {
+                    tried < 100_000
+                })
+                .expect("understood")
+                .ruling
+            };
+            assert_eq!(ruling(entries.clone()), Ruling::Holds, "{kind:?} {seed}");
+            assert_eq!(ruling(spoiled(entries)), Ruling::Violated, "{kind:?} {seed}");
+        }
+    }
+}

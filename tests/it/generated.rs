@@ -1,0 +1,42 @@
+//! The generated parts of index.html are committed, so that trunk needs no native build. These tests keep them current:
+//! `UPDATE_EXPECT=1 cargo test --test it generated` rewrites them.
+
+use catalogue::{OPENING, PAIRS, SYSTEMS};
+use engine::script::Script;
+use engine::system::{self, Keep};
+use expect_test::expect_file;
+use page::stage::place::layout::Screen;
+use page::stage::svg::picture;
+
+/// Stage sizes that fit most screens, by their CSS class.
+const STAGES: [(&str, Screen, (f64, f64)); 2] =
+    [("wide", Screen::Desk, (1_000.0, 620.0)), ("narrow", Screen::Phone, (390.0, 400.0))];
+
+fn escaped(text: &str) -> String {
+    text.replace('&', "&amp;").replace('<', "&lt;")
+}
+
+#[test]
+fn the_site_element_lists_the_catalogue() {
+    let (system, scenario) = OPENING;
+    let systems: Vec<&str> = SYSTEMS.iter().map(|system| system.name()).collect();
+    let element = format!(
+        "<div id=\"site\" hidden data-opening=\"{system}/{scenario}\" data-systems=\"{}\" data-pairs=\"{}\"></div>\n",
+        systems.join(" "),
+        PAIRS.map(|[left, right]| format!("{left}~{right}")).join(" ")
+    );
+    expect_file!["../../static/generated/site.html"].assert_eq(&element);
+}
+
+#[test]
+fn the_first_picture_is_the_first_frame_of_the_opening_scenario() {
+    let (system, scenario) = OPENING;
+    let text = system::scenario(catalogue::find(system).expect("a system"), scenario).expect("a scenario");
+    let (system, settings) = catalogue::settings(&Script::parse(text).expect("a script")).expect("valid settings");
+    let frame = system.start(&settings, Keep::default()).frame();
+    let pictures =
+        STAGES.map(|(name, screen, size)| format!("<div class=\"{name}\">{}</div>\n", picture(&frame, screen, size)));
+    let (title, caption) = (escaped(&system::title(text, scenario)), escaped(&system::caption(text)));
+    let html = format!("{}<p><b>{title}</b> {caption}</p>\n", pictures.concat());
+    expect_file!["../../static/generated/opening.html"].assert_eq(&html);
+}
