@@ -1,6 +1,7 @@
 //! What a judge says: plain data, to be printed or drawn.
 
 use serde::{Deserialize, Serialize};
+use text::Text;
 
 /// The position of a call or return in a history; both are numbered in one sequence.
 pub type EventNumber = u32;
@@ -45,7 +46,7 @@ pub struct Illegal {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Conflict {
     /// Sentences, with the places of operations.
-    pub says: Vec<String>,
+    pub says: Vec<Text>,
     /// Those that it names.
     pub operations: Vec<u32>,
 }
@@ -53,14 +54,14 @@ pub struct Conflict {
 /// Operations that contradict each other, by the name that the field has for it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Anomaly {
-    pub name: String,
+    pub name: Text,
     pub steps: Vec<Step>,
 }
 
 impl Anomaly {
-    pub fn new(name: &str, steps: impl IntoIterator<Item = (u32, String)>) -> Anomaly {
+    pub fn new(name: Text, steps: impl IntoIterator<Item = (u32, Text)>) -> Anomaly {
         let steps = steps.into_iter().map(|(operation, says)| Step { operation, says });
-        Anomaly { name: name.to_owned(), steps: steps.collect() }
+        Anomaly { name, steps: steps.collect() }
     }
 }
 
@@ -68,5 +69,5 @@ impl Anomaly {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Step {
     pub operation: u32,
-    pub says: String,
+    pub says: Text,
 }

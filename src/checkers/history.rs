@@ -6,6 +6,8 @@ use std::sync::Arc;
 
 pub use checker_types::EventNumber;
 
+use text::{Text, text};
+
 use super::value::Value;
 
 /// Where something stands in the text that it was read from; counted from 1, and 0 where there is no text.
@@ -19,6 +21,12 @@ pub struct Place {
 
 impl Place {
     pub const BEGINNING: Place = Place { line: 1, column: 1, entry: 0 };
+
+    /// "line 3", or "entry 3" where lines do not identify entries.
+    pub fn text(self) -> Text {
+        let Place { line, entry, .. } = self;
+        if entry > 0 { text!("entry {entry}") } else { text!("line {line}") }
+    }
 
     /// Where one is after so much text.
     pub fn after(self, passed: &str) -> Place {
@@ -35,7 +43,7 @@ impl Place {
 
 impl fmt::Display for Place {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if self.entry > 0 { write!(f, "entry {}", self.entry) } else { write!(f, "line {}", self.line) }
+        f.write_str(&self.text())
     }
 }
 
@@ -43,12 +51,12 @@ impl fmt::Display for Place {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Complaint {
     pub place: Place,
-    pub message: String,
-    pub hint: String,
+    pub message: Text,
+    pub hint: Text,
 }
 
 impl Complaint {
-    pub fn new(place: Place, message: impl Into<String>, hint: impl Into<String>) -> Complaint {
+    pub fn new(place: Place, message: impl Into<Text>, hint: impl Into<Text>) -> Complaint {
         Complaint { place, message: message.into(), hint: hint.into() }
     }
 }
@@ -125,11 +133,14 @@ impl History {
                     let waits = &history.operations[before];
                     return Err(Complaint::new(
                         entry.place,
-                        format!(
-                            "process {} calls {} before its {} of {} returned",
-                            entry.process, entry.function, waits.function, waits.place
+                        text!(
+                            "process {process} invokes {function} before its {pending} ({place}) has completed",
+                            process = entry.process,
+                            function = entry.function,
+                            pending = waits.function,
+                            place = waits.place.text()
                         ),
-                        "a process does one thing at a time; after an unknown outcome it goes on under another number, or its line says :info",
+                        "a process runs one operation at a time; complete a timed-out operation with :info, or use a new process id",
                     ));
                 }
                 history.operations.push(Operation {
@@ -145,19 +156,26 @@ impl History {
             let Some((index, started)) = open.remove(&entry.process) else {
                 return Err(Complaint::new(
                     entry.place,
-                    format!("process {} returns from {} without a call", entry.process, entry.function),
-                    "is the beginning missing, or are the lines out of order?",
+                    text!(
+                        "process {process} completes {function} without invoking it",
+                        process = entry.process,
+                        function = entry.function
+                    ),
+                    "is the start of the history missing, or are its lines out of order?",
                 ));
             };
             let operation = &mut history.operations[index];
             if operation.function != entry.function {
                 return Err(Complaint::new(
                     entry.place,
-                    format!(
-                        "process {} called {} in {} and returns from {}",
-                        entry.process, operation.function, operation.place, entry.function
+                    text!(
+                        "process {process} invoked {invoked} ({place}) but completes {function}",
+                        process = entry.process,
+                        invoked = operation.function,
+                        place = operation.place.text(),
+                        function = entry.function
                     ),
-                    "a return names the function that was called",
+                    "a completion must name the same function as its invocation",
                 ));
             }
             if let (Some(started), Some(ended)) = (started, entry.time)
@@ -165,11 +183,11 @@ impl History {
             {
                 return Err(Complaint::new(
                     entry.place,
-                    format!(
-                        "time goes backwards: {} was called at {started} and returned at {ended}",
-                        operation.function
+                    text!(
+                        "time goes backwards: {function} was invoked at {started} and completed at {ended}",
+                        function = operation.function
                     ),
-                    "the lines of a history stand in the order in which things happened",
+                    "the lines of a history must be in chronological order",
                 ));
             }
             operation.outcome = match entry.phase {

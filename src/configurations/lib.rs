@@ -2,12 +2,17 @@
 
 mod zookeeper;
 
+use text::Text;
+
+/// The Chinese translations of this crate's messages.
+pub const CHINESE: &str = include_str!("chinese.txt");
+
 /// A cluster as somebody configured it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Configured {
     pub script: String,
     /// What of the file is not in the script, and what of it is there otherwise.
-    pub notes: Vec<String>,
+    pub notes: Vec<Text>,
 }
 
 /// The cluster that a file configures; none if it is no such file.

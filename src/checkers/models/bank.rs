@@ -2,6 +2,7 @@
 //! balances there could have been explain a history.
 
 use machines::ledger::Ledger;
+use text::text;
 
 use super::super::history::{Complaint, EventNumber, History};
 use super::super::model::{Case, Insight, Model, Task};
@@ -155,8 +156,7 @@ impl Cells for Accounts {
     }
 }
 
-const HINT: &str = "a bank has read, whose value is {account balance, …}, transfer, whose value is {:from a, :to b, :amount n}, and txn, \
-     whose value is [[:read a 1] [:write b 2]]";
+const HINT: &str = "the bank model supports read (a map from account to balance), transfer (a map with :from, :to and :amount) and txn ([[:read a 1] [:write b 2]])";
 
 impl Reads for Accounts {
     fn read(seen: &Seen) -> Option<(Value, Op)> {
@@ -172,7 +172,11 @@ pub(super) fn model(premises: &Premises) -> Result<Accounts, Complaint> {
     let initial = match &premises.initial {
         None | Some(Value::Nil) => Ledger::unknown(),
         Some(value) => Ledger::new(balances(value).ok_or_else(|| {
-            Complaint::new(Default::default(), format!("{value} are no balances"), "write {account balance, …}")
+            Complaint::new(
+                Default::default(),
+                text!("expected account balances, found {value}"),
+                "use a map from account to balance",
+            )
         })?),
     };
     Ok(Accounts { initial })
@@ -183,14 +187,17 @@ fn read(seen: &Seen) -> Result<Option<Op>, Complaint> {
         "read" => match seen.answered {
             None | Some(Value::Nil) => Ok(None),
             Some(value) => {
-                let reads = balances(value).ok_or_else(|| seen.complains(format!("{value} are no balances"), HINT))?;
+                let reads = balances(value)
+                    .ok_or_else(|| seen.complains(text!("expected account balances, found {value}"), HINT))?;
                 let reads = reads.into_iter().map(|(account, balance)| Part::Read(account, balance));
                 Ok(Some(Op::Transaction(reads.collect())))
             }
         },
         "txn" => {
             let amount = |balance: Value| {
-                balance.as_int().ok_or_else(|| seen.complains(format!("{balance} is no balance"), HINT))
+                balance
+                    .as_int()
+                    .ok_or_else(|| seen.complains(text!("expected an integer balance, found {balance}"), HINT))
             };
             let parts = multi_register::read(seen, true)?.into_iter().map(|part| {
                 Ok(match part {
@@ -206,7 +213,7 @@ fn read(seen: &Seen) -> Result<Option<Op>, Complaint> {
             let field = |name| asked.field(name).or_else(|| asked.field(&format!(":{name}")));
             let whole = (field("from"), field("to"), field("amount").and_then(Value::as_int));
             let (Some(from), Some(to), Some(amount)) = whole else {
-                return Err(seen.complains(format!("{asked} is no transfer"), HINT));
+                return Err(seen.complains(text!("expected a transfer with from, to and amount, found {asked}"), HINT));
             };
             Ok(Some(Op::Transfer { from: from.clone(), to: to.clone(), amount }))
         }

@@ -3,6 +3,7 @@
 //! matter here: a lease may end unnoticed, and tokens are what is left of the promise then.
 
 use litemap::LiteMap;
+use text::text;
 
 use super::super::history::{Complaint, History};
 use super::super::model::{Case, Model, Task};
@@ -51,7 +52,7 @@ impl Model for FencedLock {
     }
 }
 
-const HINT: &str = "a fenced lock has acquire and write, whose answers are [lock token], and release";
+const HINT: &str = "the fenced-lock model supports acquire and write, which return [lock token], and release";
 
 impl Reads for FencedLock {
     fn read(seen: &Seen) -> Option<(Value, Op)> {
@@ -91,6 +92,6 @@ fn read(seen: &Seen) -> Result<Option<Op>, Complaint> {
     let Some(answer) = seen.answered else { return Ok(None) };
     match answer.as_pair() {
         Some((lock, Value::Int(token))) => Ok(Some(Op { lock: lock.clone(), token: *token, writes })),
-        _ => Err(seen.complains(format!("{answer} is no lock with its token"), HINT)),
+        _ => Err(seen.complains(text!("expected [lock token], found {answer}"), HINT)),
     }
 }

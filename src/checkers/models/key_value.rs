@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use litemap::LiteMap;
 use machines::key_value::{Op as Request, Word};
+use text::text;
 
 use super::super::history::{Complaint, EventNumber, History};
 use super::super::model::{Case, Insight, Model, Task};
@@ -145,7 +146,7 @@ fn there(text: &Word) -> Value {
     if text.is_empty() { Value::Nil } else { Value::Text(Arc::clone(text)) }
 }
 
-const HINT: &str = "a store has get, put, append, delete and cas, with a key";
+const HINT: &str = "the key-value model supports get, put, append, delete and cas, each with a key";
 
 pub(super) fn case(history: &History, premises: &Premises, apart: bool) -> Result<Case<Store>, Complaint> {
     let plain = plain(premises);
@@ -274,7 +275,7 @@ fn read(seen: &Seen) -> Result<Op, Complaint> {
         (Some((key, value)), ..) => (key, value),
         (_, Some([key]), _) => (key, &Value::Nil),
         (_, _, Value::Text(_) | Value::Word(_) | Value::Int(_)) => (asked, &Value::Nil),
-        _ => return Err(seen.complains(format!("{asked} names no key"), HINT)),
+        _ => return Err(seen.complains(text!("missing key in {asked}"), HINT)),
     };
     let key = word(key);
     let request = match &*seen.operation.function {
@@ -283,9 +284,9 @@ fn read(seen: &Seen) -> Result<Op, Complaint> {
         "append" => Request::Append { key, value: word(value) },
         "delete" | "remove" => Request::Delete { key },
         "cas" => {
-            let (expected, value) = value
-                .as_pair()
-                .ok_or_else(|| seen.complains(format!("the value of a cas is [from to], not {value}"), HINT))?;
+            let (expected, value) = value.as_pair().ok_or_else(|| {
+                seen.complains(text!("expected [from to] as the value of a cas, found {value}"), HINT)
+            })?;
             Request::Cas { key, expected: word(expected), value: word(value) }
         }
         _ => return Err(seen.unknown_function(HINT)),

@@ -23,6 +23,8 @@ mod versioned;
 
 use std::collections::BTreeMap;
 
+use ::text::{Text, text};
+
 use super::history::{Complaint, EventNumber, History, Operation, Outcome};
 use super::linearizability::KeepGoing;
 use super::model::{Parts, Task};
@@ -144,12 +146,12 @@ impl Seen<'_> {
         self.answered.unwrap_or(&self.operation.asked)
     }
 
-    fn complains(&self, message: String, hint: &str) -> Complaint {
+    fn complains(&self, message: Text, hint: &'static str) -> Complaint {
         Complaint::new(self.operation.place, message, hint)
     }
 
-    fn unknown_function(&self, hint: &str) -> Complaint {
-        self.complains(format!("the model has no function `{}`", self.operation.function), hint)
+    fn unknown_function(&self, hint: &'static str) -> Complaint {
+        self.complains(text!("the model has no function `{function}`", function = self.operation.function), hint)
     }
 }
 

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use machines::multi_register::MultiRegister;
+use text::text;
 
 use super::super::history::{Complaint, History};
 use super::super::model::Insight;
@@ -94,7 +95,7 @@ impl Cells for Registers {
 }
 
 const HINT: &str =
-    "a transaction is `:f :txn, :value [[:read x 1] [:write y 2]]`; also `:f :read` or `:f :write` with {x 1, y 2}";
+    "a transaction is `:f :txn, :value [[:read x 1] [:write y 2]]`, or `:f :read` or `:f :write` with a map";
 
 pub(super) fn case(history: &History, premises: &Premises, apart: bool) -> Result<Case<Registers>, Complaint> {
     let mut parts = parts(history, |seen| {
@@ -157,7 +158,7 @@ fn is_transaction(value: &Value) -> bool {
 
 /// The reads and writes of a transaction; what it reads is not known before it is answered.
 pub(super) fn read(seen: &Seen, drop_nil: bool) -> Result<Vec<Part<Value>>, Complaint> {
-    let bad = |what: &Value| seen.complains(format!("{what} is no read or write of a register"), HINT);
+    let bad = |what: &Value| seen.complains(text!("expected a register read or write, found {what}"), HINT);
     let value = seen.value();
     let parts: Vec<Part<Value>> = match &*seen.operation.function {
         name if name == "txn" || is_transaction(value) => value

@@ -110,7 +110,7 @@ fn read(seen: &Seen) -> Result<Op, Complaint> {
         "acquire" | "lock" => Deed::Acquire,
         "inherit" => Deed::Inherit,
         "release" | "unlock" => Deed::Release,
-        _ => return Err(seen.unknown_function("a mutex has acquire, inherit and release")),
+        _ => return Err(seen.unknown_function("the mutex model supports acquire, inherit and release")),
     };
     let named = seen.operation.asked.as_pair().map(|(lock, _)| lock.clone());
     Ok(Op { lock: named.unwrap_or_default(), process: seen.operation.process.clone(), deed })

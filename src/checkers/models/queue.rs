@@ -152,7 +152,7 @@ fn tasks(history: &History) -> Result<Vec<Vec<Task<Op>>>, Complaint> {
             ("enqueue" | "push" | "put", _) => Op::Enqueue(seen.operation.asked.clone()),
             ("dequeue" | "pop" | "take", Some(answered)) => Op::Dequeue(answered.clone()),
             ("dequeue" | "pop" | "take", None) => Op::Take,
-            _ => return Err(seen.unknown_function("a queue has enqueue and dequeue")),
+            _ => return Err(seen.unknown_function("the queue model supports enqueue and dequeue")),
         };
         Ok(Some(((), op)))
     })

@@ -2,6 +2,7 @@
 //! read that learned nothing the answer may be nil, without the key that it was asked for.
 
 use machines::cas_register::CasRegister;
+use text::text;
 
 use super::super::history::{Complaint, History, Operation, Outcome};
 use super::super::model::{Case, Model};
@@ -110,7 +111,7 @@ fn versioned_step(state: &Value, told: Option<i64>, op: &Op) -> Option<Value> {
     told.is_none_or(|told| told == version).then(|| Value::list([Value::Int(version), value.clone()]))
 }
 
-const HINT: &str = "a register has read and write; with --model cas-register also cas, whose value is [from to]";
+const HINT: &str = "the register model supports read and write; --model cas-register adds cas with the value [from to]";
 
 pub(super) fn case(
     history: &History,
@@ -123,8 +124,8 @@ pub(super) fn case(
         let place = history.operations[0].place;
         return Err(Complaint::new(
             place,
-            "one register for each key cannot be judged as a whole",
-            "write each operation as a txn of --model multi-register",
+            "independent per-key registers cannot be checked as a whole",
+            "write each operation as a txn and use --model multi-register",
         ));
     }
     let initial = premises.initial.clone().unwrap_or_default();
@@ -137,7 +138,7 @@ pub(super) fn case(
             return Ok(None);
         }
         if keyed && key.is_none() {
-            return Err(seen.complains("it does not say which key it read".to_owned(), HINT));
+            return Err(seen.complains(text!("this read has no key"), HINT));
         }
         let start = starts.iter().find(|(name, _)| Some(name) == key).map(|(_, start)| start);
         are_apart |= start.is_some();
@@ -182,9 +183,9 @@ fn read(seen: &Seen, value: &Value, has_cas: bool) -> Result<Option<Op>, Complai
         function if is_read(function) => seen.answered.map(|_| Op::Read(value.clone())),
         "write" | "w" | "put" | "set" => Some(Op::Write(value.clone())),
         function if has_cas && is_cas(function) => {
-            let (from, to) = value
-                .as_pair()
-                .ok_or_else(|| seen.complains(format!("the value of a cas is [from to], not {value}"), HINT))?;
+            let (from, to) = value.as_pair().ok_or_else(|| {
+                seen.complains(text!("expected [from to] as the value of a cas, found {value}"), HINT)
+            })?;
             Some(Op::Cas(from.clone(), to.clone()))
         }
         _ => return Err(seen.unknown_function(HINT)),
@@ -214,7 +215,7 @@ fn split<'h>(keyed: bool, seen: &Seen<'h>) -> Result<(Option<&'h Value>, &'h Val
         return Ok((asked.as_pair().map(|(key, _)| key), told));
     }
     let (key, value) = told.as_pair().ok_or_else(|| {
-        seen.complains(format!("the value is [key value] elsewhere in this history, and {told} here"), HINT)
+        seen.complains(text!("expected [key value], as elsewhere in this history, found {told}"), HINT)
     })?;
     Ok((Some(key), value))
 }

@@ -3,13 +3,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use text::text;
+
 use super::super::history::{Complaint, EventNumber, History, Outcome};
 use super::super::linearizability::KeepGoing;
 use super::super::value::Value;
 use super::super::verdict::{Anomaly, Illegal, Ruling, Verdict};
 use super::{Premises, Seen, under_key};
 
-const HINT: &str = "a set has add, whose value is an element, and read, whose value is all of them";
+const HINT: &str = "the set model supports add (one element) and read (all elements)";
 
 struct Add {
     operation: u32,
@@ -95,7 +97,7 @@ fn deeds(history: &History) -> Result<BTreeMap<Option<&Value>, Deeds<'_>>, Compl
                 let items = match value.as_list() {
                     Some(items) => items,
                     None if value.is_nil() => continue,
-                    None => return Err(seen.complains(format!("{value} is no set"), HINT)),
+                    None => return Err(seen.complains(text!("expected a set, found {value}"), HINT)),
                 };
                 let (call, has) = (operation.called, items.iter().collect());
                 set.reads.push(Read { operation: index, call, until, items, has });
@@ -118,9 +120,12 @@ impl Deeds<'_> {
             }
             let adds = self.adds.get(item).map(Vec::as_slice).unwrap_or_default();
             let Some(first) = adds.iter().min_by_key(|add| add.call).filter(|add| add.call < read.until) else {
-                let says = format!("it has {item}, which nobody had added");
-                let failed = self.failed.get(item).map(|add| (*add, format!("it failed to add {item}")));
-                return Some(Anomaly::new("unexpected element", failed.into_iter().chain([(read.operation, says)])));
+                let says = text!("read {item}, which was never added");
+                let failed = self.failed.get(item).map(|add| (*add, text!("failed to add {item}")));
+                return Some(Anomaly::new(
+                    text!("unexpected element"),
+                    failed.into_iter().chain([(read.operation, says)]),
+                ));
             };
             if first.call > after {
                 (after, latest) = (first.call, Some((first.operation, item)));
@@ -131,23 +136,23 @@ impl Deeds<'_> {
             read.items.iter().for_each(|item| *times.entry(item).or_default() += 1);
             let added = |item: &Value| self.adds.get(item).map_or(0, Vec::len) + usize::from(initial.contains(item));
             if let Some((item, times)) = times.into_iter().find(|(item, times)| *times > added(item)) {
-                let says = format!("it has {item} {times} times");
-                return Some(Anomaly::new("doubled element", [(read.operation, says)]));
+                let says = text!("read {item} {times} times");
+                return Some(Anomaly::new(text!("doubled element"), [(read.operation, says)]));
             }
         }
         let lacks = |item: &&Value| !read.has.contains(*item);
         if let Some(item) = initial.iter().find(|item| lacks(item)) {
-            let says = format!("it lacks {item}, which was there at the start");
-            return Some(Anomaly::new("lost element", [(read.operation, says)]));
+            let says = text!("did not see {item}, which was in the initial set");
+            return Some(Anomaly::new(text!("lost element"), [(read.operation, says)]));
         }
         let lost = self.adds.iter().filter(|(item, _)| lacks(item)).find_map(|(item, adds)| {
             let add = adds.iter().find(|add| add.until.is_some_and(|until| until < after))?;
             Some((*item, add.operation))
         });
         let (item, add) = lost?;
-        let between = latest.map(|(later, other)| (later, format!("it added {other} after that")));
-        let steps = [(add, format!("it added {item}"))].into_iter().chain(between);
-        Some(Anomaly::new("lost element", steps.chain([(read.operation, format!("it lacks {item}"))])))
+        let between = latest.map(|(later, other)| (later, text!("then added {other}")));
+        let steps = [(add, text!("added {item}"))].into_iter().chain(between);
+        Some(Anomaly::new(text!("lost element"), steps.chain([(read.operation, text!("did not see {item}"))])))
     }
 
     /// Adds and reads so that each read has what was added before it.
@@ -178,14 +183,14 @@ impl Deeds<'_> {
 fn disagrees(read: &Read, chain: &[&Read], place: usize) -> Option<Anomaly> {
     let steps = |other: &Read, more: &Value, less: Option<&Value>| {
         let first = match less {
-            Some(less) => format!("it has {more} and lacks {less}"),
-            None => format!("it has {more}"),
+            Some(less) => text!("saw {more} but not {less}"),
+            None => text!("saw {more}"),
         };
         let second = match less {
-            Some(less) => format!("it has {less} and lacks {more}"),
-            None => format!("it lacks {more}, and was called after that returned"),
+            Some(less) => text!("saw {less} but not {more}"),
+            None => text!("started after the other read completed, but did not see {more}"),
         };
-        Anomaly::new("contradicting reads", [(other.operation, first), (read.operation, second)])
+        Anomaly::new(text!("contradicting reads"), [(other.operation, first), (read.operation, second)])
     };
     // Its neighbours: with them it is in the chain, or nowhere.
     for other in place.checked_sub(1).into_iter().chain([place]).filter_map(|near| chain.get(near)) {

@@ -1,6 +1,8 @@
 //! A register that counts its changes, as Jepsen's test of etcd records it: what is asked is `[nil value]`, and what is
 //! answered `[version value]`. Nothing was written at version 0.
 
+use text::text;
+
 use super::super::history::{Complaint, History, Operation, Outcome};
 use super::super::model::Case;
 use super::super::value::Value;
@@ -12,7 +14,7 @@ fn nothing() -> Value {
     Value::list([Value::Int(0), Value::Nil])
 }
 
-const HINT: &str = "a versioned register has read, write and cas, whose values are [version value]";
+const HINT: &str = "a versioned register supports read, write and cas, with [version value] as values";
 
 /// Whether each call leaves the version open and each answer tells it; and whether each value has a key before it.
 pub(super) fn keyed(history: &History) -> Option<bool> {
@@ -48,9 +50,9 @@ fn read(seen: &Seen, asked: &Value, answered: Option<&Value>) -> Result<Option<O
         function if is_read(function) => answered.cloned().map(Op::Read),
         "write" | "w" | "put" | "set" => Some(Op::Write(asked.clone())),
         function if is_cas(function) => {
-            let (from, to) = asked
-                .as_pair()
-                .ok_or_else(|| seen.complains(format!("the value of a cas is [from to], not {asked}"), HINT))?;
+            let (from, to) = asked.as_pair().ok_or_else(|| {
+                seen.complains(text!("expected [from to] as the value of a cas, found {value}", value = asked), HINT)
+            })?;
             Some(Op::Cas(from.clone(), to.clone()))
         }
         _ => return Err(seen.unknown_function(HINT)),

@@ -8,6 +8,8 @@ mod words;
 
 pub(super) use cells::Cells;
 
+use text::{Text, text};
+
 use super::super::history::{History, Operation, Outcome};
 use super::super::linearizability::KeepGoing;
 use super::super::model::{Case, Task};
@@ -15,7 +17,7 @@ use super::super::value::Value;
 use super::super::verdict::{Anomaly, Conflict, Illegal};
 use super::{ModelKind, Premises, bank, fenced_lock, key_value, multi_register, mutex, register, versioned};
 use cells::{Against, against};
-use words::Words;
+use words::{Words, key_name};
 
 /// What stands against the operation that a verdict names, as far as that is certain.
 pub fn conflict(
@@ -34,14 +36,14 @@ pub fn conflict(
         ModelKind::Register | ModelKind::CasRegister => scene.register(premises, kind == ModelKind::CasRegister),
         ModelKind::MultiRegister => {
             let case = multi_register::case(&before, premises, true).ok()?;
-            scene.store(case, |key| format!("key {key}"), Value::to_string)
+            scene.store(case, |key| key_name(&key.to_string()), Value::to_string)
         }
         ModelKind::KeyValue => {
             // A store has texts alone; here they are written as the recording has them.
             let answer = scene.answer();
             let is_text = matches!(answer.as_pair().map_or(answer, |(_, value)| value), Value::Text(_));
             let text = |value: &Value| value.as_name().filter(|_| !is_text).map_or(value.to_string(), str::to_owned);
-            let name = |key: &Value| format!("key {}", key.as_name().unwrap_or_default());
+            let name = |key: &Value| key_name(key.as_name().unwrap_or_default());
             scene.store(key_value::unguided(&before, premises).ok()?, name, text)
         }
         ModelKind::Bank => scene.bank(premises),
@@ -91,7 +93,7 @@ impl<'h> Scene<'h, '_> {
     fn store<M: Cells>(
         &mut self,
         case: Case<M>,
-        name: impl Fn(&Value) -> String,
+        name: impl Fn(&Value) -> Text,
         text: impl Fn(&Value) -> String,
     ) -> Option<Conflict> {
         let found = self.against(case)?;
@@ -112,7 +114,7 @@ impl<'h> Scene<'h, '_> {
             }
         };
         let start = register::start(premises, key.as_ref());
-        let name = key.map_or("the register".to_owned(), |key| format!("key {key}"));
+        let name = key.map_or(text!("the register"), |key| key_name(&key.to_string()));
         self.store(case, |_| name.clone(), |value| if register::is_start(value) { &start } else { value }.to_string())
     }
 

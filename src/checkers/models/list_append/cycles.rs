@@ -3,6 +3,8 @@
 use std::cmp::Reverse;
 use std::collections::{BinaryHeap, VecDeque};
 
+use text::{Text, text};
+
 use super::super::super::verdict::{Anomaly, Step};
 use super::dependencies::{Edge, Graph, Why};
 
@@ -172,12 +174,12 @@ fn told(graph: &Graph, circle: &[Link]) -> Anomaly {
         let about = edge.about.map(|(key, element)| (key.to_string(), element.to_string())).unwrap_or_default();
         let (key, element) = about;
         let says = match edge.why {
-            Why::Ww => format!("ww: the next appended {element} to {key} behind what it had appended"),
-            Why::Wr => format!("wr: the next read {element} in {key}, which it had appended"),
-            Why::Rw => format!("rw: it read {key} before the next appended {element}"),
-            Why::Realtime | Why::Later => "realtime: it returned before the next was called".to_owned(),
+            Why::Ww => text!("ww: the next transaction appended {element} to {key} after this one's append"),
+            Why::Wr => text!("wr: the next transaction read {element} in {key}, which this one appended"),
+            Why::Rw => text!("rw: read {key} before the next transaction appended {element}"),
+            Why::Realtime | Why::Later => text!("realtime: completed before the next transaction started"),
         };
         Step { operation: graph.operations[*node], says }
     });
-    Anomaly { name, steps: steps.collect() }
+    Anomaly { name: Text::verbatim(name), steps: steps.collect() }
 }

@@ -8,6 +8,8 @@ mod reads;
 
 use std::collections::BTreeMap;
 
+use text::text;
+
 use super::super::history::{Complaint, EventNumber, History, Operation, Outcome};
 use super::super::linearizability::KeepGoing;
 use super::super::value::Value;
@@ -16,7 +18,7 @@ use super::{Premises, Seen, returns};
 use dependencies::Graph;
 
 const HINT: &str =
-    "a transaction is `:f :txn, :value [[:append x 1] [:r x nil]]`, and its answer has what was read: [:r x [1]]";
+    "a transaction is `:f :txn, :value [[:append x 1] [:r x nil]]`; its completion fills in the reads: [:r x [1]]";
 
 enum Part<'h> {
     Append(&'h Value, &'h Value),
@@ -127,7 +129,7 @@ fn transaction(operation: &Operation, index: u32) -> Result<Transaction<'_>, Com
     };
     let seen = Seen { operation, answered };
     let value = answered.unwrap_or(&operation.asked);
-    let bad = |what: &Value| seen.complains(format!("{what} is no append to a list and no read of one"), HINT);
+    let bad = |what: &Value| seen.complains(text!("expected a list append or read, found {what}"), HINT);
     let parts = match &*operation.function {
         "txn" => {
             let parts = value.as_list().ok_or_else(|| bad(value))?.iter().map(|said| {

@@ -2,10 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use text::{Text, text};
+
 use super::super::super::history::{Complaint, History};
 use super::super::super::value::Value;
 use super::super::super::verdict::Anomaly;
-use super::{HINT, Initial, Part, Transaction};
+use super::{Initial, Part, Transaction};
 
 /// A list as far as anybody saw it, and who appended to it.
 #[derive(Default)]
@@ -40,10 +42,11 @@ pub(super) fn lists<'h>(
             let before = writers.insert(element, place);
             if let Some(before) = before.filter(|_| !transaction.has_failed) {
                 let [first, again] = [before, place].map(|place| transactions[place].operation as usize);
-                let message =
-                    format!("{element} is appended to {key} again, after {}", history.operations[first].place);
-                let hint =
-                    "who read what is known only where each element is appended once to a key; ".to_owned() + HINT;
+                let message = text!(
+                    "duplicate append of {element} to {key} (first: {place})",
+                    place = history.operations[first].place.text()
+                );
+                let hint = text!("the list-append checker needs the elements of each key to be unique");
                 return Err(Complaint::new(history.operations[again].place, message, hint));
             }
         }
@@ -89,8 +92,8 @@ fn internal(transaction: &Transaction) -> Option<Anomaly> {
             Part::Append(key, element) => {
                 let (before, own) = known.entry(key).or_default();
                 if before.is_some_and(|before| before.contains(element)) {
-                    let says = format!("it read {element} in {key} before it appended that itself");
-                    return Some(Anomaly::new("future-read", [(transaction.operation, says)]));
+                    let says = text!("read {element} in {key} before appending it");
+                    return Some(Anomaly::new(Text::verbatim("future-read"), [(transaction.operation, says)]));
                 }
                 own.push(element);
             }
@@ -105,8 +108,9 @@ fn internal(transaction: &Transaction) -> Option<Anomaly> {
                     None => false,
                 };
                 if !fits {
-                    let says = format!("it read {} in {key}, against what it had read or appended itself", shown(read));
-                    return Some(Anomaly::new("internal", [(transaction.operation, says)]));
+                    let says =
+                        text!("read {list} in {key}, contradicting its own earlier operations", list = shown(read));
+                    return Some(Anomaly::new(Text::verbatim("internal"), [(transaction.operation, says)]));
                 }
                 (*before, *own) = (Some(*read), Vec::new());
             }
@@ -123,12 +127,12 @@ pub(super) fn shown(list: &[Value]) -> Value {
 fn disagrees<'h>(transaction: &Transaction, key: &Value, read: &'h [Value], list: &mut List<'h>) -> Option<Anomaly> {
     let (short, long) = if read.len() < list.seen.len() { (read, list.seen) } else { (list.seen, read) };
     if !long.starts_with(short) {
-        let says = |read| format!("it read {} in {key}", shown(read));
+        let says = |read| text!("read {list} in {key}", list = shown(read));
         if list.by == transaction.operation || list.seen.len() == list.initial {
-            return Some(Anomaly::new("incompatible-order", [(transaction.operation, says(read))]));
+            return Some(Anomaly::new(Text::verbatim("incompatible-order"), [(transaction.operation, says(read))]));
         }
         let steps = [(list.by, says(list.seen)), (transaction.operation, says(read))];
-        return Some(Anomaly::new("incompatible-order", steps));
+        return Some(Anomaly::new(Text::verbatim("incompatible-order"), steps));
     }
     if read.len() > list.seen.len() {
         (list.seen, list.by) = (read, transaction.operation);
@@ -145,20 +149,23 @@ fn unfounded(transactions: &[Transaction], place: usize, key: &Value, read: &[Va
     }
     if let Some((element, times)) = times.into_iter().find(|(_, times)| *times > 1) {
         return Some(Anomaly::new(
-            "duplicate-elements",
-            [(reader, format!("it read {element} {times} times in {key}"))],
+            Text::verbatim("duplicate-elements"),
+            [(reader, text!("read {element} {times} times in {key}"))],
         ));
     }
     let appended = read.iter().skip(list.initial);
     let unknown = appended.clone().find(|element| !list.writers.contains_key(element));
     if let Some(element) = unknown {
-        let says = format!("it read {element} in {key}");
+        let says = text!("read {element} in {key}");
         return Some(match list.failed.get(element) {
             Some(writer) => {
-                let failed = (transactions[*writer].operation, format!("it failed to append {element} to {key}"));
-                Anomaly::new("G1a", [failed, (reader, says)])
+                let failed = (transactions[*writer].operation, text!("failed to append {element} to {key}"));
+                Anomaly::new(Text::verbatim("G1a"), [failed, (reader, says)])
             }
-            None => Anomaly::new("garbage-read", [(reader, says + ", which nobody had appended")]),
+            None => Anomaly::new(
+                Text::verbatim("garbage-read"),
+                [(reader, text!("read {element} in {key}, which was never appended"))],
+            ),
         });
     }
     let last = appended.last()?;
@@ -168,6 +175,8 @@ fn unfounded(transactions: &[Transaction], place: usize, key: &Value, read: &[Va
         _ => None,
     });
     let next = own.skip_while(|element| *element != last).nth(1)?;
-    let writes = (transactions[writer].operation, format!("it appended {last} and then {next} to {key}"));
-    (writer != place).then(|| Anomaly::new("G1b", [writes, (reader, format!("it read {last} as the last in {key}"))]))
+    let writes = (transactions[writer].operation, text!("appended {last} and then {next} to {key}"));
+    (writer != place).then(|| {
+        Anomaly::new(Text::verbatim("G1b"), [writes, (reader, text!("read {last} as the last element of {key}"))])
+    })
 }
