@@ -8,52 +8,52 @@ pub const PATIENCE: Span = Span::seconds(3);
 pub const CLEAN: Span = Span::seconds(5);
 
 pub const OPTIONS: [OptionSpec; 5] = [
-    OptionSpec::span("sync_delay", "1s", "How long a change waits for others, before it is copied (data.sync.delayMs)"),
-    OptionSpec::span("verify", "5s", "How often servers compare the revisions of clients (data.verify.intervalMs)"),
     OptionSpec::span(
-        "load_retry",
-        "30s",
-        "When a server that found no other to copy tries again (data.load.retryDelayMs)",
+        "sync_delay",
+        "1s",
+        "Distro sync delay: changes to a client are merged for this long (data.sync.delayMs)",
     ),
+    OptionSpec::span("verify", "5s", "Interval at which servers verify client revisions (data.verify.intervalMs)"),
+    OptionSpec::span("load_retry", "30s", "Retry delay after a failed snapshot load (data.load.retryDelayMs)"),
     OptionSpec::span(
         "client_expiry",
         "3min",
-        "How long a client is kept that no server confirms (client.expired.time)",
+        "Expiry time of a replicated client that no server verifies (client.expired.time)",
     ),
-    OptionSpec::span("report", "2s", "How often a server tells the next of the others that it is there"),
+    OptionSpec::span("report", "2s", "Member report interval: each report goes to the next peer in turn"),
 ];
 
 pub const FLAWS: [Flaw; 3] = [
     Flaw {
         name: "snapshot_over_own",
-        title: "A server that loads a snapshot takes it for truer than what its own clients told it (Nacos #15857)",
+        title: "Loading a snapshot overwrites the server's own clients (Nacos #15857)",
         violates: "only_its_server_changes_a_client",
         scenario: "whole_cluster_restarts",
     },
     Flaw {
         name: "no_verify",
-        title: "Servers never compare revisions",
+        title: "Servers never verify client revisions",
         violates: "servers_agree_on_clients",
         scenario: "never_compared",
     },
     Flaw {
         name: "no_expiry",
-        title: "A client that no server confirms is kept for ever",
+        title: "A replicated client that no server verifies never expires",
         violates: "the_gone_are_forgotten",
         scenario: "ghost_instance",
     },
 ];
 
-pub const LOADED: &str = "server loaded";
-pub const CORRECTED: &str = "copy corrected";
+pub const LOADED: &str = "snapshot loaded";
+pub const CORRECTED: &str = "replica repaired";
 pub const EXPIRED: &str = "client expired";
-pub const DOWN: &str = "server taken for down";
+pub const DOWN: &str = "server marked down";
 
 pub const MILESTONES: [Milestone; 4] = [
-    Milestone { name: LOADED, title: "A server has copied all that another one knows" },
-    Milestone { name: CORRECTED, title: "A comparison of revisions finds a copy that is old or missing" },
-    Milestone { name: EXPIRED, title: "A server drops a client that nobody has confirmed for too long" },
-    Milestone { name: DOWN, title: "A server has not heard from another for too long, and does not count it any more" },
+    Milestone { name: LOADED, title: "A server has loaded a full snapshot from a peer" },
+    Milestone { name: CORRECTED, title: "Revision verification finds a stale or missing replica" },
+    Milestone { name: EXPIRED, title: "A server removes a client that has not been verified within the expiry time" },
+    Milestone { name: DOWN, title: "A server marks an unresponsive peer as DOWN" },
 ];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

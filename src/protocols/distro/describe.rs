@@ -2,19 +2,24 @@
 
 use describe::{Fill, LegendLine, Row, Shape, Tag};
 use sim::{NodeId, World};
+use text::{Text, text};
 
 use super::{Datum, Keeper, Message, Replica};
 
 pub const CHINESE: &str = include_str!("chinese.txt");
+pub const RELEASED: &str = include_str!("released.txt");
 
 pub const NAMES: [(&str, &str); 4] = [
     (
         "Distro",
-        "How servers keep clients that are there only while they live: one answers for each, and copies it to all",
+        "Nacos's AP protocol for ephemeral data: one server is responsible for each client and replicates it asynchronously to all others",
     ),
-    ("responsible server", "The one that a client is connected to, or that a hash of its address names"),
-    ("revision", "Counts what a client has published; servers compare it every five seconds"),
-    ("snapshot", "All that a server knows, for one that has just started"),
+    (
+        "responsible server",
+        "The server that a client is connected to, or that is chosen by a hash of the client's address",
+    ),
+    ("revision", "The version of a client's data; by default servers verify it every 5 s"),
+    ("snapshot", "A full copy of a server's clients, loaded by a server that has just started"),
 ];
 
 pub fn tag<D: Datum>(message: &Message<D>) -> Tag {
@@ -35,17 +40,22 @@ pub fn tag<D: Datum>(message: &Message<D>) -> Tag {
 }
 
 pub fn legend() -> LegendLine {
-    LegendLine { shape: Shape::Proposal, fill: Fill::Agreed, words: "a client's copy".to_owned() }
+    LegendLine { shape: Shape::Proposal, fill: Fill::Agreed, words: text!("Distro sync") }
 }
 
 /// Whom this server takes to be there, and how many clients are its own.
 pub fn rows<P: Keeper>(world: &World<P>, server: &Replica<P::Datum>) -> Vec<Row> {
     let name = |id: NodeId| world.roster().name(id);
     let own = server.clients.keys().filter(|id| server.answers_for(**id)).count();
-    let mut rows = vec![Row::new("answers for", format!("{own} of {} clients", server.clients.len()))];
+    let mut rows = vec![Row::new("responsible for", text!("{own} of {all} clients", all = server.clients.len()))];
     if !server.loading.is_done {
         rows.push(Row::new("snapshot", "not loaded"));
     }
-    rows.extend(server.members.others().map(|other| Row::new(name(other), server.members.state(other).name())));
+    rows.extend(
+        server
+            .members
+            .others()
+            .map(|other| Row::new(Text::data(name(other)), Text::verbatim(server.members.state(other).name()))),
+    );
     rows
 }

@@ -1,6 +1,7 @@
 //! What no single server knows: whether what is said of a client is what the client has said.
 
 use sim::{Judgements, What, Witness};
+use text::text;
 
 use super::{Keeper, Output};
 
@@ -24,7 +25,7 @@ impl Ghost {
             Some(Output::Changed(_)) | None => return,
         };
         self.judgements.judge(Judged::Writer as u8, is_right, &[seen.node], || {
-            "changed what its own client has published, because another server said so".to_owned()
+            text!("overwrote the data of its own client with a replica from another server")
         });
     }
 }

@@ -1,6 +1,7 @@
 //! What servers promise of the clients that they keep, for any system that keeps them so.
 
-use sim::{Claim, Expectation, NodeId, Verdict, World};
+use sim::{Claim, Expectation, Verdict, World};
+use text::text;
 
 use super::ghost::Judged;
 use super::{Id, Keeper, Replica, replicas};
@@ -11,19 +12,19 @@ pub const fn claims<P: Keeper>() -> [Claim<P>; COUNT] {
     [
         Claim {
             name: "servers_agree_on_clients",
-            says: "Once faults have healed, all servers know each client as the one that answers for it",
+            says: "After faults heal, every server has the same data for a client as its responsible server",
             expectation: Expectation::Eventually,
             check: servers_agree_on_clients,
         },
         Claim {
             name: "only_its_server_changes_a_client",
-            says: "What a client has published is changed by the server that answers for it, when the client says so",
+            says: "A client's data is changed only by its responsible server, at the client's request",
             expectation: Expectation::Always,
             check: |world| P::remembered(world.ghost()).judgements.verdict(Judged::Writer as u8, world.roster()),
         },
         Claim {
             name: "the_gone_are_forgotten",
-            says: "Once faults have healed, no server knows a client that none answers for",
+            says: "After faults heal, no server keeps a client that has no responsible server",
             expectation: Expectation::Eventually,
             check: the_gone_are_forgotten,
         },
@@ -42,7 +43,9 @@ fn servers_agree_on_clients<P: Keeper>(world: &World<P>) -> Verdict {
             verdict = Verdict::Holds;
             let has = |other: &&Replica<P::Datum>| other.clients.get(id).is_none_or(|copy| copy.data != client.data);
             if let Some(other) = replicas(world).find(has) {
-                return blame(world, other.me, *id, "does not know all that is published by");
+                let (name, client) = (world.roster().name(other.me), world.roster().name(id.client));
+                let says = text!("{name} has stale or missing data for client {client}");
+                return Verdict::Violated { says, nodes: vec![other.me] };
             }
         }
     }
@@ -55,14 +58,11 @@ fn the_gone_are_forgotten<P: Keeper>(world: &World<P>) -> Verdict {
         for id in server.clients.keys() {
             verdict = Verdict::Holds;
             if answers(world, *id).is_none() {
-                return blame(world, server.me, *id, "still knows an earlier connection of");
+                let (name, client) = (world.roster().name(server.me), world.roster().name(id.client));
+                let says = text!("{name} still keeps an old connection of client {client}");
+                return Verdict::Violated { says, nodes: vec![server.me] };
             }
         }
     }
     verdict
-}
-
-fn blame<P: Keeper>(world: &World<P>, server: NodeId, id: Id, what: &str) -> Verdict {
-    let says = format!("{} {what} {}", world.roster().name(server), world.roster().name(id.client));
-    Verdict::Violated { says, nodes: vec![server] }
 }

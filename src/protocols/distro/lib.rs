@@ -7,11 +7,7 @@
 //! copy is confirmed. Every five seconds it tells all others the revisions of its clients, and whoever has another is sent the client anew.
 //! Nothing is on a disk: a server that starts copies all that another one knows.
 //!
-//! # What the common accounts get wrong
-//! - *"A registration is there once it is answered."* At the server that answered. At the others a second later, or after a partition.
-//! - *"The newest copy wins."* The last that arrives does. An older one that was held up stays until revisions are compared.
-//! - *"A dead client is gone everywhere at once."* If its server died with it, the others keep it for three minutes.
-//! - *"A server that starts asks for the truth."* It asks the first that answers, which may have just started itself.
+//! `docs/systems/nacos.md` lists the simplifications and common misconceptions.
 //!
 //! # How to read it
 //! [`responsible`] says by which hash, [`members`] who counts, [`replica`] has the whole of it, and [`loading`] how it begins.
@@ -49,11 +45,11 @@ pub struct Distro<D>(PhantomData<D>);
 pub type Ctx<'a, D> = Context<'a, Distro<D>>;
 
 /// What a client has published.
-pub trait Datum: Value + Default {}
-impl<D: Value + Default> Datum for D {}
+pub trait Datum: Value + Default + text::Inspect {}
+impl<D: Value + Default + text::Inspect> Datum for D {}
 
 /// A client as servers know it: one connection of it, or one life of its process.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, text::Inspect)]
 pub struct Id {
     pub client: NodeId,
     /// To whom it is connected.
@@ -84,7 +80,7 @@ pub enum Timer {
 }
 
 /// Nothing of it is on a disk.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Nothing {}
 
 impl fmt::Display for Nothing {
@@ -94,7 +90,7 @@ impl fmt::Display for Nothing {
 }
 
 /// What happened at a server, for whoever carries it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Output {
     /// What a client has published is something else now, or nothing.
     Changed(Id),
@@ -134,7 +130,7 @@ impl<D: Datum> Kinds for Distro<D> {
 
     fn timer_name(timer: &Timer) -> String {
         match timer {
-            Timer::Copy => "copy",
+            Timer::Copy => "sync",
             Timer::Verify => "verify",
             Timer::Clean => "clean",
             Timer::Load => "load",

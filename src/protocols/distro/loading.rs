@@ -28,7 +28,7 @@ impl<D: Datum> Replica<D> {
             }
             None if self.config.servers == 1 => self.loading.is_done = true,
             None => {
-                ctx.note("{0} finds nobody whose clients it could copy", [self.me.into()]);
+                ctx.note("{0} cannot load a snapshot from any peer and will retry", [self.me.into()]);
                 ctx.set_timer(Timer::Load, self.config.load_retry);
             }
         }
@@ -41,8 +41,8 @@ impl<D: Datum> Replica<D> {
         self.loading = Loading { is_done: true, asked: None };
         ctx.cancel_timer(Timer::Load);
         if !copies.is_empty() {
-            ctx.note("{0} copies all that {1} knows", [self.me.into(), from.into()]);
-            ctx.mark(config::LOADED);
+            ctx.note("{0} loads a full snapshot from {1}", [self.me.into(), from.into()]);
+            ctx.mark_as(config::LOADED, "snapshot loaded from {0}", [from.into()]);
         }
         for copy in copies {
             let (id, is_own) = (copy.id, self.answers_for(copy.id));
@@ -52,7 +52,10 @@ impl<D: Datum> Replica<D> {
                 let is_new = self.clients.get(&id).is_some_and(|client| client.data != copy.data);
                 self.take(copy, ctx);
                 if is_new {
-                    ctx.note("{0} believes {1} of what its own client has published", [self.me.into(), from.into()]);
+                    ctx.note(
+                        "{0} overwrites the data of its own client with the snapshot from {1}",
+                        [self.me.into(), from.into()],
+                    );
                     ctx.output(Output::Overruled(id));
                     self.spread(id, ctx);
                 }

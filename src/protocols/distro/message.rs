@@ -3,7 +3,7 @@
 use super::{Datum, Id};
 
 /// A client as it travels.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Copy<D> {
     pub id: Id,
     pub revision: u64,
@@ -12,7 +12,7 @@ pub struct Copy<D> {
     pub data: D,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Message<D> {
     /// All that a client publishes.
     Change {

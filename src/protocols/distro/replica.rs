@@ -111,10 +111,10 @@ impl<D: Datum> Replica<D> {
             Message::Verified { wrong } => {
                 for id in wrong {
                     ctx.note(
-                        "{0} has no copy of a client that is as it is here: {1} sends it",
-                        [from.into(), self.me.into()],
+                        "Verification fails: {0} has a stale or missing replica of client {2}, so {1} syncs it again",
+                        [from.into(), self.me.into(), id.client.into()],
                     );
-                    ctx.mark(config::CORRECTED);
+                    ctx.mark_as(config::CORRECTED, "resyncing client {0} to {1}", [id.client.into(), from.into()]);
                     self.tasks.add(from, id, ctx.monotonic());
                 }
                 self.send_copies(ctx);
@@ -244,8 +244,11 @@ impl<D: Datum> Replica<D> {
         let old: Vec<Id> = self.clients.iter().filter(|(_, client)| is_old(client)).map(|(id, _)| *id).collect();
         for id in old {
             self.clients.remove(&id);
-            ctx.note("{0} has heard nothing of a client for long, and forgets it", [self.me.into()]);
-            ctx.mark(config::EXPIRED);
+            ctx.note(
+                "{0} removes client {1}: it was not verified within the expiry time",
+                [self.me.into(), id.client.into()],
+            );
+            ctx.mark_as(config::EXPIRED, "client {0} expired", [id.client.into()]);
             ctx.output(Output::Changed(id));
         }
     }
@@ -254,8 +257,8 @@ impl<D: Datum> Replica<D> {
         ctx.set_timer(Timer::Report, self.config.report);
         let (next, lost) = self.members.turn();
         if let Some(lost) = lost {
-            ctx.note("{0} takes {1} for down", [self.me.into(), lost.into()]);
-            ctx.mark(config::DOWN);
+            ctx.note("{0} marks {1} as DOWN", [self.me.into(), lost.into()]);
+            ctx.mark_as(config::DOWN, "server {0} marked down", [lost.into()]);
         }
         next.into_iter().for_each(|next| ctx.send(next, Message::Report));
     }

@@ -5,6 +5,7 @@
 use std::collections::VecDeque;
 
 use sim::{Event, Loss, NodeId, Span, Time};
+use text::Text;
 
 use super::delivery::Delivery;
 use super::disk::{Queue, Record};
@@ -87,14 +88,17 @@ impl Broker {
             Event::Message { from, body: Message::Consume { again } } => self.on_consume(from, again, ctx),
             Event::Message { body: Message::Taken { number }, .. } => self.on_taken(number, ctx),
             Event::Message { body: Message::Alive, .. } => {}
-            Event::Message { .. } => ctx.expect(false, "the broker was given what is for others"),
+            Event::Message { .. } => ctx.expect(false, "the broker received a message meant for another role"),
             Event::Durable { upto, .. } => self.on_durable(upto, ctx),
             Event::Lost { peer, why, .. } => self.on_lost(peer, why, ctx),
             Event::Timer(Timer::Heartbeat) => self.on_heartbeats_missed(ctx),
             Event::Timer(Timer::Silence) => self.on_silence(ctx),
             Event::Timer(Timer::Acknowledgement) => self.on_unacknowledged(ctx),
             Event::Input(input) => {
-                ctx.note("{0} is a broker: `{1}` is for a client", [ctx.me().into(), input.to_string().into()]);
+                ctx.note(
+                    "{0} is the broker; only clients accept `{1}`",
+                    [ctx.me().into(), Text::verbatim(input.to_string()).into()],
+                );
             }
             Event::Connected { .. } | Event::Timer(_) => {}
         }
@@ -143,8 +147,12 @@ impl Broker {
         let Some(consumer) = &mut self.consumer else { return };
         let again = self.returned.len();
         if again > 0 {
-            ctx.mark(config::REDELIVERED);
-            ctx.note("{0} delivers {1} messages again that were not taken", [ctx.me().into(), (again as u64).into()]);
+            ctx.mark_as(
+                config::REDELIVERED,
+                "messages redelivered to {0}: {1}",
+                [consumer.node.into(), (again as u64).into()],
+            );
+            ctx.note("{0} redelivers unacknowledged messages ({1})", [ctx.me().into(), (again as u64).into()]);
         }
         let had_none = consumer.unacked.is_empty();
         let again = self.returned.drain(..).map(|number| (number, true));
@@ -187,7 +195,7 @@ impl Broker {
         let unacked = unacked.into_iter().map(|(number, _)| number).collect();
         if why == Loss::Closed {
             ctx.note(
-                "{0} has lost {1}, which had not taken {2} messages",
+                "{0} lost its consumer {1} (unacknowledged messages: {2})",
                 [ctx.me().into(), peer.into(), count.into()],
             );
             return self.take_back(unacked, true, ctx);
@@ -211,7 +219,7 @@ impl Broker {
     fn await_silence(&mut self, silent: Silent, ctx: &mut Ctx<'_>) {
         let count = silent.unacked.len() as u64;
         ctx.note(
-            "{0} has {1} messages on a connection that is dead, and does not know it",
+            "{0} has not noticed that a connection is dead (unacknowledged messages on it: {1})",
             [ctx.me().into(), count.into()],
         );
         self.silent.push_back(silent);
@@ -241,7 +249,7 @@ impl Broker {
     fn say_missed(&self, ctx: &mut Ctx<'_>) {
         ctx.mark(config::HEARTBEATS_MISSED);
         ctx.note(
-            "{0} has missed its consumer's heartbeats for {1}",
+            "{0} has received no heartbeat from its consumer for {1}",
             [ctx.me().into(), self.limits.heartbeat.to_string().into()],
         );
     }
@@ -255,7 +263,7 @@ impl Broker {
             ctx.set_timer(Timer::Acknowledgement, left);
             return;
         }
-        ctx.mark(config::UNACKNOWLEDGED);
+        ctx.mark_as(config::UNACKNOWLEDGED, "acknowledgement of message {0} timed out", [number.into()]);
         ctx.note(
             "{0} closes the connection: message {1} was not acknowledged in time",
             [ctx.me().into(), number.into()],
@@ -279,8 +287,8 @@ impl Broker {
                 ctx.sync(0);
             }
             if has_failed && self.queue.fail(number) > self.limits.limit {
-                ctx.mark(config::DROPPED);
-                ctx.note("{0} drops message {1}: it came back too often", [ctx.me().into(), number.into()]);
+                ctx.mark_as(config::DROPPED, "message {0} dropped", [number.into()]);
+                ctx.note("{0} drops message {1}: delivery limit exceeded", [ctx.me().into(), number.into()]);
                 self.remove(number, ctx);
             } else {
                 self.returned.push(number);

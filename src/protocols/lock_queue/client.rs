@@ -85,12 +85,12 @@ impl Client {
                 self.end_write(id.number, Completion::Done(Answer::Written(token)), ctx);
             }
             Event::Message { body: Message::Refused { id, .. }, .. } if id.life == self.life => {
-                self.end_write(id.number, Completion::Refused("the resource has seen a higher token"), ctx);
+                self.end_write(id.number, Completion::Refused("stale fencing token"), ctx);
             }
             Event::Message { body: Message::Written { .. } | Message::Refused { .. }, .. } => {
-                ctx.note("{0} is answered a write of an earlier life", [self.me.into()]);
+                ctx.note("{0} ignores the response to a write from before its restart", [self.me.into()]);
             }
-            Event::Message { .. } => ctx.expect(false, "a client was given what is for others"),
+            Event::Message { .. } => ctx.expect(false, "a client received a message meant for another role"),
             Event::Durable { .. } => self.on_ready(ctx),
             Event::Timer(timer) => self.on_timer(timer, ctx),
             Event::Connected { .. } | Event::Lost { .. } => {}
@@ -127,25 +127,28 @@ impl Client {
         match timer {
             Timer::Retry(resource) => self.order(&resource, ctx),
             Timer::Publish(resource) => {
-                ctx.note("{0} has no confirmation from the broker, and publishes its order again", [self.me.into()]);
+                ctx.note("{0} got no publisher confirm and republishes its request", [self.me.into()]);
                 self.order(&resource, ctx);
             }
             Timer::Renew(resource) => self.on_renew(resource, ctx),
             Timer::Belief(resource) => self.on_belief_over(resource, ctx),
             Timer::Patience(resource) => self.on_patience_over(&resource, ctx),
             Timer::Work(resource) => self.on_write(resource, Word::from("done"), true, ctx),
-            Timer::Write(number) => self.end_write(number, Completion::Unknown("the resource did not answer"), ctx),
+            Timer::Write(number) => self.end_write(number, Completion::Unknown("no response from the resource"), ctx),
             _ => {}
         }
     }
 
     fn on_lock(&mut self, resource: Word, wait: Option<Span>, lease: Span, work: Option<Span>, ctx: &mut Ctx<'_>) {
         if self.config.resource(&resource).is_none() {
-            ctx.note("There is no {0} here", [(&*resource).into()]);
+            ctx.note(
+                "Resource {0} does not exist in this cluster; raise the option `resources`",
+                [(&*resource).into()],
+            );
             return;
         }
         if self.acquisitions.contains_key(&resource) {
-            ctx.note("{0} is busy with the {1} already", [self.me.into(), (&*resource).into()]);
+            ctx.note("{0} already holds or has requested lock \"{1}\"", [self.me.into(), (&*resource).into()]);
             return;
         }
         let request = self.next_request();
@@ -186,7 +189,7 @@ impl Client {
         });
         let Some((resource, acquisition)) = found else { return };
         acquisition.is_stored = true;
-        ctx.mark(config::CONFIRMED);
+        ctx.mark_as(config::CONFIRMED, "publisher confirm received for lock \"{0}\"", [Arc::clone(resource).into()]);
         ctx.cancel_timer(Timer::Publish(resource.clone()));
     }
 
@@ -213,7 +216,7 @@ impl Client {
             self.acquisitions.get_mut(resource).filter(|acquisition| acquisition.request == request)
         else {
             if let News::Granted { token, .. } = news {
-                ctx.note("{0} no longer wants the {1} and gives it back", [self.me.into(), (&**resource).into()]);
+                ctx.note("{0} no longer needs lock \"{1}\" and releases it", [self.me.into(), (&**resource).into()]);
                 let order = Order::Release { request, resource: resource.clone(), token };
                 ctx.send(self.desk, Message::Order(order));
             }
@@ -223,7 +226,10 @@ impl Client {
             (News::Queued { place }, Stage::Asking { operation } | Stage::Waiting { operation, .. }) => {
                 if matches!(acquisition.stage, Stage::Asking { .. }) {
                     let what = Arc::clone(resource).into();
-                    ctx.note("{0} waits for the {1}, at place {2} in line", [self.me.into(), what, place.into()]);
+                    ctx.note(
+                        "{0} is waiting for lock \"{1}\" at queue position {2}",
+                        [self.me.into(), what, place.into()],
+                    );
                 }
                 acquisition.stage = Stage::Waiting { operation: *operation, place };
                 ctx.set_timer(Timer::Retry(resource.clone()), self.config.retry);
@@ -239,7 +245,7 @@ impl Client {
             (News::Renewed { token }, Stage::Holding { .. }) => self.on_renewed(resource, token, sent, ctx),
             (News::Lost { .. }, Stage::Holding { .. }) if acquisition.ignores_lease => {}
             (News::Lost { .. }, Stage::Holding { .. }) => {
-                ctx.note("{0} is told that it has lost the {1}", [self.me.into(), (&**resource).into()]);
+                ctx.note("{0} learns that it has lost lock \"{1}\"", [self.me.into(), (&**resource).into()]);
                 self.give_up(resource, ctx);
             }
             (News::Released { .. }, Stage::Releasing { operation, .. }) => {
@@ -247,7 +253,7 @@ impl Client {
                 self.finish(resource, ctx);
             }
             (News::NotHolder { .. } | News::Lost { .. }, Stage::Releasing { operation, .. }) => {
-                ctx.complete(*operation, Completion::Refused("it was the holder no longer"));
+                ctx.complete(*operation, Completion::Refused("no longer the lock holder"));
                 self.finish(resource, ctx);
             }
             (News::TimedOut | News::Cancelled | News::Lost { .. }, Stage::Cancelling) => self.finish(resource, ctx),
@@ -266,7 +272,7 @@ impl Client {
     /// The offer never came and went on to the next: this request is over, and its place in line with it. The client still
     /// wants the lock, and asks anew.
     fn on_passed_over(&mut self, operation: OperationId, resource: &Word, ctx: &mut Ctx<'_>) {
-        ctx.note("The offer of the {0} went past {1}, which asks anew", [(&**resource).into(), self.me.into()]);
+        ctx.note("{1} missed the offer of lock \"{0}\" and requests it again", [(&**resource).into(), self.me.into()]);
         let request = self.next_request();
         let Some(acquisition) = self.acquisitions.get_mut(resource) else { return };
         acquisition.request = request;
@@ -284,7 +290,7 @@ impl Client {
         acquisition.is_stored = false;
         let work = acquisition.work;
         let what = Arc::clone(resource).into();
-        ctx.note("{0} has the {1} with token {2}", [self.me.into(), what, token.into()]);
+        ctx.note("{0} acquires lock \"{1}\" with fencing token {2}", [self.me.into(), what, token.into()]);
         ctx.cancel_timer(Timer::Patience(resource.clone()));
         ctx.set_timer(Timer::Belief(resource.clone()), belief);
         if self.config.renews {
@@ -337,12 +343,12 @@ impl Client {
             ctx.set_timer(Timer::Belief(resource), left);
             return;
         }
-        ctx.note("By its own clock {0} holds the {1} no longer", [self.me.into(), (&*resource).into()]);
+        ctx.note("The lease on lock \"{1}\" has run out on the clock of {0}", [self.me.into(), (&*resource).into()]);
         self.give_up(&resource, ctx);
     }
 
     fn give_up(&mut self, resource: &Word, ctx: &mut Ctx<'_>) {
-        ctx.mark(config::GAVE_UP);
+        ctx.mark_as(config::GAVE_UP, "gave up lock \"{0}\"", [Arc::clone(resource).into()]);
         self.finish(resource, ctx);
     }
 
@@ -350,7 +356,7 @@ impl Client {
         let held = match self.acquisitions.get(resource) {
             Some(Acquisition { stage: Stage::Holding { token, .. }, .. }) => *token,
             _ => {
-                ctx.note("{0} does not hold the {1}", [self.me.into(), (&**resource).into()]);
+                ctx.note("{0} does not hold lock \"{1}\"", [self.me.into(), (&**resource).into()]);
                 return;
             }
         };
@@ -360,7 +366,7 @@ impl Client {
 
     fn on_cancel(&mut self, resource: &Word, ctx: &mut Ctx<'_>) {
         let Some(operation) = self.acquisitions.get(resource).and_then(Acquisition::asks) else {
-            ctx.note("{0} does not wait for the {1}", [self.me.into(), (&**resource).into()]);
+            ctx.note("{0} is not waiting for lock \"{1}\"", [self.me.into(), (&**resource).into()]);
             return;
         };
         ctx.complete(operation, Completion::Refused("cancelled"));
@@ -369,7 +375,7 @@ impl Client {
 
     fn on_patience_over(&mut self, resource: &Word, ctx: &mut Ctx<'_>) {
         let Some(operation) = self.acquisitions.get(resource).and_then(Acquisition::asks) else { return };
-        ctx.complete(operation, Completion::Refused("no answer in time, and taken back"));
+        ctx.complete(operation, Completion::Refused("no response from the lock server; request cancelled"));
         self.enter(resource, Stage::Cancelling, ctx);
     }
 
@@ -401,7 +407,10 @@ impl Client {
 
     fn on_write(&mut self, resource: Word, value: Word, is_last: bool, ctx: &mut Ctx<'_>) {
         let Some(at) = self.config.resource(&resource) else {
-            ctx.note("There is no {0} here", [(&*resource).into()]);
+            ctx.note(
+                "Resource {0} does not exist in this cluster; raise the option `resources`",
+                [(&*resource).into()],
+            );
             return;
         };
         let now = ctx.monotonic();
@@ -409,12 +418,12 @@ impl Client {
         let held = held.and_then(|acquisition| Some((acquisition.believes(now)?, acquisition.overdue(now))));
         let operation = ctx.invoke(Operation::Write(resource.clone(), value.clone()));
         let Some((token, overdue)) = held else {
-            ctx.complete(operation, Completion::Refused("it holds no lock"));
+            ctx.complete(operation, Completion::Refused("lock not held"));
             return;
         };
         if overdue > Span::ZERO {
             let what = Arc::clone(&resource).into();
-            ctx.note("{0} writes to the {1} and does not look: its lease is over", [self.me.into(), what]);
+            ctx.note("{0} writes to {1} without checking its lease, which has expired", [self.me.into(), what]);
         }
         ctx.output(Output::Writes { token, overdue });
         self.last_write += 1;

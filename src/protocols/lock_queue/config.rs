@@ -8,63 +8,58 @@ use super::delivery::{self, Delivery};
 
 /// What concerns locks, whoever keeps them.
 pub const LOCKS: &[OptionSpec] = &[
-    OptionSpec {
-        name: "clients",
-        title: "How many clients there are",
-        default: "3",
-        range: Range::Number { from: 2, to: 12 },
-    },
+    OptionSpec { name: "clients", title: "Number of clients", default: "3", range: Range::Number { from: 2, to: 12 } },
     OptionSpec {
         name: "resources",
-        title: "How many resources there are: printer, scanner, ledger, orders",
+        title: "Number of resources: printer, scanner, ledger, orders",
         default: "1",
         range: Range::Number { from: 1, to: 4 },
     },
     OptionSpec {
         name: "wait",
-        title: "How long a request stands in line, unless it says otherwise",
+        title: "Default lock wait timeout",
         default: "30s",
         range: Range::Span { from: Span::millis(1), to: Span::seconds(3_600) },
     },
     OptionSpec {
         name: "lease",
-        title: "How long a lock is held without renewal, unless the request says otherwise",
+        title: "Default lease duration",
         default: "10s",
         range: Range::Span { from: Span::millis(10), to: Span::seconds(3_600) },
     },
     OptionSpec {
         name: "margin",
-        title: "How long before the end of its lease a client stops believing in it",
+        title: "Safety margin: a client treats its lease as expired this much earlier",
         default: "500ms",
         range: Range::Span { from: Span::ZERO, to: Span::seconds(60) },
     },
     OptionSpec {
         name: "renewal",
-        title: "Whether holders renew their leases, each time a third has passed",
+        title: "Lease renewal: holders renew every third of the lease duration",
         default: "on",
         range: Range::Choice(&["on", "off"]),
     },
     OptionSpec {
         name: "grant_timeout",
-        title: "How long an offered lock waits to be acknowledged before the next is offered it",
+        title: "Grant timeout: an unacknowledged offer then goes to the next waiter",
         default: "3s",
         range: Range::Span { from: Span::millis(1), to: Span::seconds(600) },
     },
     OptionSpec {
         name: "retry",
-        title: "How long a client waits for an answer before it asks again",
+        title: "Client retry interval",
         default: "1s",
         range: Range::Span { from: Span::millis(1), to: Span::seconds(600) },
     },
     OptionSpec {
         name: "write_timeout",
-        title: "How long a client waits for the resource to answer a write",
+        title: "Timeout for a write to the resource",
         default: "2s",
         range: Range::Span { from: Span::millis(1), to: Span::seconds(600) },
     },
     OptionSpec {
         name: "notify",
-        title: "Who is told that a lock is free: the next in line, who is given it, or all, who ask again",
+        title: "On release, grant the lock to the next waiter, or wake all waiters to retry (thundering herd)",
         default: "next",
         range: Range::Choice(&["next", "all"]),
     },
@@ -75,55 +70,55 @@ pub const OPTIONS: [OptionSpec; LOCKS.len() + delivery::OPTIONS.len()] = joined(
 pub const FLAWS: &[Flaw] = &[
     Flaw {
         name: "no_fencing",
-        title: "The resource takes every write and looks at no token",
+        title: "The resource does not check fencing tokens",
         violates: "accepted_tokens_never_decrease",
         scenario: "paused_holder_no_fencing",
     },
     Flaw {
         name: "volatile_tokens",
-        title: "The token counter is in memory alone and begins anew after a restart",
+        title: "The fencing token counter is not persisted and resets on restart",
         violates: "tokens_only_grow",
         scenario: "volatile_tokens",
     },
     Flaw {
         name: "release_unchecked",
-        title: "A release frees the lock whoever holds it",
+        title: "Release does not check the lock's owner",
         violates: "stale_releases_change_nothing",
         scenario: "late_release_unchecked",
     },
     Flaw {
         name: "grant_unacknowledged",
-        title: "Nobody looks whether a grant was acknowledged: a dead head of the line blocks all behind it",
+        title: "Offers never time out, so a dead client at the head of the queue blocks all waiters",
         violates: "offers_are_passed_on",
         scenario: "dead_head_blocks_all",
     },
     Flaw {
         name: "no_deduplication",
-        title: "A request that comes twice is taken for two",
+        title: "Duplicate requests are not detected",
         violates: "a_request_is_served_once",
         scenario: "request_queued_twice",
     },
     Flaw {
         name: "timed_out_is_granted",
-        title: "Who was told that its wait is over is still in line",
+        title: "A request that timed out stays in the wait queue",
         violates: "timed_out_is_never_granted",
         scenario: "timed_out_is_granted",
     },
     Flaw {
         name: "redelivery_is_the_lock",
-        title: "A redelivered request is taken for the death of whoever has the lock",
+        title: "A redelivered request is treated as proof that the holder has died",
         violates: "one_grant_at_a_time",
         scenario: "redelivery_is_the_lock",
     },
     Flaw {
         name: "wall_clock_leases",
-        title: "Leases end by the wall clock, which can be stepped",
+        title: "Leases expire by the wall clock, which can jump",
         violates: "leases_last_their_term",
         scenario: "wall_clock_stepped",
     },
     Flaw {
         name: "lease_ignored",
-        title: "A client does not look whether its lease is over, and works on",
+        title: "A client keeps working without checking whether its lease has expired",
         violates: "nobody_writes_past_its_lease",
         scenario: "lease_ignored",
     },
@@ -134,11 +129,11 @@ pub const OFFERED: &str = "lock offered";
 pub const HELD: &str = "lock held";
 pub const RELEASED: &str = "lock released";
 pub const EXPIRED: &str = "lease expired";
-pub const PASSED: &str = "offer passed on";
+pub const PASSED: &str = "offer expired";
 pub const TIMED_OUT: &str = "waiter timed out";
 pub const CANCELLED: &str = "request cancelled";
-pub const REPEATED: &str = "request repeated";
-pub const FORGOTTEN: &str = "request forgotten";
+pub const REPEATED: &str = "duplicate request";
+pub const FORGOTTEN: &str = "request completed";
 pub const STALE_RELEASE: &str = "stale release refused";
 pub const REDELIVERED: &str = "messages redelivered";
 pub const HEARTBEATS_MISSED: &str = "heartbeats missed";
@@ -153,37 +148,40 @@ pub const REFUSED: &str = "stale write refused";
 pub const STALE_ACCEPTED: &str = "stale write accepted";
 
 pub const MILESTONES: &[Milestone] = &[
-    Milestone { name: QUEUED, title: "A request stands in line" },
+    Milestone { name: QUEUED, title: "A request joins the wait queue" },
     Milestone { name: OFFERED, title: "The server offers a lock to a client" },
-    Milestone { name: HELD, title: "The client has acknowledged the offer: its lease begins" },
-    Milestone { name: RELEASED, title: "The holder has given the lock back" },
-    Milestone { name: EXPIRED, title: "A lease ended without renewal" },
-    Milestone { name: PASSED, title: "An offer was not acknowledged and goes on to the next" },
-    Milestone { name: TIMED_OUT, title: "A request has waited for as long as it would" },
-    Milestone { name: CANCELLED, title: "A request was taken back by its client" },
-    Milestone { name: REPEATED, title: "A request came again, was recognized and not done twice" },
+    Milestone { name: HELD, title: "The client acknowledges the offer, and its lease starts" },
+    Milestone { name: RELEASED, title: "The holder releases the lock" },
+    Milestone { name: EXPIRED, title: "A lease expires without renewal" },
+    Milestone { name: PASSED, title: "An offer is not acknowledged in time, and the lock goes to the next waiter" },
+    Milestone { name: TIMED_OUT, title: "A request reaches its wait timeout" },
+    Milestone { name: CANCELLED, title: "A client cancels its request" },
+    Milestone { name: REPEATED, title: "A duplicate request is detected and not applied again" },
     Milestone {
         name: FORGOTTEN,
-        title: "The client has confirmed the last answer, and the server forgets the request",
+        title: "The client confirms the final response, and the server drops the request's deduplication entry",
     },
-    Milestone { name: STALE_RELEASE, title: "A release by one who is no longer the holder changed nothing" },
-    Milestone { name: REDELIVERED, title: "The broker delivers again what was not acknowledged" },
+    Milestone { name: STALE_RELEASE, title: "A release from a former holder is rejected" },
+    Milestone { name: REDELIVERED, title: "The broker redelivers unacknowledged messages" },
     Milestone {
         name: HEARTBEATS_MISSED,
-        title: "The broker has not heard its consumer for too long: it is taken for dead",
+        title: "The broker misses its consumer's heartbeats and considers the connection dead",
     },
     Milestone {
         name: UNACKNOWLEDGED,
-        title: "The broker has waited too long for an acknowledgement, and closes the connection",
+        title: "A delivery acknowledgement times out, and the broker closes the connection",
     },
-    Milestone { name: DROPPED, title: "The broker drops a message that came back too often" },
-    Milestone { name: CONFIRMED, title: "A client knows that its order is on the broker's disk" },
-    Milestone { name: RECOVERED, title: "The server has its table again, from disk; leases begin anew" },
-    Milestone { name: DEADLOCK, title: "Clients wait for one another in a circle" },
-    Milestone { name: GAVE_UP, title: "By its own clock a client holds its lock no longer" },
-    Milestone { name: ACCEPTED, title: "The resource has taken a write" },
-    Milestone { name: REFUSED, title: "The resource has seen a higher token and refuses a write" },
-    Milestone { name: STALE_ACCEPTED, title: "The resource has taken a write whose token is below one it took before" },
+    Milestone { name: DROPPED, title: "The broker drops a message that exceeded the delivery limit" },
+    Milestone { name: CONFIRMED, title: "A client receives a publisher confirm" },
+    Milestone { name: RECOVERED, title: "The server recovers its lock table from disk and restarts all lease timers" },
+    Milestone { name: DEADLOCK, title: "Clients wait for each other's locks in a cycle" },
+    Milestone {
+        name: GAVE_UP,
+        title: "A client stops using its lock: the lease ran out on its own clock, or the server reported it lost",
+    },
+    Milestone { name: ACCEPTED, title: "The resource accepts a write" },
+    Milestone { name: REFUSED, title: "The resource rejects a write with a stale fencing token" },
+    Milestone { name: STALE_ACCEPTED, title: "The resource accepts a write with a stale fencing token" },
 ];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

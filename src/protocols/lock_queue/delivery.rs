@@ -5,25 +5,25 @@ use sim::{OptionSpec, Range, Settings, Span};
 pub const OPTIONS: &[OptionSpec] = &[
     OptionSpec {
         name: "heartbeat",
-        title: "How long the broker hears nothing from its consumer before it takes the connection for dead",
+        title: "Heartbeat timeout: the broker closes a consumer connection that is silent for this long",
         default: "60s",
         range: Range::Span { from: Span::seconds(1), to: Span::seconds(3_600) },
     },
     OptionSpec {
         name: "consumer_timeout",
-        title: "How long a consumer may leave a message unacknowledged before the broker closes its connection",
+        title: "Delivery acknowledgement timeout: the broker disconnects a consumer that does not ack in time",
         default: "30min",
         range: Range::Span { from: Span::millis(1), to: Span::seconds(86_400) },
     },
     OptionSpec {
         name: "delivery_limit",
-        title: "How often a message comes back from a lost connection before it is dropped, as in a quorum queue",
+        title: "Delivery limit, as in a quorum queue: redeliveries after lost connections before a message is dropped",
         default: "20",
         range: Range::Number { from: 1, to: 1_000 },
     },
     OptionSpec {
         name: "publisher_confirms",
-        title: "Whether the broker confirms what it has on disk, and clients soon publish again what it has not",
+        title: "Publisher confirms: the broker confirms persisted messages, and clients republish unconfirmed ones",
         default: "off",
         range: Range::Choice(&["off", "on"]),
     },

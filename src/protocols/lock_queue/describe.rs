@@ -12,6 +12,7 @@ use describe::{
     Tenure, Trap, WaitsFor, deadlines, scenario,
 };
 use sim::{NodeId, World};
+use text::Text;
 
 use super::node::Node;
 use super::{Answer, LockQueue, Message, Operation};
@@ -40,6 +41,8 @@ impl Describe for LockQueue {
     const HOLDS_FOR: &'static str = "lease";
     const ROLES: &'static [&'static str] = &["broker", "server", "holder", "believer", "waiter", "client", "resource"];
     const CHINESE: &'static [&'static str] = &[include_str!("chinese.txt")];
+    const RELEASED: &'static [&'static str] = &[include_str!("released.txt")];
+    const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[crate::input::COMMANDS];
     const SCENARIOS: &'static [(&'static str, &'static str)] = &[
         ("four_steps", scenario!("scenarios/four_steps.txt")),
         ("contention", scenario!("scenarios/contention.txt")),
@@ -76,18 +79,31 @@ impl Describe for LockQueue {
     ];
 
     const NAMES: &'static [(&'static str, &'static str)] = &[
-        ("lease", "How long a lock is held without renewal; it begins when the client acknowledges the offer"),
-        ("fencing token", "A number that grows with each grant; the resource refuses a write whose token is too low"),
-        ("offer", "A grant that the client has not acknowledged yet; after a while it goes on to the next"),
-        ("belief", "What a client takes for true by its own clock, whatever the server knows by now"),
-        ("broker", "A queue on disk: what it delivered it keeps until the consumer says that it has taken it"),
-        ("redelivery", "What was not taken when the consumer's connection went is delivered again"),
-        ("heartbeat", "Anything that the consumer sends; when none comes for long, the broker takes it for dead"),
-        ("publisher confirm", "The broker's word that a client's order is on its disk"),
-        ("stale", "From a holder whose token is no longer the highest"),
-        ("duplicate suppression", "The server remembers requests until their client confirms the last answer"),
-        ("deadlock", "Clients that wait for one another in a circle"),
+        ("lease", "How long a lock stays held without renewal; it starts when the client acknowledges the offer"),
+        (
+            "fencing token",
+            "A number that increases with every grant; the resource rejects writes with a lower token than it has seen",
+        ),
+        (
+            "offer",
+            "A grant that the client has not acknowledged yet; after the grant timeout it goes to the next waiter",
+        ),
+        ("local lease", "The lease as the client times it on its own clock; the server may already have expired it"),
+        ("broker", "A durable message queue; it keeps each delivered message until the consumer acknowledges it"),
+        ("redelivery", "Messages that are unacknowledged when the consumer's connection closes are delivered again"),
+        (
+            "heartbeat",
+            "Any traffic from the consumer counts; after the heartbeat timeout the broker considers the connection dead",
+        ),
+        ("publisher confirm", "The broker's acknowledgement to a client that its message is on disk"),
+        ("stale", "From a client that has lost the lock and may not know it yet"),
+        ("deduplication", "The server remembers each request until its client confirms the final response"),
+        ("deadlock", "Clients wait for each other's locks in a cycle"),
     ];
+
+    fn answer(answer: &Answer) -> Text {
+        answer.text()
+    }
 
     fn node(world: &World<Self>, id: NodeId) -> NodeView {
         nodes::view(world, id)

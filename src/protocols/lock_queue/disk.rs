@@ -9,7 +9,7 @@ use machines::lock_table::{LockTable, Op, Rules};
 
 use super::message::Order;
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Record {
     /// Broker: one more message in the queue.
     Stored(Order),

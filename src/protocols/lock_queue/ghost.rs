@@ -6,11 +6,12 @@ use litemap::LiteMap;
 use machines::key_value::Word;
 use machines::lock_table::{End, RequestId};
 use sim::{NodeId, Span, What, Witness};
+use text::{Text, text};
 
 use super::LockQueue;
 
 /// One lock as a restarted server finds it: who has it with which token, and who waits.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Found {
     pub resource: Word,
     pub grant: Option<(RequestId, u64)>,
@@ -18,7 +19,7 @@ pub struct Found {
 }
 
 /// What nodes tell the ghost. The server tells it what its disk has, when it says it to the world.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Output {
     Enqueued {
         request: RequestId,
@@ -101,15 +102,15 @@ pub struct Ghost {
     pub refused: u64,
     pub stale_accepted: u64,
     /// The first of each kind, as a sentence.
-    pub two_grants: Option<String>,
-    pub token_fell: Option<String>,
-    pub stale_release: Option<String>,
-    pub out_of_turn: Option<String>,
-    pub served_twice: Option<String>,
-    pub granted_after_over: Option<String>,
-    pub stale_write: Option<(String, NodeId, NodeId)>,
-    pub lease_cut_short: Option<String>,
-    pub wrote_past_lease: Option<(String, NodeId)>,
+    pub two_grants: Option<Text>,
+    pub token_fell: Option<Text>,
+    pub stale_release: Option<Text>,
+    pub out_of_turn: Option<Text>,
+    pub served_twice: Option<Text>,
+    pub granted_after_over: Option<Text>,
+    pub stale_write: Option<(Text, NodeId, NodeId)>,
+    pub lease_cut_short: Option<Text>,
+    pub wrote_past_lease: Option<(Text, NodeId)>,
 }
 
 impl Ghost {
@@ -133,8 +134,8 @@ impl Ghost {
             Output::LeaseOver { token, lasted, term } => {
                 self.leases_over += 1;
                 if lasted < term && self.lease_cut_short.is_none() {
-                    let says = format!("the lease of token {token} was for {term} and was ended after {lasted}");
-                    self.lease_cut_short = Some(says);
+                    self.lease_cut_short =
+                        Some(text!("the {term} lease of token {token} was expired after only {lasted}"));
                 }
             }
             Output::ToldOver { request } => {
@@ -144,7 +145,9 @@ impl Ghost {
             Output::Writes { token, overdue } => {
                 self.writes += 1;
                 if *overdue > Span::ZERO && self.wrote_past_lease.is_none() {
-                    let says = format!("a write with token {token} was sent {overdue} after its lease");
+                    let says = text!(
+                        "a write with token {token} was sent {overdue} after the lease ran out on the client's clock"
+                    );
                     self.wrote_past_lease = Some((says, node));
                 }
             }
@@ -192,7 +195,7 @@ impl Ghost {
         let seen = self.seen(request);
         let twice = std::mem::replace(&mut seen.was_queued, true) || seen.token.is_some();
         if twice && self.served_twice.is_none() {
-            self.served_twice = Some(format!("request {request} was put in line twice"));
+            self.served_twice = Some(text!("request {request} was queued twice"));
         }
         self.lines.entry(resource.clone()).or_default().push_back(request);
     }
@@ -202,28 +205,29 @@ impl Ghost {
         let seen = self.seen(request);
         let (before, was_over) = (seen.token.replace(token), seen.was_told_over);
         if let Some(before) = before.filter(|_| self.served_twice.is_none()) {
-            self.served_twice = Some(format!("request {request} was given token {before} and token {token}"));
+            self.served_twice = Some(text!("request {request} was granted twice, with tokens {before} and {token}"));
         }
         if was_over && self.granted_after_over.is_none() {
-            let says = format!("request {request} was told that it is over, and was then given token {token}");
-            self.granted_after_over = Some(says);
+            self.granted_after_over =
+                Some(text!("request {request} was granted token {token} after it had timed out or been cancelled"));
         }
         if in_order && let Some(first) = self.lines.get(resource).and_then(VecDeque::front).copied() {
             self.turns += 1;
             if first != request && self.out_of_turn.is_none() {
-                self.out_of_turn = Some(format!("request {request} was served before {first}, which came first"));
+                self.out_of_turn = Some(text!("request {request} was granted before the earlier request {first}"));
             }
         }
         self.leave(request);
         if let Some((holder, live)) = self.live.insert(resource.clone(), (request, token))
             && self.two_grants.is_none()
         {
-            let says = format!("the {resource} was granted to request {request} while request {holder} had it");
-            self.two_grants = Some(format!("{says} (tokens {token} and {live})"));
+            self.two_grants = Some(text!(
+                "lock \"{resource}\" was granted to request {request} (token {token}) while request {holder} held it (token {live})"
+            ));
         }
         let newest = self.newest.entry(resource.clone()).or_default();
         if token <= *newest && self.token_fell.is_none() {
-            self.token_fell = Some(format!("after token {newest} of the {resource} came token {token}"));
+            self.token_fell = Some(text!("lock \"{resource}\" was granted with token {token} after token {newest}"));
         }
         *newest = token.max(*newest);
     }
@@ -238,7 +242,7 @@ impl Ghost {
         self.releases += 1;
         if said != token && self.stale_release.is_none() {
             self.stale_release =
-                Some(format!("a release with token {said} freed the {resource}, held with token {token}"));
+                Some(text!("a release with token {said} freed lock \"{resource}\", which was held with token {token}"));
         }
     }
 
@@ -248,7 +252,7 @@ impl Ghost {
         if token < highest {
             self.stale_accepted += 1;
             if self.stale_write.is_none() {
-                let says = format!("a write with token {token} was taken after one with token {highest}");
+                let says = text!("a write with token {token} was accepted after one with token {highest}");
                 self.stale_write = Some((says, client, by));
             }
         } else {

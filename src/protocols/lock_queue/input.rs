@@ -5,6 +5,7 @@ use std::fmt;
 use machines::key_value::Word;
 use sim::random::below;
 use sim::{NodeId, Span};
+use text::{Text, text};
 
 /// What can be locked; as many of them exist as the option says.
 pub const RESOURCES: [&str; 4] = ["printer", "scanner", "ledger", "orders"];
@@ -54,15 +55,17 @@ pub enum Answer {
     Written(u64),
 }
 
-fn resource(name: &str) -> Result<Word, String> {
+fn resource(name: &str) -> Result<Word, Text> {
     if RESOURCES.contains(&name) {
         return Ok(Word::from(name));
     }
-    Err(format!("`{name}` is no resource: there are {}", RESOURCES.join(", ")))
+    Err(text!("unknown resource `{name}`; expected one of {known}", known = Text::verbatim(RESOURCES.join(", "))))
 }
 
-fn span(text: &str) -> Result<Span, String> {
-    Span::parse(text).filter(|span| *span > Span::ZERO).ok_or_else(|| format!("`{text}` is no time: say `5s`"))
+fn span(text: &str) -> Result<Span, Text> {
+    Span::parse(text)
+        .filter(|span| *span > Span::ZERO)
+        .ok_or_else(|| text!("invalid duration `{text}`; expected a positive one such as `5s`"))
 }
 
 impl Input {
@@ -70,7 +73,7 @@ impl Input {
     ///
     /// # Errors
     /// A sentence that says what is understood.
-    pub fn parse(text: &str) -> Result<Input, String> {
+    pub fn parse(text: &str) -> Result<Input, Text> {
         let words: Vec<&str> = text.split_whitespace().collect();
         match words[..] {
             ["lock", name, ref rest @ ..] => lock(name, rest),
@@ -78,22 +81,26 @@ impl Input {
             ["cancel", name] => Ok(Input::Cancel { resource: resource(name)? }),
             ["write", name, value] => Ok(Input::Write { resource: resource(name)?, value: Word::from(value) }),
             ["use", name, "for", work] => Ok(Input::Use { resource: resource(name)?, work: span(work)? }),
-            _ => Err(format!(
-                "`{text}` is not understood: say `lock printer`, `lock printer wait 5s lease 10s`, `unlock printer`, \
-                 `cancel printer`, `write printer hello` or `use printer for 300ms`"
+            _ => Err(text!(
+                "unknown client command `{text}`; expected `lock`, `unlock`, `cancel`, `write` or `use`, as in `lock printer`"
             )),
         }
     }
 }
 
-fn lock(name: &str, rest: &[&str]) -> Result<Input, String> {
+fn lock(name: &str, rest: &[&str]) -> Result<Input, Text> {
     let (mut wait, mut lease) = (None, None);
     for pair in rest.chunks(2) {
         match *pair {
             ["wait", "forever"] => wait = Some(Patience::Forever),
             ["wait", text] => wait = Some(Patience::For(span(text)?)),
             ["lease", text] => lease = Some(span(text)?),
-            _ => return Err(format!("`{}` says nothing of a lock: say `wait 5s` or `lease 10s`", pair.join(" "))),
+            _ => {
+                return Err(text!(
+                    "invalid lock argument `{argument}`; expected `wait 5s` or `lease 10s`",
+                    argument = pair.join(" ")
+                ));
+            }
         }
     }
     Ok(Input::Lock { resource: resource(name)?, wait, lease })
@@ -129,20 +136,38 @@ impl fmt::Display for Operation {
     }
 }
 
-impl fmt::Display for Answer {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl Answer {
+    /// The answer as users read it.
+    pub fn text(&self) -> Text {
         match self {
-            Answer::Granted(token) => write!(f, "granted #{token}"),
-            Answer::Released => f.write_str("released"),
-            Answer::Written(token) => write!(f, "written #{token}"),
+            Answer::Granted(token) => text!("granted #{token}"),
+            Answer::Released => text!("released"),
+            Answer::Written(token) => text!("written #{token}"),
         }
     }
 }
 
+impl fmt::Display for Answer {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.text())
+    }
+}
+
+/// An example and a description of each client command.
+pub const COMMANDS: &[(&str, &str)] = &[
+    ("c1 lock printer", "Acquire a lock, with the default wait timeout and lease"),
+    ("c1 lock printer wait 5s lease 10s", "Acquire a lock with the given wait timeout or lease"),
+    ("c1 lock printer wait forever", "Acquire a lock without a wait timeout"),
+    ("c1 unlock printer", "Release a lock"),
+    ("c1 cancel printer", "Cancel a pending lock request"),
+    ("c1 write printer hello", "Write to the resource with the lock's fencing token"),
+    ("c1 use printer for 300ms", "Lock, work for the given time, write and unlock"),
+];
+
 pub const WORKLOADS: &[(&str, &str)] = &[
-    ("contended", "locks the printer, works for 300 ms, writes, unlocks"),
-    ("steady", "the same, and works for 50 ms only"),
-    ("mixed", "locks the printer or the scanner, for 20 to 500 ms"),
+    ("contended", "locks the printer, works for 300 ms, writes and unlocks"),
+    ("steady", "locks the printer, works for 50 ms, writes and unlocks"),
+    ("mixed", "locks the printer or the scanner for 20 to 500 ms"),
 ];
 
 pub fn workload(kind: &str, _client: NodeId, _ordinal: u64, bits: u64) -> Option<Input> {

@@ -1,6 +1,7 @@
 //! The claims: what is promised, and nothing more. Each says when it has nothing to judge.
 
 use sim::{Claim, Expectation, NodeId, Span, Verdict, World};
+use text::text;
 
 use super::leased::armed;
 use super::node::Node;
@@ -9,7 +10,7 @@ use super::{LockQueue, Timer};
 
 pub const CLAIMS: &[Claim<LockQueue>] = &promises::claims(Claim {
     name: "offers_are_passed_on",
-    says: "An offer that is not acknowledged goes on to the next when its time is over",
+    says: "An unacknowledged offer goes to the next waiter after the grant timeout",
     expectation: Expectation::Always,
     check: offers_are_passed_on,
 });
@@ -30,7 +31,11 @@ fn offers_are_passed_on(world: &World<LockQueue>) -> Verdict {
         // A server that was paused while it offered sets its alarm when it goes on.
         let will_ring = armed(world, id, Timer::Offer(resource.clone())).is_some();
         if now.since(term.since) > term.span + ROUNDING && !will_ring {
-            let says = format!("the {resource} has been offered as token {} for longer than {}", term.token, term.span);
+            let says = text!(
+                "the offer of lock \"{resource}\" (token {token}) is still pending after the grant timeout of {timeout}",
+                token = term.token,
+                timeout = term.span
+            );
             let nodes = vec![id, NodeId(term.request.client)];
             return Verdict::Violated { says, nodes };
         }

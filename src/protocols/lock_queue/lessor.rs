@@ -7,6 +7,7 @@ use std::sync::Arc;
 use machines::key_value::Word;
 use machines::lock_table::{End, Lock, LockTable, News, Op, Outcome, RequestId};
 use sim::{NodeId, Span, Time};
+use text::{Text, text};
 
 use super::ghost::Found;
 use super::message::{Message, Order};
@@ -56,7 +57,10 @@ impl Lessor {
         };
         ctx.output(Output::Recovered { locks: table.locks().map(found).collect() });
         if table.locks().any(|(_, lock)| lock.grant.is_some() || !lock.line.is_empty()) {
-            ctx.note("{0} knows the table and not the times: leases and waits begin anew", [ctx.me().into()]);
+            ctx.note(
+                "{0} has the lock table but no timers, so every lease and wait restarts in full",
+                [ctx.me().into()],
+            );
         }
         for (resource, lock) in table.locks() {
             match lock.grant {
@@ -156,12 +160,15 @@ impl Lessor {
                 Outcome::Repeated { request } => {
                     again = true;
                     if !quiet {
-                        ctx.mark(config::REPEATED);
+                        ctx.mark_as(config::REPEATED, "duplicate request from {0}", [NodeId(request.client).into()]);
                     }
                     // Where all are woken, all ask again.
                     if !quiet && !self.config.rules.wakes_all {
                         let client = NodeId(request.client);
-                        ctx.note("{0} knows what {1} asks, and does nothing twice", [ctx.me().into(), client.into()]);
+                        ctx.note(
+                            "{0} detects a duplicate request from {1} and does not apply it again",
+                            [ctx.me().into(), client.into()],
+                        );
                     }
                 }
                 outcome => {
@@ -175,7 +182,11 @@ impl Lessor {
     fn enact(&mut self, outcome: Outcome, ctx: &mut Ctx<'_>) {
         match outcome {
             Outcome::Enqueued { request, resource, wait } => {
-                ctx.mark(config::QUEUED);
+                ctx.mark_as(
+                    config::QUEUED,
+                    "{0} queued for lock \"{1}\"",
+                    [NodeId(request.client).into(), Arc::clone(&resource).into()],
+                );
                 ctx.output(Output::Enqueued { request, resource });
                 await_turn(request, wait, ctx);
             }
@@ -185,10 +196,14 @@ impl Lessor {
             }
             Outcome::Offered { request, resource, token } => {
                 ctx.cancel_timer(Timer::Wait(request));
-                ctx.mark(config::OFFERED);
                 let client = NodeId(request.client);
+                ctx.mark_as(
+                    config::OFFERED,
+                    "lock \"{1}\" offered to {0} (token {2})",
+                    [client.into(), Arc::clone(&resource).into(), token.into()],
+                );
                 ctx.note(
-                    "{0} offers the {1} to {2} with token {3}",
+                    "{0} offers lock \"{1}\" to {2} with fencing token {3}",
                     [ctx.me().into(), Arc::clone(&resource).into(), client.into(), token.into()],
                 );
                 self.terms.offer(&resource, request, token, &self.config, ctx);
@@ -196,39 +211,48 @@ impl Lessor {
                 ctx.output(Output::Offered { request, resource, token, in_order });
             }
             Outcome::Held { request, resource, token, lease } => {
-                ctx.mark(config::HELD);
+                ctx.mark_as(
+                    config::HELD,
+                    "lock \"{1}\" held by {0} (token {2})",
+                    [NodeId(request.client).into(), Arc::clone(&resource).into(), token.into()],
+                );
                 self.terms.lease(&resource, request, token, Span(lease), &self.config, ctx);
                 ctx.output(Output::Held { resource, token });
             }
             Outcome::Ended { request, resource, token, how, said } => {
                 self.terms.end(&resource, ctx);
                 let template = match how {
-                    End::Released => "{0} has given the {1} back",
-                    End::Cancelled => "{0} no longer wants the {1}, which is free again",
-                    End::Expired => "The lease of {0} for the {1} is over, and with it token {2}",
-                    End::Passed => "{0} has not taken the offer of the {1} in time: it passes on",
+                    End::Released => "Lock \"{1}\", held by {0} with token {2}, is released",
+                    End::Cancelled => "{0} cancels its request, which frees lock \"{1}\"",
+                    End::Expired => "The lease of {0} on lock \"{1}\" expires (token {2})",
+                    End::Passed => "{0} did not acknowledge the offer of lock \"{1}\" in time and loses its turn",
                 };
                 let client = NodeId(request.client);
                 ctx.note(template, [client.into(), Arc::clone(&resource).into(), token.into()]);
-                ctx.mark(match how {
-                    End::Released => config::RELEASED,
-                    End::Cancelled => config::CANCELLED,
-                    End::Expired => config::EXPIRED,
-                    End::Passed => config::PASSED,
-                });
+                let (milestone, template) = match how {
+                    End::Released => (config::RELEASED, "lock \"{1}\" released (held by {0})"),
+                    End::Cancelled => (config::CANCELLED, "request of {0} for lock \"{1}\" cancelled"),
+                    End::Expired => (config::EXPIRED, "lease of {0} on lock \"{1}\" expired"),
+                    End::Passed => (config::PASSED, "offer of lock \"{1}\" to {0} expired"),
+                };
+                ctx.mark_as(milestone, template, [client.into(), Arc::clone(&resource).into()]);
                 ctx.output(Output::Ended { resource, token, how, said });
             }
-            Outcome::Forgotten { .. } => ctx.mark(config::FORGOTTEN),
+            Outcome::Forgotten { upto } => {
+                ctx.mark_as(config::FORGOTTEN, "request of {0} completed", [NodeId(upto.client).into()]);
+            }
             Outcome::Repeated { .. } | Outcome::Tell { .. } => {}
         }
     }
 
     pub fn look_for_circle(table: &LockTable, client: u16, ctx: &mut Ctx<'_>) {
         let Some(circle) = table.circle(client) else { return };
-        ctx.mark(config::DEADLOCK);
-        let names: Vec<String> =
-            circle.iter().map(|(client, what)| format!("c{} for the {what}", client + 1)).collect();
-        ctx.note("A circle: {0} wait for one another", [names.join(", ").into()]);
+        let wait = |(client, resource): &(u16, Word)| {
+            text!("{client} waits for lock \"{resource}\"", client = format!("c{}", client + 1))
+        };
+        let waits = Text::clauses(circle.iter().map(wait));
+        ctx.mark_as(config::DEADLOCK, "deadlock: {0}", [waits.clone().into()]);
+        ctx.note("Deadlock detected: {0}", [waits.into()]);
     }
 }
 
@@ -236,16 +260,16 @@ fn tell(request: RequestId, resource: &Word, news: News, sent: Option<Time>, aga
     let about = || [NodeId(request.client).into(), Arc::clone(resource).into()];
     match news {
         News::NotHolder { .. } => {
-            ctx.mark(config::STALE_RELEASE);
-            ctx.note("{0} gives the {1} back and is not its holder: nothing changes", about());
+            ctx.mark_as(config::STALE_RELEASE, "stale release of lock \"{1}\" by {0} refused", about());
+            ctx.note("{0} tries to release lock \"{1}\" but is not the holder; the release is rejected", about());
         }
         News::TimedOut if !again => {
-            ctx.mark(config::TIMED_OUT);
-            ctx.note("{0} has waited for the {1} as long as it would, and leaves the line", about());
+            ctx.mark_as(config::TIMED_OUT, "{0} timed out waiting for lock \"{1}\"", about());
+            ctx.note("{0} times out waiting for lock \"{1}\" and leaves the queue", about());
             ctx.output(Output::ToldOver { request });
         }
         News::Cancelled if !again => {
-            ctx.mark(config::CANCELLED);
+            ctx.mark_as(config::CANCELLED, "request of {0} for lock \"{1}\" cancelled", about());
             ctx.output(Output::ToldOver { request });
         }
         _ => {}

@@ -1,6 +1,8 @@
 //! Locks for many machines: clients, a message broker, a lock server that consumes it, and resources that clients write
 //! to while they hold a lock.
 //!
+//! `docs/systems/lock_queue.md` lists the simplifications and common misconceptions.
+//!
 //! # The four steps
 //! 1. **Request.** A client publishes `ACQUIRE` (resource, how long it will wait, lease, its own id and number) at the
 //!    broker, which puts it on disk and delivers it to the server, again and again until the server says `TAKEN`.
@@ -69,6 +71,7 @@ use sim::{
     Claim, Context, Event, Flaw, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Roster, Route, Settings, Setup,
     Witness,
 };
+use text::Text;
 
 pub use config::Config;
 use delivery::Delivery;
@@ -159,21 +162,21 @@ impl Kinds for LockQueue {
 
     fn timer_name(timer: &Timer) -> String {
         match timer {
-            Timer::Redial => "redial".to_owned(),
-            Timer::Beat => "beat".to_owned(),
+            Timer::Redial => "reconnect".to_owned(),
+            Timer::Beat => "keepalive".to_owned(),
             Timer::Wait(request) => format!("wait {request}"),
             Timer::Offer(resource) => format!("offer {resource}"),
             Timer::Lease(resource) => format!("lease {resource}"),
             Timer::Wall => "wall".to_owned(),
             Timer::Retry(resource) => format!("retry {resource}"),
             Timer::Renew(resource) => format!("renew {resource}"),
-            Timer::Belief(resource) => format!("belief {resource}"),
-            Timer::Patience(resource) => format!("patience {resource}"),
+            Timer::Belief(resource) => format!("validity {resource}"),
+            Timer::Patience(resource) => format!("deadline {resource}"),
             Timer::Work(resource) => format!("work {resource}"),
             Timer::Write(number) => format!("write {number}"),
             Timer::Publish(resource) => format!("publish {resource}"),
             Timer::Heartbeat => "heartbeat".to_owned(),
-            Timer::Silence => "silence".to_owned(),
+            Timer::Silence => "half-open".to_owned(),
             Timer::Acknowledgement => "acknowledgement".to_owned(),
         }
     }
@@ -181,9 +184,9 @@ impl Kinds for LockQueue {
 
 impl Protocol for LockQueue {
     const NAME: &'static str = "lock_queue";
-    const TITLE: &'static str = "A lock server behind a message queue";
+    const TITLE: &'static str = "Distributed lock behind a message queue";
     const SUMMARY: &'static str =
-        "Clients queue for a lock at a server and write to what it protects; tokens, not clocks, keep late writes out.";
+        "Clients queue for a leased lock and write to the resource it protects; fencing tokens reject stale writes.";
     const SAMPLE_INPUT: &'static str = "use printer for 300ms";
 
     type Role = Role;
@@ -237,7 +240,7 @@ impl Protocol for LockQueue {
         stable.replay(record);
     }
 
-    fn parse_input(text: &str) -> Result<Input, String> {
+    fn parse_input(text: &str) -> Result<Input, Text> {
         Input::parse(text)
     }
 

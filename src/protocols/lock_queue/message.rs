@@ -7,7 +7,7 @@ use machines::lock_table::{News, RequestId};
 use sim::{Route, Time};
 
 /// What a client wants of the lock server.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Order {
     /// `again`: asked before and not answered, or not for long.
     Acquire {
@@ -45,13 +45,13 @@ pub enum Order {
 }
 
 /// One write of one life of a client.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct WriteId {
     pub life: u32,
     pub number: u32,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Message {
     /// Client to broker.
     Order(Order),

@@ -2,6 +2,7 @@
 //! believe.
 
 use sim::{Claim, Expectation, Kind, NodeId, Verdict, World};
+use text::{Text, text};
 
 use super::client::Stage;
 use super::ghost::Ghost;
@@ -13,7 +14,7 @@ struct Remembered {
     says: &'static str,
     /// How often there was something to judge.
     premises: fn(&Ghost) -> u64,
-    wrong: fn(&Ghost) -> Option<&String>,
+    wrong: fn(&Ghost) -> Option<&Text>,
 }
 
 impl Remembered {
@@ -38,7 +39,7 @@ pub const fn claims<S: Leased>(own: Claim<S>) -> [Claim<S>; 12] {
     [
         Claim {
             name: "accepted_tokens_never_decrease",
-            says: "A resource never takes a write whose token is below one that it took before",
+            says: "Fencing: a resource never accepts a write with a lower token than one it has already accepted",
             expectation: Expectation::Always,
             check: accepted_tokens_never_decrease,
         },
@@ -52,19 +53,19 @@ pub const fn claims<S: Leased>(own: Claim<S>) -> [Claim<S>; 12] {
         LEASES_LAST.claim(|world| if world.is_held() { Verdict::Vacuous } else { LEASES_LAST.judge(world) }),
         Claim {
             name: "nobody_writes_past_its_lease",
-            says: "A client sends a write only while its own clock lets it believe in its lock",
+            says: "A client writes only while its lease is valid on its own clock",
             expectation: Expectation::Always,
             check: nobody_writes_past_its_lease,
         },
         Claim {
             name: "two_may_believe",
-            says: "Two clients at once believe that they hold the same lock: normal, and no harm where tokens are checked",
+            says: "Two clients believe they hold the same lock at once; this is expected, and safe if fencing tokens are checked",
             expectation: Expectation::Sometimes,
             check: two_may_believe,
         },
         Claim {
             name: "every_waiter_is_served",
-            says: "Once faults have healed, nobody waits for a lock that nobody holds",
+            says: "After faults heal, no client waits for a free lock",
             expectation: Expectation::Eventually,
             check: every_waiter_is_served,
         },
@@ -74,49 +75,49 @@ pub const fn claims<S: Leased>(own: Claim<S>) -> [Claim<S>; 12] {
 
 const ONE_GRANT: Remembered = Remembered {
     name: "one_grant_at_a_time",
-    says: "In the service's own order a lock is offered to or held by one client at a time",
+    says: "Mutual exclusion in the lock table: a lock is offered to or held by at most one client at a time",
     premises: |ghost| ghost.offers,
     wrong: |ghost| ghost.two_grants.as_ref(),
 };
 
 const TOKENS_GROW: Remembered = Remembered {
     name: "tokens_only_grow",
-    says: "Each grant of a lock has a higher token than the one before, across restarts too",
+    says: "Fencing tokens increase with every grant of a lock, even across restarts",
     premises: |ghost| ghost.offers,
     wrong: |ghost| ghost.token_fell.as_ref(),
 };
 
 const STALE_RELEASES: Remembered = Remembered {
     name: "stale_releases_change_nothing",
-    says: "A lock is freed by a release only if the release has the holder's token",
+    says: "Only a release with the holder's token frees a lock",
     premises: |ghost| ghost.releases,
     wrong: |ghost| ghost.stale_release.as_ref(),
 };
 
 const FIRST_COME: Remembered = Remembered {
     name: "first_come_first_served",
-    says: "Waiters are served in the order in which they came, less those who left; not promised if all are woken",
+    says: "FIFO fairness: remaining waiters get the lock in arrival order (not guaranteed when all waiters are woken)",
     premises: |ghost| ghost.turns,
     wrong: |ghost| ghost.out_of_turn.as_ref(),
 };
 
 const SERVED_ONCE: Remembered = Remembered {
     name: "a_request_is_served_once",
-    says: "A request that comes twice is queued once and given one token",
+    says: "Idempotence: a duplicated request is queued once and gets one token",
     premises: |ghost| ghost.offers,
     wrong: |ghost| ghost.served_twice.as_ref(),
 };
 
 const OVER_IS_OVER: Remembered = Remembered {
     name: "timed_out_is_never_granted",
-    says: "A request that was told it timed out or was cancelled is never granted afterwards",
+    says: "A request that timed out or was cancelled is never granted afterwards",
     premises: |ghost| ghost.overs,
     wrong: |ghost| ghost.granted_after_over.as_ref(),
 };
 
 const LEASES_LAST: Remembered = Remembered {
     name: "leases_last_their_term",
-    says: "By the server's steady clock no lease is ended before its term is over",
+    says: "No lease expires early, measured on the server's monotonic clock",
     premises: |ghost| ghost.leases_over,
     wrong: |ghost| ghost.lease_cut_short.as_ref(),
 };
@@ -154,7 +155,10 @@ fn every_waiter_is_served<S: Leased>(world: &World<S>) -> Verdict {
     }
     match unserved(world) {
         Some((id, resource)) => {
-            let says = format!("{} waits for the {resource}, and nobody holds it", world.roster().name(id));
+            let says = text!(
+                "{client} is waiting for lock \"{resource}\", which no client holds",
+                client = world.roster().name(id)
+            );
             let accused = [id].into_iter().chain(world.roster().of_kind(Kind::Server));
             Verdict::Violated { says, nodes: accused.collect() }
         }

@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 
 use machines::key_value::Word;
 use sim::{Event, NodeId};
+use text::Text;
 
 use super::disk::{Record, Stable};
 use super::message::{Message, WriteId};
@@ -50,10 +51,13 @@ impl Resource {
             Event::Message { from, body: Message::Write { id, token, value } } => {
                 self.on_write(from, id, token, value, ctx);
             }
-            Event::Message { .. } => ctx.expect(false, "a resource was given what is for others"),
+            Event::Message { .. } => ctx.expect(false, "a resource received a message meant for another role"),
             Event::Durable { upto, .. } => self.on_durable(upto, ctx),
             Event::Input(input) => {
-                ctx.note("{0} is a resource: `{1}` is for a client", [ctx.me().into(), input.to_string().into()]);
+                ctx.note(
+                    "{0} is a resource; only clients accept `{1}`",
+                    [ctx.me().into(), Text::verbatim(input.to_string()).into()],
+                );
             }
             Event::Connected { .. } | Event::Lost { .. } | Event::Timer(_) => {}
         }
@@ -66,9 +70,13 @@ impl Resource {
             self.strip.pop_front();
         }
         if !is_accepted {
-            ctx.mark(config::REFUSED);
+            ctx.mark_as(
+                config::REFUSED,
+                "stale write from {0} refused (token {1} < {2})",
+                [client.into(), token.into(), self.highest.into()],
+            );
             ctx.note(
-                "{0} has seen token {1} and refuses the write of {2} with token {3}",
+                "{0} rejects the write from {2}: token {3} is lower than the highest seen, {1}",
                 [ctx.me().into(), self.highest.into(), client.into(), token.into()],
             );
             ctx.output(Output::Refused { token });
@@ -76,9 +84,13 @@ impl Resource {
             return;
         }
         if token < self.highest {
-            ctx.mark(config::STALE_ACCEPTED);
+            ctx.mark_as(
+                config::STALE_ACCEPTED,
+                "stale write from {0} accepted (token {1} < {2})",
+                [client.into(), token.into(), self.highest.into()],
+            );
             ctx.note(
-                "{0} has seen token {1} and takes the write of {2} with token {3} all the same",
+                "{0} accepts the write from {2} although token {3} is lower than the highest seen, {1}",
                 [ctx.me().into(), self.highest.into(), client.into(), token.into()],
             );
         }
@@ -93,9 +105,9 @@ impl Resource {
         self.outbox.on_durable(upto);
         while let Some((client, id, token)) = self.outbox.next() {
             ctx.output(Output::Accepted { client, token });
-            ctx.mark(config::ACCEPTED);
+            ctx.mark_as(config::ACCEPTED, "write from {0} accepted (token {1})", [client.into(), token.into()]);
             let words = [ctx.me().into(), client.into(), token.into()];
-            ctx.note("{0} has the write of {1} with token {2} on disk", words);
+            ctx.note("{0} has persisted the write from {1} (token {2})", words);
             ctx.send(client, Message::Written { id, token });
         }
     }

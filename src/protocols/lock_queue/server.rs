@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use machines::lock_table::{Fate, LockTable, Op, Outcome, RequestId};
 use sim::{Event, NodeId, Span, Time};
+use text::Text;
 
 use super::disk::Record;
 use super::lessor::{Lessor, Renewal};
@@ -75,14 +76,17 @@ impl Server {
             Event::Message { body: Message::Deliver { number, redelivered, order }, .. } => {
                 self.on_deliver(number, redelivered, order, ctx);
             }
-            Event::Message { .. } => ctx.expect(false, "the server was given what is for others"),
+            Event::Message { .. } => ctx.expect(false, "the lock server received a message meant for another role"),
             Event::Connected { peer, .. } => self.on_connected(peer, ctx),
             Event::Lost { peer, .. } => self.on_lost(peer, ctx),
             Event::Durable { upto, .. } => self.on_durable(upto, ctx),
             Event::Timer(Timer::Beat) => self.on_beat(ctx),
             Event::Timer(Timer::Redial) => ctx.connect(self.config.broker(), 0),
             Event::Input(input) => {
-                ctx.note("{0} is the lock server: `{1}` is for a client", [ctx.me().into(), input.to_string().into()]);
+                ctx.note(
+                    "{0} is the lock server; only clients accept `{1}`",
+                    [ctx.me().into(), Text::verbatim(input.to_string()).into()],
+                );
             }
             Event::Timer(timer) => self.on_time_over(&timer, ctx),
         }
@@ -110,7 +114,7 @@ impl Server {
 
     fn on_lost(&mut self, peer: NodeId, ctx: &mut Ctx<'_>) {
         self.consumes = false;
-        ctx.note("{0} has lost {1} and seeks it again", [ctx.me().into(), peer.into()]);
+        ctx.note("{0} lost its connection to {1} and will reconnect", [ctx.me().into(), peer.into()]);
         ctx.set_timer(Timer::Redial, REDIAL);
     }
 

@@ -11,79 +11,74 @@ const MINUTES: Span = Span::seconds(600);
 pub const OPTIONS: &[OptionSpec] = &[
     OptionSpec {
         name: "machines",
-        title: "How many machines there are; the shared variable lies on the first",
+        title: "Number of machines; the shared variable is on the first",
         default: "1",
         range: Range::Number { from: 1, to: 2 },
     },
-    OptionSpec {
-        name: "threads",
-        title: "How many threads each machine runs",
-        default: "3",
-        range: Range::Number { from: 1, to: 6 },
-    },
+    OptionSpec { name: "threads", title: "Threads per machine", default: "3", range: Range::Number { from: 1, to: 6 } },
     OptionSpec {
         name: "program",
-        title: "What each thread begins with: nothing, lock-add-unlock, add alone, or two locks in opposite orders",
+        title: "Initial program of each thread: none, a locked increment, an unlocked increment, or two locks in opposite orders",
         default: "none",
         range: Range::Choice(&["none", "counter", "unlocked", "inverted"]),
     },
     OptionSpec {
         name: "handover",
-        title: "A released lock is given to the first in line (fair), or to whoever comes first (barging)",
+        title: "Fairness: hand a released lock to the first waiter (fair), or let any running thread take it (barging)",
         default: "fair",
         range: Range::Choice(&["fair", "barging"]),
     },
     OptionSpec {
         name: "reentrant",
-        title: "Whether its owner may take a lock again, and then releases it as often",
+        title: "Reentrant (recursive) locks: the owner may lock again and must unlock as many times",
         default: "off",
         range: SWITCH,
     },
     OptionSpec {
         name: "detection",
-        title: "Whether a lock is refused that would close a circle of waits (EDEADLK)",
+        title: "Deadlock detection: a lock call that would deadlock fails with EDEADLK",
         default: "off",
         range: SWITCH,
     },
     OptionSpec {
         name: "processes",
-        title: "Whether a machine's threads are one process, or each a process of its own that can die alone",
+        title: "Processes: one for all threads, or one per thread so that each can be killed separately",
         default: "one",
         range: Range::Choice(&["one", "each"]),
     },
     OptionSpec {
         name: "robust",
-        title: "Whether a lock whose owner has died goes to the next, who is told (EOWNERDEAD)",
+        title: "Robust mutex: if the owner dies, the next thread acquires the lock with EOWNERDEAD",
         default: "on",
         range: SWITCH,
     },
     OptionSpec {
         name: "locks",
-        title: "Which lock the second machine's threads take: their own of that name, or the first machine's",
+        title: "Locks used by the second machine: its own, or the first machine's over the network",
         default: "own",
         range: Range::Choice(&["own", "first"]),
     },
     OptionSpec {
         name: "scheduling",
-        title: "Whether instructions take equally long, or up to twice as long as drawn",
+        title: "Instruction timing: constant (even), or random up to twice as long (drawn)",
         default: "even",
         range: Range::Choice(&["even", "drawn"]),
     },
     OptionSpec {
         name: "instruction",
-        title: "How long an instruction takes",
+        title: "Time per instruction",
         default: "1ms",
         range: Range::Span { from: Span::micros(1), to: MINUTES },
     },
     OptionSpec {
         name: "wake",
-        title: "How long a woken thread takes until it runs",
+        title: "Wake-up latency of a blocked thread",
         default: "3ms",
         range: Range::Span { from: Span::micros(1), to: MINUTES },
     },
     OptionSpec {
         name: "silence",
-        title: "How long another machine may be silent with a lock, where silence is taken for death",
+        title: "Timeout after which a silent remote owner is presumed dead (seeded bug `silence_is_death` only)",
         default: "2s",
         range: Range::Span { from: Span::millis(1), to: MINUTES },
     },
@@ -93,44 +88,44 @@ pub const FLAWS: &[Flaw] = &[
     Flaw { name: "no_lock", title: "Lock and unlock do nothing", violates: "no_update_is_lost", scenario: "lock_off" },
     Flaw {
         name: "test_then_set",
-        title: "A lock is seen to be free in one step and taken in another",
+        title: "Test-and-set is not atomic: the lock is checked and set in two instructions",
         violates: "one_holder",
         scenario: "test_then_set",
     },
     Flaw {
         name: "unlock_by_anyone",
-        title: "Any thread may release a lock, whoever owns it",
+        title: "Unlock does not check the lock's owner",
         violates: "only_the_owner_unlocks",
         scenario: "unlock_by_anyone",
     },
     Flaw {
         name: "last_come_first_served",
-        title: "The line is a stack: a released lock goes to the last who came",
+        title: "The wait queue is LIFO: a released lock goes to the newest waiter",
         violates: "first_come_first_served",
         scenario: "last_come_first_served",
     },
     Flaw {
         name: "wakeup_lost",
-        title: "A wake-up dies with the waiter that it went to, if that gives up before it runs",
+        title: "Lost wakeup: a woken waiter that gives up does not wake the next one",
         violates: "no_wakeup_is_lost",
         scenario: "wakeup_lost",
     },
     Flaw {
         name: "given_up_stays",
-        title: "Who timed out or was interrupted still stands in line",
+        title: "A waiter that timed out or was interrupted stays in the wait queue",
         violates: "given_up_is_never_granted",
         scenario: "given_up_stays",
     },
     Flaw {
         name: "silence_is_death",
-        title: "A machine that has been silent for a while is taken for dead, and its lock given to the next",
+        title: "A silent remote owner is presumed dead, and its lock goes to the next waiter without fencing",
         violates: "no_update_is_lost",
         scenario: "slow_is_not_dead",
     },
 ];
 
-pub const TAKEN: &str = "lock taken";
-pub const WAITS: &str = "thread waits";
+pub const TAKEN: &str = "lock acquired";
+pub const WAITS: &str = "thread blocked";
 pub const RELEASED: &str = "lock released";
 pub const HANDED: &str = "lock handed over";
 pub const WOKEN: &str = "thread woken";
@@ -140,23 +135,26 @@ pub const KILLED: &str = "process killed";
 pub const OWNER_DIED: &str = "owner died";
 pub const UPDATE_LOST: &str = "update lost";
 pub const ENDED: &str = "program ended";
-pub const SILENCE: &str = "silence taken for death";
-pub const MACHINE_LOST: &str = "machine lost";
+pub const SILENCE: &str = "owner presumed dead";
+pub const MACHINE_LOST: &str = "connection lost";
 
 pub const MILESTONES: &[Milestone] = &[
-    Milestone { name: TAKEN, title: "A thread has the lock and goes on" },
-    Milestone { name: WAITS, title: "A thread sleeps in a lock's line" },
-    Milestone { name: RELEASED, title: "A lock was released" },
-    Milestone { name: HANDED, title: "The lock is the next one's before that has run" },
-    Milestone { name: WOKEN, title: "The lock is free, and a waiter was woken to try again" },
-    Milestone { name: GAVE_UP, title: "A waiter's time was over, or it was interrupted" },
-    Milestone { name: DEADLOCK, title: "Threads wait for one another in a circle" },
-    Milestone { name: KILLED, title: "A thread's process died" },
-    Milestone { name: OWNER_DIED, title: "A lock was taken whose last owner died with it" },
-    Milestone { name: UPDATE_LOST, title: "A store wrote over what another had stored since this thread's load" },
-    Milestone { name: ENDED, title: "A thread has no line left" },
-    Milestone { name: SILENCE, title: "A lock was taken from a machine that had been silent" },
-    Milestone { name: MACHINE_LOST, title: "The connection to another machine is gone" },
+    Milestone { name: TAKEN, title: "A thread acquires a lock" },
+    Milestone { name: WAITS, title: "A thread blocks in a lock's wait queue" },
+    Milestone { name: RELEASED, title: "A thread releases a lock" },
+    Milestone { name: HANDED, title: "A lock is handed directly to a waiter that has not run yet" },
+    Milestone { name: WOKEN, title: "A lock becomes free, and a waiter is woken to retry" },
+    Milestone { name: GAVE_UP, title: "A waiter times out or is interrupted" },
+    Milestone { name: DEADLOCK, title: "Threads wait for each other's locks in a cycle" },
+    Milestone { name: KILLED, title: "A thread's process is killed" },
+    Milestone { name: OWNER_DIED, title: "A thread acquires a lock whose previous owner died (EOWNERDEAD)" },
+    Milestone {
+        name: UPDATE_LOST,
+        title: "A store overwrites a value that another thread wrote after this thread's load",
+    },
+    Milestone { name: ENDED, title: "A thread finishes its program" },
+    Milestone { name: SILENCE, title: "A lock is revoked from a silent remote owner" },
+    Milestone { name: MACHINE_LOST, title: "The connection to the other machine is lost" },
 ];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

@@ -9,6 +9,7 @@ use describe::{
     Property, Row, Said, Shape, Tag, Tenure, WaitsFor, deadlines, scenario,
 };
 use sim::{NodeId, Settings, Time, World};
+use text::{Text, text};
 
 use super::invariants::hopeless;
 use super::line::{Line, Name};
@@ -21,6 +22,8 @@ use super::{Answer, Mutex, Node, Operation, Timer};
 impl Describe for Mutex {
     const ROLES: &'static [&'static str] = &["machine"];
     const CHINESE: &'static [&'static str] = &[include_str!("chinese.txt")];
+    const RELEASED: &'static [&'static str] = &[include_str!("released.txt")];
+    const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[crate::input::COMMANDS];
     const HAS_LEADER: bool = false;
     const SCENARIOS: &'static [(&'static str, &'static str)] = &[
         ("a_mutex", scenario!("scenarios/a_mutex.txt")),
@@ -50,14 +53,14 @@ impl Describe for Mutex {
     ];
 
     const NAMES: &'static [(&'static str, &'static str)] = &[
-        ("mutex", "A lock in memory: free, or owned by one thread, with a line of those who sleep until it is theirs"),
-        ("atomic", "In one step, so that no other thread sees it half done"),
-        ("lost update", "Two threads read the same value, and the second to write covers what the first wrote"),
-        ("barging", "Taking a lock that was just released, before the one that was woken for it comes to it"),
-        ("reentrant", "Its owner may take it again, and must release it as often"),
-        ("deadlock", "Threads that wait for one another in a circle"),
-        ("robust", "If the owner's process dies the next one gets the lock, and is told (EOWNERDEAD)"),
-        ("consistent", "What a dead owner may have left half done has been put right"),
+        ("mutex", "An in-memory lock: free, or owned by one thread while others block in its wait queue"),
+        ("atomic", "Done in one indivisible step, so no other thread sees an intermediate state"),
+        ("lost update", "Two threads read the same value, and the second write overwrites the first"),
+        ("barging", "A running thread takes a just-released lock before the woken waiter can"),
+        ("reentrant", "The owner may lock again and must unlock as many times"),
+        ("deadlock", "Threads wait for each other's locks in a cycle"),
+        ("robust", "If the owner's process dies, the next thread acquires the lock with EOWNERDEAD"),
+        ("consistent", "The state that a dead owner left has been repaired (pthread_mutex_consistent)"),
     ];
 
     const PROJECTIONS: &'static [&'static str] = &["threads"];
@@ -65,12 +68,14 @@ impl Describe for Mutex {
     const EXPLORING: &'static [(&'static str, &'static str)] =
         &[("program", "counter"), ("threads", "2"), ("connections", "given")];
 
+    fn answer(answer: &Answer) -> Text {
+        answer.text()
+    }
+
     fn node(world: &World<Self>, id: NodeId) -> NodeView {
         match world.node(id) {
             Some(Node(machine)) => view(world, machine),
-            None => {
-                NodeView { label: "its memory is gone".to_owned(), role: "machine".to_owned(), ..NodeView::default() }
-            }
+            None => NodeView { label: text!("memory lost"), role: "machine".to_owned(), ..NodeView::default() },
         }
     }
 
@@ -79,11 +84,11 @@ impl Describe for Mutex {
     }
 
     fn legend() -> Vec<LegendLine> {
-        let line = |shape, fill, words: &str| LegendLine { shape, fill, words: words.to_owned() };
+        let line = |shape, fill, words: &'static str| LegendLine { shape, fill, words: words.into() };
         vec![
             line(Shape::Proposal, Fill::Request, "lock or unlock"),
-            line(Shape::Decision, Fill::Reply { positive: true }, "has it"),
-            line(Shape::Bulk, Fill::Request, "uses the variable"),
+            line(Shape::Decision, Fill::Reply { positive: true }, "success"),
+            line(Shape::Bulk, Fill::Request, "load or store of x"),
         ]
     }
 
@@ -91,20 +96,22 @@ impl Describe for Mutex {
         None
     }
 
-    fn casualties(world: &World<Self>) -> Vec<String> {
+    fn casualties(world: &World<Self>) -> Vec<Text> {
         let machines = super::invariants::machines(world);
         let all =
             machines.flat_map(|machine| (0..).zip(&machine.threads).map(|(place, at)| (machine.owner(place), at)));
         let dead = all.filter(|(_, thread)| thread.state == State::Dead);
-        dead.map(|(who, _)| format!("{who} dead")).collect()
+        dead.map(|(who, _)| text!("{who} dead", who = who.text())).collect()
     }
 
     fn deadlines(world: &World<Self>) -> Vec<Deadline> {
         deadlines(world, |timer| match timer {
-            Timer::Patience(thread) => Some(Limit::fixed(format!("has its thread {} wait no longer", thread + 1))),
+            Timer::Patience(thread) => {
+                Some(Limit::fixed(text!("the lock wait of {thread} times out", thread = format!("t{}", thread + 1))))
+            }
             Timer::Silence(name) => {
-                let limit = Limit::new("takes the silent machine for dead", "silence");
-                Some(limit.freeing(format!("lock {name}")))
+                let limit = Limit::new(text!("the remote owner of lock {name} is presumed dead"), "silence");
+                Some(limit.freeing(text!("lock {name}")))
             }
             Timer::Step(_) => None,
         })
@@ -115,10 +122,10 @@ impl Describe for Mutex {
             .flat_map(|(machine, name, lock)| {
                 let owner = lock
                     .owner
-                    .map(|owner| Party::new(owner.to_string(), format!("has {name}"), Some(NodeId(owner.machine))));
+                    .map(|owner| Party::new(owner.text(), text!("holds lock {name}"), Some(NodeId(owner.machine))));
                 lock.line.iter().map(move |who| WaitsFor {
-                    who: Party::new(who.to_string(), format!("wants {name}"), Some(NodeId(who.machine))),
-                    what: format!("lock {name}"),
+                    who: Party::new(who.text(), text!("waiting for lock {name}"), Some(NodeId(who.machine))),
+                    what: text!("lock {name}"),
                     from: owner.iter().cloned().collect(),
                     needs: 1,
                     blocked: blocked(world, machine, name, *who),
@@ -191,7 +198,7 @@ impl Describe for Mutex {
 
 /// Why this one waits in vain, if its time is never over nor that of another in its circle. Of an owner on another machine
 /// silence may be taken for death.
-fn blocked(world: &World<Mutex>, machine: &Machine, name: Name, who: Owner) -> Option<String> {
+fn blocked(world: &World<Mutex>, machine: &Machine, name: Name, who: Owner) -> Option<Text> {
     let owner = machine.memory.locks.get(&name)?.owner;
     let circle = machine.memory.circle(who).or_else(|| machine.memory.circle(owner?));
     let mut members = circle.into_iter().flatten().map(|(member, _)| member).chain([who]);
@@ -200,36 +207,38 @@ fn blocked(world: &World<Mutex>, machine: &Machine, name: Name, who: Owner) -> O
     if members.any(gives_up) || owner.is_some_and(|owner| owner.machine != machine.me.0) {
         return None;
     }
-    hopeless(world, machine, name, who).map(|why| format!("{why}."))
+    hopeless(world, machine, name, who)
 }
 
 fn view(world: &World<Mutex>, machine: &Machine) -> NodeView {
     let memory = &machine.memory;
     let mut parts = Vec::new();
     if machine.me == super::machine::FIRST {
-        parts.push(format!("x = {}", memory.x));
+        parts.push(Text::verbatim(format!("x = {}", memory.x)));
     }
     parts.extend(memory.locks.iter().filter_map(|(name, lock)| lock_words(*name, lock)));
     for (place, thread) in machine.threads.iter().enumerate() {
         if machine.me != super::machine::FIRST && machine.config.shares_locks {
-            parts.extend(thread.holds.keys().map(|name| format!("t{} has {name}", place + 1)));
+            parts.extend(
+                thread.holds.keys().map(|name| text!("{owner} holds lock {name}", owner = format!("t{}", place + 1))),
+            );
         }
     }
     if parts.is_empty() {
-        parts.push("machine".to_owned());
+        parts.push(text!("machine"));
     }
     let mut rows: Vec<Row> = Vec::new();
     if machine.me == super::machine::FIRST {
-        rows.push(Row::new("x", memory.x));
+        rows.push(Row::new(Text::verbatim("x"), memory.x));
     }
     for (name, lock) in &memory.locks {
-        rows.push(Row::new(format!("lock {name}"), lock_words(*name, lock).unwrap_or_else(|| "free".to_owned())));
+        rows.push(Row::new(text!("lock {name}"), lock_words(*name, lock).unwrap_or_else(|| text!("free"))));
     }
     if world.config().machines > 1 && machine.me != super::machine::FIRST {
-        rows.push(Row::new("n1", if machine.is_connected { "connected" } else { "not connected" }));
+        rows.push(Row::new(Text::data("n1"), if machine.is_connected { "connected" } else { "disconnected" }));
     }
     NodeView {
-        label: parts.join(", "),
+        label: Text::clauses(parts),
         role: "machine".to_owned(),
         rows,
         programs: machine
@@ -243,48 +252,54 @@ fn view(world: &World<Mutex>, machine: &Machine) -> NodeView {
     }
 }
 
-/// `t1 has a, 2 wait`; nothing for a lock that is free and whole.
-fn lock_words(name: Name, lock: &Lock) -> Option<String> {
+/// `t1 holds lock a, 2 waiting`; `None` for a free, consistent lock without waiters.
+fn lock_words(name: Name, lock: &Lock) -> Option<Text> {
     if lock.is_lost {
-        return Some(format!("{name} is beyond recovery"));
+        return Some(text!("lock {name} is unrecoverable"));
     }
-    let waits = match lock.line.len() {
-        0 => String::new(),
-        1 => format!(", {} waits", lock.line[0]),
-        n => format!(", {n} wait"),
+    let waiters = match lock.line.len() {
+        0 => None,
+        1 => Some(text!("{thread} waiting", thread = lock.line[0].text())),
+        count => Some(text!("{count} waiting")),
     };
-    match (lock.owner, lock.woken) {
-        (Some(owner), _) => Some(format!("{owner} has {name}{waits}")),
-        (None, Some(woken)) => Some(format!("{name} is free, {woken} was woken")),
-        (None, None) if !waits.is_empty() => Some(format!("{name} is free{waits}")),
-        (None, None) if lock.is_orphaned => Some(format!("{name} is free, its owner died")),
-        (None, None) => None,
-    }
+    let free = text!("lock {name} is free");
+    let (state, detail) = match (lock.owner, lock.woken) {
+        (Some(owner), _) => (text!("{owner} holds lock {name}", owner = owner.text()), waiters),
+        (None, Some(woken)) => (free, Some(text!("{thread} woken", thread = woken.text()))),
+        (None, None) if waiters.is_some() => (free, waiters),
+        (None, None) if lock.is_orphaned => (free, Some(text!("owner died"))),
+        (None, None) => return None,
+    };
+    Some(Text::clauses([state].into_iter().chain(detail)))
 }
 
 fn program(machine: &Machine, place: u8, thread: &Thread) -> Program {
     let current = (thread.line().is_some() && thread.state != State::Dead).then_some(thread.next);
-    let who = |owner: Option<Owner>| owner.map_or("nobody".to_owned(), |owner| owner.to_string());
     let state = match thread.state {
-        State::Idle if thread.program.is_empty() => "nothing to do".to_owned(),
-        State::Idle => "done".to_owned(),
-        State::Runs => "runs".to_owned(),
-        State::Tested => "has seen it free".to_owned(),
+        State::Idle if thread.program.is_empty() => text!("idle"),
+        State::Idle => text!("finished"),
+        State::Runs => text!("running"),
+        State::Tested => text!("saw the lock free"),
         State::Waits => match thread.awaits() {
-            Some(name) => format!("sleeps: {} has {name}", who(machine.memory.owner(name))),
-            None => "sleeps".to_owned(),
+            Some(name) => text!("blocked on lock {name}"),
+            None => text!("blocked"),
         },
-        State::Woken => "woken, to try again".to_owned(),
-        State::Given { .. } => "was given the lock, wakes up".to_owned(),
-        State::Asks => "asks n1".to_owned(),
-        State::Dead => "its process is dead".to_owned(),
+        State::Woken => text!("woken to retry"),
+        State::Given { .. } => text!("handed the lock, waking up"),
+        State::Asks => text!("waiting for n1"),
+        State::Dead => text!("process killed"),
     };
-    let holds: Vec<String> = thread.holds.keys().map(Name::to_string).collect();
-    let state = if holds.is_empty() { state } else { format!("{state}; has {}", holds.join(", ")) };
-    let state = match thread.line() {
-        Some(Line::Store) => format!("{state}; r = {}", thread.register),
-        _ => state,
-    };
+    let mut parts = vec![state];
+    if let Some(owner) =
+        thread.awaits().filter(|_| thread.state == State::Waits).and_then(|name| machine.memory.owner(name))
+    {
+        parts.push(text!("held by {owner}", owner = owner.text()));
+    }
+    parts.extend(thread.holds.keys().map(|name| text!("holds lock {name}")));
+    if thread.line() == Some(Line::Store) {
+        parts.push(Text::verbatim(format!("r = {}", thread.register)));
+    }
+    let state = Text::clauses(parts);
     let lines = thread.program.iter().map(ToString::to_string).collect();
     Program { title: format!("t{}", place + 1), state, lines, current }
 }
@@ -298,9 +313,9 @@ fn tag(body: &Message) -> Tag {
     let (label, shape, fill) = match body {
         Message::Ask { line, register, .. } => {
             let is_data = matches!(line, Line::Load | Line::Store);
-            rows.push(Row::new("line", line));
+            rows.push(Row::new("instruction", Text::verbatim(line.to_string())));
             if *line == Line::Store {
-                rows.push(Row::new("r", register));
+                rows.push(Row::new(Text::verbatim("r"), *register));
             }
             (format!("{name} t{thread}"), if is_data { Shape::Bulk } else { Shape::Proposal }, Fill::Request)
         }
@@ -308,8 +323,8 @@ fn tag(body: &Message) -> Tag {
         Message::Answer { reply, .. } => {
             let positive = !matches!(reply, Reply::Refused(_));
             match reply {
-                Reply::Value(value) => rows.push(Row::new("x", value)),
-                Reply::Refused(why) => rows.push(Row::new("why", why)),
+                Reply::Value(value) => rows.push(Row::new(Text::verbatim("x"), *value)),
+                Reply::Refused(why) => rows.push(Row::new("error", why.reason())),
                 Reply::Locked { .. } | Reply::Released => {}
             }
             (format!("{name} t{thread}"), Shape::Decision, Fill::Reply { positive })

@@ -8,7 +8,7 @@ use super::instructions::tell_taken;
 use super::line::{Line, Name};
 use super::machine::{FIRST, Machine};
 use super::memory::{Attempt, Owner, Passed};
-use super::message::{Message, Reply};
+use super::message::{Errno, Message, Reply};
 use super::thread::State;
 use super::{Ctx, Timer, config};
 
@@ -50,15 +50,15 @@ impl Machine {
                 Attempt::Busy => {
                     self.memory.enqueue(lock, who);
                     if self.admits_wait(who, lock, ctx) {
-                        ctx.mark(config::WAITS);
+                        ctx.mark_as(config::WAITS, "{0} blocked on lock {1}", [who.into(), lock.into()]);
                         return;
                     }
-                    Reply::Refused("it would close a circle of waits (EDEADLK)")
+                    Reply::Refused(Errno::WouldDeadlock)
                 }
             },
             Line::Try { lock } => match self.memory.attempt(lock, who, self.config.rules) {
                 Attempt::Taken { owner_died } => return self.send_locked(who, lock, owner_died, ctx),
-                Attempt::Busy => Reply::Refused("busy (EBUSY)"),
+                Attempt::Busy => Reply::Refused(Errno::Busy),
                 Attempt::Refused(why) => Reply::Refused(why),
             },
             Line::Unlock { lock } => match self.release(who, lock, ctx) {
@@ -72,7 +72,7 @@ impl Machine {
             Line::Load | Line::Work(_) => Reply::Value(self.memory.x),
             Line::Store => Reply::Value(self.store(who, register, ctx)),
             Line::Consistent { lock } if self.make_consistent(lock, who, ctx) => Reply::Released,
-            Line::Consistent { .. } => Reply::Refused("nothing was left half done (EINVAL)"),
+            Line::Consistent { .. } => Reply::Refused(Errno::AlreadyConsistent),
         };
         ctx.send(NodeId(who.machine), Message::Answer { thread: who.thread, reply });
     }
@@ -88,12 +88,12 @@ impl Machine {
     pub fn on_leave(&mut self, who: Owner, lock: Name, ctx: &mut Ctx<'_>) {
         self.hear(who.machine, ctx);
         if !self.memory.lock(lock).line.contains(&who) {
-            ctx.note("{0} has given the lock already, and the answer is on its way", [self.me.into()]);
+            ctx.note("{0} cannot cancel the wait: its reply is already in flight", [self.me.into()]);
             return;
         }
-        ctx.mark(config::GAVE_UP);
+        ctx.mark_as(config::GAVE_UP, "{0} stopped waiting for lock {1}", [who.into(), lock.into()]);
         let passed = self.memory.leave(lock, who, self.config.rules);
-        let reply = Reply::Refused("it waited for long enough (ETIMEDOUT)");
+        let reply = Reply::Refused(Errno::StoppedWaiting);
         ctx.send(NodeId(who.machine), Message::Answer { thread: who.thread, reply });
         self.follow(lock, passed, ctx);
     }
@@ -113,9 +113,9 @@ impl Machine {
     /// The flaw: nothing was heard for a while, and that is taken for death.
     pub fn on_silence(&mut self, lock: Name, ctx: &mut Ctx<'_>) {
         let Some(owner) = self.memory.owner(lock).filter(|owner| owner.machine != self.me.0) else { return };
-        ctx.mark(config::SILENCE);
+        ctx.mark_as(config::SILENCE, "{0} presumed dead; lock {1} revoked", [owner.into(), lock.into()]);
         ctx.note(
-            "{0} has heard nothing of {1}, and takes the lock from it",
+            "{0} times out waiting to hear from {1} and revokes its lock",
             [self.me.into(), NodeId(owner.machine).into()],
         );
         let rules = super::memory::Rules { is_robust: true, ..self.config.rules };
@@ -127,7 +127,7 @@ impl Machine {
     pub fn on_answer(&mut self, thread: u8, reply: Reply, ctx: &mut Ctx<'_>) {
         let at = self.thread(thread);
         let (State::Asks, Some(line)) = (at.state, at.line()) else {
-            ctx.note("{0} is answered what none of its threads asks", [self.me.into()]);
+            ctx.note("{0} ignores a reply that no thread is waiting for", [self.me.into()]);
             return;
         };
         ctx.cancel_timer(Timer::Patience(thread));
@@ -135,7 +135,7 @@ impl Machine {
             (Reply::Locked { owner_died, life }, Line::Lock { lock, .. } | Line::Try { lock }) => {
                 if !self.config.flaws.no_lock {
                     self.thread(thread).hold(lock, life);
-                    ctx.mark(config::TAKEN);
+                    ctx.mark_as(config::TAKEN, "{0} acquired lock {1}", [self.owner(thread).into(), lock.into()]);
                     tell_taken(self.owner(thread), lock, false, owner_died, ctx);
                 }
                 if owner_died { Answer::OwnerDied } else { Answer::Locked }
@@ -155,7 +155,7 @@ impl Machine {
                 return self.refuse(thread, why, ctx);
             }
             (Reply::Released, Line::Consistent { .. }) => Answer::Consistent,
-            _ => return ctx.expect(false, "one line was answered as another is"),
+            _ => return ctx.expect(false, "a reply did not match the instruction"),
         };
         self.answer(thread, Completion::Done(answer), ctx);
         self.go_on(thread, Span::ZERO, ctx);
@@ -179,9 +179,9 @@ impl Machine {
             }
             ctx.cancel_timer(Timer::Patience(thread));
             let completion = if was_connected {
-                Completion::Unknown("the other machine is gone: it may have happened")
+                Completion::Unknown("connection to the other machine lost")
             } else {
-                Completion::Refused("the other machine cannot be reached")
+                Completion::Refused("the other machine is unreachable")
             };
             self.answer(thread, completion, ctx);
             let at = self.thread(thread);
@@ -193,9 +193,9 @@ impl Machine {
     /// Who waited there will not be told; who owns a lock there may be dead, or only cut off.
     fn on_machine_lost(&mut self, peer: NodeId, ctx: &mut Ctx<'_>) {
         let rules = self.config.rules;
-        ctx.mark(config::MACHINE_LOST);
+        ctx.mark_as(config::MACHINE_LOST, "connection to {0} lost", [peer.into()]);
         ctx.note(
-            "{0} has lost {1}, dead or cut off: what that holds stays held, for it may still be at work",
+            "{0} lost its connection to {1} and does not release any lock held there, because {1} may still be running",
             [self.me.into(), peer.into()],
         );
         let waits = |(name, lock): (&Name, &super::memory::Lock)| {

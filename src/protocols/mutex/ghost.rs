@@ -1,13 +1,14 @@
 //! What one state cannot tell, remembered for the claims.
 
 use sim::{What, Witness};
+use text::{Text, text};
 
 use super::Mutex;
 use super::line::Name;
 use super::memory::{Handed, Owner};
 
 /// What machines tell the ghost.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Output {
     Released {
         lock: Name,
@@ -31,9 +32,9 @@ pub struct Ghost {
     pub has_released: bool,
     pub has_stored: bool,
     /// The first of each kind, as a sentence.
-    pub foreign_release: Option<String>,
-    pub out_of_turn: Option<String>,
-    pub update_lost: Option<String>,
+    pub foreign_release: Option<Text>,
+    pub out_of_turn: Option<Text>,
+    pub update_lost: Option<Text>,
 }
 
 impl Ghost {
@@ -43,21 +44,31 @@ impl Ghost {
             Output::Released { lock, by, owner } => {
                 self.has_released = true;
                 if *owner != Some(*by) && self.foreign_release.is_none() {
-                    let owner = owner.map_or("nobody".to_owned(), |owner| owner.to_string());
-                    self.foreign_release = Some(format!("{by} released {lock}, which {owner} owned"));
+                    let by = by.text();
+                    self.foreign_release = Some(match owner {
+                        Some(owner) => text!("{by} released lock {lock}, which {owner} held", owner = owner.text()),
+                        None => text!("{by} released lock {lock}, which was free"),
+                    });
                 }
             }
             Output::Passed { lock, handed } => {
                 let Handed { to, first, .. } = handed;
                 if to != first && self.out_of_turn.is_none() {
-                    self.out_of_turn = Some(format!("{to} came to {lock} before {first}, who stood first in line"));
+                    self.out_of_turn = Some(text!(
+                        "lock {lock} went to {to} although {first} had waited longer",
+                        to = to.text(),
+                        first = first.text()
+                    ));
                 }
             }
             Output::Stored { by, read, found } => {
                 self.has_stored = true;
                 if read != found && self.update_lost.is_none() {
-                    let says =
-                        format!("{by} read {read}, others had made it {found} since, and {by} wrote {}", read + 1);
+                    let says = text!(
+                        "{by} read x = {read} and wrote {written}, overwriting the value {found} that was stored in between",
+                        by = by.text(),
+                        written = read + 1
+                    );
                     self.update_lost = Some(says);
                 }
             }

@@ -3,6 +3,7 @@
 use std::fmt;
 
 use sim::{NodeId, Time};
+use text::{Text, text};
 
 use super::line::{Line, parse_program, write_program};
 
@@ -42,19 +43,22 @@ impl Input {
     ///
     /// # Errors
     /// A sentence that says what is understood.
-    pub fn parse(text: &str) -> Result<Input, String> {
+    pub fn parse(text: &str) -> Result<Input, Text> {
         let (first, rest) = text.trim().split_once(' ').unwrap_or((text.trim(), ""));
         let rest = rest.trim();
-        let help = || "say `t1 lock a; add; unlock a`, `any add`, `t1 interrupt` or `t1 kill`";
         if rest.is_empty() {
-            return Err(format!("`{text}` is not understood: {}", help()));
+            return Err(text!(
+                "incomplete command `{text}`; expected a thread and what it should do, as in `t1 lock a; add; unlock a`"
+            ));
         }
         if first == "any" {
             return Ok(Input::Run { thread: None, lines: parse_program(rest)? });
         }
         let number = first.strip_prefix('t').and_then(|number| number.parse::<u8>().ok());
         let Some(thread) = number.and_then(|number| number.checked_sub(1)).filter(|place| *place < 6) else {
-            return Err(format!("`{first}` is no thread: {}", help()));
+            return Err(text!(
+                "unknown thread `{first}`; expected `t1` to `t6` or `any`, as in `t1 lock a; add; unlock a`"
+            ));
         };
         match rest {
             "interrupt" => Ok(Input::Interrupt { thread }),
@@ -86,23 +90,45 @@ impl fmt::Display for Operation {
     }
 }
 
-impl fmt::Display for Answer {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl Answer {
+    /// The answer as users read it.
+    pub fn text(&self) -> Text {
         match self {
-            Answer::Locked => f.write_str("locked"),
-            Answer::OwnerDied => f.write_str("locked, its owner died (EOWNERDEAD)"),
-            Answer::Released => f.write_str("released"),
-            Answer::Value(value) => value.fmt(f),
-            Answer::Consistent => f.write_str("whole again"),
+            Answer::Locked => text!("locked"),
+            Answer::OwnerDied => text!("locked, previous owner died (EOWNERDEAD)"),
+            Answer::Released => text!("released"),
+            Answer::Value(value) => Text::data(value),
+            Answer::Consistent => text!("marked consistent"),
         }
     }
 }
 
+impl fmt::Display for Answer {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.text())
+    }
+}
+
+/// An example and a description of each command.
+pub const COMMANDS: &[(&str, &str)] = &[
+    ("n1 t1 lock a; add; unlock a", "Run statements on a thread, separated by semicolons"),
+    ("n1 any lock a; add; unlock a", "Run statements on any idle thread"),
+    ("n1 t1 lock a", "Acquire lock a, b or c, blocking while it is held"),
+    ("n1 t1 lock a for 50ms", "Acquire a lock with a timeout; on timeout, skip the critical section"),
+    ("n1 t1 try a", "Acquire a lock if it is free; otherwise skip the critical section"),
+    ("n1 t1 unlock a", "Release a lock"),
+    ("n1 t1 add", "Increment x in two instructions: a load and a store"),
+    ("n1 t1 work 10ms", "Compute for the given time without touching shared memory"),
+    ("n1 t1 consistent a", "Mark a robust mutex as consistent after EOWNERDEAD"),
+    ("n1 t1 interrupt", "Interrupt a thread that is waiting for a lock"),
+    ("n1 t1 kill", "Kill the thread's process (needs `option processes each`)"),
+];
+
 pub const WORKLOADS: &[(&str, &str)] = &[
-    ("counter", "a thread with nothing to do takes the lock, adds one, and releases it"),
-    ("nested", "one lock within another, always in the same order"),
-    ("impatient", "works for a while with the lock, for which it waits no longer than that"),
-    ("careless", "gives back what it may not have"),
+    ("counter", "an idle thread locks, increments x and unlocks"),
+    ("nested", "acquires two nested locks, always in the same order"),
+    ("impatient", "locks with a random timeout and holds the lock for a random time"),
+    ("careless", "unlocks a lock that it may not own"),
 ];
 
 pub fn workload(kind: &str, _machine: NodeId, _ordinal: u64, bits: u64) -> Option<Input> {

@@ -5,7 +5,8 @@ use sim::{Completion, Span};
 use super::input::Answer;
 use super::line::{Line, Name};
 use super::machine::{FIRST, Machine};
-use super::memory::{Attempt, Owner, Passed};
+use super::memory::{Attempt, Owner, Passed, describe_cycle};
+use super::message::Errno;
 use super::thread::State;
 use super::{Ctx, Output, Timer, config};
 
@@ -34,7 +35,7 @@ impl Machine {
             Line::Lock { lock, patience } => self.on_lock(thread, lock, patience, ctx),
             Line::Try { lock } => match self.attempt(thread, lock) {
                 Attempt::Taken { owner_died } => self.on_locked(thread, lock, owner_died, ctx),
-                Attempt::Busy => self.refuse(thread, "busy (EBUSY)", ctx),
+                Attempt::Busy => self.refuse(thread, Errno::Busy, ctx),
                 Attempt::Refused(why) => self.refuse(thread, why, ctx),
             },
             Line::Unlock { lock } => self.on_unlock(thread, lock, ctx),
@@ -56,7 +57,7 @@ impl Machine {
                     self.answer(thread, Completion::Done(Answer::Consistent), ctx);
                     self.go_on(thread, Span::ZERO, ctx);
                 } else {
-                    self.refuse(thread, "nothing was left half done (EINVAL)", ctx);
+                    self.refuse(thread, Errno::AlreadyConsistent, ctx);
                 }
             }
         }
@@ -75,7 +76,12 @@ impl Machine {
         let state = self.thread(thread).state;
         if self.config.flaws.test_then_set && state == State::Runs && self.memory.owner(lock).is_none() {
             self.thread(thread).state = State::Tested;
-            tell("{0} sees that the lock {1} is free, and takes it in its next step", self.owner(thread), lock, ctx);
+            tell(
+                "{0} sees that lock {1} is free and will set it in its next instruction",
+                self.owner(thread),
+                lock,
+                ctx,
+            );
             self.schedule(thread, Span::ZERO, ctx);
             return;
         }
@@ -85,11 +91,11 @@ impl Machine {
             Attempt::Busy => {
                 self.memory.enqueue(lock, self.owner(thread));
                 if !self.admits_wait(self.owner(thread), lock, ctx) {
-                    self.refuse(thread, "it would close a circle of waits (EDEADLK)", ctx);
+                    self.refuse(thread, Errno::WouldDeadlock, ctx);
                     return;
                 }
                 self.thread(thread).state = State::Waits;
-                ctx.mark(config::WAITS);
+                ctx.mark_as(config::WAITS, "{0} blocked on lock {1}", [self.owner(thread).into(), lock.into()]);
                 if let Some(span) = patience.filter(|_| state == State::Runs) {
                     ctx.set_timer(Timer::Patience(thread), span);
                 }
@@ -101,17 +107,17 @@ impl Machine {
     pub fn admits_wait(&mut self, who: Owner, lock: Name, ctx: &mut Ctx<'_>) -> bool {
         let Some(circle) = self.memory.circle(who) else {
             if let Some(owner) = self.memory.owner(lock) {
-                let words = [who.to_string().into(), owner.to_string().into(), lock.to_string().into()];
-                ctx.note("{0} sleeps: {1} has the lock {2}", words);
+                let words = [who.into(), owner.into(), lock.into()];
+                ctx.note("{0} blocks on lock {2}, held by {1}", words);
             }
             return true;
         };
-        let words: Vec<String> = circle.iter().map(|(who, lock)| format!("{who} waits for {lock}")).collect();
-        ctx.mark(config::DEADLOCK);
-        ctx.note("A circle: {0}", [words.join(", ").into()]);
+        let waits = describe_cycle(&circle);
+        ctx.mark_as(config::DEADLOCK, "deadlock: {0}", [waits.clone().into()]);
+        ctx.note("Deadlock detected: {0}", [waits.into()]);
         if self.config.detects {
             let passed = self.memory.leave(lock, who, self.config.rules);
-            ctx.expect(passed == Passed::Nobody, "one who has just come was next in line");
+            ctx.expect(passed == Passed::Nobody, "a thread that just joined the wait queue was already woken");
         }
         !self.config.detects
     }
@@ -122,9 +128,9 @@ impl Machine {
         let was_given = matches!(self.thread(thread).state, State::Given { .. });
         self.thread(thread).hold(lock, life);
         ctx.cancel_timer(Timer::Patience(thread));
-        ctx.mark(config::TAKEN);
+        ctx.mark_as(config::TAKEN, "{0} acquired lock {1}", [who.into(), lock.into()]);
         if owner_died {
-            ctx.mark(config::OWNER_DIED);
+            ctx.mark_as(config::OWNER_DIED, "{0} got EOWNERDEAD on lock {1}", [who.into(), lock.into()]);
         }
         tell_taken(who, lock, was_given, owner_died, ctx);
         let answer = if owner_died { Answer::OwnerDied } else { Answer::Locked };
@@ -145,12 +151,12 @@ impl Machine {
         }
     }
 
-    pub fn release(&mut self, who: Owner, lock: Name, ctx: &mut Ctx<'_>) -> Result<Passed, &'static str> {
+    pub fn release(&mut self, who: Owner, lock: Name, ctx: &mut Ctx<'_>) -> Result<Passed, Errno> {
         let owner = self.memory.owner(lock);
         let passed = self.memory.release(lock, who, self.config.rules)?;
         ctx.output(Output::Released { lock, by: who, owner });
         if self.memory.owner(lock) != Some(who) {
-            ctx.mark(config::RELEASED);
+            ctx.mark_as(config::RELEASED, "{0} released lock {1}", [who.into(), lock.into()]);
             tell_released(who, lock, &passed, ctx);
         }
         Ok(passed)
@@ -161,10 +167,14 @@ impl Machine {
         let found = std::mem::replace(&mut self.memory.x, read + 1);
         ctx.output(Output::Stored { by, read, found });
         if found != read {
-            ctx.mark(config::UPDATE_LOST);
+            ctx.mark_as(
+                config::UPDATE_LOST,
+                "update lost: {0} overwrote x = {1} with {2}",
+                [by.into(), found.into(), (read + 1).into()],
+            );
             ctx.note(
-                "{0} stores {1} over {2}: what others have stored since it read x is lost",
-                [by.to_string().into(), (read + 1).into(), found.into()],
+                "Lost update: {0} stores {1} over {2}, which another thread wrote after {0} read x",
+                [by.into(), (read + 1).into(), found.into()],
             );
         }
         read + 1
@@ -174,7 +184,7 @@ impl Machine {
         let kept = self.memory.lock(lock);
         let was_orphaned = kept.owner == Some(who) && std::mem::take(&mut kept.is_orphaned);
         if was_orphaned {
-            tell("{0} has put right what the lock {1} guards", who, lock, ctx);
+            tell("{0} marks lock {1} as consistent", who, lock, ctx);
         }
         was_orphaned
     }
@@ -202,31 +212,36 @@ impl Machine {
 
 /// One sentence about a thread and a lock.
 pub fn tell(template: &'static str, who: Owner, lock: Name, ctx: &mut Ctx<'_>) {
-    ctx.note(template, [who.to_string().into(), lock.to_string().into()]);
+    ctx.note(template, [who.into(), lock.into()]);
 }
 
 pub fn tell_taken(who: Owner, lock: Name, was_given: bool, owner_died: bool, ctx: &mut Ctx<'_>) {
     let template = match (owner_died, was_given) {
-        (true, _) => "{0} has the lock {1}, and is told that its owner died (EOWNERDEAD)",
-        (_, true) => "{0} wakes up and has the lock {1}",
-        _ => "{0} takes the lock {1}",
+        (true, _) => "{0} acquires lock {1} with EOWNERDEAD: the previous owner died",
+        (_, true) => "{0} wakes up holding lock {1}",
+        _ => "{0} acquires lock {1}",
     };
     tell(template, who, lock, ctx);
 }
 
 fn tell_released(who: Owner, lock: Name, passed: &Passed, ctx: &mut Ctx<'_>) {
     match passed {
-        Passed::Nobody => tell("{0} releases the lock {1}", who, lock, ctx),
+        Passed::Nobody => tell("{0} releases lock {1}", who, lock, ctx),
         Passed::Lost(_) => {
-            tell("{0} releases the lock {1} and has put nothing right: nobody gets it again", who, lock, ctx);
+            tell(
+                "{0} releases lock {1} without marking it consistent, so it becomes permanently unusable",
+                who,
+                lock,
+                ctx,
+            );
         }
         Passed::To(next) => {
             let template = if next.is_given {
-                "{0} releases the lock {1}, which goes to {2}"
+                "{0} releases lock {1} and hands it over to {2}"
             } else {
-                "{0} releases the lock {1} and wakes {2}, to try again"
+                "{0} releases lock {1} and wakes {2} to retry"
             };
-            ctx.note(template, [who.to_string().into(), lock.to_string().into(), next.to.to_string().into()]);
+            ctx.note(template, [who.into(), lock.into(), next.to.into()]);
         }
     }
 }

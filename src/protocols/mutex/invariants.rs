@@ -2,70 +2,71 @@
 
 use litemap::LiteMap;
 use sim::{Claim, Expectation, NodeId, Verdict, World};
+use text::{Text, text};
 
 use super::ghost::Ghost;
 use super::line::Name;
 use super::machine::{FIRST, Machine};
-use super::memory::{Memory, Owner};
+use super::memory::{Memory, Owner, describe_cycle};
 use super::thread::{State, Thread};
 use super::{Mutex, Node};
 
 pub const CLAIMS: &[Claim<Mutex>] = &[
     Claim {
         name: "one_holder",
-        says: "By what threads know, at most one has a lock",
+        says: "Mutual exclusion: at most one thread believes it holds a lock",
         expectation: Expectation::Always,
         check: one_holder,
     },
     Claim {
         name: "only_the_owner_unlocks",
-        says: "A lock is released by its owner alone",
+        says: "Only the owner releases a lock",
         expectation: Expectation::Always,
         check: |world| judge(world.ghost().has_released, world.ghost(), |ghost| ghost.foreign_release.as_ref()),
     },
     Claim {
         name: "first_come_first_served",
-        says: "The lock goes to waiters in the order in which they came; not promised to those who never waited",
+        says: "FIFO fairness: waiters are served in arrival order (a thread that never waited may still barge)",
         expectation: Expectation::Always,
         check: |world| judge(somebody_waits(world), world.ghost(), |ghost| ghost.out_of_turn.as_ref()),
     },
     Claim {
         name: "no_wakeup_is_lost",
-        says: "Where a lock is free and somebody waits for it, one of them was woken",
+        says: "No lost wakeup: if a lock is free and has waiters, one of them has been woken",
         expectation: Expectation::Always,
         check: no_wakeup_is_lost,
     },
     Claim {
         name: "given_up_is_never_granted",
-        says: "Who timed out or was interrupted is not given the lock afterwards",
+        says: "A waiter that timed out or was interrupted never gets the lock afterwards",
         expectation: Expectation::Always,
         check: given_up_is_never_granted,
     },
     Claim {
         name: "no_update_is_lost",
-        says: "Nobody stores over what another has stored since the load: what mutual exclusion is for",
+        says: "No lost update: no thread overwrites a value that was stored after its own load",
         expectation: Expectation::Always,
         check: |world| judge(world.ghost().has_stored, world.ghost(), |ghost| ghost.update_lost.as_ref()),
     },
     Claim {
         name: "no_circle_of_waits",
-        says: "Threads do not wait for one another in a circle",
+        says: "No deadlock: threads never wait for each other in a cycle",
         expectation: Expectation::Always,
         check: no_circle_of_waits,
     },
     Claim {
         name: "every_waiter_is_served",
-        says: "In the end nobody waits for a lock that nobody is going to release",
+        says: "Eventually, no thread waits for a lock that will never be released",
         expectation: Expectation::Eventually,
         check: every_waiter_is_served,
     },
 ];
 
-fn violated(says: String, nodes: Vec<NodeId>) -> Verdict {
+fn violated(says: Text, nodes: Vec<NodeId>) -> Verdict {
     Verdict::Violated { says, nodes }
 }
 
-fn judge(premise: bool, ghost: &Ghost, wrong: fn(&Ghost) -> Option<&String>) -> Verdict {
+fn judge(premise: bool, ghost: &Ghost, wrong: fn(&Ghost) -> Option<&Text>) -> Verdict {
     match wrong(ghost) {
         Some(says) => violated(says.clone(), vec![FIRST]),
         None if premise => Verdict::Holds,
@@ -106,7 +107,10 @@ fn one_holder(world: &World<Mutex>) -> Verdict {
     match holders.iter().find(|(_, who)| who.len() > 1) {
         Some(((home, name), who)) => {
             let nodes = who.iter().map(|who| NodeId(who.machine)).chain([*home]).collect();
-            violated(format!("{} and {} both have {name}", who[0], who[1]), nodes)
+            violated(
+                text!("{first} and {second} both hold lock {name}", first = who[0].text(), second = who[1].text()),
+                nodes,
+            )
         }
         None if holders.is_empty() => Verdict::Vacuous,
         None => Verdict::Holds,
@@ -118,7 +122,10 @@ fn no_wakeup_is_lost(world: &World<Mutex>) -> Verdict {
     for (machine, name, lock) in locks(world).filter(|(_, _, lock)| !lock.line.is_empty()) {
         verdict = Verdict::Holds;
         if lock.owner.is_none() && !lock.woken.is_some_and(|woken| lock.line.contains(&woken)) {
-            let says = format!("{name} is free, {} waits for it, and nobody was woken", lock.line[0]);
+            let says = text!(
+                "lock {name} is free and {who} is waiting for it, but no thread was woken",
+                who = lock.line[0].text()
+            );
             return violated(says, vec![machine.me]);
         }
     }
@@ -136,7 +143,10 @@ fn given_up_is_never_granted(world: &World<Mutex>) -> Verdict {
             matches!(thread.state, State::Given { .. }) && thread.line().and_then(|line| line.asks()) == Some(name);
         let is_dead = thread.state == State::Dead || machine.config.has_processes && !machine.config.rules.is_robust;
         if !thread.holds.contains_key(&name) && !is_told && !is_dead && !machine.config.rules.trusts_unlocks {
-            return violated(format!("{name} was given to {owner}, who had given up waiting for it"), vec![machine.me]);
+            return violated(
+                text!("lock {name} was handed to {owner}, which had stopped waiting", owner = owner.text()),
+                vec![machine.me],
+            );
         }
     }
     verdict
@@ -149,8 +159,7 @@ fn no_circle_of_waits(world: &World<Mutex>) -> Verdict {
         for who in memory.locks.values().flat_map(|lock| &lock.line) {
             verdict = Verdict::Holds;
             if let Some(circle) = memory.circle(*who) {
-                let words: Vec<String> = circle.iter().map(|(who, lock)| format!("{who} waits for {lock}")).collect();
-                return violated(words.join(", "), vec![machine.me]);
+                return violated(describe_cycle(&circle), vec![machine.me]);
             }
         }
     }
@@ -171,21 +180,23 @@ fn every_waiter_is_served(world: &World<Mutex>) -> Verdict {
 }
 
 /// Why nobody releases a lock that this one waits for, as things are.
-pub fn hopeless(world: &World<Mutex>, machine: &Machine, name: Name, who: Owner) -> Option<String> {
+pub fn hopeless(world: &World<Mutex>, machine: &Machine, name: Name, who: Owner) -> Option<Text> {
     let lock = machine.memory.locks.get(&name)?;
+    let waiter = who.text();
     let Some(owner) = lock.owner else {
-        return lock.woken.is_none().then(|| format!("{who} waits for {name}, which nobody has"));
+        return lock.woken.is_none().then(|| text!("{waiter} is blocked on lock {name}, which is free"));
     };
+    let holder = owner.text();
     let Some(Node(host)) = world.node(NodeId(owner.machine)) else {
-        return Some(format!("{who} waits for {name}, and {owner} is no more"));
+        return Some(text!("{waiter} is blocked on lock {name}, held by {holder}, whose machine crashed"));
     };
     let thread = &host.threads[usize::from(owner.thread)];
     let is_stuck = machine.memory.circle(who).is_some() || machine.memory.circle(owner).is_some();
     match thread.state {
-        State::Dead => Some(format!("{who} waits for {name}, and {owner} is dead")),
-        _ if is_stuck => Some(format!("{who} waits for {name}, in a circle")),
+        State::Dead => Some(text!("{waiter} is blocked on lock {name}, held by {holder}, which is dead")),
+        _ if is_stuck => Some(text!("{waiter} is blocked on lock {name} by a deadlock")),
         State::Idle if !thread.holds.contains_key(&name) => {
-            Some(format!("{who} waits for {name}, and {owner} does not know that it has it"))
+            Some(text!("{waiter} is blocked on lock {name}, and {holder} does not know that it holds it"))
         }
         _ => None,
     }

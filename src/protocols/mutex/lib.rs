@@ -1,5 +1,7 @@
 //! The lock of one machine: threads that share memory, a mutex, and the variable that it is for.
 //!
+//! `docs/systems/mutex.md` lists the simplifications and common misconceptions.
+//!
 //! # What is simulated
 //! A *node* is a machine. Its threads are timers, and each firing performs one atomic instruction: a load, a store, an
 //! attempt to take a lock. Which timer fires next is the scheduler's choice, so that every interleaving of instructions is a
@@ -69,6 +71,7 @@ use sim::{
     Claim, Context, Event, Flaw, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Roster, Route, Settings, Setup,
     Witness,
 };
+use text::Text;
 
 pub use config::Config;
 pub use ghost::{Ghost, Output};
@@ -100,7 +103,7 @@ pub enum Timer {
 }
 
 /// Nothing is on disk: a mutex is memory.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Record {}
 
 pub type Ctx<'a> = Context<'a, Mutex>;
@@ -127,8 +130,8 @@ impl Kinds for Mutex {
     fn timer_name(timer: &Timer) -> String {
         match timer {
             Timer::Step(thread) => format!("t{}", thread + 1),
-            Timer::Patience(thread) => format!("t{} patience", thread + 1),
-            Timer::Silence(lock) => format!("silence {lock}"),
+            Timer::Patience(thread) => format!("t{} deadline", thread + 1),
+            Timer::Silence(lock) => format!("expiry {lock}"),
         }
     }
 
@@ -139,9 +142,9 @@ impl Kinds for Mutex {
 
 impl Protocol for Mutex {
     const NAME: &'static str = "mutex";
-    const TITLE: &'static str = "A mutex, and where it ends";
+    const TITLE: &'static str = "Mutex on one machine";
     const SUMMARY: &'static str =
-        "Threads of one machine take a lock to add to a variable, one instruction at a time, in any order.";
+        "Threads lock a mutex to increment a shared variable, in any interleaving of their instructions.";
     const SAMPLE_INPUT: &'static str = "t1 lock a; add; unlock a";
 
     type Role = Role;
@@ -190,7 +193,7 @@ impl Protocol for Mutex {
         match *record {}
     }
 
-    fn parse_input(text: &str) -> Result<Input, String> {
+    fn parse_input(text: &str) -> Result<Input, Text> {
         Input::parse(text)
     }
 

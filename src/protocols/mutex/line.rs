@@ -2,7 +2,8 @@
 
 use std::fmt;
 
-use sim::Span;
+use sim::{Arg, Span};
+use text::{Text, text};
 
 /// A lock's name. There are three.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -13,14 +14,22 @@ impl Name {
 
     /// # Errors
     /// A sentence that says which locks there are.
-    pub fn parse(text: &str) -> Result<Name, String> {
+    pub fn parse(text: &str) -> Result<Name, Text> {
         let place = Name::ALL.iter().position(|letter| text.len() == 1 && text.starts_with(*letter));
-        place.map(|place| Name(place as u8)).ok_or_else(|| format!("`{text}` is no lock: there are a, b and c"))
+        place.map(|place| Name(place as u8)).ok_or_else(|| text!("unknown lock `{text}`; expected `a`, `b` or `c`"))
     }
 
     /// A number of its own among locks.
     pub fn number(self) -> u64 {
         u64::from(self.0)
+    }
+}
+
+text::inspect_as_display!(Name);
+
+impl From<Name> for Arg {
+    fn from(name: Name) -> Arg {
+        Text::verbatim(name.to_string()).into()
     }
 }
 
@@ -30,7 +39,7 @@ impl fmt::Display for Name {
     }
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Line {
     /// Takes the lock, or waits for it: for ever, or for so long.
     Lock {
@@ -85,7 +94,7 @@ impl fmt::Display for Line {
 ///
 /// # Errors
 /// A sentence that says what is understood.
-pub fn parse_program(text: &str) -> Result<Vec<Line>, String> {
+pub fn parse_program(text: &str) -> Result<Vec<Line>, Text> {
     let mut lines = Vec::new();
     for statement in text.split(';') {
         let words: Vec<&str> = statement.split_whitespace().collect();
@@ -100,10 +109,9 @@ pub fn parse_program(text: &str) -> Result<Vec<Line>, String> {
             ["add"] => lines.extend([Line::Load, Line::Store]),
             ["work", span] => lines.push(Line::Work(parse_span(span)?)),
             _ => {
-                return Err(format!(
-                    "`{}` is no statement: say `lock a`, `lock a for 50ms`, `try a`, `unlock a`, `add`, `work 10ms` or \
-                     `consistent a`, apart by semicolons",
-                    statement.trim()
+                return Err(text!(
+                    "unknown statement `{statement}`; expected `lock a`, `lock a for 50ms`, `try a`, `unlock a`, `add`, `work 10ms` or `consistent a`, separated by semicolons",
+                    statement = statement.trim()
                 ));
             }
         }
@@ -111,8 +119,10 @@ pub fn parse_program(text: &str) -> Result<Vec<Line>, String> {
     Ok(lines)
 }
 
-fn parse_span(text: &str) -> Result<Span, String> {
-    Span::parse(text).filter(|span| *span > Span::ZERO).ok_or_else(|| format!("`{text}` is no time: say `10ms`"))
+fn parse_span(text: &str) -> Result<Span, Text> {
+    Span::parse(text)
+        .filter(|span| *span > Span::ZERO)
+        .ok_or_else(|| text!("invalid duration `{text}`; expected a positive one such as `10ms`"))
 }
 
 /// The statements that [`parse_program`] reads as these lines.

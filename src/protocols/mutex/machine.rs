@@ -2,12 +2,13 @@
 //! scheduler's choice: whatever is wrong between two instructions shows itself in some order of them.
 
 use sim::{Completion, Event, NodeId, OperationId, Span, Time};
+use text::Text;
 
 use super::input::{Answer, Operation};
 use super::instructions::tell;
 use super::line::{Line, Name};
-use super::memory::{Memory, NOT_RECOVERABLE, Owner, Passed};
-use super::message::{Message, Reply};
+use super::memory::{Memory, Owner, Passed};
+use super::message::{Errno, Message, Reply};
 use super::thread::{State, Thread};
 use super::{Config, Ctx, Input, Mutex, Output, Timer, config};
 
@@ -52,7 +53,7 @@ impl Machine {
     pub fn step(&mut self, event: Event<Mutex>, ctx: &mut Ctx<'_>) {
         match event {
             Event::Timer(Timer::Step(thread)) => self.on_step(thread, ctx),
-            Event::Timer(Timer::Patience(thread)) => self.give_up(thread, "timed out (ETIMEDOUT)", ctx),
+            Event::Timer(Timer::Patience(thread)) => self.give_up(thread, Errno::TimedOut, ctx),
             Event::Timer(Timer::Silence(lock)) => self.on_silence(lock, ctx),
             Event::Input(input) => self.on_input(&input, ctx),
             Event::Message { from, body: Message::Ask { thread, line, register } } => {
@@ -80,14 +81,14 @@ impl Machine {
         let idle = || self.threads.iter().position(|thread| !thread.is_busy()).map(|place| place as u8);
         match input {
             Input::Run { thread, lines } => match thread.or_else(idle) {
-                None => ctx.note("Every thread of {0} is busy", [self.me.into()]),
+                None => ctx.note("All threads of {0} are busy", [self.me.into()]),
                 Some(thread) if thread >= self.config.threads => self.say_missing(thread, ctx),
                 Some(thread) => self.load(thread, lines, ctx),
             },
             Input::Interrupt { thread } | Input::Kill { thread } if *thread >= self.config.threads => {
                 self.say_missing(*thread, ctx);
             }
-            Input::Interrupt { thread } => self.give_up(*thread, "interrupted (EINTR)", ctx),
+            Input::Interrupt { thread } => self.give_up(*thread, Errno::Interrupted, ctx),
             Input::Kill { thread } => self.on_kill(*thread, ctx),
         }
     }
@@ -128,10 +129,10 @@ impl Machine {
         at.state = State::Idle;
         at.register = 0;
         let holds = !at.holds.is_empty();
-        ctx.mark(config::ENDED);
+        ctx.mark_as(config::ENDED, "{0} finished", [self.owner(thread).into()]);
         if holds {
             let number = u64::from(thread) + 1;
-            ctx.note("t{0} of {1} has ended and has not released what it holds", [number.into(), me.into()]);
+            ctx.note("Thread t{0} on {1} has finished without releasing its locks", [number.into(), me.into()]);
         }
     }
 
@@ -156,11 +157,14 @@ impl Machine {
     }
 
     /// The line was refused; where it asked for a lock, what that guards is left out.
-    pub fn refuse(&mut self, thread: u8, why: &'static str, ctx: &mut Ctx<'_>) {
+    pub fn refuse(&mut self, thread: u8, why: Errno, ctx: &mut Ctx<'_>) {
         let Some(line) = self.thread(thread).line() else { return };
-        self.answer(thread, Completion::Refused(why), ctx);
-        let who = self.owner(thread).to_string();
-        ctx.note("{0} is refused `{1}`: {2}", [who.into(), line.to_string().into(), why.into()]);
+        self.answer(thread, Completion::Refused(why.reason()), ctx);
+        let who = self.owner(thread);
+        ctx.note(
+            "`{1}` fails in {0}: {2}",
+            [who.into(), Text::verbatim(line.to_string()).into(), Text::from(why.reason()).into()],
+        );
         match line.asks() {
             Some(lock) => self.thread(thread).skip(lock),
             None => self.thread(thread).next += 1,
@@ -169,12 +173,12 @@ impl Machine {
     }
 
     /// A waiter waits no longer, and does not get the lock.
-    fn give_up(&mut self, thread: u8, why: &'static str, ctx: &mut Ctx<'_>) {
+    fn give_up(&mut self, thread: u8, why: Errno, ctx: &mut Ctx<'_>) {
         let (who, rules) = (self.owner(thread), self.config.rules);
         let at = self.thread(thread);
         let Some(lock) = at.awaits() else {
             let number = u64::from(thread) + 1;
-            ctx.note("t{0} of {1} waits for no lock", [number.into(), self.me.into()]);
+            ctx.note("Thread t{0} on {1} is not waiting for a lock", [number.into(), self.me.into()]);
             return;
         };
         let is_elsewhere = at.state == State::Asks;
@@ -185,11 +189,11 @@ impl Machine {
         ctx.cancel_timer(Timer::Patience(thread));
         if is_elsewhere {
             // The other machine has not been asked yet.
-            ctx.mark(config::GAVE_UP);
+            ctx.mark_as(config::GAVE_UP, "{0} stopped waiting for lock {1}", [who.into(), lock.into()]);
             return self.refuse(thread, why, ctx);
         }
         ctx.cancel_timer(Timer::Step(thread));
-        ctx.mark(config::GAVE_UP);
+        ctx.mark_as(config::GAVE_UP, "{0} stopped waiting for lock {1}", [who.into(), lock.into()]);
         let passed = self.memory.leave(lock, who, rules);
         self.refuse(thread, why, ctx);
         self.follow(lock, passed, ctx);
@@ -198,12 +202,12 @@ impl Machine {
     fn on_kill(&mut self, thread: u8, ctx: &mut Ctx<'_>) {
         let (who, rules) = (self.owner(thread), self.config.rules);
         if !self.config.has_processes {
-            ctx.note("The threads of {0} are one process, which dies when its machine crashes", [self.me.into()]);
+            ctx.note("All threads of {0} share one process; crash the machine, or set `option processes each` to kill one thread", [self.me.into()]);
             return;
         }
         let at = self.thread(thread);
         if at.state == State::Dead {
-            ctx.note("{0} is dead already", [who.to_string().into()]);
+            ctx.note("{0} is already dead", [who.into()]);
             return;
         }
         let has_asked = at.has_asked();
@@ -212,16 +216,16 @@ impl Machine {
         at.holds.clear();
         match self.memory.locks.iter().find(|(_, lock)| lock.owner == Some(who)) {
             Some((lock, _)) if rules.is_robust => {
-                tell("{0} dies with the lock {1}: whoever has it next is told", who, *lock, ctx);
+                tell("{0} dies holding lock {1}; the next owner will get EOWNERDEAD", who, *lock, ctx);
             }
-            Some((lock, _)) => tell("{0} dies with the lock {1}, which nobody else may release", who, *lock, ctx),
-            None => ctx.note("{0} dies, and has no lock", [who.to_string().into()]),
+            Some((lock, _)) => tell("{0} dies holding lock {1}, which no other thread can release", who, *lock, ctx),
+            None => ctx.note("{0} dies while holding no lock", [who.into()]),
         }
         ctx.cancel_timer(Timer::Step(thread));
         ctx.cancel_timer(Timer::Patience(thread));
-        ctx.mark(config::KILLED);
+        ctx.mark_as(config::KILLED, "process of {0} killed", [who.into()]);
         if has_asked {
-            self.answer(thread, Completion::Unknown("its process died"), ctx);
+            self.answer(thread, Completion::Unknown("the process died"), ctx);
         }
         for (lock, passed) in self.memory.bury(who, rules) {
             self.follow(lock, passed, ctx);
@@ -233,7 +237,12 @@ impl Machine {
         match passed {
             Passed::Nobody => {}
             Passed::To(handed) => {
-                ctx.mark(if handed.is_given { config::HANDED } else { config::WOKEN });
+                let subjects = [handed.to.into(), lock.into()];
+                if handed.is_given {
+                    ctx.mark_as(config::HANDED, "lock {1} handed over to {0}", subjects);
+                } else {
+                    ctx.mark_as(config::WOKEN, "{0} woken to retry lock {1}", subjects);
+                }
                 ctx.output(Output::Passed { lock, handed });
                 let owner_died = self.memory.lock(lock).is_orphaned;
                 if handed.to.machine == self.me.0 {
@@ -251,9 +260,10 @@ impl Machine {
                         }
                         ctx.cancel_timer(Timer::Patience(waiter.thread));
                         ctx.cancel_timer(Timer::Step(waiter.thread));
-                        self.refuse(waiter.thread, NOT_RECOVERABLE, ctx);
+                        self.refuse(waiter.thread, Errno::NotRecoverable, ctx);
                     } else {
-                        let answer = Message::Answer { thread: waiter.thread, reply: Reply::Refused(NOT_RECOVERABLE) };
+                        let answer =
+                            Message::Answer { thread: waiter.thread, reply: Reply::Refused(Errno::NotRecoverable) };
                         ctx.send(NodeId(waiter.machine), answer);
                     }
                 }
@@ -266,7 +276,7 @@ impl Machine {
         let at = self.thread(thread);
         if at.awaits() != Some(lock) {
             // Only a flaw leaves one in line who waits no longer: the lock is with a thread that does not know it.
-            tell("{0} waits no longer, and does not know that it has the lock {1}", who, lock, ctx);
+            tell("Lock {1} goes to {0}, which has stopped waiting and will never know", who, lock, ctx);
             return;
         }
         at.state = if is_given { State::Given { owner_died } } else { State::Woken };

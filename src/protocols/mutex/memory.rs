@@ -5,8 +5,11 @@ use std::collections::VecDeque;
 use std::fmt;
 
 use litemap::LiteMap;
+use sim::Arg;
+use text::{Text, text};
 
 use super::line::Name;
+use super::message::Errno;
 
 /// A thread: of which machine, and its place there.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -17,17 +20,36 @@ pub struct Owner {
 
 impl Owner {
     /// With its machine, where that may be any: `n1's t2`.
-    pub fn in_full(self) -> String {
-        format!("n{}'s t{}", self.machine + 1, self.thread + 1)
+    pub fn in_full(self) -> Text {
+        text!(
+            "{machine}'s {thread}",
+            machine = format!("n{}", self.machine + 1),
+            thread = format!("t{}", self.thread + 1)
+        )
     }
+
+    /// The thread's name; on the first machine, without the machine.
+    pub fn text(self) -> Text {
+        if self.machine == 0 { Text::data(format!("t{}", self.thread + 1)) } else { self.in_full() }
+    }
+}
+
+text::inspect_as_display!(Owner);
+
+impl From<Owner> for Arg {
+    fn from(owner: Owner) -> Arg {
+        owner.text().into()
+    }
+}
+
+/// Lists which thread waits for which lock in a deadlock.
+pub fn describe_cycle(cycle: &[(Owner, Name)]) -> Text {
+    Text::clauses(cycle.iter().map(|(who, name)| text!("{who} waits for lock {name}", who = who.text())))
 }
 
 impl fmt::Display for Owner {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self.machine {
-            0 => write!(f, "t{}", self.thread + 1),
-            _ => f.write_str(&self.in_full()),
-        }
+        f.write_str(&self.text())
     }
 }
 
@@ -77,11 +99,11 @@ pub struct Memory {
 pub enum Attempt {
     Taken { owner_died: bool },
     Busy,
-    Refused(&'static str),
+    Refused(Errno),
 }
 
 /// Who is next, and whether the lock is its own already or has still to be taken.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Handed {
     pub to: Owner,
     pub is_given: bool,
@@ -97,8 +119,6 @@ pub enum Passed {
     /// The lock can never be had again: all who waited are told.
     Lost(Vec<Owner>),
 }
-
-pub const NOT_RECOVERABLE: &str = "what it guards was not put right (ENOTRECOVERABLE)";
 
 impl Memory {
     pub fn of(home: u16) -> Memory {
@@ -117,7 +137,7 @@ impl Memory {
     pub fn attempt(&mut self, name: Name, who: Owner, rules: Rules) -> Attempt {
         let lock = self.lock(name);
         if lock.is_lost {
-            return Attempt::Refused(NOT_RECOVERABLE);
+            return Attempt::Refused(Errno::NotRecoverable);
         }
         match lock.owner {
             None => self.take(name, who),
@@ -155,10 +175,10 @@ impl Memory {
     ///
     /// # Errors
     /// Who asks is not its owner (EPERM).
-    pub fn release(&mut self, name: Name, who: Owner, rules: Rules) -> Result<Passed, &'static str> {
+    pub fn release(&mut self, name: Name, who: Owner, rules: Rules) -> Result<Passed, Errno> {
         let lock = self.lock(name);
         if lock.owner.is_none() || lock.owner != Some(who) && !rules.trusts_unlocks {
-            return Err("it is not the owner (EPERM)");
+            return Err(Errno::NotOwner);
         }
         lock.depth -= 1;
         if lock.depth > 0 {

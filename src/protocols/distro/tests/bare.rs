@@ -143,14 +143,14 @@ impl Protocol for Bare {
         match *record {}
     }
 
-    fn parse_input(text: &str) -> Result<Input, String> {
+    fn parse_input(text: &str) -> Result<Input, text::Text> {
         let words: Vec<&str> = text.split_whitespace().collect();
-        let number = |word: &str| word.parse::<u64>().map_err(|_| text.to_owned());
+        let number = |word: &str| word.parse::<u64>().map_err(|_| text::Text::data(text));
         match words[..] {
             ["open", client] => Ok(Input::Open(number(client)?)),
             ["publish", client, data] => Ok(Input::Publish(number(client)?, data.to_owned())),
             ["close", client] => Ok(Input::Close(number(client)?)),
-            _ => Err(text.to_owned()),
+            _ => Err(text::Text::data(text)),
         }
     }
 

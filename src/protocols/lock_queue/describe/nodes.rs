@@ -2,6 +2,7 @@
 
 use describe::{NodeView, Row};
 use sim::{NodeId, World};
+use text::{Text, text};
 
 use super::ownership::queues;
 use super::parties::{client_view, keeper_gauges, resource_view, table_rows};
@@ -23,24 +24,30 @@ pub fn view(world: &World<LockQueue>, id: NodeId) -> NodeView {
 fn broker_view(broker: &Broker) -> NodeView {
     let (stored, unacked) = (broker.queue.len(), broker.unacked());
     let label = match stored {
-        0 => "broker".to_owned(),
-        1 => "broker, 1 message waiting".to_owned(),
-        n => format!("broker, {n} messages waiting"),
+        0 => text!("broker"),
+        1 => text!("broker, 1 queued"),
+        count => text!("broker, {count} queued"),
     };
     let mut rows = vec![
         Row::new("consumer", if broker.consumer.is_some() { "connected" } else { "none" }),
-        Row::new("delivered, not taken", unacked),
-        Row::new("not yet delivered", stored.saturating_sub(unacked)),
+        Row::new("unacked", unacked),
+        Row::new("ready", stored.saturating_sub(unacked)),
     ];
-    rows.extend(broker.queue.orders().take(6).map(|(_, order)| Row::new(order.name(), order.request())));
+    rows.extend(
+        broker
+            .queue
+            .orders()
+            .take(6)
+            .map(|(_, order)| Row::new(Text::verbatim(order.name()), Text::data(order.request()))),
+    );
     NodeView { label, role: "broker".to_owned(), rows, ..NodeView::default() }
 }
 
 fn server_view(world: &World<LockQueue>, id: NodeId, server: &Server) -> NodeView {
     let mut rows = table_rows(world, &server.table);
-    rows.push(Row::new("broker", if server.consumes { "connected" } else { "sought" }));
+    rows.push(Row::new("broker", if server.consumes { "connected" } else { "reconnecting" }));
     NodeView {
-        label: if server.consumes { "lock server" } else { "lock server, without its broker" }.to_owned(),
+        label: if server.consumes { "lock server" } else { "lock server, no broker" }.into(),
         role: "server".to_owned(),
         gauges: keeper_gauges(world, id),
         rows,
@@ -53,16 +60,16 @@ fn server_view(world: &World<LockQueue>, id: NodeId, server: &Server) -> NodeVie
 fn down_view(world: &World<LockQueue>, id: NodeId) -> NodeView {
     let stable = world.slot(id).disk.stable();
     let (role, label, rows) = match world.roster().get(id).role {
-        Role::Client => ("client", "client".to_owned(), vec![Row::new("lives so far", stable.life)]),
-        Role::Broker => ("broker", "broker".to_owned(), vec![Row::new("messages on disk", stable.queue.len())]),
+        Role::Client => ("client", text!("client"), vec![Row::new("incarnation", stable.life)]),
+        Role::Broker => ("broker", text!("broker"), vec![Row::new("messages on disk", stable.queue.len())]),
         Role::Server => (
             "server",
-            "lock server".to_owned(),
+            text!("lock server"),
             vec![Row::new("last token on disk", format!("#{}", stable.table.tokens()))],
         ),
         Role::Resource => {
             let rows = vec![Row::new("highest token on disk", format!("#{}", stable.highest))];
-            ("resource", world.config().resource_name(id).to_owned(), rows)
+            ("resource", Text::verbatim(world.config().resource_name(id)), rows)
         }
     };
     NodeView { label, role: role.to_owned(), rows, ..NodeView::default() }

@@ -6,6 +6,7 @@ use describe::{
 use machines::key_value::Word;
 use machines::lock_table::{Grant, Lock};
 use sim::{Health, Kind, NodeId, World};
+use text::{Text, text};
 
 use crate::Timer;
 use crate::acquisition::{Acquisition, Stage};
@@ -21,7 +22,7 @@ pub fn token(number: u64) -> String {
     format!("#{number}")
 }
 
-pub fn gauge<S: Leased>(world: &World<S>, id: NodeId, timer: Timer, label: String) -> Option<Gauge> {
+pub fn gauge<S: Leased>(world: &World<S>, id: NodeId, timer: Timer, label: Text) -> Option<Gauge> {
     armed(world, id, timer).map(|armed| Gauge { label, ends: armed.ends, span: armed.span })
 }
 
@@ -41,16 +42,16 @@ pub fn queues<S: Leased>(world: &World<S>) -> Vec<Queue> {
     let kept = |timer, label| gauge(world, S::keeper(world)?, timer, label);
     let holder = |resource: &str, grant: Grant| {
         let (timer, label) = if grant.is_held {
-            (Timer::Lease(resource.into()), "lease")
+            (Timer::Lease(resource.into()), text!("lease on {resource}"))
         } else {
-            (Timer::Offer(resource.into()), "offer")
+            (Timer::Offer(resource.into()), text!("offer of {resource}"))
         };
         Holder {
             name: name(grant.request.client),
             node: Some(NodeId(grant.request.client)),
             token: Some(token(grant.token)),
             certainty: certainty(grant),
-            gauge: kept(timer, format!("{label} of the {resource}")),
+            gauge: kept(timer, label),
         }
     };
     let next_token = Some(token(table.tokens() + 1));
@@ -63,7 +64,7 @@ pub fn queues<S: Leased>(world: &World<S>) -> Vec<Queue> {
             .map(|ticket| Ticket {
                 name: name(ticket.request.client),
                 node: Some(NodeId(ticket.request.client)),
-                gauge: kept(Timer::Wait(ticket.request), "waits".to_owned()),
+                gauge: kept(Timer::Wait(ticket.request), text!("wait timeout")),
             })
             .collect(),
         next_token: next_token.clone(),
@@ -98,7 +99,7 @@ pub fn beliefs<S: Leased>(world: &World<S>, id: NodeId, client: &Client) -> Vec<
             resource: resource.to_string(),
             token: Some(token(number)),
             certainty: grant.map_or(Certainty::Uncertain, certainty),
-            gauge: gauge(world, id, Timer::Belief(resource.clone()), "believes".to_owned()),
+            gauge: gauge(world, id, Timer::Belief(resource.clone()), text!("local lease")),
         })
     };
     client.acquisitions().filter_map(belief).collect()
@@ -114,8 +115,8 @@ fn all_beliefs<S: Leased>(world: &World<S>) -> Vec<(NodeId, Belief)> {
 pub fn strip<S: Leased>(world: &World<S>, resource: &Resource) -> Strip {
     let skipped = resource.strip.len().saturating_sub(STAMPS);
     Strip {
-        title: "writes, newest right".to_owned(),
-        note: format!("highest token seen: {}", token(resource.highest)),
+        title: text!("writes, oldest first"),
+        note: text!("highest token seen: #{highest}", highest = resource.highest),
         stamps: resource.strip.iter().skip(skipped).map(|write| stamp(world, write)).collect(),
     }
 }
@@ -126,16 +127,17 @@ fn stamp<S: Leased>(world: &World<S>, write: &resource::Stamp) -> Stamp {
         (true, true) => Admission::Violation,
         (true, false) => Admission::Accepted,
     };
-    let verdict = match admission {
+    let (stale, highest) = (write.token, write.highest);
+    let says = match admission {
         Admission::Accepted => None,
-        Admission::Refused => Some("refused"),
-        Admission::Violation => Some("taken all the same"),
+        Admission::Refused => Some(text!("stale #{stale} < #{highest}: rejected")),
+        Admission::Violation => Some(text!("stale #{stale} < #{highest}: accepted anyway")),
     };
     Stamp {
         label: token(write.token),
-        title: format!("{} by {}", write.value, world.roster().name(write.client)),
+        title: text!("{value} from {client}", value = &write.value, client = world.roster().name(write.client)),
         admission,
-        says: verdict.map(|verdict| format!("stale #{} < #{}: {verdict}", write.token, write.highest)),
+        says,
     }
 }
 
@@ -148,16 +150,16 @@ pub fn tenures<S: Leased>(world: &World<S>) -> Vec<Tenure> {
         if let Some(grant) = grant(world, resource) {
             tenures.push(Tenure {
                 subject: resource.to_owned(),
-                row: String::new(),
-                words: format!("{} {}", world.roster().name(NodeId(grant.request.client)), token(grant.token)),
+                row: Text::default(),
+                words: format!("{} {}", world.roster().name(NodeId(grant.request.client)), token(grant.token)).into(),
                 certainty: certainty(grant),
                 view: Viewpoint::Truth,
             });
         }
         tenures.extend(beliefs.iter().filter(|(_, belief)| belief.resource == resource).map(|(who, belief)| Tenure {
             subject: resource.to_owned(),
-            row: world.roster().name(*who).to_owned(),
-            words: belief.token.clone().unwrap_or_default(),
+            row: Text::data(world.roster().name(*who)),
+            words: belief.token.clone().unwrap_or_default().into(),
             certainty: belief.certainty,
             view: Viewpoint::Belief,
         }));
@@ -165,8 +167,8 @@ pub fn tenures<S: Leased>(world: &World<S>) -> Vec<Tenure> {
         if waiting > 0 {
             tenures.push(Tenure {
                 subject: resource.to_owned(),
-                row: format!("line for {resource}"),
-                words: waiting.to_string(),
+                row: text!("{resource} waiters"),
+                words: Text::data(waiting),
                 certainty: Certainty::Settled,
                 view: Viewpoint::Level,
             });
@@ -185,10 +187,10 @@ pub fn figures<S: Leased>(world: &World<S>) -> Vec<Figure> {
     let held = grants().filter(|(_, grant)| grant.is_held).map(|(id, _)| u64::from(id.0));
     let holder = |(_, grant): (NodeId, Grant)| {
         let words = format!("{} {}", world.roster().name(NodeId(grant.request.client)), token(grant.token));
-        if grant.is_held { words } else { format!("offered to {words}") }
+        if grant.is_held { Text::data(words) } else { text!("offered to {holder}", holder = words) }
     };
-    let holders: Vec<String> = grants().map(holder).collect();
-    let holders = if holders.is_empty() { "nobody".to_owned() } else { holders.join("; ") };
+    let holders: Vec<Text> = grants().map(holder).collect();
+    let holders = if holders.is_empty() { text!("none") } else { Text::list(holders) };
     // Requests are numbered by client and life, so that each has a number of its own.
     let lines = S::table(world).into_iter().flat_map(|table| table.locks());
     let waiting = lines.flat_map(|(_, lock)| &lock.line).map(|ticket| {
@@ -197,12 +199,12 @@ pub fn figures<S: Leased>(world: &World<S>) -> Vec<Figure> {
     });
     let figure = |label, reading, is_main| Figure { label, reading, is_main, is_bad: false };
     vec![
-        figure("Two believe they hold it", Reading::Total(twice.collect()), true),
-        figure("True holder", Reading::Words(holders), true),
-        figure("Held", Reading::Total(held.collect()), false),
+        figure("Two clients claim the lock", Reading::Total(twice.collect()), true),
+        figure("Holder on the server", Reading::Words(holders), true),
+        figure("Time held", Reading::Total(held.collect()), false),
         figure("Longest wait", Reading::Longest(waiting.collect()), false),
-        figure("Handovers", Reading::Reached(HELD), false),
-        figure("Stale writes refused", Reading::Reached(REFUSED), false),
+        figure("Acquisitions", Reading::Reached(HELD), false),
+        figure("Stale writes rejected", Reading::Reached(REFUSED), false),
         Figure { is_bad: true, ..figure("Stale writes accepted", Reading::Reached(STALE_ACCEPTED), false) },
     ]
 }

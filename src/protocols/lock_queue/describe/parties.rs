@@ -2,8 +2,9 @@
 
 use describe::{Gauge, Limit, NodeView, OwnVerb, Party, Row, Trap, WaitsFor};
 use machines::key_value::Word;
-use machines::lock_table::{Fate, Grant, LockTable};
+use machines::lock_table::{Fate, LockTable};
 use sim::{Kind, NodeId, Time, World};
+use text::{Text, text};
 
 use super::ownership::{beliefs, gauge, grant, strip, token};
 use crate::Timer;
@@ -13,21 +14,19 @@ use crate::leased::{Leased, believers, clients};
 use crate::resource::Resource;
 
 pub const CLIENT_TRAPS: &[Trap] = &[
-    Trap { word: "Pause before it writes", command: "pause", before: "WRITE" },
-    Trap { word: "Die before it accepts", command: "crash", before: "ACCEPT" },
+    Trap { word: "Pause before its next write", command: "pause", before: "WRITE" },
+    Trap { word: "Crash before accepting a grant", command: "crash", before: "ACCEPT" },
 ];
-pub const SERVER_TRAPS: &[Trap] = &[Trap { word: "Die before it grants", command: "crash", before: "GRANT" }];
+pub const SERVER_TRAPS: &[Trap] = &[Trap { word: "Crash before sending a grant", command: "crash", before: "GRANT" }];
 
 /// `1st`, `2nd`, `11th`.
-fn ordinal(place: u32) -> String {
-    let ending = match (place % 10, place % 100) {
-        (_, 11..=13) => "th",
-        (1, _) => "st",
-        (2, _) => "nd",
-        (3, _) => "rd",
-        _ => "th",
-    };
-    format!("{place}{ending}")
+fn ordinal(place: u32) -> Text {
+    match (place % 10, place % 100) {
+        (_, 11..=13) | (0 | 4.., _) => text!("{place}th"),
+        (1, _) => text!("{place}st"),
+        (2, _) => text!("{place}nd"),
+        (3, _) => text!("{place}rd"),
+    }
 }
 
 /// Whether this token is given and not taken back, by the word of whoever decides.
@@ -40,19 +39,28 @@ fn standing_words<S: Leased>(
     now: Time,
     resource: &str,
     acquisition: &Acquisition,
-) -> (&'static str, String) {
-    let what = if S::locks(world.config()).resources > 1 { format!(" {resource}") } else { String::new() };
-    match acquisition.stage {
-        Stage::Asking { .. } => ("waiter", format!("asks{what}")),
-        Stage::Waiting { place, .. } => ("waiter", format!("waits{what}, {}", ordinal(place))),
+) -> (&'static str, Text) {
+    // The label names the lock only if there are several.
+    let has_several = S::locks(world.config()).resources > 1;
+    let (role, short, long) = match acquisition.stage {
+        Stage::Asking { .. } => ("waiter", text!("requesting"), text!("requesting {resource}")),
+        Stage::Waiting { place, .. } => {
+            let place = ordinal(place);
+            ("waiter", text!("waiting, {place}", place = place.clone()), text!("waiting for {resource}, {place}"))
+        }
         Stage::Holding { .. } => match acquisition.believes(now) {
-            Some(token) if is_true(world, resource, token) => ("holder", format!("holds{what} #{token}")),
-            Some(token) => ("believer", format!("believes{what} #{token}")),
-            None => ("client", format!("held{what}")),
+            Some(token) if is_true(world, resource, token) => {
+                ("holder", text!("holding #{token}"), text!("holding {resource} #{token}"))
+            }
+            Some(token) => ("believer", text!("stale lock #{token}"), text!("stale {resource} lock #{token}")),
+            None => ("client", text!("lease ran out"), text!("{resource} lease ran out")),
         },
-        Stage::Releasing { token, .. } => ("client", format!("releases{what} #{token}")),
-        Stage::Cancelling => ("client", format!("cancels{what}")),
-    }
+        Stage::Releasing { token, .. } => {
+            ("client", text!("releasing #{token}"), text!("releasing {resource} #{token}"))
+        }
+        Stage::Cancelling => ("client", text!("cancelling"), text!("cancelling {resource}")),
+    };
+    (role, if has_several { long } else { short })
 }
 
 pub fn client_view<S: Leased>(world: &World<S>, id: NodeId, client: &Client) -> NodeView {
@@ -62,28 +70,30 @@ pub fn client_view<S: Leased>(world: &World<S>, id: NodeId, client: &Client) -> 
         .map(|(resource, acquisition)| standing_words(world, now, resource, acquisition))
         .collect();
     let role = ["holder", "believer", "waiter"].into_iter().find(|role| words.iter().any(|(other, _)| other == role));
-    let label = words.iter().map(|(_, words)| words.as_str()).collect::<Vec<_>>().join(", ");
-    let mut rows =
-        vec![Row::new("sends its orders to", world.roster().name(client.desk)), Row::new("life", client.life)];
+    let label = Text::clauses(words.into_iter().map(|(_, words)| words));
+    let mut rows = vec![
+        Row::new("sends requests to", Text::data(world.roster().name(client.desk))),
+        Row::new("incarnation", client.life),
+    ];
     for (resource, acquisition) in client.acquisitions() {
-        rows.push(Row::new(format!("{resource}, request"), acquisition.request));
-        rows.push(Row::new(format!("{resource}, lease"), acquisition.lease));
+        rows.push(Row::new(text!("request for {resource}"), Text::data(acquisition.request)));
+        rows.push(Row::new(text!("lease on {resource}"), Text::data(acquisition.lease)));
         if let Stage::Holding { is_confirmed, .. } = acquisition.stage {
             rows.push(Row::new("lease confirmed", if is_confirmed { "yes" } else { "not yet" }));
         }
     }
-    rows.extend(client.writes.values().map(|write| Row::new("writes to", &write.resource)));
+    rows.extend(client.writes.values().map(|write| Row::new("writing to", Text::verbatim(&write.resource))));
     let mut gauges = Vec::new();
     for (resource, _) in client.acquisitions() {
         for (timer, label) in
-            [(Timer::Belief(resource.clone()), "believes"), (Timer::Patience(resource.clone()), "waits")]
+            [(Timer::Belief(resource.clone()), "local lease"), (Timer::Patience(resource.clone()), "wait timeout")]
         {
-            gauges.extend(gauge(world, id, timer, label.to_owned()));
+            gauges.extend(gauge(world, id, timer, label.into()));
         }
     }
     gauges.truncate(2);
     NodeView {
-        label: if label.is_empty() { "client".to_owned() } else { label },
+        label: if label.is_empty() { text!("client") } else { label },
         role: role.unwrap_or("client").to_owned(),
         gauges,
         rows,
@@ -96,8 +106,8 @@ pub fn client_view<S: Leased>(world: &World<S>, id: NodeId, client: &Client) -> 
 pub fn keeper_gauges<S: Leased>(world: &World<S>, id: NodeId) -> Vec<Gauge> {
     let Some(table) = S::table(world) else { return Vec::new() };
     let gauges = table.locks().flat_map(|(resource, _)| {
-        let lease = gauge(world, id, Timer::Lease(resource.clone()), format!("lease of the {resource}"));
-        let offer = gauge(world, id, Timer::Offer(resource.clone()), format!("offer of the {resource}"));
+        let lease = gauge(world, id, Timer::Lease(resource.clone()), text!("lease on {resource}"));
+        let offer = gauge(world, id, Timer::Offer(resource.clone()), text!("offer of {resource}"));
         lease.into_iter().chain(offer)
     });
     gauges.take(2).collect()
@@ -110,35 +120,36 @@ pub fn table_rows<S: Leased>(world: &World<S>, table: &LockTable) -> Vec<Row> {
     for (resource, lock) in table.locks() {
         let holder = match lock.grant {
             Some(grant) => {
-                format!("{} {} {}", held_or_offered(grant), name(grant.request.client), token(grant.token))
+                let holder = format!("{} {}", name(grant.request.client), token(grant.token));
+                if grant.is_held { text!("held by {holder}") } else { text!("offered to {holder}") }
             }
-            None => "free".to_owned(),
+            None => text!("free"),
         };
-        rows.push(Row::new(&**resource, holder));
+        rows.push(Row::new(Text::verbatim(resource), holder));
         if !lock.line.is_empty() {
-            let line: Vec<&str> = lock.line.iter().map(|ticket| name(ticket.request.client)).collect();
-            rows.push(Row::new("waiting", line.join(", ")));
+            let line = Text::list(lock.line.iter().map(|ticket| Text::data(name(ticket.request.client))));
+            rows.push(Row::new("wait queue", line));
         }
     }
     rows.push(Row::new("next token", token(table.tokens() + 1)));
-    rows.push(Row::new("requests remembered", table.remembered()));
+    rows.push(Row::new("deduplication entries", table.remembered()));
     rows
-}
-
-fn held_or_offered(grant: Grant) -> &'static str {
-    if grant.is_held { "held by" } else { "offered to" }
 }
 
 pub fn resource_view<S: Leased>(world: &World<S>, id: NodeId, resource: &Resource) -> NodeView {
     let mut rows = vec![Row::new("highest token", format!("#{}", resource.highest))];
-    rows.extend(resource.value.iter().map(|value| Row::new("value", value)));
+    rows.extend(resource.value.iter().map(|value| Row::new("value", Text::data(value))));
     for stamp in resource.strip.iter().rev().take(8) {
-        let verdict = if stamp.is_accepted { "taken" } else { "refused" };
-        let by = world.roster().name(stamp.client);
-        rows.push(Row::new(format!("#{} {verdict}", stamp.token), format!("{} by {by}", stamp.value)));
+        let (token, client) = (stamp.token, world.roster().name(stamp.client));
+        let outcome = if stamp.is_accepted { text!("#{token} accepted") } else { text!("#{token} rejected") };
+        rows.push(Row::new(outcome, text!("{value} from {client}", value = &stamp.value)));
     }
     NodeView {
-        label: format!("{}, highest #{}", S::locks(world.config()).resource_name(id), resource.highest),
+        label: text!(
+            "{name}, highest #{highest}",
+            name = Text::verbatim(S::locks(world.config()).resource_name(id)),
+            highest = resource.highest
+        ),
         role: "resource".to_owned(),
         rows,
         strip: Some(strip(world, resource)),
@@ -149,11 +160,12 @@ pub fn resource_view<S: Leased>(world: &World<S>, id: NodeId, resource: &Resourc
 /// What servers and clients do once they have waited long enough.
 pub fn limit(timer: &Timer) -> Option<Limit> {
     Some(match timer {
-        Timer::Redial => Limit::fixed("seeks its broker again"),
-        Timer::Offer(lock) => Limit::new("offers it to the next", "grant_timeout").freeing(format!("the {lock}")),
-        Timer::Retry(_) => Limit::new("asks again", "retry"),
-        Timer::Patience(_) => Limit::new("gives up waiting", "wait"),
-        Timer::Write(_) => Limit::new("gives its write up", "write_timeout"),
+        Timer::Redial => Limit::fixed("the lock server reconnects to the broker"),
+        Timer::Offer(resource) => Limit::new(text!("the offer of lock \"{resource}\" expires"), "grant_timeout")
+            .freeing(text!("lock \"{resource}\"")),
+        Timer::Retry(_) => Limit::new("the client retries", "retry"),
+        Timer::Patience(_) => Limit::new("the lock request times out", "wait"),
+        Timer::Write(_) => Limit::new("the write times out", "write_timeout"),
         _ => return None,
     })
 }
@@ -167,14 +179,18 @@ pub fn waits<S: Leased>(world: &World<S>) -> Vec<WaitsFor> {
     for (resource, lock) in table.locks() {
         let Some(grant) = lock.grant else { continue };
         let holder = NodeId(grant.request.client);
-        let is = if grant.is_held { "holds" } else { "is offered" };
-        let holds = format!("{is} the {resource}, {}", token(grant.token));
+        let token = grant.token;
+        let holds = if grant.is_held {
+            text!("holds lock \"{resource}\", #{token}")
+        } else {
+            text!("was offered lock \"{resource}\", #{token}")
+        };
         for ticket in &lock.line {
             let who = NodeId(ticket.request.client);
             waits.push(WaitsFor {
-                who: Party::new("", format!("wants the {resource}"), Some(who)),
-                what: format!("the {resource}"),
-                from: vec![Party::new("", holds.clone(), Some(holder))],
+                who: Party::new(Text::default(), text!("waiting for lock \"{resource}\""), Some(who)),
+                what: text!("lock \"{resource}\""),
+                from: vec![Party::new(Text::default(), holds.clone(), Some(holder))],
                 needs: 1,
                 blocked: table.circle(who.0).map(|circle| circle_words(world, &circle)),
             });
@@ -185,7 +201,8 @@ pub fn waits<S: Leased>(world: &World<S>) -> Vec<WaitsFor> {
 
 /// What a client has asked and heard nothing of, but for a lock that it is in line for.
 fn unanswered<S: Leased>(world: &World<S>, table: Option<&LockTable>, id: NodeId, client: &Client) -> Vec<WaitsFor> {
-    let answer = |to: String, from| WaitsFor::new(id, format!("an answer to {to}"), [from]);
+    let answer =
+        |to: String, from| WaitsFor::new(id, text!("a response to `{command}`", command = Text::verbatim(to)), [from]);
     let is_in_line = |request| table.is_some_and(|table| table.fate(request) == Some(Fate::Waits));
     let orders = client.acquisitions().filter_map(|(resource, acquisition)| {
         let word = match acquisition.stage {
@@ -201,19 +218,16 @@ fn unanswered<S: Leased>(world: &World<S>, table: Option<&LockTable>, id: NodeId
     orders.chain(writes).collect()
 }
 
-/// `c1 and c2 wait for one another: c1 for the printer, c2 for the door. Only a lease or a wait that ends frees them.`
-fn circle_words<S: Leased>(world: &World<S>, circle: &[(u16, Word)]) -> String {
+/// Describes a deadlock: which client waits for which lock.
+fn circle_words<S: Leased>(world: &World<S>, circle: &[(u16, Word)]) -> Text {
     let name = |client: &u16| world.roster().name(NodeId(*client)).to_owned();
     // Each who waits begins the circle with itself; the sentence is the same for all.
     let first = circle.iter().enumerate().min_by_key(|(_, (client, _))| *client).map_or(0, |(place, _)| place);
     let round: Vec<&(u16, Word)> = circle.iter().cycle().skip(first).take(circle.len()).collect();
-    let names: Vec<String> = round.iter().map(|(client, _)| name(client)).collect();
-    let each: Vec<String> = round.iter().map(|(client, what)| format!("{} for the {what}", name(client))).collect();
-    format!(
-        "{} wait for one another: {}. Only a lease or a wait that ends frees them.",
-        names.join(" and "),
-        each.join(", ")
-    )
+    let waits = Text::clauses(
+        round.iter().map(|(client, resource)| text!("{client} waits for lock \"{resource}\"", client = name(client))),
+    );
+    text!("deadlock ({waits}), which only a lease expiry or a wait timeout can break")
 }
 
 pub fn verbs<S: Leased>(world: &World<S>, id: NodeId) -> Vec<OwnVerb> {
@@ -221,7 +235,7 @@ pub fn verbs<S: Leased>(world: &World<S>, id: NodeId) -> Vec<OwnVerb> {
         return Vec::new();
     }
     let holds = believers(world).iter().any(|(who, _, _)| *who == id);
-    let without = (!holds).then(|| "it holds no lock".to_owned());
+    let without = (!holds).then(|| text!("lock not held"));
     let verb = |word, input: &str, refused| OwnVerb { word, input: input.to_owned(), refused };
     vec![
         verb("Lock", "lock printer", None),

@@ -2,6 +2,7 @@
 
 use describe::{Fill, LegendLine, Row, Shape, Tag};
 use machines::lock_table::News;
+use text::{Text, text};
 
 use crate::message::{Message, Order};
 
@@ -50,39 +51,43 @@ fn rows(body: &Message) -> Vec<Row> {
     match body {
         Message::Order(order) => order_rows(order),
         Message::Deliver { number, redelivered, order } => {
-            let mut rows =
-                vec![Row::new("message", number), Row::new("redelivered", if *redelivered { "yes" } else { "no" })];
+            let mut rows = vec![
+                Row::new("delivery tag", *number),
+                Row::new("redelivered", if *redelivered { "yes" } else { "no" }),
+            ];
             rows.extend(order_rows(order));
             rows
         }
-        Message::Taken { number } => vec![Row::new("message", number)],
-        Message::Stored { request, .. } => vec![Row::new("request", request)],
-        Message::News { request, resource, .. } => vec![Row::new("request", request), Row::new("resource", resource)],
-        Message::Write { token, value, .. } => vec![Row::new("token", token), Row::new("value", value)],
-        Message::Written { token, .. } => vec![Row::new("token", token)],
-        Message::Refused { token, highest, .. } => vec![Row::new("token", token), Row::new("highest seen", highest)],
+        Message::Taken { number } => vec![Row::new("delivery tag", *number)],
+        Message::Stored { request, .. } => vec![Row::new("request", Text::data(request))],
+        Message::News { request, resource, .. } => {
+            vec![Row::new("request", Text::data(request)), Row::new("resource", Text::verbatim(resource))]
+        }
+        Message::Write { token, value, .. } => vec![Row::new("token", *token), Row::new("value", Text::data(value))],
+        Message::Written { token, .. } => vec![Row::new("token", *token)],
+        Message::Refused { token, highest, .. } => vec![Row::new("token", *token), Row::new("highest token", *highest)],
         Message::Consume { .. } | Message::Alive => Vec::new(),
     }
 }
 
 fn order_rows(order: &Order) -> Vec<Row> {
-    let mut rows = vec![Row::new("request", order.request())];
+    let mut rows = vec![Row::new("request", Text::data(order.request()))];
     if let Order::Acquire { resource, wait, lease, .. } = order {
-        rows.push(Row::new("resource", resource));
-        rows.push(Row::new("waits", wait.map_or("for ever".to_owned(), |wait| sim::Span(wait).to_string())));
-        rows.push(Row::new("lease", sim::Span(*lease)));
+        rows.push(Row::new("resource", Text::verbatim(resource)));
+        rows.push(Row::new("wait timeout", wait.map_or(text!("none"), |wait| Text::data(sim::Span(wait)))));
+        rows.push(Row::new("lease", Text::data(sim::Span(*lease))));
     }
     rows.extend(order.token().map(|token| Row::new("token", token)));
     rows
 }
 
 pub fn legend() -> Vec<LegendLine> {
-    let line = |shape, fill, words: &str| LegendLine { shape, fill, words: words.to_owned() };
+    let line = |shape, fill, words: &'static str| LegendLine { shape, fill, words: words.into() };
     vec![
-        line(Shape::Proposal, Fill::Request, "an order, or a write"),
-        line(Shape::Decision, Fill::Agreed, "grant, or write taken"),
-        line(Shape::Decision, YES, "an answer"),
-        line(Shape::Decision, NO, "a refusal"),
+        line(Shape::Proposal, Fill::Request, "lock request or write"),
+        line(Shape::Decision, Fill::Agreed, "grant or write ack"),
+        line(Shape::Decision, YES, "response"),
+        line(Shape::Decision, NO, "rejection"),
         line(Shape::Routine, Fill::Request, "renewals and acks"),
     ]
 }

@@ -2,6 +2,7 @@
 
 use describe::{Certainty, Figure, Holder, Queue, Reading, Tenure, Ticket, Viewpoint};
 use sim::{NodeId, World};
+use text::{Text, text};
 
 use crate::Mutex;
 use crate::config::{Config, HANDED, TAKEN, UPDATE_LOST};
@@ -22,13 +23,13 @@ pub fn queues(machine: &Machine) -> Vec<Queue> {
 }
 
 /// Where there are several machines, of which one.
-fn name(config: Config, owner: Owner) -> String {
-    if config.machines > 1 { owner.in_full() } else { owner.to_string() }
+fn name(config: Config, owner: Owner) -> Text {
+    if config.machines > 1 { owner.in_full() } else { owner.text() }
 }
 
 fn holder(config: Config, owner: Owner) -> Holder {
     Holder {
-        name: name(config, owner),
+        name: name(config, owner).to_string(),
         node: Some(NodeId(owner.machine)),
         token: None,
         certainty: Certainty::Settled,
@@ -37,7 +38,7 @@ fn holder(config: Config, owner: Owner) -> Holder {
 }
 
 fn ticket(config: Config, owner: Owner) -> Ticket {
-    Ticket { name: name(config, owner), node: Some(NodeId(owner.machine)), gauge: None }
+    Ticket { name: name(config, owner).to_string(), node: Some(NodeId(owner.machine)), gauge: None }
 }
 
 /// By lock: who owns it by its own memory, then which threads take themselves for its owner.
@@ -47,7 +48,7 @@ pub fn tenures(world: &World<Mutex>) -> Vec<Tenure> {
         let subject = format!("lock {lock_name}");
         tenures.extend(lock.owner.map(|owner| Tenure {
             subject: subject.clone(),
-            row: String::new(),
+            row: Text::default(),
             words: name(config, owner),
             certainty: Certainty::Settled,
             view: Viewpoint::Truth,
@@ -60,7 +61,7 @@ pub fn tenures(world: &World<Mutex>) -> Vec<Tenure> {
                 tenures.push(Tenure {
                     subject: subject.clone(),
                     row: name(config, owner),
-                    words: "has it".to_owned(),
+                    words: text!("holding"),
                     certainty,
                     view: Viewpoint::Belief,
                 });
@@ -79,20 +80,22 @@ fn threads(world: &World<Mutex>) -> impl Iterator<Item = (Owner, &Thread)> {
 
 pub fn figures(world: &World<Mutex>) -> Vec<Figure> {
     let number = |owner: Owner| u64::from(owner.machine) << 8 | u64::from(owner.thread);
-    let owners: Vec<String> = locks(world)
-        .filter_map(|(_, lock_name, lock)| Some(format!("{} has {lock_name}", name(*world.config(), lock.owner?))))
+    let owners: Vec<Text> = locks(world)
+        .filter_map(|(_, lock_name, lock)| {
+            Some(text!("{owner} holds lock {name}", owner = name(*world.config(), lock.owner?), name = lock_name))
+        })
         .collect();
-    let owners = if owners.is_empty() { "nobody".to_owned() } else { owners.join(", ") };
+    let owners = if owners.is_empty() { text!("none") } else { Text::clauses(owners) };
     let held = locks(world).filter(|(_, _, lock)| lock.owner.is_some());
     let held = held.map(|(home, lock_name, _)| u64::from(home.me.0) << 8 | lock_name.number()).collect();
     let waiting = locks(world).flat_map(|(_, _, lock)| lock.line.iter().map(|owner| number(*owner))).collect();
     let figure = |label, reading, is_main| Figure { label, reading, is_main, is_bad: false };
     vec![
-        figure("True owner", Reading::Words(owners), true),
-        Figure { is_bad: true, ..figure("Updates lost", Reading::Reached(UPDATE_LOST), true) },
-        figure("Held", Reading::Total(held), false),
+        figure("Lock owner", Reading::Words(owners), true),
+        Figure { is_bad: true, ..figure("Lost updates", Reading::Reached(UPDATE_LOST), true) },
+        figure("Time held", Reading::Total(held), false),
         figure("Longest wait", Reading::Longest(waiting), false),
-        figure("Taken", Reading::Reached(TAKEN), false),
-        figure("Handed over", Reading::Reached(HANDED), false),
+        figure("Acquisitions", Reading::Reached(TAKEN), false),
+        figure("Handovers", Reading::Reached(HANDED), false),
     ]
 }

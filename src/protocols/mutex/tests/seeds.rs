@@ -120,8 +120,8 @@ fn check(seeds: std::ops::Range<u64>) {
         assert!(!matches!(served, Verdict::Violated { .. }), "{served:?}\n{run}");
         let Some(Node(machine)) = run.world.node(NodeId(0)) else { panic!("it is up") };
         assert!(machine.threads.iter().all(|thread| !thread.is_busy()), "{run}");
-        taken += run.count("lock taken");
-        waits += run.count("thread waits");
+        taken += run.count("lock acquired");
+        waits += run.count("thread blocked");
         gave_up += run.count("thread gave up");
         died += run.count("owner died");
     }
