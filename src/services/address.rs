@@ -20,6 +20,8 @@ impl Address {
     }
 }
 
+text::inspect_as_display!(Address);
+
 impl fmt::Display for Address {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "i{}", self.instance + 1)?;

@@ -4,6 +4,7 @@
 use std::collections::VecDeque;
 
 use sim::{Completion, Event, NodeId, OperationId, Span, Time};
+use text::Text;
 
 use super::balancer::{Balancer, Seat};
 use super::instance::KEYS;
@@ -176,10 +177,11 @@ impl Caller {
         if addresses == self.listed {
             return;
         }
-        let before = self.listed.len();
-        self.listed = addresses;
-        if self.listed.len() < before {
-            ctx.mark(config::FORGOTTEN);
+        let mut removed = std::mem::replace(&mut self.listed, addresses);
+        if self.listed.len() < removed.len() {
+            removed.retain(|address| !self.listed.contains(address));
+            let template = if removed.len() == 1 { "instance {0} removed" } else { "instances {0} removed" };
+            ctx.mark_as(config::FORGOTTEN, template, [Text::list(removed.iter().map(Text::data)).into()]);
         }
         ctx.output(Output::Listed(self.listed.clone()));
         if !self.config.flaws.balancer_remembers || self.targets.is_empty() {
@@ -247,7 +249,7 @@ impl Caller {
         }
         let draw = |bound| ctx.random("balancer", bound);
         let Some(place) = self.balancer.choose(&mut self.seats, &free, u64::from(key), draw) else {
-            self.give_up(operation, Completion::Refused("it knows no instance"), ctx);
+            self.give_up(operation, Completion::Refused("no instances available"), ctx);
             return;
         };
         if has_choice {
@@ -313,7 +315,7 @@ impl Caller {
             if link == Link::Open && is_known {
                 self.send(number, ctx);
             } else if let Some(open) = self.end(number, Ending::Failed, ctx) {
-                self.try_again(open, Completion::Unknown("the connection was lost before the answer"), ctx);
+                self.try_again(open, Completion::Unknown("connection lost"), ctx);
             }
         }
     }
@@ -356,8 +358,8 @@ impl Caller {
                     ctx.complete(operation, Completion::Done(Answer(open.address)));
                 }
             }
-            How::Busy => self.try_again(open, Completion::Refused("every instance has too much to do"), ctx),
-            How::Gone => self.try_again(open, Completion::Refused("the instance is not there any more"), ctx),
+            How::Busy => self.try_again(open, Completion::Refused("overloaded"), ctx),
+            How::Gone => self.try_again(open, Completion::Refused("instance not found"), ctx),
         }
     }
 
@@ -370,7 +372,7 @@ impl Caller {
         let overdue = self.open.iter().zip(oldest..=newest).take_while(|(open, _)| open.made + limit <= now);
         for number in overdue.map(|(_, number)| number).collect::<Vec<u64>>() {
             if let Some(open) = self.end(number, Ending::Late, ctx) {
-                self.try_again(open, Completion::Unknown("no answer in time"), ctx);
+                self.try_again(open, Completion::Unknown("timed out"), ctx);
             }
         }
         self.is_timed = false;

@@ -7,28 +7,22 @@ use super::balancer::Policy;
 use super::input::FASTEST;
 
 pub const OPTIONS: [OptionSpec; 16] = [
-    OptionSpec::number("instances", "0", 0, 60, "How many instances of a service run at first"),
-    OptionSpec::number("standby", "0", 0, 20, "How many more there are to be started"),
-    OptionSpec::number("callers", "0", 0, 8, "How many callers the service has"),
-    OptionSpec::number("rate", "10", 0, FASTEST, "Calls a second that each caller makes"),
-    OptionSpec::choice("balancer", "round_robin", "How a caller chooses an instance", &Policy::NAMES),
-    OptionSpec::number("capacity", "4", 1, 64, "Calls that an instance works on at once"),
-    OptionSpec::number("backlog", "20", 0, 1_000, "Calls that may wait at an instance; more are refused"),
-    OptionSpec::span("service_time", "20ms", "How long a call takes, on the average"),
-    OptionSpec::span("call_timeout", "1s", "How long a caller waits before it gives a call up"),
-    OptionSpec::number("retries", "2", 0, 10, "How often a call that failed is made again"),
-    OptionSpec::span("warm_up", "5s", "How long an instance is slower after its start, four times at first"),
-    OptionSpec::number(
-        "weak",
-        "0",
-        0,
-        60,
-        "How many of the first instances have half the capacity, and half the weight",
-    ),
+    OptionSpec::number("instances", "0", 0, 60, "Initial number of service instances"),
+    OptionSpec::number("standby", "0", 0, 20, "Number of standby instances that can be started"),
+    OptionSpec::number("callers", "0", 0, 8, "Number of callers (service consumers)"),
+    OptionSpec::number("rate", "10", 0, FASTEST, "Requests per second from each caller"),
+    OptionSpec::choice("balancer", "round_robin", "Load balancing policy", &Policy::NAMES),
+    OptionSpec::number("capacity", "4", 1, 64, "Concurrent requests per instance"),
+    OptionSpec::number("backlog", "20", 0, 1_000, "Queue length per instance; further requests are rejected"),
+    OptionSpec::span("service_time", "20ms", "Mean service time of a request"),
+    OptionSpec::span("call_timeout", "1s", "Caller's request timeout"),
+    OptionSpec::number("retries", "2", 0, 10, "Maximum retries per request"),
+    OptionSpec::span("warm_up", "5s", "Warm-up time of a new instance, which starts four times slower"),
+    OptionSpec::number("weak", "0", 0, 60, "Number of instances with half the capacity and half the weight"),
     OptionSpec::choice(
         "keys",
         "even",
-        "What is asked for: all alike, or one thing in every second call",
+        "Key distribution: uniform, or one hot key in half of the requests",
         &["even", "hot"],
     ),
     OptionSpec::number(
@@ -36,19 +30,19 @@ pub const OPTIONS: [OptionSpec; 16] = [
         "0",
         0,
         1_000,
-        "Milliseconds more that a call takes if its instance was never asked for the same",
+        "Cache miss penalty in milliseconds, the first time an instance sees a key",
     ),
     OptionSpec::number(
         "database",
         "0",
         0,
         64,
-        "Calls that a database works on at once, which every call needs; 0: none",
+        "Concurrent queries of a shared database that every request uses; 0 for no database",
     ),
     OptionSpec::choice(
         "scaling",
         "by_hand",
-        "Who starts and drains instances: a person, a rule on the load, or one that does not wait for what it has done",
+        "Scaling: manual, autoscaling on load, or autoscaling without a stabilization window",
         &["by_hand", "by_load", "hasty"],
     ),
 ];
@@ -56,46 +50,46 @@ pub const OPTIONS: [OptionSpec; 16] = [
 pub const FLAWS: [Flaw; 5] = [
     Flaw {
         name: "registers_for_good",
-        title: "An instance registers without a lease, and stays known when it is dead",
+        title: "Instances register without a lease, so dead instances stay registered",
         violates: "only_the_living_are_known",
         scenario: "known_for_ever",
     },
     Flaw {
         name: "balancer_remembers",
-        title: "The balancer keeps a list of its own, and reads the caller's every 30 seconds (Ribbon's default)",
+        title: "The load balancer caches the instance list and refreshes it every 30 seconds (Ribbon's default)",
         violates: "nobody_calls_who_has_left",
         scenario: "two_lists",
     },
     Flaw {
         name: "stops_at_once",
-        title: "An instance that is drained stops with the calls that it has taken",
+        title: "No graceful shutdown: a draining instance stops with requests in flight",
         violates: "the_drained_finish",
         scenario: "rolling_restart_loses",
     },
     Flaw {
         name: "no_retry_budget",
-        title: "A caller makes each failed call again, however many fail",
+        title: "No retry budget: callers retry every failed request",
         violates: "retries_are_few",
         scenario: "retry_storm",
     },
     Flaw {
         name: "no_slow_start",
-        title: "A caller gives a new instance as much as the others from the first moment",
+        title: "No slow start: a new instance gets its full share of traffic at once",
         violates: "newcomers_are_spared",
         scenario: "cold_instance",
     },
 ];
 
 pub const UP: &str = "instance ready";
-pub const LEFT: &str = "instance left";
-pub const FORGOTTEN: &str = "instance forgotten";
+pub const LEFT: &str = "instance stopped";
+pub const FORGOTTEN: &str = "instance removed";
 pub const SCALED: &str = "scaled";
 
 pub const MILESTONES: [Milestone; 4] = [
-    Milestone { name: UP, title: "An instance that was started later can be called" },
-    Milestone { name: LEFT, title: "An instance that was drained is gone" },
-    Milestone { name: FORGOTTEN, title: "A caller has heard that an instance is not there any more" },
-    Milestone { name: SCALED, title: "The rule starts or drains instances" },
+    Milestone { name: UP, title: "A newly started instance is ready for requests" },
+    Milestone { name: LEFT, title: "A drained instance has shut down" },
+    Milestone { name: FORGOTTEN, title: "A caller removes an instance from its list" },
+    Milestone { name: SCALED, title: "The autoscaler starts or drains instances" },
 ];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

@@ -2,6 +2,7 @@
 
 use describe::{Course, Fill, Load, NodeView, OwnVerb, Progress, Row, Shape, Stream, Table, Tag};
 use sim::{NodeId, Time, World};
+use text::{Text, text};
 
 use super::caller::{Caller, TRAFFIC};
 use super::course::{Bar, Course as Counted};
@@ -12,12 +13,14 @@ use super::{Message, Part, Role, Served};
 
 pub const CHINESE: &str = include_str!("chinese.txt");
 
+pub const RELEASED: &str = include_str!("released.txt");
+
 pub const NAMES: [(&str, &str); 5] = [
-    ("instance", "One of several processes that offer the same service; started again it has another address"),
-    ("caller", "Who calls the service: it knows instances by the registry, and shares its calls among them"),
-    ("balancer", "What chooses the instance for a call"),
-    ("retry budget", "How many calls may be made again: without one, retries keep an overload alive"),
-    ("slow start", "A new instance is given a share that grows, since it is still slow"),
+    ("instance", "One of the processes that provide a service; it gets a new address when it restarts"),
+    ("caller", "A service consumer: it discovers instances through the registry and balances requests across them"),
+    ("balancer", "The client-side load balancer, which picks an instance for each request"),
+    ("retry budget", "A limit on retries as a share of all requests; without it, retries can sustain an overload"),
+    ("slow start", "Traffic to a new instance is ramped up while it warms up"),
 ];
 
 /// What a registry's client shows: that of its part, if it has one, and its own rows below.
@@ -41,7 +44,7 @@ pub fn plain(role: Role) -> NodeView {
         Role::Caller => "caller",
         Role::Scaler => "scaler",
     };
-    NodeView { label: word.to_owned(), role: word.to_owned(), ..NodeView::default() }
+    NodeView { label: word.into(), role: word.to_owned(), ..NodeView::default() }
 }
 
 fn instance_view<P: Served>(world: &World<P>, instance: &Instance, now: Time) -> NodeView {
@@ -50,9 +53,9 @@ fn instance_view<P: Served>(world: &World<P>, instance: &Instance, now: Time) ->
         _ if instance.is_database() => ("database", ""),
         Phase::Off => ("off", ""),
         Phase::Starting => ("starting", ""),
-        Phase::Serving if instance.cold(now).0 > 0 => ("instance", "still slow"),
+        Phase::Serving if instance.cold(now).0 > 0 => ("instance", "warming up"),
         Phase::Serving => ("instance", ""),
-        Phase::Leaving => ("leaving", ""),
+        Phase::Leaving => ("draining", ""),
     };
     let load = Load {
         working: instance.working.len() as u32,
@@ -61,17 +64,17 @@ fn instance_view<P: Served>(world: &World<P>, instance: &Instance, now: Time) ->
         room: P::services(world.config()).backlog,
     };
     let mut rows = vec![
-        Row::new("works on", format!("{} / {}", load.working, load.capacity)),
-        Row::new("wait", format!("{} / {}", load.waiting, load.room)),
+        Row::new("active requests", format!("{} / {}", load.working, load.capacity)),
+        Row::new("queued requests", format!("{} / {}", load.waiting, load.room)),
     ];
     if !instance.is_database() {
-        rows.push(Row::new("address", instance.address));
+        rows.push(Row::new("address", Text::data(instance.address)));
         let course = P::remembered(world.ghost()).courses.get(usize::from(instance.address.instance));
         let total = course.map(Counted::total).unwrap_or_default();
         rows.extend(PARTS.iter().zip(numbers(&total)).map(|(part, number)| Row::new(*part, number)));
     }
     let load = (instance.phase != Phase::Off).then_some(load);
-    NodeView { label: label.to_owned(), detail: detail.to_owned(), rows, load, ..plain(role) }
+    NodeView { label: label.into(), detail: detail.into(), rows, load, ..plain(role) }
 }
 
 fn caller_view<P: Served>(world: &World<P>, caller: &Caller, now: Time) -> NodeView {
@@ -84,21 +87,21 @@ fn caller_view<P: Served>(world: &World<P>, caller: &Caller, now: Time) -> NodeV
     let progress = [("called", caller.calls), ("answered", caller.answered), ("lost", caller.lost)];
     let progress = progress.map(|(word, upto)| Progress { word: word.to_owned(), upto }).to_vec();
     let mut rows = vec![
-        Row::new("calls", caller.calls),
-        Row::new("answered", caller.answered),
-        Row::new("made again", caller.again),
-        Row::new("never answered", caller.lost),
-        Row::new("answered too late", caller.in_vain),
-        Row::new("balancer", config.policy.name()),
+        Row::new("requests", caller.calls),
+        Row::new("ok", caller.answered),
+        Row::new("retries", caller.again),
+        Row::new("failed after retries", caller.lost),
+        Row::new("late responses", caller.in_vain),
+        Row::new("balancer", Text::verbatim(config.policy.name())),
     ];
-    let known: Vec<String> = caller.listed.iter().take(8).map(ToString::to_string).collect();
-    rows.push(Row::new("knows", if known.is_empty() { "nobody".to_owned() } else { known.join(", ") }));
-    let detail = format!("{} a second", caller.rate);
+    let known: Vec<Text> = caller.listed.iter().take(8).map(Text::data).collect();
+    rows.push(Row::new("known instances", if known.is_empty() { text!("none") } else { Text::list(known) }));
+    let detail = text!("{rate} req/s", rate = caller.rate);
     NodeView { detail, rows, progress, streams: streams.collect(), ..plain(Role::Caller) }
 }
 
 fn scaler_view(scaler: &Scaler) -> NodeView {
-    NodeView { detail: format!("{} instances", scaler.wanted), ..plain(Role::Scaler) }
+    NodeView { detail: text!("target: {count}", count = scaler.wanted), ..plain(Role::Scaler) }
 }
 
 pub fn tag(message: &Message) -> Tag {
@@ -106,8 +109,8 @@ pub fn tag(message: &Message) -> Tag {
     let (label, (shape, fill)) = match message {
         Message::Call { .. } => ("Call", (Shape::Proposal, Fill::Request)),
         Message::Reply { how: How::Done, .. } => ("Answer", reply(true)),
-        Message::Reply { how: How::Busy, .. } => ("Too much to do", reply(false)),
-        Message::Reply { how: How::Gone, .. } => ("Not here", reply(false)),
+        Message::Reply { how: How::Busy, .. } => ("Overloaded", reply(false)),
+        Message::Reply { how: How::Gone, .. } => ("NotFound", reply(false)),
         Message::Ask | Message::Load(_) => ("Load", (Shape::Routine, Fill::Request)),
         Message::Start => ("Start", (Shape::Proposal, Fill::Request)),
         Message::Drain => ("Drain", (Shape::Proposal, Fill::Request)),
@@ -119,7 +122,7 @@ pub fn tag(message: &Message) -> Tag {
 pub fn verbs<P: Served>(world: &World<P>, id: NodeId) -> Vec<OwnVerb> {
     let part = world.node(id).and_then(P::part);
     let words: &[(&'static str, &str)] = match part {
-        Some(Part::Caller(_)) => &[("Call", "call"), ("100 a second", "rate 100"), ("No calls", "rate 0")],
+        Some(Part::Caller(_)) => &[("Call", "call"), ("100 req/s", "rate 100"), ("Stop traffic", "rate 0")],
         Some(Part::Instance(instance)) if instance.is_database() => &[],
         Some(Part::Instance(instance)) if instance.phase == Phase::Off => &[("Start", "start")],
         Some(Part::Instance(_)) => &[("Drain", "drain")],
@@ -128,7 +131,7 @@ pub fn verbs<P: Served>(world: &World<P>, id: NodeId) -> Vec<OwnVerb> {
     words.iter().map(|(word, input)| OwnVerb { word, input: (*input).to_owned(), refused: None }).collect()
 }
 
-const PARTS: [&str; 5] = ["answered", "too late", "refused", "failed", "sent to the dead"];
+const PARTS: [&str; 5] = ["ok", "timed out", "rejected", "failed", "to dead instances"];
 
 fn numbers(bar: &Bar) -> [u32; 5] {
     [bar.answered, bar.late, bar.refused, bar.failed, bar.dead]
@@ -149,41 +152,48 @@ pub fn courses<P: Served>(world: &World<P>) -> Vec<Course> {
         }
     }
     vec![Course {
-        title: "calls".to_owned(),
+        title: text!("requests"),
         width,
-        parts: PARTS.iter().map(|part| (*part).to_owned()).collect(),
+        parts: PARTS.iter().map(|part| Text::from(*part)).collect(),
         bars: bars.iter().map(|bar| numbers(bar).to_vec()).collect(),
     }]
 }
 
 pub fn tables<P: Served>(world: &World<P>) -> Vec<Table> {
     let ghost = P::remembered(world.ghost());
-    let owned = |words: &[&str]| words.iter().map(|word| (*word).to_owned()).collect();
+    let owned = |words: &[&'static str]| words.iter().copied().map(Text::from).collect();
     let mut tables = Vec::new();
     let config = P::services(world.config());
     let rows = ghost.courses.iter().zip(0..config.instances()).map(|(course, instance)| {
         let total = course.total();
         let mean = total.took.checked_div(total.answered).unwrap_or_default();
-        let mut row = vec![world.roster().name(config.node(instance)).to_owned()];
-        row.extend(numbers(&total).iter().map(ToString::to_string));
-        row.push(format!("{mean} ms"));
+        let mut row = vec![Text::data(world.roster().name(config.node(instance)))];
+        row.extend(numbers(&total).map(Text::from));
+        row.push(format!("{mean} ms").into());
         row
     });
-    let rows: Vec<Vec<String>> = rows.collect();
+    let rows: Vec<Vec<Text>> = rows.collect();
     if !rows.is_empty() {
         let mut columns = vec!["instance"];
         columns.extend(PARTS);
-        columns.push("mean time");
-        tables.push(Table { title: "Calls by instance".to_owned(), columns: owned(&columns), rows, is_beside: false });
+        columns.push("mean latency");
+        tables.push(Table { title: text!("Requests per instance"), columns: owned(&columns), rows, is_beside: false });
     }
     if !ghost.deaths.is_empty() {
         let rows = ghost.deaths.iter().map(|death| {
-            let mut row = vec![death.address.to_string(), death.calls.to_string()];
-            row.extend(death.blame(world.now()).iter().map(|span| format!("{} ms", span.0 / 1_000)));
+            let mut row = vec![Text::data(death.address), death.calls.into()];
+            row.extend(death.blame(world.now()).iter().map(|span| format!("{} ms", span.0 / 1_000).into()));
             row
         });
-        let columns = ["instance", "calls", "registration", "registry's servers", "callers' lists", "balancers"];
-        let title = "Who still knew the dead, and for how long".to_owned();
+        let columns = [
+            "instance",
+            "requests",
+            "registration expiry",
+            "registry replication",
+            "caller notification",
+            "balancer cache",
+        ];
+        let title = text!("Time to remove a dead instance, by stage");
         tables.push(Table { title, columns: owned(&columns), rows: rows.collect(), is_beside: false });
     }
     tables

@@ -2,6 +2,7 @@
 //! was to blame for it.
 
 use sim::{Judgements, NodeId, Span, Time, What, Witness};
+use text::text;
 
 use super::course::{Bar, Course};
 use super::{Address, Ending, Message, Output, Served};
@@ -110,7 +111,7 @@ impl Ghost {
         let Some((_, list)) = self.lists.iter().find(|(node, _)| *node == caller) else { return };
         let is_known = list.contains(&address);
         self.judgements.judge(Judged::Gone as u8, is_known, &[caller], || {
-            format!("calls {address}, and has heard that it is not there any more")
+            text!("sent a request to {address} after learning that it was removed")
         });
         for death in self.deaths.iter_mut().filter(|death| death.address == address) {
             death.called = Some(now);
@@ -128,17 +129,17 @@ impl Ghost {
             Output::Left { address, unfinished } => {
                 self.alive.retain(|other| other != address);
                 self.judgements.judge(Judged::Drained as u8, *unfinished == 0, &[node], || {
-                    format!("leaves {unfinished} calls that it had taken")
+                    text!("stopped with requests in flight: {unfinished}")
                 });
             }
             Output::Given { address, is_spared } => {
                 self.judgements.judge(Judged::Newcomers as u8, *is_spared, &[node], || {
-                    format!("gives {address} as much as the others, and it has just started")
+                    text!("sent a full share of traffic to {address}, which has just started")
                 });
             }
             Output::Again { again, calls, is_within } => {
                 self.judgements.judge(Judged::Retries as u8, *is_within, &[node], || {
-                    format!("made {again} of {calls} calls again")
+                    text!("sent {again} retries for {calls} requests")
                 });
             }
             Output::Listed(list) => {

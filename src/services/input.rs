@@ -2,8 +2,18 @@
 
 use std::fmt;
 
+use text::{Text, text};
+
 /// Calls a second that a caller makes at most.
 pub const FASTEST: u64 = 1_000;
+
+/// An example and a description of every command that [`Input::parse`] accepts.
+pub const COMMANDS: &[(&str, &str)] = &[
+    ("c1 call", "Caller: send one request"),
+    ("c1 rate 100", "Caller: set the requests per second"),
+    ("i1 start", "Instance: start and register"),
+    ("i1 drain", "Instance: deregister, finish its requests and stop"),
+];
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Input {
@@ -20,7 +30,7 @@ impl Input {
     ///
     /// # Errors
     /// A sentence that says what is understood.
-    pub fn parse(text: &str) -> Option<Result<Input, String>> {
+    pub fn parse(text: &str) -> Option<Result<Input, Text>> {
         let words: Vec<&str> = text.split_whitespace().collect();
         Some(match words[..] {
             ["call"] => Ok(Input::Call),
@@ -28,7 +38,7 @@ impl Input {
             ["drain"] => Ok(Input::Drain),
             ["rate", rate] => match rate.parse() {
                 Ok(rate) if rate <= FASTEST => Ok(Input::Rate(rate)),
-                _ => Err(format!("`{rate}` is no number from 0 to {FASTEST}")),
+                _ => Err(text!("invalid rate `{rate}`; expected a number from 0 to {most}", most = FASTEST)),
             },
             _ => return None,
         })

@@ -188,7 +188,7 @@ impl Instance {
         if self.phase == Phase::Starting {
             self.phase = Phase::Serving;
             self.since = ctx.monotonic();
-            ctx.note("{0} can be called", [ctx.me().into()]);
+            ctx.note("{0} is ready for requests", [ctx.me().into()]);
             if self.address.life > 0 {
                 ctx.mark(config::UP);
             }
@@ -200,7 +200,7 @@ impl Instance {
     fn drain(&mut self, ctx: &mut Ctx<'_>) {
         if self.phase == Phase::Serving && !self.is_database {
             self.phase = Phase::Leaving;
-            ctx.note("{0} wants to leave, with {1} calls to finish", [ctx.me().into(), self.open().into()]);
+            ctx.note("{0} starts draining (requests in flight: {1})", [ctx.me().into(), self.open().into()]);
             ctx.output(Output::Down(self.address));
             ctx.set_timer(Timer::Leave, GRACE);
             if self.config.flaws.stops_at_once {
@@ -224,7 +224,7 @@ impl Instance {
 
     fn leave(&mut self, ctx: &mut Ctx<'_>) {
         ctx.output(Output::Left { address: self.address, unfinished: self.open() });
-        ctx.note("{0} is gone", [ctx.me().into()]);
+        ctx.note("{0} shuts down", [ctx.me().into()]);
         ctx.mark(config::LEFT);
         self.phase = Phase::Off;
         self.working.clear();

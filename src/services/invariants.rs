@@ -1,6 +1,7 @@
 //! What callers and instances promise, for any system with a registry.
 
 use sim::{Claim, Expectation, Verdict, World};
+use text::text;
 
 use super::ghost::Judged;
 use super::instance::Phase;
@@ -13,31 +14,31 @@ pub const fn claims<P: Served>() -> [Claim<P>; COUNT] {
     [
         Claim {
             name: "nobody_calls_who_has_left",
-            says: "Once a caller has heard that an instance is not there any more, it does not call it",
+            says: "A caller sends no requests to an instance after learning that it was removed",
             expectation: always,
             check: |world| judged(world, Judged::Gone),
         },
         Claim {
             name: "the_drained_finish",
-            says: "An instance that is drained answers all calls that it has taken",
+            says: "A draining instance completes every request that it accepted",
             expectation: always,
             check: |world| judged(world, Judged::Drained),
         },
         Claim {
             name: "retries_are_few",
-            says: "Of five calls at most one is made again, and a few more at once",
+            says: "Retries stay within the budget: 20% of requests plus a small burst",
             expectation: always,
             check: |world| judged(world, Judged::Retries),
         },
         Claim {
             name: "newcomers_are_spared",
-            says: "An instance that has just started is given less than the others",
+            says: "A newly started instance gets less traffic than the others",
             expectation: always,
             check: |world| judged(world, Judged::Newcomers),
         },
         Claim {
             name: "only_the_living_are_known",
-            says: "Once faults have healed, callers know all instances that serve, and no others",
+            says: "After faults heal, every caller lists exactly the live instances",
             expectation: Expectation::Eventually,
             check: only_the_living_are_known,
         },
@@ -57,8 +58,10 @@ fn only_the_living_are_known<P: Served>(world: &World<P>) -> Verdict {
         let dead = caller.listed.iter().find(|address| !serve.contains(address));
         let unknown = serve.iter().find(|address| !caller.listed.contains(address));
         let says = match (dead, unknown) {
-            (Some(dead), _) => format!("{} knows {dead}, which is not there", world.roster().name(id)),
-            (None, Some(unknown)) => format!("{} does not know {unknown}", world.roster().name(id)),
+            (Some(dead), _) => {
+                text!("{caller} still lists {dead}, which is not serving", caller = world.roster().name(id))
+            }
+            (None, Some(unknown)) => text!("{caller} has not discovered {unknown}", caller = world.roster().name(id)),
             (None, None) => continue,
         };
         return Verdict::Violated { says, nodes: vec![id] };

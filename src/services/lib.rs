@@ -6,11 +6,7 @@
 //! *caller's list*, and last the caller's *balancer*, if it keeps a list of its own. Each is late by itself; [`ghost`] says which was
 //! to blame for how much.
 //!
-//! # What the common accounts get wrong
-//! - *"With a registry nobody calls a dead instance."* Everybody does, until all four have forgotten it.
-//! - *"Retries make calls safer."* While few fail. When all are slow, each retry is one more call, and what was a moment too much stays
-//!   too much after its cause is gone. Only a budget ends that.
-//! - *"One more instance helps at once."* It begins slowly, and is given as much as the others.
+//! `docs/services.md` has the commands, limits and common misconceptions.
 //!
 //! # How to read it
 //! [`instance`] works on calls, [`caller`] makes them, [`balancer`] chooses, [`scaler`] starts and drains instances. [`carrier`] is what a
@@ -38,13 +34,14 @@ pub mod trial;
 use std::fmt;
 
 use sim::{Context, Event, Kinds, NodeId, Protocol, Roster, Route, World};
+use text::Inspect;
 
 pub use address::Address;
 use caller::Caller;
 pub use carrier::Carrier;
 pub use config::Config;
 pub use ghost::Ghost;
-pub use input::Input;
+pub use input::{COMMANDS, Input};
 use instance::Instance;
 pub use message::Message;
 use scaler::Scaler;
@@ -84,11 +81,11 @@ pub enum Timer {
 }
 
 /// Nobody here writes to a disk.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Nothing {}
 
 /// What happened, for the registry's client and for the claims.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Output {
     /// An instance can be called and wants to be known.
     Up(Address),
@@ -107,7 +104,7 @@ pub enum Output {
 }
 
 /// How a call ended for its caller.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Ending {
     Answered,
     /// No answer in time.
@@ -171,9 +168,9 @@ impl Kinds for Services {
             Timer::Done => "done",
             Timer::Leave => "leave",
             Timer::Call => "call",
-            Timer::Overdue => "overdue",
+            Timer::Overdue => "timeout",
             Timer::Refresh => "refresh",
-            Timer::Look => "look at the load",
+            Timer::Look => "autoscale",
         }
         .to_owned()
     }

@@ -84,10 +84,14 @@ impl Scaler {
         if able.is_empty() {
             return;
         }
-        let words =
-            if what == Message::Start { "{0} starts {1}, for {2} in all" } else { "{0} drains {1}, for {2} in all" };
+        let words = if what == Message::Start {
+            "{0} scales out by {1} (target: {2})"
+        } else {
+            "{0} scales in by {1} (target: {2})"
+        };
         ctx.note(words, [ctx.me().into(), (able.len() as u64).into(), wanted.into()]);
-        ctx.mark(config::SCALED);
+        let summary = if what == Message::Start { "scaled out, target {0}" } else { "scaled in, target {0}" };
+        ctx.mark_as(config::SCALED, summary, [wanted.into()]);
         ctx.broadcast(able.into_iter().map(|instance| self.config.node(instance)), what);
     }
 }

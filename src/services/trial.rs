@@ -51,7 +51,7 @@ pub fn the_drained_lose_nothing<P: Served>() {
     let (drained, before) = (instance(&run, 1), total(&run));
     run.say(drained, "drain");
     run.run(Span::seconds(10));
-    assert_eq!(run.count("instance left"), 1, "{run}");
+    assert_eq!(run.count("instance stopped"), 1, "{run}");
     run.say(drained, "start");
     run.run(Span::seconds(10));
     let (_, back) = instances(&run.world).nth(1).expect("it is there");

@@ -52,7 +52,7 @@ impl<M: Machine> Client<M> {
             }
             Event::Connected { peer, channel } => ctx.close(peer, channel),
             Event::Lost { peer, .. } if peer == self.home => {
-                self.abandon("the connection was lost before the answer", ctx);
+                self.abandon("connection lost", ctx);
                 self.turn_to(NodeId((self.home.0 + 1) % self.config.servers()));
                 if !self.requests.is_empty() {
                     ctx.set_timer(Timer::Retry, RETRY);
@@ -66,11 +66,11 @@ impl<M: Machine> Client<M> {
 
     fn on_call(&mut self, call: Call<M>, ctx: &mut Ctx<'_, M>) {
         if self.requests.len() >= MOST {
-            ctx.note("{0} has too much to do and does not take `{1}`", [self.me.into(), call.to_string().into()]);
+            ctx.note("{0} has too many pending requests and drops `{1}`", [self.me.into(), call.to_string().into()]);
             return;
         }
         if !self.config.knows_servers(&call) {
-            ctx.note("{0} knows no such server", [self.me.into()]);
+            ctx.note("{0} ignores the command: unknown server", [self.me.into()]);
             return;
         }
         let operation = ctx.invoke(call.clone());
@@ -81,10 +81,10 @@ impl<M: Machine> Client<M> {
 
     fn on_use(&mut self, server: NodeId, ctx: &mut Ctx<'_, M>) {
         if !self.config.is_server(server) {
-            ctx.note("{0} knows no such server", [self.me.into()]);
+            ctx.note("{0} ignores the command: unknown server", [self.me.into()]);
         } else if server != self.home {
             ctx.close(self.home, CLIENT);
-            self.abandon("its client left for another server", ctx);
+            self.abandon("client switched servers", ctx);
             self.turn_to(server);
             self.send_all(ctx);
         }
@@ -141,9 +141,9 @@ impl<M: Machine> Client<M> {
     fn on_overdue(&mut self, number: u64, ctx: &mut Ctx<'_, M>) {
         let Some(asked) = self.take(number, ctx) else { return };
         let completion = if asked.is_sent && asked.call.is_write() {
-            Completion::Unknown("no answer in time")
+            Completion::Unknown("timed out")
         } else {
-            Completion::Refused("no answer in time")
+            Completion::Refused("timed out")
         };
         ctx.complete(asked.operation, completion);
     }

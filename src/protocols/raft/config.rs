@@ -7,54 +7,49 @@ use crate::{Call, Machine};
 const SWITCH: &[&str] = &["on", "off"];
 
 pub const OPTIONS: &[OptionSpec] = &[
-    OptionSpec::number("voters", "5", 1, 9, "How many servers vote at first"),
-    OptionSpec::number("spares", "0", 0, 4, "How many servers are there to be added"),
-    OptionSpec::number("clients", "2", 1, 8, "How many clients there are"),
-    OptionSpec::span("heartbeat", "100ms", "How often a leader says that it is there (heartbeat-interval)"),
+    OptionSpec::number("voters", "5", 1, 9, "Initial number of voters"),
+    OptionSpec::number("spares", "0", 0, 4, "Number of spare servers that can be added"),
+    OptionSpec::number("clients", "2", 1, 8, "Number of clients"),
+    OptionSpec::span("heartbeat", "100ms", "Heartbeat interval (heartbeat-interval)"),
     OptionSpec::span(
         "election_timeout",
         "1s",
-        "How long a server bears silence: at least this, and drawn up to twice as much (election-timeout)",
+        "Minimum election timeout; randomized up to twice this value (election-timeout)",
     ),
-    OptionSpec::choice("pre_vote", "on", "Whether a server asks if it could win before it begins a new term", SWITCH),
+    OptionSpec::choice(
+        "pre_vote",
+        "on",
+        "PreVote: a server checks that it could win before it increments its term",
+        SWITCH,
+    ),
     OptionSpec::choice(
         "check_quorum",
         "on",
-        "Whether a leader that hears from no quorum steps down, and followers of a live leader ignore candidates",
+        "CheckQuorum: a leader without a quorum steps down, and followers of a live leader ignore vote requests",
         SWITCH,
     ),
-    OptionSpec::span(
-        "lease",
-        "1s",
-        "How long a leader stays in office without word of a majority (CheckQuorum, leader lease)",
-    ),
+    OptionSpec::span("lease", "1s", "Leader lease: the interval at which the leader checks that it still has a quorum"),
     OptionSpec {
         name: "members",
-        title: "When a change of members counts: once it is applied (etcd), or as soon as it is in the log (Consul)",
+        title: "When a membership change takes effect: once applied (etcd) or once appended (Consul)",
         default: "applied",
         range: Range::Choice(&["applied", "appended"]),
     },
     OptionSpec {
         name: "reads",
-        title: "How a read is known to be fresh: a quorum confirms the leader, or the leader trusts its clock",
+        title: "Read mode: ReadIndex confirmed by a quorum, or lease reads that rely on the leader's clock",
         default: "quorum",
         range: Range::Choice(&["quorum", "lease"]),
     },
     OptionSpec::number("snapshot_count", "10000", 1, 1_000_000, "Entries applied between snapshots (snapshot-count)"),
-    OptionSpec::number(
-        "catch_up",
-        "5000",
-        0,
-        1_000_000,
-        "Entries kept in memory behind a snapshot, for followers that are late",
-    ),
-    OptionSpec::number("batch", "64", 1, 10_000, "Entries in one message at most"),
-    OptionSpec::number("inflight", "512", 1, 10_000, "Messages with entries under way to a follower at most"),
-    OptionSpec::number("snapshot_chunk", "1024", 4, 65_536, "Bytes of a snapshot in one message"),
-    OptionSpec::span("request_timeout", "5s", "How long a client waits for an answer"),
+    OptionSpec::number("catch_up", "5000", 0, 1_000_000, "Entries retained after a snapshot for lagging followers"),
+    OptionSpec::number("batch", "64", 1, 10_000, "Maximum entries per append message"),
+    OptionSpec::number("inflight", "512", 1, 10_000, "Maximum in-flight append messages per follower"),
+    OptionSpec::number("snapshot_chunk", "1024", 4, 65_536, "Snapshot chunk size in bytes"),
+    OptionSpec::span("request_timeout", "5s", "Client request timeout"),
     OptionSpec {
         name: "tla",
-        title: "Whether the trace tells each step as etcd's trace validation reads it",
+        title: "Log each step in the format of etcd's TLA+ trace validation",
         default: "off",
         range: Range::Choice(&["on", "off"]),
     },
@@ -83,73 +78,73 @@ pub const AS_NACOS: &[(&str, &str)] = &[
 pub const FLAWS: &[Flaw] = &[
     Flaw {
         name: "vote_not_persisted",
-        title: "A vote is kept in memory alone",
+        title: "The vote is not persisted",
         violates: "one_vote",
         scenario: "vote_not_persisted",
     },
     Flaw {
         name: "vote_without_log_check",
-        title: "Servers vote for whoever asks first, however old its log",
+        title: "Votes are granted without checking that the candidate's log is up to date",
         violates: "leader_completeness",
         scenario: "vote_without_log_check",
     },
     Flaw {
         name: "vote_reset",
-        title: "A server that becomes a follower forgets its vote, also within the term",
+        title: "A server clears its vote when it becomes a follower, even within the same term",
         violates: "one_vote",
         scenario: "vote_reset",
     },
     Flaw {
         name: "ack_before_disk",
-        title: "Entries are acknowledged, and counted by their leader, before they are on disk (etcd #14370)",
+        title: "Entries are acknowledged and counted toward the quorum before fsync (etcd #14370)",
         violates: "committed_on_a_quorum",
         scenario: "ack_before_disk",
     },
     Flaw {
         name: "commit_without_quorum",
-        title: "The leader commits what its own disk has",
+        title: "The leader commits entries without waiting for a quorum",
         violates: "committed_on_a_quorum",
         scenario: "commit_without_quorum",
     },
     Flaw {
         name: "commit_of_old_terms",
-        title: "Entries of earlier terms are committed by counting, and a new leader begins with no entry of its own",
+        title: "Entries from earlier terms are committed by counting replicas, and a new leader appends no no-op entry",
         violates: "leader_completeness",
         scenario: "figure_8",
     },
     Flaw {
         name: "append_without_check",
-        title: "Entries are appended whatever stands before them",
+        title: "Followers append entries without checking the previous entry's term",
         violates: "log_matching",
         scenario: "append_without_check",
     },
     Flaw {
         name: "truncate_always",
-        title: "Whatever a message of the leader does not have is cut off, also where nothing conflicts",
+        title: "Followers truncate their log on every append, even without a conflict",
         violates: "committed_on_a_quorum",
         scenario: "truncate_always",
     },
     Flaw {
         name: "commit_beyond_match",
-        title: "Followers take over the leader's commit index where their log is not known to match",
+        title: "Followers advance their commit index beyond the match index",
         violates: "state_machine_safety",
         scenario: "commit_beyond_match",
     },
     Flaw {
         name: "change_before_own_commit",
-        title: "A new leader begins with no entry of its own, and changes members at once (raft-dev, 2015)",
+        title: "A new leader changes membership before committing an entry in its own term (raft-dev, 2015)",
         violates: "leader_completeness",
         scenario: "change_before_own_commit",
     },
     Flaw {
         name: "applied_ahead",
-        title: "After a crash a server takes its last committed entry for performed (etcd #13766)",
+        title: "The consistent index is saved before the entry is applied, so a crash skips the entry (etcd #13766)",
         violates: "state_machine_safety",
         scenario: "applied_ahead",
     },
     Flaw {
         name: "read_without_quorum",
-        title: "A leader answers reads without asking whether it still leads",
+        title: "The leader serves reads without confirming its leadership",
         violates: "linearizable",
         scenario: "read_without_quorum",
     },
@@ -159,26 +154,26 @@ pub const CAMPAIGNS: &str = "campaigns";
 pub const ELECTED: &str = "elected";
 pub const STEPPED_DOWN: &str = "stepped down";
 pub const COMMITTED: &str = "committed";
-pub const LOG_CUT: &str = "log cut";
+pub const LOG_CUT: &str = "log truncated";
 pub const SNAPSHOT_TAKEN: &str = "snapshot taken";
 pub const SNAPSHOT_SENT: &str = "snapshot sent";
 pub const SNAPSHOT_INSTALLED: &str = "snapshot installed";
 pub const MEMBERS_CHANGED: &str = "members changed";
-pub const HANDS_OVER: &str = "transfer begun";
-pub const TURNED_AWAY: &str = "turned away";
+pub const HANDS_OVER: &str = "transfer started";
+pub const TURNED_AWAY: &str = "cluster ID mismatch";
 
 pub const MILESTONES: &[Milestone] = &[
-    Milestone { name: CAMPAIGNS, title: "A server begins a new term and asks for votes" },
-    Milestone { name: ELECTED, title: "A majority has voted for a server: it leads in its term" },
-    Milestone { name: STEPPED_DOWN, title: "A leader no longer leads" },
-    Milestone { name: COMMITTED, title: "An entry is on the disks of a majority" },
-    Milestone { name: LOG_CUT, title: "A follower cut off entries that its leader does not have" },
-    Milestone { name: SNAPSHOT_TAKEN, title: "A server has saved its state" },
-    Milestone { name: SNAPSHOT_SENT, title: "A leader sends a follower the whole state" },
-    Milestone { name: SNAPSHOT_INSTALLED, title: "A follower has taken over the leader's state" },
-    Milestone { name: MEMBERS_CHANGED, title: "A server applies a change of members" },
-    Milestone { name: HANDS_OVER, title: "A leader asks a follower to take its place" },
-    Milestone { name: TURNED_AWAY, title: "A server refuses one of another cluster" },
+    Milestone { name: CAMPAIGNS, title: "A server starts an election in a new term" },
+    Milestone { name: ELECTED, title: "A candidate wins a majority of the votes and becomes leader" },
+    Milestone { name: STEPPED_DOWN, title: "A leader steps down" },
+    Milestone { name: COMMITTED, title: "The leader commits an entry that a majority has on disk" },
+    Milestone { name: LOG_CUT, title: "A follower truncates entries that conflict with the leader's log" },
+    Milestone { name: SNAPSHOT_TAKEN, title: "A server saves a snapshot" },
+    Milestone { name: SNAPSHOT_SENT, title: "The leader sends a snapshot to a follower" },
+    Milestone { name: SNAPSHOT_INSTALLED, title: "A follower installs the leader's snapshot" },
+    Milestone { name: MEMBERS_CHANGED, title: "A server applies a membership change" },
+    Milestone { name: HANDS_OVER, title: "The leader starts a leadership transfer" },
+    Milestone { name: TURNED_AWAY, title: "A server rejects a message from another cluster" },
 ];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

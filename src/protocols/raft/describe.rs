@@ -11,7 +11,9 @@ use describe::{
     Tag, Territory, WaitsFor, deadlines, scenario,
 };
 use sim::{NodeId, Settings, World};
+use text::{Text, text};
 
+use super::input::{CLUSTER_COMMANDS, STORE_COMMANDS};
 use super::machine::KeyValue;
 use super::replicated::leader;
 use super::server::Node;
@@ -49,9 +51,12 @@ const SCENARIOS: &[(&str, &str)] = &[
 ];
 
 impl Describe for Raft {
-    const LEADS_BY: &'static str = "who first asks for votes wins, if its log is as new as those of a majority";
+    const LEADS_BY: &'static str =
+        "the first candidate to request votes wins, if its log is at least as up to date as a majority's";
     const ROLES: &'static [&'static str] = &["leader", "follower", "candidate", "learner", "spare", "old", "client"];
     const CHINESE: &'static [&'static str] = &[include_str!("chinese.txt")];
+    const RELEASED: &'static [&'static str] = &[include_str!("released.txt")];
+    const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[STORE_COMMANDS, CLUSTER_COMMANDS];
     const TELLS_OPERATIONS: bool = false;
     const SCENARIOS: &'static [(&'static str, &'static str)] = SCENARIOS;
     /// With one client, and every election to be had for the asking.
@@ -59,28 +64,37 @@ impl Describe for Raft {
         &[("voters", "3"), ("clients", "1"), ("pre_vote", "off"), ("check_quorum", "off"), ("delivery", "set")];
 
     const NAMES: &'static [(&'static str, &'static str)] = &[
-        ("term", "The number of an election and of the reign after it: t4. It has one leader at most"),
-        ("leader", "The server that writes the log in its term"),
-        ("follower", "A server that takes over the leader's log"),
-        ("candidate", "A server that asks for votes"),
-        ("vote", "A server gives one a term, to the first who asks with a log at least as recent as its own"),
-        ("PreVote", "A server first asks who would vote for it, so that it disturbs nobody if it cannot win"),
-        ("CheckQuorum", "A leader that hears from no majority for an election time-out steps down"),
-        ("election time-out", "How long a server bears silence before it asks for votes; drawn anew each time"),
-        ("heartbeat", "What a leader says every so often to stay in office"),
+        ("term", "A numbered period (t4) that starts with an election and has at most one leader"),
+        ("leader", "The server that appends entries and replicates them during its term"),
+        ("follower", "A server that replicates the leader's log"),
+        ("candidate", "A server that is requesting votes to become leader"),
+        (
+            "vote",
+            "A server grants one vote per term, to the first candidate whose log is at least as up to date as its own",
+        ),
+        (
+            "PreVote",
+            "A trial election before the term is incremented, so a server that cannot win does not disrupt the leader",
+        ),
+        ("CheckQuorum", "A leader steps down if it does not hear from a majority within an election timeout"),
+        ("election timeout", "How long a follower waits for the leader before it starts an election; randomized"),
+        ("heartbeat", "A periodic message from the leader that resets the followers' election timers"),
         ("majority", "More than half of the voters"),
-        ("log", "All entries in their order; the same on every server as far as it is committed"),
-        ("entry", "One command in the log, with its number and the term in which a leader wrote it"),
+        ("log", "The ordered list of entries; its committed prefix is the same on every server"),
+        ("entry", "One command in the log, with its index and the term in which it was created"),
         (
             "committed",
-            "On the disks of a majority, by a leader of the entry's own term or with a later entry: never lost",
+            "Stored on a majority by the leader of the entry's term, or followed by such an entry; it cannot be lost",
         ),
-        ("applied", "Performed by the server's own key-value machine"),
-        ("probe", "The leader looks for the last entry that a follower's log has in common with its own"),
-        ("snapshot", "The whole state, for a follower that lacks entries which the leader has forgotten"),
-        ("learner", "A server that follows without a vote, so that it can catch up first"),
-        ("joint", "Two configurations at once, each with its own majority, while several members change"),
-        ("local", "Answered by the client's own server from what it has, which may be old (serializable)"),
+        ("applied", "Executed by the server's state machine"),
+        ("probe", "The leader searches for the last entry that a follower's log shares with its own"),
+        ("snapshot", "A copy of the state machine, sent to a follower that needs compacted entries"),
+        ("learner", "A non-voting member that replicates the log, so it can catch up before it is promoted"),
+        (
+            "joint",
+            "Joint consensus: during a change of several members, decisions need a majority of both the old and the new voters",
+        ),
+        ("local", "A serializable read, served from one server's state without the leader; it may be stale"),
     ];
 
     fn node(world: &World<Self>, id: NodeId) -> NodeView {
@@ -89,6 +103,10 @@ impl Describe for Raft {
 
     fn tag(_world: &World<Self>, _from: NodeId, body: &Message) -> Tag {
         tags::tag(body)
+    }
+
+    fn answer(answer: &<KeyValue as super::Machine>::Answer) -> Text {
+        answer.text()
     }
 
     fn legend() -> Vec<LegendLine> {
@@ -123,7 +141,9 @@ impl Describe for Raft {
             if let Some(Node::Client(client)) = world.node(id) {
                 let asked = client.requests.first();
                 waits.extend(
-                    asked.map(|asked| WaitsFor::new(id, format!("an answer to {}", asked.call), [client.home])),
+                    asked.map(|asked| {
+                        WaitsFor::new(id, text!("a response to `{call}`", call = asked.call), [client.home])
+                    }),
                 );
             }
         }
@@ -147,9 +167,9 @@ impl Describe for Raft {
         Some(Said { function, value })
     }
 
-    fn says(output: &Output) -> Option<String> {
+    fn says(output: &Output) -> Option<Text> {
         match output {
-            Output::Told(told) => Some(told.to_string()),
+            Output::Told(told) => Some(Text::verbatim(told)),
             _ => None,
         }
     }

@@ -66,11 +66,11 @@ impl<M: Machine> Server<M> {
         let term = self.term + 1;
         if is_pre {
             self.lead = None;
-            ctx.note("{0} hears no leader and asks who would vote for it", [self.me.into()]);
+            ctx.note("{0} reaches its election timeout and starts a PreVote round", [self.me.into()]);
         } else {
             self.begin_anew(term, ctx);
             self.vote = Some(self.me);
-            ctx.note("{0} begins term {1} and asks for votes", [self.me.into(), term.into()]);
+            ctx.note("{0} starts an election for term {1}", [self.me.into(), term.into()]);
             ctx.mark(config::CAMPAIGNS);
         }
         self.phase = Phase::Candidate(Ballot { is_pre, votes: LiteMap::new() });
@@ -94,7 +94,10 @@ impl<M: Machine> Server<M> {
         let is_recent = last >= self.log.last() || self.config.flaws.vote_without_log_check;
         if !may || !is_recent {
             if may {
-                ctx.note("{0} has a more recent log than {1} and refuses its vote", [self.me.into(), from.into()]);
+                ctx.note(
+                    "{0} rejects the vote request from {1}: its own log is more up to date",
+                    [self.me.into(), from.into()],
+                );
             }
             self.promise(from, Message::VoteResp { term: self.term, is_pre, granted: false });
             return;
@@ -120,7 +123,7 @@ impl<M: Machine> Server<M> {
             Outcome::Won if is_pre => self.campaign(Campaign::Election, ctx),
             Outcome::Won => self.lead(ctx),
             Outcome::Lost => {
-                ctx.note("{0} cannot win and waits", [self.me.into()]);
+                ctx.note("{0} loses the election and becomes a follower", [self.me.into()]);
                 self.become_follower(self.term, None, ctx);
             }
             Outcome::Open => {}

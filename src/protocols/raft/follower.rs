@@ -63,7 +63,10 @@ impl<M: Machine> Server<M> {
         if self.config.members_appended {
             self.members = self.members_upto(after);
         }
-        ctx.note("{0} cuts off {1} entries that its leader does not have", [self.me.into(), (last - after).into()]);
+        ctx.note(
+            "{0} truncates its log to match the leader's (entries removed: {1})",
+            [self.me.into(), (last - after).into()],
+        );
         ctx.mark(config::LOG_CUT);
     }
 

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use collections::ChunkedLog;
 use litemap::LiteMap;
 use sim::{Judgements, NodeId, OperationId, Time, What, Witness};
+use text::{Inspect, Inspected, Text, text};
 
 use super::log::{Log, Place};
 use super::machine::{KeyValue, Machine};
@@ -52,6 +53,27 @@ pub enum Output<M: Machine = KeyValue> {
         is_foreign: bool,
     },
     Told(Box<Told>),
+}
+
+impl<M: Machine> Inspect for Output<M> {
+    fn inspect(&self) -> Inspected {
+        match self {
+            Output::Votes { term, candidate } => {
+                Inspected::record("Votes", &[("term", term), ("candidate", candidate)])
+            }
+            Output::Leads { term, log } => Inspected::record("Leads", &[("term", term), ("last", &log.last())]),
+            Output::Appends { place, .. } => Inspected::record("Appends", &[("entry", place)]),
+            Output::Commits { place, members, .. } => {
+                Inspected::record("Commits", &[("entry", place), ("members", members)])
+            }
+            Output::Applies { at, answer, .. } => Inspected::record("Applies", &[("entry", at), ("response", answer)]),
+            Output::Saw { at, operation, is_write, is_foreign } => Inspected::record(
+                "Response",
+                &[("entry", at), ("operation", &operation.number), ("is_write", is_write), ("is_foreign", is_foreign)],
+            ),
+            Output::Told(told) => told.inspect(),
+        }
+    }
 }
 
 /// The leader of a term and what it appended.
@@ -146,7 +168,7 @@ impl Ghost {
         }
     }
 
-    fn judge(&mut self, claim: Judged, holds: bool, nodes: &[NodeId], says: impl FnOnce() -> String) {
+    fn judge(&mut self, claim: Judged, holds: bool, nodes: &[NodeId], says: impl FnOnce() -> Text) {
         self.judgements.judge(claim as u8, holds, nodes, says);
     }
 
@@ -172,14 +194,17 @@ impl Ghost {
             Output::Saw { is_foreign: true, .. } => {
                 let is_fresh = self.seen == 0;
                 self.judge(Judged::Linearizable, is_fresh, &[node], || {
-                    "was answered by another cluster than clients before it".to_owned()
+                    text!("got a response from a different cluster than earlier requests did")
                 });
             }
             Output::Saw { at, operation, is_write, .. } => {
                 let floor = self.floors.get(operation).copied().unwrap_or_default();
                 let is_fresh = if *is_write { at.index > floor } else { at.index >= floor };
                 self.judge(Judged::Linearizable, is_fresh, &[node], || {
-                    format!("was answered from entry {}, and had begun after others were from {floor}", at.index)
+                    text!(
+                        "got a stale response from index {index}; an earlier request had already seen index {floor}",
+                        index = at.index
+                    )
                 });
                 self.seen = self.seen.max(at.index);
                 if *is_write {
@@ -192,13 +217,13 @@ impl Ghost {
     fn on_vote(&mut self, node: NodeId, term: u32, candidate: NodeId) {
         let known = self.votes.insert(node, (term, candidate));
         let holds = known.is_none_or(|(before, other)| before < term || (before == term && other == candidate));
-        self.judge(Judged::OneVote, holds, &[node], || format!("votes a second time in term {term}"));
+        self.judge(Judged::OneVote, holds, &[node], || text!("voted twice in term {term}"));
     }
 
     fn on_leads<M: Machine>(&mut self, node: NodeId, term: u32, log: &Log<M>) {
         let other = self.reigns.iter().find(|reign| reign.term == term).map(|reign| reign.leader);
         let nodes: Vec<NodeId> = other.into_iter().chain([node]).collect();
-        self.judge(Judged::OneLeader, other.is_none(), &nodes, || format!("were both elected in term {term}"));
+        self.judge(Judged::OneLeader, other.is_none(), &nodes, || text!("were both elected in term {term}"));
         // A leader may learn of its election late: what later ones have committed by then it need not have.
         let earlier = self.reigns.iter().filter(|reign| reign.term < term);
         let committed: Vec<(u64, u64)> = earlier.filter_map(|reign| reign.committed).collect();
@@ -206,7 +231,7 @@ impl Ghost {
             // Equal fingerprints there mean equal beginnings.
             let has_all = log.prefix(index) == Some(prefix) || index < log.base().index;
             self.judge(Judged::LeaderCompleteness, has_all, &[node], || {
-                format!("leads in term {term} without entry {index}, which was committed")
+                text!("became leader in term {term} without committed entry {index}")
             });
         }
         if other.is_none() {
@@ -226,14 +251,18 @@ impl Ghost {
         let leader = reign.leader;
         let matches = reign.prefixes.get(place.index) == Some(&prefix);
         self.judge(Judged::LogMatching, matches, &[node, leader], || {
-            format!("both have entry {} of term {}, and what stands before it differs", place.index, place.term)
+            text!(
+                "both have entry {index} from term {term}, but their logs differ before it",
+                index = place.index,
+                term = place.term
+            )
         });
     }
 
     fn on_applies(&mut self, node: NodeId, at: Place, prefix: u64, digest: u64) {
         if let Some(before) = self.applied.insert(node, at.index) {
             self.judge(Judged::StateMachineSafety, at.index > before, &[node], || {
-                format!("applied entry {} after entry {before}", at.index)
+                text!("applied entry {index} after entry {before}", index = at.index)
             });
         }
         if self.order.next_index() == at.index {
@@ -243,7 +272,7 @@ impl Ghost {
         let known = self.order.get(at.index).copied();
         let is_same = known.is_none_or(|known| known.prefix == prefix && known.digest == digest);
         self.judge(Judged::StateMachineSafety, is_same, &[node], || {
-            format!("applied another entry {} than a server before it", at.index)
+            text!("diverged from another server when applying entry {index}", index = at.index)
         });
     }
 }

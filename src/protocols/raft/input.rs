@@ -5,6 +5,7 @@ use std::fmt;
 use machines::key_value::{Op, offer};
 use sim::NodeId;
 use sim::random::below;
+use text::{Text, text};
 
 use super::Call;
 use super::machine::{KeyValue, Machine};
@@ -22,7 +23,7 @@ impl Input {
     ///
     /// # Errors
     /// A sentence that says what is understood.
-    pub fn parse(text: &str) -> Result<Input, String> {
+    pub fn parse(text: &str) -> Result<Input, Text> {
         let (word, rest) = text.trim().split_once(char::is_whitespace).unwrap_or((text.trim(), ""));
         Ok(match word {
             "use" => Input::Use(server(rest.trim())?),
@@ -31,14 +32,12 @@ impl Input {
             "local" => {
                 let op = Op::parse(rest)?;
                 if !op.is_read() {
-                    return Err("only a read can be local: say `local get x`".to_owned());
+                    return Err(text!("only reads can be local, as in `local get x`"));
                 }
                 Input::Ask(Call::Local(op))
             }
             _ => Op::parse(text).map(|op| Input::Ask(Call::Do(op))).map_err(|why| {
-                format!(
-                    "{why}; also `local get x`, `member add n4`, `transfer n2`, and `use n2` to turn to another server"
-                )
+                text!("{why}; other commands: `local get x`, `member add n4`, `transfer n2`, `use n2`")
             })?,
         })
     }
@@ -53,13 +52,33 @@ impl<M: Machine> fmt::Display for Input<M> {
     }
 }
 
+/// Commands that read and write the key-value store.
+pub const STORE_COMMANDS: &[(&str, &str)] = &[
+    ("c1 put x 1", "Write a key"),
+    ("c1 get x", "Read a key (linearizable)"),
+    ("c1 local get x", "Read from the connected server; the value may be stale"),
+    ("c1 delete x", "Delete a key"),
+    ("c1 append x a", "Append to a key's value"),
+    ("c1 cas x 1 2", "Compare and swap: write 2 if the value is 1"),
+];
+
+/// Commands that manage the cluster and the client's connection to it.
+pub const CLUSTER_COMMANDS: &[(&str, &str)] = &[
+    ("c1 member add n4", "Add a voter, or promote a learner"),
+    ("c1 member learn n4", "Add a learner"),
+    ("c1 member remove n2", "Remove a member"),
+    ("c1 member add n4 remove n1", "Change several members at once (joint consensus)"),
+    ("c1 transfer n2", "Transfer leadership"),
+    ("c1 use n2", "Connect to another server"),
+];
+
 pub const WORKLOADS: &[(&str, &str)] = &[
-    ("writes", "puts a new value under one of three keys"),
-    ("reads", "gets one of three keys"),
+    ("writes", "writes a new value to one of three keys"),
+    ("reads", "reads one of three keys"),
     ("mixed", "half writes, half reads"),
-    ("appends", "adds a letter to one of three keys"),
-    ("members", "adds or removes a server every fourth time, and writes in between"),
-    ("local", "gets one of three keys as the client's own server has it"),
+    ("appends", "appends a letter to one of three keys"),
+    ("members", "writes, with a membership change as every fourth request"),
+    ("local", "reads one of three keys locally, from the connected server"),
 ];
 
 pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Input> {

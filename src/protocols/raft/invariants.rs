@@ -1,6 +1,7 @@
 //! The claims: those of the TLA+ specification of etcd's library, and what clients may rely on.
 
 use sim::{Claim, Expectation, NodeId, Verdict, World};
+use text::{Text, text};
 
 use super::Raft;
 use super::ghost::Judged;
@@ -28,47 +29,51 @@ pub const COUNT: usize = 13;
 /// What all systems promise that replicate a machine by Raft.
 pub const fn claims<P: Replicated>() -> [Claim<P>; COUNT] {
     [
-        remembered!("one_vote", Judged::OneVote, "In a term a server votes for one candidate, also after a restart"),
-        remembered!("one_leader_per_term", Judged::OneLeader, "In a term at most one leader is ever elected"),
+        remembered!(
+            "one_vote",
+            Judged::OneVote,
+            "A server votes for at most one candidate per term, even across restarts"
+        ),
+        remembered!(
+            "one_leader_per_term",
+            Judged::OneLeader,
+            "Election safety: at most one leader is elected per term"
+        ),
         remembered!(
             "log_matching",
             Judged::LogMatching,
-            "Two logs that have an entry of the same number and term are the same up to it"
+            "Log matching: logs that share an entry's index and term are identical up to that entry"
         ),
         remembered!(
             "leader_completeness",
             Judged::LeaderCompleteness,
-            "Whoever is elected has all that was committed in earlier terms"
+            "Leader completeness: a new leader has every entry committed in earlier terms"
         ),
         remembered!(
             "state_machine_safety",
             Judged::StateMachineSafety,
-            "Servers apply the same entry at the same place, in order, and come to the same state"
+            "State machine safety: servers apply the same entries in the same order and reach the same state"
         ),
-        always(
-            "committed_on_a_quorum",
-            "What is committed is on the disks of a majority, for ever",
-            committed_on_a_quorum,
-        ),
+        always("committed_on_a_quorum", "Committed entries stay on the disks of a majority", committed_on_a_quorum),
         always(
             "recent_logs_have_all_committed",
-            "A log that is at least as recent as another has all that the other knows to be committed",
+            "A log that is at least as up to date as another contains the other's committed entries",
             recent_logs_have_all_committed,
         ),
         always(
             "leaders_log_is_longest",
-            "Nobody has a later entry of a leader's term than the leader",
+            "No server has more entries from a leader's term than that leader",
             leaders_log_is_longest,
         ),
-        always("acks_are_durable", "Whoever acknowledges entries has them on disk", acks_are_durable),
+        always("acks_are_durable", "A server acknowledges entries only after they are on disk", acks_are_durable),
         remembered!(
             "linearizable",
             Judged::Linearizable,
-            "An answer is from a state at least as new as any answer before its question, unless a local one was asked for"
+            "Requests are linearizable, except for local (serializable) reads"
         ),
         Claim {
             name: "a_leader_is_elected",
-            says: "Some leader was elected",
+            says: "A leader is elected",
             expectation: Expectation::Sometimes,
             check: |world| {
                 if P::remembered(world.ghost()).reigns.is_empty() { Verdict::Vacuous } else { Verdict::Holds }
@@ -76,7 +81,7 @@ pub const fn claims<P: Replicated>() -> [Claim<P>; COUNT] {
         },
         Claim {
             name: "a_write_is_acknowledged",
-            says: "Some write was acknowledged",
+            says: "A write is acknowledged",
             expectation: Expectation::Sometimes,
             check: |world| {
                 if P::remembered(world.ghost()).acknowledged.is_empty() { Verdict::Vacuous } else { Verdict::Holds }
@@ -84,14 +89,14 @@ pub const fn claims<P: Replicated>() -> [Claim<P>; COUNT] {
         },
         Claim {
             name: "everyone_catches_up",
-            says: "Once faults have healed, somebody leads and every member has applied what the leader has",
+            says: "After faults heal, there is a leader and every member catches up with it",
             expectation: Expectation::Eventually,
             check: everyone_catches_up,
         },
     ]
 }
 
-fn violated(says: String, nodes: Vec<NodeId>) -> Verdict {
+fn violated(says: Text, nodes: Vec<NodeId>) -> Verdict {
     Verdict::Violated { says, nodes }
 }
 
@@ -108,7 +113,14 @@ fn committed_on_a_quorum<P: Replicated>(world: &World<P>) -> Verdict {
     let voters = members.electorate();
     let missing: Vec<NodeId> = voters.iter().copied().filter(|id| !is_held(world, *id, *place)).collect();
     let held = voters.len() - missing.len();
-    violated(format!("entry {} is committed and on {held} of {} disks", place.index, voters.len()), missing)
+    violated(
+        text!(
+            "entry {index} is committed but is on only {held} of {voters} disks",
+            index = place.index,
+            voters = voters.len()
+        ),
+        missing,
+    )
 }
 
 fn recent_logs_have_all_committed<P: Replicated>(world: &World<P>) -> Verdict {
@@ -124,7 +136,7 @@ fn recent_logs_have_all_committed<P: Replicated>(world: &World<P>) -> Verdict {
             }
             verdict = Verdict::Holds;
             if own != committed {
-                let says = format!("differ at entry {}, which is committed", other.committed);
+                let says = text!("the logs differ at committed entry {index}", index = other.committed);
                 return violated(says, vec![one.me, other.me]);
             }
         }
@@ -139,7 +151,10 @@ fn leaders_log_is_longest<P: Replicated>(world: &World<P>) -> Verdict {
         let last = leader.log.last();
         let beyond = |server: &&Server<P::Machine>| server.log.last().term == leader.term && server.log.last() > last;
         if let Some(other) = servers(world).find(beyond) {
-            let says = format!("has entry {} of the leader's term, and the leader does not", other.log.last().index);
+            let says = text!(
+                "a server has entry {index} from the leader's term, but the leader does not",
+                index = other.log.last().index
+            );
             return violated(says, vec![other.me, leader.me]);
         }
     }
@@ -157,7 +172,7 @@ fn acks_are_durable<P: Replicated>(world: &World<P>) -> Verdict {
     match acks.iter().find(|(id, place)| !is_kept(*id, *place)) {
         Some((id, place)) => {
             let name = world.roster().name(*id);
-            violated(format!("{name} has acknowledged entry {} and would lose it", place.index), vec![*id])
+            violated(text!("{name} acknowledged entry {index} before it was on disk", index = place.index), vec![*id])
         }
         None if acks.is_empty() => Verdict::Vacuous,
         None => Verdict::Holds,
@@ -165,12 +180,15 @@ fn acks_are_durable<P: Replicated>(world: &World<P>) -> Verdict {
 }
 
 fn everyone_catches_up<P: Replicated>(world: &World<P>) -> Verdict {
-    let Some(leader) = leader(world) else { return violated("nobody leads".to_owned(), Vec::new()) };
+    let Some(leader) = leader(world) else { return violated(text!("there is no leader"), Vec::new()) };
     for id in leader.members.everyone() {
         let applied = server(world, id).map_or(0, |server| server.applied);
         if applied != leader.applied {
             let name = world.roster().name(id);
-            return violated(format!("{name} is at entry {applied} and the leader at {}", leader.applied), vec![id]);
+            return violated(
+                text!("{name} has applied up to index {applied}, the leader up to {index}", index = leader.applied),
+                vec![id],
+            );
         }
     }
     Verdict::Holds

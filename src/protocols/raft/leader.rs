@@ -38,9 +38,9 @@ impl<M: Machine> Server<M> {
         self.tell("BecomeLeader");
         ctx.set_timer(Timer::Heartbeat, self.config.heartbeat);
         ctx.set_timer(Timer::Quorum, self.config.lease);
-        ctx.note("{0} has a majority of the votes and leads in term {1}", [self.me.into(), self.term.into()]);
+        ctx.note("{0} wins the election and becomes leader for term {1}", [self.me.into(), self.term.into()]);
         ctx.output(Output::Leads { term: self.term, log: self.log.clone() });
-        ctx.mark(config::ELECTED);
+        ctx.mark_as(config::ELECTED, "elected leader for term {0}", [self.term.into()]);
         // An entry of its own term is what lets it commit those of earlier ones.
         if !self.config.flaws.commit_of_old_terms && !self.config.flaws.change_before_own_commit {
             self.append(None, ctx);
@@ -68,11 +68,11 @@ impl<M: Machine> Server<M> {
         };
         let change = leader.change;
         if leader.successor.is_some() {
-            ctx.note("{0} hands over and drops `{1}`", [self.me.into(), request.words().into()]);
+            ctx.note("{0} is transferring leadership and drops `{1}`", [self.me.into(), request.words().into()]);
             return;
         }
         if self.is_removed() {
-            ctx.note("{0} is no member any more and drops `{1}`", [self.me.into(), request.words().into()]);
+            ctx.note("{0} was removed from the cluster and drops `{1}`", [self.me.into(), request.words().into()]);
             return;
         }
         match &request.command {
@@ -83,7 +83,7 @@ impl<M: Machine> Server<M> {
             }
             Command::Change(_) => {
                 ctx.note(
-                    "{0} ignores a change of members: another is under way, or nobody would vote",
+                    "{0} ignores a membership change: another is pending, or this one is not allowed",
                     [self.me.into()],
                 );
                 self.append(None, ctx);
@@ -200,7 +200,7 @@ impl<M: Machine> Server<M> {
         let place = Place { term: self.log.term_at(index).unwrap_or_default(), index };
         let prefix = self.log.prefix(index).unwrap_or_default();
         ctx.output(Output::Commits { place, prefix, members: self.members.clone() });
-        ctx.mark(config::COMMITTED);
+        ctx.mark_as(config::COMMITTED, "committed up to index {0}", [index.into()]);
         self.take_up_reads(ctx);
         true
     }
@@ -263,7 +263,7 @@ impl<M: Machine> Server<M> {
             progress.is_active = false;
         }
         if self.config.check_quorum && !has_quorum && !self.is_removed() {
-            ctx.note("{0} hears from no quorum and steps down", [self.me.into()]);
+            ctx.note("{0} has lost its quorum and steps down (CheckQuorum)", [self.me.into()]);
             self.become_follower(self.term, None, ctx);
         }
     }
@@ -281,8 +281,8 @@ impl<M: Machine> Server<M> {
         }
         leader.successor = Some(to);
         ctx.set_timer(Timer::Quorum, self.config.election_timeout);
-        ctx.note("{0} hands over to {1}", [self.me.into(), to.into()]);
-        ctx.mark(config::HANDS_OVER);
+        ctx.note("{0} starts transferring leadership to {1}", [self.me.into(), to.into()]);
+        ctx.mark_as(config::HANDS_OVER, "leadership transfer to {0} started", [to.into()]);
         self.hand_over_when_ready(to);
         self.send_entries(to, true, ctx);
     }

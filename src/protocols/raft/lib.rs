@@ -8,29 +8,7 @@
 //! it all that stands before; then every server applies it. Who lacks what the leader has forgotten is sent the whole state
 //! (`snapshots`).
 //!
-//! # What the common accounts get wrong
-//!
-//! - *"An entry on a majority is committed."* Only one of the leader's own term is. An older one may still be overwritten:
-//!   the scenario `figure_8`.
-//! - *"Reads from the leader are fresh."* Others may have elected a new one. It asks a quorum first (`reads`), or trusts its
-//!   clock.
-//! - *"The server with the longest log wins."* The term of the last entry counts first.
-//! - *"A server that was cut off comes back and disturbs nobody."* Its term has grown meanwhile and ends the leader's, unless
-//!   it had to ask first whether it could win (PreVote).
-//! - *"A leader that is cut off knows it."* Only with CheckQuorum, after an election time-out.
-//!
-//! # Names
-//!
-//! Those of etcd's library, without their `Msg`: `App` is AppendEntries in the paper, `Vote` is RequestVote, `Snap` is
-//! InstallSnapshot, and `Prop` carries what a client wants to the leader.
-//!
-//! # Where this differs from etcd's library
-//!
-//! - Time-outs are kept by a clock and not counted in ticks; they are drawn in whole heartbeats as there.
-//! - A leader that is removed steps down once a majority has its log; etcd's server stops after a while.
-//! - A cluster of one answers reads only after the first commit of its term; etcd's answers at once, and after a loss of power
-//!   may not know yet how much is committed.
-//! - A change of members that comes too early becomes an empty entry, as there, and its client waits in vain.
+//! `docs/systems/raft.md` has the message names, the differences from etcd-io/raft, and common misconceptions.
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
@@ -66,10 +44,11 @@ use sim::{
     Claim, Context, Event, Flaw, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Roster, Route, Settings, Setup,
     Witness,
 };
+use text::{Inspect, Text};
 
 pub use config::{AS_CONSUL, AS_NACOS, Config};
 pub use ghost::{Ghost, Output};
-pub use input::Input;
+pub use input::{CLUSTER_COMMANDS, Input};
 use machine::KeyValue;
 pub use machine::Machine;
 pub use members::{Change, Members};
@@ -88,7 +67,7 @@ pub enum Role {
 }
 
 /// What a client asks of its server.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Call<M: Machine = KeyValue> {
     Do(M::Op),
     /// A read that the server answers from what it has, however old.
@@ -181,8 +160,9 @@ impl<M: Machine> Kinds for Raft<M> {
 
 impl Protocol for Raft {
     const NAME: &'static str = "raft";
-    const TITLE: &'static str = "Raft, as etcd runs it";
-    const SUMMARY: &'static str = "One leader a term writes the log, and what a majority has on disk is committed.";
+    const TITLE: &'static str = "Raft (etcd-io/raft)";
+    const SUMMARY: &'static str =
+        "Consensus with one leader per term: a log entry is committed once a majority has it on disk.";
     const SAMPLE_INPUT: &'static str = "put x 1";
 
     type Role = Role;
@@ -234,7 +214,7 @@ impl Protocol for Raft {
         stable.replay(record);
     }
 
-    fn parse_input(text: &str) -> Result<Input, String> {
+    fn parse_input(text: &str) -> Result<Input, Text> {
         Input::parse(text)
     }
 

@@ -5,12 +5,13 @@ use std::fmt;
 use collections::ChunkedLog;
 use sim::NodeId;
 use sim::fingerprint::hash_of;
+use text::Inspect;
 
 use super::machine::{KeyValue, Machine};
 use super::members::{Change, Members};
 
 /// Where a log ends. Of two logs the one whose last entry is of the later term is more recent, and of the same term the longer.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Inspect)]
 pub struct Place {
     pub term: u32,
     pub index: u64,
@@ -23,20 +24,20 @@ impl fmt::Display for Place {
 }
 
 /// What a client wants done, with where the answer goes.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Request<M: Machine = KeyValue> {
     pub client: NodeId,
     pub xid: u64,
     pub command: Command<M>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Command<M: Machine = KeyValue> {
     Do(M::Op),
     Change(Change),
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Entry<M: Machine = KeyValue> {
     pub term: u32,
     /// None is what a new leader begins with.
@@ -44,7 +45,7 @@ pub struct Entry<M: Machine = KeyValue> {
 }
 
 /// The machine after all entries up to a place.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Snapshot<M: Machine = KeyValue> {
     pub place: Place,
     pub prefix: u64,

@@ -4,11 +4,12 @@
 use std::fmt;
 
 use sim::NodeId;
+use text::{Inspect, Text, text};
 
 /// Servers that a configuration has at most.
 pub const MOST: usize = 16;
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub struct Members {
     pub voters: Vec<NodeId>,
     /// The voters of the configuration that is being left; empty unless two are joint.
@@ -19,7 +20,7 @@ pub struct Members {
     demoted: Vec<NodeId>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Step {
     Vote(NodeId),
     Learn(NodeId),
@@ -34,7 +35,7 @@ impl Step {
 }
 
 /// One step is a change at once; several make a joint configuration, and none leaves it.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub struct Change(pub Vec<Step>);
 
 /// What a vote has come to.
@@ -149,7 +150,7 @@ impl Change {
     ///
     /// # Errors
     /// A sentence that says what is understood.
-    pub fn parse(text: &str) -> Result<Change, String> {
+    pub fn parse(text: &str) -> Result<Change, Text> {
         let words: Vec<&str> = text.split_whitespace().collect();
         let step = |pair: &[&str]| {
             let id = server(pair.get(1).copied().unwrap_or_default())?;
@@ -157,12 +158,16 @@ impl Change {
                 "add" => Ok(Step::Vote(id)),
                 "learn" => Ok(Step::Learn(id)),
                 "remove" => Ok(Step::Leave(id)),
-                other => Err(format!("`{other}` is no change of members: say `add n4`, `learn n4` or `remove n2`")),
+                other => {
+                    Err(text!("unknown membership change `{other}`; expected `add n4`, `learn n4` or `remove n2`"))
+                }
             }
         };
-        let steps: Vec<Step> = words.chunks(2).map(step).collect::<Result<_, String>>()?;
+        let steps: Vec<Step> = words.chunks(2).map(step).collect::<Result<_, Text>>()?;
         if steps.is_empty() {
-            return Err("say who: `member add n4`, `member learn n4` or `member remove n2`".to_owned());
+            return Err(text!(
+                "missing membership change; expected `member add n4`, `member learn n4` or `member remove n2`"
+            ));
         }
         Ok(Change(steps))
     }
@@ -172,12 +177,12 @@ impl Change {
 ///
 /// # Errors
 /// A sentence that says how servers are named.
-pub fn server(name: &str) -> Result<NodeId, String> {
+pub fn server(name: &str) -> Result<NodeId, Text> {
     let number = name.strip_prefix('n').and_then(|number| number.parse::<u16>().ok());
     number
         .and_then(|number| number.checked_sub(1))
         .map(NodeId)
-        .ok_or_else(|| format!("`{name}` is no server: say `n2`"))
+        .ok_or_else(|| text!("invalid server `{name}`; expected a name such as `n2`"))
 }
 
 impl fmt::Display for Change {

@@ -190,7 +190,7 @@ impl<M: Machine> Server<M> {
             self.machine = snapshot.state.clone();
             self.applied = snapshot.place.index;
             self.snapshot = snapshot;
-            ctx.note("{0} has taken over the leader's state", [self.me.into()]);
+            ctx.note("{0} installs the leader's snapshot", [self.me.into()]);
             ctx.mark(config::SNAPSHOT_INSTALLED);
         }
         self.deliver(batch.letters, ctx);

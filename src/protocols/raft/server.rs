@@ -130,7 +130,7 @@ impl<M: Machine> Server<M> {
         match event {
             Event::Message { from, body } if self.is_of_another_cluster(from) => {
                 if !body.is_routine() {
-                    ctx.note("{0} is of another cluster than {1}, and refuses it", [self.me.into(), from.into()]);
+                    ctx.note("{0} rejects a message from {1}: cluster ID mismatch", [self.me.into(), from.into()]);
                     ctx.mark(config::TURNED_AWAY);
                 }
             }
@@ -138,7 +138,7 @@ impl<M: Machine> Server<M> {
             Event::Message { from, body } => self.on_message(from, body, ctx),
             Event::Timer(timer) => self.on_timer(timer, ctx),
             Event::Input(input) => {
-                ctx.note("{0} is a server: `{1}` is for a client", [self.me.into(), input.to_string().into()]);
+                ctx.note("{0} is a server; `{1}` is a client command", [self.me.into(), input.to_string().into()]);
             }
             Event::Durable { file, upto } => self.on_durable(file, upto, ctx),
             Event::Connected { peer, channel: SNAPSHOT } => self.on_snapshot_connected(peer, ctx),
@@ -197,13 +197,13 @@ impl<M: Machine> Server<M> {
             Message::TimeoutNow { .. } => self.on_asked_to_take_over(ctx),
             Message::Prop(request) if self.is_leader() => self.propose(request, ctx),
             Message::Prop(request) => {
-                ctx.note("{0} does not lead and drops `{1}`", [self.me.into(), request.words().into()]);
+                ctx.note("{0} is not the leader and drops `{1}`", [self.me.into(), request.words().into()]);
             }
             Message::ReadIndex { number } => self.on_read_index(from, number, ctx),
             Message::ReadIndexResp { number, index, .. } => self.on_read_confirmed(number, index, ctx),
             Message::TransferLeader { to } => self.hand_over(to, ctx),
             Message::Ask { xid, call } => self.on_ask(from, xid, call, ctx),
-            Message::Reply { .. } => ctx.expect(false, "a server was given what is for clients"),
+            Message::Reply { .. } => ctx.expect(false, "a server received a message meant for clients"),
         }
     }
 
@@ -212,7 +212,7 @@ impl<M: Machine> Server<M> {
         let ignores = matches!(body, Message::Vote { is_transfer: false, .. }) && self.has_live_leader(ctx);
         if ignores {
             ctx.note(
-                "{0} ignores {1}, who wants to be elected: it still hears a leader",
+                "{0} ignores the vote request from {1}: its leader is still active",
                 [self.me.into(), from.into()],
             );
         }
@@ -303,7 +303,7 @@ impl<M: Machine> Server<M> {
                 ctx.close(*peer, SNAPSHOT);
             }
             self.outgoing.clear();
-            ctx.note("{0} no longer leads", [self.me.into()]);
+            ctx.note("{0} becomes a follower", [self.me.into()]);
             ctx.mark(config::STEPPED_DOWN);
         }
         self.begin_anew(term, ctx);
@@ -317,7 +317,7 @@ impl<M: Machine> Server<M> {
     }
 
     pub fn commit(&mut self, index: u64, ctx: &mut Ctx<'_, M>) {
-        ctx.expect(index <= self.log.last().index, "a commit index lies behind the end of the log");
+        ctx.expect(index <= self.log.last().index, "the commit index is beyond the end of the log");
         self.committed = self.committed.max(index);
     }
 

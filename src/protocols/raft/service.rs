@@ -82,7 +82,7 @@ impl<M: Machine> Server<M> {
         if self.lead.is_some() {
             self.propose(request, ctx);
         } else {
-            ctx.note("{0} knows no leader: `{1}` waits", [self.me.into(), request.words().into()]);
+            ctx.note("{0} has no leader and queues `{1}`", [self.me.into(), request.words().into()]);
             self.desk.waiting.push_back(request);
         }
     }

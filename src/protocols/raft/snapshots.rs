@@ -60,10 +60,10 @@ impl<M: Machine> Server<M> {
         progress.snapshot(snapshot.place.index);
         self.tell_snapshot(self.me, to, snapshot.place.index);
         ctx.note(
-            "{0} no longer has the entries that {1} lacks, and sends its state at {2}",
+            "{0} has compacted the entries that {1} needs and sends a snapshot at index {2}",
             [self.me.into(), to.into(), snapshot.place.index.into()],
         );
-        ctx.mark(config::SNAPSHOT_SENT);
+        ctx.mark_as(config::SNAPSHOT_SENT, "snapshot sent to {0}", [to.into()]);
         self.outgoing.insert(to, Outgoing { snapshot, is_sent: false });
         // One that this follower once opened itself may be left, and nobody at its other end.
         ctx.close(to, SNAPSHOT);

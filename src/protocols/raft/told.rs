@@ -4,6 +4,7 @@
 use std::fmt;
 
 use sim::NodeId;
+use text::Inspect;
 
 use super::ghost::Output;
 use super::machine::Machine;
@@ -12,7 +13,7 @@ use super::message::Message;
 use super::server::{Ctx, Phase, Server};
 
 /// What a server did, and how it stands.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Told {
     name: &'static str,
     node: NodeId,
@@ -26,7 +27,7 @@ pub struct Told {
     about: About,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 enum About {
     Itself,
     Letter(Letter),
@@ -35,7 +36,7 @@ enum About {
 }
 
 /// A message, with the fields that the specification looks at.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 struct Letter {
     kind: &'static str,
     from: NodeId,

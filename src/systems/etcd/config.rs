@@ -8,34 +8,34 @@ use raft::Raft;
 const SWITCH: &[&str] = &["on", "off"];
 
 const OWN_OPTIONS: [OptionSpec; 13] = [
-    OptionSpec::number("members", "3", 1, 7, "How many members the cluster has at first"),
-    OptionSpec::number("spares", "0", 0, 3, "How many servers are there to be added"),
+    OptionSpec::number("members", "3", 1, 7, "Initial number of members"),
+    OptionSpec::number("spares", "0", 0, 3, "Number of spare servers that can be added"),
     OptionSpec {
         name: "initial_cluster_state",
-        title: "How spares are started: to join the cluster, or as a new one of their own (initial-cluster-state)",
+        title: "Whether spares start by joining the cluster or by bootstrapping a new one (initial-cluster-state)",
         default: "existing",
         range: Range::Choice(&["existing", "new"]),
     },
-    OptionSpec::number("clients", "3", 0, 8, "How many clients there are"),
-    OptionSpec::span("heartbeat", "100ms", "How often a leader says that it is there (heartbeat-interval)"),
-    OptionSpec::span("election_timeout", "1s", "How long a member bears silence, at least (election-timeout)"),
+    OptionSpec::number("clients", "3", 0, 8, "Number of clients"),
+    OptionSpec::span("heartbeat", "100ms", "Heartbeat interval (heartbeat-interval)"),
+    OptionSpec::span("election_timeout", "1s", "Minimum election timeout (election-timeout)"),
     OptionSpec::choice(
         "pre_vote",
         "on",
-        "Whether a member asks if it could win before it begins a new term (pre-vote)",
+        "PreVote: a member checks that it could win before it increments its term (pre-vote)",
         SWITCH,
     ),
     OptionSpec::number("snapshot_count", "10000", 1, 1_000_000, "Entries applied between snapshots (snapshot-count)"),
-    OptionSpec::number("catch_up", "5000", 0, 1_000_000, "Entries kept behind a snapshot, for members that are late"),
-    OptionSpec::number("quota", "2147483648", 64, 1 << 40, "Bytes that a member's file may have (quota-backend-bytes)"),
-    OptionSpec::span("ttl", "10s", "How long the lease of a client's session lasts without renewal"),
+    OptionSpec::number("catch_up", "5000", 0, 1_000_000, "Entries retained after a snapshot for lagging followers"),
+    OptionSpec::number("quota", "2147483648", 64, 1 << 40, "Maximum DB size in bytes (quota-backend-bytes)"),
+    OptionSpec::span("ttl", "10s", "TTL of a client's session lease"),
     OptionSpec::choice(
         "failover",
         "on",
-        "Whether a client turns to another member when its own does not answer",
+        "Client failover: switch to the next endpoint when the current one does not respond",
         SWITCH,
     ),
-    OptionSpec::span("request_timeout", "5s", "How long a client waits for an answer"),
+    OptionSpec::span("request_timeout", "5s", "Client request timeout"),
 ];
 
 pub const OPTIONS: [OptionSpec; OWN_OPTIONS.len() + services::config::OPTIONS.len()] =
@@ -44,25 +44,25 @@ pub const OPTIONS: [OptionSpec; OWN_OPTIONS.len() + services::config::OPTIONS.le
 const OWN_FLAWS: [Flaw; 4] = [
     Flaw {
         name: "no_fencing",
-        title: "The resource takes every write and looks at no revision",
+        title: "The resource does not check fencing tokens",
         violates: "accepted_revisions_never_decrease",
         scenario: "paused_holder_no_fencing",
     },
     Flaw {
         name: "no_second_look",
-        title: "Whoever has waited for a lock takes it without looking whether its own key is still there (Jepsen, 3.4.3)",
+        title: "A waiter takes the lock without checking that its own key still exists (Jepsen, etcd 3.4.3)",
         violates: "holders_have_their_key",
         scenario: "lock_after_the_lease",
     },
     Flaw {
         name: "tombstone_lost",
-        title: "A compaction forgets a deletion at its very revision (etcd #18089)",
+        title: "Compaction drops a tombstone at the compaction revision (etcd #18089)",
         violates: "watchers_miss_nothing",
         scenario: "tombstone_lost",
     },
     Flaw {
         name: "applied_ahead",
-        title: "After a crash a member takes its last committed entry for performed (etcd #13766)",
+        title: "The consistent index is saved before the entry is applied, so a crash skips the entry (etcd #13766)",
         violates: "state_machine_safety",
         scenario: "members_differ",
     },
@@ -70,30 +70,30 @@ const OWN_FLAWS: [Flaw; 4] = [
 
 pub const FLAWS: [Flaw; OWN_FLAWS.len() + services::config::FLAWS.len()] = joined(&OWN_FLAWS, &services::config::FLAWS);
 
-pub const GRANTED: &str = "lock taken";
-pub const GIVEN_BACK: &str = "lock given back";
-pub const SESSION_OVER: &str = "session ended";
-pub const LEASE_OVER: &str = "lease ended";
-pub const LEASES_ANEW: &str = "leases begin anew";
-pub const COMPACTED: &str = "watch compacted away";
-pub const NO_LEADER: &str = "watch ended without a leader";
-pub const NO_SPACE: &str = "no space";
+pub const GRANTED: &str = "lock acquired";
+pub const GIVEN_BACK: &str = "lock released";
+pub const SESSION_OVER: &str = "session expired";
+pub const LEASE_OVER: &str = "lease expired";
+pub const LEASES_ANEW: &str = "lease TTLs reset";
+pub const COMPACTED: &str = "watch compacted";
+pub const NO_LEADER: &str = "watch canceled";
+pub const NO_SPACE: &str = "NOSPACE alarm";
 pub const ACCEPTED: &str = "write accepted";
-pub const REFUSED: &str = "write refused";
-pub const MOVED: &str = "client turned to another member";
+pub const REFUSED: &str = "write rejected";
+pub const MOVED: &str = "endpoint switched";
 
 const OWN: [Milestone; 11] = [
-    Milestone { name: GRANTED, title: "A client has a lock, as far as it knows" },
-    Milestone { name: GIVEN_BACK, title: "A client has given its lock back" },
-    Milestone { name: SESSION_OVER, title: "A client has learned that its lease is over" },
-    Milestone { name: LEASE_OVER, title: "The leader ends a lease that nobody has renewed" },
-    Milestone { name: LEASES_ANEW, title: "A new leader gives every lease its full time again" },
-    Milestone { name: COMPACTED, title: "A watcher wanted changes that are compacted away, and has to list again" },
-    Milestone { name: NO_LEADER, title: "A member ends a watch because it has heard no leader for too long" },
-    Milestone { name: NO_SPACE, title: "A member's file has reached its quota: the alarm is raised" },
-    Milestone { name: ACCEPTED, title: "The resource has taken a write" },
-    Milestone { name: REFUSED, title: "The resource has seen a later revision and refuses a write" },
-    Milestone { name: MOVED, title: "A client turns to another member" },
+    Milestone { name: GRANTED, title: "A client acquires a lock" },
+    Milestone { name: GIVEN_BACK, title: "A client releases a lock" },
+    Milestone { name: SESSION_OVER, title: "A client finds that its session lease has expired" },
+    Milestone { name: LEASE_OVER, title: "The leader revokes a lease that was not renewed in time" },
+    Milestone { name: LEASES_ANEW, title: "A new leader resets every lease to its full TTL" },
+    Milestone { name: COMPACTED, title: "A watch fails because its start revision has been compacted" },
+    Milestone { name: NO_LEADER, title: "A member without a leader cancels a watch that requires one" },
+    Milestone { name: NO_SPACE, title: "A member's DB reaches its quota and raises the NOSPACE alarm" },
+    Milestone { name: ACCEPTED, title: "The resource accepts a write" },
+    Milestone { name: REFUSED, title: "The resource rejects a write with a stale fencing token" },
+    Milestone { name: MOVED, title: "A client switches to another member" },
 ];
 
 const RAFTS: &[Milestone] = raft::config::MILESTONES;

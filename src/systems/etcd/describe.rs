@@ -12,10 +12,11 @@ use describe::{
 use raft::describe::{has_room, sides, tags as raft_tags, term};
 use raft::replicated::{copies, leader};
 use sim::{NodeId, Settings, World};
+use text::{Text, text};
 
 use super::client::Client;
 use super::client::lock::Phase;
-use super::{Etcd, Message, Node, Operation, Outcome, Timer};
+use super::{Etcd, Message, Node, Operation, Outcome, Timer, input};
 
 const SCENARIOS: &[(&str, &str)] = &[
     ("opening", scenario!("scenarios/opening.txt")),
@@ -66,26 +67,37 @@ const SCENARIOS: &[(&str, &str)] = &[
     ("two_lists", scenario!("scenarios/two_lists.txt")),
 ];
 
-const NAMES: [(&str, &str); 14] = [
-    ("revision", "Counts the changes of the whole store; every change, a whole transaction too, is one"),
-    ("lease", "How long keys under it last without renewal; only the leader's clock knows"),
-    ("session", "A client's lease, which it renews as long as it is alive"),
-    ("watch", "Being told all that happens to some keys, from a revision on"),
-    ("compaction", "Forgets what was before a revision; whoever still wants it has to list again"),
-    ("quota", "How large a member's file may be; beyond it the alarm is raised, and every write refused"),
-    ("leader", "The member that writes the log in its term"),
-    ("follower", "A member that takes over the leader's log"),
-    ("learner", "A member that follows without a vote, so that it can catch up first"),
+const NAMES: [(&str, &str); 15] = [
+    (
+        "fencing token",
+        "A number that grows with each lock holder, here the lock key's create revision; the resource rejects older ones",
+    ),
+    ("revision", "The store's version number; each change or transaction increments it by one"),
+    (
+        "lease",
+        "A TTL for keys: they are deleted unless the lease is renewed. Only the leader tracks the remaining time",
+    ),
+    ("session", "A lease that a client keeps alive; its locks and registrations are attached to it"),
+    ("watch", "A stream of all changes to a key or prefix, starting at a revision"),
+    ("compaction", "Discards the history before a revision; watchers that still need it must list again"),
+    ("quota", "The maximum DB size; reaching it raises the NOSPACE alarm, and puts are rejected"),
+    ("leader", "The member that appends entries and replicates them during its term"),
+    ("follower", "A member that replicates the leader's log"),
+    ("learner", "A non-voting member that replicates the log, so it can catch up before it is promoted"),
     ("majority", "More than half of the voting members"),
-    ("term", "The number of an election and of the reign after it: t4. It has one leader at most"),
-    ("PreVote", "A member first asks who would vote for it, so that it disturbs nobody if it cannot win"),
-    ("election time-out", "How long a member bears silence before it asks for votes; drawn anew each time"),
-    ("heartbeat", "What a leader says every so often to stay in office"),
+    ("term", "A numbered period (t4) that starts with an election and has at most one leader"),
+    (
+        "PreVote",
+        "A trial election before the term is incremented, so a member that cannot win does not disrupt the leader",
+    ),
+    ("election timeout", "How long a follower waits for the leader before it starts an election; randomized"),
+    ("heartbeat", "A periodic message from the leader that resets the followers' election timers"),
 ];
 
 impl Describe for Etcd {
     const HOLDS_FOR: &'static str = "ttl";
-    const LEADS_BY: &'static str = "who first asks for votes wins, if its log is as new as those of a majority";
+    const LEADS_BY: &'static str =
+        "the first candidate to request votes wins, if its log is at least as up to date as a majority's";
     const ROLES: &'static [&'static str] = &[
         "leader",
         "follower",
@@ -106,6 +118,11 @@ impl Describe for Etcd {
         &[include_str!("chinese.txt"), raft::Raft::CHINESE[0], services::describe::CHINESE];
     const SCENARIOS: &'static [(&'static str, &'static str)] = SCENARIOS;
 
+    const RELEASED: &'static [&'static str] =
+        &[include_str!("released.txt"), raft::Raft::RELEASED[0], services::describe::RELEASED];
+    const COMMANDS: &'static [&'static [(&'static str, &'static str)]] =
+        &[input::COMMANDS, raft::CLUSTER_COMMANDS, services::COMMANDS];
+
     const STORES: &'static [Store] = beside::STORES;
 
     fn copies(world: &World<Self>) -> Vec<u64> {
@@ -123,11 +140,15 @@ impl Describe for Etcd {
         tag(body)
     }
 
+    fn answer(answer: &Outcome) -> Text {
+        answer.text()
+    }
+
     fn legend() -> Vec<LegendLine> {
-        let line = |shape, fill, words: &str| LegendLine { shape, fill, words: words.to_owned() };
+        let line = |shape, fill, words: &'static str| LegendLine { shape, fill, words: words.into() };
         let mut lines = raft_tags::legend();
-        lines.push(line(Shape::Decision, Fill::Reply { positive: true }, "change, answer"));
-        lines.push(line(Shape::Decision, Fill::Reply { positive: false }, "a refusal"));
+        lines.push(line(Shape::Decision, Fill::Reply { positive: true }, "event or response"));
+        lines.push(line(Shape::Decision, Fill::Reply { positive: false }, "error or cancellation"));
         lines
     }
 
@@ -151,8 +172,8 @@ impl Describe for Etcd {
     fn deadlines(world: &World<Self>) -> Vec<Deadline> {
         deadlines(world, |timer| match timer {
             Timer::Raft(timer) => sides::limit(timer),
-            Timer::Request(_) => Some(Limit::new("gives its request up", "request_timeout")),
-            Timer::Retry => Some(Limit::fixed("tries another member")),
+            Timer::Request(_) => Some(Limit::new("the request times out", "request_timeout")),
+            Timer::Retry => Some(Limit::fixed("the client reconnects")),
             Timer::Look | Timer::KeepAlive | Timer::Service(_) => None,
         })
     }
@@ -160,13 +181,13 @@ impl Describe for Etcd {
     fn waits(world: &World<Self>) -> Vec<WaitsFor> {
         let mut waits = Vec::new();
         for (id, client) in clients(world) {
-            let asked = client.asked.first().map(|asked| format!("an answer to `{}`", asked.call));
+            let asked = client.asked.first().map(|asked| text!("a response to `{call}`", call = asked.call));
             waits.extend(asked.map(|what| WaitsFor::new(id, what, [client.home])));
             for lock in client.locks.iter().filter(|lock| lock.phase == Phase::Waiting) {
                 let holder = clients(world).find(|(_, other)| {
                     other.locks.iter().any(|held| held.name == lock.name && held.phase == Phase::Held)
                 });
-                waits.push(WaitsFor::new(id, format!("the {}", lock.name), holder.map(|(id, _)| id)));
+                waits.push(WaitsFor::new(id, text!("lock \"{name}\"", name = lock.name), holder.map(|(id, _)| id)));
             }
         }
         waits.extend(sides::servers_wait(world));
@@ -203,7 +224,7 @@ impl Describe for Etcd {
                 ("Get", "get x"),
                 ("Watch", "watch x"),
                 ("Lock", "lock printer"),
-                ("Write", "write printer page"),
+                ("Write to resource", "write printer page"),
                 ("Unlock", "unlock printer"),
             ],
             _ => &[],
@@ -213,7 +234,7 @@ impl Describe for Etcd {
 
     fn traps(world: &World<Self>, id: NodeId) -> &'static [Trap] {
         match world.node(id) {
-            Some(Node::Client(_)) => &[Trap { word: "Pause before it writes", command: "pause", before: "Write" }],
+            Some(Node::Client(_)) => &[Trap { word: "Pause before next write", command: "pause", before: "Write" }],
             _ => &[],
         }
     }
@@ -239,17 +260,17 @@ fn tag(body: &Message) -> Tag {
         Message::KeepAlive { lease } => (format!("KeepAlive {lease}"), Shape::Routine, Fill::Request),
         Message::Renew { lease, .. } => (format!("Renew {lease}"), Shape::Routine, Fill::Request),
         Message::KeptAlive { lease, ttl: 0 } | Message::Renewed { lease, ttl: 0, .. } => {
-            (format!("Gone {lease}"), Shape::Decision, no)
+            (format!("Expired {lease}"), Shape::Decision, no)
         }
         Message::KeptAlive { lease, .. } => (format!("KeptAlive {lease}"), Shape::Routine, yes),
         Message::Renewed { lease, .. } => (format!("Renewed {lease}"), Shape::Routine, yes),
         Message::Write { token, .. } => (format!("Write #{token}"), Shape::Proposal, Fill::Request),
         Message::Written { refused: None, .. } => ("Written".to_owned(), Shape::Decision, yes),
-        Message::Written { refused: Some(highest), .. } => (format!("Refused, #{highest}"), Shape::Decision, no),
+        Message::Written { refused: Some(highest), .. } => (format!("Rejected, #{highest}"), Shape::Decision, no),
     };
     let rows = match body {
         Message::Events { changes, .. } => {
-            changes.iter().take(4).map(|change| Row::new(change.revision.to_string(), store::words(change))).collect()
+            changes.iter().take(4).map(|change| Row::new(change.revision, store::words(change))).collect()
         }
         _ => Vec::new(),
     };

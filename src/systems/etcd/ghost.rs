@@ -4,13 +4,14 @@
 use collections::ChunkedLog;
 use machines::key_value::Word;
 use sim::{Judgements, NodeId, What, Witness};
+use text::{Inspect, Text, text};
 
 use super::Etcd;
 use super::client::serving;
 use super::store::{Change, Keys, Store};
 
 /// What nodes tell the ghost.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Output {
     Raft(raft::Output<Store>),
     Service(services::Output),
@@ -85,21 +86,21 @@ impl Ghost {
             Output::Holds { key, revision } => {
                 let first = self.first_in_line(key, *revision);
                 self.judge(Judged::Holders, first.as_ref() == Some(key), node, || match first {
-                    Some(first) => format!("takes a lock at revision {revision}, and {first} was before it"),
-                    None => format!("takes a lock at revision {revision}, and its key was gone by then"),
+                    Some(first) => text!("acquired a lock at revision {revision} while {first} was ahead in the queue"),
+                    None => text!("acquired a lock at revision {revision} after its key was deleted"),
                 });
             }
             Output::Accepted { token } => {
                 let highest = self.highest;
                 self.judge(Judged::Resource, *token >= highest, node, || {
-                    format!("took a write by revision {token} after one by {highest}")
+                    text!("accepted a write with fencing token {token} after one with token {highest}")
                 });
                 self.highest = highest.max(*token);
             }
         }
     }
 
-    fn judge(&mut self, claim: Judged, holds: bool, node: NodeId, says: impl FnOnce() -> String) {
+    fn judge(&mut self, claim: Judged, holds: bool, node: NodeId, says: impl FnOnce() -> Text) {
         self.judgements.judge(claim as u8, holds, &[node], says);
     }
 
@@ -143,7 +144,7 @@ impl Ghost {
         let from = if from == 0 { changes.first().map_or(upto, |change| change.revision) } else { from };
         let missed = self.past(from, upto).filter(|change| keys.has(&change.key)).ne(changes);
         self.judge(Judged::Watchers, !missed, node, || {
-            format!("was not told all that happened to {keys} from revision {from} to {upto}")
+            text!("missed watch events for `{keys}` between revisions {from} and {upto}")
         });
     }
 }

@@ -6,6 +6,7 @@ use machines::key_value::Word;
 use raft::{Call, Change};
 use sim::NodeId;
 use sim::random::below;
+use text::{Text, text};
 
 use super::store::{Keys, Pick, Range, Request, Store};
 
@@ -41,15 +42,45 @@ pub enum Input {
     Service(services::Input),
 }
 
-const MORE: &str = "also `register web`, `lookup web`, `register web/1 a`, `watch x`, `cache web/`, `lock printer`, `unlock printer`, `campaign boss`, `resign boss`, \
-                    `write printer page`, `use n2`, `member add n4`, `transfer n2`";
+/// Commands of the store and its client library. Raft and the services list their own.
+pub const COMMANDS: &[(&str, &str)] = &[
+    ("c1 put x 1", "Write a key"),
+    ("c1 put x 1 --lease=1", "Write a key attached to a lease"),
+    ("c1 get x", "Read a key (linearizable)"),
+    ("c1 get x --consistency=s", "Serializable read from the connected member; the value may be stale"),
+    ("c1 get x --rev=2", "Read a key as of a revision"),
+    ("c1 get app/ --prefix", "Read all keys with a prefix"),
+    ("c1 del x", "Delete a key"),
+    ("c1 del app/ --prefix", "Delete all keys with a prefix"),
+    ("c1 txn create x = 0 then put x 1 else get x", "Transaction; it compares `create`, `mod` or `version`"),
+    ("c1 watch x", "Watch a key"),
+    ("c1 watch app/ --prefix --rev=2", "Watch a prefix, starting at a revision"),
+    ("c1 watch x --require-leader", "Watch a key; the member cancels the watch if it has no leader"),
+    ("c1 cache app/", "Keep a local cache of a prefix (list, then watch)"),
+    ("c1 lease grant 10", "Create a lease with a TTL in seconds"),
+    ("c1 lease revoke 1", "Revoke a lease and delete its keys"),
+    ("c1 register web", "Register this client for a service, under its session lease"),
+    ("c1 register web/1 a", "Write a key under the session lease"),
+    ("c1 lookup web", "List the registered instances of a service"),
+    ("c1 lock printer", "Acquire a distributed lock"),
+    ("c1 unlock printer", "Release a lock, or stop waiting for it"),
+    ("c1 write printer page", "Write to the resource with the lock's fencing token"),
+    ("c1 campaign boss", "Campaign in a client leader election"),
+    ("c1 resign boss", "Resign from a client leader election"),
+    ("c1 compact 5", "Discard the history before a revision (also `compaction`)"),
+    ("c1 defrag", "Defragment the connected member's DB"),
+    ("c1 alarm disarm", "Clear the NOSPACE alarm"),
+    ("c1 snapshot save", "Back up the store"),
+    ("c1 snapshot restore", "Restore the backup on all members"),
+    ("c1 snapshot restore --bump-revision", "Restore the backup with a higher revision, marked as compacted"),
+];
 
 impl Input {
     /// Reads what is asked of a client.
     ///
     /// # Errors
     /// A sentence that says what is understood.
-    pub fn parse(text: &str) -> Result<Input, String> {
+    pub fn parse(text: &str) -> Result<Input, Text> {
         if let Some(input) = services::Input::parse(text) {
             return input.map(Input::Service);
         }
@@ -72,17 +103,19 @@ impl Input {
                 let mut watch = (Keys::one(key), 0, false);
                 for flag in flags {
                     match (*flag, flag.strip_prefix("--rev=")) {
-                        (_, Some(from)) => watch.1 = from.parse().map_err(|_| format!("`{from}` is no revision"))?,
+                        (_, Some(from)) => watch.1 = from.parse().map_err(|_| text!("invalid revision `{from}`"))?,
                         ("--prefix", _) => watch.0.is_prefix = true,
                         ("--require-leader", _) => watch.2 = true,
                         (other, _) => {
-                            return Err(format!("`{other}` is not understood: --prefix, --rev=5, --require-leader"));
+                            return Err(text!(
+                                "unknown flag `{other}`; expected `--prefix`, `--rev=5` or `--require-leader`"
+                            ));
                         }
                     }
                 }
                 Ok(Input::Watch { keys: watch.0, from: watch.1, needs_leader: watch.2 })
             }
-            _ => Request::parse(text).map(asked).map_err(|why| format!("{why}; {MORE}")),
+            _ => Request::parse(text).map(asked),
         }
     }
 }
@@ -119,12 +152,12 @@ impl fmt::Display for Input {
 }
 
 pub const WORKLOADS: &[(&str, &str)] = &[
-    ("writes", "puts a new value under one of three keys"),
-    ("reads", "gets one of three keys"),
+    ("writes", "writes a new value to one of three keys"),
+    ("reads", "reads one of three keys"),
     ("mixed", "half writes, half reads"),
-    ("locks", "takes a lock, writes to the resource four times, and gives it back"),
-    ("watched", "caches all keys; then puts, deletes, compacts and watches, over and over"),
-    ("registered", "registers itself under its lease, again and again"),
+    ("locks", "acquires a lock, writes to the resource four times, and releases the lock"),
+    ("watched", "caches all keys, then repeats put, delete, compact and watch"),
+    ("registered", "registers new keys under its session lease"),
 ];
 
 pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Input> {

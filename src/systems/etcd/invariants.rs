@@ -3,6 +3,7 @@
 use raft::invariants::{COUNT, claims};
 use raft::replicated::leader;
 use sim::{Claim, Expectation, Verdict, World};
+use text::text;
 
 use super::client::following::Kind;
 use super::ghost::Judged;
@@ -31,7 +32,7 @@ fn caches_come_right(world: &World<Etcd>) -> Verdict {
                 .eq(copy.iter().map(|(key, value)| (key.clone(), value.clone())))
             {
                 let name = world.roster().name(id);
-                let says = format!("{name} has a copy of {} that is not what the store has", follower.keys);
+                let says = text!("{name}'s cache of `{keys}` differs from the store", keys = follower.keys);
                 return Verdict::Violated { says, nodes: vec![id] };
             }
         }
@@ -42,25 +43,23 @@ fn caches_come_right(world: &World<Etcd>) -> Verdict {
 const OWN: [Claim<Etcd>; 4] = [
     Claim {
         name: "caches_come_right",
-        says: "Once faults have healed, a client that lists and then watches has what the store has",
+        says: "After faults heal, every list-watch cache matches the store",
         expectation: Expectation::Eventually,
         check: caches_come_right,
     },
     remembered(
         "watchers_miss_nothing",
-        "A watcher is told all that happens to its keys, once and in order, or that it is compacted away",
+        "A watch delivers every event once and in order, or fails with a compaction error",
         |world| verdict(world, Judged::Watchers),
     ),
     remembered(
         "holders_have_their_key",
-        "Whoever takes a lock has its key in the store when it last looks, and no earlier one is there",
+        "A client acquires a lock only if its key exists and is first in the queue",
         |world| verdict(world, Judged::Holders),
     ),
-    remembered(
-        "accepted_revisions_never_decrease",
-        "The resource never takes a write by an earlier revision than one that it took before",
-        |world| verdict(world, Judged::Resource),
-    ),
+    remembered("accepted_revisions_never_decrease", "The fencing tokens of accepted writes never decrease", |world| {
+        verdict(world, Judged::Resource)
+    }),
 ];
 
 pub const CLAIMS: [Claim<Etcd>; COUNT + OWN.len() + services::invariants::COUNT] = {

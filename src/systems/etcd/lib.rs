@@ -5,20 +5,7 @@
 //! *In it*: every change, every compaction, and that a lease is granted or over. *Not in it*: how long a lease has left. Only
 //! the leader's clock knows, so a new leader gives every lease its full time again.
 //!
-//! # What the common accounts get wrong
-//! - *"One of three may fail, and nobody notices."* The cluster goes on. A client whose own member is cut off from the others
-//!   waits until it turns to another.
-//! - *"A lease of ten seconds is over after ten seconds."* After a change of leader it may last much longer, and never shorter.
-//! - *"Whoever has the lock is alone."* By the store's revisions, yes. A client that was paused does not know that its lease is
-//!   over; only the resource can refuse it, by the revision at which the lock was taken.
-//! - *"A watch tells everything."* From a revision on, unless that is compacted away: then one has to list again.
-//!
-//! # Where this differs from etcd
-//! - A request in a transaction is no transaction itself, and a transaction compares numbers, no values.
-//! - Leases are numbered in order; etcd draws their names.
-//! - A watch is told as soon as its member has performed a change, without batches; there are no progress notifications.
-//! - A restore is an entry of the log: all members have the copy at once, and whoever watched begins again.
-//! - A file's size is what its versions take; defragmentation blocks nobody.
+//! `docs/systems/etcd.md` has the differences from real etcd and common misconceptions.
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
@@ -47,6 +34,7 @@ use sim::{
     Claim, Context, Embeds, Event, Flaw, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Roster, Route, Settings,
     Setup, Witness,
 };
+use text::{Text, text};
 
 pub use config::Config;
 pub use ghost::{Ghost, Output};
@@ -127,14 +115,21 @@ impl fmt::Display for Operation {
     }
 }
 
+impl Outcome {
+    /// The outcome as shown to the user.
+    pub fn text(&self) -> Text {
+        match self {
+            Outcome::Store(answer) => answer.body.text(),
+            Outcome::Locked(revision) => format!("#{revision}").into(),
+            Outcome::Service(answer) => Text::data(answer),
+            Outcome::Ok => text!("ok"),
+        }
+    }
+}
+
 impl fmt::Display for Outcome {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Outcome::Store(answer) => answer.fmt(f),
-            Outcome::Locked(revision) => write!(f, "#{revision}"),
-            Outcome::Service(answer) => answer.fmt(f),
-            Outcome::Ok => f.write_str("ok"),
-        }
+        f.write_str(&self.text())
     }
 }
 
@@ -198,7 +193,7 @@ impl Kinds for Etcd {
         match timer {
             Timer::Raft(timer) => <Log as Kinds>::timer_name(timer),
             Timer::Service(timer) => <Services as Kinds>::timer_name(timer),
-            Timer::Look => "look".to_owned(),
+            Timer::Look => "lease check".to_owned(),
             Timer::Request(number) => format!("request {number}"),
             Timer::Retry => "retry".to_owned(),
             Timer::KeepAlive => "keepalive".to_owned(),
@@ -266,7 +261,7 @@ impl Protocol for Etcd {
     const NAME: &'static str = "etcd";
     const TITLE: &'static str = "etcd";
     const SUMMARY: &'static str =
-        "A store with a history, copied by Raft, with leases, watches and locks: what Kubernetes trusts.";
+        "The key-value store behind Kubernetes: Raft replication, revisions, leases, watches and distributed locks.";
     const SAMPLE_INPUT: &'static str = "put x 1";
 
     type Role = Role;
@@ -326,7 +321,7 @@ impl Protocol for Etcd {
         node.listens(channel)
     }
 
-    fn parse_input(text: &str) -> Result<Input, String> {
+    fn parse_input(text: &str) -> Result<Input, Text> {
         Input::parse(text)
     }
 

@@ -3,11 +3,12 @@
 use collections::joined;
 use machines::key_value::Word;
 use sim::NodeId;
+use text::Inspect;
 
 use super::Log;
 use super::store::{Change, Keys, Store};
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Message {
     Raft(raft::Message<Store>),
     Service(services::Message),

@@ -25,11 +25,16 @@ impl Resource {
                 if is_accepted {
                     ctx.output(Output::Accepted { token });
                 }
-                ctx.mark(if is_accepted { config::ACCEPTED } else { config::REFUSED });
+                let (milestone, template) = if is_accepted {
+                    (config::ACCEPTED, "write from {0} accepted (fencing token {1})")
+                } else {
+                    (config::REFUSED, "write from {0} rejected (stale fencing token {1})")
+                };
+                ctx.mark_as(milestone, template, [from.into(), token.into()]);
                 ctx.send(from, Message::Written { number, refused: (!is_accepted).then_some(highest) });
             }
             Event::Input(input) => {
-                ctx.note("{0} is a resource: `{1}` is for a client", [ctx.me().into(), input.to_string().into()]);
+                ctx.note("{0} is a resource; `{1}` is a client command", [ctx.me().into(), input.to_string().into()]);
             }
             _ => {}
         }

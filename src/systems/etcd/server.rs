@@ -64,7 +64,7 @@ impl Server {
             Event::Message { body: Message::Renew { .. }, .. } => {}
             Event::Timer(Timer::Look) => self.look(ctx),
             Event::Input(input) => {
-                ctx.note("{0} is a server: `{1}` is for a client", [ctx.me().into(), input.to_string().into()]);
+                ctx.note("{0} is a server; `{1}` is a client command", [ctx.me().into(), input.to_string().into()]);
             }
             event => self.pass_on(event, ctx),
         }
@@ -76,7 +76,7 @@ impl Server {
             self.watches.remove(*peer, None);
         }
         let Some(mut event) = super::raft_event(event) else {
-            ctx.expect(false, "a member was given what is for others");
+            ctx.expect(false, "a member received a message meant for another role");
             return;
         };
         if let Event::Message { body: raft::Message::Ask { call, .. }, .. } = &mut event {
@@ -92,7 +92,7 @@ impl Server {
             Request::Defragment => self.file = self.raft.machine.bytes,
             Request::Compact { is_rash, .. } => *is_rash = self.config.flaws.tombstone_lost,
             request if request.needs_space() && !self.raft.machine.alarm && self.file >= self.config.quota => {
-                ctx.note("the file of {0} has reached its quota: it raises the alarm", [ctx.me().into()]);
+                ctx.note("the DB of {0} has reached its quota", [ctx.me().into()]);
                 ctx.mark(config::NO_SPACE);
                 self.propose(Request::Alarm { is_on: true }, ctx);
             }
@@ -178,14 +178,14 @@ impl Server {
         for (client, body) in
             self.watches.without_leader(self.raft.lead.is_some(), now, self.config.raft.election_timeout)
         {
-            ctx.mark(config::NO_LEADER);
+            ctx.mark_as(config::NO_LEADER, "watch of {0} canceled: no leader", [client.into()]);
             ctx.send(client, body);
         }
         for lease in self.lessor.over(now) {
             if !self.ending.contains(&lease) {
                 self.ending.push(lease);
-                ctx.note("nobody has renewed lease {0}: {1} ends it", [lease.into(), ctx.me().into()]);
-                ctx.mark(config::LEASE_OVER);
+                ctx.note("{1} revokes lease {0}, which was not renewed in time", [lease.into(), ctx.me().into()]);
+                ctx.mark_as(config::LEASE_OVER, "lease {0} expired", [lease.into()]);
                 self.propose(Request::Revoke { lease }, ctx);
             }
         }

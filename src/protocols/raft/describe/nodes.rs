@@ -2,6 +2,7 @@
 
 use describe::{Cell, CellState, Gauge, Lane, NodeView, Petal, Pointer, Row, Standing, Tally, Vote};
 use sim::{NodeId, World};
+use text::{Text, text};
 
 use super::term;
 use crate::client::Client;
@@ -20,7 +21,9 @@ pub fn view(world: &World<Raft>, id: NodeId) -> NodeView {
     match world.node(id) {
         Some(Node::Server(server)) => {
             let mut view = server_view(world, server);
-            view.rows.extend(server.machine.iter().take(KEYS).map(|(key, value)| Row::new(format!("{key} ="), value)));
+            view.rows.extend(
+                server.machine.iter().take(KEYS).map(|(key, value)| Row::new(format!("{key} ="), Text::data(value))),
+            );
             if server.machine.len() > KEYS as u64 {
                 view.rows.push(Row::new("more keys", server.machine.len() - KEYS as u64));
             }
@@ -28,15 +31,15 @@ pub fn view(world: &World<Raft>, id: NodeId) -> NodeView {
         }
         Some(Node::Client(client)) => client_view(world, id, client),
         None if world.roster().get(id).role == Role::Server => disk_view(world, id),
-        None => NodeView { label: "client".to_owned(), role: "client".to_owned(), ..NodeView::default() },
+        None => NodeView { label: text!("client"), role: "client".to_owned(), ..NodeView::default() },
     }
 }
 
 pub fn gauges<P: Replicated>(world: &World<P>, id: NodeId) -> Vec<Gauge> {
     let label = |timer: &Timer| match timer {
-        Timer::Election => Some("patience with silence"),
-        Timer::Quorum => Some("counts who is in touch"),
-        Timer::Request(_) => Some("patience with the server"),
+        Timer::Election => Some("election timeout"),
+        Timer::Quorum => Some("CheckQuorum timer"),
+        Timer::Request(_) => Some("request timeout"),
         Timer::Heartbeat | Timer::Read | Timer::Retry => None,
     };
     describe::gauges(world, id, |timer| label(P::timer(timer)?))
@@ -48,21 +51,19 @@ pub fn server_view<P: Replicated>(world: &World<P>, server: &Server<P::Machine>)
     let name = |id: NodeId| world.roster().name(id);
     let is_member = server.members.everyone().contains(&server.me);
     let (label, role, standing) = match (&server.phase, server.lead) {
-        (Phase::Leader(_), _) if behind => (format!("old, t{}", server.term), "old", Standing::Alone),
-        (Phase::Leader(_), _) => ("leading".to_owned(), "leader", Standing::Leader),
-        (Phase::Candidate(Ballot { is_pre: true, .. }), _) => {
-            ("asks if it could win".to_owned(), "candidate", Standing::Looking)
-        }
-        (Phase::Candidate(_), _) => (format!("candidate, t{}", server.term), "candidate", Standing::Looking),
-        _ if !is_member => ("no member".to_owned(), "spare", Standing::Observer),
-        _ if server.members.learners.contains(&server.me) => ("learner".to_owned(), "learner", Standing::Observer),
-        (_, Some(leader)) => (format!("following {}", name(leader)), "follower", Standing::Follower),
-        _ => ("hears no leader".to_owned(), "follower", Standing::Follower),
+        (Phase::Leader(_), _) if behind => (text!("stale, t{term}", term = server.term), "old", Standing::Alone),
+        (Phase::Leader(_), _) => (text!("leading"), "leader", Standing::Leader),
+        (Phase::Candidate(Ballot { is_pre: true, .. }), _) => (text!("PreCandidate"), "candidate", Standing::Looking),
+        (Phase::Candidate(_), _) => (text!("candidate, t{term}", term = server.term), "candidate", Standing::Looking),
+        _ if !is_member => (text!("not a member"), "spare", Standing::Observer),
+        _ if server.members.learners.contains(&server.me) => (text!("learner"), "learner", Standing::Observer),
+        (_, Some(leader)) => (text!("following {leader}", leader = name(leader)), "follower", Standing::Follower),
+        _ => (text!("no leader"), "follower", Standing::Follower),
     };
     let incoming = server.incoming.as_ref().map(crate::snapshots::Incoming::percent);
     NodeView {
         label,
-        detail: incoming.map_or_else(String::new, |percent| format!("snapshot {percent} %")),
+        detail: incoming.map_or_else(Text::default, |percent| text!("snapshot {percent} %")),
         role: role.to_owned(),
         standing: incoming.map_or(standing, Standing::Joining),
         epoch: Some(term(server.term)),
@@ -93,7 +94,7 @@ fn pointed_lane<M: Machine>(server: &Server<M>) -> Lane {
     });
     for (index, label) in [(server.committed, "committed"), (server.disk.durable, "durable")] {
         if index > lane.before {
-            lane.pointers.push(Pointer { cell: (index - lane.before - 1) as u32, label: label.to_owned() });
+            lane.pointers.push(Pointer { cell: (index - lane.before - 1) as u32, label: label.into() });
         }
     }
     lane
@@ -102,7 +103,7 @@ fn pointed_lane<M: Machine>(server: &Server<M>) -> Lane {
 fn cells<M: Machine>(log: &Log<M>, state: impl Fn(u64) -> CellState) -> Lane {
     let cell = |(index, entry): (u64, &Entry<M>)| Cell {
         label: index.to_string(),
-        title: entry.request.as_ref().map_or_else(|| "begins a term".to_owned(), crate::log::Request::words),
+        title: entry.request.as_ref().map_or_else(|| text!("no-op entry"), |request| Text::verbatim(request.words())),
         epoch: Some(term(entry.term)),
         state: state(index),
     };
@@ -115,20 +116,20 @@ fn rows<P: Replicated>(world: &World<P>, server: &Server<P::Machine>) -> Vec<Row
     let names = |ids: &[NodeId]| ids.iter().map(|id| name(*id)).collect::<Vec<String>>().join(" ");
     let mut rows = vec![
         Row::new("term", server.term),
-        Row::new("its vote", server.vote.map_or_else(|| "not given".to_owned(), name)),
-        Row::new("log ends at", server.log.last().index),
-        Row::new("committed", server.committed),
-        Row::new("disk", format!("log durable to {}", server.disk.durable)),
+        Row::new("voted for", server.vote.map_or_else(|| text!("none"), |id| name(id).into())),
+        Row::new("last log index", server.log.last().index),
+        Row::new("commit index", server.committed),
+        Row::new("disk", text!("synced up to index {index}", index = server.disk.durable)),
         Row::new("voters", names(&server.members.voters)),
     ];
     if server.members.is_joint() {
-        rows.push(Row::new("voters that go", names(&server.members.outgoing)));
+        rows.push(Row::new("outgoing voters", names(&server.members.outgoing)));
     }
     if !server.members.learners.is_empty() {
         rows.push(Row::new("learners", names(&server.members.learners)));
     }
     if server.snapshot.place.index > 0 {
-        rows.push(Row::new("snapshot at", server.snapshot.place.index));
+        rows.push(Row::new("snapshot index", server.snapshot.place.index));
     }
     if let Phase::Leader(leader) = &server.phase {
         rows.extend(leader_rows(world, leader));
@@ -139,11 +140,15 @@ fn rows<P: Replicated>(world: &World<P>, server: &Server<P::Machine>) -> Vec<Row
 fn leader_rows<P: Replicated>(world: &World<P>, leader: &Leader) -> Vec<Row> {
     let row = |(id, progress): (&NodeId, &crate::progress::Progress)| {
         let words = match progress.flow {
-            Flow::Probe => format!("probed at {}", progress.next - 1),
-            Flow::Replicate => format!("has up to {}, {} under way", progress.matched, progress.inflight.len()),
-            Flow::Snapshot(upto) => format!("is sent the state at {upto}"),
+            Flow::Probe => text!("probing at index {index}", index = progress.next - 1),
+            Flow::Replicate => text!(
+                "match index {index}, {count} in flight",
+                index = progress.matched,
+                count = progress.inflight.len()
+            ),
+            Flow::Snapshot(upto) => text!("sending snapshot at index {upto}"),
         };
-        Row::new(world.roster().name(*id), words)
+        Row::new(Text::data(world.roster().name(*id)), words)
     };
     leader.followers.iter().map(row).collect()
 }
@@ -175,12 +180,12 @@ fn petals<M: Machine>(server: &Server<M>) -> Vec<(NodeId, Petal)> {
 fn tallies<M: Machine>(server: &Server<M>) -> Vec<Tally> {
     let voters = server.members.electorate();
     let needed = voters.len() as u32 / 2 + 1;
-    let tally = |title: String, vote: &dyn Fn(NodeId) -> Vote| {
+    let tally = |title: Text, vote: &dyn Fn(NodeId) -> Vote| {
         vec![Tally { title, needed, votes: voters.iter().map(|id| (*id, vote(*id))).collect() }]
     };
     match &server.phase {
         Phase::Candidate(Ballot { is_pre, votes }) => {
-            let title = if *is_pre { "would vote for it".to_owned() } else { format!("votes in t{}", server.term) };
+            let title = if *is_pre { text!("pre-votes") } else { text!("votes in t{term}", term = server.term) };
             tally(title, &|id| match votes.get(&id) {
                 Some(true) => Vote::Given,
                 Some(false) => Vote::Refused,
@@ -194,7 +199,7 @@ fn tallies<M: Machine>(server: &Server<M>) -> Vec<Tally> {
                 None => leader.own >= next,
             };
             let vote = |id| if has(id) { Vote::Given } else { Vote::Awaited };
-            tally(format!("entry {next} needs {needed} of {}", voters.len()), &vote)
+            tally(text!("entry {next} needs {needed} of {voters} acks", voters = voters.len()), &vote)
         }
         _ => Vec::new(),
     }
@@ -204,29 +209,29 @@ fn tallies<M: Machine>(server: &Server<M>) -> Vec<Tally> {
 pub fn disk_view<P: Replicated>(world: &World<P>, id: NodeId) -> NodeView {
     let stable = P::disk(world.slot(id).disk.stable());
     let newest = P::remembered(world.ghost()).newest().map_or(0, |reign| reign.term);
-    let vote = stable.state.vote.map_or("not given", |id| world.roster().name(id));
+    let vote = stable.state.vote.map_or_else(|| text!("none"), |id| Text::data(world.roster().name(id)));
     NodeView {
-        label: "down".to_owned(),
+        label: text!("down"),
         role: "follower".to_owned(),
         epoch: Some(term(stable.state.term)),
         behind: stable.state.term < newest,
         last: Some(stable.log.last().index.to_string()),
         lane: Some(cells(&stable.log, |_| CellState::Durable)),
         rows: vec![
-            Row::new("term on disk", stable.state.term),
-            Row::new("vote on disk", vote),
-            Row::new("log on disk ends at", stable.log.last().index),
+            Row::new("persisted term", stable.state.term),
+            Row::new("persisted vote", vote),
+            Row::new("last persisted index", stable.log.last().index),
         ],
         ..NodeView::default()
     }
 }
 
 fn client_view(world: &World<Raft>, id: NodeId, client: &Client) -> NodeView {
-    let link = if client.is_connected { "connected to" } else { "its server" };
-    let mut rows = vec![Row::new(link, world.roster().name(client.home))];
+    let link = if client.is_connected { "connected to" } else { "endpoint" };
+    let mut rows = vec![Row::new(link, Text::data(world.roster().name(client.home)))];
     if !client.requests.is_empty() {
-        rows.push(Row::new("under way", client.requests.len()));
+        rows.push(Row::new("pending requests", client.requests.len()));
     }
     let gauges = gauges(world, id);
-    NodeView { label: "client".to_owned(), role: "client".to_owned(), rows, gauges, ..NodeView::default() }
+    NodeView { label: text!("client"), role: "client".to_owned(), rows, gauges, ..NodeView::default() }
 }

@@ -3,6 +3,7 @@
 use describe::sides::{Nearness, first_reached, too_few};
 use describe::{Ledger, LedgerEntry, Limit, Need, Territory, WaitsFor};
 use sim::{Kind, NodeId, World};
+use text::{Text, text};
 
 use crate::invariants::{is_candidate, is_held};
 use crate::replicated::{Replicated, electorate, server, servers};
@@ -27,7 +28,7 @@ pub fn territories<P: Replicated>(world: &World<P>) -> Vec<Territory> {
         let voters = stranger.map_or_else(|| first.clone(), |id| config.founders(*id).collect());
         let up = count(world, &voters, &members);
         let able = 2 * up > voters.len();
-        let says = if able { "majority" } else { "no majority" }.to_owned();
+        let says = if able { "majority" } else { "no majority" }.into();
         Territory { members, share: Some((up as u32, voters.len() as u32)), says, able }
     };
     Nearness::of(world, &|id| config.is_server(id), &|client| home(world, client))
@@ -54,10 +55,10 @@ pub fn needs<P: Replicated>(world: &World<P>, is_met: bool) -> Vec<Need> {
 /// What servers and clients do once they have waited long enough.
 pub fn limit(timer: &Timer) -> Option<Limit> {
     Some(match timer {
-        Timer::Election => Limit::new("asks for votes", "election_timeout"),
-        Timer::Read => Limit::fixed("asks its leader again"),
-        Timer::Request(_) => Limit::new("gives its request up", "request_timeout"),
-        Timer::Retry => Limit::fixed("tries another server"),
+        Timer::Election => Limit::new("the election timeout expires", "election_timeout"),
+        Timer::Read => Limit::fixed("the ReadIndex request is retried"),
+        Timer::Request(_) => Limit::new("the request times out", "request_timeout"),
+        Timer::Retry => Limit::fixed("the client tries the next server"),
         Timer::Heartbeat | Timer::Quorum => return None,
     })
 }
@@ -78,7 +79,7 @@ pub fn servers_wait<P: Replicated>(world: &World<P>) -> Vec<WaitsFor> {
     waits
 }
 
-fn no_majority<P: Replicated>(world: &World<P>, voters: &[NodeId], group: &[NodeId]) -> Option<String> {
+fn no_majority<P: Replicated>(world: &World<P>, voters: &[NodeId], group: &[NodeId]) -> Option<Text> {
     let up = group.iter().filter(|id| voters.contains(id) && world.slot(**id).is_up());
     let names: Vec<&str> = up.map(|id| world.roster().name(*id)).collect();
     too_few(&names, voters.len())
@@ -88,21 +89,21 @@ fn server_waits<M: Machine>(server: &Server<M>) -> Option<WaitsFor> {
     let voters = server.members.electorate();
     let needed = voters.len() / 2 + 1;
     let without = |has: &dyn Fn(NodeId) -> bool| voters.iter().copied().filter(|id| !has(*id)).collect::<Vec<NodeId>>();
-    let of_a_majority = |what: &str, missing: Vec<NodeId>| {
+    let of_a_majority = |what: Text, missing: Vec<NodeId>| {
         let needs = (needed + missing.len()).saturating_sub(voters.len()).max(1);
         Some(WaitsFor::new(server.me, what, missing).needing(needs as u32))
     };
     match &server.phase {
         Phase::Candidate(ballot) if is_candidate(server) => {
-            of_a_majority("votes", without(&|id| ballot.votes.get(&id) == Some(&true)))
+            of_a_majority(text!("votes"), without(&|id| ballot.votes.get(&id) == Some(&true)))
         }
         Phase::Leader(leader) if server.log.last().index > server.committed => {
             let next = server.committed + 1;
             let has = |id| leader.followers.get(&id).map_or(leader.own, |progress| progress.matched) >= next;
-            of_a_majority(&format!("a majority for entry {next}"), without(&has))
+            of_a_majority(text!("a majority to acknowledge entry {next}"), without(&has))
         }
         Phase::Follower if server.lead.is_none() && !server.desk.waiting.is_empty() => {
-            of_a_majority("a leader", without(&|id| id == server.me))
+            of_a_majority(text!("a leader"), without(&|id| id == server.me))
         }
         _ => None,
     }

@@ -1,6 +1,7 @@
 //! Messages in flight.
 
 use describe::{Epoch, Fill, LegendLine, Row, Shape, Tag};
+use text::Text;
 
 use super::term;
 use crate::message::Reply;
@@ -59,20 +60,23 @@ fn words<M: Machine>(body: &Message<M>) -> (String, Shape, Fill) {
 fn rows<M: Machine>(body: &Message<M>) -> Vec<Row> {
     match body {
         Message::Vote { last, .. } => {
-            vec![Row::new("its log ends at", last.index), Row::new("its last entry is of", term_words(last.term))]
+            vec![Row::new("last log index", last.index), Row::new("last log term", term_words(last.term))]
         }
         Message::App { prev, entries, commit, .. } => {
-            let mut rows = vec![Row::new("behind entry", prev.index), Row::new("committed", commit)];
+            let mut rows = vec![Row::new("previous log index", prev.index), Row::new("commit index", *commit)];
             rows.extend(
-                entries.iter().take(4).filter_map(|entry| Some(Row::new("write", entry.request.as_ref()?.words()))),
+                entries
+                    .iter()
+                    .take(4)
+                    .filter_map(|entry| Some(Row::new("entry", Text::verbatim(entry.request.as_ref()?.words())))),
             );
             rows
         }
-        Message::AppResp { hint: Some(hint), .. } => vec![Row::new("may agree at", hint.index)],
+        Message::AppResp { hint: Some(hint), .. } => vec![Row::new("reject hint", hint.index)],
         Message::Snap { bytes, digest, .. } => {
-            vec![Row::new("bytes", bytes), Row::new("checksum", format!("{digest:016x}"))]
+            vec![Row::new("bytes", *bytes), Row::new("checksum", format!("{digest:016x}"))]
         }
-        Message::Reply { reply: Reply::Done { at, .. }, .. } => vec![Row::new("as of", at.index)],
+        Message::Reply { reply: Reply::Done { at, .. }, .. } => vec![Row::new("applied index", at.index)],
         _ => Vec::new(),
     }
 }
@@ -83,14 +87,14 @@ fn term_words(number: u32) -> String {
 }
 
 pub fn legend() -> Vec<LegendLine> {
-    let line = |shape, fill, words: &str| LegendLine { shape, fill, words: words.to_owned() };
+    let line = |shape, fill, words: &'static str| LegendLine { shape, fill, words: words.into() };
     vec![
-        line(Shape::Election, Fill::Request, "asks for a vote"),
-        line(Shape::Election, YES, "vote given"),
-        line(Shape::Election, NO, "vote refused"),
-        line(Shape::Proposal, Fill::Request, "entry"),
-        line(Shape::Proposal, YES, "on disk"),
-        line(Shape::Proposal, NO, "logs differ"),
+        line(Shape::Election, Fill::Request, "vote request"),
+        line(Shape::Election, YES, "vote granted"),
+        line(Shape::Election, NO, "vote rejected"),
+        line(Shape::Proposal, Fill::Request, "append entries"),
+        line(Shape::Proposal, YES, "append acknowledged"),
+        line(Shape::Proposal, NO, "append rejected"),
         line(Shape::Decision, Fill::Agreed, "committed"),
         line(Shape::Bulk, Fill::Request, "snapshot"),
         line(Shape::Routine, Fill::Request, "heartbeat"),

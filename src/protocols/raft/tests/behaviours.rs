@@ -169,6 +169,6 @@ fn servers_that_do_not_exist_are_refused() {
         run.say(3, wrong);
     }
     run.run(SECOND.times(2));
-    assert_eq!(run.count("knows no such server"), 3);
+    assert_eq!(run.count("unknown server"), 3);
     run.holds();
 }

@@ -3,6 +3,8 @@
 
 use litemap::LiteMap;
 use machines::key_value::Word;
+use services::Carrier;
+use text::Text;
 
 use super::{Client, Purpose};
 use crate::message::Message;
@@ -30,6 +32,20 @@ pub enum Kind {
 impl Follower {
     pub fn is_for(&self, lock: u64) -> bool {
         self.kind == Kind::Lock(lock)
+    }
+}
+
+/// Adds the events that a client receives to the transcript.
+fn report_events(changes: &[Change], ctx: &mut Ctx<'_>) {
+    for Change { revision, key, value } in changes {
+        let (me, key, revision) = (ctx.me().into(), Text::data(key).into(), (*revision).into());
+        match value {
+            Some(value) => ctx.report(
+                "{0} receives watch event PUT {1} = {2} (revision {3})",
+                [me, key, Text::data(value).into(), revision],
+            ),
+            None => ctx.report("{0} receives watch event DELETE {1} (revision {2})", [me, key, revision]),
+        }
     }
 }
 
@@ -112,6 +128,9 @@ impl Client {
             Kind::Lock(lock) if changes.iter().any(|change| change.value.is_none()) => Some(*lock),
             _ => None,
         };
+        if !self.is_caller() {
+            report_events(&changes, ctx);
+        }
         ctx.output(Output::Heard { keys, from, upto: revision, changes });
         self.tell_of_cache(ctx);
         if let Some(lock) = ended {
@@ -124,7 +143,7 @@ impl Client {
     pub(super) fn on_cancelled(&mut self, id: u64, compacted: Option<u64>, ctx: &mut Ctx<'_>) {
         let Some(place) = self.followers.iter().position(|follower| follower.id == id) else { return };
         let Some(revision) = compacted else {
-            ctx.note("{0} is told that its watch has ended", [ctx.me().into()]);
+            ctx.note("{0}'s watch is canceled by the server", [ctx.me().into()]);
             if self.config.fails_over {
                 self.leave_silence(ctx)
             } else {
@@ -133,10 +152,15 @@ impl Client {
             return;
         };
         ctx.note(
-            "{0} wanted changes from revision {1} on, and all before {2} is compacted away",
+            "{0} needs events from revision {1}, but history before revision {2} is compacted",
             [ctx.me().into(), self.followers[place].next.into(), revision.into()],
         );
-        ctx.mark(config::COMPACTED);
+        let keys = Text::verbatim(&self.followers[place].keys);
+        ctx.mark_as(
+            config::COMPACTED,
+            "watch on `{0}` failed: compacted to revision {1}",
+            [keys.into(), revision.into()],
+        );
         match &self.followers[place].kind {
             Kind::Cache(_) => self.list(id, ctx),
             Kind::Watch => {

@@ -3,6 +3,7 @@
 
 use machines::key_value::Word;
 use sim::{Completion, OperationId};
+use text::Text;
 
 use super::{Client, Purpose};
 use crate::store::{Answer, Body, Compare, Keys, Pair, Pick, Range, Request, Target};
@@ -41,7 +42,7 @@ impl Client {
     pub(super) fn lock(&mut self, as_asked: Operation, name: Word, ctx: &mut Ctx<'_>) {
         let operation = ctx.invoke(as_asked);
         if self.locks.iter().any(|lock| lock.name == name) {
-            ctx.complete(operation, Completion::Refused("it has or wants the lock already"));
+            ctx.complete(operation, Completion::Refused("lock already held or requested"));
             return;
         }
         let (id, key, phase) = (operation.number, "".into(), Phase::Session);
@@ -98,7 +99,7 @@ impl Client {
                 let operation = lock.operation;
                 self.locks.retain(|lock| lock.id != id);
                 if let Some(operation) = operation {
-                    ctx.complete(operation, Completion::Refused("the session is over"));
+                    ctx.complete(operation, Completion::Refused("session is expired"));
                 }
             }
             _ => {}
@@ -129,8 +130,11 @@ impl Client {
         let Some(lock) = self.locks.iter_mut().find(|lock| lock.id == id) else { return };
         lock.phase = Phase::Held;
         let (key, token) = (lock.key.clone(), lock.revision);
-        ctx.note("{0} has the {1}, by revision {2}", [ctx.me().into(), lock.name.to_string().into(), token.into()]);
-        ctx.mark(config::GRANTED);
+        ctx.note(
+            "{0} holds lock \"{1}\" with fencing token {2}",
+            [ctx.me().into(), lock.name.to_string().into(), token.into()],
+        );
+        ctx.mark_as(config::GRANTED, "lock \"{0}\" acquired", [Text::data(&lock.name).into()]);
         ctx.output(Output::Holds { key, revision });
         if let Some(operation) = lock.operation.take() {
             ctx.complete(operation, Completion::Done(Outcome::Locked(token)));
@@ -140,15 +144,15 @@ impl Client {
     pub(super) fn unlock(&mut self, as_asked: Operation, name: &Word, ctx: &mut Ctx<'_>) {
         let operation = ctx.invoke(as_asked);
         let Some(place) = self.locks.iter().position(|lock| lock.name == *name) else {
-            ctx.complete(operation, Completion::Refused("it does not have the lock"));
+            ctx.complete(operation, Completion::Refused("lock not held"));
             return;
         };
         let lock = self.locks.remove(place);
         self.followers.retain(|follower| !follower.is_for(lock.id));
         if let Some(waiting) = lock.operation {
-            ctx.complete(waiting, Completion::Refused("it was taken back"));
+            ctx.complete(waiting, Completion::Refused("canceled"));
         }
-        ctx.mark(config::GIVEN_BACK);
+        ctx.mark_as(config::GIVEN_BACK, "lock \"{0}\" released", [Text::data(name).into()]);
         self.ask_store(Request::Delete(Keys::one(&lock.key)), Purpose::Person(operation), ctx);
     }
 }

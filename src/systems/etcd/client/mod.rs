@@ -93,7 +93,7 @@ impl Client {
             Event::Connected { peer, channel } => ctx.close(peer, channel),
             Event::Lost { peer, .. } if peer == self.home => {
                 let fails_over = self.config.fails_over;
-                self.abandon("the connection was lost before the answer", ctx);
+                self.abandon("connection lost", ctx);
                 self.turn_to(if fails_over { self.next_member() } else { self.home }, ctx);
                 ctx.set_timer(Timer::Retry, RETRY);
             }
@@ -106,15 +106,15 @@ impl Client {
 
     fn on_input(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         if self.asked.len() >= MOST {
-            ctx.note("{0} has too much to do and does not take `{1}`", [ctx.me().into(), input.to_string().into()]);
+            ctx.note("{0} has too many pending requests and drops `{1}`", [ctx.me().into(), input.to_string().into()]);
             return;
         }
         match input {
             Input::Ask(call) if !self.config.raft.knows_servers(&call) => {
-                ctx.note("{0} knows no such server", [ctx.me().into()]);
+                ctx.note("{0} ignores the command: unknown server", [ctx.me().into()]);
             }
             Input::Use(member) if !self.config.raft.is_server(member) => {
-                ctx.note("{0} knows no such server", [ctx.me().into()]);
+                ctx.note("{0} ignores the command: unknown server", [ctx.me().into()]);
             }
             Input::Ask(call) => {
                 let operation = ctx.invoke(Operation::Ask(call.clone()));
@@ -135,13 +135,16 @@ impl Client {
             Input::Write { lock, value } => self.write(lock, value, ctx),
             Input::Use(member) if member != self.home => {
                 ctx.close(self.home, CLIENT);
-                self.abandon("its client left for another server", ctx);
+                self.abandon("client switched servers", ctx);
                 self.turn_to(member, ctx);
                 self.send_all(ctx);
             }
             Input::Use(_) => {}
             Input::Service(input) => {
-                ctx.note("{0} takes no part in a service: `{1}`", [ctx.me().into(), input.to_string().into()]);
+                ctx.note(
+                    "{0} is not a caller or an instance and ignores `{1}`",
+                    [ctx.me().into(), input.to_string().into()],
+                );
             }
         }
     }
@@ -178,8 +181,8 @@ impl Client {
 
     fn turn_to(&mut self, member: NodeId, ctx: &mut Ctx<'_>) {
         if member != self.home {
-            ctx.note("{0} turns to {1}", [ctx.me().into(), member.into()]);
-            ctx.mark(config::MOVED);
+            ctx.note("{0} switches to {1}", [ctx.me().into(), member.into()]);
+            ctx.mark_as(config::MOVED, "endpoint switched to {0}", [member.into()]);
         }
         self.home = member;
         self.is_connected = false;
@@ -189,7 +192,7 @@ impl Client {
     fn leave_silence(&mut self, ctx: &mut Ctx<'_>) {
         if self.config.fails_over && self.is_connected {
             ctx.close(self.home, CLIENT);
-            self.abandon("no answer in time", ctx);
+            self.abandon("timed out", ctx);
             self.turn_to(self.next_member(), ctx);
             self.send_all(ctx);
         }
@@ -220,7 +223,7 @@ impl Client {
             Message::KeptAlive { lease, ttl } => self.on_kept_alive(lease, ttl, ctx),
             Message::Events { id, revision, changes } => self.on_events(id, revision, changes, ctx),
             Message::Cancelled { id, compacted } => self.on_cancelled(id, compacted, ctx),
-            _ => ctx.expect(false, "a client was given what is for servers"),
+            _ => ctx.expect(false, "a client received a message meant for servers"),
         }
     }
 
@@ -229,7 +232,7 @@ impl Client {
             Purpose::Person(_) => {}
             Purpose::Session => self.on_granted(&answer.body, ctx),
             Purpose::Registration if answer.body != Body::Done => {
-                ctx.note("{0} could not register: {1}", [ctx.me().into(), answer.to_string().into()]);
+                ctx.note("{0} could not register: {1}", [ctx.me().into(), answer.body.text().into()]);
             }
             Purpose::Registration | Purpose::Deregistration => {}
             Purpose::Lock(id) => self.on_lock_answered(*id, answer, ctx),
@@ -256,16 +259,16 @@ impl Client {
     fn on_overdue(&mut self, number: u64, ctx: &mut Ctx<'_>) {
         if let Some(place) = self.writes.iter().position(|(known, _)| *known == number) {
             let (_, operation) = self.writes.remove(place);
-            ctx.complete(operation, Completion::Unknown("no answer in time"));
+            ctx.complete(operation, Completion::Unknown("timed out"));
             return;
         }
         let Some(place) = self.asked.iter().position(|asked| asked.number == number) else { return };
         let Asked { call, purpose, is_sent, .. } = self.asked.remove(place);
         match purpose {
             Purpose::Person(operation) if is_sent && call.is_write() => {
-                ctx.complete(operation, Completion::Unknown("no answer in time"));
+                ctx.complete(operation, Completion::Unknown("timed out"));
             }
-            Purpose::Person(operation) => ctx.complete(operation, Completion::Refused("no answer in time")),
+            Purpose::Person(operation) => ctx.complete(operation, Completion::Refused("timed out")),
             purpose => self.ask(call, purpose, ctx),
         }
         self.leave_silence(ctx);
@@ -275,7 +278,7 @@ impl Client {
         let operation = ctx.invoke(Operation::Write { lock: lock.clone(), value: value.clone() });
         let held = self.locks.iter().find(|held| held.name == lock && held.phase == Phase::Held);
         let Some(token) = held.map(|held| held.revision) else {
-            ctx.complete(operation, Completion::Refused("it does not have the lock"));
+            ctx.complete(operation, Completion::Refused("lock not held"));
             return;
         };
         self.newest += 1;
@@ -291,7 +294,7 @@ impl Client {
         ctx.complete(
             operation,
             match refused {
-                Some(_) => Completion::Refused("the resource has seen a later revision"),
+                Some(_) => Completion::Refused("stale fencing token"),
                 None => Completion::Done(Outcome::Ok),
             },
         );

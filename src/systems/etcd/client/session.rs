@@ -51,7 +51,7 @@ impl Client {
     pub(super) fn on_granted(&mut self, body: &Body, ctx: &mut Ctx<'_>) {
         self.session.is_wanted = false;
         let Body::Granted { lease, ttl } = body else {
-            ctx.note("{0} gets no lease: {1}", [ctx.me().into(), body.to_string().into()]);
+            ctx.note("{0} could not get a lease: {1}", [ctx.me().into(), body.text().into()]);
             self.give_up_locks("no lease", ctx);
             return;
         };
@@ -112,9 +112,9 @@ impl Client {
     /// Whatever was under the lease is gone, or will be.
     fn end_session(&mut self, ctx: &mut Ctx<'_>) {
         self.session.lease = None;
-        ctx.note("{0} learns that its lease is over", [ctx.me().into()]);
+        ctx.note("{0} finds that its session lease has expired", [ctx.me().into()]);
         ctx.mark(config::SESSION_OVER);
-        self.give_up_locks("the session is over", ctx);
+        self.give_up_locks("session is expired", ctx);
         self.register_again(ctx);
     }
 

@@ -4,6 +4,7 @@ use describe::{Belief, Certainty, Gauge, NodeView, Progress, Row, Strip};
 use raft::describe::nodes::{disk_view, server_view};
 use raft::replicated::leader;
 use sim::{NodeId, Span, World};
+use text::{Text, text};
 
 use super::store::{lane, leaves, queues};
 use crate::client::Client;
@@ -30,17 +31,20 @@ pub fn view(world: &World<Etcd>, id: NodeId) -> NodeView {
     }
 }
 
-fn plain(role: &str) -> NodeView {
-    NodeView { label: role.to_owned(), role: role.to_owned(), ..NodeView::default() }
+fn plain(role: &'static str) -> NodeView {
+    NodeView { label: role.into(), role: role.to_owned(), ..NodeView::default() }
 }
 
 fn member_view(world: &World<Etcd>, server: &Server) -> NodeView {
     let store = &server.raft.machine;
     let mut view = server_view(world, &server.raft);
-    let mut rows = vec![Row::new("revision", store.revision), Row::new("compacted to", store.compacted)];
-    rows.push(Row::new("file", format!("{} of {} bytes", server.file, world.config().quota)));
+    let mut rows = vec![Row::new("revision", store.revision), Row::new("compact revision", store.compacted)];
+    rows.push(Row::new(
+        "DB size",
+        text!("{size} of {quota}", size = byte_size(server.file), quota = byte_size(world.config().quota)),
+    ));
     if store.alarm {
-        rows.push(Row::new("alarm", "no space"));
+        rows.push(Row::new("alarm", Text::verbatim("NOSPACE")));
     }
     let pairs: Vec<_> = store.pairs().take(KEYS).collect();
     rows.extend(pairs.into_iter().map(|pair| Row::new(format!("{} =", pair.key), pair.value)));
@@ -50,9 +54,9 @@ fn member_view(world: &World<Etcd>, server: &Server) -> NodeView {
         last: None,
         committed: Some(store.revision.to_string()),
         lane: Some(lane(world, server, leads)),
-        lane_title: leads.then(|| "revisions".to_owned()),
+        lane_title: leads.then(|| text!("revisions")),
         progress: vec![Progress { word: "revision".to_owned(), upto: store.revision }],
-        detail: if store.alarm { "no space".to_owned() } else { view.detail },
+        detail: if store.alarm { text!("NOSPACE alarm") } else { view.detail },
         queues: if leads { queues(world, server) } else { Vec::new() },
         tree: if leads { leaves(world, server) } else { Vec::new() },
         rows,
@@ -60,10 +64,18 @@ fn member_view(world: &World<Etcd>, server: &Server) -> NodeView {
     }
 }
 
+/// Formats a size in the largest binary unit that divides it exactly.
+fn byte_size(bytes: u64) -> Text {
+    let units = [(30, "GiB"), (20, "MiB"), (10, "KiB")];
+    let unit = units.into_iter().find(|(shift, _)| bytes > 0 && bytes.trailing_zeros() >= *shift);
+    let (shift, name) = unit.unwrap_or((0, "B"));
+    Text::verbatim(format!("{} {name}", bytes >> shift))
+}
+
 fn client_view(world: &World<Etcd>, id: NodeId, client: &Client) -> NodeView {
     let clock = world.slot(id).clock.monotonic(world.now());
     let left = |lease: u64| Gauge {
-        label: format!("lease {lease}"),
+        label: text!("lease {lease}"),
         ends: world.now() + client.session.until.since(clock),
         span: Span::seconds(world.config().ttl),
     };
@@ -84,31 +96,31 @@ fn client_view(world: &World<Etcd>, id: NodeId, client: &Client) -> NodeView {
             gauge: client.session.lease.map(left),
         });
     }
-    let link = if client.is_connected { "connected to" } else { "its server" };
-    let mut rows = vec![Row::new(link, world.roster().name(client.home))];
-    rows.extend(client.session.lease.map(|lease| Row::new("its lease", lease)));
+    let link = if client.is_connected { "connected to" } else { "endpoint" };
+    let mut rows = vec![Row::new(link, Text::data(world.roster().name(client.home)))];
+    rows.extend(client.session.lease.map(|lease| Row::new("session lease", lease)));
     for follower in &client.followers {
         match &follower.kind {
             Kind::Cache(copy) => {
-                rows.push(Row::new("cache, up to revision", follower.next.saturating_sub(1)));
-                rows.extend(copy.iter().take(KEYS).map(|(key, value)| Row::new(format!("{key} ="), value)));
+                rows.push(Row::new("cache revision", follower.next.saturating_sub(1)));
+                rows.extend(copy.iter().take(KEYS).map(|(key, value)| Row::new(format!("{key} ="), Text::data(value))));
             }
-            Kind::Watch | Kind::Lock(_) => rows.push(Row::new("watches", &follower.keys)),
+            Kind::Watch | Kind::Lock(_) => rows.push(Row::new("watching", Text::verbatim(&follower.keys))),
         }
     }
-    NodeView { label: "client".to_owned(), role: role.to_owned(), beliefs, rows, ..NodeView::default() }
+    NodeView { label: text!("client"), role: role.to_owned(), beliefs, rows, ..NodeView::default() }
 }
 
 fn resource_view(world: &World<Etcd>, resource: &Resource) -> NodeView {
     let revision = |token: u64| format!("#{token}");
     let highest = revision(resource.fence.highest);
     let mut strip = Strip::of(&resource.fence, revision, |id| world.roster().name(id));
-    strip.note = format!("latest revision seen: {highest}");
+    strip.note = text!("highest fencing token: {highest}");
     NodeView {
-        label: format!("latest revision {highest}"),
+        label: text!("highest token {highest}"),
         role: "resource".to_owned(),
         strip: Some(strip),
-        rows: vec![Row::new("latest revision", highest)],
+        rows: vec![Row::new("highest fencing token", highest)],
         ..NodeView::default()
     }
 }

@@ -2,6 +2,7 @@
 
 use describe::{Cell, CellState, Certainty, Gauge, Holder, Lane, Leaf, Pointer, Queue};
 use sim::{NodeId, Span, World};
+use text::{Text, text};
 
 use super::clients;
 use crate::Etcd;
@@ -9,11 +10,11 @@ use crate::client::following::Follower;
 use crate::server::Server;
 use crate::store::{Change, Keys, Pair};
 
-pub fn words(change: &Change) -> String {
-    match &change.value {
+pub fn words(change: &Change) -> Text {
+    Text::verbatim(match &change.value {
         Some(value) => format!("put {} {value}", change.key),
         None => format!("del {}", change.key),
-    }
+    })
 }
 
 /// With those who watch at this member, or all where it leads.
@@ -23,9 +24,8 @@ pub fn lane(world: &World<Etcd>, server: &Server, leads: bool) -> Lane {
         let changes = store.changes(&Keys::under(""), before + 1);
         (before + 1..=store.revision)
             .map(|revision| {
-                let here: Vec<String> =
-                    changes.iter().filter(|change| change.revision == revision).map(words).collect();
-                Cell { label: revision.to_string(), title: here.join(", "), epoch: None, state: CellState::Applied }
+                let here: Vec<Text> = changes.iter().filter(|change| change.revision == revision).map(words).collect();
+                Cell { label: revision.to_string(), title: Text::list(here), epoch: None, state: CellState::Applied }
             })
             .collect()
     });
@@ -33,7 +33,7 @@ pub fn lane(world: &World<Etcd>, server: &Server, leads: bool) -> Lane {
     for (id, told) in watchers(world, home, store.revision) {
         let label = world.roster().name(id).to_owned();
         match told.checked_sub(lane.before + 1) {
-            Some(cell) => lane.pointers.push(Pointer { cell: cell as u32, label }),
+            Some(cell) => lane.pointers.push(Pointer { cell: cell as u32, label: label.into() }),
             None => lane.behind.push(label),
         }
     }
@@ -56,7 +56,7 @@ fn gauge(world: &World<Etcd>, server: &Server, lease: u64) -> Option<Gauge> {
     let (end, ttl) = (server.lessor.ends.get(&lease)?, server.raft.machine.leases.get(&lease)?);
     let now = world.slot(server.raft.me).clock.monotonic(world.now());
     let ends = world.now() + end.since(now);
-    Some(Gauge { label: format!("lease {lease}"), ends, span: Span::seconds(*ttl) })
+    Some(Gauge { label: text!("lease {lease}"), ends, span: Span::seconds(*ttl) })
 }
 
 /// Keys that the panel lists.
@@ -68,7 +68,7 @@ pub fn leaves(world: &World<Etcd>, server: &Server) -> Vec<Leaf> {
     let leaf = |pair: Pair| {
         let owner = pair.lease.map(|lease| {
             let client = clients(world).find(|(_, client)| client.session.lease == Some(lease));
-            client.map_or_else(|| format!("lease {lease}"), |(id, _)| name(id))
+            client.map_or_else(|| text!("lease {lease}"), |(id, _)| name(id).into())
         });
         let is_watched = |follower: &Follower| follower.keys.has(&pair.key);
         let watchers = clients(world).filter(|(_, client)| client.followers.iter().any(is_watched));
@@ -100,7 +100,7 @@ pub fn queues(world: &World<Etcd>, server: &Server) -> Vec<Queue> {
         let (resource, lease) = lock_of(pair).unwrap_or((&*pair.key, pair.lease.unwrap_or_default()));
         let node = owner(lease);
         let holder = Holder {
-            name: node.map_or("nobody", |id| world.roster().name(id)).to_owned(),
+            name: node.map_or("-", |id| world.roster().name(id)).to_owned(),
             node,
             token: Some(format!("#{}", pair.created)),
             certainty: Certainty::Settled,

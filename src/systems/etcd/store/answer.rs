@@ -3,9 +3,10 @@
 use std::fmt;
 
 use machines::key_value::Word;
+use text::{Inspect, Text, text};
 
 /// A key with what is known of it.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Pair {
     pub key: Word,
     pub value: Word,
@@ -17,14 +18,14 @@ pub struct Pair {
 }
 
 /// A change of a key, as watchers are told; without a value it was deleted.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Change {
     pub revision: u64,
     pub key: Word,
     pub value: Option<Word>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Refusal {
     Compacted,
     NotYet,
@@ -34,14 +35,14 @@ pub enum Refusal {
     NoCopy,
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub struct Answer {
     /// The revision of the store when this was answered.
     pub revision: u64,
     pub body: Body,
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub enum Body {
     #[default]
     Done,
@@ -90,29 +91,30 @@ impl Body {
             _ => self.to_string(),
         }
     }
+
+    /// The response as shown to the user.
+    pub fn text(&self) -> Text {
+        match self {
+            Body::Done => text!("ok"),
+            Body::Got(pairs) if pairs.is_empty() => text!("not found"),
+            Body::Got(pairs) if pairs.len() == 1 => Text::data(&pairs[0].value),
+            Body::Got(pairs) => Text::list(pairs.iter().map(|pair| format!("{} {}", pair.key, pair.value))),
+            Body::Deleted(count) => text!("deleted {count}"),
+            Body::Txn { succeeded, answers } => match (succeeded, Text::list(answers.iter().map(Body::text))) {
+                (true, _) if answers.is_empty() => text!("then"),
+                (false, _) if answers.is_empty() => text!("else"),
+                (true, answers) => text!("then: {answers}"),
+                (false, answers) => text!("else: {answers}"),
+            },
+            Body::Granted { lease, ttl } => text!("lease {lease} for {ttl} s"),
+            Body::Refused(why) => why.words().into(),
+        }
+    }
 }
 
 impl fmt::Display for Body {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Body::Done => f.write_str("ok"),
-            Body::Got(pairs) if pairs.is_empty() => f.write_str("nothing"),
-            Body::Got(pairs) if pairs.len() == 1 => f.write_str(&pairs[0].value),
-            Body::Got(pairs) => {
-                let all: Vec<String> = pairs.iter().map(|pair| format!("{} {}", pair.key, pair.value)).collect();
-                f.write_str(&all.join(", "))
-            }
-            Body::Deleted(count) => write!(f, "deleted {count}"),
-            Body::Txn { succeeded, answers } => {
-                f.write_str(if *succeeded { "then" } else { "else" })?;
-                answers
-                    .iter()
-                    .enumerate()
-                    .try_for_each(|(place, answer)| write!(f, "{} {answer}", if place == 0 { ":" } else { "," }))
-            }
-            Body::Granted { lease, ttl } => write!(f, "lease {lease} for {ttl} s"),
-            Body::Refused(why) => f.write_str(why.words()),
-        }
+        f.write_str(&self.text())
     }
 }
 

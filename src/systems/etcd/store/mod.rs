@@ -13,6 +13,7 @@ use litemap::LiteMap;
 use machines::Machine;
 use machines::key_value::Word;
 use sim::fingerprint::hash_of;
+use text::Inspect;
 
 pub use answer::{Answer, Body, Change, Pair, Refusal};
 pub use request::{Compare, Keys, Pick, Range, Request, Target};
@@ -25,7 +26,7 @@ const RAISE: u64 = 1_000_000;
 const OVERHEAD: u64 = 32;
 
 /// What a key was from a revision on; without a value it was deleted there.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 struct Version {
     revision: u64,
     /// Its place among the changes of that revision.
@@ -33,7 +34,7 @@ struct Version {
     value: Option<Value>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 struct Value {
     text: Word,
     created: u64,
@@ -41,7 +42,7 @@ struct Value {
     lease: Option<u64>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Store {
     pub revision: u64,
     /// What was before this revision is forgotten.
@@ -366,7 +367,7 @@ mod tests {
     fn requests_in_their_own_words() {
         let mut store = Store::default();
         for (line, answer, revision) in [
-            ("get x", "nothing", 1),
+            ("get x", "not found", 1),
             ("put x 1", "ok", 2),
             ("put x 2", "ok", 3),
             ("get x --rev=2", "1", 3),
@@ -379,7 +380,7 @@ mod tests {
             ("put l 1 --lease=1", "ok", 5),
             ("put m 1 --lease=9", "requested lease not found", 5),
             ("lease revoke 1", "ok", 6),
-            ("get l", "nothing", 6),
+            ("get l", "not found", 6),
             ("lease revoke 1", "requested lease not found", 6),
             ("compact 4", "ok", 6),
             ("get x --rev=3", "required revision has been compacted", 6),

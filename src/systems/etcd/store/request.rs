@@ -3,9 +3,10 @@
 use std::fmt;
 
 use machines::key_value::Word;
+use text::{Inspect, Text, text};
 
 /// A key, or all that begin with it.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Keys {
     pub key: Word,
     pub is_prefix: bool,
@@ -26,7 +27,7 @@ impl Keys {
 }
 
 /// Which of the keys that fit.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub enum Pick {
     #[default]
     All,
@@ -36,7 +37,7 @@ pub enum Pick {
     LastBefore(u64),
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Range {
     pub keys: Keys,
     /// As of this revision, and not now.
@@ -52,7 +53,7 @@ impl Range {
     }
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Target {
     Create,
     Mod,
@@ -60,14 +61,14 @@ pub enum Target {
 }
 
 /// `create x = 0`
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Compare {
     pub target: Target,
     pub key: Word,
     pub number: u64,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Request {
     Range(Range),
     Put {
@@ -109,16 +110,13 @@ pub enum Request {
     },
 }
 
-const UNDERSTOOD: &str = "`put x 1`, `get x`, `del x`, `txn create x = 0 then put x 1 else get x`, `compact 5`, \
-                          `lease grant 10`, `lease revoke 1`, `alarm disarm`, `defrag`, `snapshot save` or `snapshot restore`";
-
 /// The words without the flags, and the flags.
 fn parted(text: &str) -> (Vec<&str>, Vec<&str>) {
     text.split_whitespace().partition(|word| !word.starts_with("--"))
 }
 
-fn number(text: &str) -> Result<u64, String> {
-    text.parse().map_err(|_| format!("`{text}` is no number"))
+fn number(text: &str) -> Result<u64, Text> {
+    text.parse().map_err(|_| text!("invalid number `{text}`"))
 }
 
 impl Request {
@@ -126,7 +124,7 @@ impl Request {
     ///
     /// # Errors
     /// A sentence that says what is understood.
-    pub fn parse(text: &str) -> Result<Request, String> {
+    pub fn parse(text: &str) -> Result<Request, Text> {
         let (words, flags) = parted(text);
         if words.first() == Some(&"txn") {
             return Request::parse_txn(text);
@@ -134,7 +132,12 @@ impl Request {
         let value = |name: &str| flags.iter().find_map(|flag| flag.strip_prefix(name)?.strip_prefix('='));
         let known = |names: &[&str]| {
             let odd = flags.iter().find(|flag| !names.contains(&flag.split('=').next().unwrap_or(flag)));
-            odd.map_or(Ok(()), |flag| Err(format!("`{flag}` is not understood here: {}", names.join(", "))))
+            odd.map_or(Ok(()), |flag| {
+                Err(text!(
+                    "unknown flag `{flag}`; expected {flags}",
+                    flags = Text::list(names.iter().map(Text::verbatim))
+                ))
+            })
         };
         let keys = |key: &str| Keys { key: key.into(), is_prefix: flags.contains(&"--prefix") };
         match words[..] {
@@ -168,14 +171,17 @@ impl Request {
                 known(&["--bump-revision"])?;
                 Ok(Request::Restore { is_raised: !flags.is_empty() })
             }
-            _ => Err(format!("`{text}` is no request: say {UNDERSTOOD}")),
+            _ => Err(text!(
+                "unknown command or wrong arguments in `{text}`; try `put x 1`, `get x`, `watch x` or `lock printer`, or see `netsplit list etcd`"
+            )),
         }
     }
 
     /// `txn create x = 0, mod y = 4 then put x 1, del y else get x`
-    fn parse_txn(text: &str) -> Result<Request, String> {
+    fn parse_txn(text: &str) -> Result<Request, Text> {
         let rest = text.trim_start().trim_start_matches("txn");
-        let (when, rest) = rest.split_once(" then ").ok_or("a txn has a `then`: txn create x = 0 then put x 1")?;
+        let (when, rest) =
+            rest.split_once(" then ").ok_or("a txn needs `then`, as in `txn create x = 0 then put x 1`")?;
         let (then, otherwise) = rest.split_once(" else ").unwrap_or((rest, ""));
         let parts = |text: &str| -> Vec<String> {
             text.split(',').map(|part| part.trim().to_owned()).filter(|part| !part.is_empty()).collect()
@@ -186,17 +192,21 @@ impl Request {
                     "create" => Target::Create,
                     "mod" => Target::Mod,
                     "version" => Target::Version,
-                    other => return Err(format!("`{other}` is not compared: create, mod or version")),
+                    other => {
+                        return Err(text!(
+                            "unknown comparison target `{other}`; expected `create`, `mod` or `version`"
+                        ));
+                    }
                 };
                 Ok(Compare { target, key: key.into(), number: number(with)? })
             }
-            _ => Err(format!("`{text}` compares nothing: say `create x = 0`")),
+            _ => Err(text!("invalid comparison `{text}`; expected one such as `create x = 0`")),
         };
         let requests = |text: &str| parts(text).iter().map(|part| Request::parse(part)).collect::<Result<Vec<_>, _>>();
         let when = parts(when).iter().map(compare).collect::<Result<Vec<_>, _>>()?;
         let (then, otherwise) = (requests(then)?, requests(otherwise)?);
         if then.iter().chain(&otherwise).any(|request| !request.is_small()) {
-            return Err("a txn is of put, get and del".to_owned());
+            return Err(text!("a txn can contain only `put`, `get` and `del`"));
         }
         Ok(Request::Txn { when, then, otherwise })
     }
