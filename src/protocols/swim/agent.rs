@@ -98,7 +98,7 @@ impl Agent {
             event_floor: 0,
         };
         *agent.peer_mut(me) = Peer { since: ctx.monotonic(), ..Peer::ALIVE };
-        ctx.output(Output::Is { incarnation: 1 });
+        ctx.output(Output::Incarnation { incarnation: 1 });
         agent.shuffle(ctx);
         let staggered = |ctx: &mut Context<'_, Swim>, span: Span| Span(ctx.random("stagger", span.0) + 1);
         let after = staggered(ctx, config.probe_interval);
@@ -231,7 +231,7 @@ impl Agent {
         let taken = self.rumours.take(body.room(), |said| {
             let is_last = said >= limit && !is_endless;
             if is_last || said == most + 1 {
-                ctx.output(Output::Said { times: said, most });
+                ctx.output(Output::Transmitted { times: said, most });
             }
             is_last
         });

@@ -14,97 +14,111 @@ const fn kept(name: &'static str, title: &'static str) -> OptionSpec {
 }
 
 pub const OPTIONS: &[OptionSpec] = &[
-    OptionSpec::number("agents", "5", 3, 500, "How many agents there are"),
-    OptionSpec::choice("profile", "lan", "For which network: memberlist's own defaults", &["lan", "wan", "local"]),
+    OptionSpec::number("agents", "5", 3, 500, "Number of agents"),
+    OptionSpec::choice(
+        "profile",
+        "lan",
+        "memberlist's default settings for a LAN, a WAN or loopback",
+        &["lan", "wan", "local"],
+    ),
     OptionSpec::choice(
         "start",
         "together",
-        "Whether all know each other when the run begins, or join by the first three",
+        "Whether agents start as one cluster, or start alone and join through the first three",
         &["together", "apart"],
     ),
     OptionSpec::choice(
         "lifeguard",
         "on",
-        "Whether an agent doubts itself, and suspicions wait for others to share them: since memberlist of 2016",
+        "Lifeguard: an unhealthy agent probes more slowly, and an unconfirmed suspicion lasts longer",
         &["on", "off"],
     ),
     OptionSpec::choice(
         "tcp_pings",
         "on",
-        "Whether somebody who does not answer packets is asked over a connection as well",
+        "Fall back to a TCP ping when a UDP ping is not acknowledged",
         &["on", "off"],
     ),
-    or_profile("probe_interval", "Time from one probe to the next; 0s as in the profile"),
-    or_profile("probe_timeout", "How long a probe waits before others are asked; 0s as in the profile"),
-    or_profile("gossip_interval", "Time from one round of gossip to the next; 0s as in the profile"),
-    or_profile("push_pull_interval", "Time from one comparison of all that is known to the next; 0s as in the profile"),
-    kept("reconnect_timeout", "How long a failed member is listed, and sought again"),
-    kept("tombstone_timeout", "How long a member that left is listed"),
+    or_profile("probe_interval", "Time between probes (ProbeInterval); 0s uses the profile's value"),
+    or_profile(
+        "probe_timeout",
+        "Time to wait for an ack before probing indirectly (ProbeTimeout); 0s uses the profile's value",
+    ),
+    or_profile("gossip_interval", "Time between gossip rounds (GossipInterval); 0s uses the profile's value"),
+    or_profile("push_pull_interval", "Time between full state syncs (PushPullInterval); 0s uses the profile's value"),
+    kept(
+        "reconnect_timeout",
+        "How long agents try to reconnect to a failed member before reaping it (ReconnectTimeout)",
+    ),
+    kept("tombstone_timeout", "How long a member that left stays in the member list (TombstoneTimeout)"),
 ];
 
 pub const FLAWS: &[Flaw] = &[
     Flaw {
         name: "no_indirect_probes",
-        title: "Nobody asks others before it accuses",
+        title: "No indirect probes: one missed ack makes a member suspect",
         violates: "one_bad_link_accuses_nobody",
         scenario: "no_indirect_probes",
     },
     Flaw {
         name: "no_suspicion",
-        title: "Who does not answer is dead at once",
+        title: "No suspicion period: a failed probe marks the member dead at once",
         violates: "the_accused_have_time",
         scenario: "no_suspicion",
     },
     Flaw {
         name: "no_incarnations",
-        title: "Any word that somebody lives or is dead counts, however old",
+        title: "No incarnation numbers: any alive or dead message is accepted, however old",
         violates: "word_of_an_incarnation_only_worsens",
         scenario: "no_incarnations",
     },
     Flaw {
         name: "old_death_counts",
-        title: "Somebody is dead once that was said of any of its incarnations",
+        title: "A dead message for an old incarnation overrides a newer alive message",
         violates: "incarnations_only_grow",
         scenario: "old_death_counts",
     },
     Flaw {
         name: "no_refutation",
-        title: "The accused do not answer",
+        title: "No refutation: a member ignores suspect and dead messages about itself",
         violates: "the_living_are_known",
         scenario: "no_refutation",
     },
     Flaw {
         name: "no_awareness",
-        title: "An agent that hears nobody believes itself all the same",
+        title: "No local health awareness: an isolated agent keeps probing at full speed",
         violates: "the_deaf_doubt_themselves",
         scenario: "no_awareness",
     },
     Flaw {
         name: "no_push_pull",
-        title: "Agents do not compare what they know, nor seek those who failed",
+        title: "No push/pull sync, and no reconnection to failed members",
         violates: "the_living_are_known",
         scenario: "no_push_pull",
     },
     Flaw {
         name: "endless_rumours",
-        title: "A rumour is passed on for ever",
+        title: "No retransmit limit: a broadcast is gossiped forever",
         violates: "rumours_end",
         scenario: "endless_rumours",
     },
     Flaw {
         name: "endless_suspicion",
-        title: "A suspicion never becomes a verdict",
+        title: "No suspicion timeout: a suspect member is never declared dead",
         violates: "the_dead_are_known",
         scenario: "endless_suspicion",
     },
 ];
 
 pub const MILESTONES: &[Milestone] = &[
-    Milestone { name: "accuses", title: "An agent got no answer, and suspects a member" },
-    Milestone { name: "refutes", title: "A member heard that it is suspected or dead, and says that it lives" },
-    Milestone { name: "declares dead", title: "A suspicion has lasted long enough, and the member counts as dead" },
-    Milestone { name: "joins", title: "An agent has found the others" },
-    Milestone { name: "has left", title: "An agent has said farewell and is gone" },
+    Milestone { name: "suspects", title: "A probe failed, and the agent marked the member as suspect" },
+    Milestone {
+        name: "refutes",
+        title: "A member refuted a suspect or dead message about itself with a higher incarnation",
+    },
+    Milestone { name: "declares dead", title: "The suspicion timeout expired, and the member was declared dead" },
+    Milestone { name: "joins", title: "An agent joined the cluster" },
+    Milestone { name: "has left", title: "An agent left the cluster gracefully" },
 ];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

@@ -5,11 +5,13 @@ pub mod tags;
 
 use describe::{Describe, Epoch, Figure, LegendLine, NodeView, Opinions, OwnVerb, Reading, Tag, Tenure, scenario};
 use sim::{NodeId, Settings, Span, Time, World};
+use text::{Text, text};
 
 use super::Swim;
 use super::agent::Life;
 use super::config::Config;
 use super::ghost::Fall;
+use super::input::{Answer, COMMANDS};
 use super::message::Message;
 use super::peer::Status;
 
@@ -44,20 +46,36 @@ impl Describe for Swim {
     const EXPLORING: &'static [(&'static str, &'static str)] = &[("agents", "3")];
     const ROLES: &'static [&'static str] = &["agent"];
     const CHINESE: &'static [&'static str] = &[include_str!("chinese.txt")];
+    const RELEASED: &'static [&'static str] = &[include_str!("released.txt")];
+    const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[COMMANDS];
     const SCENARIOS: &'static [(&'static str, &'static str)] = SCENARIOS;
 
     const NAMES: &'static [(&'static str, &'static str)] = &[
-        ("probe", "A ping that has to be answered within the interval, if need be by way of others"),
-        ("suspect", "A member that did not answer; it has some time to say that it lives"),
-        ("incarnation", "A member's number for itself; with a new one all that was said of it before is void"),
-        ("refute", "To answer an accusation by a new incarnation"),
-        ("doubt", "How far an agent thinks that the fault is its own: each step gives a probe one interval more"),
-        ("rumour", "Word of a member, passed on with pings and answers and in rounds of gossip"),
-        ("push and pull", "Two agents tell each other all that they know"),
-        ("failed", "A member that is gone without a farewell; it is sought again"),
-        ("left", "A member that said farewell, or of which somebody said that it will not come back"),
-        ("Lamport clock", "A counter that is always past all that was heard: it tells an old intent from a new one"),
+        ("probe", "A ping to one member, which must be acknowledged within the probe interval"),
+        ("indirect probe", "Asking other members to ping a member that did not acknowledge a direct ping (ping-req)"),
+        ("suspect", "A member that failed a probe; it is declared dead unless it refutes before the suspicion timeout"),
+        (
+            "incarnation",
+            "A version number that only the member itself increments; messages about older incarnations are ignored",
+        ),
+        ("refute", "To answer a suspect or dead message about oneself with an alive message of a higher incarnation"),
+        (
+            "health score",
+            "Lifeguard's estimate of the agent's own health: 0 is healthy, and each point adds one interval to a probe",
+        ),
+        (
+            "broadcast",
+            "An update that is piggybacked on pings and acks and sent in gossip rounds, up to the retransmit limit",
+        ),
+        ("push/pull", "Anti-entropy: two agents exchange their full state over TCP"),
+        ("failed", "A member that was declared dead without leaving; agents keep trying to reconnect to it"),
+        ("left", "A member that left gracefully or was removed with force-leave"),
+        ("Lamport clock", "A logical clock that orders join and leave intents, so that old ones are ignored"),
     ];
+
+    fn answer(answer: &Answer) -> Text {
+        answer.text()
+    }
 
     fn node(world: &World<Self>, id: NodeId) -> NodeView {
         nodes::view(world, id)
@@ -78,12 +96,12 @@ impl Describe for Swim {
     fn figures(world: &World<Self>) -> Vec<Figure> {
         let ghost = world.ghost();
         let count = |label, count, is_main| Figure { label, reading: Reading::Count(count), is_main, is_bad: false };
-        let fall = ghost.fall.map_or("nobody has crashed".to_owned(), |fall| noticed(world, &fall));
+        let fall = ghost.fall.map_or(text!("none"), |fall| noticed(world, &fall));
         vec![
-            count("declared dead while they ran", ghost.wronged, true),
-            count("times somebody was suspected", ghost.accused, false),
-            count("times somebody said that it lives", ghost.refuted, false),
-            Figure { label: "the last crash", reading: Reading::Words(fall), is_main: false, is_bad: false },
+            count("False positives", ghost.wronged, true),
+            count("Suspicions", ghost.accused, false),
+            count("Refutations", ghost.refuted, false),
+            Figure { label: "Last failure", reading: Reading::Words(fall), is_main: false, is_bad: false },
         ]
     }
 
@@ -100,38 +118,41 @@ impl Describe for Swim {
     }
 
     fn verbs(world: &World<Self>, id: NodeId) -> Vec<OwnVerb> {
-        let verb =
-            |word, input: String, refused: Option<&str>| OwnVerb { word, input, refused: refused.map(str::to_owned) };
+        let verb = |word, input: String, refused: Option<&'static str>| OwnVerb {
+            word,
+            input,
+            refused: refused.map(Text::from),
+        };
         let Some(agent) = world.node(id) else { return Vec::new() };
-        let is_gone = (agent.life > Life::Member).then_some("it has said farewell");
-        let is_here = (agent.life < Life::Gone).then_some("it has not left");
+        let is_gone = (agent.life > Life::Member).then_some("the agent is leaving or has left");
+        let is_here = (agent.life < Life::Gone).then_some("the agent has not left");
         let failed = agent.peers.iter().zip(0..).find(|(peer, _)| peer.status == Status::Failed);
         let (whom, nobody) =
-            failed.map_or((id, Some("it knows of nobody that failed")), |(_, failed)| (NodeId(failed), None));
+            failed.map_or((id, Some("the agent knows of no failed member")), |(_, failed)| (NodeId(failed), None));
         vec![
             verb("Leave", "leave".to_owned(), is_gone),
-            verb("Join again", "join".to_owned(), is_here),
-            verb("Give up the failed", format!("force-leave {}", world.roster().name(whom)), is_gone.or(nobody)),
-            verb("Tell all", "event deploy".to_owned(), is_gone),
+            verb("Rejoin cluster", "join".to_owned(), is_here),
+            verb("Force-leave failed member", format!("force-leave {}", world.roster().name(whom)), is_gone.or(nobody)),
+            verb("Send user event", "event deploy".to_owned(), is_gone),
         ]
     }
 }
 
 /// How long it took until others knew.
-fn noticed(world: &World<Swim>, fall: &Fall) -> String {
+fn noticed(world: &World<Swim>, fall: &Fall) -> Text {
     let name = world.roster().name(fall.who);
     let after = |at: Time| Span(at.since(fall.at).0 / 10_000 * 10_000);
     match (fall.accused, fall.condemned.or(fall.heard), fall.heard) {
         (_, Some(condemned), Some(heard)) => {
             let accused = fall.accused.unwrap_or(condemned);
-            format!(
-                "{name}: suspected after {}, dead after {}, last heard of after {}",
-                after(accused),
-                after(condemned),
-                after(heard)
+            text!(
+                "{name}: suspected after {suspected}, declared dead after {dead}, last agent informed after {informed}",
+                suspected = after(accused),
+                dead = after(condemned),
+                informed = after(heard)
             )
         }
-        (Some(accused), ..) => format!("{name}: suspected after {}", after(accused)),
-        _ => format!("{name}: nobody has noticed"),
+        (Some(accused), ..) => text!("{name}: suspected after {suspected}", suspected = after(accused)),
+        _ => text!("{name}: not detected"),
     }
 }

@@ -124,8 +124,8 @@ impl Agent {
             if !self.config.seeks_all {
                 ctx.cancel_timer(Timer::Join);
             }
-            ctx.mark("joins");
-            ctx.note("{0} has found the others by {1}", [self.me.into(), from.into()]);
+            ctx.mark_as("joins", "joins through {0}", [from.into()]);
+            ctx.note("{0} joins the cluster through {1}", [self.me.into(), from.into()]);
             self.announce(ctx);
         }
     }

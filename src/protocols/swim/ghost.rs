@@ -1,6 +1,7 @@
 //! What one state cannot tell, remembered for the claims and the readout.
 
 use sim::{Judgements, NodeId, Span, Time, What, Witness};
+use text::{Text, text};
 
 use super::Swim;
 use super::input::Input;
@@ -8,19 +9,19 @@ use super::message::Body;
 use super::peer::{Belief, Health, Status};
 
 /// What agents tell the ghost, and whoever composes them with something else.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Output {
     /// It has given itself an incarnation.
-    Is {
+    Incarnation {
         incarnation: u32,
     },
-    Believes {
+    StateChanged {
         about: NodeId,
         was: Belief,
         is: Belief,
     },
     /// A probe has failed.
-    Unanswered {
+    ProbeFailed {
         about: NodeId,
         /// It was not suspected before.
         accuses: bool,
@@ -33,16 +34,16 @@ pub enum Output {
         is_deaf: bool,
     },
     /// Others heard one that did not answer the agent itself.
-    Spared {
+    IndirectAck {
         about: NodeId,
     },
-    Condemns {
+    DeclaredDead {
         about: NodeId,
         after: Span,
         least: Span,
     },
     /// A rumour has been passed on for the last time, or once more than ever should be.
-    Said {
+    Transmitted {
         times: u32,
         most: u32,
     },
@@ -143,23 +144,23 @@ impl Ghost {
         }
     }
 
-    fn judge(&mut self, claim: Judged, holds: bool, nodes: &[NodeId], says: impl FnOnce() -> String) {
+    fn judge(&mut self, claim: Judged, holds: bool, nodes: &[NodeId], says: impl FnOnce() -> Text) {
         self.judgements.judge(claim as u8, holds, nodes, says);
     }
 
     fn on_output(&mut self, now: Time, node: NodeId, output: &Output) {
         match output {
-            Output::Is { incarnation } => {
+            Output::Incarnation { incarnation } => {
                 self.refuted += u64::from(*incarnation > 1);
                 let known = self.known(node);
                 known.incarnation = known.incarnation.max(*incarnation);
             }
-            Output::Believes { about, was, is } => self.on_belief(now, node, *about, *was, *is),
-            Output::Unanswered { about, accuses, waited, usual, has_others, is_deaf } => {
+            Output::StateChanged { about, was, is } => self.on_belief(now, node, *about, *was, *is),
+            Output::ProbeFailed { about, accuses, waited, usual, has_others, is_deaf } => {
                 let was_deaf = std::mem::replace(&mut self.known(node).is_deaf, *is_deaf);
                 if *is_deaf && was_deaf {
                     self.judge(Judged::Deaf, waited > usual, &[node], || {
-                        "hears nobody, not even those whom it asks for help, and accuses as fast as ever".to_owned()
+                        text!("receives neither acks nor nacks, but does not slow down its probes")
                     });
                 }
                 self.accused += u64::from(*accuses);
@@ -171,20 +172,20 @@ impl Ghost {
                     self.accusation = Some(Accusation { at: now, by: node, about: *about, waited: *waited });
                 }
             }
-            Output::Condemns { about, after, least } => {
+            Output::DeclaredDead { about, after, least } => {
                 self.judge(Judged::Time, after >= least, &[node], || {
-                    format!("declares another dead after {after}, where it should have had {least} to answer")
+                    text!("declared a member dead after {after}; the minimum suspicion timeout is {least}")
                 });
                 if let Some(fall) = self.fall.as_mut().filter(|fall| fall.who == *about) {
                     fall.condemned.get_or_insert(now);
                 }
             }
-            Output::Said { times, most } => {
+            Output::Transmitted { times, most } => {
                 self.judge(Judged::Rumours, times <= most, &[node], || {
-                    format!("passes a rumour on for the {times}th time, where {most} are enough")
+                    text!("gossiped a broadcast {times} times; the retransmit limit is {most}")
                 });
             }
-            Output::Spared { .. } => self.has_spared = true,
+            Output::IndirectAck { .. } => self.has_spared = true,
             Output::Member { .. } => {}
         }
     }
@@ -201,11 +202,11 @@ impl Ghost {
         let is_own = is.incarnation <= own.incarnation;
         self.judge(Judged::Incarnations, is_own && is.incarnation >= was.incarnation, &[node, about], || {
             let (from, to) = (was.incarnation, is.incarnation);
-            format!("the one goes from incarnation {from} of the other to {to}, which gave itself {}", own.incarnation)
+            text!("the first node changed its record of the second's incarnation from {from} to {to}; the real incarnation is {actual}", actual = own.incarnation)
         });
         if was.incarnation == is.incarnation && was.health != Health::Unknown {
             self.judge(Judged::Worsens, is.health > was.health, &[node, about], || {
-                "the one thinks better of the other without a newer word of it".to_owned()
+                text!("the first node revived the second without a newer incarnation")
             });
         }
     }

@@ -4,10 +4,11 @@ use std::fmt::{self, Display, Formatter};
 
 use sim::NodeId;
 use sim::random::below;
+use text::{Text, text};
 
 use super::message::Name;
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Input {
     /// Whom do you know?
     Members,
@@ -20,20 +21,28 @@ pub enum Input {
     ForceLeave(NodeId),
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Operation {
     Members,
     Event(Name),
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Answer {
     Members { alive: u32, failed: u32, left: u32 },
     Sent,
 }
 
 pub const WORKLOADS: &[(&str, &str)] =
-    &[("members", "Asks whom the agent knows"), ("events", "Tells all agents something")];
+    &[("members", "Lists the members known to the agent"), ("events", "Broadcasts a user event")];
+
+pub const COMMANDS: &[(&str, &str)] = &[
+    ("n1 members", "Count the alive, failed and left members known to the agent"),
+    ("n1 event deploy", "Broadcast a user event to all agents"),
+    ("n1 leave", "Leave the cluster gracefully"),
+    ("n1 join", "Rejoin the cluster after leaving"),
+    ("n1 force-leave n3", "Mark a failed member as left"),
+];
 
 const EVENTS: [&str; 4] = ["deploy", "reload", "flush", "rotate"];
 
@@ -50,22 +59,25 @@ impl Input {
     ///
     /// # Errors
     /// A sentence that says what is understood.
-    pub fn parse(text: &str) -> Result<Input, String> {
+    pub fn parse(text: &str) -> Result<Input, Text> {
         let words: Vec<&str> = text.split_whitespace().collect();
         match words[..] {
             ["members"] => Ok(Input::Members),
-            ["event", name] => Name::new(name)
-                .map(Input::Event)
-                .ok_or_else(|| format!("`{name}` names no event: say up to eight letters, such as deploy")),
+            ["event", name] => Name::new(name).map(Input::Event).ok_or_else(|| {
+                text!("invalid event name `{name}`: use up to 8 letters, digits or hyphens, such as `deploy`")
+            }),
             ["leave"] => Ok(Input::Leave),
             ["join"] => Ok(Input::Join),
             ["force-leave", agent] => {
                 let number = agent.strip_prefix('n').and_then(|number| number.parse::<u16>().ok());
                 let number = number.filter(|number| *number > 0);
-                let about = number.ok_or_else(|| format!("`{agent}` is no agent: say force-leave n3"))?;
+                let about =
+                    number.ok_or_else(|| text!("invalid agent name `{agent}`: expected a name such as `n3`"))?;
                 Ok(Input::ForceLeave(NodeId(about - 1)))
             }
-            _ => Err(format!("`{text}` is not understood: say members, event deploy, leave, join or force-leave n3")),
+            _ => Err(text!(
+                "unknown command `{text}`: expected `members`, `event deploy`, `leave`, `join` or `force-leave n3`"
+            )),
         }
     }
 }
@@ -91,11 +103,18 @@ impl Display for Operation {
     }
 }
 
+impl Answer {
+    /// The answer as it is shown to the user.
+    pub fn text(&self) -> Text {
+        match *self {
+            Answer::Members { alive, failed, left } => text!("{alive} alive, {failed} failed, {left} left"),
+            Answer::Sent => text!("sent"),
+        }
+    }
+}
+
 impl Display for Answer {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        match self {
-            Answer::Members { alive, failed, left } => write!(f, "{alive} alive, {failed} failed, {left} left"),
-            Answer::Sent => f.write_str("sent"),
-        }
+        f.write_str(&self.text())
     }
 }

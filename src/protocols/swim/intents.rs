@@ -40,7 +40,7 @@ impl Agent {
             Input::Join => {}
             Input::Leave => self.leave(ctx),
             Input::ForceLeave(about) if about.0 >= self.config.agents => {
-                ctx.note("{0} knows of no such agent", [self.me.into()]);
+                ctx.note("{0} ignores force-leave: unknown member", [self.me.into()]);
             }
             Input::ForceLeave(about) => {
                 let time = self.tick();
@@ -151,7 +151,7 @@ impl Agent {
         if self.life > Life::Member {
             return;
         }
-        ctx.note("{0} means to leave, and says so", [self.me.into()]);
+        ctx.note("{0} broadcasts its intent to leave", [self.me.into()]);
         let (about, time) = (self.me, self.tick());
         self.life = Life::Leaving;
         self.on_leave_intent(about, time, ctx);

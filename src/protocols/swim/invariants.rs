@@ -1,6 +1,7 @@
 //! The claims: what holds at every moment, and what comes right in the end.
 
 use sim::{Claim, Expectation, LaneFaults, NodeId, Verdict, World};
+use text::{Text, text};
 
 use super::Swim;
 use super::agent::{Agent, Life};
@@ -38,45 +39,45 @@ pub const CLAIMS: &[Claim<Swim>] = &[
     remembered!(
         "incarnations_only_grow",
         Judged::Incarnations,
-        "What is known of a member's incarnation only grows, and nobody but the member begins a new one"
+        "A member's known incarnation never decreases, and only the member itself increments it"
     ),
     remembered!(
         "word_of_an_incarnation_only_worsens",
         Judged::Worsens,
-        "Without a newer incarnation nobody who was suspected is taken for alive, nor anybody who was dead"
+        "Within one incarnation, a member's state only moves from alive to suspect to dead"
     ),
     timed!(
         "the_accused_have_time",
         Judged::Time,
-        "Before anybody is declared dead it had as long to answer as the size of the cluster asks for"
+        "A member is declared dead only after the minimum suspicion timeout for the cluster's size"
     ),
     timed!(
         "the_deaf_doubt_themselves",
         Judged::Deaf,
-        "Who hears nobody, not even those whom it asks for help, takes more time before it accuses again"
+        "An agent that receives neither acks nor nacks slows down its probes (Lifeguard)"
     ),
-    remembered!("rumours_end", Judged::Rumours, "An agent passes a rumour on only so many times"),
+    remembered!("rumours_end", Judged::Rumours, "An agent gossips a broadcast no more often than the retransmit limit"),
     Claim {
         name: "one_bad_link_accuses_nobody",
-        says: "Nobody is suspected because of one bad link while others hear both its ends",
+        says: "One broken link causes no suspicion while the other members can reach both ends",
         expectation: Expectation::Always,
         check: one_bad_link_accuses_nobody,
     },
     Claim {
         name: "the_dead_are_known",
-        says: "In the end nobody takes a member for alive that crashed or left",
+        says: "Every member that crashed or left is eventually marked dead or left by all agents (completeness)",
         expectation: Expectation::Eventually,
         check: the_dead_are_known,
     },
     Claim {
         name: "the_living_are_known",
-        says: "In the end all members that run, reach each other and ever met take each other for alive",
+        says: "Running members that have met and can reach each other eventually see each other as alive",
         expectation: Expectation::Eventually,
         check: the_living_are_known,
     },
     Claim {
         name: "answered_suspicions_end",
-        says: "In the end nobody suspects a member that has answered by a newer incarnation",
+        says: "A suspicion that was refuted with a higher incarnation is eventually cleared on all agents",
         expectation: Expectation::Eventually,
         check: answered_suspicions_end,
     },
@@ -110,17 +111,41 @@ fn one_bad_link_accuses_nobody(world: &World<Swim>) -> Verdict {
         return fine;
     }
     let name = |id| world.roster().name(id);
-    let says = format!("{} suspects {}, whom all others can hear", name(by), name(about));
+    let says = text!(
+        "{agent} suspects {member}, although all other members can reach both",
+        agent = name(by),
+        member = name(about)
+    );
     Verdict::Violated { says, nodes: vec![by, about] }
 }
 
+/// How an agent's view of a member differs from the member's real state.
+#[derive(Clone, Copy)]
+enum Mismatch {
+    Alive,
+    Suspect,
+    Dead,
+    Unknown,
+}
+
+impl Mismatch {
+    fn text(self, agent: &str, member: &str) -> Text {
+        match self {
+            Mismatch::Alive => text!("{agent} still considers {member} alive"),
+            Mismatch::Suspect => text!("{agent} still suspects {member}"),
+            Mismatch::Dead => text!("{agent} still considers {member} dead"),
+            Mismatch::Unknown => text!("{member} is missing from the gossip membership of {agent}"),
+        }
+    }
+}
+
 /// The first of these pairs that is not as it should be.
-fn judge(world: &World<Swim>, wrong: impl Fn(&Agent, NodeId) -> Option<&'static str>) -> Verdict {
+fn judge(world: &World<Swim>, wrong: impl Fn(&Agent, NodeId) -> Option<Mismatch>) -> Verdict {
     for agent in members(world) {
         for id in world.roster().ids().filter(|id| *id != agent.me) {
-            if let Some(what) = wrong(agent, id) {
+            if let Some(mismatch) = wrong(agent, id) {
                 let name = |id| world.roster().name(id);
-                let says = format!("{} {what} {}", name(agent.me), name(id));
+                let says = mismatch.text(name(agent.me), name(id));
                 return Verdict::Violated { says, nodes: vec![agent.me, id] };
             }
         }
@@ -135,8 +160,8 @@ fn is_member(world: &World<Swim>, id: NodeId) -> bool {
 fn the_dead_are_known(world: &World<Swim>) -> Verdict {
     let is_gone = |id| world.node(id).is_none_or(|agent| agent.life == Life::Gone);
     judge(world, |agent, id| match agent.peer(id).belief.health {
-        Health::Alive if is_gone(id) => Some("still takes for alive"),
-        Health::Suspect if is_gone(id) => Some("still only suspects"),
+        Health::Alive if is_gone(id) => Some(Mismatch::Alive),
+        Health::Suspect if is_gone(id) => Some(Mismatch::Suspect),
         _ => None,
     })
 }
@@ -153,9 +178,9 @@ fn the_living_are_known(world: &World<Swim>) -> Verdict {
         match agent.peer(id).belief.health {
             Health::Alive => None,
             _ if !can_meet() => None,
-            Health::Unknown => has_met(agent, id).then_some("does not know"),
-            Health::Suspect => Some("suspects"),
-            Health::Dead | Health::Left => Some("takes for dead"),
+            Health::Unknown => has_met(agent, id).then_some(Mismatch::Unknown),
+            Health::Suspect => Some(Mismatch::Suspect),
+            Health::Dead | Health::Left => Some(Mismatch::Dead),
         }
     })
 }
@@ -165,6 +190,6 @@ fn answered_suspicions_end(world: &World<Swim>) -> Verdict {
         let Belief { health, incarnation } = agent.peer(id).belief;
         let own = world.node(id).filter(|_| is_member(world, id)).map(|other| other.peer(id).belief.incarnation);
         let is_answered = health == Health::Suspect && own.is_some_and(|own| own > incarnation);
-        is_answered.then_some("still suspects")
+        is_answered.then_some(Mismatch::Suspect)
     })
 }

@@ -42,14 +42,7 @@
 //! that has come back. Gone with an intent is *left*, gone without one is *failed*: kept for a day, and sought again every half minute.
 //! `force-leave` says it on another's behalf; one that still runs says no.
 //!
-//! # Names
-//!
-//! | here | elsewhere |
-//! |---|---|
-//! | `IndirectPing` | `ping-req` in the paper |
-//! | `PushPull` | anti-entropy, state exchange |
-//! | doubt | awareness, health score; Lifeguard's local health multiplier |
-//! | failed, left | `serf members` and `consul members` say so |
+//! `docs/systems/swim.md` lists the differences from memberlist and Serf, and how the model is validated.
 //!
 //! # Where to read on
 //!
@@ -80,6 +73,7 @@ use sim::{
     Claim, Context, Event, Flaw, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Roster, Route, Settings, Setup,
     Witness,
 };
+use text::Text;
 
 pub use agent::{Agent, Life};
 pub use config::Config;
@@ -144,8 +138,8 @@ impl Kinds for Swim {
     fn timer_name(timer: &Timer) -> String {
         match timer {
             Timer::Suspicion(about) => format!("suspicion n{}", about.0 + 1),
-            Timer::Verdict => "verdict".to_owned(),
-            Timer::Ask => "ask".to_owned(),
+            Timer::Verdict => "probe deadline".to_owned(),
+            Timer::Ask => "probe timeout".to_owned(),
             Timer::Probe => "probe".to_owned(),
             Timer::Relay(sequence) => format!("relay {sequence}"),
             Timer::Gossip => "gossip".to_owned(),
@@ -160,9 +154,8 @@ impl Kinds for Swim {
 
 impl Protocol for Swim {
     const NAME: &'static str = "swim";
-    const TITLE: &'static str = "Gossip: who is there";
-    const SUMMARY: &'static str =
-        "SWIM with Lifeguard, as memberlist, Serf and Consul run it: agents probe each other, and word goes round.";
+    const TITLE: &'static str = "SWIM gossip membership";
+    const SUMMARY: &'static str = "SWIM with Lifeguard, as used by memberlist, Serf and Consul: agents probe each other and gossip membership changes.";
     const SAMPLE_INPUT: &'static str = "members";
 
     type Role = ();
@@ -213,7 +206,7 @@ impl Protocol for Swim {
         agent.life < Life::Gone
     }
 
-    fn parse_input(text: &str) -> Result<Input, String> {
+    fn parse_input(text: &str) -> Result<Input, Text> {
         Input::parse(text)
     }
 

@@ -13,13 +13,13 @@ pub const PACKET: u32 = 1_400;
 /// A rumour in a packet has its length before it.
 const LENGTH: u32 = 2;
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Message {
     pub body: Body,
     pub rumours: Vec<Rumour>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Body {
     Ping {
         sequence: u32,
@@ -50,7 +50,7 @@ pub enum Body {
 }
 
 /// All that an agent knows.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct State {
     pub channel: u8,
     pub is_answer: bool,
@@ -60,7 +60,7 @@ pub struct State {
     pub events: Vec<UserEvent>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Entry {
     pub about: NodeId,
     pub belief: Belief,
@@ -69,7 +69,7 @@ pub struct Entry {
 }
 
 /// What goes from one to the other until it has been said often enough.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Rumour {
     Alive { about: NodeId, incarnation: u32 },
     Suspect { about: NodeId, incarnation: u32, from: NodeId },
@@ -80,7 +80,7 @@ pub enum Rumour {
 }
 
 /// Something that people tell all agents: `deploy`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct UserEvent {
     pub time: u32,
     pub name: Name,
@@ -105,6 +105,8 @@ impl Display for Name {
         self.0.iter().take_while(|byte| **byte > 0).try_for_each(|byte| write!(f, "{}", char::from(*byte)))
     }
 }
+
+text::inspect_as_display!(Name);
 
 impl Debug for Name {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {

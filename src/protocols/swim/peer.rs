@@ -3,7 +3,7 @@
 use sim::{NodeId, Time};
 
 /// How a member is, for one who cannot know.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, text::Inspect)]
 pub enum Health {
     /// Never heard of, or forgotten.
     #[default]
@@ -22,14 +22,14 @@ impl Health {
 }
 
 /// What is believed of a member, and by which of its words: only it can give itself a new incarnation.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Belief {
     pub health: Health,
     pub incarnation: u32,
 }
 
 /// The same as Serf has it for people, with what members intend.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, text::Inspect)]
 pub enum Status {
     #[default]
     Unknown,

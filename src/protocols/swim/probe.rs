@@ -126,8 +126,11 @@ impl Agent {
     pub(super) fn on_ack(&mut self, from: NodeId, sequence: u32, ctx: &mut Context<'_, Swim>) {
         if let Some(Probe { about, .. }) = self.probe.filter(|probe| probe.sequence == sequence) {
             if from != about {
-                ctx.output(Output::Spared { about });
-                ctx.note("{0} hears {1} only by way of {2}", [self.me.into(), about.into(), from.into()]);
+                ctx.output(Output::IndirectAck { about });
+                ctx.note(
+                    "{0} reaches {1} by an indirect probe through {2}",
+                    [self.me.into(), about.into(), from.into()],
+                );
             }
             self.doubt(-1);
             self.end_probe(ctx);
@@ -155,11 +158,11 @@ impl Agent {
         let Probe { about, belief, asked, nacks, .. } = probe;
         if probe.is_connected {
             self.doubt(-1);
-            ctx.note("{0} hears {1} over a connection, and not by packets", [self.me.into(), about.into()]);
+            ctx.note("{0} reaches {1} by TCP ping, but not over UDP", [self.me.into(), about.into()]);
             return self.end_probe(ctx);
         }
         self.doubt(if asked > 0 { asked.saturating_sub(nacks) as i8 } else { 1 });
-        ctx.output(Output::Unanswered {
+        ctx.output(Output::ProbeFailed {
             about,
             accuses: self.peer(about).belief.health == Health::Alive,
             waited: ctx.monotonic().since(probe.began),
@@ -168,11 +171,8 @@ impl Agent {
             is_deaf: asked > 0 && nacks == 0,
         });
         if self.peer(about).belief.health == Health::Alive {
-            ctx.mark("accuses");
-            ctx.note(
-                "{0} gets no answer from {1}, by itself or by way of others: it suspects {1}",
-                [self.me.into(), about.into()],
-            );
+            ctx.mark_as("suspects", "suspects {0}", [about.into()]);
+            ctx.note("{0} suspects {1}: its probe was not acknowledged", [self.me.into(), about.into()]);
         }
         if self.config.flaws.no_suspicion {
             self.condemn(about, Span::ZERO, ctx);

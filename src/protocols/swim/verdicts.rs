@@ -92,12 +92,9 @@ impl Agent {
         self.peer_mut(me).belief.incarnation = incarnation;
         self.refuted = Some(ctx.monotonic());
         self.doubt(1);
-        ctx.output(Output::Is { incarnation });
-        ctx.mark("refutes");
-        ctx.note(
-            "{0} hears that it does not answer, and says that it lives: incarnation {1}",
-            [me.into(), incarnation.into()],
-        );
+        ctx.output(Output::Incarnation { incarnation });
+        ctx.mark_as("refutes", "refutes with incarnation {0}", [incarnation.into()]);
+        ctx.note("{0} refutes the suspicion (incarnation {1})", [me.into(), incarnation.into()]);
         self.spread(Rumour::Alive { about: me, incarnation }, ctx);
     }
 
@@ -108,7 +105,7 @@ impl Agent {
         if was.health != is.health {
             peer.since = now;
         }
-        ctx.output(Output::Believes { about, was, is });
+        ctx.output(Output::StateChanged { about, was, is });
     }
 
     /// A newcomer stands anywhere in the order, or it would always be probed late.
@@ -171,9 +168,9 @@ impl Agent {
         if self.peer(about).belief.health.is_gone() {
             return;
         }
-        ctx.output(Output::Condemns { about, after, least: self.least_suspicion() });
-        ctx.mark("declares dead");
-        ctx.note("{0} has suspected {1} for long enough, and declares it dead", [self.me.into(), about.into()]);
+        ctx.output(Output::DeclaredDead { about, after, least: self.least_suspicion() });
+        ctx.mark_as("declares dead", "declares {0} dead", [about.into()]);
+        ctx.note("{0} declares {1} dead: the suspicion was not refuted in time", [self.me.into(), about.into()]);
         self.on_dead(about, self.peer(about).belief.incarnation, self.me, ctx);
     }
 }

@@ -2,6 +2,7 @@
 
 use describe::{Certainty, NodeView, Opinion, Opinions, Progress, Row, Standing, Stream, Tenure, Viewpoint, gauges};
 use sim::{NodeId, Protocol, Span, Time, World};
+use text::{Text, text};
 
 use crate::agent::{Agent, Life};
 use crate::invariants::members;
@@ -10,22 +11,22 @@ use crate::{Swim, Timer};
 
 pub fn view(world: &World<Swim>, id: NodeId) -> NodeView {
     let Some(agent) = world.node(id) else {
-        return NodeView { label: "member".to_owned(), role: "agent".to_owned(), ..NodeView::default() };
+        return NodeView { label: text!("member"), role: "agent".to_owned(), ..NodeView::default() };
     };
     let (label, standing) = match agent.life {
-        Life::Joining => ("seeks the others", Standing::Looking),
+        Life::Joining => ("joining", Standing::Looking),
         Life::Member => ("member", Standing::Follower),
-        Life::Leaving | Life::Parting | Life::Lingering => ("leaves", Standing::Follower),
+        Life::Leaving | Life::Parting | Life::Lingering => ("leaving", Standing::Follower),
         Life::Gone => ("has left", Standing::Observer),
     };
     NodeView {
-        label: label.to_owned(),
+        label: label.into(),
         detail: detail(world, agent),
         role: "agent".to_owned(),
         standing,
         gauges: gauges(world, id, |timer| match timer {
-            Timer::Suspicion(_) => Some("suspicion"),
-            Timer::Verdict => Some("probe"),
+            Timer::Suspicion(_) => Some("suspicion timeout"),
+            Timer::Verdict => Some("probe deadline"),
             _ => None,
         }),
         progress: progress(agent),
@@ -35,17 +36,17 @@ pub fn view(world: &World<Swim>, id: NodeId) -> NodeView {
     }
 }
 
-pub fn detail<P: Protocol>(world: &World<P>, agent: &Agent) -> String {
+pub fn detail<P: Protocol>(world: &World<P>, agent: &Agent) -> Text {
     let suspects = match agent.suspicions.as_slice() {
         [] => None,
-        [one] => Some(format!("suspects {}", world.roster().name(one.about))),
-        many => Some(format!("suspects {}", many.len())),
+        [one] => Some(text!("suspects {member}", member = world.roster().name(one.about))),
+        many => Some(text!("suspects {count} nodes", count = many.len())),
     };
     match (agent.doubt, suspects) {
-        _ if refutes(world, agent) => "refutes".to_owned(),
+        _ if refutes(world, agent) => text!("refutes"),
         (0, suspects) => suspects.unwrap_or_default(),
-        (doubt, None) => format!("doubt {doubt}"),
-        (doubt, Some(suspects)) => format!("doubt {doubt}, {suspects}"),
+        (score, None) => text!("health score {score}"),
+        (score, Some(suspects)) => text!("health score {score}, {suspects}"),
     }
 }
 
@@ -75,14 +76,17 @@ fn rows(world: &World<Swim>, agent: &Agent) -> Vec<Row> {
     let mut rows = vec![
         Row::new("incarnation", own.belief.incarnation),
         Row::new("Lamport clock", agent.clock),
-        Row::new("rumours to pass on", agent.rumours.len()),
+        Row::new("queued broadcasts", agent.rumours.len()),
     ];
     if let Some(probe) = agent.probe {
-        rows.push(Row::new("probes", name(probe.about)));
+        rows.push(Row::new("probing", name(probe.about)));
     }
     for suspicion in &agent.suspicions {
         let (shared, wanted) = (suspicion.confirmed(), suspicion.wanted);
-        rows.push(Row::new(format!("suspects {}", name(suspicion.about)), format!("{shared} of {wanted} confirm it")));
+        rows.push(Row::new(
+            text!("suspects {member}", member = name(suspicion.about)),
+            text!("{shared} of {wanted} confirmations"),
+        ));
     }
     rows
 }
@@ -154,8 +158,8 @@ pub fn tenures(world: &World<Swim>) -> Vec<Tenure> {
             (_, dead) if 2 * dead > all => ("dead", Certainty::Settled),
             _ => ("suspected", Certainty::Uncertain),
         };
-        let (subject, words) = (world.roster().name(id).to_owned(), words.to_owned());
-        Some(Tenure { subject, row: String::new(), words, certainty, view: Viewpoint::Truth })
+        let (subject, words) = (world.roster().name(id).to_owned(), Text::from(words));
+        Some(Tenure { subject, row: Text::default(), words, certainty, view: Viewpoint::Truth })
     };
     world.roster().ids().filter_map(judged).collect()
 }

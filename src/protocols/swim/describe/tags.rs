@@ -2,6 +2,7 @@
 
 use describe::{Fill, LegendLine, Row, Shape, Tag};
 use sim::{NodeId, Protocol, World};
+use text::Text;
 
 use crate::message::{Body, MESSAGES, Message, Rumour};
 
@@ -40,17 +41,22 @@ pub fn tag<P: Protocol>(world: &World<P>, message: &Message) -> Tag {
         shape,
         fill,
         epoch: None,
-        rows: message.rumours.iter().take(8).map(|rumour| Row::new("rumour", words(rumour))).collect(),
+        rows: message
+            .rumours
+            .iter()
+            .take(8)
+            .map(|rumour| Row::new("broadcast", Text::verbatim(words(rumour))))
+            .collect(),
     }
 }
 
 pub fn legend() -> Vec<LegendLine> {
-    let line = |(shape, fill), words: &str| LegendLine { shape, fill, words: words.to_owned() };
+    let line = |(shape, fill), words: &'static str| LegendLine { shape, fill, words: words.into() };
     vec![
-        line(ACCUSES, "a member is suspected"),
-        line(CONDEMNS, "a member died or left"),
-        line(REFUTES, "a member says it lives"),
-        line((Shape::Bulk, Fill::Request), "all that an agent knows"),
-        line((Shape::Routine, Fill::Request), "ping, answer, gossip"),
+        line(ACCUSES, "suspect message"),
+        line(CONDEMNS, "dead or left message"),
+        line(REFUTES, "alive (refutation)"),
+        line((Shape::Bulk, Fill::Request), "push/pull state sync"),
+        line((Shape::Routine, Fill::Request), "ping, ack, gossip"),
     ]
 }

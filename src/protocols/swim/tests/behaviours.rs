@@ -23,7 +23,7 @@ fn nobody_is_suspected_while_all_is_well() {
     let mut run = run(&[("agents", "30"), ("jitter", "on")], &[]);
     run.run(Span::seconds(120));
     run.holds();
-    assert_eq!(run.count("accuses"), 0, "{run}");
+    assert_eq!(run.count("suspects"), 0, "{run}");
     assert_eq!(run.claim("the_living_are_known"), Verdict::Holds);
 }
 
