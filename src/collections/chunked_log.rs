@@ -9,6 +9,8 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
+use text::{Inspect, Inspected};
+
 const CHUNK: usize = 64;
 
 #[derive(Clone)]
@@ -127,6 +129,12 @@ impl<T: Hash> Hash for ChunkedLog<T> {
 impl<T: fmt::Debug> fmt::Debug for ChunkedLog<T> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_map().entries(self.iter()).finish()
+    }
+}
+
+impl<T: Inspect> Inspect for ChunkedLog<T> {
+    fn inspect(&self) -> Inspected {
+        Inspected::list(self.iter())
     }
 }
 

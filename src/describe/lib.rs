@@ -29,6 +29,7 @@ pub use self::waiting::{Party, WaitsFor};
 /// Who and when: nouns of the kernel that a viewer uses too.
 pub use sim::{Kind, NodeId, OperationId, Span, Time};
 use sim::{Protocol, Settings, World};
+use text::Text;
 
 /// How a node stands in its protocol; it decides the rim.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -52,9 +53,9 @@ pub enum Standing {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeView {
     /// The role in a word or two: `primary`, `backup of n1`.
-    pub label: String,
+    pub label: Text,
     /// What else there is to say in a few words, a paler line below: `SNAP 40 %`, `votes n5`.
-    pub detail: String,
+    pub detail: Text,
     /// The first word of the role, for selectors such as `crash primary`.
     pub role: String,
     pub standing: Standing,
@@ -69,7 +70,7 @@ pub struct NodeView {
     pub committed: Option<String>,
     pub lane: Option<Lane>,
     /// The lane's title, where that stands beside the node on the stage as well: `revisions`.
-    pub lane_title: Option<String>,
+    pub lane_title: Option<Text>,
     /// How long a client's session lasts by its own clock, if nobody hears from it.
     pub session: Option<Gauge>,
     /// The tree or the map that it keeps for all, in the order to be shown: beside the stage.
@@ -160,13 +161,13 @@ pub struct Progress {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Row {
-    pub label: String,
-    pub value: String,
+    pub label: Text,
+    pub value: Text,
 }
 
 impl Row {
-    pub fn new(label: impl Into<String>, value: impl ToString) -> Row {
-        Row { label: label.into(), value: value.to_string() }
+    pub fn new(label: impl Into<Text>, value: impl Into<Text>) -> Row {
+        Row { label: label.into(), value: value.into() }
     }
 }
 
@@ -176,7 +177,7 @@ pub struct Program {
     /// Its name: `t1`.
     pub title: String,
     /// How it stands, in a few words: `sleeps: t2 has a`.
-    pub state: String,
+    pub state: Text,
     pub lines: Vec<String>,
     /// Counted in lines, the first being 0; none where it has no line to perform.
     pub current: Option<u32>,
@@ -190,7 +191,7 @@ pub struct Leaf {
     pub name: String,
     pub value: String,
     /// Whose it is, where it goes with somebody, and how long that one still has.
-    pub owner: Option<String>,
+    pub owner: Option<Text>,
     pub gauge: Option<Gauge>,
     /// Who is told of its next change.
     pub watchers: Vec<String>,
@@ -199,7 +200,7 @@ pub struct Leaf {
 /// A timer: it was set for `span` and fires at `ends`, both on the world's clock.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Gauge {
-    pub label: String,
+    pub label: Text,
     pub ends: Time,
     pub span: Span,
 }
@@ -211,9 +212,8 @@ pub fn gauges<P: Protocol>(
     label: impl Fn(&P::Timer) -> Option<&'static str>,
 ) -> Vec<Gauge> {
     let timers = world.slot(id).timers();
-    let gauges = timers.filter_map(|(timer, armed)| {
-        Some(Gauge { label: label(timer)?.to_owned(), ends: armed.ends, span: armed.span })
-    });
+    let gauges = timers
+        .filter_map(|(timer, armed)| Some(Gauge { label: label(timer)?.into(), ends: armed.ends, span: armed.span }));
     gauges.take(2).collect()
 }
 
@@ -246,7 +246,7 @@ impl Lane {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Cell {
     pub label: String,
-    pub title: String,
+    pub title: Text,
     pub epoch: Option<Epoch>,
     pub state: CellState,
 }
@@ -265,13 +265,13 @@ pub enum CellState {
 pub struct Pointer {
     /// Counted in cells of the lane, the first being 0.
     pub cell: u32,
-    pub label: String,
+    pub label: Text,
 }
 
 /// Who has answered and who is still awaited: `3 needs 2 of 3`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Tally {
-    pub title: String,
+    pub title: Text,
     pub needed: u32,
     pub votes: Vec<(NodeId, Vote)>,
 }
@@ -324,7 +324,7 @@ pub enum Fill {
 pub struct LegendLine {
     pub shape: Shape,
     pub fill: Fill,
-    pub words: String,
+    pub words: Text,
 }
 
 /// Nodes that belong together for now: a side of a partition, or those that have not heard of a decision.
@@ -334,7 +334,7 @@ pub struct Territory {
     /// How many of how many it has of those that count, where they are counted: 3 of 5.
     pub share: Option<(u32, u32)>,
     /// `quorum`, `in doubt`
-    pub says: String,
+    pub says: Text,
     /// It can go on: washed and outlined boldly.
     pub able: bool,
 }
@@ -367,7 +367,7 @@ pub struct OwnVerb {
     pub word: &'static str,
     /// The input, as a script says it after the node's name: `promote`.
     pub input: String,
-    pub refused: Option<String>,
+    pub refused: Option<Text>,
 }
 
 /// A step of a node at which a person can have it stop: just before it does what the effect is called.
@@ -403,6 +403,11 @@ pub trait Describe: Protocol {
     const SCENARIOS: &'static [(&'static str, &'static str)];
     /// What it says, and its translation: its own table, and those of the protocols that it is composed of.
     const CHINESE: &'static [&'static str];
+    /// Spellings of the last release that scripts can still use, in the format of [`Describe::CHINESE`]: the current label,
+    /// answer, failure reason, milestone name or timer name, then the released one.
+    const RELEASED: &'static [&'static str] = &[];
+    /// Every input that `parse_input` accepts, as an example script line and a description; one list per embedded part.
+    const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[];
     /// Functions of states by which a search can count them; see [`Describe::projection`].
     const PROJECTIONS: &'static [&'static str] = &[];
     /// Options that a search sets unless told otherwise.
@@ -443,7 +448,7 @@ pub trait Describe: Protocol {
         Vec::new()
     }
     /// Parts of nodes that have failed by themselves, such as a process that was killed, each in words of its own.
-    fn casualties(_world: &World<Self>) -> Vec<String> {
+    fn casualties(_world: &World<Self>) -> Vec<Text> {
         Vec::new()
     }
     fn waits(_world: &World<Self>) -> Vec<WaitsFor> {
@@ -518,8 +523,12 @@ pub trait Describe: Protocol {
         None
     }
     /// An output in words of its own, for the trace.
-    fn says(_output: &Self::Output) -> Option<String> {
+    fn says(_output: &Self::Output) -> Option<Text> {
         None
+    }
+    /// An answer as users see it. Override this if answers contain words that need translation.
+    fn answer(answer: &Self::Answer) -> Text {
+        Text::data(answer)
     }
     /// An operation as a judge reads it; none if it neither changes anything nor tells anything.
     fn said(_operation: &Self::Operation, _answer: Option<&Self::Answer>) -> Option<Said> {

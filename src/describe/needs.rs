@@ -2,12 +2,13 @@
 
 use serde::{Deserialize, Serialize};
 use sim::{NodeId, Protocol, Time, World};
+use text::Text;
 
 /// So many of these have to stand together before anybody is served.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Need {
     /// What is missing without it: `leader`.
-    pub what: String,
+    pub what: Text,
     /// Who could take part, and with what weight.
     pub voices: Vec<(NodeId, u32)>,
     pub enough: u32,
@@ -18,14 +19,14 @@ pub struct Need {
 
 impl Need {
     /// More than half of the voters.
-    pub fn majority(what: &str, voters: impl IntoIterator<Item = NodeId>, is_met: bool) -> Need {
+    pub fn majority(what: impl Into<Text>, voters: impl IntoIterator<Item = NodeId>, is_met: bool) -> Need {
         let voices: Vec<(NodeId, u32)> = voters.into_iter().map(|id| (id, 1)).collect();
         let enough = voices.len() as u32 / 2 + 1;
-        Need { what: what.to_owned(), voices, enough, by: None, is_met }
+        Need { what: what.into(), voices, enough, by: None, is_met }
     }
 
     /// Any one of these.
-    pub fn one_of(what: impl Into<String>, nodes: impl IntoIterator<Item = NodeId>, is_met: bool) -> Need {
+    pub fn one_of(what: impl Into<Text>, nodes: impl IntoIterator<Item = NodeId>, is_met: bool) -> Need {
         let voices = nodes.into_iter().map(|id| (id, 1)).collect();
         Need { what: what.into(), voices, enough: 1, by: None, is_met }
     }
@@ -42,35 +43,35 @@ impl Need {
 pub struct Deadline {
     pub node: NodeId,
     /// What the node does then: `asks for votes again`.
-    pub does: String,
+    pub does: Text,
     pub ends: Time,
     /// The option that says how long it takes, if one does.
     pub option: Option<String>,
     /// What others wait for and can have then: `the printer`.
-    pub frees: Option<String>,
+    pub frees: Option<Text>,
 }
 
 /// What a timer is for.
 pub struct Limit {
-    does: String,
+    does: Text,
     option: Option<&'static str>,
-    frees: Option<String>,
+    frees: Option<Text>,
 }
 
 impl Limit {
     /// What a node does when it goes off, and the option that sets it.
-    pub fn new(does: impl Into<String>, option: &'static str) -> Limit {
+    pub fn new(does: impl Into<Text>, option: &'static str) -> Limit {
         Limit { does: does.into(), option: Some(option), frees: None }
     }
 
     /// One that nobody can set.
-    pub fn fixed(does: impl Into<String>) -> Limit {
+    pub fn fixed(does: impl Into<Text>) -> Limit {
         Limit { does: does.into(), option: None, frees: None }
     }
 
     /// The same, where others get something by it.
     #[must_use]
-    pub fn freeing(self, what: String) -> Limit {
+    pub fn freeing(self, what: Text) -> Limit {
         Limit { frees: Some(what), ..self }
     }
 }

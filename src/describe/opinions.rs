@@ -3,6 +3,7 @@
 
 use serde::{Deserialize, Serialize};
 use sim::NodeId;
+use text::{Text, text};
 
 /// What one member takes another for, where it does not simply know it alive: in the order in which signs lie over each other.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -23,12 +24,12 @@ impl Opinion {
 
     fn words(self) -> &'static str {
         match self {
-            Opinion::New => "just heard",
+            Opinion::New => "just updated",
             Opinion::Unknown => "unknown",
-            Opinion::Suspect => "suspected",
+            Opinion::Suspect => "suspect",
             Opinion::Left => "left",
             Opinion::Dead => "dead",
-            Opinion::Refutes => "refutes",
+            Opinion::Refutes => "refuting",
         }
     }
 }
@@ -38,9 +39,9 @@ impl Opinion {
 pub struct Opinions {
     pub members: u16,
     /// How it is read.
-    pub title: String,
+    pub title: Text,
     /// What each sign means.
-    pub signs: Vec<String>,
+    pub signs: Vec<Text>,
     pub runs: Vec<Run>,
 }
 
@@ -74,13 +75,8 @@ impl Opinions {
             }
             runs.extend(open.into_iter().flatten());
         }
-        let title = "row: who believes it; column: of whom".to_owned();
-        Opinions {
-            members,
-            title,
-            signs: Opinion::ALL.iter().map(|opinion| opinion.words().to_owned()).collect(),
-            runs,
-        }
+        let title = text!("each row is one member's view of the others");
+        Opinions { members, title, signs: Opinion::ALL.iter().map(|opinion| opinion.words().into()).collect(), runs }
     }
 
     pub fn is_empty(&self) -> bool {
@@ -102,7 +98,7 @@ mod tests {
         let opinions = Opinions::of(5, held);
         let runs: Vec<_> =
             opinions.runs.iter().map(|run| (&*opinions.signs[usize::from(run.sign)], run.row, run.length)).collect();
-        assert_eq!(runs, [("just heard", 3, 1), ("dead", 1, 3), ("suspected", 4, 1)]);
+        assert_eq!(runs, [("just updated", 3, 1), ("dead", 1, 3), ("suspect", 4, 1)]);
         assert!(Opinions::default().is_empty() && !opinions.is_empty());
     }
 }

@@ -2,6 +2,7 @@
 
 use machines::fence::Fence;
 use serde::{Deserialize, Serialize};
+use text::{Text, text};
 
 use super::{Gauge, NodeId, Time};
 
@@ -87,9 +88,9 @@ pub struct Belief {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Strip {
     /// `writes, newest right`
-    pub title: String,
+    pub title: Text,
     /// What the resource goes by: `highest token seen: #34`.
-    pub note: String,
+    pub note: Text,
     pub stamps: Vec<Stamp>,
 }
 
@@ -100,16 +101,22 @@ impl Strip {
             let is_late = stamp.token < stamp.highest;
             Stamp {
                 label: token(stamp.token),
-                title: format!("{} by {}", stamp.value, name(NodeId(stamp.from))),
+                title: text!("{value} from {client}", value = stamp.value, client = name(NodeId(stamp.from))),
                 admission: match (stamp.is_accepted, is_late) {
                     (true, false) => Admission::Accepted,
                     (true, true) => Admission::Violation,
                     (false, _) => Admission::Refused,
                 },
-                says: is_late.then(|| format!("{} is below {}", token(stamp.token), token(stamp.highest))),
+                says: is_late.then(|| {
+                    text!(
+                        "stale token: {token} < {highest}",
+                        token = token(stamp.token),
+                        highest = token(stamp.highest)
+                    )
+                }),
             }
         });
-        Strip { title: "writes, newest right".to_owned(), note: String::new(), stamps: stamps.collect() }
+        Strip { title: text!("writes, newest last"), note: Text::default(), stamps: stamps.collect() }
     }
 }
 
@@ -118,10 +125,10 @@ pub struct Stamp {
     /// `#34`
     pub label: String,
     /// Who it is of, and what it brought: `hello by c4`.
-    pub title: String,
+    pub title: Text,
     pub admission: Admission,
     /// Why, where that is worth saying: `#33 is below #34`.
-    pub says: Option<String>,
+    pub says: Option<Text>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -137,9 +144,9 @@ pub enum Admission {
 pub struct Emblem {
     pub certainty: Certainty,
     /// `T7 in doubt`
-    pub words: String,
+    pub words: Text,
     /// Since when, where it matters how long.
     pub since: Option<Time>,
     /// `holds 2, blocks 1`
-    pub detail: String,
+    pub detail: Text,
 }

@@ -1,17 +1,18 @@
 //! Who can reach whom.
 
 use sim::{Protocol, World};
+use text::{Text, text};
 
 use super::NodeId;
 
 /// Why servers that reach no others can decide nothing, however long they wait: these voters are up, of so many.
-pub fn too_few(up: &[&str], voters: usize) -> Option<String> {
+pub fn too_few(up: &[&str], voters: usize) -> Option<Text> {
     let needed = voters / 2 + 1;
     if up.is_empty() || up.len() >= needed {
         return None;
     }
-    let are = if up.len() == 1 { "is" } else { "are" };
-    Some(format!("{} {are} {} of {voters} servers, and {needed} have to agree.", up.join(" "), up.len()))
+    let (count, servers) = (up.len(), Text::list(up.iter().map(Text::data)));
+    Some(text!("only {count} of {voters} servers ({servers}) can take part, and a quorum needs {needed}"))
 }
 
 /// Groups that are joined within themselves, each in order.

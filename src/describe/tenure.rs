@@ -1,6 +1,7 @@
 //! Rows over time: the protocol says what each row is now, and the lab makes bars of it.
 
 use serde::{Deserialize, Serialize};
+use text::Text;
 
 use super::Certainty;
 
@@ -10,9 +11,9 @@ pub struct Tenure {
     /// What it is about; its rows stand together: `printer`.
     pub subject: String,
     /// Whose row it is: `c2`, `T7 c1`; empty for the subject's own.
-    pub row: String,
+    pub row: Text,
     /// What stands in the bar: `c4 #34`.
-    pub words: String,
+    pub words: Text,
     pub certainty: Certainty,
     pub view: Viewpoint,
 }
@@ -43,7 +44,7 @@ pub struct Figure {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Reading {
     Count(u64),
-    Words(String),
+    Words(Text),
     /// How often a milestone was reached.
     Reached(&'static str),
     /// How long there has been any of these, all together.

@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 use sim::{NodeId, Span};
+use text::Text;
 
 /// What a node has to do, and what it can.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -37,20 +38,20 @@ impl Stream {
 /// What became of something over time: a bar for each stretch of it, from the beginning on.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Course {
-    pub title: String,
+    pub title: Text,
     pub width: Span,
     /// What is counted: what went well first.
-    pub parts: Vec<String>,
+    pub parts: Vec<Text>,
     /// A number for each part.
     pub bars: Vec<Vec<u32>>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Table {
-    pub title: String,
-    pub columns: Vec<String>,
+    pub title: Text,
+    pub columns: Vec<Text>,
     /// The first cell says what a row is about.
-    pub rows: Vec<Vec<String>>,
+    pub rows: Vec<Vec<Text>>,
     /// It is seen beside the stage, and not among the charts.
     pub is_beside: bool,
 }

@@ -1,6 +1,7 @@
 //! Who waits for whom.
 
 use serde::{Deserialize, Serialize};
+use text::Text;
 
 use super::NodeId;
 
@@ -8,37 +9,37 @@ use super::NodeId;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WaitsFor {
     pub who: Party,
-    pub what: String,
+    pub what: Text,
     pub from: Vec<Party>,
     /// How many of them it takes.
     pub needs: u32,
-    /// Where nothing on its way will end the wait: why, in whole sentences.
-    pub blocked: Option<String>,
+    /// Where nothing on its way will end the wait: why, as a clause.
+    pub blocked: Option<Text>,
 }
 
 /// Someone who waits or is waited for: a node, or what goes on at one.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Party {
     /// `T7 at n1`; empty for the node's own name.
-    pub name: String,
+    pub name: Text,
     /// How it stands: `in doubt`, `down`.
-    pub words: String,
+    pub words: Text,
     pub node: Option<NodeId>,
 }
 
 impl Party {
     pub fn node(id: NodeId) -> Party {
-        Party { name: String::new(), words: String::new(), node: Some(id) }
+        Party { name: Text::default(), words: Text::default(), node: Some(id) }
     }
 
-    pub fn new(name: impl Into<String>, words: impl Into<String>, node: Option<NodeId>) -> Party {
+    pub fn new(name: impl Into<Text>, words: impl Into<Text>, node: Option<NodeId>) -> Party {
         Party { name: name.into(), words: words.into(), node }
     }
 }
 
 impl WaitsFor {
     /// A node that waits for any one of some, as long as that lasts.
-    pub fn new(who: NodeId, what: impl Into<String>, from: impl IntoIterator<Item = NodeId>) -> WaitsFor {
+    pub fn new(who: NodeId, what: impl Into<Text>, from: impl IntoIterator<Item = NodeId>) -> WaitsFor {
         WaitsFor {
             who: Party::node(who),
             what: what.into(),

@@ -4,6 +4,7 @@
 use std::fmt;
 
 use litemap::LiteMap;
+use text::{Inspect, Text, text};
 
 /// What every account holds at first.
 pub const INITIAL: i64 = 100;
@@ -15,7 +16,7 @@ const LARGEST: i64 = 1_000_000;
 pub struct Account(pub u8);
 
 /// What a client wants done, all of it or nothing.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Order {
     Transfer {
         from: Account,
@@ -31,7 +32,7 @@ pub enum Order {
 }
 
 /// What an order does to one account.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Step {
     /// Never below zero.
     Add(i64),
@@ -39,7 +40,7 @@ pub enum Step {
     Get,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Cell {
     pub balance: i64,
     /// How often it was changed.
@@ -47,7 +48,7 @@ pub struct Cell {
 }
 
 /// A change worked out and not yet made.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Change {
     pub account: Account,
     pub after: Cell,
@@ -56,7 +57,7 @@ pub struct Change {
     pub moves: bool,
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub struct Bank {
     /// Accounts that were ever changed; the others hold what they held at first.
     cells: LiteMap<Account, Cell>,
@@ -91,10 +92,10 @@ impl Bank {
 impl Account {
     /// # Errors
     /// What an account looks like.
-    pub fn parse(text: &str) -> Result<Account, String> {
+    pub fn parse(text: &str) -> Result<Account, Text> {
         match text.as_bytes() {
             [letter @ b'a'..=b'z'] => Ok(Account(letter - b'a')),
-            _ => Err(format!("`{text}` is no account: accounts are letters, such as a")),
+            _ => Err(text!("invalid account `{text}`: an account is one letter from a to z")),
         }
     }
 }
@@ -118,14 +119,14 @@ impl Order {
     ///
     /// # Errors
     /// A sentence that says what is understood.
-    pub fn parse(text: &str) -> Result<Order, String> {
+    pub fn parse(text: &str) -> Result<Order, Text> {
         let words: Vec<&str> = text.split_whitespace().collect();
         let (verb, rest) = words.split_first().unwrap_or((&"", &[]));
         let order = match (*verb, rest) {
             ("transfer", [from, to, amount]) => {
                 let (from, to, amount) = (Account::parse(from)?, Account::parse(to)?, money(amount)?);
                 if from == to || amount == 0 {
-                    return Err("money goes from one account to another, and some must go".to_owned());
+                    return Err(text!("a transfer needs two different accounts and an amount above zero"));
                 }
                 Order::Transfer { from, to, amount }
             }
@@ -133,37 +134,39 @@ impl Order {
                 let place = rest.iter().position(|word| *word == "read");
                 let (set, read) = rest.split_at(place.unwrap_or(rest.len()));
                 if set.is_empty() || !set.len().is_multiple_of(2) || read.len() == 1 {
-                    return Err(format!("`{text}` is no transaction: say `write a 1 b 2` or `write a 1 read b`"));
+                    return Err(text!("invalid transaction `{text}`: expected `write a 1 b 2` or `write a 1 read b`"));
                 }
                 let pairs = set.chunks(2).map(|pair| Ok((Account::parse(pair[0])?, money(pair[1])?)));
-                let values = pairs.collect::<Result<_, String>>()?;
+                let values = pairs.collect::<Result<_, Text>>()?;
                 Order::Write { values, read: accounts(read.get(1..).unwrap_or_default())? }
             }
             ("read", rest) if !rest.is_empty() => Order::Read(accounts(rest)?),
             _ => {
-                return Err(format!(
-                    "`{text}` is no transaction: say `transfer a b 30`, `write a 1 b 2` or `read a b`"
+                return Err(text!(
+                    "invalid transaction `{text}`: expected `transfer a b 30`, `write a 1 b 2` or `read a b`"
                 ));
             }
         };
         let steps = order.steps();
         match steps.windows(2).find(|pair| pair[0].0 == pair[1].0) {
-            Some(pair) => Err(format!("{} is named twice", pair[0].0)),
+            Some(pair) => Err(text!("account {account} appears twice", account = pair[0].0)),
             None => Ok(order),
         }
     }
 }
 
-fn accounts(words: &[&str]) -> Result<Vec<Account>, String> {
+fn accounts(words: &[&str]) -> Result<Vec<Account>, Text> {
     words.iter().map(|word| Account::parse(word)).collect()
 }
 
-fn money(text: &str) -> Result<i64, String> {
+fn money(text: &str) -> Result<i64, Text> {
     match text.parse::<i64>() {
         Ok(amount) if (0..=LARGEST).contains(&amount) => Ok(amount),
-        _ => Err(format!("`{text}` is no amount: a whole number from 0 to {LARGEST}")),
+        _ => Err(text!("invalid amount `{text}`: expected an integer from 0 to {max}", max = LARGEST)),
     }
 }
+
+text::inspect_as_display!(Account);
 
 impl fmt::Display for Account {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

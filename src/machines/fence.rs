@@ -3,12 +3,14 @@
 
 use std::collections::VecDeque;
 
+use text::Inspect;
+
 use crate::key_value::Word;
 
 /// The newest writes.
 const KEPT: usize = 16;
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub struct Fence {
     /// The highest token seen.
     pub highest: u64,
@@ -16,7 +18,7 @@ pub struct Fence {
 }
 
 /// A write and what became of it.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Stamp {
     pub token: u64,
     /// The number of its sender.

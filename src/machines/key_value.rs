@@ -5,11 +5,12 @@ use std::fmt;
 use std::sync::Arc;
 
 use litemap::LiteMap;
+use text::{Inspect, Text, text};
 
 /// A key or a value: no blank in it.
 pub type Word = Arc<str>;
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Op {
     Get {
         key: Word,
@@ -34,7 +35,7 @@ pub enum Op {
     },
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub enum Answer {
     #[default]
     Ok,
@@ -46,7 +47,7 @@ pub enum Answer {
     Differs(Word),
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub struct KeyValue {
     entries: LiteMap<Word, Word>,
     /// The sum of the pairs' digests: kept up to date pair by pair.
@@ -72,7 +73,7 @@ impl Op {
     ///
     /// # Errors
     /// A sentence that says what is understood.
-    pub fn parse(text: &str) -> Result<Op, String> {
+    pub fn parse(text: &str) -> Result<Op, Text> {
         let words: Vec<&str> = text.split_whitespace().collect();
         let word = |index: usize| Word::from(words[index]);
         match (words.first().copied().unwrap_or_default(), words.len()) {
@@ -81,8 +82,8 @@ impl Op {
             ("delete", 2) => Ok(Op::Delete { key: word(1) }),
             ("append", 3) => Ok(Op::Append { key: word(1), value: word(2) }),
             ("cas", 4) => Ok(Op::Cas { key: word(1), expected: word(2), value: word(3) }),
-            _ => Err(format!(
-                "`{text}` is no operation: say `get x`, `put x 1`, `delete x`, `append x 1` or `cas x 1 2`"
+            _ => Err(text!(
+                "invalid operation `{text}`: expected `get x`, `put x 1`, `delete x`, `append x 1` or `cas x 1 2`"
             )),
         }
     }
@@ -119,14 +120,21 @@ impl fmt::Display for Op {
     }
 }
 
+impl Answer {
+    /// The answer as users see it.
+    pub fn text(&self) -> Text {
+        match self {
+            Answer::Ok => text!("ok"),
+            Answer::Value(value) => Text::data(value),
+            Answer::Absent => text!("not found"),
+            Answer::Differs(value) => text!("mismatch, found {value}"),
+        }
+    }
+}
+
 impl fmt::Display for Answer {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Answer::Ok => f.write_str("ok"),
-            Answer::Value(value) => f.write_str(value),
-            Answer::Absent => f.write_str("nothing"),
-            Answer::Differs(value) => write!(f, "no, it is {value}"),
-        }
+        self.text().fmt(f)
     }
 }
 
@@ -144,6 +152,10 @@ impl super::Machine for KeyValue {
 
     fn read(&self, op: &Op) -> Answer {
         self.read(op.key())
+    }
+
+    fn answer(answer: &Answer) -> Text {
+        answer.text()
     }
 
     fn digest(&self) -> u64 {
@@ -265,17 +277,17 @@ mod tests {
     fn operations_in_their_own_words() {
         let mut store = KeyValue::default();
         for (line, answer) in [
-            ("get x", "nothing"),
+            ("get x", "not found"),
             ("put x 1", "ok"),
             ("get x", "1"),
             ("append x 2", "ok"),
             ("get x", "12"),
-            ("cas x 1 5", "no, it is 12"),
+            ("cas x 1 5", "mismatch, found 12"),
             ("cas x 12 5", "ok"),
             ("get x", "5"),
             ("delete x", "ok"),
-            ("delete x", "nothing"),
-            ("cas x 5 6", "nothing"),
+            ("delete x", "not found"),
+            ("cas x 5 6", "not found"),
             ("append y 3", "ok"),
             ("get y", "3"),
         ] {

@@ -16,12 +16,14 @@ pub mod register;
 use std::fmt::{Debug, Display};
 use std::hash::Hash;
 
+use text::{Inspect, Text};
+
 /// A machine that a protocol can replicate: whoever performs the same operations in the same order gets the same answers
 /// and the same state. It reads no clock and draws nothing.
-pub trait Machine: Clone + Default + Eq + Hash + Debug + Send + Sync + 'static {
-    type Op: Clone + Eq + Hash + Debug + Display + Send + Sync + 'static;
+pub trait Machine: Clone + Default + Eq + Hash + Debug + Inspect + Send + Sync + 'static {
+    type Op: Clone + Eq + Hash + Debug + Inspect + Display + Send + Sync + 'static;
     /// The default answers a request that asks nothing of the machine.
-    type Answer: Clone + Default + Eq + Hash + Debug + Display + Send + Sync + 'static;
+    type Answer: Clone + Default + Eq + Hash + Debug + Inspect + Display + Send + Sync + 'static;
 
     /// Performs an operation.
     fn apply(&mut self, op: &Self::Op) -> Self::Answer;
@@ -32,6 +34,10 @@ pub trait Machine: Clone + Default + Eq + Hash + Debug + Send + Sync + 'static {
     /// Whether an operation never changes the state, so that any copy may answer it by [`Machine::read`].
     fn is_read(op: &Self::Op) -> bool;
     fn read(&self, op: &Self::Op) -> Self::Answer;
+    /// An answer as users see it.
+    fn answer(answer: &Self::Answer) -> Text {
+        Text::data(answer)
+    }
     /// Equal for equal states, and the same on every platform.
     fn digest(&self) -> u64;
     /// The state as bytes, in which a copy of it travels.

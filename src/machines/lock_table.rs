@@ -8,6 +8,7 @@ use std::collections::VecDeque;
 use std::fmt;
 
 use litemap::LiteMap;
+use text::Inspect;
 
 use super::key_value::Word;
 
@@ -25,6 +26,8 @@ pub struct RequestId {
     pub number: u32,
 }
 
+text::inspect_as_display!(RequestId);
+
 impl fmt::Display for RequestId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "c{}.{}.{}", self.client + 1, self.life, self.number)
@@ -32,7 +35,7 @@ impl fmt::Display for RequestId {
 }
 
 /// Spans are in microseconds; no wait means for ever.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Op {
     Acquire {
         request: RequestId,
@@ -84,7 +87,7 @@ pub enum Op {
 }
 
 /// How a table goes about its work. All false is the sound one that wakes the next.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub struct Rules {
     /// When a lock becomes free, all who wait are told and ask again, instead of the first being given it.
     pub wakes_all: bool,
@@ -96,7 +99,7 @@ pub struct Rules {
     pub keeps_timed_out: bool,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum End {
     Released,
     Cancelled,
@@ -106,7 +109,7 @@ pub enum End {
 }
 
 /// What an operation came to, in order.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Outcome {
     Enqueued {
         request: RequestId,
@@ -152,7 +155,7 @@ pub enum Outcome {
 }
 
 /// What a client is told.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum News {
     Queued {
         place: u32,
@@ -181,7 +184,7 @@ pub enum News {
     Free,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Grant {
     pub request: RequestId,
     pub token: u64,
@@ -190,21 +193,21 @@ pub struct Grant {
     pub is_held: bool,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Ticket {
     pub request: RequestId,
     pub wait: Option<u64>,
     pub lease: u64,
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub struct Lock {
     pub grant: Option<Grant>,
     pub line: VecDeque<Ticket>,
 }
 
 /// What became of a request: the memory by which a repetition is recognized.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Fate {
     Waits,
     Has,
@@ -220,7 +223,7 @@ impl Fate {
     }
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub struct LockTable {
     /// The last token given.
     tokens: u64,

@@ -28,6 +28,8 @@ pub enum Effect<K: Kinds> {
     Note { template: &'static str, args: Vec<Arg> },
     Broken { why: &'static str },
     Exit,
+    MarkAs { milestone: &'static str, template: &'static str, args: Vec<Arg> },
+    Report { template: &'static str, args: Vec<Arg> },
 }
 
 /// An operation of the history: the client's process and its number there.
@@ -203,6 +205,24 @@ impl<'a, K: Kinds> Context<'a, K> {
         self.effects.push(Effect::Mark(milestone));
     }
 
+    /// Like [`Context::mark`]; the transcript and the timeline show this sentence instead of the milestone's name.
+    #[inline(never)]
+    pub fn mark_as<const N: usize>(&mut self, milestone: &'static str, template: &'static str, args: [Arg; N]) {
+        if self.core.observed {
+            self.effects.push(Effect::MarkAs { milestone, template, args: args.to_vec() });
+        } else {
+            self.mark(milestone);
+        }
+    }
+
+    /// Like [`Context::note`], but always shown in the transcript. For events that a scripted client receives.
+    #[inline(never)]
+    pub fn report<const N: usize>(&mut self, template: &'static str, args: [Arg; N]) {
+        if self.core.observed {
+            self.effects.push(Effect::Report { template, args: args.to_vec() });
+        }
+    }
+
     /// One sentence for people. `{0}`, `{1}` stand for the arguments; the template is never formatted unless read.
     #[inline(never)]
     pub fn note<const N: usize>(&mut self, template: &'static str, args: [Arg; N]) {
@@ -279,6 +299,8 @@ impl<'a, K: Kinds> Context<'a, K> {
                 Effect::Note { template, args } => Effect::Note { template, args },
                 Effect::Broken { why } => Effect::Broken { why },
                 Effect::Exit => Effect::Exit,
+                Effect::MarkAs { milestone, template, args } => Effect::MarkAs { milestone, template, args },
+                Effect::Report { template, args } => Effect::Report { template, args },
             };
             self.effects.push(wrapped);
         }

@@ -3,6 +3,8 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+use text::text;
+
 use super::action::{Crash, Due};
 use super::event::Event;
 use super::id::NodeId;
@@ -194,7 +196,7 @@ impl<P: Protocol> World<P> {
         }
         let slot = self.slot_mut(node);
         let Some((Sync { upto, cause }, again)) = slot.disk.persisted(file) else {
-            return Err(NoEffect("no sync is under way there".to_owned()));
+            return Err(NoEffect(text!("no sync of that file is in progress")));
         };
         if let Some(key) = slot.syncs[usize::from(file)].take() {
             self.queue.remove(key);
@@ -211,7 +213,7 @@ impl<P: Protocol> World<P> {
     fn refuse(&mut self, node: NodeId, file: u8, observer: &mut impl Observer<P>) -> Result<(), NoEffect> {
         let slot = self.slot_mut(node);
         let Some(cause) = slot.disk.refused(file) else {
-            return Err(NoEffect("no sync is under way there".to_owned()));
+            return Err(NoEffect(text!("no sync of that file is in progress")));
         };
         if let Some(key) = slot.syncs[usize::from(file)].take() {
             self.queue.remove(key);
@@ -220,8 +222,8 @@ impl<P: Protocol> World<P> {
         if P::OUTLIVES_DISK_ERRORS && self.slot(node).is_up() {
             self.suffer(node, observer);
         } else {
-            let template = "{0} ends its process: its disk refuses what it writes";
-            self.see(node, What::Noted { template, args: &[node.into()] }, observer);
+            let template = "{0} exits after a disk write error";
+            self.see(node, What::Noted { template, args: &[node.into()], is_report: false }, observer);
             self.crash(node, Crash::Process, observer);
         }
         Ok(())

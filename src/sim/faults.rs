@@ -1,5 +1,7 @@
 //! What a person or a schedule does to a world.
 
+use text::{Text, text};
+
 use super::action::{Crash, Fault};
 use super::context::Completion;
 use super::event::Loss;
@@ -53,51 +55,61 @@ impl<P: Protocol> World<P> {
     }
 
     /// Why a fault would change nothing, if so.
-    fn refusal(&self, fault: &Fault) -> Option<String> {
-        let unless = |fits: bool, node: NodeId, otherwise: &str| {
-            (!fits).then(|| format!("{} {otherwise}", self.roster.name(node)))
-        };
-        let lane_unless = |fits: bool, from: NodeId, to: NodeId, otherwise: &str| {
-            (!fits).then(|| format!("{} -> {} {otherwise}", self.roster.name(from), self.roster.name(to)))
-        };
+    fn refusal(&self, fault: &Fault) -> Option<Text> {
+        let name = |id: NodeId| self.roster.name(id);
+        let link = |from: NodeId, to: NodeId| format!("{} -> {}", name(from), name(to));
         match *fault {
-            Fault::Crash { node, .. } => unless(self.slot(node).health.is_alive(), node, "is already down"),
-            Fault::Restart { node } => unless(!self.slot(node).health.is_alive(), node, "is not down"),
-            Fault::Pause { node } => unless(self.slot(node).is_up(), node, "is not running"),
-            Fault::Resume { node } => unless(self.slot(node).health == Health::Paused, node, "is not paused"),
-            Fault::Cut { from, to } => lane_unless(!self.network.faults(from, to).cut, from, to, "is already cut"),
-            Fault::Mend { from, to } => lane_unless(self.network.faults(from, to).cut, from, to, "is not cut"),
-            Fault::HoldLane { from, to } => {
-                lane_unless(!self.network.faults(from, to).held, from, to, "is already held")
+            Fault::Crash { node, .. } if !self.slot(node).health.is_alive() => {
+                Some(text!("{node} is already down", node = name(node)))
             }
-            Fault::ReleaseLane { from, to } => lane_unless(self.network.faults(from, to).held, from, to, "is not held"),
+            Fault::Restart { node } if self.slot(node).health.is_alive() => {
+                Some(text!("{node} is not down", node = name(node)))
+            }
+            Fault::Pause { node } if !self.slot(node).is_up() => {
+                Some(text!("{node} is not running", node = name(node)))
+            }
+            Fault::Resume { node } if self.slot(node).health != Health::Paused => {
+                Some(text!("{node} is not paused", node = name(node)))
+            }
+            Fault::Cut { from, to } if self.network.faults(from, to).cut => {
+                Some(text!("{link} is already cut", link = link(from, to)))
+            }
+            Fault::Mend { from, to } if !self.network.faults(from, to).cut => {
+                Some(text!("{link} is not cut", link = link(from, to)))
+            }
+            Fault::HoldLane { from, to } if self.network.faults(from, to).held => {
+                Some(text!("{link} is already on hold", link = link(from, to)))
+            }
+            Fault::ReleaseLane { from, to } if !self.network.faults(from, to).held => {
+                Some(text!("{link} is not on hold", link = link(from, to)))
+            }
             Fault::Reset { a, b } => {
                 let open =
                     self.network.channels(a, b).any(|(_, here, there)| (here, there) != (End::Closed, End::Closed));
-                lane_unless(open, a, b, "has no connection")
+                (!open).then(|| text!("{link} has no connection", link = link(a, b)))
             }
-            Fault::FailDisk { node, fails: true } => {
-                unless(!self.slot(node).disk_fails, node, "has a disk that fails already")
+            Fault::FailDisk { node, fails: true } if self.slot(node).disk_fails => {
+                Some(text!("{node}'s disk is already failing", node = name(node)))
             }
-            Fault::FailDisk { node, fails: false } => unless(self.slot(node).disk_fails, node, "has a disk that works"),
-            Fault::Wipe { node, .. } => {
-                unless(!self.slot(node).health.is_alive(), node, "is running: its disk can be lost while it is down")
+            Fault::FailDisk { node, fails: false } if !self.slot(node).disk_fails => {
+                Some(text!("{node}'s disk is not failing", node = name(node)))
             }
-            Fault::Hold => self.held.then(|| "everything is already held".to_owned()),
-            Fault::Disarm => self.armed.is_empty().then(|| "nothing is armed".to_owned()),
-            Fault::Release => (!self.held).then(|| "nothing is held".to_owned()),
-            Fault::SkewClock { node, ppm } => unless(
-                (-900_000..=9_000_000).contains(&ppm),
-                node,
-                "keeps a clock between a tenth and ten times its rate",
-            ),
+            Fault::Wipe { node, .. } if self.slot(node).health.is_alive() => {
+                Some(text!("{node} is running; crash it before wiping its disk", node = name(node)))
+            }
+            Fault::Hold => self.held.then(|| text!("all events are already on hold")),
+            Fault::Disarm => self.armed.is_empty().then(|| text!("no crash or pause is pending")),
+            Fault::Release => (!self.held).then(|| text!("nothing is on hold")),
+            Fault::SkewClock { node, ppm } if !(-900_000..=9_000_000).contains(&ppm) => {
+                Some(text!("{node}'s clock rate must be between 0.1 and 10 times normal", node = name(node)))
+            }
             Fault::Drop(flight) => {
                 let flies = self.network.direction(flight.from, flight.to).has(flight.number);
-                (!flies).then(|| "that message is no longer in flight".to_owned())
+                (!flies).then(|| text!("that message is no longer in flight"))
             }
             Fault::Duplicate(flight) => {
                 let flies = self.network.direction(flight.from, flight.to).datagrams.contains_key(&flight.number);
-                (!flies).then(|| "only a datagram in flight can be doubled: a connection delivers once".to_owned())
+                (!flies).then(|| text!("only a datagram in flight can be duplicated; a connection delivers once"))
             }
             _ => None,
         }
@@ -118,7 +130,7 @@ impl<P: Protocol> World<P> {
         }
         self.cause = self.see(id, What::Crashed { how }, observer);
         for operation in open {
-            let completion = &Completion::Unknown("its client went down");
+            let completion = &Completion::Unknown("the client crashed");
             self.see(id, What::Completed { operation, completion }, observer);
         }
         self.hang_up(id, how == Crash::Process, observer);

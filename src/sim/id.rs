@@ -3,6 +3,7 @@
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
+use text::{Inspect, Inspected};
 
 /// A node's place in the roster. Names (`n1`, `c2`) belong to the [`Roster`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -102,5 +103,11 @@ impl<R> Roster<R> {
 impl fmt::Display for NodeId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "#{}", self.0)
+    }
+}
+
+impl Inspect for NodeId {
+    fn inspect(&self) -> Inspected {
+        Inspected::Node(self.0)
     }
 }

@@ -3,6 +3,8 @@
 use std::fmt;
 use std::sync::Arc;
 
+use text::{Text, text};
+
 use super::action::{Crash, Fault};
 use super::context::{Completion, OperationId};
 use super::event::Loss;
@@ -83,10 +85,14 @@ pub enum What<'a, P: Protocol> {
     },
     Marked {
         milestone: &'static str,
+        /// The template and arguments given to [`Context::mark_as`](super::Context::mark_as).
+        sentence: Option<(&'static str, &'a [Arg])>,
     },
     Noted {
         template: &'static str,
         args: &'a [Arg],
+        /// Whether transcripts show it even without `show notes`.
+        is_report: bool,
     },
     Crashed {
         how: Crash,
@@ -118,7 +124,7 @@ impl<P: Protocol> Observer<P> for () {
 pub enum Arg {
     Node(NodeId),
     Number(i64),
-    Text(Arc<str>),
+    Text(Text),
 }
 
 impl From<NodeId> for Arg {
@@ -142,12 +148,18 @@ impl From<u32> for Arg {
 impl From<&str> for Arg {
     #[inline(never)]
     fn from(text: &str) -> Arg {
-        Arg::Text(text.into())
+        Arg::Text(Text::data(text))
     }
 }
 
 impl From<Arc<str>> for Arg {
     fn from(text: Arc<str>) -> Arg {
+        Arg::Text(text.into())
+    }
+}
+
+impl From<Text> for Arg {
+    fn from(text: Text) -> Arg {
         Arg::Text(text)
     }
 }
@@ -160,30 +172,28 @@ impl From<String> for Arg {
 }
 
 /// Fills a note's template.
-pub fn fill<R>(template: &str, args: &[Arg], roster: &Roster<R>) -> String {
-    let mut text = String::with_capacity(template.len() + 16);
-    let mut rest = template;
-    while let Some(open) = rest.find('{') {
-        text.push_str(&rest[..open]);
-        let Some(close) = rest[open..].find('}') else { break };
-        match rest[open + 1..open + close].parse::<usize>().ok().and_then(|i| args.get(i)) {
-            Some(Arg::Node(id)) => text.push_str(roster.name(*id)),
-            Some(Arg::Number(number)) => text.push_str(&number.to_string()),
-            Some(Arg::Text(words)) => text.push_str(words),
-            None => text.push('?'),
+pub fn fill<R>(template: &'static str, args: &[Arg], roster: &Roster<R>) -> Text {
+    let argument = |arg: &Arg| match arg {
+        Arg::Node(id) => Text::data(roster.name(*id)),
+        Arg::Number(number) => Text::data(number),
+        Arg::Text(text) => text.clone(),
+    };
+    Text::positional(template, args.iter().map(argument))
+}
+
+impl Crash {
+    /// The name of this kind of crash.
+    pub fn text(self) -> Text {
+        match self {
+            Crash::Process => text!("process crash"),
+            Crash::Power => text!("power loss"),
+            Crash::Torn => text!("power loss with a torn write"),
         }
-        rest = &rest[open + close + 1..];
     }
-    text.push_str(rest);
-    text
 }
 
 impl fmt::Display for Crash {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Crash::Process => "crash",
-            Crash::Power => "power loss",
-            Crash::Torn => "power loss with a torn tail",
-        })
+        self.text().fmt(f)
     }
 }

@@ -3,6 +3,8 @@
 use std::fmt::{Debug, Display};
 use std::hash::Hash;
 
+use text::{Inspect, Text};
+
 use super::context::Context;
 use super::id::{NodeId, Roster};
 use super::observer::What;
@@ -24,14 +26,14 @@ pub enum Route {
 
 /// The types that a node speaks. A child protocol has these alone; see [`Context::embed`].
 pub trait Kinds: Value {
-    type Message: Value;
+    type Message: Value + Inspect;
     type Timer: Value + Ord;
     /// One entry of a file on disk.
-    type Record: Value;
+    type Record: Value + Inspect;
     /// What a client asks, as the script says it.
     type Input: Value + Display;
     /// What a child tells its parent, and a root protocol tells its ghost.
-    type Output: Value;
+    type Output: Value + Inspect;
     /// An operation of the history, and its answer.
     type Operation: Value + Display;
     type Answer: Value + Display;
@@ -111,7 +113,7 @@ pub trait Protocol: Kinds {
     /// What was written and not yet durable is not there.
     fn on_disk_error(_node: &mut Self::Node, _stable: &Self::Stable, _ctx: &mut Context<'_, Self>) {}
 
-    fn parse_input(text: &str) -> Result<Self::Input, String>;
+    fn parse_input(text: &str) -> Result<Self::Input, Text>;
     /// The input a workload offers for its `ordinal`-th turn, from 64 even bits.
     fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Self::Input>;
     /// The workloads by name, with what they do.
@@ -169,7 +171,7 @@ pub enum Verdict {
     Vacuous,
     Holds,
     Violated {
-        says: String,
+        says: Text,
         nodes: Vec<NodeId>,
     },
 }

@@ -2,6 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use text::{Text, text};
+
 use super::time::Span;
 
 /// A choice that a system offers.
@@ -61,67 +63,67 @@ pub struct Flaw {
 pub const PHYSICS: &[OptionSpec] = &[
     OptionSpec {
         name: "latency",
-        title: "How long a message takes, in the median",
+        title: "Median one-way network latency",
         default: "500us",
         range: Range::Span { from: Span(1), to: Span::seconds(10) },
     },
     OptionSpec {
         name: "jitter",
-        title: "Whether latencies vary",
+        title: "Random jitter in network and disk latency",
         default: "off",
         range: Range::Choice(&["on", "off"]),
     },
     OptionSpec {
         name: "disk",
-        title: "How long a disk sync takes, in the median",
+        title: "Median disk sync (fsync) latency",
         default: "1ms",
         range: Range::Span { from: Span(1), to: Span::seconds(60) },
     },
     OptionSpec {
         name: "loss",
-        title: "Datagrams lost, and stream packets sent again, in a hundred",
+        title: "Packet loss in percent (connections retransmit)",
         default: "0",
         range: Range::Number { from: 0, to: 99 },
     },
     OptionSpec {
         name: "transport_timeout",
-        title: "How long a connection lives without acknowledgement",
+        title: "Time after which a connection with unacknowledged data is dropped",
         default: "20s",
         range: Range::Span { from: Span::millis(1), to: Span::seconds(3_600) },
     },
     OptionSpec {
         name: "connect_timeout",
-        title: "How long a connection may take to open",
+        title: "Connect timeout",
         default: "1s",
         range: Range::Span { from: Span::millis(1), to: Span::seconds(3_600) },
     },
     OptionSpec {
         name: "send_window",
-        title: "Bytes that may be under way unacknowledged",
+        title: "Send window: maximum unacknowledged bytes",
         default: "65536",
         range: Range::Number { from: 64, to: 1 << 30 },
     },
     OptionSpec {
         name: "bandwidth",
-        title: "Bytes that a link carries in a second",
+        title: "Link bandwidth in bytes per second",
         default: "125000000",
         range: Range::Number { from: 1, to: 1 << 40 },
     },
     OptionSpec {
         name: "connections",
-        title: "Whether opening a connection takes packets, or is given",
+        title: "Whether connections need a handshake or open instantly (given)",
         default: "handshake",
         range: Range::Choice(&["handshake", "given"]),
     },
     OptionSpec {
         name: "delivery",
-        title: "The order in which a held network may deliver",
+        title: "Allowed delivery order when messages are delivered manually or by the model checker",
         default: "fifo",
         range: Range::Choice(&["fifo", "unordered", "set"]),
     },
     OptionSpec {
         name: "chance",
-        title: "Random draws as they fall, or always the lowest",
+        title: "Random choices: sampled from the seed (drawn), or always the lowest value",
         default: "drawn",
         range: Range::Choice(&["drawn", "lowest"]),
     },
@@ -161,7 +163,7 @@ impl Settings {
     ///
     /// # Errors
     /// A sentence that says what the value must be.
-    pub fn set(&mut self, spec: &OptionSpec, value: &str) -> Result<(), String> {
+    pub fn set(&mut self, spec: &OptionSpec, value: &str) -> Result<(), Text> {
         let value = spec.range.read(value);
         check(spec, &value)?;
         self.values.insert(spec.name, value);
@@ -212,13 +214,17 @@ impl Settings {
     }
 }
 
-fn check(spec: &OptionSpec, value: &str) -> Result<(), String> {
+fn check(spec: &OptionSpec, value: &str) -> Result<(), Text> {
     let fits = match spec.range {
         Range::Number { from, to } => value.parse::<u64>().is_ok_and(|n| (from..=to).contains(&n)),
         Range::Span { from, to } => Span::parse(value).is_some_and(|s| (from..=to).contains(&s)),
         Range::Choice(choices) => choices.contains(&value),
     };
-    if fits { Ok(()) } else { Err(format!("{} must be {}, not `{value}`", spec.name, spec.range.words())) }
+    if fits {
+        Ok(())
+    } else {
+        Err(text!("{name} must be {range}, not `{value}`", name = spec.name, range = spec.range.words()))
+    }
 }
 
 impl Range {
@@ -234,11 +240,13 @@ impl Range {
         }
     }
 
-    pub fn words(&self) -> String {
+    pub fn words(&self) -> Text {
         match self {
-            Range::Number { from, to } => format!("a number from {from} to {to}"),
-            Range::Span { from, to } => format!("a time from {from} to {to}, such as 200ms"),
-            Range::Choice(choices) => format!("one of {}", choices.join(", ")),
+            Range::Number { from, to } => text!("a number from {from} to {to}"),
+            Range::Span { from, to } => text!("a duration from {from} to {to}, such as 200ms"),
+            Range::Choice(choices) => {
+                text!("one of {choices}", choices = Text::list(choices.iter().map(Text::verbatim)))
+            }
         }
     }
 }

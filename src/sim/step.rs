@@ -216,10 +216,16 @@ impl<P: Protocol> World<P> {
                 self.see(id, What::Completed { operation, completion: &completion }, observer);
             }
             Effect::Mark(milestone) => {
-                self.see(id, What::Marked { milestone }, observer);
+                self.see(id, What::Marked { milestone, sentence: None }, observer);
+            }
+            Effect::MarkAs { milestone, template, args } => {
+                self.see(id, What::Marked { milestone, sentence: Some((template, &args)) }, observer);
             }
             Effect::Note { template, args } => {
-                self.see(id, What::Noted { template, args: &args }, observer);
+                self.see(id, What::Noted { template, args: &args, is_report: false }, observer);
+            }
+            Effect::Report { template, args } => {
+                self.see(id, What::Noted { template, args: &args, is_report: true }, observer);
             }
             Effect::Broken { why } => {
                 self.see(id, What::Broken { why }, observer);

@@ -4,6 +4,7 @@ use std::fmt;
 use std::ops::{Add, AddAssign, Sub};
 
 use serde::{Deserialize, Serialize};
+use text::{Inspect, Inspected, Text};
 
 /// An instant of the virtual clock, in microseconds since the run began.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -44,7 +45,7 @@ impl Span {
         Span(self.0.saturating_mul(n))
     }
 
-    /// Reads `200ms`, `1.5s`, `300us`; at most six digits after the point, and never finer than a microsecond.
+    /// Reads `200ms`, `1.5s`, `300us`, `5min`, `1h`; at most six digits after the point, and never finer than a microsecond.
     pub fn parse(text: &str) -> Option<Span> {
         let digits = text.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(text.len());
         let (number, unit) = text.split_at(digits);
@@ -53,6 +54,7 @@ impl Span {
             "ms" => 1_000,
             "s" => 1_000_000,
             "min" => 60_000_000,
+            "h" => 3_600_000_000,
             _ => return None,
         };
         let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
@@ -122,14 +124,31 @@ impl fmt::Display for Span {
     }
 }
 
-/// Seconds with six digits, grouped by thousands after the third: `25.501 100`.
+/// Seconds with three to six decimals: `25.500`, `25.5011`.
 impl fmt::Display for Time {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}.{:03}", self.0 / 1_000_000, self.0 / 1_000 % 1_000)?;
-        match self.0 % 1_000 {
-            0 => Ok(()),
-            rest => write!(f, " {rest:03}"),
-        }
+        let micros = format!("{:03}", self.0 % 1_000);
+        write!(f, "{}.{:03}{}", self.0 / 1_000_000, self.0 / 1_000 % 1_000, micros.trim_end_matches('0'))
+    }
+}
+
+impl From<Span> for Text {
+    fn from(span: Span) -> Text {
+        Text::data(span)
+    }
+}
+
+impl From<Time> for Text {
+    fn from(time: Time) -> Text {
+        Text::data(time)
+    }
+}
+
+text::inspect_as_display!(Span);
+
+impl Inspect for Time {
+    fn inspect(&self) -> Inspected {
+        format!("{self} s").inspect()
     }
 }
 
@@ -143,6 +162,16 @@ mod tests {
             let span = Span(micros);
             assert_eq!(Span::parse(&span.to_string()), Some(span), "{span}");
         }
+    }
+
+    #[test]
+    fn hours_are_parsed() {
+        assert_eq!(Span::parse("1.5h"), Some(Span::seconds(5_400)));
+    }
+
+    #[test]
+    fn times_have_three_to_six_decimals() {
+        assert_eq!([0, 206_400, 25_501_001].map(|micros| Time(micros).to_string()), ["0.000", "0.2064", "25.501001"]);
     }
 
     #[test]

@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use text::text;
+
 use super::action::Due;
 use super::event::Event;
 use super::id::NodeId;
@@ -44,7 +46,7 @@ impl<P: Protocol> World<P> {
         observer: &mut impl Observer<P>,
     ) -> Result<(), NoEffect> {
         let Some(armed) = self.slot_mut(node).timers.remove(&timer) else {
-            return Err(NoEffect("that timer is not set".to_owned()));
+            return Err(NoEffect(text!("that timer is not set")));
         };
         self.queue.remove(armed.key);
         self.cause = armed.cause;

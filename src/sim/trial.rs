@@ -28,13 +28,13 @@ impl<P: Protocol> Observer<P> for Seen<P> {
     fn see(&mut self, entry: Entry<'_, P>) {
         let id = entry.node.0;
         match entry.what {
-            What::Marked { milestone } => self.lines.push(format!("#{id} {milestone}")),
+            What::Marked { milestone, .. } => self.lines.push(format!("#{id} {milestone}")),
             What::Invoked { operation, body } => self.told.push((operation, Told::Asked(body.clone()))),
             What::Completed { operation, completion } => {
                 self.lines.push(format!("#{id} {completion:?}"));
                 self.told.push((operation, Told::Ended(completion.clone())));
             }
-            What::Noted { template, args } => self.lines.push(format!("#{id} note {template} {args:?}")),
+            What::Noted { template, args, .. } => self.lines.push(format!("#{id} note {template} {args:?}")),
             What::Sent { body, .. } => *self.sent.entry(P::MESSAGES[usize::from(P::kind(body))]).or_default() += 1,
             What::Broken { why } => self.broken.push(why),
             _ => {}

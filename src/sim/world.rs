@@ -3,6 +3,8 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+use text::{Text, text};
+
 use super::action::{Action, Due, Interrupt};
 use super::context::Effect;
 use super::event::Event;
@@ -51,7 +53,7 @@ pub(super) struct Trap {
 
 /// Why an action changed nothing.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct NoEffect(pub String);
+pub struct NoEffect(pub Text);
 
 impl<P: Protocol> World<P> {
     /// A world at time zero in which every node has just booted.
@@ -200,7 +202,7 @@ impl<P: Protocol> World<P> {
 
     fn offer(&mut self, node: NodeId, input: P::Input, observer: &mut impl Observer<P>) -> Result<(), NoEffect> {
         if self.slot(node).node.is_none() {
-            return Err(NoEffect(format!("{} is down", self.roster.name(node))));
+            return Err(NoEffect(text!("{node} is down", node = self.roster.name(node))));
         }
         self.cause = self.see(node, What::Offered { input: &input }, observer);
         self.perceive(node, Event::Input(input), observer);

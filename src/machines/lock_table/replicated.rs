@@ -3,19 +3,21 @@
 
 use std::fmt::{self, Write as _};
 
+use text::Inspect;
+
 use super::{Fate, Grant, Lock, LockTable, Op, Outcome, RequestId, Rules, Ticket};
 use crate::Machine;
 use crate::key_value::Word;
 
 /// An operation, with the rules that it is performed by.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Entry {
     pub op: Op,
     pub rules: Rules,
 }
 
 /// What an operation came to, in order.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub struct Outcomes(pub Vec<Outcome>);
 
 impl fmt::Display for Op {

@@ -1,5 +1,7 @@
 //! Connections: how they open, what their ends are told, and how they end.
 
+use text::text;
+
 use crate::event::{Event, Loss};
 use crate::id::NodeId;
 use crate::network::{End, FlightId, Load, Packet};
@@ -75,7 +77,7 @@ impl<P: Protocol> World<P> {
             Load::Fin | Load::Reset => {}
             Load::Data(body) if open => self.deliver(flight, body, observer),
             Load::Data(_) | Load::SynAck => {
-                self.report_dropped(from, to, [packet], "its connection is gone", observer);
+                self.report_dropped(from, to, [packet], "the connection is closed", observer);
                 if self.network.end(from, to, channel) == End::Open(incarnation) {
                     self.signal(to, from, channel, incarnation, Load::Reset);
                 }
@@ -112,7 +114,7 @@ impl<P: Protocol> World<P> {
         half.lost = why;
         let stalled = half.first_stalled().map(|index| half.queue.split_off(index)).unwrap_or_default();
         self.enter(at, peer, channel, End::Closed);
-        self.report_dropped(at, peer, stalled, "its connection is gone", observer);
+        self.report_dropped(at, peer, stalled, "the connection is closed", observer);
     }
 
     /// A new state of an end has waited for nothing yet.
@@ -136,7 +138,7 @@ impl<P: Protocol> World<P> {
     ) -> Result<(), NoEffect> {
         let half = self.network.direction_mut(node, peer).half(channel);
         let Some(waiting) = half.waiting else {
-            return Err(NoEffect("nothing is unacknowledged there".to_owned()));
+            return Err(NoEffect(text!("that connection has no unacknowledged data")));
         };
         let end = half.end;
         self.cause = waiting.cause;
@@ -179,7 +181,7 @@ impl<P: Protocol> World<P> {
         for packet in &unsent {
             self.queue.forget_arrival(FlightId { from: at, to: peer, number: packet.number }, packet.arrives);
         }
-        self.report_dropped(at, peer, unsent, "its connection was closed before it was sent", observer);
+        self.report_dropped(at, peer, unsent, "the connection was closed before it was sent", observer);
     }
 
     /// The host of a dead process closes its connections; a host without power does nothing.

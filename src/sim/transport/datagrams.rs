@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use text::text;
+
 use crate::id::NodeId;
 use crate::network::{FlightId, Load, Packet};
 use crate::observer::{Observer, What};
@@ -27,7 +29,7 @@ impl<P: Protocol> World<P> {
         let loss = faults.loss.max(self.physics.loss);
         let lost = loss > 0 && random::chance(random::fold(&[bits, 1]), loss);
         if faults.cut || lost {
-            let why = if faults.cut { "the link is cut" } else { "lost on the way" };
+            let why = if faults.cut { "the link is cut" } else { "packet loss" };
             self.cause = cause;
             self.see(from, What::Dropped { flight, to, body: &body, why }, observer);
             return;
@@ -54,14 +56,14 @@ impl<P: Protocol> World<P> {
         let direction = self.network.direction_mut(from, to);
         let taken = if keeps { direction.datagrams.get(&number).cloned() } else { direction.datagrams.remove(&number) };
         let Some(packet) = taken else {
-            return Err(NoEffect("that message is no longer in flight".to_owned()));
+            return Err(NoEffect(text!("that message is no longer in flight")));
         };
         let cut = direction.faults.cut;
         self.queue.forget_arrival(flight, packet.arrives);
         self.cause = packet.cause;
         let Load::Data(body) = packet.load else { return Ok(()) };
         if cut || !self.slot(to).health.is_alive() {
-            let why = if cut { "the link is cut" } else { "nobody is there" };
+            let why = if cut { "the link is cut" } else { "the receiver is down" };
             self.see(to, What::Dropped { flight, to, body: &body, why }, observer);
         } else {
             self.deliver(flight, body, observer);

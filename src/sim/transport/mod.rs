@@ -10,6 +10,8 @@ mod flow;
 
 use std::sync::Arc;
 
+use text::text;
+
 use super::action::Due;
 use super::event::Event;
 use super::id::NodeId;
@@ -80,12 +82,11 @@ impl<P: Protocol> World<P> {
         let faults = direction.faults;
         let half = direction.half(channel);
         if !half.may_perform(index, delivery) {
-            return Err(NoEffect("a connection keeps its order: another message is before it".to_owned()));
+            return Err(NoEffect(text!("a connection delivers in order, and an earlier message is still in flight")));
         }
         if half.queue[index].arrives.is_none() && (faults.cut || !faults.held) {
-            let why =
-                if faults.cut { "the link is cut" } else { "no acknowledgement comes back: the send window is full" };
-            return Err(NoEffect(why.to_owned()));
+            let why = if faults.cut { "the link is cut" } else { "the send window is full" };
+            return Err(NoEffect(why.into()));
         }
         let keeps = delivery == Delivery::Set && matches!(half.queue[index].load, Load::Data(_));
         let taken = if keeps { half.queue.get(index).cloned() } else { half.queue.remove(index) };
@@ -98,7 +99,7 @@ impl<P: Protocol> World<P> {
         match (&packet.load, self.slot(to).health) {
             // Nobody answers, and the sender's transport begins to wonder.
             (Load::Data(body), Health::PowerLost) => {
-                self.see(to, What::Dropped { flight, to, body, why: "nobody is there" }, observer);
+                self.see(to, What::Dropped { flight, to, body, why: "the receiver is down" }, observer);
             }
             (_, Health::PowerLost) => {}
             _ => self.receive(flight, channel, packet, observer),
@@ -139,7 +140,7 @@ impl<P: Protocol> World<P> {
         let direction = self.network.direction_mut(from, to);
         if let Some(packet) = direction.datagrams.remove(&number) {
             self.queue.forget_arrival(flight, packet.arrives);
-            self.report_dropped(from, to, [packet], "dropped by hand", observer);
+            self.report_dropped(from, to, [packet], "dropped manually", observer);
         } else {
             self.resend(flight);
         }
