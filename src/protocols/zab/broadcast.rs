@@ -21,7 +21,7 @@ impl<M: Machine> Server<M> {
     pub fn on_request(&mut self, request: Request<M>, ctx: &mut Ctx<'_, M>) {
         let limit = self.config.outstanding_limit;
         let Some(leader) = self.leader().filter(|leader| leader.is_established()) else {
-            ctx.note("{0} is given a write before it serves", [ctx.me().into()]);
+            ctx.note("{0} drops a write request: it is not an established leader", [ctx.me().into()]);
             return;
         };
         if leader.outstanding.len() as u64 >= limit {
@@ -35,7 +35,7 @@ impl<M: Machine> Server<M> {
         let now = ctx.monotonic();
         let Some(leader) = self.leader() else { return };
         let Some(counter) = leader.counter.checked_add(1) else {
-            self.look("this epoch has no zxid left", ctx);
+            self.look("the zxid counter overflowed", ctx);
             return;
         };
         leader.counter = counter;
@@ -124,7 +124,7 @@ impl<M: Machine> Server<M> {
             ctx.broadcast(observers, inform);
         }
         ctx.output(Output::Commits { zxid });
-        ctx.mark(config::COMMITTED);
+        ctx.mark_as(config::COMMITTED, "committed {0}", [zxid.to_string().into()]);
         self.deliver(index, ctx);
         for (learner, client, xid) in syncs {
             ctx.send(learner, Message::Sync { client, xid });
@@ -169,7 +169,7 @@ impl<M: Machine> Server<M> {
         match learner.stage {
             Stage::Syncing | Stage::Saving | Stage::Entered => learner.packets.push_back(txn),
             Stage::Serving if zxid <= last => {
-                ctx.note("{0} has {1} already", [me.into(), zxid.to_string().into()]);
+                ctx.note("{0} ignores duplicate proposal {1}", [me.into(), zxid.to_string().into()]);
             }
             Stage::Serving => {
                 let index = self.journal.append(txn, ctx);
@@ -178,7 +178,7 @@ impl<M: Machine> Server<M> {
                     learner.unapplied.push_back(index);
                 }
             }
-            _ => ctx.expect(false, "a proposal came before synchronization"),
+            _ => ctx.expect(false, "a proposal arrived before synchronization"),
         }
     }
 
@@ -197,7 +197,7 @@ impl<M: Machine> Server<M> {
         let Some(learner) = self.learner() else { return };
         match learner.stage {
             Stage::Saving | Stage::Entered if learner.packets.is_empty() && learner.has_logged_all => {
-                self.look("a commit came for what it has in its log already (ZOOKEEPER-4394)", ctx);
+                self.look("a COMMIT arrived during synchronization for a proposal that it had already logged (ZOOKEEPER-4394)", ctx);
             }
             Stage::Syncing | Stage::Saving | Stage::Entered => learner.committed = zxid,
             Stage::Serving => {
@@ -209,11 +209,11 @@ impl<M: Machine> Server<M> {
                     }
                     self.deliver(index, ctx);
                 } else if self.committed < zxid {
-                    ctx.expect(self.config.flaws.propose_to_synced_only, "a commit names another than the next one");
-                    self.look("a commit does not name the next proposal", ctx);
+                    ctx.expect(self.config.flaws.propose_to_synced_only, "a COMMIT arrived out of order");
+                    self.look("a COMMIT does not match the next pending proposal", ctx);
                 }
             }
-            _ => ctx.expect(false, "a commit came before synchronization"),
+            _ => ctx.expect(false, "a COMMIT arrived before synchronization"),
         }
     }
 
@@ -230,7 +230,7 @@ impl<M: Machine> Server<M> {
                 ctx.sync(storage::LOG);
                 self.deliver(index, ctx);
             }
-            _ => ctx.expect(false, "a transaction came before synchronization"),
+            _ => ctx.expect(false, "an INFORM arrived before synchronization"),
         }
     }
 }

@@ -4,10 +4,11 @@ use std::fmt;
 
 use sim::NodeId;
 use sim::random::below;
+use text::{Text, text};
 
 use super::zxid::Zxid;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Step {
     Add(NodeId),
     /// To follow without a vote.
@@ -15,7 +16,7 @@ pub enum Step {
     Remove(NodeId),
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Change {
     pub steps: Vec<Step>,
     /// Only if this is the configuration in force.
@@ -23,7 +24,7 @@ pub struct Change {
 }
 
 /// `KeeperException`, by its names.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Refusal {
     /// Of the new configuration no quorum is connected.
     NewConfigNoQuorum,
@@ -44,18 +45,21 @@ impl Refusal {
     }
 }
 
-const KNOWN: &str = "say `reconfig add n4`, `reconfig observe n4`, `reconfig remove n2`, or several in one; \
-                     `reconfig -v 1:3 add n4` only changes the configuration of that version";
+fn usage() -> Text {
+    text!(
+        "expected `reconfig add n4`, `reconfig observe n4` or `reconfig remove n2`; changes can be combined, and `-v 1:3` makes them conditional on the config version"
+    )
+}
 
 impl Change {
     /// Reads what stands behind `reconfig`.
     ///
     /// # Errors
     /// A sentence that says what is understood.
-    pub fn parse(text: &str) -> Result<Change, String> {
+    pub fn parse(text: &str) -> Result<Change, Text> {
         let words: Vec<&str> = text.split_whitespace().collect();
         let (from, words) = match words[..] {
-            ["-v", version, ref rest @ ..] => (Some(zxid(version).ok_or(KNOWN)?), rest),
+            ["-v", version, ref rest @ ..] => (Some(zxid(version).ok_or_else(usage)?), rest),
             _ => (None, &words[..]),
         };
         let step = |pair: &[&str]| {
@@ -64,11 +68,11 @@ impl Change {
                 "add" => Ok(Step::Add(id)),
                 "observe" => Ok(Step::Observe(id)),
                 "remove" => Ok(Step::Remove(id)),
-                other => Err(format!("`{other}` is no change of members: {KNOWN}")),
+                other => Err(text!("unknown reconfig action `{other}`: {usage}", usage = usage())),
             }
         };
-        let steps: Vec<Step> = words.chunks(2).map(step).collect::<Result<_, String>>()?;
-        if steps.is_empty() { Err(KNOWN.to_owned()) } else { Ok(Change { steps, from }) }
+        let steps: Vec<Step> = words.chunks(2).map(step).collect::<Result<_, Text>>()?;
+        if steps.is_empty() { Err(usage()) } else { Ok(Change { steps, from }) }
     }
 
     /// One that a workload asks for.
@@ -95,12 +99,12 @@ fn zxid(text: &str) -> Option<Zxid> {
 ///
 /// # Errors
 /// A sentence that says how servers are named.
-pub fn server(name: &str) -> Result<NodeId, String> {
+pub fn server(name: &str) -> Result<NodeId, Text> {
     name.strip_prefix('n')
         .and_then(|number| number.parse::<u16>().ok())
         .and_then(|number| number.checked_sub(1))
         .map(NodeId)
-        .ok_or_else(|| format!("`{name}` is no server: say `n2`"))
+        .ok_or_else(|| text!("invalid server `{name}`: expected a name such as `n2`"))
 }
 
 impl fmt::Display for Change {

@@ -4,6 +4,7 @@
 use std::collections::VecDeque;
 
 use sim::{Completion, Event, NodeId, OperationId, Span};
+use text::Text;
 
 use super::config::Config;
 use super::ghost::Output;
@@ -66,11 +67,11 @@ impl<M: Machine> Client<M> {
 
     fn on_call(&mut self, call: Call<M>, ctx: &mut Ctx<'_, M>) {
         if !self.config.knows_servers(&call) {
-            ctx.note("{0} knows no such server", [self.me.into()]);
+            ctx.note("{0} ignores the command: no such server", [self.me.into()]);
             return;
         }
         if self.requests.len() as u64 >= QUEUE {
-            ctx.note("{0} has too much to do and does not take `{1}`", [self.me.into(), call.to_string().into()]);
+            ctx.note("{0} drops `{1}`: too many pending requests", [self.me.into(), Text::verbatim(&call).into()]);
             return;
         }
         let operation = ctx.invoke(call.clone());
@@ -83,14 +84,14 @@ impl<M: Machine> Client<M> {
 
     fn on_use(&mut self, server: NodeId, ctx: &mut Ctx<'_, M>) {
         if !self.config.is_server(server) {
-            ctx.note("{0} knows no such server", [self.me.into()]);
+            ctx.note("{0} ignores the command: no such server", [self.me.into()]);
             return;
         }
         if server == self.home {
             return;
         }
         ctx.close(self.home, CLIENT);
-        self.abandon("its client left for another server", ctx);
+        self.abandon("the client switched servers", ctx);
         self.home = server;
         self.is_connected = false;
         self.send_all(ctx);
@@ -127,7 +128,7 @@ impl<M: Machine> Client<M> {
                     asked.is_sent = false;
                 }
                 ctx.close(self.home, CLIENT);
-                self.abandon("its server does not serve", ctx);
+                self.abandon("the server is not serving requests", ctx);
                 self.turn_to_next(ctx);
             }
         }
@@ -148,7 +149,7 @@ impl<M: Machine> Client<M> {
     }
 
     fn on_lost(&mut self, ctx: &mut Ctx<'_, M>) {
-        self.abandon("the connection was lost before the answer", ctx);
+        self.abandon("connection lost", ctx);
         self.turn_to_next(ctx);
     }
 
@@ -180,9 +181,9 @@ impl<M: Machine> Client<M> {
 
     fn on_patience_ended(&mut self, ctx: &mut Ctx<'_, M>) {
         ctx.close(self.home, CLIENT);
-        self.abandon("no answer in time", ctx);
+        self.abandon("timed out", ctx);
         for asked in std::mem::take(&mut self.requests) {
-            ctx.complete(asked.operation, Completion::Refused("no server would answer in time"));
+            ctx.complete(asked.operation, Completion::Refused("no server responded in time"));
         }
         ctx.cancel_timer(Timer::Retry);
         self.turn_to_next(ctx);

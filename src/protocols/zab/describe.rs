@@ -14,11 +14,12 @@ use describe::{
     Tag, Territory, WaitsFor, deadlines, scenario,
 };
 use sim::{NodeId, Settings, World};
+use text::Text;
 
 use super::invariants::{established, server, servers};
 use super::machine::Machine;
 use super::server::{Node, Server};
-use super::{Call, Message, Zab};
+use super::{Call, Message, Zab, input};
 
 const SCENARIOS: &[(&str, &str)] = &[
     ("opening", scenario!("scenarios/opening.txt")),
@@ -64,43 +65,61 @@ const SCENARIOS: &[(&str, &str)] = &[
 ];
 
 impl Describe for Zab {
-    const LEADS_BY: &'static str = "the most recent epoch wins, then the longest history, then the largest id";
+    const LEADS_BY: &'static str = "the highest epoch wins, then the highest zxid, then the highest server id";
     const ROLES: &'static [&'static str] = &["leader", "follower", "observer", "looking", "old", "client"];
     const CHINESE: &'static [&'static str] = &[include_str!("chinese.txt")];
+    const RELEASED: &'static [&'static str] = &[include_str!("released.txt")];
+    const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[input::COMMANDS, input::RECONFIG_COMMANDS];
     const TELLS_OPERATIONS: bool = false;
     const SCENARIOS: &'static [(&'static str, &'static str)] = SCENARIOS;
 
     const NAMES: &'static [(&'static str, &'static str)] = &[
-        ("epoch", "The number of a leader's reign: e4. Each established leader has one of its own"),
-        ("zxid", "The name of a write: the epoch in which it was proposed and its number there, 4:3"),
-        ("round", "The number of an election, so that votes of different elections are not mixed"),
-        ("looking", "Without a leader, in an election"),
-        ("vote", "For whom a looking server votes, and how recent that server's history is"),
-        ("final wait", "How long a quorum of equal votes waits for a better one (finalizeWait)"),
-        ("quorum", "More than half of the voters. An even number of voters works and tolerates no more failures"),
-        ("leader", "The server that orders the writes of an epoch"),
-        ("established", "A quorum has the leader's history on disk: it may serve"),
-        ("superseded", "A leader that does not know yet that another one was established"),
-        ("follower", "A voter that follows a leader"),
-        ("observer", "A server that follows without a vote: more reads, and no larger quorum"),
+        ("epoch", "A leader's term of office, shown as e4. Each new leader gets a higher epoch"),
+        ("zxid", "Transaction id, shown as epoch:counter. 4:3 is the third transaction of epoch 4"),
+        ("round", "The election round (logicalclock), which keeps votes of different elections apart"),
+        ("looking", "The state of a server that has no leader and is in an election"),
+        ("vote", "The candidate that a server supports, with the candidate's epoch and last zxid"),
+        ("finalizeWait", "How long a server waits for a better vote once a quorum agrees"),
+        (
+            "quorum",
+            "More than half of the voters. An even number of voters works, but tolerates no more failures than one fewer",
+        ),
+        ("leader", "The server that orders all writes in an epoch"),
+        ("established", "A quorum has the leader's history on disk, so the leader can serve clients"),
+        ("stale leader", "A leader that does not know yet that a newer leader is established"),
+        ("follower", "A voting server that replicates the leader's log"),
+        ("observer", "A non-voting server: it adds read capacity without enlarging the quorum"),
         ("learner", "A follower or an observer"),
-        ("discovery", "Leader and quorum agree on a new epoch, and nobody's history is more recent than the leader's"),
-        ("synchronization", "Each learner is brought to the leader's history: DIFF, TRUNC or SNAP"),
-        ("broadcast", "Writes are proposed, acknowledged by a quorum's disks, and committed in order"),
-        ("accepted epoch", "The newest epoch that a server has promised to follow (acceptedEpoch)"),
-        ("current epoch", "The newest epoch in which a server was synchronized (currentEpoch)"),
-        ("DIFF", "The leader sends the transactions that a learner lacks"),
-        ("TRUNC", "The leader has a learner cut off the end of its log: it was never committed"),
-        ("SNAP", "The leader sends the whole state"),
-        ("NEWLEADER", "The leader has sent its history; to be acknowledged once that is on disk"),
-        ("UPTODATE", "A quorum has acknowledged NEWLEADER: the learner may serve clients"),
-        ("committed", "On the disks of a quorum, and so never lost"),
-        ("applied", "Performed by the server's own key-value machine"),
-        ("tick", "The unit of all limits, two seconds unless set otherwise"),
-        ("initLimit", "Ticks that registering and catching up may take"),
-        ("syncLimit", "Ticks of silence that leader and learner bear"),
-        ("sync", "Lets all that is committed arrive before the next read; it asks the leader, and no quorum"),
+        (
+            "discovery",
+            "The phase in which the leader and a quorum agree on a new epoch and check that the leader's history is the most recent",
+        ),
+        ("synchronization", "The phase in which the leader brings each learner up to date, by DIFF, TRUNC or SNAP"),
+        (
+            "broadcast",
+            "Normal operation: the leader proposes writes and commits them in order once a quorum has acknowledged them",
+        ),
+        ("acceptedEpoch", "The highest epoch that a server has accepted; it rejects leaders of lower epochs"),
+        ("currentEpoch", "The epoch of the last leader that a server synchronized with"),
+        ("DIFF", "Incremental sync: the leader sends the transactions that a learner is missing"),
+        ("TRUNC", "The leader tells a learner to remove uncommitted transactions from the end of its log"),
+        ("SNAP", "Full sync: the leader sends a snapshot of its state"),
+        ("NEWLEADER", "Marks the end of the leader's history; a learner acknowledges it once that history is on disk"),
+        ("UPTODATE", "Tells a learner that a quorum has acknowledged NEWLEADER, so it can serve clients"),
+        ("committed", "Stored on the disks of a quorum, so it survives leader changes"),
+        ("applied", "Executed on this server's state machine, and visible to its reads"),
+        ("tick", "The base unit of timeouts (tickTime), 2 s by default"),
+        ("initLimit", "Ticks that a learner has to connect to the leader and synchronize"),
+        ("syncLimit", "Ticks without a response before a leader or learner drops the connection"),
+        (
+            "sync",
+            "Makes the client's server catch up with the leader before the next read. It does not contact a quorum",
+        ),
     ];
+
+    fn answer(answer: &Self::Answer) -> Text {
+        answer.text()
+    }
 
     fn node(world: &World<Self>, id: NodeId) -> NodeView {
         nodes::view(world, id)

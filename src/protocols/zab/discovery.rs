@@ -57,7 +57,7 @@ impl<M: Machine> Server<M> {
     pub fn on_learner_info(&mut self, from: NodeId, info: Info, ctx: &mut Ctx<'_, M>) {
         let Info { accepted, version, is_observer } = info;
         if version > self.journal.electorate().current.version {
-            ctx.note("{0} turns {1} away, which knows newer members than itself", [self.me.into(), from.into()]);
+            ctx.note("{0} rejects {1}, which has a newer configuration", [self.me.into(), from.into()]);
             self.drop_learner(from, ctx);
             return;
         }
@@ -89,7 +89,7 @@ impl<M: Machine> Server<M> {
         leader.step = Step::Promising;
         let epoch = leader.epoch;
         ctx.note(
-            "{0} proposes epoch {1}: newer than any that a quorum has promised to follow",
+            "{0} proposes epoch {1}, higher than any epoch that its quorum has accepted",
             [me.into(), u64::from(epoch).into()],
         );
         let persists = !config.flaws.accepted_epoch_not_persisted;
@@ -121,9 +121,9 @@ impl<M: Machine> Server<M> {
         let step = leader.step;
         if let Some(current) = current.filter(|_| counts && step == Step::Electing) {
             if is_more_recent((current, last), own) {
-                ctx.mark(config::ABDICATED);
+                ctx.mark_as(config::ABDICATED, "abdicated because {0} is ahead", [from.into()]);
                 ctx.note(
-                    "{0} abdicates: the history of {1} ends at {2}, last synchronized in epoch {3}",
+                    "{0} steps down: {1} is ahead of it, with zxid {2} in epoch {3}",
                     [me.into(), from.into(), last.to_string().into(), u64::from(current).into()],
                 );
                 self.look("a follower has a more recent history", ctx);
@@ -149,7 +149,7 @@ impl<M: Machine> Server<M> {
         let epoch = leader.epoch;
         let waiting = leader.learners.iter().filter(|(_, it)| it.last.is_some()).map(|(peer, _)| *peer);
         let waiting: Vec<NodeId> = waiting.collect();
-        ctx.mark(config::EPOCH_ACCEPTED);
+        ctx.mark_as(config::EPOCH_ACCEPTED, "epoch {0} accepted by a quorum", [u64::from(epoch).into()]);
         ctx.set_timer(Timer::Init, config.init_time());
         self.journal.enter(epoch, ctx);
         for peer in waiting {
@@ -176,10 +176,10 @@ impl<M: Machine> Server<M> {
             Acceptance::Again => self.acknowledge_epoch(false, ctx),
             Acceptance::Refused => {
                 ctx.note(
-                    "{0} has promised to follow epoch {1} or newer, and its leader proposes {2}",
+                    "{0} rejects epoch {2}: it has already accepted epoch {1}",
                     [me.into(), u64::from(accepted).into(), u64::from(epoch).into()],
                 );
-                self.look("the leader's epoch is older than one promised", ctx);
+                self.look("the leader's epoch is lower than its acceptedEpoch", ctx);
             }
         }
     }

@@ -16,7 +16,7 @@ use super::server::{Ctx, Phase, Server};
 use super::zxid::Zxid;
 
 /// For whom, and how recent that server's history is.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Vote {
     pub leader: NodeId,
     pub zxid: Zxid,
@@ -24,7 +24,7 @@ pub struct Vote {
     pub epoch: u32,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum State {
     Looking,
     Following,
@@ -34,7 +34,7 @@ pub enum State {
 
 /// What a server tells of its vote. Who looks and cannot be elected has none. With it goes the configuration that the server
 /// knows to be in force.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Notification {
     pub state: State,
     pub vote: Option<Vote>,
@@ -120,10 +120,12 @@ impl<M: Machine> Server<M> {
         let Some(looking) = self.looking() else { return };
         let early = std::mem::take(&mut looking.early);
         *looking = Looking { is_started: true, pause, ..Looking::default() };
-        ctx.note(
-            "{0} looks for a leader, in round {1}: its history ends at {2}",
-            [self.me.into(), self.round.into(), self.processed.to_string().into()],
-        );
+        let template = if proposal.is_some() && !self.config.oracle {
+            "{0} starts a leader election (round {1}) and votes for itself; its last zxid is {2}"
+        } else {
+            "{0} looks for a leader (round {1}); its last zxid is {2}"
+        };
+        ctx.note(template, [self.me.into(), self.round.into(), self.processed.to_string().into()]);
         if self.config.oracle {
             self.ask_oracle(ctx);
             return;
@@ -270,9 +272,9 @@ impl<M: Machine> Server<M> {
         } else if better(ballot.vote, looking.proposal) {
             let history = |vote: Vote| (vote.epoch, vote.zxid);
             let template = if looking.proposal.is_some_and(|own| history(own) >= history(ballot.vote)) {
-                "{0} now votes for {1}, as {2} does: the larger id decides"
+                "{0} switches its vote to {1} after hearing from {2}: the higher server id wins"
             } else {
-                "{0} now votes for {1}, as {2} does: that history is more recent"
+                "{0} switches its vote to {1} after hearing from {2}: the more recent epoch or zxid wins"
             };
             ctx.note(template, [self.me.into(), ballot.vote.leader.into(), from.into()]);
             self.propose_vote(Some(ballot.vote), ctx);
@@ -299,7 +301,7 @@ impl<M: Machine> Server<M> {
         ctx.cancel_timer(Timer::Notify);
         ctx.set_timer(Timer::Finalize, config.finalize_wait);
         ctx.note(
-            "{0} counts {1} of {2} votes for {3} and waits a little for a better one",
+            "{0} counts {1} of {2} votes for {3}, a quorum, and waits briefly in case a better vote arrives",
             [me.into(), (count as u64).into(), (voters.len() as u64).into(), vote.leader.into()],
         );
     }
@@ -321,7 +323,7 @@ impl<M: Machine> Server<M> {
         if decided || joins(&looking.settled) {
             self.round = ballot.round;
             ctx.note(
-                "{0} hears that a quorum follows {1}, and joins them",
+                "{0} learns that a quorum already follows {1}, and joins it",
                 [self.me.into(), ballot.vote.leader.into()],
             );
             self.decide(ballot.vote, ctx);
@@ -370,7 +372,7 @@ impl<M: Machine> Server<M> {
         self.vote_round = self.round;
         if vote.leader == self.me {
             ctx.mark(config::ELECTED);
-            ctx.note("{0} is elected and waits for followers to register", [self.me.into()]);
+            ctx.note("{0} wins the election and waits for its followers to connect", [self.me.into()]);
             self.lead(ctx);
         } else {
             self.follow(vote.leader, ctx);

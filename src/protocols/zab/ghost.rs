@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use collections::ChunkedLog;
 use litemap::LiteMap;
 use sim::{NodeId, OperationId, Time, What, Witness};
+use text::{Text, text};
 
 use super::Zab;
 use super::election::Vote;
@@ -15,7 +16,7 @@ use super::message::Message;
 use super::zxid::Zxid;
 
 /// What nodes tell the ghost.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Output<M: Machine = KeyValue> {
     /// A server decides by the votes of a round.
     Elects {
@@ -123,7 +124,7 @@ pub struct Ghost {
     floors: BTreeMap<OperationId, Zxid>,
     /// Claims of which something was judged, by their places, and the first violation of each.
     judged: u32,
-    pub violated: LiteMap<&'static str, (String, Vec<NodeId>)>,
+    pub violated: LiteMap<&'static str, (Text, Vec<NodeId>)>,
 }
 
 /// The claims that are judged here, as things happen.
@@ -224,7 +225,7 @@ impl Ghost {
     }
 
     /// Something was judged; if it is not so, this is the violation.
-    fn judge(&mut self, claim: &'static str, holds: bool, nodes: &[NodeId], says: impl FnOnce() -> String) {
+    fn judge(&mut self, claim: &'static str, holds: bool, nodes: &[NodeId], says: impl FnOnce() -> Text) {
         self.judged |= 1 << place(claim);
         if !holds {
             self.violated.entry(claim).or_insert_with(|| (says(), nodes.to_vec()));
@@ -267,9 +268,9 @@ impl Ghost {
     fn on_elects(&mut self, node: NodeId, vote: Vote, own: Option<Vote>) {
         let Some(own) = own else { return };
         self.judge("elects_the_most_recent", (vote.epoch, vote.zxid) >= (own.epoch, own.zxid), &[node], || {
-            format!(
-                "elected a leader at {} (epoch {}), being itself at {} ({})",
-                vote.zxid, vote.epoch, own.zxid, own.epoch
+            text!(
+                "elected a leader with zxid {zxid} (epoch {epoch}), although it has zxid {own_zxid} (epoch {own_epoch}) itself",
+                zxid = vote.zxid, epoch = vote.epoch, own_zxid = own.zxid, own_epoch = own.epoch
             )
         });
     }
@@ -278,14 +279,14 @@ impl Ghost {
         let other = self.reigns.iter().find(|reign| reign.epoch == epoch).map(|reign| reign.leader);
         let nodes: Vec<NodeId> = other.into_iter().chain([node]).collect();
         self.judge("one_established_leader_per_epoch", other.is_none(), &nodes, || {
-            format!("epoch {epoch} has had a leader established before")
+            text!("a second leader was established in epoch {epoch}")
         });
         // A leader may find out late, long paused, that it was established; what later leaders committed is not its own.
         let committed =
             self.last_of_epoch.iter().rev().find(|(ended, _)| **ended < epoch).map_or(Zxid::NONE, |(_, zxid)| *zxid);
         let has_all = committed <= log.base().zxid || log.holds(committed);
         self.judge("leaders_have_all_committed", has_all, &[node], || {
-            format!("the leader of epoch {epoch} has no {committed}, which was committed")
+            text!("the leader of epoch {epoch} is missing committed transaction {committed}")
         });
         if log.base().zxid > self.last() {
             self.extend(log.base().zxid, None, None);
@@ -317,26 +318,28 @@ impl Ghost {
         let place = self.place(zxid);
         let same = place.is_some_and(|place| self.compare(place, digest));
         self.judge("prefix_consistency", same, &[node], || match place {
-            Some(_) => format!("a server serves at {zxid} in another state than others had there"),
-            None => format!("a server serves at {zxid}, which no leader has committed"),
+            Some(_) => text!("its state at zxid {zxid} differs from that of other servers"),
+            None => text!("serves clients at zxid {zxid}, which no leader has committed"),
         });
     }
 
     fn on_delivers(&mut self, node: NodeId, zxid: Zxid, txn: u64, digest: u64) {
         let before = self.delivered.insert(node, zxid).unwrap_or_default();
-        self.judge("total_order", zxid > before, &[node], || format!("{zxid} was delivered after {before}"));
+        self.judge("total_order", zxid > before, &[node], || text!("delivered {zxid} after {before}, out of order"));
         let follows = zxid.counter == 1 || before == Zxid::new(zxid.epoch, zxid.counter - 1);
         self.judge("local_primary_order", follows, &[node], || {
-            format!("{zxid} was delivered after {before}, without what its leader had proposed in between")
+            text!("delivered {zxid} after {before}, skipping earlier proposals of the same leader")
         });
         let reign = self.reigns.iter().find(|reign| reign.epoch == zxid.epoch);
         let was_proposed = reign.is_some_and(|reign| reign.proposals.get(u64::from(zxid.counter)) == Some(&txn));
-        self.judge("integrity", was_proposed, &[node], || format!("{zxid} was delivered and never proposed so"));
+        self.judge("integrity", was_proposed, &[node], || {
+            text!("delivered a transaction {zxid} that no leader proposed")
+        });
         let place = self.place(zxid);
         if self.reigns.len() > 1 {
             let is_newest = self.reigns.last().is_some_and(|newest| newest.epoch <= zxid.epoch);
             self.judge("primary_integrity", is_newest || place.is_some(), &[node], || {
-                format!("{zxid} was delivered, and the leader of a later epoch had begun without it")
+                text!("delivered {zxid} after the leader of a later epoch had started without it")
             });
         }
         match place {
@@ -344,20 +347,20 @@ impl Ghost {
                 let previous = self.order.get(place - 1).map_or(Zxid::NONE, |it| it.zxid);
                 let same = self.order.get(place).is_some_and(|it| it.txn.is_none_or(|known| known == txn));
                 self.judge("agreement", previous == before && same, &[node], || {
-                    format!("{zxid} was delivered after {before}, elsewhere after {previous}")
+                    text!("delivered {zxid} after {before}, but other servers delivered it after {previous}")
                 });
                 let same = self.compare(place, digest);
                 self.judge("prefix_consistency", same, &[node], || {
-                    format!("after {zxid} a server is in another state than others were")
+                    text!("its state at zxid {zxid} differs from that of other servers")
                 });
             }
             None => {
                 let last = self.last();
                 self.judge("global_primary_order", zxid > last, &[node], || {
-                    format!("{zxid} was delivered first after {last} was")
+                    text!("delivered {zxid} for the first time after {last} had been delivered")
                 });
                 self.judge("agreement", before == last || zxid < last, &[node], || {
-                    format!("{zxid} was delivered after {before}, without {last}, which others have")
+                    text!("delivered {zxid} after {before}, skipping {last}, which other servers delivered")
                 });
                 if zxid > last {
                     self.extend(zxid, Some(txn), Some(digest));
@@ -369,14 +372,14 @@ impl Ghost {
     fn on_saw(&mut self, client: NodeId, zxid: Zxid, wrote: Option<OperationId>) {
         if let Some(&before) = self.seen.get(&client) {
             self.judge("sessions_monotonic", zxid >= before, &[client], || {
-                format!("a client had seen {before} and was then answered from {zxid}")
+                text!("received a reply as of zxid {zxid} after it had seen {before}")
             });
         }
         self.seen.insert(client, zxid);
         let Some(operation) = wrote else { return };
         let floor = self.floors.get(&operation).copied().unwrap_or_default();
         self.judge("writes_linearizable", zxid > floor, &[client], || {
-            format!("a write became {zxid}, and {floor} had been acknowledged before it began")
+            text!("a write got zxid {zxid}, although {floor} was acknowledged before it began")
         });
         self.written = self.written.max(zxid);
     }

@@ -5,6 +5,7 @@ use std::fmt;
 use machines::key_value::{Op, offer};
 use sim::NodeId;
 use sim::random::below;
+use text::{Text, text};
 
 use super::Call;
 use super::change::{Change, server};
@@ -22,15 +23,15 @@ impl Input {
     ///
     /// # Errors
     /// A sentence that says what is understood.
-    pub fn parse(text: &str) -> Result<Input, String> {
+    pub fn parse(text: &str) -> Result<Input, Text> {
         let (word, rest) = text.trim().split_once(char::is_whitespace).unwrap_or((text.trim(), ""));
         Ok(match word {
             "sync" if rest.is_empty() => Input::Ask(Call::Sync),
             "use" => Input::Use(server(rest.trim())?),
             "reconfig" => Input::Ask(Call::Reconfig(Change::parse(rest)?)),
-            _ => Op::parse(text).map(|op| Input::Ask(Call::Do(op))).map_err(|why| {
-                format!("{why}; also `sync`, `reconfig add n4`, and `use n2` to turn to another server")
-            })?,
+            _ => Op::parse(text)
+                .map(|op| Input::Ask(Call::Do(op)))
+                .map_err(|why| text!("{why}; other commands are `sync`, `reconfig add n4` and `use n2`"))?,
         })
     }
 }
@@ -44,13 +45,31 @@ impl<M: Machine> fmt::Display for Input<M> {
     }
 }
 
+/// The membership commands, which systems built on Zab accept too.
+pub const RECONFIG_COMMANDS: &[(&str, &str)] = &[
+    ("c1 reconfig add n4", "Add a voting server"),
+    ("c1 reconfig observe n4", "Add an observer, or turn a voter into one"),
+    ("c1 reconfig remove n2", "Remove a server"),
+    ("c1 reconfig -v 1:3 add n4 remove n2", "Make several changes at once, only if the config version matches"),
+];
+
+pub const COMMANDS: &[(&str, &str)] = &[
+    ("c1 put x 1", "Write a value"),
+    ("c1 get x", "Read from the client's server; the value may be stale"),
+    ("c1 delete x", "Delete a key"),
+    ("c1 append x 1", "Append to a value"),
+    ("c1 cas x 1 2", "Compare and set: write 2 if the value is 1"),
+    ("c1 sync", "Wait until the client's server has caught up with the leader"),
+    ("c1 use n2", "Connect to another server"),
+];
+
 pub const WORKLOADS: &[(&str, &str)] = &[
-    ("writes", "puts a new value under one of three keys"),
-    ("reads", "gets one of three keys, at the client's own server"),
+    ("writes", "writes a new value to one of three keys"),
+    ("reads", "reads one of three keys from the client's server"),
     ("mixed", "half writes, half reads"),
-    ("appends", "adds a letter to one of three keys"),
-    ("synced", "gets one of three keys, after a sync every other time"),
-    ("members", "changes who votes every fourth time, and writes in between"),
+    ("appends", "appends to one of three keys"),
+    ("synced", "alternates sync with a read of one of three keys"),
+    ("members", "writes, with a reconfig as every fourth request"),
 ];
 
 pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Input> {

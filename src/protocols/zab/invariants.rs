@@ -1,6 +1,7 @@
 //! The claims: those of Zab's formal specification, each quantified over all, and what servers and clients may rely on.
 
 use sim::{Claim, Expectation, NodeId, Verdict, World};
+use text::{Text, text};
 
 use super::Zab;
 use super::ghost::place;
@@ -24,44 +25,57 @@ macro_rules! remembered {
 }
 
 pub const CLAIMS: &[Claim<Zab>] = &[
-    always("leadership", "No two servers synchronize or broadcast in one epoch as leaders", leadership),
-    remembered!("one_established_leader_per_epoch", "In an epoch at most one leader is ever established"),
-    remembered!("leaders_have_all_committed", "An established leader has all that was committed in earlier epochs"),
-    always("committed_on_a_quorum", "What is committed is on the disks of a quorum, for ever", committed_on_a_quorum),
-    remembered!("prefix_consistency", "Servers that have delivered up to the same zxid are in the same state"),
-    remembered!("integrity", "What is delivered was proposed, and is what was proposed"),
-    remembered!("agreement", "Of what two servers have delivered, one has all that the other has"),
-    remembered!("total_order", "All servers deliver in the one order of the zxids"),
+    always("leadership", "No two servers act as leader in the same epoch", leadership),
+    remembered!("one_established_leader_per_epoch", "At most one leader is ever established per epoch"),
+    remembered!(
+        "leaders_have_all_committed",
+        "An established leader has every transaction committed in earlier epochs"
+    ),
+    always(
+        "committed_on_a_quorum",
+        "Every committed transaction stays on the disks of a quorum",
+        committed_on_a_quorum,
+    ),
+    remembered!("prefix_consistency", "Servers that have applied up to the same zxid have the same state"),
+    remembered!("integrity", "Integrity: every delivered transaction was proposed by a leader, with the same content"),
+    remembered!("agreement", "Agreement: of any two servers, one has delivered everything that the other has"),
+    remembered!("total_order", "Total order: every server delivers transactions in zxid order"),
     remembered!(
         "local_primary_order",
-        "Of any two proposals of one leader, whoever delivers the later has delivered the earlier"
+        "Local primary order: a leader's proposals are delivered in order, without gaps"
     ),
     remembered!(
         "global_primary_order",
-        "What an earlier leader proposed is delivered before what a later one proposed"
+        "Global primary order: proposals of earlier epochs are delivered before those of later epochs"
     ),
     remembered!(
         "primary_integrity",
-        "A leader has delivered what earlier leaders proposed, if anybody ever delivers it, before it proposes"
+        "Primary integrity: before it proposes, a leader has delivered every earlier proposal that is ever delivered"
     ),
-    always("epochs_are_kept", "A promised epoch and an entered epoch stay on disk and never go back", epochs_are_kept),
-    always("acks_are_durable", "Whoever acknowledges a proposal has it on disk", acks_are_durable),
-    always("zxids_contiguous", "In a log the zxids of an epoch follow one another without a hole", zxids_contiguous),
+    always("epochs_are_kept", "acceptedEpoch and currentEpoch are durable and never decrease", epochs_are_kept),
+    always("acks_are_durable", "A server acknowledges a proposal only after it is on disk", acks_are_durable),
+    always("zxids_contiguous", "Within an epoch, the zxids in a log have no gaps", zxids_contiguous),
     remembered!(
         "elects_the_most_recent",
-        "Who elects by votes elects one whose history is at least as recent as its own"
+        "A server only elects a leader whose history is at least as recent as its own"
     ),
-    remembered!("writes_linearizable", "A write has a larger zxid than any that was acknowledged before it began"),
-    remembered!("sessions_monotonic", "In its session a client never sees time go back, whichever server it uses"),
+    remembered!(
+        "writes_linearizable",
+        "Writes are linearizable: a write gets a higher zxid than any write acknowledged before it began"
+    ),
+    remembered!(
+        "sessions_monotonic",
+        "Monotonic reads: a client never sees an older zxid than before, even after switching servers"
+    ),
     Claim {
         name: "a_leader_is_established",
-        says: "Some leader was established",
+        says: "A leader is established at least once",
         expectation: Expectation::Sometimes,
         check: |world| if world.ghost().reigns.is_empty() { Verdict::Vacuous } else { Verdict::Holds },
     },
     Claim {
         name: "a_write_is_acknowledged",
-        says: "Some write was acknowledged",
+        says: "At least one write is acknowledged",
         expectation: Expectation::Sometimes,
         check: |world| if world.ghost().acknowledged.is_empty() { Verdict::Vacuous } else { Verdict::Holds },
     },
@@ -73,8 +87,7 @@ pub const CLAIMS: &[Claim<Zab>] = &[
     },
     Claim {
         name: "everyone_catches_up",
-        says: "Once faults have healed, every server has delivered what the leader has, unless it has promised to \
-               follow a newer epoch than the leader's",
+        says: "Once faults have healed, every server catches up with the leader, unless its acceptedEpoch is higher than the leader's epoch",
         expectation: Expectation::Eventually,
         check: everyone_catches_up,
     },
@@ -87,14 +100,14 @@ fn remembered(world: &World<Zab>, name: &str, place: usize) -> Verdict {
     }
     match ghost.violated.get(name) {
         Some((says, nodes)) => {
-            let names: Vec<&str> = nodes.iter().map(|id| world.roster().name(*id)).collect();
-            violated(format!("{}: {says}", names.join(", ")), nodes.clone())
+            let names = Text::list(nodes.iter().map(|id| Text::data(world.roster().name(*id))));
+            violated(text!("{names}: {says}", says = says.clone()), nodes.clone())
         }
         None => Verdict::Holds,
     }
 }
 
-fn violated(says: String, nodes: Vec<NodeId>) -> Verdict {
+fn violated(says: Text, nodes: Vec<NodeId>) -> Verdict {
     Verdict::Violated { says, nodes }
 }
 
@@ -123,7 +136,9 @@ fn leadership(world: &World<Zab>) -> Verdict {
         .collect();
     leaders.sort();
     match leaders.windows(2).find(|pair| pair[0].0 == pair[1].0) {
-        Some(pair) => violated(format!("two servers lead in epoch {}", pair[0].0), vec![pair[0].1, pair[1].1]),
+        Some(pair) => {
+            violated(text!("two servers are leaders of epoch {epoch}", epoch = pair[0].0), vec![pair[0].1, pair[1].1])
+        }
         None if leaders.is_empty() => Verdict::Vacuous,
         None => Verdict::Holds,
     }
@@ -143,7 +158,10 @@ fn committed_on_a_quorum(world: &World<Zab>) -> Verdict {
             let voters = members.voters.len();
             let missing: Vec<NodeId> =
                 members.voters.keys().copied().filter(|id| !is_held(world, *id, *zxid)).collect();
-            let says = format!("{zxid} is committed and on {} of {voters} disks", voters - missing.len());
+            let says = text!(
+                "zxid {zxid} is committed but is on only {count} of {voters} disks",
+                count = voters - missing.len()
+            );
             let told = servers(world).filter(|id| server(world, *id).is_some_and(|server| server.committed >= *zxid));
             let told: Vec<NodeId> = told.collect();
             return violated(says, if told.is_empty() { missing } else { told });
@@ -161,15 +179,24 @@ fn epochs_are_kept(world: &World<Zab>) -> Verdict {
         let name = world.roster().name(id);
         if stable.accepted < promised {
             return violated(
-                format!("{name} has promised epoch {promised}, its disk says {}", stable.accepted),
+                text!(
+                    "{name} accepted epoch {promised}, but acceptedEpoch on its disk is {stored}",
+                    stored = stable.accepted
+                ),
                 vec![id],
             );
         }
         if stable.current < entered {
-            return violated(format!("{name} has entered epoch {entered}, its disk says {}", stable.current), vec![id]);
+            return violated(
+                text!(
+                    "{name} acknowledged NEWLEADER for epoch {entered}, but currentEpoch on its disk is {stored}",
+                    stored = stable.current
+                ),
+                vec![id],
+            );
         }
         if stable.current > stable.accepted {
-            return violated(format!("{name} has entered an epoch that it never promised to follow"), vec![id]);
+            return violated(text!("the currentEpoch of {name} is higher than its acceptedEpoch"), vec![id]);
         }
     }
     if ghost.promised.is_empty() { Verdict::Vacuous } else { Verdict::Holds }
@@ -178,9 +205,10 @@ fn epochs_are_kept(world: &World<Zab>) -> Verdict {
 fn acks_are_durable(world: &World<Zab>) -> Verdict {
     let acks = &world.ghost().acks;
     match acks.iter().find(|(id, zxid)| !is_held(world, *id, *zxid)) {
-        Some((id, zxid)) => {
-            violated(format!("{} has acknowledged {zxid} and would lose it", world.roster().name(*id)), vec![*id])
-        }
+        Some((id, zxid)) => violated(
+            text!("{name} acknowledged zxid {zxid}, which is not on its disk", name = world.roster().name(*id)),
+            vec![*id],
+        ),
         None if acks.is_empty() => Verdict::Vacuous,
         None => Verdict::Holds,
     }
@@ -196,7 +224,11 @@ fn zxids_contiguous(world: &World<Zab>) -> Verdict {
         verdict = Verdict::Holds;
         let expected = if before.epoch == last.zxid.epoch { before.counter + 1 } else { 1 };
         if last.zxid < before || last.zxid.counter != expected {
-            let says = format!("in the log of {} {} follows {before}", world.roster().name(id), last.zxid);
+            let says = text!(
+                "the log of {name} jumps from zxid {before} to {zxid}",
+                name = world.roster().name(id),
+                zxid = last.zxid
+            );
             return violated(says, vec![id]);
         }
     }
@@ -227,7 +259,7 @@ fn a_quorum_follows(world: &World<Zab>) -> Verdict {
         return Verdict::Vacuous;
     }
     let Some((leader, _)) = established(world) else {
-        return violated("nobody leads".to_owned(), Vec::new());
+        return violated(text!("there is no leader"), Vec::new());
     };
     let members = members(world);
     let follows = |id| is_following(world, id, leader);
@@ -235,7 +267,10 @@ fn a_quorum_follows(world: &World<Zab>) -> Verdict {
         Verdict::Holds
     } else {
         let following = members.voters.keys().filter(|id| follows(**id)).count();
-        violated(format!("{following} servers follow {}", world.roster().name(leader)), vec![leader])
+        violated(
+            text!("leader {leader} has no quorum (voters in sync: {following})", leader = world.roster().name(leader)),
+            vec![leader],
+        )
     }
 }
 
@@ -244,7 +279,7 @@ fn everyone_catches_up(world: &World<Zab>) -> Verdict {
         return Verdict::Vacuous;
     }
     let Some((leader, epoch)) = established(world) else {
-        return violated("nobody leads".to_owned(), Vec::new());
+        return violated(text!("there is no leader"), Vec::new());
     };
     let committed = server(world, leader).map_or(Zxid::NONE, |server| server.applied.zxid);
     for id in servers(world) {
@@ -253,8 +288,11 @@ fn everyone_catches_up(world: &World<Zab>) -> Verdict {
             continue;
         }
         if !is_following(world, id, leader) || server.applied.zxid != committed {
-            let says =
-                format!("{} is at {} and the leader at {committed}", world.roster().name(id), server.applied.zxid);
+            let says = text!(
+                "{name} is not in sync: it is at zxid {applied}, the leader at {committed}",
+                name = world.roster().name(id),
+                applied = server.applied.zxid
+            );
             return violated(says, vec![id]);
         }
     }

@@ -4,6 +4,7 @@ use std::collections::{BTreeSet, VecDeque};
 
 use litemap::LiteMap;
 use sim::{NodeId, Span, Time};
+use text::Text;
 
 use super::Timer;
 use super::config;
@@ -177,7 +178,7 @@ impl<M: Machine> Server<M> {
     pub fn on_learner_lost(&mut self, peer: NodeId, why: &'static str, ctx: &mut Ctx<'_, M>) {
         let me = self.me;
         if self.part_with(peer, ctx) {
-            ctx.note("{0} lost its connection to {1}: {2}", [me.into(), peer.into(), why.into()]);
+            ctx.note("{0} lost its connection to {1} ({2})", [me.into(), peer.into(), Text::from(why).into()]);
         }
     }
 
@@ -190,7 +191,7 @@ impl<M: Machine> Server<M> {
         }
         let served = leader.learners.remove(&peer).is_some_and(|handler| handler.was_told_up_to_date);
         if served {
-            ctx.mark(config::LEARNER_LOST);
+            ctx.mark_as(config::LEARNER_LOST, "learner {0} lost", [peer.into()]);
         }
         served
     }
@@ -220,7 +221,10 @@ impl<M: Machine> Server<M> {
             Message::Ping => {}
             _ => {
                 // Both took each other for the leader; the other will find out as well.
-                ctx.note("{0} was told by {1} what only a leader says", [self.me.into(), from.into()]);
+                ctx.note(
+                    "{0} received a message from {1} that only a leader should send",
+                    [self.me.into(), from.into()],
+                );
                 self.drop_learner(from, ctx);
             }
         }
@@ -269,9 +273,9 @@ impl<M: Machine> Server<M> {
         self.led = Some(epoch);
         ctx.output(Output::Established { epoch, last: last.zxid, log });
         ctx.output(Output::Serves { zxid: applied, digest });
-        ctx.mark(config::ESTABLISHED);
+        ctx.mark_as(config::ESTABLISHED, "established as leader of epoch {0}", [u64::from(epoch).into()]);
         ctx.note(
-            "{0} is established in epoch {1}: a quorum has its history up to {2}",
+            "{0} is now the established leader of epoch {1}: a quorum has synchronized up to zxid {2}",
             [me.into(), u64::from(epoch).into(), last.zxid.to_string().into()],
         );
         for peer in ready {
@@ -306,10 +310,10 @@ impl<M: Machine> Server<M> {
                 return;
             }
             ctx.note(
-                "{0} has heard from too few followers for {1} ticks and steps down",
+                "{0} steps down: too few followers are connected and responding within syncLimit ({1} ticks)",
                 [me.into(), config.sync_limit.into()],
             );
-            self.look("a quorum is no longer in touch", ctx);
+            self.look("it has lost its quorum", ctx);
             return;
         }
         let (mut silent, mut pinged) = (Vec::new(), Vec::new());
@@ -332,7 +336,7 @@ impl<M: Machine> Server<M> {
         ctx.set_timer(Timer::Tick, Span(config.tick_time.0 / 2));
         ctx.broadcast(pinged, Message::Ping);
         for (peer, limit) in silent {
-            ctx.note("{0} gives {1} up: it has not answered within {2}", [me.into(), peer.into(), limit.into()]);
+            ctx.note("{0} drops {1}: no response within {2}", [me.into(), peer.into(), Text::verbatim(limit).into()]);
             self.drop_learner(peer, ctx);
         }
     }

@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use sim::{NodeId, Span};
+use text::Text;
 
 use super::Timer;
 use super::log::Txn;
@@ -99,7 +100,8 @@ impl<M: Machine> Server<M> {
             acked: 0,
             save: Save::Snapshot,
         });
-        ctx.note("{0} goes to follow {1}", [self.me.into(), leader.into()]);
+        let template = if is_observer { "{0} becomes an observer of {1}" } else { "{0} becomes a follower of {1}" };
+        ctx.note(template, [self.me.into(), leader.into()]);
         ctx.set_timer(Timer::Read, self.config.init_time());
         ctx.connect(leader, QUORUM);
     }
@@ -124,7 +126,11 @@ impl<M: Machine> Server<M> {
         if learner.stage == Stage::Connecting && learner.attempts < ATTEMPTS {
             ctx.set_timer(Timer::Reconnect, RECONNECT);
         } else {
-            self.look(why, ctx);
+            ctx.note(
+                "{0} goes back to LOOKING: no connection to leader {1} ({2})",
+                [ctx.me().into(), learner.leader.into(), Text::from(why).into()],
+            );
+            self.leave(None, ctx);
         }
     }
 
@@ -173,8 +179,11 @@ impl<M: Machine> Server<M> {
             Message::Ping => ctx.send(from, Message::Ping),
             Message::Sync { client, xid } => self.on_synced(client, xid, ctx),
             _ => {
-                ctx.note("{0} was told by {1} what only a learner says", [self.me.into(), from.into()]);
-                self.look("its leader follows as well", ctx);
+                ctx.note(
+                    "{0} received a message from {1} that only a learner should send",
+                    [self.me.into(), from.into()],
+                );
+                self.look("its leader is itself a follower", ctx);
             }
         }
     }

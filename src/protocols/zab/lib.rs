@@ -23,51 +23,12 @@
 //! follows without a vote first. A leader that has no vote any more names the one who goes on, and nobody is elected. Votes may have
 //! weights, and count in groups (`QuorumHierarchical`).
 //!
-//! # What the common accounts get wrong
-//!
-//! - *"The largest id wins."* Only between equal histories.
-//! - *"ZooKeeper is strongly consistent."* Writes are linearizable. Reads are answered by the client's own server from its
-//!   own state and may be stale; within a session they never go back. `sync` first makes them fresh in practice, though a
-//!   deposed leader would answer it too: it asks no quorum.
-//! - *"It commits by two-phase commit."* There is no abort and no unanimity: a quorum is enough, and the order is fixed.
-//! - *"An odd number of servers is required."* An even number works. It tolerates no more failures than one server fewer.
-//! - *"Zab is Raft."* A new leader here gives its whole history to the learners as committed, once a quorum holds it.
-//!
 //! # Names
 //!
 //! ZooKeeper's own: `NEWLEADER`, `acceptedEpoch`, `tickTime`. The paper's: FOLLOWERINFO is CEPOCH, LEADERINFO is NEWEPOCH,
 //! ACKEPOCH is ACK-E, the acknowledgement of NEWLEADER is ACK-LD, and UPTODATE is COMMIT-LD.
 //!
-//! # Searched
-//!
-//! With three voters and `election=oracle`, so that anybody may be named leader by anybody at any time:
-//! `netsplit explore zab --option election=oracle --option clients=1 --option voters=3 --timers 3 --operations 1` has 99 583
-//! states, with two proposals (`--operations 2`) 2 890 346, and `--timers 3 --operations 1 --crashes 1` has 2 059 382, each
-//! complete and without a violation. Ten thousand seeds of faults, healing and writes broke no claim; what they found on the
-//! way is the scenario `late_leader`.
-//!
-//! # Where this differs from ZooKeeper's code
-//!
-//! - An acknowledgement counts while its follower is connected; ZooKeeper's `removeLearnerHandler` leaves it counted. Then it
-//!   can commit a proposal that the same follower, back again, is just being told to cut off. A search of all orders with
-//!   one crash found this, and `ack_of_one_that_left` shows it.
-//! - A leader that finds a follower with a more recent history abdicates, as the protocol's description has it; ZooKeeper
-//!   closes that follower's connection (`Leader.waitForEpochAck`, thrown in `LearnerHandler.run`) and waits for others.
-//! - A learner whose own snapshot is ahead of a TRUNC asks for the whole state; ZooKeeper takes that snapshot for what was before, as
-//!   the flaw `trunc_behind_snapshot` does.
-//! - An elected leader goes on while its state is being saved, and files of the log are weighed without the room that is kept free
-//!   in them.
-//! - Sessions are for whoever composes this with a machine that has them.
-//! - The first configuration has the version 0:0 until it is changed; ZooKeeper gives it the zxid of the first NEWLEADER.
-//! - A learner that comes while new members are proposed takes them over when they are committed. In ZooKeeper it does so with
-//!   UPTODATE, which tells it of the leader's last seen configuration (`Leader.getQuorumVerifierBytes`).
-//! - Whoever looks joins others once a quorum of the members in force follows their leader. ZooKeeper wants one of the proposed
-//!   members as well (`FastLeaderElection.getVoteTracker`), and those who saw a proposal that never was committed can wait for each
-//!   other for ever.
-//! - Members are changed by steps alone, not by a new list (`reconfig -members`); where votes are weighted ZooKeeper takes only that.
-//! - A server goes on with its connections and its round of elections where ZooKeeper begins those anew with new members.
-//! - A server that has promised a newer epoch than the established leader's cannot join it before the next election. That
-//!   is so in ZooKeeper as well.
+//! `docs/systems/zab.md` lists the differences from ZooKeeper, the validation, and common misconceptions.
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
@@ -104,13 +65,14 @@ use sim::{
     Claim, Context, Event, Flaw, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Roster, Route, Settings, Setup,
     Witness,
 };
+use text::Text;
 
 pub use change::{Change, server};
 pub use config::Config;
 pub use discovery::{acceptance, is_more_recent, next_epoch};
 pub use election::{agree, beats, is_confirmed};
 pub use ghost::{Acknowledged, Ghost, Output};
-pub use input::Input;
+pub use input::{Input, RECONFIG_COMMANDS};
 use machine::KeyValue;
 pub use machine::Machine;
 pub use members::{Electorate, Members};
@@ -135,7 +97,7 @@ pub enum Role {
 }
 
 /// What a client asks of its server.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Call<M: Machine = KeyValue> {
     Do(M::Op),
     Reconfig(Change),
@@ -236,8 +198,7 @@ impl<M: Machine> Kinds for Zab<M> {
 impl Protocol for Zab {
     const NAME: &'static str = "zab";
     const TITLE: &'static str = "ZooKeeper 3.9 · Zab";
-    const SUMMARY: &'static str =
-        "Servers elect a leader, agree on an epoch and a history, and then broadcast writes in one order.";
+    const SUMMARY: &'static str = "ZooKeeper's atomic broadcast: servers elect a leader, synchronize their logs, and commit writes in zxid order.";
     const SAMPLE_INPUT: &'static str = "put x 1";
 
     type Role = Role;
@@ -313,7 +274,7 @@ impl Protocol for Zab {
         node.on_disk_error(stable, ctx);
     }
 
-    fn parse_input(text: &str) -> Result<Input, String> {
+    fn parse_input(text: &str) -> Result<Input, Text> {
         Input::parse(text)
     }
 

@@ -16,7 +16,7 @@ use super::zxid::Zxid;
 pub const TXN_BYTES: u64 = 64;
 
 /// What a transaction does.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Command<M: Machine = KeyValue> {
     Do(M::Op),
     /// These are the members from now on.
@@ -36,7 +36,7 @@ impl<M: Machine> fmt::Display for Command<M> {
 }
 
 /// A proposal: a command with its place in the one order.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Txn<M: Machine = KeyValue> {
     pub zxid: Zxid,
     pub client: NodeId,
@@ -52,14 +52,14 @@ impl<M: Machine> Txn<M> {
 }
 
 /// How many transactions a history has, and the last of them.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Place {
     pub index: u64,
     pub zxid: Zxid,
 }
 
 /// The machine after all transactions up to a place.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Snapshot<M: Machine = KeyValue> {
     pub place: Place,
     /// What it is named by: the place's zxid, or the beginning of a later epoch.
@@ -68,7 +68,7 @@ pub struct Snapshot<M: Machine = KeyValue> {
 }
 
 /// Transactions by number, zxids ascending.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Log<M: Machine = KeyValue> {
     txns: ChunkedLog<Txn<M>>,
     /// What stands before the first transaction that is still there.

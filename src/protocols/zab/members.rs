@@ -11,7 +11,7 @@ use super::config::Config;
 use super::zxid::Zxid;
 
 /// A configuration (`QuorumMaj`, `QuorumHierarchical`).
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Members {
     /// The transaction that made it; the first was made by none.
     pub version: Zxid,
@@ -20,7 +20,7 @@ pub struct Members {
 }
 
 /// What a voter's vote is worth, and in which group it counts.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Share {
     pub weight: u8,
     pub group: u8,
@@ -130,7 +130,7 @@ impl fmt::Display for Members {
 }
 
 /// The configuration in force, and the newest that was seen (`QuorumPeer.quorumVerifier`, `lastSeenQuorumVerifier`).
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Electorate {
     pub current: Arc<Members>,
     pub last_seen: Arc<Members>,

@@ -19,7 +19,7 @@ pub const QUORUM: u8 = 1;
 pub const CLIENT: u8 = 2;
 
 /// What a client wants written.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Write<M: Machine = KeyValue> {
     Do(M::Op),
     Reconfig(Change),
@@ -35,14 +35,14 @@ impl<M: Machine> fmt::Display for Write<M> {
 }
 
 /// A write, with where the answer goes.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Request<M: Machine = KeyValue> {
     pub client: NodeId,
     pub xid: u64,
     pub write: Write<M>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Message<M: Machine = KeyValue> {
     Notification(Notification),
     /// Follower to leader: the highest epoch that I have promised to follow, and the configuration that I know.
@@ -126,7 +126,7 @@ pub enum Message<M: Machine = KeyValue> {
     },
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Reply<M: Machine = KeyValue> {
     Done {
         answer: M::Answer,

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use sim::NodeId;
+use text::Text;
 
 use super::change::{Change, Refusal};
 use super::config;
@@ -29,7 +30,10 @@ impl<M: Machine> Server<M> {
                 Command::Reconfig(next)
             }
             Err(why) => {
-                ctx.note("{0} refuses `{1}`: {2}", [self.me.into(), change.to_string().into(), why.words().into()]);
+                ctx.note(
+                    "{0} rejects `{1}`: {2}",
+                    [self.me.into(), Text::verbatim(change).into(), Text::verbatim(why.words()).into()],
+                );
                 Command::Error(why)
             }
         }
@@ -83,7 +87,10 @@ impl<M: Machine> Server<M> {
         let me = self.me;
         if let Some(leader) = self.leader().filter(|_| successor != me) {
             leader.successor = Some(successor);
-            ctx.note("{0} has no vote any more and commits nothing: {1} is to lead", [me.into(), successor.into()]);
+            ctx.note(
+                "{0} is no longer a voter: it stops committing and designates {1} as the next leader",
+                [me.into(), successor.into()],
+            );
         }
     }
 
@@ -109,8 +116,11 @@ impl<M: Machine> Server<M> {
     pub fn activate(&mut self, members: &Arc<Members>, ctx: &mut Ctx<'_, M>) -> bool {
         let is_news = self.journal.activate(members, ctx);
         if is_news {
-            ctx.mark(config::MEMBERS_CHANGED);
-            ctx.note("{0} knows that these vote now: {1}", [self.me.into(), members.to_string().into()]);
+            ctx.mark_as(config::MEMBERS_CHANGED, "voters changed to {0}", [members.to_string().into()]);
+            ctx.note(
+                "{0} activates the new configuration with voters {1}",
+                [self.me.into(), members.to_string().into()],
+            );
         }
         is_news
     }
@@ -146,11 +156,11 @@ impl<M: Machine> Server<M> {
     }
 
     pub fn go_over_to(&mut self, successor: NodeId, ctx: &mut Ctx<'_, M>) {
-        ctx.mark(config::HANDED_OVER);
+        ctx.mark_as(config::HANDED_OVER, "leadership handed over to {0}", [successor.into()]);
         let words = if successor == self.me {
-            "{0} is to lead the new members, without an election"
+            "{0} takes over as leader of the new configuration, without an election"
         } else {
-            "{0} goes over to {1}, without an election"
+            "{0} switches to leader {1} without an election"
         };
         ctx.note(words, [self.me.into(), successor.into()]);
         self.leave(Some(successor), ctx);
@@ -177,7 +187,7 @@ impl<M: Machine> Server<M> {
         };
         let stays = !self.activate(&members, ctx) || members.is_voter(leader) && !self.has_other_part(&members, leader);
         if !stays {
-            self.look("other members are in force", ctx);
+            self.look("the configuration has changed", ctx);
         }
         stays
     }

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use collections::ChunkedLog;
 use litemap::LiteMap;
 use sim::{Context, Event, NodeId};
+use text::Text;
 
 use super::client::Client;
 use super::config::{self, Config};
@@ -148,7 +149,7 @@ impl<M: Machine> Server<M> {
             Event::Message { from, body } => self.on_message(from, body, ctx),
             Event::Timer(timer) => self.on_timer(timer, ctx),
             Event::Input(input) => {
-                ctx.note("{0} is a server: `{1}` is for a client", [self.me.into(), input.to_string().into()]);
+                ctx.note("{0} is a server; `{1}` is a client command", [self.me.into(), Text::verbatim(input).into()]);
             }
             Event::Durable { file, upto } => self.on_durable(file, upto, ctx),
             Event::Connected { peer, channel: ELECTION } => self.on_election_connected(peer, ctx),
@@ -168,12 +169,15 @@ impl<M: Machine> Server<M> {
         match body {
             Message::Notification(note) => self.on_notification(from, note, ctx),
             Message::Ask { xid, call, seen } => self.on_ask(from, xid, call, seen, ctx),
-            Message::Reply { .. } => ctx.expect(false, "a server was given what is for clients"),
+            Message::Reply { .. } => ctx.expect(false, "a server received a message meant for a client"),
             body => match &self.phase {
                 Phase::Leading(leader) if leader.learners.contains_key(&from) => self.on_learner_says(from, body, ctx),
                 Phase::Learning(learner) if learner.leader == from => self.on_leader_says(from, body, ctx),
                 _ => {
-                    ctx.note("{0} hears from {1}, whom it neither leads nor follows", [self.me.into(), from.into()]);
+                    ctx.note(
+                        "{0} ignores a message from {1}, which is neither its leader nor its learner",
+                        [self.me.into(), from.into()],
+                    );
                     ctx.close(from, QUORUM);
                 }
             },
@@ -185,10 +189,10 @@ impl<M: Machine> Server<M> {
             Timer::Notify => self.on_notify(ctx),
             Timer::Finalize => self.on_finalize(ctx),
             Timer::Elect(leader) => self.on_oracle(leader, ctx),
-            Timer::Read => self.look("the leader has been silent for too long", ctx),
+            Timer::Read => self.look("the connection to the leader timed out", ctx),
             Timer::Reconnect => self.on_reconnect(ctx),
             Timer::Tick => self.on_tick(ctx),
-            Timer::Init => self.look("a quorum has not come together in time", ctx),
+            Timer::Init => self.look("no quorum joined within initLimit", ctx),
             Timer::Request | Timer::Retry => {}
         }
     }
@@ -210,7 +214,7 @@ impl<M: Machine> Server<M> {
         self.journal = Journal::recover(stable, &self.config, ctx);
         self.saving = None;
         self.applied.index = self.journal.log().last().index;
-        self.look("its disk refuses what it writes", ctx);
+        self.look("a disk write failed", ctx);
     }
 
     fn on_quorum_connected(&mut self, peer: NodeId, ctx: &mut Ctx<'_, M>) {
@@ -267,13 +271,15 @@ impl<M: Machine> Server<M> {
 
     /// Leaves its role, whatever it is, and looks for a leader.
     pub fn look(&mut self, why: &'static str, ctx: &mut Ctx<'_, M>) {
-        ctx.note("{0} looks for a leader: {1}", [self.me.into(), why.into()]);
+        ctx.note("{0} goes back to LOOKING: {1}", [self.me.into(), Text::from(why).into()]);
         self.leave(None, ctx);
     }
 
     /// Leaves its role, and goes on under a successor if there is one.
     pub fn leave(&mut self, successor: Option<NodeId>, ctx: &mut Ctx<'_, M>) {
         let phase = std::mem::replace(&mut self.phase, Phase::Looking(Looking::under(successor)));
+        let followed = if let Phase::Learning(learner) = &phase { Some(learner.leader) } else { None };
+        let was_leading = matches!(phase, Phase::Leading(_));
         match phase {
             Phase::Looking(_) => {}
             Phase::Learning(learner) => {
@@ -299,7 +305,11 @@ impl<M: Machine> Server<M> {
             ctx.close(client, CLIENT);
         }
         ctx.output(Output::Leaves);
-        ctx.mark(config::LEFT);
+        match followed {
+            Some(leader) => ctx.mark_as(config::LEFT, "left leader {0}", [leader.into()]),
+            None if was_leading => ctx.mark_as(config::LEFT, "left the leader role", []),
+            None => ctx.mark_as(config::LEFT, "left the election", []),
+        }
         self.start_looking(ctx);
     }
 

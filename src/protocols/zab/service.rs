@@ -35,13 +35,13 @@ impl<M: Machine> Server<M> {
 
     pub fn on_ask(&mut self, client: NodeId, xid: u64, call: Call<M>, seen: Zxid, ctx: &mut Ctx<'_, M>) {
         if !self.is_serving() {
-            ctx.note("{0} follows no leader: {1} must ask another server", [self.me.into(), client.into()]);
+            ctx.note("{0} is not serving requests, so {1} must try another server", [self.me.into(), client.into()]);
             ctx.send(client, Message::Reply { xid, reply: Reply::NotServing });
             return;
         }
         if seen > self.applied.zxid {
             ctx.note(
-                "{0} has seen {1}, and {2} is only at {3}: it must find another server",
+                "{2} rejects {0}: the client has seen zxid {1}, but the server is only at {3}",
                 [client.into(), seen.to_string().into(), self.me.into(), self.applied.zxid.to_string().into()],
             );
             ctx.send(client, Message::Reply { xid, reply: Reply::Behind });

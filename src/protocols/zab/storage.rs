@@ -20,7 +20,7 @@ pub const CURRENT: u8 = 2;
 pub const SNAPSHOT: u8 = 3;
 pub const FILES: &[&str] = &["log", "acceptedEpoch", "currentEpoch", "snapshot"];
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Record<M: Machine = KeyValue> {
     Txn(Txn<M>),
     /// The transactions after this number are void.

@@ -140,25 +140,35 @@ impl<M: Machine> Server<M> {
         };
         let after = match sync_decision(&history, last) {
             Plan::Diff { after } => {
-                ctx.mark(config::DIFF_SENT);
+                ctx.mark_as(config::DIFF_SENT, "DIFF sent to {0}", [peer.into()]);
                 let template = if after == self.applied.zxid || after == self.processed {
-                    "{0} and {1} have the same history, up to {2}"
+                    "{0} sends an empty DIFF to {1}: both logs end at zxid {2}"
                 } else {
-                    "{0} gives {1} the transactions after {2}"
+                    "{0} sends a DIFF to {1}: the transactions after zxid {2}"
                 };
                 self.say_plan(template, peer, after, ctx);
                 ctx.send(peer, Message::Diff { last: self.processed });
                 after
             }
             Plan::Trunc { to } => {
-                ctx.mark(config::TRUNC_SENT);
-                self.say_plan("{0} tells {1} to go back to {2}: what comes after was never committed", peer, to, ctx);
+                ctx.mark_as(config::TRUNC_SENT, "TRUNC sent to {0}", [peer.into()]);
+                self.say_plan(
+                    "{0} sends TRUNC to {1}: its transactions after zxid {2} are not committed",
+                    peer,
+                    to,
+                    ctx,
+                );
                 ctx.send(peer, Message::Trunc { to });
                 to
             }
             Plan::Snap => {
-                ctx.mark(config::SNAP_SENT);
-                self.say_plan("{0} sends {1} the whole state: its log does not lead on from {2}", peer, last, ctx);
+                ctx.mark_as(config::SNAP_SENT, "SNAP sent to {0}", [peer.into()]);
+                self.say_plan(
+                    "{0} sends a full snapshot (SNAP) to {1}, which it cannot catch up from zxid {2} with a DIFF",
+                    peer,
+                    last,
+                    ctx,
+                );
                 self.send_snapshot(peer, ctx);
                 self.applied.zxid
             }
@@ -267,7 +277,7 @@ impl<M: Machine> Server<M> {
         let Some(place) = place.filter(|place| may_lose || place.index >= self.journal.snapshot().place.index) else {
             // ZooKeeper ends its process here and waits for an operator; this one asks for the whole state.
             ctx.note(
-                "{0} cannot go back to {1}, for its own snapshot is ahead of it: it asks for the whole state",
+                "{0} cannot truncate to zxid {1} because its snapshot is newer, and requests a full snapshot",
                 [self.me.into(), to.to_string().into()],
             );
             self.ask_whole(ctx);
@@ -303,7 +313,7 @@ impl<M: Machine> Server<M> {
         let Some(incoming) = learner.incoming.take_if(|incoming| incoming.is_whole()) else { return };
         let Some(machine) = open_snapshot(&incoming.bytes, incoming.checksum) else {
             ctx.mark(config::SNAP_DISCARDED);
-            self.look("the snapshot does not match its checksum", ctx);
+            self.look("the snapshot failed its checksum", ctx);
             return;
         };
         self.machine = machine;
@@ -317,7 +327,7 @@ impl<M: Machine> Server<M> {
         let flaws = self.config.flaws;
         let Some(learner) = self.learner().filter(|learner| learner.stage == Stage::Syncing) else { return };
         if learner.incoming.is_some() {
-            ctx.expect(false, "NEWLEADER came before the end of a snapshot");
+            ctx.expect(false, "NEWLEADER arrived before the end of the snapshot");
             return;
         }
         learner.stage = Stage::Saving;
@@ -466,11 +476,11 @@ impl<M: Machine> Server<M> {
         self.committed = self.committed.max(self.applied.zxid);
         ctx.output(Output::Serves { zxid: self.applied.zxid, digest: self.machine.digest() });
         if self.led.take_if(|led| *led < epoch).is_some() {
-            ctx.mark(config::SUPERSEDED);
+            ctx.mark_as(config::SUPERSEDED, "superseded by {0}", [leader.into()]);
         }
-        ctx.mark(config::SYNCED);
+        ctx.mark_as(config::SYNCED, "synced with {0}", [leader.into()]);
         ctx.note(
-            "{0} is up to date with {1} at {2} and serves clients",
+            "{0} is in sync with leader {1} at zxid {2} and starts serving clients",
             [self.me.into(), leader.into(), self.applied.zxid.to_string().into()],
         );
     }

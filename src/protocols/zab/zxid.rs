@@ -2,6 +2,8 @@
 
 use std::fmt;
 
+use text::Text;
+
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Zxid {
     pub epoch: u32,
@@ -28,6 +30,14 @@ impl Zxid {
     /// The name of an epoch's NEWLEADER, before its first transaction.
     pub fn opens_epoch(self) -> bool {
         self.counter == 0
+    }
+}
+
+text::inspect_as_display!(Zxid);
+
+impl From<Zxid> for Text {
+    fn from(zxid: Zxid) -> Text {
+        Text::data(zxid)
     }
 }
 

@@ -1,6 +1,7 @@
 //! A server's log, whatever machine it is replayed on.
 
 use describe::{Cell, CellState, Lane};
+use text::Text;
 
 use super::epoch;
 use crate::log::{Log, Txn};
@@ -28,7 +29,7 @@ pub fn cells<M: Machine>(log: &Log<M>, state: impl Fn(u64, Zxid) -> CellState) -
     let base = log.base();
     let cell = |(index, txn): (u64, &Txn<M>)| Cell {
         label: txn.zxid.to_string(),
-        title: format!("{} {}", txn.zxid, txn.command),
+        title: Text::verbatim(format!("{} {}", txn.zxid, txn.command)),
         epoch: Some(epoch(txn.zxid.epoch)),
         state: state(index, txn.zxid),
     };

@@ -19,13 +19,13 @@ pub fn leader<P: Replicated>(world: &World<P>, is_met: bool) -> Vec<Need> {
 
 pub fn limit(timer: &Timer) -> Option<Limit> {
     Some(match timer {
-        Timer::Notify => Limit::new("sends its vote again", "notification_max"),
-        Timer::Finalize => Limit::new("decides for the best vote", "finalize_wait"),
-        Timer::Read => Limit::new("gives its leader up", "sync_limit"),
-        Timer::Reconnect => Limit::fixed("tries its leader again"),
-        Timer::Init => Limit::new("gives its leadership up", "init_limit"),
-        Timer::Request => Limit::new("turns to another server", "session_timeout"),
-        Timer::Retry => Limit::fixed("tries the next server"),
+        Timer::Notify => Limit::new("the vote is resent", "notification_max"),
+        Timer::Finalize => Limit::new("finalizeWait ends", "finalize_wait"),
+        Timer::Read => Limit::new("the leader connection times out", "sync_limit"),
+        Timer::Reconnect => Limit::fixed("the leader connection is retried"),
+        Timer::Init => Limit::new("initLimit expires", "init_limit"),
+        Timer::Request => Limit::new("the request times out", "session_timeout"),
+        Timer::Retry => Limit::fixed("the next server is tried"),
         Timer::Elect(_) | Timer::Tick => return None,
     })
 }

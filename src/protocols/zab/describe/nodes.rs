@@ -2,6 +2,7 @@
 
 use describe::{CellState, Gauge, Lane, NodeView, Pointer, Row, Standing, Tally, Vote};
 use sim::{NodeId, World};
+use text::{Text, text};
 
 use super::lanes::{cells, lane};
 use super::standing::voters;
@@ -22,7 +23,7 @@ pub fn view(world: &World<Zab>, id: NodeId) -> NodeView {
         Some(Node::Server(server)) => server_view(world, server),
         Some(Node::Client(client)) => client_view(world, client),
         None if world.roster().get(id).role != Role::Client => disk_view(world, id),
-        None => NodeView { label: "client".to_owned(), role: "client".to_owned(), ..NodeView::default() },
+        None => NodeView { label: text!("client"), role: "client".to_owned(), ..NodeView::default() },
     };
     view.gauges = gauges(world, id);
     view
@@ -30,11 +31,11 @@ pub fn view(world: &World<Zab>, id: NodeId) -> NodeView {
 
 fn gauges(world: &World<Zab>, id: NodeId) -> Vec<Gauge> {
     let label = |timer: &Timer| match timer {
-        Timer::Finalize => Some("final wait"),
-        Timer::Read => Some("patience with the leader"),
-        Timer::Tick => Some("counts who is in touch"),
-        Timer::Init => Some("patience with the quorum"),
-        Timer::Request => Some("patience with the server"),
+        Timer::Finalize => Some("finalizeWait"),
+        Timer::Read => Some("leader timeout"),
+        Timer::Tick => Some("next ping"),
+        Timer::Init => Some("initLimit"),
+        Timer::Request => Some("request timeout"),
         // An arc around a server that looks is the final wait, and nothing else.
         Timer::Notify | Timer::Elect(_) | Timer::Reconnect | Timer::Retry => None,
     };
@@ -47,21 +48,23 @@ fn server_view(world: &World<Zab>, server: &Server) -> NodeView {
     let behind = number < highest(world);
     let votes = server.is_voter();
     let (label, role, standing) = match &server.phase {
-        Phase::Looking(_) if server.is_spare() => ("looking, no vote".to_owned(), "observer", Standing::Observer),
-        Phase::Looking(_) if !votes => ("observer, looking".to_owned(), "observer", Standing::Observer),
-        Phase::Looking(_) => (format!("looking, round {}", server.round), "looking", Standing::Looking),
+        Phase::Looking(_) if server.is_spare() => (text!("looking, no vote"), "observer", Standing::Observer),
+        Phase::Looking(_) if !votes => (text!("observer, looking"), "observer", Standing::Observer),
+        Phase::Looking(_) => (text!("looking, round {round}", round = server.round), "looking", Standing::Looking),
         Phase::Learning(learner) if learner.is_observer => {
-            (format!("observing {}", name(learner.leader)), "observer", Standing::Observer)
+            (text!("observing {leader}", leader = name(learner.leader)), "observer", Standing::Observer)
         }
         Phase::Learning(learner) if server.is_spare() => {
-            (format!("following {}, no vote", name(learner.leader)), "observer", Standing::Observer)
+            (text!("following {leader}, no vote", leader = name(learner.leader)), "observer", Standing::Observer)
         }
-        Phase::Learning(learner) => (format!("following {}", name(learner.leader)), "follower", Standing::Follower),
+        Phase::Learning(learner) => {
+            (text!("following {leader}", leader = name(learner.leader)), "follower", Standing::Follower)
+        }
         Phase::Leading(leader) => match leader.step {
-            Step::Broadcast if behind => (format!("old, e{number}"), "old", Standing::Alone),
-            Step::Broadcast => ("leading".to_owned(), "leader", Standing::Leader),
+            Step::Broadcast if behind => (text!("stale leader, e{epoch}", epoch = number), "old", Standing::Alone),
+            Step::Broadcast => (text!("leading"), "leader", Standing::Leader),
             // No quorum has its history yet: another may still be established in its place.
-            _ => ("elected".to_owned(), "leader", Standing::Looking),
+            _ => (text!("elected"), "leader", Standing::Looking),
         },
     };
     let (detail, standing) = progress(world, server, standing);
@@ -86,33 +89,35 @@ fn server_view(world: &World<Zab>, server: &Server) -> NodeView {
 }
 
 /// How far it has come on the way to its role, in words, and as a share where it is a learner.
-fn progress(world: &World<Zab>, server: &Server, settled: Standing) -> (String, Standing) {
-    let joining = |share: u8, what: &str| (what.to_owned(), Standing::Joining(share));
+fn progress(world: &World<Zab>, server: &Server, settled: Standing) -> (Text, Standing) {
+    let joining = |share: u8, what: Text| (what, Standing::Joining(share));
     match &server.phase {
-        Phase::Looking(looking) if !looking.is_started => ("writing to disk first".to_owned(), settled),
-        Phase::Looking(_) if !server.is_voter() => ("has no vote".to_owned(), settled),
+        Phase::Looking(looking) if !looking.is_started => (text!("flushing its log"), settled),
+        Phase::Looking(_) if !server.is_voter() => (text!("has no vote"), settled),
         Phase::Looking(looking) => {
-            let candidate = looking.proposal.map(|vote| format!("votes {}", world.roster().name(vote.leader)));
-            (candidate.unwrap_or_else(|| "has no vote".to_owned()), settled)
+            let candidate = looking
+                .proposal
+                .map(|vote| text!("votes for {candidate}", candidate = world.roster().name(vote.leader)));
+            (candidate.unwrap_or_else(|| text!("has no vote")), settled)
         }
         Phase::Learning(learner) => match learner.stage {
-            Stage::Serving => (String::new(), settled),
-            Stage::Connecting | Stage::Registering => joining(0, "connecting"),
-            Stage::Promising | Stage::Promised => joining(10, "in discovery"),
+            Stage::Serving => (Text::default(), settled),
+            Stage::Connecting | Stage::Registering => joining(0, text!("connecting")),
+            Stage::Promising | Stage::Promised => joining(10, text!("in discovery")),
             Stage::Syncing => match &learner.incoming {
-                Some(incoming) => joining(incoming.percent(), &format!("SNAP {} %", incoming.percent())),
-                None => joining(30, "synchronizing"),
+                Some(incoming) => joining(incoming.percent(), text!("SNAP {percent} %", percent = incoming.percent())),
+                None => joining(30, text!("synchronizing")),
             },
-            Stage::Saving => joining(60, "writing to disk"),
-            Stage::Entered => joining(90, "waits for a quorum"),
+            Stage::Saving => joining(60, text!("writing to disk")),
+            Stage::Entered => joining(90, text!("awaiting UPTODATE")),
         },
         Phase::Leading(Leader { successor: Some(successor), .. }) => {
-            (format!("hands over to {}", world.roster().name(*successor)), settled)
+            (text!("handing over to {successor}", successor = world.roster().name(*successor)), settled)
         }
         Phase::Leading(leader) => match leader.step {
-            Step::Broadcast => (String::new(), settled),
-            Step::Synchronization => ("synchronizing".to_owned(), settled),
-            _ => ("in discovery".to_owned(), settled),
+            Step::Broadcast => (Text::default(), settled),
+            Step::Synchronization => (text!("synchronizing"), settled),
+            _ => (text!("in discovery"), settled),
         },
     }
 }
@@ -122,9 +127,9 @@ fn pointed_lane(server: &Server) -> Lane {
     let (log, durable) = (server.journal.log(), server.journal.durable());
     let mut lane = lane(server);
     let before = lane.before;
-    let mut point = |index: u64, label: &str| {
+    let mut point = |index: u64, label: &'static str| {
         if index > before {
-            lane.pointers.push(Pointer { cell: (index - before - 1) as u32, label: label.to_owned() });
+            lane.pointers.push(Pointer { cell: (index - before - 1) as u32, label: label.into() });
         }
     };
     if let Some(committed) = log.floor(server.committed) {
@@ -138,36 +143,46 @@ fn rows(world: &World<Zab>, server: &Server) -> Vec<Row> {
     let name = |id: NodeId| world.roster().name(id).to_owned();
     let journal = &server.journal;
     let mut rows = vec![
-        Row::new("epochs", format!("accepted {}, current {}", journal.accepted(), journal.current())),
-        Row::new("history ends at", journal.log().last().zxid),
+        Row::new("acceptedEpoch", journal.accepted()),
+        Row::new("currentEpoch", journal.current()),
+        Row::new("last zxid", journal.log().last().zxid),
         Row::new("committed", server.committed),
         Row::new("applied", server.applied.zxid),
     ];
     rows.extend(voters(server));
     let durable = journal.log().zxid_at(journal.durable()).unwrap_or_default();
-    rows.push(Row::new("disk", format!("log durable to {durable}")));
+    rows.push(Row::new("last zxid on disk", durable));
     if journal.snapshot().place.index > 0 {
-        rows.push(Row::new("snapshot at", journal.snapshot().place.zxid));
+        rows.push(Row::new("snapshot zxid", journal.snapshot().place.zxid));
     }
     match &server.phase {
         Phase::Looking(looking) => {
             rows.push(Row::new("round", server.round));
             if let Some(vote) = looking.proposal {
-                let words = format!("{} (e{}, {})", name(vote.leader), vote.epoch, vote.zxid);
-                rows.push(Row::new("votes for", words));
+                let words = text!(
+                    "{candidate} (epoch {epoch}, zxid {zxid})",
+                    candidate = name(vote.leader),
+                    epoch = vote.epoch,
+                    zxid = vote.zxid
+                );
+                rows.push(Row::new("current vote", words));
             }
             for (peer, ballot) in &looking.received {
-                rows.push(Row::new(name(*peer), format!("votes {}", name(ballot.vote.leader))));
+                rows.push(Row::new(name(*peer), text!("votes for {candidate}", candidate = name(ballot.vote.leader))));
             }
             for (peer, ballot) in &looking.settled {
-                let verb = if ballot.state == State::Leading { "leads" } else { "follows" };
-                rows.push(Row::new(name(*peer), format!("{verb} {}", name(ballot.vote.leader))));
+                let state = if ballot.state == State::Leading {
+                    text!("leading")
+                } else {
+                    text!("following {leader}", leader = name(ballot.vote.leader))
+                };
+                rows.push(Row::new(name(*peer), state));
             }
         }
         Phase::Learning(learner) => rows.push(Row::new("leader", name(learner.leader))),
         Phase::Leading(leader) => rows.extend(leader_rows(world, leader)),
     }
-    rows.extend(server.machine.iter().take(KEYS).map(|(key, value)| Row::new(format!("{key} ="), value)));
+    rows.extend(server.machine.iter().take(KEYS).map(|(key, value)| Row::new(format!("{key} ="), Text::data(value))));
     if server.machine.len() > KEYS as u64 {
         rows.push(Row::new("more keys", server.machine.len() - KEYS as u64));
     }
@@ -175,42 +190,52 @@ fn rows(world: &World<Zab>, server: &Server) -> Vec<Row> {
 }
 
 fn leader_rows(world: &World<Zab>, leader: &Leader) -> Vec<Row> {
-    let mut rows = vec![Row::new("proposals outstanding", leader.outstanding.len()), Row::new("tick", leader.tick)];
+    let mut rows = vec![Row::new("outstanding proposals", leader.outstanding.len()), Row::new("tick", leader.tick)];
     for (peer, handler) in &leader.learners {
-        let kind = if handler.is_observer { "observer" } else { "follower" };
+        let kind = if handler.is_observer { text!("observer") } else { text!("follower") };
         let state = match (handler.was_told_up_to_date, handler.is_forwarding, handler.has_registered) {
-            (true, ..) => "up to date",
-            (_, true, _) => "being synchronized",
-            (_, _, true) => "registered",
-            _ => "connected",
+            (true, ..) => text!("in sync"),
+            (_, true, _) => text!("synchronizing"),
+            (_, _, true) => text!("in discovery"),
+            _ => text!("connected"),
         };
-        rows.push(Row::new(world.roster().name(*peer), format!("{kind}, {state}")));
+        rows.push(Row::new(Text::data(world.roster().name(*peer)), Text::clauses([kind, state])));
     }
     rows
 }
 
 fn tallies(world: &World<Zab>, server: &Server) -> Vec<Tally> {
-    let tally = |title: String, given: &dyn Fn(NodeId) -> bool| {
+    let tally = |title: Text, given: &dyn Fn(NodeId) -> bool| {
         server.journal.electorate().configurations().map(|members| tally(title.clone(), members, given)).collect()
     };
     match &server.phase {
         Phase::Looking(Looking { proposal: Some(vote), received, .. }) => {
             let mine = Ballot { vote: *vote, round: server.round, state: State::Looking };
-            let title = format!("votes for {} in round {}", world.roster().name(vote.leader), server.round);
+            let title = text!(
+                "votes for {candidate} in round {round}",
+                candidate = world.roster().name(vote.leader),
+                round = server.round
+            );
             tally(title, &|id| received.get(&id).is_some_and(|ballot| agree(ballot, &mine)))
         }
         Phase::Leading(leader) => match leader.step {
             Step::Discovery | Step::Promising => {
-                tally("followers that have registered".to_owned(), &|id| leader.accepted.contains_key(&id))
+                tally(text!("connected voters"), &|id| leader.accepted.contains_key(&id))
             }
-            Step::Electing => tally(format!("promises for e{}", leader.epoch), &|id| leader.promised.contains(&id)),
+            Step::Electing => {
+                tally(text!("ACKEPOCH for epoch {epoch}", epoch = leader.epoch), &|id| leader.promised.contains(&id))
+            }
             Step::Synchronization => {
-                tally(format!("servers with the history of e{}", leader.epoch), &|id| leader.entered.contains(&id))
+                tally(text!("synchronized in epoch {epoch}", epoch = leader.epoch), &|id| leader.entered.contains(&id))
             }
             Step::Broadcast => leader.outstanding.front().map_or_else(Vec::new, |oldest| {
                 let needs = |members: &Members| {
-                    let title =
-                        format!("{} needs {} of {}", oldest.zxid, members.lacking(&|_| false), members.voters.len());
+                    let title = text!(
+                        "{zxid} needs {needed} of {voters} ACKs",
+                        zxid = oldest.zxid,
+                        needed = members.lacking(&|_| false),
+                        voters = members.voters.len()
+                    );
                     self::tally(title, members, &|id| oldest.acks.contains(&id))
                 };
                 oldest.electorate.configurations().map(needs).collect()
@@ -220,7 +245,7 @@ fn tallies(world: &World<Zab>, server: &Server) -> Vec<Tally> {
     }
 }
 
-fn tally(title: String, members: &Members, given: &dyn Fn(NodeId) -> bool) -> Tally {
+fn tally(title: Text, members: &Members, given: &dyn Fn(NodeId) -> bool) -> Tally {
     let vote = |id| if given(id) { Vote::Given } else { Vote::Awaited };
     let votes = members.voters.keys().map(|id| (*id, vote(*id))).collect();
     Tally { title, needed: members.lacking(&|_| false), votes }
@@ -231,26 +256,28 @@ fn disk_view(world: &World<Zab>, id: NodeId) -> NodeView {
     let stable = world.slot(id).disk.stable();
     let role = if stable.electorate(world.config()).current.is_voter(id) { "follower" } else { "observer" };
     NodeView {
-        label: "down".to_owned(),
+        label: text!("down"),
         role: role.to_owned(),
         epoch: Some(epoch(stable.current)),
         behind: stable.current < highest(world),
         last: Some(stable.last().zxid.to_string()),
         lane: Some(cells(&stable.log, |_, _| CellState::Durable)),
         rows: vec![
-            Row::new("epochs on disk", format!("accepted {}, current {}", stable.accepted, stable.current)),
-            Row::new("history on disk ends at", stable.last().zxid),
-            Row::new("snapshot on disk at", stable.snapshot.place.zxid),
+            Row::new("acceptedEpoch on disk", stable.accepted),
+            Row::new("currentEpoch on disk", stable.current),
+            Row::new("last zxid on disk", stable.last().zxid),
+            Row::new("snapshot zxid on disk", stable.snapshot.place.zxid),
         ],
         ..NodeView::default()
     }
 }
 
 fn client_view(world: &World<Zab>, client: &Client) -> NodeView {
-    let link = if client.is_connected { "connected to" } else { "its server" };
-    let mut rows = vec![Row::new(link, world.roster().name(client.home)), Row::new("has seen", client.seen)];
+    let link = if client.is_connected { "connected to" } else { "next server" };
+    let mut rows =
+        vec![Row::new(link, Text::data(world.roster().name(client.home))), Row::new("last zxid seen", client.seen)];
     if !client.requests.is_empty() {
-        rows.push(Row::new("under way", client.requests.len()));
+        rows.push(Row::new("pending requests", client.requests.len()));
     }
-    NodeView { label: "client".to_owned(), role: "client".to_owned(), rows, ..NodeView::default() }
+    NodeView { label: text!("client"), role: "client".to_owned(), rows, ..NodeView::default() }
 }

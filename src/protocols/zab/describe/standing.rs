@@ -3,6 +3,7 @@
 use describe::sides::{Nearness, first_reached, too_few};
 use describe::{Party, Row, Standing, Territory, WaitsFor};
 use sim::{Kind, NodeId, Protocol, World};
+use text::{Text, text};
 
 use super::up;
 use crate::Zab;
@@ -30,30 +31,32 @@ pub fn standing_of<'a, M: Machine>(
     epoch: u32,
     behind: bool,
     name: &dyn Fn(NodeId) -> &'a str,
-) -> (String, &'static str, Standing) {
+) -> (Text, &'static str, Standing) {
     match &server.phase {
-        Phase::Looking(_) => ("looking".to_owned(), "looking", Standing::Looking),
+        Phase::Looking(_) => (text!("looking"), "looking", Standing::Looking),
         Phase::Learning(learner) if server.is_serving() && server.is_spare() => {
-            (format!("following {}, no vote", name(learner.leader)), "follower", Standing::Observer)
+            (text!("following {leader}, no vote", leader = name(learner.leader)), "follower", Standing::Observer)
         }
         Phase::Learning(learner) if server.is_serving() => {
-            (format!("following {}", name(learner.leader)), "follower", Standing::Follower)
+            (text!("following {leader}", leader = name(learner.leader)), "follower", Standing::Follower)
         }
-        Phase::Learning(learner) => (format!("joining {}", name(learner.leader)), "follower", Standing::Joining(50)),
-        Phase::Leading(_) if !server.is_serving() => ("elected".to_owned(), "leader", Standing::Looking),
-        Phase::Leading(_) if behind => (format!("old, e{epoch}"), "old", Standing::Alone),
-        Phase::Leading(_) => ("leading".to_owned(), "leader", Standing::Leader),
+        Phase::Learning(learner) => {
+            (text!("joining {leader}", leader = name(learner.leader)), "follower", Standing::Joining(50))
+        }
+        Phase::Leading(_) if !server.is_serving() => (text!("elected"), "leader", Standing::Looking),
+        Phase::Leading(_) if behind => (text!("stale leader, e{epoch}"), "old", Standing::Alone),
+        Phase::Leading(_) => (text!("leading"), "leader", Standing::Leader),
     }
 }
 
 /// Who votes as far as a server knows, and who is to.
 pub fn voters<M: Machine>(server: &Server<M>) -> Vec<Row> {
     let electorate = server.journal.electorate();
-    let mut rows = vec![Row::new("voters", &electorate.current)];
+    let mut rows = vec![Row::new("voters", Text::data(&electorate.current))];
     if electorate.current.version != Zxid::NONE {
-        rows.push(Row::new("they vote since", electorate.current.version));
+        rows.push(Row::new("config version", electorate.current.version));
     }
-    rows.extend(electorate.pending().map(|members| Row::new("proposed voters", members)));
+    rows.extend(electorate.pending().map(|members| Row::new("proposed voters", Text::data(members))));
     rows
 }
 
@@ -82,7 +85,7 @@ pub fn home(world: &World<Zab>, client: NodeId) -> Option<NodeId> {
 fn territory<P: Protocol>(world: &World<P>, voters: &Members, members: Vec<NodeId>) -> Territory {
     let up = voters_up(world, voters, &members);
     let able = voters.has_quorum(&|id| up.contains(&id));
-    let says = if able { "quorum" } else { "no quorum" }.to_owned();
+    let says = if able { text!("quorum") } else { text!("no quorum") };
     Territory { members, share: Some((up.len() as u32, voters.voters.len() as u32)), says, able }
 }
 
@@ -95,7 +98,9 @@ pub fn waits(world: &World<Zab>) -> Vec<WaitsFor> {
     for id in world.roster().ids() {
         if let Some(Node::Client(client)) = world.node(id) {
             let asked = client.requests.front();
-            waits.extend(asked.map(|asked| WaitsFor::new(id, format!("an answer to {}", asked.call), [client.home])));
+            waits.extend(asked.map(|asked| {
+                WaitsFor::new(id, text!("a reply to `{request}`", request = Text::verbatim(&asked.call)), [client.home])
+            }));
         }
     }
     let servers = up(world).filter_map(|id| server(world, id));
@@ -120,25 +125,27 @@ pub fn servers_wait<'a, P: Replicated, M: Machine>(
     waits.collect()
 }
 
-fn no_quorum<P: Protocol>(world: &World<P>, voters: &Members, group: &[NodeId]) -> Option<String> {
+fn no_quorum<P: Protocol>(world: &World<P>, voters: &Members, group: &[NodeId]) -> Option<Text> {
     let up = voters_up(world, voters, group);
     let names: Vec<&str> = up.iter().map(|id| world.roster().name(*id)).collect();
     if voters.is_majority() {
         return too_few(&names, voters.voters.len());
     }
     let is_lost = !up.is_empty() && !voters.has_quorum(&|id| up.contains(&id));
-    is_lost.then(|| format!("The votes of {} do not weigh enough.", names.join(" ")))
+    is_lost.then(|| {
+        text!("the combined vote weight of {names} is not a quorum", names = Text::list(names.iter().map(Text::data)))
+    })
 }
 
 fn server_waits<M: Machine>(server: &Server<M>) -> Option<WaitsFor> {
     let electorate = server.journal.electorate();
     let id = server.me;
-    let of_a_quorum = |what: String, has: &dyn Fn(NodeId) -> bool| of_a_quorum(electorate, id, what, has);
+    let of_a_quorum = |what: Text, has: &dyn Fn(NodeId) -> bool| of_a_quorum(electorate, id, what, has);
     match &server.phase {
         // Its timer says how long.
         Phase::Looking(looking) if looking.is_finalizing => None,
         Phase::Looking(looking) => {
-            let what = if electorate.is_voter(id) { "votes" } else { "word of a leader" }.to_owned();
+            let what = if electorate.is_voter(id) { text!("votes") } else { text!("a leader to be elected") };
             // Whoever votes for another may change its mind.
             let agrees =
                 |other| looking.received.get(&other).is_some_and(|ballot| Some(ballot.vote) == looking.proposal);
@@ -146,11 +153,11 @@ fn server_waits<M: Machine>(server: &Server<M>) -> Option<WaitsFor> {
         }
         Phase::Learning(learner) if !server.is_serving() => {
             let what = match learner.stage {
-                Stage::Connecting | Stage::Registering | Stage::Promising => "word of an epoch",
+                Stage::Connecting | Stage::Registering | Stage::Promising => "the new epoch (LEADERINFO)",
                 Stage::Syncing if learner.incoming.is_some() => "the rest of the snapshot",
-                Stage::Promised | Stage::Syncing => "what it lacks of the history",
-                Stage::Saving => return Some(WaitsFor::new(id, "a write to disk", [id])),
-                Stage::Entered | Stage::Serving => "a quorum to have the history",
+                Stage::Promised | Stage::Syncing => "the missing transactions",
+                Stage::Saving => return Some(WaitsFor::new(id, "a disk write", [id])),
+                Stage::Entered | Stage::Serving => "UPTODATE from the leader",
             };
             Some(WaitsFor::new(id, what, [learner.leader]))
         }
@@ -158,18 +165,20 @@ fn server_waits<M: Machine>(server: &Server<M>) -> Option<WaitsFor> {
         Phase::Leading(leader) => {
             let wait = match leader.step {
                 Step::Discovery | Step::Promising => {
-                    of_a_quorum("followers to register".to_owned(), &|other| leader.accepted.contains_key(&other))
+                    of_a_quorum(text!("followers to connect"), &|other| leader.accepted.contains_key(&other))
                 }
                 Step::Electing => {
-                    let what = format!("promises for e{}", leader.epoch);
+                    let what = text!("a quorum to accept epoch {epoch}", epoch = leader.epoch);
                     of_a_quorum(what, &|other| leader.promised.contains(&other))
                 }
                 Step::Synchronization => {
-                    of_a_quorum("a quorum to have its history".to_owned(), &|other| leader.entered.contains(&other))
+                    of_a_quorum(text!("a quorum to synchronize"), &|other| leader.entered.contains(&other))
                 }
                 Step::Broadcast => {
                     let oldest = leader.outstanding.front()?;
-                    of_a_quorum(format!("a quorum for {}", oldest.zxid), &|other| oldest.acks.contains(&other))
+                    of_a_quorum(text!("a quorum of ACKs for proposal {zxid}", zxid = oldest.zxid), &|other| {
+                        oldest.acks.contains(&other)
+                    })
                 }
             };
             Some(wait)
@@ -178,7 +187,7 @@ fn server_waits<M: Machine>(server: &Server<M>) -> Option<WaitsFor> {
 }
 
 /// It waits for as many of these as a quorum lacks.
-fn of_a_quorum(electorate: &Electorate, id: NodeId, what: String, has: &dyn Fn(NodeId) -> bool) -> WaitsFor {
+fn of_a_quorum(electorate: &Electorate, id: NodeId, what: Text, has: &dyn Fn(NodeId) -> bool) -> WaitsFor {
     let missing = electorate.voters().into_iter().filter(|other| !has(*other));
     WaitsFor::new(id, what, missing).needing(electorate.lacking(has).max(1))
 }

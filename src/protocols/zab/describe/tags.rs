@@ -1,6 +1,7 @@
 //! Messages in flight.
 
 use describe::{Epoch, Fill, LegendLine, Row, Shape, Tag};
+use text::{Text, text};
 
 use super::epoch;
 use crate::election::State;
@@ -20,8 +21,7 @@ fn words<M: Machine>(body: &Message<M>, first: u16) -> (String, Shape, Fill) {
     match body {
         Message::Notification(note) => {
             let fill = if note.state == State::Looking { Fill::Request } else { YES };
-            let label =
-                note.vote.map_or("who leads?".to_owned(), |vote| format!("vote n{}", vote.leader.0 - first + 1));
+            let label = note.vote.map_or("LOOKING".to_owned(), |vote| format!("vote n{}", vote.leader.0 - first + 1));
             (label, Shape::Election, fill)
         }
         Message::FollowerInfo { accepted, .. } => (format!("FOLLOWERINFO e{accepted}"), Shape::Election, Fill::Request),
@@ -51,8 +51,8 @@ fn words<M: Machine>(body: &Message<M>, first: u16) -> (String, Shape, Fill) {
         Message::Reply { reply, .. } => match reply {
             Reply::Done { answer, .. } => (answer.to_string(), Shape::Decision, Fill::Agreed),
             Reply::Refused { why, .. } => (why.words().to_owned(), Shape::Decision, NO),
-            Reply::NotServing => ("no leader".to_owned(), Shape::Decision, NO),
-            Reply::Behind => ("behind you".to_owned(), Shape::Decision, NO),
+            Reply::NotServing => ("not serving".to_owned(), Shape::Decision, NO),
+            Reply::Behind => ("server behind".to_owned(), Shape::Decision, NO),
         },
     }
 }
@@ -77,36 +77,39 @@ fn rows<M: Machine>(body: &Message<M>) -> Vec<Row> {
         Message::Notification(note) => {
             let mut rows = vec![Row::new("round", note.round)];
             if let Some(vote) = note.vote {
-                rows.push(Row::new("its history ends at", vote.zxid));
-                rows.push(Row::new("its current epoch", vote.epoch));
+                rows.push(Row::new("candidate's last zxid", vote.zxid));
+                rows.push(Row::new("candidate's epoch", vote.epoch));
             }
             rows
         }
         Message::AckEpoch { current, last } => vec![
-            Row::new("history ends at", last),
-            Row::new("counts", current.map_or("no: it had promised before".to_owned(), |e| format!("yes, from e{e}"))),
+            Row::new("last zxid", *last),
+            Row::new(
+                "counts toward the quorum",
+                current.map_or_else(|| text!("no, epoch already accepted"), |epoch| text!("yes, currentEpoch {epoch}")),
+            ),
         ],
         Message::Snap { bytes, checksum, .. } => {
-            vec![Row::new("bytes", bytes), Row::new("checksum", format!("{checksum:016x}"))]
+            vec![Row::new("bytes", *bytes), Row::new("checksum", Text::verbatim(format!("{checksum:016x}")))]
         }
         Message::Proposal(txn) | Message::Inform(txn) | Message::InformAndActivate { txn, .. } => {
-            vec![Row::new("write", &txn.command)]
+            vec![Row::new("transaction", Text::verbatim(&txn.command))]
         }
-        Message::Ask { seen, .. } => vec![Row::new("the client has seen", seen)],
-        Message::Reply { reply: Reply::Done { at, .. }, .. } => vec![Row::new("as of", at)],
+        Message::Ask { seen, .. } => vec![Row::new("last zxid seen", *seen)],
+        Message::Reply { reply: Reply::Done { at, .. }, .. } => vec![Row::new("as of zxid", *at)],
         _ => Vec::new(),
     }
 }
 
 pub fn legend() -> Vec<LegendLine> {
-    let line = |shape, fill, words: &str| LegendLine { shape, fill, words: words.to_owned() };
+    let line = |shape, fill, words: &'static str| LegendLine { shape, fill, words: words.into() };
     vec![
-        line(Shape::Election, Fill::Request, "vote, or epoch"),
-        line(Shape::Election, YES, "answer: vote or epoch"),
-        line(Shape::Proposal, Fill::Request, "proposal"),
-        line(Shape::Proposal, YES, "acknowledged"),
-        line(Shape::Decision, Fill::Agreed, "committed"),
-        line(Shape::Decision, NO, "refused"),
+        line(Shape::Election, Fill::Request, "vote or new epoch"),
+        line(Shape::Election, YES, "vote reply or ACKEPOCH"),
+        line(Shape::Proposal, Fill::Request, "request or proposal"),
+        line(Shape::Proposal, YES, "ACK"),
+        line(Shape::Decision, Fill::Agreed, "commit or reply"),
+        line(Shape::Decision, NO, "request rejected"),
         line(Shape::Bulk, Fill::Request, "snapshot"),
         line(Shape::Routine, Fill::Request, "ping"),
     ]

@@ -147,7 +147,7 @@ fn the_new_epoch_is_newer_than_what_observers_accepted() {
 #[test]
 fn a_leader_that_does_not_listen_is_tried_five_times() {
     let mut run = Run::new(1, &[("voters", "3")], &[]);
-    while run.count("#0 note {0} goes to follow") == 0 {
+    while run.count("#0 note {0} becomes a follower") == 0 {
         run.run(Span(50));
     }
     run.crash(2, Crash::Process);

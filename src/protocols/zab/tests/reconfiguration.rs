@@ -34,7 +34,7 @@ fn servers_are_added_and_removed_without_an_election() {
     assert_eq!((voters(&run), leader(&run)), (vec![1, 2, 3, 4, 5], Some(3)), "{run}");
     run.say(5, "reconfig remove n1 remove n2");
     run.run(SECOND);
-    assert_eq!((voters(&run), leader(&run), run.count("looks for a leader:")), (vec![3, 4, 5], Some(3), 0), "{run}");
+    assert_eq!((voters(&run), leader(&run), run.count("goes back to LOOKING:")), (vec![3, 4, 5], Some(3), 0), "{run}");
     run.crash(4, Crash::Power);
     run.say(5, "put x 3");
     run.run(SECOND);
@@ -53,7 +53,7 @@ fn a_leader_that_goes_hands_over() {
         run.say(3, &format!("reconfig {step} n3"));
         run.run(SECOND.times(10));
         assert_eq!((voters(&run), leader(&run)), (vec![1, 2], Some(1)), "{run}");
-        assert_eq!((run.count("is elected"), run.count("#2 handed over")), (1, 1), "{run}");
+        assert_eq!((run.count("wins the election"), run.count("#2 handed over")), (1, 1), "{run}");
         let old = server(&run.world, NodeId(2)).expect("it is up");
         assert!(old.is_serving() && !old.is_voter(), "it follows without a vote\n{run}");
         comes_right(&run);

@@ -126,16 +126,16 @@ const MET: &[&str] = &[
     "snapshot taken",
     "superseded",
     "abdicated",
-    "steps down",
-    "it must find another server",
+    "too few followers",
+    "but the server is only at",
 ];
 
 /// And what one should where members change.
 const MET_WITH_MEMBERS: &[&str] = &[
     "members changed",
     "handed over",
-    "is to lead the new members",
-    "other members are in force",
+    "takes over as leader of the new",
+    "the configuration has changed",
     "NewConfigNoQuorum",
     "ReconfigInProgress",
     "BadArguments",
