@@ -7,39 +7,55 @@ use zab::Zab;
 use super::tree::Rules;
 
 const OWN_OPTIONS: [OptionSpec; 14] = [
-    OptionSpec::number("servers", "3", 1, 7, "How many servers vote"),
-    OptionSpec::number("observers", "0", 0, 5, "How many servers follow without a vote"),
-    OptionSpec::number("spares", "0", 0, 3, "How many servers are there to be added"),
-    OptionSpec::number("clients", "3", 0, 8, "How many clients there are"),
-    OptionSpec::span("tick_time", "2s", "The unit of all limits (tickTime)"),
+    OptionSpec::number("servers", "3", 1, 7, "Number of voting servers"),
+    OptionSpec::number("observers", "0", 0, 5, "Number of observers (non-voting servers)"),
+    OptionSpec::number("spares", "0", 0, 3, "Number of spare servers that reconfig can add"),
+    OptionSpec::number("clients", "3", 0, 8, "Number of clients"),
+    OptionSpec::span("tick_time", "2s", "tickTime: the base unit of timeouts"),
     OptionSpec::number(
         "init_limit",
         "10",
         1,
         1_000,
-        "Ticks that a server may take to catch up with a leader (initLimit)",
+        "initLimit: ticks that a follower has to connect to the leader and synchronize",
     ),
-    OptionSpec::number("sync_limit", "5", 1, 1_000, "Ticks of silence that leader and followers bear (syncLimit)"),
-    OptionSpec::span("session_timeout", "10s", "What clients ask for; a server grants between 2 and 20 ticks"),
+    OptionSpec::number(
+        "sync_limit",
+        "5",
+        1,
+        1_000,
+        "syncLimit: ticks without a response before a leader or follower drops the connection",
+    ),
+    OptionSpec::span(
+        "session_timeout",
+        "10s",
+        "Session timeout that clients request; the server clamps it to between 2 and 20 ticks",
+    ),
     OptionSpec::choice(
         "waits_for",
         "predecessor",
-        "What a client in line watches: the one before it, or everybody, who then all look at once",
+        "What a lock waiter watches: only its predecessor, or all children of the lock znode (herd effect)",
         &["predecessor", "everybody"],
     ),
     OptionSpec::choice(
         "suspended",
         "stop",
-        "What a holder does while its connection is lost: it stops, or goes on until it learns that its session is over",
+        "What a lock holder does while disconnected: stop, or continue until it learns that its session has expired",
         &["stop", "continue"],
     ),
-    OptionSpec::number("heavy", "0", 0, 7, "How many of the first servers have two votes (weight)"),
-    OptionSpec::number("weightless", "0", 0, 6, "How many of the last voters have a vote of weight 0, and never lead"),
+    OptionSpec::number("heavy", "0", 0, 7, "Number of servers, starting at n1, whose vote has weight 2 (weight)"),
+    OptionSpec::number(
+        "weightless",
+        "0",
+        0,
+        6,
+        "Number of voters, counted from the last, that have weight 0 and never become leader",
+    ),
     zab::config::GROUPS,
     OptionSpec::choice(
         "read_only",
         "off",
-        "Whether a server without a quorum serves reads, and clients take that (readonlymode.enabled, canBeReadOnly)",
+        "Read-only mode: a server without a quorum serves reads, and clients accept that (readonlymode.enabled, canBeReadOnly)",
         &["off", "on"],
     ),
 ];
@@ -50,49 +66,49 @@ pub const OPTIONS: [OptionSpec; OWN_OPTIONS.len() + services::config::OPTIONS.le
 const OWN_FLAWS: [Flaw; 8] = [
     Flaw {
         name: "no_fencing",
-        title: "The resource takes every write and looks at no zxid",
+        title: "The resource does not check fencing tokens",
         violates: "accepted_zxids_never_decrease",
         scenario: "paused_holder_no_fencing",
     },
     Flaw {
         name: "no_unique_id",
-        title: "The name of a node in line tells nobody whose it is, and its client creates a second one (Curator #3)",
+        title: "Lock znodes have no unique id, so after a connection loss the client creates a second one (Curator #3)",
         violates: "nobody_waits_for_itself",
         scenario: "orphan_lock_no_id",
     },
     Flaw {
         name: "trusts_sessions",
-        title: "A node can be created for a session that is over, and stays for ever (ZOOKEEPER-1208)",
+        title: "An ephemeral znode can be created for an expired session and is never deleted (ZOOKEEPER-1208)",
         violates: "ephemerals_have_a_session",
         scenario: "ephemeral_for_ever",
     },
     Flaw {
         name: "sessions_forgotten",
-        title: "A new leader times only sessions that it has heard from; the others never end (ZOOKEEPER-1367)",
+        title: "A new leader tracks only the sessions that it hears from, so the others never expire (ZOOKEEPER-1367)",
         violates: "every_session_is_timed",
         scenario: "sessions_forgotten",
     },
     Flaw {
         name: "counts_children",
-        title: "A sequential node is numbered by the children that are there, not by all that ever were (ZOOKEEPER-1046)",
+        title: "Sequence numbers come from the current number of children, not from a counter of all creations (ZOOKEEPER-1046)",
         violates: "numbers_are_given_once",
         scenario: "number_given_twice",
     },
     Flaw {
         name: "keeps_halves",
-        title: "What a multi did before it was refused stays (ZOOKEEPER-1624)",
+        title: "A failed multi is not rolled back (ZOOKEEPER-1624)",
         violates: "all_or_nothing",
         scenario: "half_a_multi",
     },
     Flaw {
         name: "watches_kept_blindly",
-        title: "A client that comes back has its watches set again, and is not told what it missed (ZOOKEEPER-1667)",
+        title: "On reconnect, watches are restored without firing for the changes that the client missed (ZOOKEEPER-1667)",
         violates: "no_news_before_its_event",
         scenario: "missed_while_away",
     },
     Flaw {
         name: "closes_quietly",
-        title: "A parent is not marked as changed when a session's nodes go, and who was away is not told (ZOOKEEPER-3145)",
+        title: "Deleting a session's ephemeral znodes does not update the parent's pzxid, so a reconnecting watcher misses it (ZOOKEEPER-3145)",
         violates: "no_news_before_its_event",
         scenario: "closed_quietly",
     },
@@ -105,47 +121,44 @@ pub const CONNECTED_READ_ONLY: &str = "connected, read-only";
 pub const SUSPENDED: &str = "suspended";
 pub const EXPIRED: &str = "expired";
 pub const SESSION_OVER: &str = "session ended";
-pub const SESSIONS_ANEW: &str = "sessions begin anew";
-pub const TOO_NEW: &str = "client has seen more";
+pub const SESSIONS_ANEW: &str = "session timeouts reset";
+pub const TOO_NEW: &str = "client ahead of server";
 pub const WATCH_FIRED: &str = "watch fired";
-pub const GRANTED: &str = "lock taken";
-pub const GIVEN_BACK: &str = "lock given back";
+pub const GRANTED: &str = "lock acquired";
+pub const GIVEN_BACK: &str = "lock released";
 pub const ACCEPTED: &str = "write accepted";
-pub const REFUSED: &str = "write refused";
+pub const REFUSED: &str = "write rejected";
 
 const OWN_MILESTONES: [Milestone; 23] = [
-    Milestone { name: zab::config::ELECTED, title: "A server is elected; it has no epoch yet" },
-    Milestone { name: zab::config::EPOCH_ACCEPTED, title: "A quorum has promised to follow the new epoch" },
-    Milestone { name: zab::config::ESTABLISHED, title: "A quorum has the leader's history on disk: the leader serves" },
-    Milestone { name: zab::config::SYNCED, title: "A server has caught up with the leader" },
-    Milestone { name: zab::config::LEFT, title: "A server left its leader, or its leadership" },
-    Milestone { name: zab::config::SUPERSEDED, title: "A former leader has learned that another one was established" },
-    Milestone { name: zab::config::LEARNER_LOST, title: "A leader lost a follower" },
+    Milestone { name: zab::config::ELECTED, title: "A server won the election; it has no new epoch yet" },
+    Milestone { name: zab::config::EPOCH_ACCEPTED, title: "A quorum accepted the new epoch" },
+    Milestone { name: zab::config::ESTABLISHED, title: "A quorum synchronized with the leader, which starts serving" },
+    Milestone { name: zab::config::SYNCED, title: "A learner synchronized with the leader and starts serving" },
+    Milestone { name: zab::config::LEFT, title: "A server stopped leading or following" },
+    Milestone { name: zab::config::SUPERSEDED, title: "A former leader now follows the leader of a newer epoch" },
+    Milestone { name: zab::config::LEARNER_LOST, title: "A leader lost its connection to a learner" },
     Milestone { name: zab::config::COMMITTED, title: "A transaction was committed" },
-    Milestone { name: zab::config::SNAP_SENT, title: "The leader sends a server the whole tree" },
-    Milestone { name: zab::config::MEMBERS_CHANGED, title: "A server knows that other members are in force" },
+    Milestone { name: zab::config::SNAP_SENT, title: "The leader sent a learner a full snapshot (SNAP)" },
+    Milestone { name: zab::config::MEMBERS_CHANGED, title: "A server activated a new configuration" },
     Milestone {
         name: zab::config::HANDED_OVER,
-        title: "A server goes on under the leader that comes with new members, without an election",
+        title: "After a reconfig, a server switched to the designated leader without an election",
     },
-    Milestone { name: CONNECTED, title: "A client is connected, with a session" },
-    Milestone {
-        name: CONNECTED_READ_ONLY,
-        title: "A client is connected to a server without a quorum: it can only read",
-    },
+    Milestone { name: CONNECTED, title: "A client connected and has a valid session" },
+    Milestone { name: CONNECTED_READ_ONLY, title: "A client connected to a server in read-only mode" },
     Milestone {
         name: SUSPENDED,
-        title: "A client has lost its connection, and cannot know whether its session is over",
+        title: "A client lost its connection and does not know whether its session is still alive",
     },
-    Milestone { name: EXPIRED, title: "A client has learned that its session is over" },
-    Milestone { name: SESSION_OVER, title: "The leader ends a session whose client it has not heard from" },
-    Milestone { name: SESSIONS_ANEW, title: "A new leader gives every session its full time again" },
-    Milestone { name: TOO_NEW, title: "A server refuses a client that has seen a later zxid than itself" },
-    Milestone { name: WATCH_FIRED, title: "A client is told that something changed which it watches" },
-    Milestone { name: GRANTED, title: "A client is first in line, as far as it knows" },
-    Milestone { name: GIVEN_BACK, title: "A client has left its line" },
-    Milestone { name: ACCEPTED, title: "The resource has taken a write" },
-    Milestone { name: REFUSED, title: "The resource has seen a later zxid and refuses a write" },
+    Milestone { name: EXPIRED, title: "A client learned that its session has expired" },
+    Milestone { name: SESSION_OVER, title: "The leader expired a session that timed out" },
+    Milestone { name: SESSIONS_ANEW, title: "A new leader restarted the timeout of every session" },
+    Milestone { name: TOO_NEW, title: "A server rejected a client that has seen a higher zxid than the server has" },
+    Milestone { name: WATCH_FIRED, title: "A client received a watch event" },
+    Milestone { name: GRANTED, title: "A client acquired a lock or leader latch, as far as it knows" },
+    Milestone { name: GIVEN_BACK, title: "A client is releasing a lock or leaving a latch, barrier or group" },
+    Milestone { name: ACCEPTED, title: "The resource accepted a write" },
+    Milestone { name: REFUSED, title: "The resource rejected a write with a stale fencing token" },
 ];
 
 pub const MILESTONES: [Milestone; OWN_MILESTONES.len() + services::config::MILESTONES.len()] =

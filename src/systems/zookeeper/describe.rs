@@ -11,11 +11,12 @@ use describe::{
 };
 use machines::Machine;
 use sim::{NodeId, Settings, World};
+use text::{Text, text};
 use zab::describe::{epoch, ledger, needs, standing, tags as zab_tags};
 
-use super::client::line::Phase;
+use super::client::line::{Aim, Phase};
 use super::invariants::{clients, leader};
-use super::{Message, Node, Operation, Outcome, Timer, ZooKeeper};
+use super::{Message, Node, Operation, Outcome, Timer, ZooKeeper, input};
 
 const SCENARIOS: &[(&str, &str)] = &[
     ("opening", scenario!("scenarios/opening.txt")),
@@ -64,29 +65,41 @@ const SCENARIOS: &[(&str, &str)] = &[
     ("two_lists", scenario!("scenarios/two_lists.txt")),
 ];
 
-const NAMES: [(&str, &str); 8] = [
+const NAMES: [(&str, &str); 10] = [
+    ("znode", "A node in ZooKeeper's data tree: it has a path, a small value and a version"),
+    (
+        "fencing token",
+        "A number that grows with each lock holder, here the zxid that created its znode. The resource rejects lower ones",
+    ),
     (
         "session",
-        "What a client has with all servers together; it outlives connections, and ends when nobody hears from it",
+        "A client's identity across the ensemble. It survives reconnects, and expires when no heartbeat arrives within its timeout",
     ),
-    ("ephemeral", "A node that goes with the session that made it"),
-    ("sequential", "A node whose name ends in the next number of its parent"),
-    ("watch", "Being told of the next change of a node, once"),
-    ("suspended", "Without a connection a client cannot know whether its session is over"),
-    ("zxid", "The name of a transaction: the epoch in which it was proposed and its number there, 4:3"),
+    ("ephemeral", "A znode that is deleted when the session that created it ends"),
+    ("sequential", "A znode whose name ends in a counter that its parent increments"),
+    ("watch", "A one-time notification of the next change to a znode. Persistent watches (addWatch) fire repeatedly"),
+    (
+        "suspended",
+        "The client is disconnected and does not know whether its session is still alive (Curator's SUSPENDED)",
+    ),
+    ("zxid", "Transaction id, shown as epoch:counter. 4:3 is the third transaction of epoch 4"),
     ("quorum", "More than half of the voting servers"),
-    ("epoch", "The number of a leader's reign: e4"),
+    ("epoch", "A leader's term of office, shown as e4. Each new leader gets a higher epoch"),
 ];
 
 impl Describe for ZooKeeper {
     const HOLDS_FOR: &'static str = "session_timeout";
-    const LEADS_BY: &'static str = "the most recent epoch wins, then the longest history, then the largest id";
+    const LEADS_BY: &'static str = "the highest epoch wins, then the highest zxid, then the highest server id";
     const ROLES: &'static [&'static str] = &[
         "leader", "follower", "looking", "old", "server", "holder", "waiter", "client", "resource", "instance",
         "database", "caller", "scaler",
     ];
     const CHINESE: &'static [&'static str] =
         &[include_str!("chinese.txt"), zab::Zab::CHINESE[0], services::describe::CHINESE];
+    const RELEASED: &'static [&'static str] =
+        &[include_str!("released.txt"), zab::Zab::RELEASED[0], services::describe::RELEASED];
+    const COMMANDS: &'static [&'static [(&'static str, &'static str)]] =
+        &[input::COMMANDS, zab::RECONFIG_COMMANDS, services::COMMANDS];
     const SCENARIOS: &'static [(&'static str, &'static str)] = SCENARIOS;
 
     const STORES: &'static [Store] = beside::STORES;
@@ -102,6 +115,10 @@ impl Describe for ZooKeeper {
     const NAMES: &'static [(&'static str, &'static str)] =
         &joined::<_, { NAMES.len() + services::describe::NAMES.len() }>(&NAMES, &services::describe::NAMES);
 
+    fn answer(answer: &Outcome) -> Text {
+        answer.text()
+    }
+
     fn node(world: &World<Self>, id: NodeId) -> NodeView {
         nodes::view(world, id)
     }
@@ -111,17 +128,17 @@ impl Describe for ZooKeeper {
     }
 
     fn legend() -> Vec<LegendLine> {
-        let line = |shape, fill, words: &str| LegendLine { shape, fill, words: words.to_owned() };
+        let line = |shape, fill, words: &'static str| LegendLine { shape, fill, words: words.into() };
         let (yes, no) = (Fill::Reply { positive: true }, Fill::Reply { positive: false });
         vec![
-            line(Shape::Election, Fill::Request, "vote, word of an epoch"),
-            line(Shape::Proposal, Fill::Request, "request, proposal"),
-            line(Shape::Proposal, yes, "acknowledged: on disk"),
-            line(Shape::Decision, Fill::Agreed, "committed"),
-            line(Shape::Decision, yes, "news of a watch"),
-            line(Shape::Decision, no, "a refusal"),
-            line(Shape::Bulk, Fill::Request, "the whole tree"),
-            line(Shape::Routine, Fill::Request, "pings"),
+            line(Shape::Election, Fill::Request, "vote or new epoch"),
+            line(Shape::Proposal, Fill::Request, "request or proposal"),
+            line(Shape::Proposal, yes, "ACK"),
+            line(Shape::Decision, Fill::Agreed, "commit or reply"),
+            line(Shape::Decision, yes, "watch event"),
+            line(Shape::Decision, no, "request rejected"),
+            line(Shape::Bulk, Fill::Request, "snapshot"),
+            line(Shape::Routine, Fill::Request, "ping"),
         ]
     }
 
@@ -147,10 +164,10 @@ impl Describe for ZooKeeper {
     fn deadlines(world: &World<Self>) -> Vec<Deadline> {
         deadlines(world, |timer| match timer {
             Timer::Zab(timer) => needs::limit(timer),
-            Timer::Read => Some(Limit::new("leaves its silent server", "session_timeout")),
-            Timer::Retry => Some(Limit::fixed("tries the next server")),
-            Timer::Write(_) => Some(Limit::fixed("gives its write up")),
-            Timer::ReadOnly => Some(Limit::fixed("serves only reads")),
+            Timer::Read => Some(Limit::new("the client read timeout expires", "session_timeout")),
+            Timer::Retry => Some(Limit::fixed("the next server is tried")),
+            Timer::Write(_) => Some(Limit::fixed("the write to the resource times out")),
+            Timer::ReadOnly => Some(Limit::fixed("read-only mode starts")),
             Timer::Look | Timer::Ping | Timer::Seek | Timer::Service(_) => None,
         })
     }
@@ -158,14 +175,24 @@ impl Describe for ZooKeeper {
     fn waits(world: &World<Self>) -> Vec<WaitsFor> {
         let mut waits = Vec::new();
         for (id, client) in clients(world) {
-            let asked = client.asked.first().map(|asked| format!("an answer to `{}`", asked.call));
+            let asked = client
+                .asked
+                .first()
+                .map(|asked| text!("a reply to `{request}`", request = Text::verbatim(&asked.call)));
             waits.extend(asked.map(|what| WaitsFor::new(id, what, [client.home])));
             for line in &client.lines {
                 let Phase::Waiting(path) = &line.phase else { continue };
                 let own = clients(world).find(|(_, other)| {
                     other.lines.iter().any(|line| line.own.as_ref().is_some_and(|(own, _)| own == path))
                 });
-                waits.push(WaitsFor::new(id, format!("the {}", line.name), own.map(|(id, _)| id)));
+                let name = &line.name;
+                let what = match line.aim {
+                    Aim::Lead => text!("leader latch {name}"),
+                    Aim::Meet(_) => text!("barrier {name}"),
+                    Aim::Take => text!("an item in queue {name}"),
+                    Aim::Lock | Aim::Share | Aim::Join => text!("lock {name}"),
+                };
+                waits.push(WaitsFor::new(id, what, own.map(|(id, _)| id)));
             }
         }
         let servers = world.roster().ids().filter_map(|id| world.node(id)?.zab());
@@ -201,9 +228,9 @@ impl Describe for ZooKeeper {
                 ("Get and watch", "get -w /x"),
                 ("Set", "put x 2"),
                 ("Lock", "lock printer"),
-                ("Write", "write printer page"),
-                ("Leave", "unlock printer"),
-                ("Close", "close"),
+                ("Write to the resource", "write printer page"),
+                ("Unlock", "unlock printer"),
+                ("Close the session", "close"),
             ],
             _ => &[],
         };
@@ -212,7 +239,7 @@ impl Describe for ZooKeeper {
 
     fn traps(world: &World<Self>, id: NodeId) -> &'static [Trap] {
         match world.node(id) {
-            Some(Node::Client(_)) => &[Trap { word: "Pause before it writes", command: "pause", before: "WRITE" }],
+            Some(Node::Client(_)) => &[Trap { word: "Pause before its next write", command: "pause", before: "WRITE" }],
             _ => &[],
         }
     }
@@ -258,7 +285,9 @@ fn tag(world: &World<ZooKeeper>, body: &Message) -> Tag {
         }
     };
     let rows = match body {
-        Message::Event { zxid, .. } => vec![Row::new("as of", zxid)],
+        Message::Event { zxid, what, .. } => {
+            vec![Row::new("event type", Text::verbatim(what.event_type())), Row::new("as of zxid", *zxid)]
+        }
         _ => Vec::new(),
     };
     Tag { label, shape, fill, epoch: None, rows }

@@ -5,13 +5,14 @@ use litemap::LiteMap;
 use machines::key_value::Word;
 use services::Address;
 use sim::{Judgements, NodeId, What, Witness};
+use text::{Text, text};
 use zab::{Acknowledged, Zxid};
 
 use super::ZooKeeper;
 use super::tree::{Body, Refusal};
 
 /// What nodes tell the ghost.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Output {
     /// A server has performed a transaction, which changed so much.
     Performed {
@@ -80,24 +81,22 @@ impl Ghost {
                 let is_taken = *answer == Body::Refused(Refusal::NumberTaken);
                 let is_numbered = is_taken || matches!(answer, Body::Created(_));
                 if is_numbered {
-                    self.judge(Judged::Numbers, !is_taken, node, || {
-                        format!("gives a sequential node at {zxid} a number that another has")
-                    });
+                    self.judge(Judged::Numbers, !is_taken, node, || text!("reused a sequence number at zxid {zxid}"));
                 }
                 if let Body::Aborted { place, .. } = answer {
                     self.judge(Judged::Halves, *changes == 0, node, || {
-                        format!("refuses the request at {zxid} at its part {}, and keeps what was before", place + 1)
+                        text!("the multi at zxid {zxid} failed at operation {operation}, but its earlier operations were applied", operation = place + 1)
                     });
                 }
             }
             Output::Compared { path, is_told } => self.judge(Judged::Watches, *is_told, node, || {
-                format!("sees news of {path}, which it watches, and was not told")
+                text!("saw a change to {path} without receiving its watch event")
             }),
             Output::Saw { at } => {
                 let before = self.seen.get(&node).copied().unwrap_or_default();
                 // A new session may begin at a server that is behind the last one's.
                 self.judge(Judged::Order, *at >= before || *at == Zxid::NONE, node, || {
-                    format!("sees {at} after {before}")
+                    text!("saw zxid {at} after {before}")
                 });
                 self.seen.insert(node, *at);
             }
@@ -107,14 +106,18 @@ impl Ghost {
             Output::Accepted { token } => {
                 let highest = self.highest;
                 self.judge(Judged::Resource, *token >= highest, node, || {
-                    format!("took a write by {} after one by {}", Zxid::of_number(*token), Zxid::of_number(highest))
+                    text!(
+                        "accepted a write with fencing token {token} after one with {highest}",
+                        token = Zxid::of_number(*token),
+                        highest = Zxid::of_number(highest)
+                    )
                 });
                 self.highest = highest.max(*token);
             }
         }
     }
 
-    fn judge(&mut self, claim: Judged, holds: bool, node: NodeId, says: impl FnOnce() -> String) {
+    fn judge(&mut self, claim: Judged, holds: bool, node: NodeId, says: impl FnOnce() -> Text) {
         self.judgements.judge(claim as u8, holds, &[node], says);
     }
 }

@@ -5,6 +5,7 @@ use std::fmt;
 use machines::key_value::Word;
 use sim::NodeId;
 use sim::random::below;
+use text::{Text, text};
 use zab::{Call, Change, server};
 
 use super::client::line::Aim;
@@ -43,10 +44,46 @@ pub enum Input {
     Service(services::Input),
 }
 
-const MORE: &str = "also `put x 1`, `register web`, `lookup web`, `lock printer`, `unlock printer`, \
+const MORE: &str = "`put x 1`, `register web`, `lookup web`, `lock printer`, `unlock printer`, \
                     `share printer`, `lead app`, `meet 3 start`, `join web`, `take jobs`, `leave printer`, \
-                    `write printer page`, `follow /web`, `track /config`, `addWatch /x`, `reconfig add n4`, `sync`, `close` \
-                    and `use n2`";
+                    `write printer page`, `follow /web`, `track /config`, `addWatch /x`, `reconfig add n4`, `sync`, \
+                    `close`, `use n2`";
+
+pub const COMMANDS: &[(&str, &str)] = &[
+    ("c1 create /x 1", "Create a persistent znode"),
+    ("c1 create -e /x 1", "Create an ephemeral znode"),
+    ("c1 create -s /jobs/j- 1", "Create a sequential znode; can be combined with -e"),
+    ("c1 create -c /x", "Create a container znode, deleted after its last child"),
+    ("c1 create -t 5000 /x", "Create a znode with a TTL in milliseconds"),
+    ("c1 set /x 2", "Set the data of a znode"),
+    ("c1 set -v 0 /x 2", "Set the data only if the version matches"),
+    ("c1 get /x", "Read the data of a znode from the client's server"),
+    ("c1 get -w /x", "Read and set a one-time watch; -w also works with ls and stat"),
+    ("c1 ls /x", "List the children of a znode"),
+    ("c1 stat /x", "Check that a znode exists and show its version"),
+    ("c1 delete /x", "Delete a znode; -v makes it conditional on the version"),
+    ("c1 check -v 0 /x", "Fail unless the version matches (for use in a multi)"),
+    ("c1 multi create /x 1, delete /y", "Apply several operations atomically"),
+    ("c1 addWatch /x", "Add a persistent recursive watch"),
+    ("c1 addWatch -m PERSISTENT /x", "Add a persistent watch on one znode"),
+    ("c1 sync", "Wait until the client's server has caught up with the leader"),
+    ("c1 close", "Close the session, which deletes its ephemeral znodes"),
+    ("c1 use n2", "Connect to another server"),
+    ("c1 put x 1", "Set a znode, creating it if it does not exist"),
+    ("c1 lock printer", "Acquire an exclusive lock"),
+    ("c1 share printer", "Acquire a shared (read) lock"),
+    ("c1 unlock printer", "Release a lock, or stop waiting for it"),
+    ("c1 write printer page", "Write to the resource with the lock's fencing token"),
+    ("c1 lead app", "Enter a leader election (leader latch)"),
+    ("c1 meet 3 start", "Wait at a barrier until 3 clients have arrived"),
+    ("c1 take jobs", "Take the oldest item from a queue"),
+    ("c1 join web", "Join a group with an ephemeral znode"),
+    ("c1 register web", "Register with a service; the same as join"),
+    ("c1 lookup web", "List the members of a group or service"),
+    ("c1 leave web", "Leave a group, leader latch, barrier or lock"),
+    ("c1 follow /web", "Cache the children of a znode and refresh them on each watch event"),
+    ("c1 track /config", "Cache the data of a znode and refresh it on each watch event"),
+];
 
 /// A key of another store as a path.
 fn rooted(key: &str) -> String {
@@ -60,7 +97,7 @@ fn ask(request: Request) -> Input {
 impl Input {
     /// # Errors
     /// A sentence that says what is understood.
-    pub fn parse(text: &str) -> Result<Input, String> {
+    pub fn parse(text: &str) -> Result<Input, Text> {
         if let Some(input) = services::Input::parse(text) {
             return input.map(Input::Service);
         }
@@ -79,7 +116,9 @@ impl Input {
             ["join", name] => Input::Enter(Aim::Join, name.into()),
             ["take", name] => Input::Enter(Aim::Take, name.into()),
             ["meet", count, name] => {
-                let count = count.parse().map_err(|_| format!("`{count}` is no number: say `meet 3 start`"))?;
+                let count = count
+                    .parse()
+                    .map_err(|_| text!("invalid number `{count}`: expected a command such as `meet 3 start`"))?;
                 Input::Enter(Aim::Meet(count), name.into())
             }
             ["leave", name] => Input::Leave(name.into()),
@@ -92,7 +131,9 @@ impl Input {
             ["close"] => Input::Close,
             ["reconfig", ..] => Input::Ask(Call::Reconfig(Change::parse(&words[1..].join(" "))?)),
             ["use", name] => Input::Use(server(name)?),
-            _ => Request::parse(text).map(ask).map_err(|why| format!("{why}; {MORE}"))?,
+            _ => Request::parse(text)
+                .map(ask)
+                .map_err(|why| text!("{why}; other commands are {commands}", commands = Text::verbatim(MORE)))?,
         })
     }
 }
@@ -116,17 +157,17 @@ impl fmt::Display for Input {
 }
 
 pub const WORKLOADS: &[(&str, &str)] = &[
-    ("writes", "creates a node, sets it twice, and deletes it"),
-    ("reads", "gets one of three nodes, and watches it"),
-    ("mixed", "half puts, half gets, as of other stores"),
-    ("watchers", "watches one node, as all do, and sets it every fourth time"),
-    ("locks", "takes a lock, writes to the resource four times, and gives it back"),
-    ("members", "is known as one who is there, and leaves again"),
-    ("numbered", "adds sequential nodes, deletes some, and asks who is there"),
-    ("voters", "changes who votes every fourth time, and writes in between"),
-    ("together", "changes two nodes at once, every other time by a wrong version"),
-    ("registry", "is known as one who is there, watches who else is, and closes its session"),
-    ("movers", "goes to another server, creates ephemeral nodes, and closes its session"),
+    ("writes", "creates, sets and deletes three znodes"),
+    ("reads", "reads one of three znodes, setting a watch half of the time"),
+    ("mixed", "half puts, half gets"),
+    ("watchers", "watches a shared znode and sets it with every fourth request"),
+    ("locks", "acquires a lock, writes to the resource four times, and releases the lock"),
+    ("members", "joins and leaves a group (an ephemeral znode)"),
+    ("numbered", "creates sequential znodes, deletes some, and lists them"),
+    ("voters", "writes, with a reconfig as every fourth request"),
+    ("together", "sends multi requests, about half of them with a wrong version"),
+    ("registry", "joins a group, watches its members, and closes its session"),
+    ("movers", "switches servers, creates ephemeral znodes, and closes its session"),
 ];
 
 pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Input> {

@@ -1,6 +1,7 @@
 //! The claims: what the service promises its clients. That its servers agree is promised by Zab.
 
 use sim::{Claim, Expectation, Kind, NodeId, Verdict, World};
+use text::{Text, text};
 
 use super::client::Client;
 use super::client::line::Phase;
@@ -20,45 +21,33 @@ macro_rules! remembered {
 }
 
 const OWN: [Claim<ZooKeeper>; 9] = [
-    always(
-        "ephemerals_have_a_session",
-        "An ephemeral node belongs to a session that is still there",
-        ephemerals_have_a_session,
-    ),
-    always(
-        "every_session_is_timed",
-        "Whoever leads has a clock running for every session that there is",
-        every_session_is_timed,
-    ),
+    always("ephemerals_have_a_session", "Every ephemeral znode belongs to a live session", ephemerals_have_a_session),
+    always("every_session_is_timed", "The leader tracks the timeout of every session", every_session_is_timed),
     remembered!(
         "no_news_before_its_event",
         Judged::Watches,
-        "Who watches a node is told of its change before being shown anything new of it"
+        "Watch ordering: a client receives the watch event before it sees the changed znode"
     ),
-    remembered!(
-        "numbers_are_given_once",
-        Judged::Numbers,
-        "No two sequential nodes of a parent ever have the same number"
-    ),
-    remembered!("all_or_nothing", Judged::Halves, "Of several changes in one request all are made, or none"),
+    remembered!("numbers_are_given_once", Judged::Numbers, "Sequence numbers under a parent are never reused"),
+    remembered!("all_or_nothing", Judged::Halves, "A multi is atomic: all of its operations are applied, or none"),
     remembered!(
         "sessions_see_forward",
         Judged::Order,
-        "Within a session a client never sees an older state than before, whatever server answers"
+        "Monotonic reads: within a session a client never sees an older state, even after switching servers"
     ),
     always(
         "nobody_waits_for_itself",
-        "No client stands in line behind a node of its own session",
+        "No client waits for a lock behind a znode of its own session",
         nobody_waits_for_itself,
     ),
     remembered!(
         "accepted_zxids_never_decrease",
         Judged::Resource,
-        "The resource never takes a write by an earlier lock than one that it took before"
+        "Fencing: the tokens (zxids) of the writes that the resource accepts never decrease"
     ),
     Claim {
         name: "sessions_of_the_dead_end",
-        says: "Once faults have healed, only sessions are left whose clients are there",
+        says: "Once faults have healed, every session without a client expires",
         expectation: Expectation::Eventually,
         check: sessions_of_the_dead_end,
     },
@@ -94,7 +83,11 @@ fn ephemerals_have_a_session(world: &World<ZooKeeper>) -> Verdict {
             let Some(owner) = node.owner else { continue };
             verdict = Verdict::Holds;
             if !zab.machine.sessions.contains_key(&owner) {
-                let says = format!("{} has {path} of session {owner}, which is over", world.roster().name(id));
+                let says = text!(
+                    "{server} has ephemeral znode {path} of session {owner}, which has ended",
+                    path = Text::verbatim(path),
+                    server = world.roster().name(id)
+                );
                 return Verdict::Violated { says, nodes: vec![id] };
             }
         }
@@ -107,7 +100,7 @@ fn every_session_is_timed(world: &World<ZooKeeper>) -> Verdict {
     let sessions = &leader.zab.machine.sessions;
     match sessions.keys().find(|session| !leader.tracker.ends.contains_key(*session)) {
         Some(session) => {
-            let says = format!("no clock runs for session {session}");
+            let says = text!("the leader does not track session {session}, so it never expires");
             Verdict::Violated { says, nodes: vec![id] }
         }
         None if sessions.is_empty() => Verdict::Vacuous,
@@ -124,7 +117,11 @@ fn nobody_waits_for_itself(world: &World<ZooKeeper>) -> Verdict {
             verdict = Verdict::Holds;
             let owner = leader.zab.machine.get(path).and_then(|node| node.owner);
             if owner.is_some() && owner == client.session.id {
-                let says = format!("{} waits for {path}, which is its own", world.roster().name(id));
+                let says = text!(
+                    "{client} is waiting for {path}, which it created itself",
+                    path = Text::verbatim(path),
+                    client = world.roster().name(id)
+                );
                 return Verdict::Violated { says, nodes: vec![id] };
             }
         }
@@ -136,7 +133,7 @@ fn sessions_of_the_dead_end(world: &World<ZooKeeper>) -> Verdict {
     let Some((at, leader)) = leader(world) else { return Verdict::Vacuous };
     for session in leader.zab.machine.sessions.keys() {
         if !clients(world).any(|(_, client)| client.session.id == Some(*session)) {
-            let says = format!("session {session} goes on, and no client has it");
+            let says = text!("session {session} has no client but has not expired");
             return Verdict::Violated { says, nodes: vec![at] };
         }
     }

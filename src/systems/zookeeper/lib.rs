@@ -5,22 +5,7 @@
 //! *In it*: every change of the tree, and the beginning and end of every session, which takes its ephemeral nodes along. *Not in
 //! it*: when a session ends. Only the leader's clock knows, and a new leader gives each its full time again.
 //!
-//! # What the common accounts get wrong
-//! - *"Connection loss means that the session is over."* It means that nobody knows. Whether it is over the client learns when it
-//!   is connected again, and until then it must not act on what it held.
-//! - *"An ephemeral node goes when its client dies."* It goes when the session does: a time-out and up to a tick later.
-//! - *"A watch tells of every change."* It tells of the first, once. What happens before it is set again nobody tells.
-//! - *"Reads are consistent."* They are the server's own, and may be old; never older than what the same client has seen.
-//! - *"Whoever has the lock is alone."* In the tree, yes. A client that was paused does not know that its session is over; only the
-//!   resource can refuse it, by the zxid at which its node was created.
-//!
-//! # Where this differs from ZooKeeper
-//! - A transaction has the time of the server that took it, and not of the leader.
-//! - Sessions are numbered in order; ZooKeeper makes up their names. There are no access rights, quotas, and no `/zookeeper`.
-//! - Anybody may change the members, as with `reconfigEnabled` and `skipACL`.
-//! - A client that comes from a read-only server is told of all that it watches: what it was shown there may be old, or never have
-//!   been committed. ZooKeeper tells it only of what is newer than that.
-//! - A client asks for a session as soon as it has something to do, and for a new one when the old is over, as Curator does.
+//! `docs/systems/zookeeper.md` lists the differences from ZooKeeper, the validation, and common misconceptions.
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
@@ -48,6 +33,7 @@ use sim::{
     Claim, Context, Embeds, Event, Flaw, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Roster, Route, Settings,
     Setup, Witness,
 };
+use text::{Text, text};
 use zab::{Call, Zab, Zxid};
 
 pub use config::Config;
@@ -134,14 +120,21 @@ impl fmt::Display for Operation {
     }
 }
 
+impl Outcome {
+    /// The outcome as users see it.
+    pub fn text(&self) -> Text {
+        match self {
+            Outcome::Tree(body) => body.text(),
+            Outcome::First(zxid) => Text::data(format!("#{zxid}")),
+            Outcome::Service(answer) => Text::data(answer),
+            Outcome::Ok => text!("ok"),
+        }
+    }
+}
+
 impl fmt::Display for Outcome {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Outcome::Tree(body) => body.fmt(f),
-            Outcome::First(zxid) => write!(f, "#{zxid}"),
-            Outcome::Service(answer) => answer.fmt(f),
-            Outcome::Ok => f.write_str("ok"),
-        }
+        self.text().fmt(f)
     }
 }
 
@@ -195,12 +188,12 @@ impl Kinds for ZooKeeper {
         match timer {
             Timer::Zab(timer) => <Log as Kinds>::timer_name(timer),
             Timer::Service(timer) => <Services as Kinds>::timer_name(timer),
-            Timer::Look => "look".to_owned(),
+            Timer::Look => "session check".to_owned(),
             Timer::ReadOnly => "read-only".to_owned(),
             Timer::Ping => "ping".to_owned(),
-            Timer::Read => "silence".to_owned(),
+            Timer::Read => "read timeout".to_owned(),
             Timer::Retry => "retry".to_owned(),
-            Timer::Seek => "seek".to_owned(),
+            Timer::Seek => "isro".to_owned(),
             Timer::Write(number) => format!("write {number}"),
         }
     }
@@ -276,8 +269,7 @@ fn zab_event(event: Event<ZooKeeper>) -> Option<Event<Log>> {
 impl Protocol for ZooKeeper {
     const NAME: &'static str = "zookeeper";
     const TITLE: &'static str = "ZooKeeper";
-    const SUMMARY: &'static str =
-        "A tree that a few servers keep alike, with sessions, watches, and the locks and registries made of them.";
+    const SUMMARY: &'static str = "A replicated tree of znodes with sessions and watches, and the locks, leader latches and registries built on it.";
     const SAMPLE_INPUT: &'static str = "put x 1";
 
     type Role = Role;
@@ -341,7 +333,7 @@ impl Protocol for ZooKeeper {
         stable.erase(file);
     }
 
-    fn parse_input(text: &str) -> Result<Input, String> {
+    fn parse_input(text: &str) -> Result<Input, Text> {
         Input::parse(text)
     }
 

@@ -10,7 +10,7 @@ use super::Log;
 use super::tree::{Tree, What};
 use super::watches::Mode;
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Message {
     Zab(zab::Message<Tree>),
     Service(services::Message),

@@ -2,6 +2,8 @@
 
 use machines::fence::Fence;
 use sim::Event;
+use text::Text;
+use zab::Zxid;
 
 use super::message::Message;
 use super::{Config, Ctx, Output, ZooKeeper, config};
@@ -24,11 +26,19 @@ impl Resource {
                 if is_accepted {
                     ctx.output(Output::Accepted { token });
                 }
-                ctx.mark(if is_accepted { config::ACCEPTED } else { config::REFUSED });
+                let (milestone, template) = if is_accepted {
+                    (config::ACCEPTED, "write accepted from {0} (fencing token {1})")
+                } else {
+                    (config::REFUSED, "write rejected from {0} (stale fencing token {1})")
+                };
+                ctx.mark_as(milestone, template, [from.into(), format!("#{}", Zxid::of_number(token)).into()]);
                 ctx.send(from, Message::Written { number, is_accepted });
             }
             Event::Input(input) => {
-                ctx.note("{0} is a resource: `{1}` is for a client", [ctx.me().into(), input.to_string().into()]);
+                ctx.note(
+                    "{0} is a resource; `{1}` is a client command",
+                    [ctx.me().into(), Text::verbatim(input).into()],
+                );
             }
             _ => {}
         }

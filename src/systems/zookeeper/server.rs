@@ -7,6 +7,7 @@ use std::collections::VecDeque;
 
 use litemap::LiteMap;
 use sim::{Event, NodeId, Span, Time};
+use text::Text;
 use zab::message::{CLIENT, Write};
 use zab::{Call, Zab, Zxid};
 
@@ -64,7 +65,7 @@ impl Server {
             Event::Timer(Timer::Look) => self.look(ctx),
             Event::Timer(Timer::ReadOnly) => self.on_no_leader(ctx),
             Event::Input(input) => {
-                ctx.note("{0} is a server: `{1}` is for a client", [ctx.me().into(), input.to_string().into()]);
+                ctx.note("{0} is a server; `{1}` is a client command", [ctx.me().into(), Text::verbatim(input).into()]);
             }
             event => {
                 if let Event::Lost { peer, channel: CLIENT, .. } = &event {
@@ -72,7 +73,7 @@ impl Server {
                 }
                 match super::zab_event(event) {
                     Some(event) => self.run(ctx, |zab, ctx| zab.step(event, ctx)),
-                    None => ctx.expect(false, "a server was given what is for others"),
+                    None => ctx.expect(false, "a server received an event meant for another role"),
                 }
             }
         }
@@ -105,7 +106,7 @@ impl Server {
                 }
                 if let Some((session, client)) = self.moved_away(from, &body, ctx.me()) {
                     ctx.note(
-                        "{0} refuses a write: the client of session {1} has gone to another server",
+                        "{0} rejects a write: session {1} has moved to another server (SessionMoved)",
                         [ctx.me().into(), session.into()],
                     );
                     if client == from {
@@ -148,7 +149,7 @@ impl Server {
             Message::Revalidated { client, timeout } => self.on_revalidated(client, timeout, ctx),
             // It does not lead any more, and the client tries another server.
             Message::Touch { .. } | Message::Revalidate { .. } => {}
-            _ => ctx.expect(false, "a server was given what is for others"),
+            _ => ctx.expect(false, "a server received an event meant for another role"),
         }
     }
 
@@ -190,10 +191,10 @@ impl Server {
             self.hang_up(client, ctx);
         } else if seen > at {
             ctx.note(
-                "{0} has seen {1}, and {2} is only at {3}: it must find another server",
+                "{2} rejects {0}: the client has seen zxid {1}, but the server is only at {3}",
                 [client.into(), seen.to_string().into(), ctx.me().into(), at.to_string().into()],
             );
-            ctx.mark(config::TOO_NEW);
+            ctx.mark_as(config::TOO_NEW, "rejected {0}, which has seen a higher zxid", [client.into()]);
             self.hang_up(client, ctx);
         } else {
             self.clients.insert(client, (session, true));
@@ -313,8 +314,8 @@ impl Server {
     fn end_what_is_over(&mut self, ctx: &mut Ctx<'_>) {
         let now = ctx.monotonic();
         for session in self.tracker.over(now) {
-            ctx.note("session {0} is over: nobody has heard from its client", [session.into()]);
-            ctx.mark(config::SESSION_OVER);
+            ctx.note("The leader expires session {0}: no heartbeat within the session timeout", [session.into()]);
+            ctx.mark_as(config::SESSION_OVER, "session {0} ended (timed out)", [session.into()]);
             self.submit(Request::Close { session }, ctx);
         }
         if now.since(self.swept) >= SWEEP {

@@ -5,7 +5,7 @@ use sim::NodeId;
 
 use super::tree::{Body, Change, Request, Tree, What};
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, text::Inspect)]
 pub enum Mode {
     /// Left by `get`, or by `stat` of a node that is there.
     Data,

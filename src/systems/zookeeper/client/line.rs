@@ -83,7 +83,7 @@ impl Client {
     pub(super) fn enter(&mut self, aim: Aim, name: Word, ctx: &mut Ctx<'_>) {
         let operation = ctx.invoke(Operation::Enter(aim, name.clone()));
         if self.lines.iter().any(|line| line.name == name) {
-            ctx.complete(operation, Completion::Refused("it stands there already"));
+            ctx.complete(operation, Completion::Refused("already held or requested"));
             return;
         }
         let (id, phase) = (operation.number, Phase::Entering);
@@ -253,16 +253,22 @@ impl Client {
         let (aim, name, operation) = (line.aim, line.name.clone(), line.operation.take());
         let zxid = line.own.as_ref().map(|(_, zxid)| *zxid);
         let words = match aim {
-            Aim::Lock => "{0} has the {1}",
-            Aim::Share => "{0} may read the {1}",
-            Aim::Lead => "{0} leads the {1}",
-            Aim::Meet(_) => "{0} goes on: all are at the {1}",
-            Aim::Join => "{0} is known at {1}",
-            Aim::Take => "{0} has taken something out of {1}",
+            Aim::Lock => "{0} acquires lock {1}: its znode has the lowest sequence number",
+            Aim::Share => "{0} acquires read lock {1}: no writer is ahead of it",
+            Aim::Lead => "{0} becomes the leader of {1}: its znode has the lowest sequence number",
+            Aim::Meet(_) => "{0} passes barrier {1}: all participants have arrived",
+            Aim::Join => "{0} joins group {1} with an ephemeral znode",
+            Aim::Take => "{0} takes the oldest item from queue {1}",
         };
         ctx.note(words, [ctx.me().into(), name.to_string().into()]);
-        if matches!(aim, Aim::Lock | Aim::Share | Aim::Lead) {
-            ctx.mark(config::GRANTED);
+        let acquired = match aim {
+            Aim::Lock => Some("lock {0} acquired"),
+            Aim::Share => Some("read lock {0} acquired"),
+            Aim::Lead => Some("leader latch {0} acquired"),
+            Aim::Meet(_) | Aim::Join | Aim::Take => None,
+        };
+        if let Some(template) = acquired {
+            ctx.mark_as(config::GRANTED, template, [name.to_string().into()]);
         }
         if aim == Aim::Take {
             self.lines.retain(|line| line.id != id);
@@ -313,15 +319,22 @@ impl Client {
     pub(super) fn leave(&mut self, name: &Word, ctx: &mut Ctx<'_>) {
         let operation = ctx.invoke(Operation::Leave(name.clone()));
         let Some(line) = self.lines.iter_mut().find(|line| line.name == *name && line.phase != Phase::Leaving) else {
-            ctx.complete(operation, Completion::Refused("it does not stand there"));
+            ctx.complete(operation, Completion::Refused("not held or requested"));
             return;
         };
         let id = line.id;
+        let template = match (line.aim, &line.phase) {
+            (Aim::Lock | Aim::Share, Phase::First) => "lock {0} released",
+            (Aim::Lead, Phase::First) => "leader latch {0} released",
+            (Aim::Join, _) => "left group {0}",
+            (Aim::Meet(_), _) => "left barrier {0}",
+            _ => "stopped waiting for {0}",
+        };
         line.phase = Phase::Leaving;
         if let Some(waiting) = line.operation.replace(operation) {
-            ctx.complete(waiting, Completion::Refused("it was taken back"));
+            ctx.complete(waiting, Completion::Refused("cancelled"));
         }
-        ctx.mark(config::GIVEN_BACK);
+        ctx.mark_as(config::GIVEN_BACK, template, [name.to_string().into()]);
         // Who else is there does not matter any more; whether its node is being created does.
         let is_read = |call: &Call<Tree>| matches!(call, Call::Do(txn) if txn.request.is_read());
         self.asked.retain(|asked| asked.purpose != Purpose::Line(id) || !is_read(&asked.call));

@@ -12,6 +12,7 @@ pub mod watching;
 use machines::key_value::Word;
 use services::{Carrier, Part};
 use sim::{Completion, Event, NodeId, OperationId, Span};
+use text::Text;
 use zab::message::{CLIENT, Reply};
 use zab::{Call, Zxid};
 
@@ -112,7 +113,7 @@ impl Client {
             Event::Connected { peer, channel } => ctx.close(peer, channel),
             Event::Lost { peer, .. } if peer == self.home => self.on_disconnected(ctx),
             Event::Timer(Timer::Read) => {
-                ctx.note("{0} hears nothing from {1} and leaves it", [ctx.me().into(), self.home.into()]);
+                ctx.note("{0} disconnects from {1}: the connection timed out", [ctx.me().into(), self.home.into()]);
                 ctx.close(self.home, CLIENT);
                 self.on_disconnected(ctx);
             }
@@ -121,7 +122,7 @@ impl Client {
             Event::Timer(Timer::Seek) => self.seek(ctx),
             Event::Timer(Timer::Write(number)) => {
                 if let Some(operation) = self.take_write(number) {
-                    ctx.complete(operation, Completion::Unknown("no answer in time"));
+                    ctx.complete(operation, Completion::Unknown("timed out"));
                 }
             }
             Event::Message { .. } | Event::Lost { .. } | Event::Timer(_) | Event::Durable { .. } => {}
@@ -130,12 +131,12 @@ impl Client {
 
     fn on_input(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         if self.asked.len() >= MOST {
-            ctx.note("{0} has too much to do and does not take `{1}`", [ctx.me().into(), input.to_string().into()]);
+            ctx.note("{0} drops `{1}`: too many pending requests", [ctx.me().into(), Text::verbatim(input).into()]);
             return;
         }
         match input {
             Input::Ask(call) if !self.config.zab.knows_servers(&call) => {
-                ctx.note("{0} knows no such server", [ctx.me().into()]);
+                ctx.note("{0} ignores the command: no such server", [ctx.me().into()]);
             }
             Input::Ask(call) => {
                 let operation = ctx.invoke(Operation::Ask(call.clone()));
@@ -149,12 +150,15 @@ impl Client {
             Input::Write { lock, value } => self.write(lock, value, ctx),
             Input::Close => self.close_session(ctx),
             Input::Use(server) if !self.config.zab.is_server(server) => {
-                ctx.note("{0} knows no such server", [ctx.me().into()]);
+                ctx.note("{0} ignores the command: no such server", [ctx.me().into()]);
             }
             Input::Use(server) if server != self.home => self.go_to(server, ctx),
             Input::Use(_) => {}
             Input::Service(input) => {
-                ctx.note("{0} takes no part in a service: `{1}`", [ctx.me().into(), input.to_string().into()]);
+                ctx.note(
+                    "{0} ignores `{1}`: it is not a service instance or caller",
+                    [ctx.me().into(), Text::verbatim(input).into()],
+                );
             }
         }
     }
@@ -232,7 +236,7 @@ impl Client {
                 self.on_event(&path, what, ctx);
             }
             Message::Pong => {}
-            _ => ctx.expect(false, "a client was given what is for servers"),
+            _ => ctx.expect(false, "a client received a message meant for a server"),
         }
     }
 
@@ -277,11 +281,11 @@ impl Client {
         let operation = ctx.invoke(Operation::Write { lock: lock.clone(), value: value.clone() });
         let token = self.lines.iter().find(|line| line.name == lock).and_then(Line::token);
         let Some(token) = token else {
-            ctx.complete(operation, Completion::Refused("it does not have the lock"));
+            ctx.complete(operation, Completion::Refused("lock not held"));
             return;
         };
         if self.link != Link::Connected && !self.config.goes_on {
-            ctx.complete(operation, Completion::Refused("without a connection it may not have the lock any more"));
+            ctx.complete(operation, Completion::Refused("disconnected, so the lock may be lost"));
             return;
         }
         self.newest += 1;
@@ -298,7 +302,7 @@ impl Client {
     fn on_written(&mut self, number: u64, is_accepted: bool, ctx: &mut Ctx<'_>) {
         let Some(operation) = self.take_write(number) else { return };
         ctx.cancel_timer(Timer::Write(number));
-        let refused = Completion::Refused("the resource has seen a later zxid");
+        let refused = Completion::Refused("stale fencing token");
         ctx.complete(operation, if is_accepted { Completion::Done(Outcome::Ok) } else { refused });
     }
 }

@@ -44,7 +44,7 @@ impl Carrier for Client {
         if self.link == Link::Connected {
             self.close_session(ctx);
         } else {
-            self.end_session("its process has ended", ctx);
+            self.end_session("the process exited", ctx);
         }
     }
 }

@@ -68,9 +68,12 @@ impl Client {
         let heard = ctx.monotonic();
         match answer {
             Body::Session { id, timeout } => {
-                ctx.note("{0} has session {1}, for {2}", [ctx.me().into(), (*id).into(), timeout.to_string().into()]);
+                ctx.note(
+                    "{0} opens session {1} with a timeout of {2}",
+                    [ctx.me().into(), (*id).into(), timeout.to_string().into()],
+                );
                 self.session = Session { id: Some(*id), timeout: *timeout, heard, ..Session::default() };
-                ctx.mark(config::CONNECTED);
+                ctx.mark_as(config::CONNECTED, "connected to {0}", [self.home.into()]);
             }
             Body::ReadOnly { timeout } => {
                 self.session = Session { timeout: *timeout, heard, is_read_only: true, ..Session::default() };
@@ -87,7 +90,7 @@ impl Client {
             self.expire(ctx);
             return;
         }
-        ctx.mark(config::CONNECTED);
+        ctx.mark_as(config::CONNECTED, "connected to {0}", [self.home.into()]);
         self.set_watches(self.seen, ctx);
         self.on_ready(ctx);
     }
@@ -129,8 +132,8 @@ impl Client {
             // What it was shown may never have been committed: no server needs to have got as far.
             self.seen = Zxid::NONE;
         } else if self.link == Link::Connected {
-            ctx.note("{0} has lost its connection, and does not know whether its session is over", [ctx.me().into()]);
-            ctx.mark(config::SUSPENDED);
+            ctx.note("{0} is disconnected and does not know whether its session is still alive", [ctx.me().into()]);
+            ctx.mark_as(config::SUSPENDED, "suspended (disconnected from {0})", [self.home.into()]);
         }
         self.link = Link::Idle;
         self.session.is_closing = false;
@@ -142,9 +145,9 @@ impl Client {
 
     /// All that belonged to the session is gone. With the next thing to do a new one begins.
     fn expire(&mut self, ctx: &mut Ctx<'_>) {
-        ctx.note("{0} learns that its session is over", [ctx.me().into()]);
-        ctx.mark(config::EXPIRED);
-        self.end_session("the session is over", ctx);
+        ctx.note("{0} learns that its session has expired", [ctx.me().into()]);
+        ctx.mark_as(config::EXPIRED, "session expired", []);
+        self.end_session("session expired", ctx);
         self.session.is_over = true;
         ctx.close(self.home, CLIENT);
         ctx.set_timer(Timer::Retry, RETRY);
@@ -170,7 +173,7 @@ impl Client {
         if self.is_reading() {
             ctx.close(self.home, CLIENT);
             self.follows.clear();
-            self.end_session("its session was closed", ctx);
+            self.end_session("session closed", ctx);
             self.serve_on(ctx);
             return;
         }
@@ -180,14 +183,14 @@ impl Client {
             return;
         }
         let Some(session) = self.session.id.filter(|_| self.link == Link::Connected) else {
-            ctx.note("{0} is not connected: it cannot close its session", [ctx.me().into()]);
+            ctx.note("{0} cannot close its session while it is disconnected", [ctx.me().into()]);
             return;
         };
         self.newest += 1;
         let call = Call::Do(Request::Close { session }.into());
         ctx.send(self.home, Message::Zab(zab::Message::Ask { xid: self.newest, call, seen: self.seen }));
         self.follows.clear();
-        self.end_session("its session was closed", ctx);
+        self.end_session("session closed", ctx);
         self.serve_on(ctx);
     }
 }

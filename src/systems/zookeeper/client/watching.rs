@@ -3,6 +3,7 @@
 
 use machines::key_value::Word;
 use sim::fingerprint::hash_of;
+use text::Text;
 use zab::Zxid;
 
 use super::Client;
@@ -67,14 +68,9 @@ impl Client {
     pub(super) fn on_event(&mut self, path: &Word, what: What, ctx: &mut Ctx<'_>) {
         let is_over = |watch: &Watch| watch.mode.is_once() && watch.mode.covers(&watch.path, path, what);
         self.watches.retain(|watch| !is_over(watch));
-        let words = match what {
-            What::Created => "{0} is told that {1} was created",
-            What::Deleted => "{0} is told that {1} was deleted",
-            What::Data => "{0} is told that {1} has other data",
-            What::Children => "{0} is told that {1} has other children",
-        };
-        ctx.note(words, [ctx.me().into(), path.to_string().into()]);
-        ctx.mark(config::WATCH_FIRED);
+        let (event, at) = (Text::verbatim(what.event_type()), Text::verbatim(path));
+        ctx.note("{0} receives watch event {1} for {2}", [ctx.me().into(), event.clone().into(), at.clone().into()]);
+        ctx.mark_as(config::WATCH_FIRED, "watch fired: {0} {1}", [event.into(), at.into()]);
         self.on_line_changed(path, ctx);
         self.on_follow_changed(path, ctx);
     }

@@ -2,6 +2,7 @@
 
 use describe::{Belief, Certainty, Gauge, NodeView, Progress, Row, Standing, Strip};
 use sim::{NodeId, World};
+use text::{Text, text};
 use zab::Zxid;
 use zab::describe::lanes::lane;
 use zab::describe::standing::{standing_of, voters};
@@ -29,8 +30,8 @@ pub fn view(world: &World<ZooKeeper>, id: NodeId) -> NodeView {
                 Role::Service(role) => return services::describe::plain(role),
             };
             let end = world.slot(id).disk.stable().last().zxid;
-            let rows = if role == "server" { vec![Row::new("history ends at", end)] } else { Vec::new() };
-            NodeView { label: role.to_owned(), role: role.to_owned(), rows, ..NodeView::default() }
+            let rows = if role == "server" { vec![Row::new("last zxid on disk", end)] } else { Vec::new() };
+            NodeView { label: role.into(), role: role.to_owned(), rows, ..NodeView::default() }
         }
     }
 }
@@ -42,15 +43,15 @@ fn server_view(world: &World<ZooKeeper>, id: NodeId, server: &Server) -> NodeVie
     let behind = number < newest;
     let (mut label, role, standing) = standing_of(&server.zab, number, behind, &name);
     if server.read_only == ReadOnly::Serves {
-        "read-only".clone_into(&mut label);
+        label = text!("read-only");
     }
     let tree = &server.zab.machine;
     let leads = leader(world).is_some_and(|(leader, _)| leader == id);
     let mut rows = vec![
-        Row::new("performed", server.zab.applied.zxid),
-        Row::new("nodes", tree.nodes.len() - 1),
+        Row::new("applied", server.zab.applied.zxid),
+        Row::new("znodes", tree.nodes.len() - 1),
         Row::new("sessions", tree.sessions.len()),
-        Row::new("watches here", server.watches.0.len()),
+        Row::new("watches on this server", server.watches.0.len()),
     ];
     rows.extend(voters(&server.zab));
     NodeView {
@@ -76,7 +77,7 @@ fn client_view(world: &World<ZooKeeper>, id: NodeId, client: &Client) -> NodeVie
     let session = &client.session;
     // Up to then it may believe that its session lasts.
     let left = session.id.map(|id| Gauge {
-        label: format!("session {id}"),
+        label: text!("session {id}"),
         ends: world.now() + (session.heard + session.timeout).since(now),
         span: session.timeout,
     });
@@ -104,17 +105,20 @@ fn client_view(world: &World<ZooKeeper>, id: NodeId, client: &Client) -> NodeVie
             role = "waiter";
         }
     }
-    let mut rows =
-        vec![Row::new(if is_sure { "connected to" } else { "its server" }, world.roster().name(client.home))];
-    rows.extend(session.id.map(|id| Row::new("its session", id)));
-    rows.push(Row::new("has seen", client.seen));
-    rows.extend(client.watches.iter().take(6).map(|watch| Row::new("watches", &watch.path)));
+    let mut rows = vec![Row::new(
+        if is_sure { "connected to" } else { "next server" },
+        Text::data(world.roster().name(client.home)),
+    )];
+    rows.extend(session.id.map(|id| Row::new("session", id)));
+    rows.push(Row::new("last zxid seen", client.seen));
+    rows.extend(client.watches.iter().take(6).map(|watch| Row::new("watching", Text::verbatim(&watch.path))));
     for follow in &client.follows {
-        let copy = follow.copy.as_ref().map_or_else(|| "nothing".to_owned(), |copy| copy.join(", "));
-        rows.push(Row::new(format!("{} =", follow.path), copy));
+        let copy =
+            follow.copy.as_ref().map_or_else(|| text!("not found"), |copy| Text::list(copy.iter().map(Text::verbatim)));
+        rows.push(Row::new(Text::verbatim(format!("{} =", follow.path)), copy));
     }
     NodeView {
-        label: label.to_owned(),
+        label: label.into(),
         role: role.to_owned(),
         standing,
         session: left,
@@ -128,12 +132,12 @@ fn resource_view(world: &World<ZooKeeper>, resource: &Resource) -> NodeView {
     let zxid = |token: u64| format!("#{}", Zxid::of_number(token));
     let highest = zxid(resource.fence.highest);
     let mut strip = Strip::of(&resource.fence, zxid, |id| world.roster().name(id));
-    strip.note = format!("latest zxid seen: {highest}");
+    strip.note = text!("highest fencing token seen: {highest}");
     NodeView {
-        label: format!("latest zxid {highest}"),
+        label: text!("fencing token {highest}"),
         role: "resource".to_owned(),
         strip: Some(strip),
-        rows: vec![Row::new("latest zxid", highest)],
+        rows: vec![Row::new("highest fencing token", highest)],
         ..NodeView::default()
     }
 }

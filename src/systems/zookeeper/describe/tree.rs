@@ -3,6 +3,7 @@
 use describe::{Certainty, Gauge, Holder, Leaf, Queue};
 use machines::key_value::Word;
 use sim::{NodeId, World};
+use text::{Text, text};
 
 use crate::ZooKeeper;
 use crate::client::line::number;
@@ -19,7 +20,7 @@ pub fn gauge(world: &World<ZooKeeper>, at: NodeId, server: &Server, session: u64
     let end = server.tracker.ends.get(&session)?;
     let now = world.slot(at).clock.monotonic(world.now());
     let span = *server.zab.machine.sessions.get(&session)?;
-    Some(Gauge { label: format!("session {session}"), ends: world.now() + end.since(now), span })
+    Some(Gauge { label: text!("session {id}", id = session), ends: world.now() + end.since(now), span })
 }
 
 fn client_of(world: &World<ZooKeeper>, session: u64) -> Option<NodeId> {
@@ -27,8 +28,9 @@ fn client_of(world: &World<ZooKeeper>, session: u64) -> Option<NodeId> {
 }
 
 /// By its client, or by itself where no client has it any more.
-fn owner_name(world: &World<ZooKeeper>, session: u64) -> String {
-    client_of(world, session).map_or_else(|| format!("session {session}"), |id| world.roster().name(id).to_owned())
+fn owner_name(world: &World<ZooKeeper>, session: u64) -> Text {
+    client_of(world, session)
+        .map_or_else(|| text!("session {id}", id = session), |id| Text::data(world.roster().name(id)))
 }
 
 pub fn leaves(world: &World<ZooKeeper>) -> Vec<Leaf> {
@@ -60,7 +62,7 @@ pub fn queues(world: &World<ZooKeeper>) -> Vec<Queue> {
         let session = node.owner.unwrap_or_default();
         let client = client_of(world, session);
         let holder = Holder {
-            name: owner_name(world, session),
+            name: owner_name(world, session).to_string(),
             node: client,
             token: Some(format!("#{}", Zxid::of_number(node.created))),
             certainty: Certainty::Settled,

@@ -44,7 +44,7 @@ impl Server {
     }
 
     pub(super) fn on_no_leader(&mut self, ctx: &mut Ctx<'_>) {
-        ctx.note("{0} finds no leader, and serves only reads", [ctx.me().into()]);
+        ctx.note("{0} cannot find a leader and enters read-only mode", [ctx.me().into()]);
         self.read_only = ReadOnly::Serves;
     }
 

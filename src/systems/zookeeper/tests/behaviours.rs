@@ -127,7 +127,7 @@ fn nothing_stays_of_who_leaves() {
         run.run(Span::seconds(5));
         run.say(3, "lock printer");
         run.run(Span::seconds(1));
-        assert_eq!(run.count("lock taken"), 1, "{run}");
+        assert_eq!(run.count("lock acquired"), 1, "{run}");
         run.holds();
     }
 }
@@ -151,7 +151,7 @@ fn a_line_ends_with_its_session() {
     run.run(Span::seconds(20));
     run.say(3, "lock printer");
     run.run(Span::seconds(1));
-    assert_eq!(run.count("lock taken"), 1, "{run}");
+    assert_eq!(run.count("lock acquired"), 1, "{run}");
     run.holds();
 }
 
@@ -167,6 +167,6 @@ fn a_line_asks_one_thing_at_a_time() {
     run.run(Span::millis(2));
     run.say(1, "leave printer");
     run.run(Span::seconds(1));
-    assert_eq!(run.count("lock taken"), 2, "{run}");
+    assert_eq!(run.count("lock acquired"), 2, "{run}");
     run.holds();
 }

@@ -45,14 +45,14 @@ fn an_election_is_no_reason_to_serve_reads_alone() {
     for (tick, least, most) in [("500ms", 2_000, 2_100), ("2s", 2_000, 2_100), ("5s", 5_000, 5_100)] {
         let mut run = Run::new(1, &[("read_only", "on"), ("tick_time", tick)], &[]);
         run.run(Span::seconds(1));
-        assert_eq!(run.count("serves only reads"), 0, "{run}");
+        assert_eq!(run.count("enters read-only mode"), 0, "{run}");
         run.crash(1, Crash::Process);
         run.crash(2, Crash::Process);
         while run.count("#0 left") == 0 {
             run.run(Span::millis(1));
         }
         let from = run.world.now();
-        while run.count("serves only reads") == 0 && run.world.now().since(from) < Span::seconds(60) {
+        while run.count("enters read-only mode") == 0 && run.world.now().since(from) < Span::seconds(60) {
             run.run(Span::millis(10));
         }
         let took = run.world.now().since(from);
@@ -77,7 +77,7 @@ fn a_session_of_all_servers_is_not_taken_over_by_one() {
     run.holds();
 }
 
-/// `ClientCnxn.pingRwServer`: it goes to the first server that also writes, and is told there of what it watched.
+/// `ClientCnxn.pingRwServer`: it goes to the first server that finds read-write server, and is told there of what it watched.
 #[test]
 fn a_client_that_can_only_read_finds_a_server_that_writes() {
     let mut run = cut_off("on");
@@ -85,7 +85,7 @@ fn a_client_that_can_only_read_finds_a_server_that_writes() {
     run.run(Span::seconds(1));
     run.part(&[3], &[2], false);
     run.run(Span::seconds(60));
-    assert_eq!(run.count("also writes"), 1, "{run}");
+    assert_eq!(run.count("finds read-write server"), 1, "{run}");
     assert_eq!(run.count("#3 watch fired"), 1, "{run}");
     run.say(3, "set /x 3");
     run.run(Span::seconds(1));

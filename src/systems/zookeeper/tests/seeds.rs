@@ -59,10 +59,10 @@ fn nothing_goes_wrong_and_then_everything_comes_right() {
         let run = play(seed);
         run.holds();
         for (count, what) in done.iter_mut().zip([
-            "lock taken",
+            "lock acquired",
             "write accepted",
             "watch fired",
-            "expired",
+            "its session has expired",
             "suspended",
             "session ended",
         ]) {

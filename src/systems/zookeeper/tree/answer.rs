@@ -4,10 +4,11 @@ use std::fmt;
 
 use machines::key_value::Word;
 use sim::Span;
+use text::{Text, text};
 
 use super::Znode;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Refusal {
     NoNode,
     NodeExists,
@@ -35,7 +36,7 @@ impl Refusal {
 }
 
 /// What `stat` shows.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Stat {
     pub created: u64,
     pub modified: u64,
@@ -67,7 +68,7 @@ impl Stat {
     }
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Body {
     #[default]
     Done,
@@ -113,25 +114,27 @@ impl Body {
             _ => self.to_string(),
         }
     }
+
+    /// The reply as users see it.
+    pub fn text(&self) -> Text {
+        match self {
+            Body::Done => text!("ok"),
+            Body::Created(path) => Text::verbatim(path),
+            Body::Data { data, .. } if data.is_empty() => text!("no data"),
+            Body::Data { data, .. } => Text::data(data),
+            Body::Stat(stat) => text!("version {version}", version = stat.version),
+            Body::Children(names) => Text::verbatim(format!("[{}]", names.join(", "))),
+            Body::Multi(answers) => Text::list(answers.iter().map(Body::text)),
+            Body::Aborted { place, why } => Text::verbatim(format!("{}: {}", place + 1, why.words())),
+            Body::Session { id, timeout } => text!("session {id} for {timeout}"),
+            Body::ReadOnly { timeout } => text!("read-only session for {timeout}"),
+            Body::Refused(why) => Text::verbatim(why.words()),
+        }
+    }
 }
 
 impl fmt::Display for Body {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Body::Done => f.write_str("ok"),
-            Body::Created(path) => f.write_str(path),
-            Body::Data { data, .. } if data.is_empty() => f.write_str("no data"),
-            Body::Data { data, .. } => f.write_str(data),
-            Body::Stat(stat) => write!(f, "version {}", stat.version),
-            Body::Children(names) => write!(f, "[{}]", names.join(", ")),
-            Body::Multi(answers) => {
-                let all: Vec<String> = answers.iter().map(ToString::to_string).collect();
-                f.write_str(&all.join(", "))
-            }
-            Body::Aborted { place, why } => write!(f, "{}: {}", place + 1, why.words()),
-            Body::Session { id, timeout } => write!(f, "session {id} for {timeout}"),
-            Body::ReadOnly { timeout } => write!(f, "read-only session for {timeout}"),
-            Body::Refused(why) => f.write_str(why.words()),
-        }
+        self.text().fmt(f)
     }
 }

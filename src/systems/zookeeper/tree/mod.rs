@@ -17,7 +17,7 @@ pub use request::{Life, Request, Rules, Txn};
 
 pub const ROOT: &str = "/";
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, text::Inspect)]
 pub struct Znode {
     pub data: Word,
     /// The transactions that created it, set its data last, and added or removed a child last.
@@ -37,7 +37,7 @@ pub struct Znode {
 }
 
 /// Something that watchers are told of.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Change {
     pub zxid: u64,
     pub path: Word,
@@ -45,7 +45,7 @@ pub struct Change {
 }
 
 /// By ZooKeeper's numbers: NodeCreated, NodeDeleted, NodeDataChanged, NodeChildrenChanged.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum What {
     Created,
     Deleted,
@@ -53,7 +53,19 @@ pub enum What {
     Children,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+impl What {
+    /// The name of the event type in ZooKeeper (`Watcher.Event.EventType`).
+    pub fn event_type(self) -> &'static str {
+        match self {
+            What::Created => "NodeCreated",
+            What::Deleted => "NodeDeleted",
+            What::Data => "NodeDataChanged",
+            What::Children => "NodeChildrenChanged",
+        }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Tree {
     pub nodes: LiteMap<Word, Znode>,
     /// Sessions with their time-outs.

@@ -5,9 +5,10 @@ use std::fmt;
 use machines::key_value::Word;
 use serde::{Deserialize, Serialize};
 use sim::Span;
+use text::{Text, text};
 
 /// How long a node is there.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, text::Inspect)]
 pub enum Life {
     Persistent,
     /// As long as its session.
@@ -18,7 +19,7 @@ pub enum Life {
     Ttl(u64),
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Request {
     Create { path: Word, data: Word, life: Life, is_sequential: bool },
     Delete { path: Word, version: Option<u32> },
@@ -33,7 +34,7 @@ pub enum Request {
 }
 
 /// The flaws of history: what a transaction is performed by.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Rules {
     /// ZOOKEEPER-1208: nobody looks whether the session is still there.
     pub trusts_sessions: bool,
@@ -46,7 +47,7 @@ pub struct Rules {
 }
 
 /// A request as it stands in the log, with whose it is and when it was asked, by the clock of the server that took it.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Txn {
     /// None of a client's.
     pub session: u64,
@@ -67,8 +68,11 @@ impl fmt::Display for Txn {
     }
 }
 
-const KNOWN: &str = "say `create /x 1`, `create -e -s /x/n-`, `set /x 2`, `get -w /x`, `ls /x`, `stat /x`, `delete /x`, \
-                     or `multi create /x 1, delete /y`";
+fn usage() -> Text {
+    text!(
+        "expected `create /x 1`, `create -e -s /x/n-`, `set /x 2`, `get -w /x`, `ls /x`, `stat /x`, `delete /x` or `multi create /x 1, delete /y`"
+    )
+}
 
 impl Request {
     /// A node that is there until it is deleted.
@@ -92,12 +96,12 @@ impl Request {
 
     /// # Errors
     /// A sentence that says what is understood.
-    pub fn parse(text: &str) -> Result<Request, String> {
+    pub fn parse(text: &str) -> Result<Request, Text> {
         let text = text.trim();
         if let Some(parts) = text.strip_prefix("multi ") {
-            let parts: Vec<Request> = parts.split(',').map(Request::parse).collect::<Result<_, String>>()?;
+            let parts: Vec<Request> = parts.split(',').map(Request::parse).collect::<Result<_, Text>>()?;
             return if parts.iter().any(|part| part.is_read() || matches!(part, Request::Multi(_))) {
-                Err("in a multi stand `create`, `set`, `delete` and `check`".to_owned())
+                Err(text!("a multi can only contain `create`, `set`, `delete` and `check`"))
             } else {
                 Ok(Request::Multi(parts))
             };
@@ -114,12 +118,12 @@ impl Request {
                 "-t" => flags.life = Some(Life::Ttl(number(words.next())?)),
                 "-v" => flags.version = Some(number(words.next())?),
                 other if other.starts_with('-') && plain.is_empty() => {
-                    return Err(format!("`{other}` is no flag: {KNOWN}"));
+                    return Err(text!("unknown flag `{other}`: {usage}", usage = usage()));
                 }
                 other => plain.push(other),
             }
         }
-        let path: Word = plain.first().copied().ok_or(KNOWN)?.into();
+        let path: Word = plain.first().copied().ok_or_else(usage)?.into();
         check(&path, flags.is_sequential)?;
         let data: Word = plain[1..].join(" ").into();
         let Flags { is_sequential, life, watch, version } = flags;
@@ -131,7 +135,7 @@ impl Request {
             "get" => Ok(Request::Get { path, watch }),
             "stat" => Ok(Request::Exists { path, watch }),
             "ls" => Ok(Request::Children { path, watch }),
-            other => Err(format!("`{other}` is not understood: {KNOWN}")),
+            other => Err(text!("unknown command `{other}`: {usage}", usage = usage())),
         }
     }
 }
@@ -144,15 +148,15 @@ struct Flags {
     version: Option<u32>,
 }
 
-fn number<T: std::str::FromStr>(word: Option<&str>) -> Result<T, String> {
-    word.and_then(|word| word.parse().ok()).ok_or_else(|| "a number belongs behind this flag".to_owned())
+fn number<T: std::str::FromStr>(word: Option<&str>) -> Result<T, Text> {
+    word.and_then(|word| word.parse().ok()).ok_or_else(|| text!("`-t` and `-v` must be followed by a number"))
 }
 
 /// `PathUtils.validatePath`.
-fn check(path: &str, is_sequential: bool) -> Result<(), String> {
+fn check(path: &str, is_sequential: bool) -> Result<(), Text> {
     let ends = path.len() > 1 && path.ends_with('/') && !is_sequential;
     if !path.starts_with('/') || path.contains("//") || ends {
-        return Err(format!("`{path}` is no path: it begins with a slash and ends with a name, as `/app/config`"));
+        return Err(text!("invalid path `{path}`: expected an absolute path such as `/app/config`"));
     }
     Ok(())
 }
@@ -183,8 +187,8 @@ impl fmt::Display for Request {
             Request::Get { path, watch: is } => write!(f, "get{} {path}", watch(is)),
             Request::Exists { path, watch: is } => write!(f, "stat{} {path}", watch(is)),
             Request::Children { path, watch: is } => write!(f, "ls{} {path}", watch(is)),
-            Request::Open { timeout } => write!(f, "open a session of {timeout}"),
-            Request::Close { session } => write!(f, "close session {session}"),
+            Request::Open { timeout } => write!(f, "createSession {timeout}"),
+            Request::Close { session } => write!(f, "closeSession {session}"),
         }
     }
 }
