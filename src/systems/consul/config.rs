@@ -7,72 +7,76 @@ use sim::{Flaw, Milestone, NodeId, OptionSpec, Protocol, Range, Settings, Span};
 use swim::Swim;
 
 const OWN_OPTIONS: [OptionSpec; 15] = [
-    OptionSpec::number("servers", "3", 3, 7, "How many servers there are"),
-    OptionSpec::number("spares", "0", 0, 3, "How many more there are that are switched off at first"),
-    OptionSpec::number("clients", "3", 0, 30, "How many client agents there are, beside those of services"),
+    OptionSpec::number("servers", "3", 3, 7, "Number of servers"),
+    OptionSpec::number("spares", "0", 0, 3, "Number of spare servers, which start powered off"),
+    OptionSpec::number("clients", "3", 0, 30, "Number of client agents, not counting service instances and callers"),
     OptionSpec::number(
         "datacenters",
         "1",
         1,
         2,
-        "With 2, three more servers and the last client agent are far away and keep a store of their own",
+        "Number of datacenters; dc2 has three servers, the last client agent and its own store",
     ),
     OptionSpec::number(
         "raft_multiplier",
         "5",
         1,
         10,
-        "How patient servers are with each other: 1 for good machines, 5 unless told (raft_multiplier)",
+        "Scales Raft's timeouts (raft_multiplier): 5 by default, 1 for fast production hardware",
     ),
     OptionSpec::choice(
         "lifeguard",
         "on",
-        "Whether a member doubts itself before it accuses others: since Consul 0.7",
+        "Lifeguard (since Consul 0.7): an unhealthy agent probes more slowly, and an unconfirmed suspicion lasts longer",
         &["on", "off"],
     ),
     OptionSpec::choice(
         "tcp_pings",
         "on",
-        "Whether a member that does not answer packets is asked over a connection as well",
+        "Fall back to a TCP ping when a UDP ping is not acknowledged",
         &["on", "off"],
     ),
-    OptionSpec::span("sync_interval", "60s", "How often an agent compares what it offers with the catalog"),
+    OptionSpec::span(
+        "sync_interval",
+        "60s",
+        "Anti-entropy interval: how often an agent syncs its local services to the catalog",
+    ),
     OptionSpec {
         name: "session_ttl",
-        title: "How long a session lasts by its agent's clock if it is not renewed; the servers wait twice as long",
+        title: "Session TTL; the leader invalidates a session that is not renewed for twice this time",
         default: "15s",
         range: Range::Span { from: Span::seconds(10), to: Span::seconds(86_400) },
     },
     OptionSpec {
         name: "lock_delay",
-        title: "How long a key is left alone after its session has ended (LockDelay)",
+        title: "How long a key cannot be acquired after its session is invalidated (LockDelay)",
         default: "15s",
         range: Range::Span { from: Span::ZERO, to: Span::seconds(60) },
     },
     OptionSpec::choice(
         "behavior",
         "release",
-        "What becomes of a session's keys when it ends (Behavior)",
+        "Whether a session's keys are released or deleted when it is invalidated (Behavior)",
         &["release", "delete"],
     ),
     OptionSpec {
         name: "session_checks",
-        title: "What ends a session beside its time: that its host fails, or also the service that it offers",
+        title: "Health checks bound to a session: the node's serfHealth only, or also its service's check",
         default: "host",
         range: Range::Choice(&["host", "service"]),
     },
     OptionSpec::span(
         "server_stabilization_time",
         "10s",
-        "How long a server that comes has to be well until it has a vote",
+        "How long a new server must be healthy before Autopilot promotes it to voter",
     ),
     OptionSpec::choice(
         "cleanup_dead_servers",
         "on",
-        "Whether a server that fails loses its vote, unless too many have failed",
+        "Whether Autopilot removes failed servers from the Raft configuration, unless too many have failed",
         &["on", "off"],
     ),
-    OptionSpec::span("request_timeout", "10s", "How long an agent waits for an answer"),
+    OptionSpec::span("request_timeout", "10s", "Timeout of an agent's requests"),
 ];
 
 pub const OPTIONS: [OptionSpec; OWN_OPTIONS.len() + services::config::OPTIONS.len()] =
@@ -81,19 +85,19 @@ pub const OPTIONS: [OptionSpec; OWN_OPTIONS.len() + services::config::OPTIONS.le
 const OWN_FLAWS: [Flaw; 3] = [
     Flaw {
         name: "no_lock_delay",
-        title: "Whoever comes first gets a key as soon as its session has ended",
+        title: "No lock-delay: a key can be acquired as soon as its session is invalidated",
         violates: "freed_keys_are_left_alone",
         scenario: "no_lock_delay",
     },
     Flaw {
         name: "session_without_checks",
-        title: "A session hangs on no check, and nobody has to renew it",
+        title: "Sessions are created without health checks or a TTL",
         violates: "no_lock_is_forgotten",
         scenario: "session_without_checks",
     },
     Flaw {
         name: "lock_index_anew",
-        title: "Keys go with their sessions, and writes come with the LockIndex, which then begins anew",
+        title: "LockIndex is used as the fencing token, but resets because keys are deleted with their session",
         violates: "earlier_holders_are_refused",
         scenario: "lock_index_anew",
     },
@@ -102,40 +106,46 @@ const OWN_FLAWS: [Flaw; 3] = [
 pub const FLAWS: [Flaw; OWN_FLAWS.len() + services::config::FLAWS.len()] = joined(&OWN_FLAWS, &services::config::FLAWS);
 
 pub const CORRECTED: &str = "catalog corrected";
-pub const FAILED: &str = "member failed in the catalog";
-pub const BACK: &str = "member back in the catalog";
-pub const MOVED: &str = "agent turned to another server";
+pub const FAILED: &str = "serfHealth critical";
+pub const BACK: &str = "serfHealth passing";
+pub const MOVED: &str = "switched server";
 
-pub const SERVER_FOLLOWS: &str = "server follows";
-pub const SERVER_VOTES: &str = "server has a vote";
+pub const SERVER_FOLLOWS: &str = "non-voter added";
+pub const SERVER_VOTES: &str = "promoted to voter";
 pub const SERVER_REMOVED: &str = "server removed";
 
-pub const GRANTED: &str = "lock taken";
-pub const GIVEN_BACK: &str = "lock given back";
+pub const GRANTED: &str = "lock acquired";
+pub const GIVEN_BACK: &str = "lock released";
 pub const LOST: &str = "lock lost";
 pub const SESSION_OVER: &str = "session ended";
-pub const UNRENEWED: &str = "session not renewed";
+pub const UNRENEWED: &str = "session expired";
 pub const ACCEPTED: &str = "write accepted";
-pub const REFUSED: &str = "write refused";
+pub const REFUSED: &str = "write rejected";
 
 const OWN: [Milestone; 14] = [
-    Milestone { name: GRANTED, title: "An agent has a lock, as far as it knows" },
-    Milestone { name: GIVEN_BACK, title: "An agent has given its lock back" },
-    Milestone { name: LOST, title: "An agent has learned that it does not have its lock any more" },
-    Milestone { name: SESSION_OVER, title: "An agent has learned that its session is over" },
-    Milestone { name: UNRENEWED, title: "The leader ends a session that nobody has renewed" },
-    Milestone { name: ACCEPTED, title: "The resource has taken a write" },
-    Milestone { name: REFUSED, title: "The resource has seen a later holder and refuses a write" },
-    Milestone { name: CORRECTED, title: "An agent finds that the catalog has something else than it offers" },
+    Milestone { name: GRANTED, title: "An agent learned that it acquired a lock" },
+    Milestone { name: GIVEN_BACK, title: "An agent released its lock" },
+    Milestone { name: LOST, title: "An agent learned that it lost its lock" },
+    Milestone {
+        name: SESSION_OVER,
+        title: "An agent found that its session was invalidated or could not be renewed in time",
+    },
+    Milestone { name: UNRENEWED, title: "The leader invalidated a session whose TTL expired" },
+    Milestone { name: ACCEPTED, title: "The resource accepted a write" },
+    Milestone { name: REFUSED, title: "The resource rejected a write because it has seen a higher fencing token" },
+    Milestone { name: CORRECTED, title: "Anti-entropy found that the catalog differs from the agent's local services" },
     Milestone {
         name: FAILED,
-        title: "The leader hears by gossip that a member does not answer, and the catalog has it",
+        title: "Gossip reported a member as failed, and the leader marked its serfHealth check critical",
     },
-    Milestone { name: BACK, title: "The leader hears by gossip that a member is there again, and the catalog has it" },
-    Milestone { name: SERVER_FOLLOWS, title: "The leader sends a new server the log, without a vote for it yet" },
-    Milestone { name: SERVER_VOTES, title: "A server has been well for long enough and is given a vote" },
-    Milestone { name: SERVER_REMOVED, title: "The leader takes a server that has left out of those who vote" },
-    Milestone { name: MOVED, title: "An agent turns to another server" },
+    Milestone {
+        name: BACK,
+        title: "Gossip reported a member as alive again, and the leader marked its serfHealth check passing",
+    },
+    Milestone { name: SERVER_FOLLOWS, title: "The leader added a new server as a non-voter" },
+    Milestone { name: SERVER_VOTES, title: "Autopilot promoted a server to voter after the stabilization time" },
+    Milestone { name: SERVER_REMOVED, title: "The leader removed a departed server from the Raft configuration" },
+    Milestone { name: MOVED, title: "An agent switched to another server" },
 ];
 
 const RAFTS: &[Milestone] = raft::config::MILESTONES;

@@ -13,6 +13,7 @@ use describe::{
 use raft::describe::{has_room, sides, tags as raft_tags, term};
 use raft::replicated::{copies, leader};
 use sim::{NodeId, Settings, World};
+use text::{Text, text};
 
 use super::client::locking::Phase;
 use super::client::{Client, What};
@@ -54,19 +55,31 @@ const SCENARIOS: &[(&str, &str)] = &[
     ("rolling_restart_loses", scenario!("scenarios/rolling_restart_loses.txt")),
 ];
 
-const OWN_NAMES: [(&str, &str); 12] = [
-    ("agent", "Runs on every host: it knows what the host offers, and whether that works"),
-    ("catalog", "What the servers have of all hosts and services, as agents and gossip say it"),
-    ("gossip", "All agents know of each other who is there, and none of them is in charge"),
-    ("anti-entropy", "An agent compares what it offers with the catalog, and corrects the catalog"),
-    ("index", "Counts the changes of the store; an answer has that of what was asked for"),
-    ("blocking query", "A question with an index: it is answered once there is something newer, or time is over"),
-    ("session", "What an agent's host holds in the store: it ends with its checks, or if nobody renews it"),
-    ("lock delay", "How long a key is left alone after its session has ended: its holder may not know yet"),
-    ("LockIndex", "How often a key was taken since it was created; it begins with 1 again if the key was deleted"),
-    ("leader", "The server that writes the log in its term, and what gossip says into the catalog"),
-    ("majority", "More than half of the servers"),
-    ("term", "The number of an election and of the reign after it: t4. It has one leader at most"),
+const OWN_NAMES: [(&str, &str); 15] = [
+    ("agent", "The Consul process on each node; it owns the node's service registrations and health checks"),
+    ("catalog", "The servers' replicated record of all nodes, services and their health"),
+    ("gossip", "The SWIM protocol by which agents track membership and detect failures, without a coordinator"),
+    (
+        "serfHealth",
+        "A node's built-in health check; the leader sets it to critical when gossip reports the node as failed",
+    ),
+    ("anti-entropy", "A periodic sync in which an agent corrects the catalog to match its local services"),
+    ("index", "The store's change counter; a response carries the index of the last change to its result"),
+    (
+        "blocking query",
+        "A long poll: a read that waits until its result's index exceeds a given index, or its wait time ends",
+    ),
+    ("session", "Owns a client's locks; it is invalidated when one of its health checks fails or its TTL expires"),
+    ("lock-delay", "The time after a session is invalidated during which its keys cannot be acquired"),
+    ("LockIndex", "How often a key has been acquired; it restarts at 1 if the key is deleted"),
+    ("Autopilot", "The leader's routine that promotes stable new servers to voters and removes dead servers"),
+    (
+        "health score",
+        "Lifeguard's estimate of the agent's own health: 0 is healthy, and each point adds one interval to a probe",
+    ),
+    ("leader", "The server that appends to the Raft log in its term and reconciles gossip membership into the catalog"),
+    ("majority", "More than half of the voting servers"),
+    ("term", "Raft's election number, shown as t4; a term has at most one leader"),
 ];
 
 const NAMES: [(&str, &str); OWN_NAMES.len() + services::describe::NAMES.len()] =
@@ -74,7 +87,7 @@ const NAMES: [(&str, &str); OWN_NAMES.len() + services::describe::NAMES.len()] =
 
 impl Describe for Consul {
     const HOLDS_FOR: &'static str = "session_ttl";
-    const LEADS_BY: &'static str = "who first asks for votes wins, if its log is as new as those of a majority";
+    const LEADS_BY: &'static str = "the first candidate wins if its log is at least as up to date as a majority's";
     const ROLES: &'static [&'static str] = &[
         "leader",
         "follower",
@@ -91,11 +104,18 @@ impl Describe for Consul {
     ];
     const CHINESE: &'static [&'static str] =
         &[include_str!("chinese.txt"), raft::Raft::CHINESE[0], swim::Swim::CHINESE[0], services::describe::CHINESE];
+    const RELEASED: &'static [&'static str] =
+        &[include_str!("released.txt"), raft::Raft::RELEASED[0], swim::Swim::RELEASED[0], services::describe::RELEASED];
+    const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[crate::input::COMMANDS, services::COMMANDS];
     const SCENARIOS: &'static [(&'static str, &'static str)] = SCENARIOS;
 
     const NAMES: &'static [(&'static str, &'static str)] = &NAMES;
 
     const STORES: &'static [Store] = beside::STORES;
+
+    fn answer(answer: &Outcome) -> Text {
+        answer.text()
+    }
 
     fn copies(world: &World<Self>) -> Vec<u64> {
         copies(world)
@@ -114,10 +134,10 @@ impl Describe for Consul {
     }
 
     fn legend() -> Vec<LegendLine> {
-        let line = |shape, fill, words: &str| LegendLine { shape, fill, words: words.to_owned() };
+        let line = |shape, fill, words: &'static str| LegendLine { shape, fill, words: words.into() };
         let mut lines = raft_tags::legend();
-        lines.push(line(Shape::Decision, Fill::Reply { positive: true }, "change, answer"));
-        lines.push(line(Shape::Decision, Fill::Reply { positive: false }, "a refusal"));
+        lines.push(line(Shape::Decision, Fill::Reply { positive: true }, "write, response"));
+        lines.push(line(Shape::Decision, Fill::Reply { positive: false }, "error response"));
         lines
     }
 
@@ -141,10 +161,10 @@ impl Describe for Consul {
     fn deadlines(world: &World<Self>) -> Vec<Deadline> {
         deadlines(world, |timer| match timer {
             Timer::Raft(timer) => sides::limit(timer),
-            Timer::Request(_) => Some(Limit::new("gives its request up", "request_timeout")),
-            Timer::Lock(_) => Some(Limit::fixed("tries to get the lock again")),
-            Timer::Retry => Some(Limit::fixed("tries another server")),
-            Timer::Compare => Some(Limit::new("compares what it offers with the catalog", "sync_interval")),
+            Timer::Request(_) => Some(Limit::new("the request times out", "request_timeout")),
+            Timer::Lock(_) => Some(Limit::fixed("the lock is retried")),
+            Timer::Retry => Some(Limit::fixed("the agent tries another server")),
+            Timer::Compare => Some(Limit::new("the next anti-entropy sync starts", "sync_interval")),
             _ => None,
         })
     }
@@ -156,7 +176,7 @@ impl Describe for Consul {
                 What::Log(request) => request.to_string(),
                 What::Query(query) => query.question.to_string(),
             };
-            Some(WaitsFor::new(id, format!("an answer to `{what}`"), [client.home]))
+            Some(WaitsFor::new(id, text!("a response to `{request}`", request = Text::verbatim(what)), [client.home]))
         };
         let mut waits: Vec<WaitsFor> = clients(world).filter_map(asked).collect();
         for (id, client) in clients(world) {
@@ -164,7 +184,7 @@ impl Describe for Consul {
                 let holder = clients(world).find(|(_, other)| {
                     other.locks.iter().any(|held| held.name == lock.name && held.phase == Phase::Held)
                 });
-                waits.push(WaitsFor::new(id, format!("the {}", lock.name), holder.map(|(id, _)| id)));
+                waits.push(WaitsFor::new(id, text!("lock \"{name}\"", name = lock.name), holder.map(|(id, _)| id)));
             }
         }
         waits.extend(sides::servers_wait(world));
@@ -202,9 +222,9 @@ impl Describe for Consul {
                 ("Write", "write printer page"),
                 ("Unlock", "unlock printer"),
                 ("Register", "register web"),
-                ("Its check fails", "check web critical"),
+                ("Fail health check", "check web critical"),
                 ("Deregister", "deregister web"),
-                ("Who is healthy?", "lookup web"),
+                ("List healthy instances", "lookup web"),
                 ("Watch", "watch health web"),
             ],
             _ => &[],
@@ -214,7 +234,7 @@ impl Describe for Consul {
 
     fn traps(world: &World<Self>, id: NodeId) -> &'static [Trap] {
         match world.node(id) {
-            Some(Node::Client(_)) => &[Trap { word: "Pause before it writes", command: "pause", before: "Write" }],
+            Some(Node::Client(_)) => &[Trap { word: "Pause before writing", command: "pause", before: "Write" }],
             _ => &[],
         }
     }
@@ -244,16 +264,16 @@ fn tag(world: &World<Consul>, body: &Message) -> Tag {
         Message::Here { applied, .. } => (format!("Here {applied}"), Shape::Proposal, yes),
         Message::Renew { session, .. } => (format!("Renew {session}"), Shape::Routine, Fill::Request),
         Message::Renewed { session, is_there: true, .. } => (format!("Renewed {session}"), Shape::Routine, yes),
-        Message::Renewed { session, .. } => (format!("Gone {session}"), Shape::Decision, no),
+        Message::Renewed { session, .. } => (format!("Invalid {session}"), Shape::Decision, no),
         Message::Write { token, .. } => (format!("Write #{token}"), Shape::Proposal, Fill::Request),
         Message::Written { is_accepted: true, .. } => ("Written".to_owned(), Shape::Decision, yes),
-        Message::Written { .. } => ("Refused".to_owned(), Shape::Decision, no),
+        Message::Written { .. } => ("Rejected".to_owned(), Shape::Decision, no),
         Message::Ping => ("KeepAlive".to_owned(), Shape::Routine, Fill::Request),
         Message::Pong => ("KeptAlive".to_owned(), Shape::Routine, yes),
     };
     let shape = if body.is_routine() { Shape::Routine } else { shape };
     let rows = match body {
-        Message::Query { query, .. } if query.index > 0 => vec![Row::new("newer than", query.index)],
+        Message::Query { query, .. } if query.index > 0 => vec![Row::new("blocks until index exceeds", query.index)],
         Message::Found { answer, .. } => vec![Row::new("index", answer.index)],
         _ => Vec::new(),
     };

@@ -4,19 +4,20 @@ use litemap::LiteMap;
 use machines::key_value::Word;
 use services::Address;
 use sim::{Judgements, NodeId, Span, Time, What, Witness};
+use text::{Text, text};
 
 use super::Consul;
 use super::store::{Store, Turn};
 
 /// What nodes tell the ghost.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Output {
     Raft(raft::Output<Store>),
     Service(services::Output),
     /// A server does not tell callers of this instance any more.
     Dropped(Address),
     /// A server has performed that somebody has a key or that nobody has, at this time of its clock.
-    Turn {
+    LockChanged {
         turn: Turn,
         at: Time,
         leads_in: Option<u32>,
@@ -68,7 +69,7 @@ impl Ghost {
         match output {
             Output::Raft(_) | Output::Service(_) => {}
             Output::Dropped(address) => self.services.on_dropped(*address, seen.now),
-            Output::Turn { turn, at, leads_in } => {
+            Output::LockChanged { turn, at, leads_in } => {
                 if let Some(term) = leads_in {
                     self.on_leaders_turn(node, *term, turn, *at);
                 }
@@ -77,20 +78,20 @@ impl Ghost {
             Output::Written { since, is_accepted: false } => {
                 let latest = self.latest;
                 self.judge(Judged::Refused, *since < latest, node, || {
-                    format!("refuses a holder since index {since}, and the last that it took was of one since {latest}")
+                    text!("rejected a write from the holder that locked at index {since}, although the latest writer locked at index {latest}")
                 });
             }
             Output::Written { since, is_accepted: true } => {
                 let latest = self.latest;
                 self.judge(Judged::Accepted, *since >= latest, node, || {
-                    format!("took a write of a holder since index {since} after one of a holder since {latest}")
+                    text!("accepted a write from the holder that locked at index {since} after one from the holder that locked at index {latest}")
                 });
                 self.latest = latest.max(*since);
             }
         }
     }
 
-    fn judge(&mut self, claim: Judged, holds: bool, node: NodeId, says: impl FnOnce() -> String) {
+    fn judge(&mut self, claim: Judged, holds: bool, node: NodeId, says: impl FnOnce() -> Text) {
         self.judgements.judge(claim as u8, holds, &[node], says);
     }
 
@@ -107,10 +108,10 @@ impl Ghost {
         let Some((locked, session)) = turn.held else { return };
         let is_given = holder.is_none() || session.is_none() || holder == session;
         self.judge(Judged::Holders, is_given, node, || {
-            format!("gives {} to another session before the first has ended", turn.key)
+            text!("granted key {key} to a second session while the first still held it", key = turn.key)
         });
         self.judge(Judged::Indexes, locked >= before, node, || {
-            format!("counts the holders of {} back from {before} to {locked}", turn.key)
+            text!("the LockIndex of key {key} went back from {before} to {locked}", key = turn.key)
         });
     }
 
@@ -123,7 +124,11 @@ impl Ghost {
         } else if let Some(delay) = delay {
             let is_taken = matches!(turn.held, Some((_, Some(_))));
             self.judge(Judged::Delays, !is_taken || at >= delay.until, leader, || {
-                format!("gives {} away {} too early", turn.key, delay.until.since(at))
+                text!(
+                    "granted key {key} {early} before its lock-delay ended",
+                    key = turn.key,
+                    early = delay.until.since(at)
+                )
             });
             if !is_taken {
                 self.delays.push(delay);

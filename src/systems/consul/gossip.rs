@@ -40,7 +40,7 @@ pub fn boot(config: swim::Config, ctx: &mut Ctx<'_>) -> Agent {
 
 /// Its process ends, after a farewell.
 pub fn exit(ctx: &mut Ctx<'_>) {
-    ctx.note("{0} has left: its process ends", [ctx.me().into()]);
+    ctx.note("{0} has left the cluster and exits", [ctx.me().into()]);
     ctx.exit();
 }
 

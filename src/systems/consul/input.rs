@@ -6,9 +6,10 @@ use machines::Machine;
 use machines::key_value::Word;
 use sim::random::below;
 use sim::{NodeId, Span};
+use text::{Text, text};
 
 use super::client::WAIT;
-use super::store::{Offer, Request, Store};
+use super::store::{Registration, Request, Store};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Input {
@@ -67,12 +68,44 @@ pub enum Mode {
     Stale,
 }
 
-const UNDERSTOOD: &str = "`put x 1`, `get x --stale`, `del x`, `register web`, `check web critical`, `deregister web`, `health web`, \
-                          `catalog web`, `catalog deregister web c1`, `watch x`, `watch health web`, `snapshot save`, `snapshot restore`, `lock printer`, `write printer page`, `unlock printer`, \
-                          `members`, `leave`, `force-leave c2` or `use n2`";
+pub const COMMANDS: &[(&str, &str)] = &[
+    ("c1 put x 1", "Write a key"),
+    (
+        "c1 put x 1 --cas=0 --flags=42",
+        "Write a key with flags, only if its ModifyIndex matches (0: the key must not exist)",
+    ),
+    ("c1 get x", "Read a key in the default consistency mode"),
+    ("c1 get x --consistent", "Read after the leader has confirmed its leadership with a quorum"),
+    ("c1 get x --stale", "Read from the agent's server, even without a leader"),
+    ("c1 get x --index=7 --wait=10s", "Blocking query: wait until the index exceeds 7, for at most 10 s"),
+    ("c1 get x --dc=dc2", "Read from the given datacenter"),
+    ("c1 del x", "Delete a key; accepts --cas"),
+    ("c1 watch x", "Watch a key with repeated blocking queries"),
+    ("c1 watch health web", "Watch the healthy instances of a service"),
+    ("c1 register web", "Register a service with the local agent"),
+    ("c1 deregister web", "Deregister a service from the local agent"),
+    ("c1 check web critical", "Fail the health check of a local service"),
+    ("c1 check web passing", "Pass the health check of a local service"),
+    ("c1 health web", "List the healthy instances of a service; accepts the flags of get"),
+    ("c1 lookup web", "Same as health"),
+    ("c1 catalog web", "List all instances of a service, including unhealthy ones"),
+    ("c1 catalog register web c2", "Register a service directly in the catalog, bypassing the node's agent"),
+    ("c1 catalog deregister web c2", "Remove a service directly from the catalog"),
+    ("c1 lock printer", "Acquire a lock, creating a session if needed"),
+    ("c1 write printer page", "Write to the resource with the lock's fencing token"),
+    ("c1 unlock printer", "Release a lock, or stop waiting for it"),
+    ("c1 snapshot save", "Save a snapshot of the store"),
+    ("c1 snapshot restore", "Restore the saved snapshot"),
+    ("c1 members", "Count the alive, failed and left members known to the agent"),
+    ("n1 leave", "Leave the cluster gracefully and exit (a server or a client agent)"),
+    ("c1 force-leave c2", "Mark a failed member as left"),
+    ("c1 use n2", "Send the agent's requests to this server"),
+];
 
-fn number(text: &str) -> Result<u64, String> {
-    text.parse().map_err(|_| format!("`{text}` is no number"))
+const EXAMPLES: &str = "`put x 1`, `get x`, `register web`, `health web`, `watch x`, `lock printer`, `leave`";
+
+fn number(text: &str) -> Result<u64, Text> {
+    text.parse().map_err(|_| text!("expected a number, found `{text}`"))
 }
 
 /// What is asked, without flags.
@@ -86,7 +119,7 @@ fn request(words: &[&str]) -> Option<Request> {
         ["health" | "lookup", service] => Request::Instances { service: service.into(), is_healthy: true },
         ["catalog", service] => Request::Instances { service: service.into(), is_healthy: false },
         ["catalog", "register", service, host] => {
-            let offer = Offer { service: service.into(), address: host.into(), is_passing: true };
+            let offer = Registration { service: service.into(), address: host.into(), is_passing: true };
             Request::Register { host: host.into(), offer }
         }
         ["catalog", "deregister", service, host] => Request::Deregister { host: host.into(), service: service.into() },
@@ -99,7 +132,7 @@ impl Ask {
         Ask { request, mode: Mode::Default, index: 0, wait: WAIT, datacenter: None }
     }
 
-    fn with(mut self, flag: &str) -> Result<Ask, String> {
+    fn with(mut self, flag: &str) -> Result<Ask, Text> {
         let is_read = Store::is_read(&self.request);
         match (&mut self.request, flag.split_once('=').unwrap_or((flag, ""))) {
             (Request::Put { flags, .. }, ("--flags", text)) => *flags = number(text)?,
@@ -110,17 +143,17 @@ impl Ask {
             (_, ("--wait", text)) if is_read => {
                 self.wait = Span::parse(text)
                     .filter(|wait| *wait <= WAIT.times(2))
-                    .ok_or_else(|| format!("`{text}` is no time of up to ten minutes, such as 10s"))?;
+                    .ok_or_else(|| text!("invalid wait time `{text}`: expected at most 10 minutes, such as `10s`"))?;
             }
             (_, ("--dc", "dc1")) if is_read => self.datacenter = Some(Datacenter::Dc1),
             (_, ("--dc", "dc2")) if is_read => self.datacenter = Some(Datacenter::Dc2),
-            (request, _) => return Err(format!("`{flag}` is not understood with `{request}`")),
+            (request, _) => return Err(text!("invalid flag `{flag}` for `{command}`", command = request)),
         }
         if self.mode == Mode::Consistent && self.datacenter.is_some() {
-            return Err("the other datacenter answers as its leader knows it: leave out --consistent".to_owned());
+            return Err(text!("this simulation does not support `--consistent` together with `--dc`"));
         }
         if self.mode == Mode::Consistent && self.index > 0 {
-            return Err("what is to be consistent is answered at once: leave out --index".to_owned());
+            return Err(text!("this simulation does not support `--consistent` together with `--index`"));
         }
         Ok(self)
     }
@@ -131,7 +164,7 @@ impl Input {
     ///
     /// # Errors
     /// A sentence that says what is understood.
-    pub fn parse(text: &str) -> Result<Input, String> {
+    pub fn parse(text: &str) -> Result<Input, Text> {
         if let Some(input) = services::Input::parse(text) {
             return input.map(Input::Service);
         }
@@ -155,10 +188,15 @@ impl Input {
             ["members"] => Input::Gossip(swim::Input::Members),
             ["leave"] => Input::Gossip(swim::Input::Leave),
             ["force-leave", host] => Input::ForceLeave(host.into()),
-            _ => return Err(format!("`{text}` is not understood: say {UNDERSTOOD}")),
+            _ => {
+                return Err(text!(
+                    "unknown command `{text}`: try {examples}; `netsplit list consul` lists all commands",
+                    examples = Text::verbatim(EXAMPLES)
+                ));
+            }
         };
         match flags.first() {
-            Some(flag) => Err(format!("`{flag}` is not understood with `{input}`")),
+            Some(flag) => Err(text!("invalid flag `{flag}` for `{command}`", command = input)),
             None => Ok(input),
         }
     }
@@ -210,11 +248,11 @@ impl fmt::Display for Input {
 }
 
 pub const WORKLOADS: &[(&str, &str)] = &[
-    ("writes", "puts a new value under one of three keys"),
-    ("reads", "gets one of three keys, in each of the three modes"),
-    ("offers", "registers a service, has its check fail and pass, and takes it back, over and over"),
-    ("locks", "takes a lock, writes to the resource twice, and gives it back"),
-    ("watched", "watches a key and a service, puts and deletes that key, and goes back to a copy of the store"),
+    ("writes", "Puts a new value under one of three keys"),
+    ("reads", "Gets one of three keys, rotating through the default, consistent and stale modes"),
+    ("offers", "Registers a service, fails and passes its check, and deregisters it, repeatedly"),
+    ("locks", "Acquires a lock, writes to the resource twice, and releases the lock"),
+    ("watched", "Watches a key and a service, puts and deletes the key, and saves and restores snapshots"),
 ];
 
 pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Input> {

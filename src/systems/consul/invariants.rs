@@ -3,6 +3,7 @@
 use machines::Machine;
 use raft::replicated::{leader, servers};
 use sim::{Claim, Expectation, NodeId, Verdict, World};
+use text::{Text, text};
 
 use super::client::Client;
 use super::ghost::Judged;
@@ -15,7 +16,7 @@ fn clients(world: &World<Consul>) -> impl Iterator<Item = (NodeId, &Client)> {
     })
 }
 
-fn violated(says: String, node: NodeId) -> Verdict {
+fn violated(says: Text, node: NodeId) -> Verdict {
     Verdict::Violated { says, nodes: vec![node] }
 }
 
@@ -29,8 +30,8 @@ fn gossip_reaches_the_catalog(world: &World<Consul>) -> Verdict {
         let known = leader.machine.catalog.hosts.get(name).is_some_and(|host| host.is_alive);
         if known != world.slot(id).is_up() {
             let says = match known {
-                true => format!("the catalog takes for alive {name}, and it is not so"),
-                false => format!("the catalog takes for failed {name}, and it is not so"),
+                true => text!("the catalog lists {name} as alive, but it is down"),
+                false => text!("the catalog does not list {name} as alive, but it is running"),
             };
             return violated(says, id);
         }
@@ -47,11 +48,14 @@ fn agents_are_right(world: &World<Consul>) -> Verdict {
         let offered = client.offers.iter().filter(|local| local.is_wanted).map(|local| &local.offer);
         let missing = offered.clone().find(|offer| known.is_none_or(|known| !known.values().any(|one| one == *offer)));
         if let Some(missing) = missing {
-            return violated(format!("{name} offers {}, and the catalog does not have it so", missing.service), id);
+            return violated(
+                text!("service {service} on {name} is missing or outdated in the catalog", service = missing.service),
+                id,
+            );
         }
         let all = known.map_or(0, |known| known.len());
         if all > offered.count() {
-            return violated(format!("the catalog has something at {name} that {name} does not offer"), id);
+            return violated(text!("the catalog lists a service on {name} that its agent does not have"), id);
         }
         if all > 0 {
             verdict = Verdict::Holds;
@@ -69,7 +73,10 @@ fn watches_come_right(world: &World<Consul>) -> Verdict {
             if follower.body.as_ref() != Some(&leader.machine.read(&follower.question).body) {
                 let name = world.roster().name(id);
                 return violated(
-                    format!("{name} watches `{}`, and has another answer than the store", follower.question),
+                    text!(
+                        "{name} has an outdated result for its watch on `{query}`",
+                        query = Text::verbatim(follower.question.to_string())
+                    ),
                     id,
                 );
             }
@@ -96,7 +103,7 @@ fn holders_have_sessions(world: &World<Consul>) -> Verdict {
         let store = &server.machine;
         for (key, session) in store.keys.iter().filter_map(|(key, entry)| Some((key, entry.session?))) {
             if !store.sessions.contains_key(&session) {
-                return violated(format!("{key} is held by session {session}, which is over"), server.me);
+                return violated(text!("key {key} is held by invalidated session {session}"), server.me);
             }
             verdict = Verdict::Holds;
         }
@@ -111,55 +118,55 @@ fn no_lock_is_forgotten(world: &World<Consul>) -> Verdict {
     for (key, session) in leader.machine.keys.iter().filter_map(|(key, entry)| Some((key, entry.session?))) {
         verdict = Verdict::Holds;
         if !clients(world).any(|(_, client)| client.session.id == Some(session)) {
-            return violated(format!("{key} is held by session {session}, and no agent has that"), leader.me);
+            return violated(text!("key {key} is held by session {session}, which no agent owns"), leader.me);
         }
     }
     verdict
 }
 
 const OWN: [Claim<Consul>; 10] = [
-    remembered("one_session_has_a_key", "No session gets a key that another still has", |world| {
+    remembered("one_session_has_a_key", "A key is held by at most one session at a time", |world| {
         verdict(world, Judged::Holders)
     }),
-    remembered("holders_have_sessions", "Whoever has a key has a session that is not over", holders_have_sessions),
+    remembered("holders_have_sessions", "Every locked key is held by a valid session", holders_have_sessions),
     remembered(
         "lock_indexes_only_grow",
-        "As long as a key is there, the number of those who have had it only grows",
+        "A key's LockIndex never decreases while the key exists (in real Consul, a plain put resets it)",
         |world| verdict(world, Judged::Indexes),
     ),
     remembered(
         "freed_keys_are_left_alone",
-        "A key whose session has ended is given to nobody before its delay is over, as long as the same server leads",
+        "Under one leader, a key is not acquired during the lock-delay after its session is invalidated",
         |world| verdict(world, Judged::Delays),
     ),
     remembered(
         "earlier_holders_are_refused",
-        "The resource never takes a write of an earlier holder after one of a later",
+        "The resource never accepts a write from an earlier lock holder after one from a later holder",
         |world| verdict(world, Judged::Accepted),
     ),
     remembered(
         "later_holders_are_taken",
-        "The resource never refuses a holder after whom nobody has written",
+        "The resource rejects a write only if a later lock holder has already written",
         |world| verdict(world, Judged::Refused),
     ),
     eventually(
         "no_lock_is_forgotten",
-        "Once faults have healed, no key is held by a session that no agent has",
+        "After faults heal, no key stays locked by an orphaned session",
         no_lock_is_forgotten,
     ),
     eventually(
         "gossip_reaches_the_catalog",
-        "Once faults have healed, the catalog has every host for alive that is, and no other",
+        "After faults heal, serfHealth is passing for exactly the nodes that are running",
         gossip_reaches_the_catalog,
     ),
     eventually(
         "agents_are_right",
-        "Once faults have healed, the catalog has at each host what its agent offers, and nothing else",
+        "After faults heal, the catalog matches each agent's local services",
         agents_are_right,
     ),
     eventually(
         "watches_come_right",
-        "Once faults have healed, whoever watches has the answer that the store gives",
+        "After faults heal, every watch has the store's current result",
         watches_come_right,
     ),
 ];

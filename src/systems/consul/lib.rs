@@ -6,20 +6,7 @@
 //! - *The catalog* repeats both for all to ask. Whoever leads the servers writes into it what gossip says; agents write what they
 //!   offer, and compare it once a minute. A catalog that says something else is corrected, whoever wrote it.
 //!
-//! # What the common accounts get wrong
-//! - *"The servers watch the agents."* Nobody watches all. Any member may be the one who notices, and a healthy one may be accused by a
-//!   member with a bad link: its services are then gone for callers, too.
-//! - *"I deleted it from the catalog, and it came back."* Its agent still offers it.
-//! - *"Reads go to the leader, so they are fresh."* It trusts that it still leads. Only `--consistent` has it ask the others.
-//! - *"A blocking question wakes when my key changes."* Or when another does: for a key that is not there the index is that of all keys.
-//!
-//! # Where this differs from Consul
-//! - A host offers a service once; in Consul as often as it has ids for it.
-//! - An agent that starts again offers nothing, as in a container; Consul's reads its services from its disk.
-//! - An agent that starts again seeks all servers until it knows them; Consul's is content with one.
-//! - Indexes count changes; Consul's are places in the log.
-//! - A blocking question waits at the server that was asked, and not at the leader.
-//! - What the leader learns of several members at once is one entry.
+//! `docs/systems/consul.md` lists the differences from Consul, common misconceptions, and how the model is validated.
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
@@ -48,6 +35,7 @@ use sim::{
     Witness,
 };
 use swim::Swim;
+use text::{Text, text};
 
 pub use config::Config;
 pub use ghost::{Ghost, Output};
@@ -140,15 +128,22 @@ impl fmt::Display for Operation {
     }
 }
 
+impl Outcome {
+    /// The result as it is shown to the user.
+    fn text(&self) -> Text {
+        match self {
+            Outcome::Store(answer) => answer.text(),
+            Outcome::Locked(index) => Text::data(format!("#{index}")),
+            Outcome::Done => text!("ok"),
+            Outcome::Gossip(answer) => answer.text(),
+            Outcome::Service(answer) => Text::data(answer),
+        }
+    }
+}
+
 impl fmt::Display for Outcome {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Outcome::Store(answer) => answer.fmt(f),
-            Outcome::Locked(index) => write!(f, "#{index}"),
-            Outcome::Done => f.write_str("ok"),
-            Outcome::Gossip(answer) => answer.fmt(f),
-            Outcome::Service(answer) => answer.fmt(f),
-        }
+        f.write_str(&self.text())
     }
 }
 
@@ -199,15 +194,15 @@ impl Kinds for Consul {
             Timer::Raft(timer) => <Log as Kinds>::timer_name(timer),
             Timer::Gossip(timer) => <Swim as Kinds>::timer_name(timer),
             Timer::Service(timer) => <Services as Kinds>::timer_name(timer),
-            Timer::Look => "look".to_owned(),
+            Timer::Look => "query deadlines".to_owned(),
             Timer::Reconcile => "reconcile".to_owned(),
-            Timer::Sessions => "sessions".to_owned(),
-            Timer::Servers => "servers".to_owned(),
-            Timer::Go => "go".to_owned(),
+            Timer::Sessions => "session expiry".to_owned(),
+            Timer::Servers => "autopilot".to_owned(),
+            Timer::Go => "shutdown".to_owned(),
             Timer::Request(number) => format!("request {number}"),
             Timer::Retry => "retry".to_owned(),
             Timer::KeepAlive => "keepalive".to_owned(),
-            Timer::Compare => "compare".to_owned(),
+            Timer::Compare => "anti-entropy".to_owned(),
             Timer::Renew => "renew".to_owned(),
             Timer::Lock(id) => format!("lock {id}"),
         }
@@ -286,8 +281,7 @@ impl Embeds<Services> for Consul {
 impl Protocol for Consul {
     const NAME: &'static str = "consul";
     const TITLE: &'static str = "Consul";
-    const SUMMARY: &'static str =
-        "Agents that know each other by gossip, and servers that keep by Raft who offers what, and keys.";
+    const SUMMARY: &'static str = "Service discovery and a key/value store: agents detect failures by gossip, and servers replicate the catalog, keys and sessions with Raft.";
     const SAMPLE_INPUT: &'static str = "put x 1";
 
     type Role = Role;
@@ -347,7 +341,7 @@ impl Protocol for Consul {
         node.listens(channel)
     }
 
-    fn parse_input(text: &str) -> Result<Input, String> {
+    fn parse_input(text: &str) -> Result<Input, Text> {
         Input::parse(text)
     }
 

@@ -8,7 +8,7 @@ use super::Log;
 use super::gossip::CHANNELS;
 use super::store::{Answer, Body, Request, Store};
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Message {
     Raft(raft::Message<Store>),
     Gossip(swim::Message),
@@ -73,7 +73,7 @@ pub enum Message {
     Pong,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Query {
     pub question: Request,
     /// Answered by the server that is asked, from what it has, however old (`stale`).
@@ -159,8 +159,8 @@ impl Message {
             Message::Raft(message) => message.is_routine(),
             Message::Gossip(message) => <swim::Swim as sim::Kinds>::routine(message),
             Message::Service(message) => message.is_traffic(),
-            Message::Query { query, .. } => query.index > 0 || matches!(query.question, Request::Offers(_)),
-            Message::Found { answer, .. } => matches!(answer.body, Body::Offers(_)),
+            Message::Query { query, .. } => query.index > 0 || matches!(query.question, Request::NodeServices(_)),
+            Message::Found { answer, .. } => matches!(answer.body, Body::NodeServices(_)),
             Message::Ping | Message::Pong | Message::Renew { .. } => true,
             Message::Renewed { is_there, .. } => *is_there,
             _ => false,

@@ -41,7 +41,7 @@ impl Client {
     pub(super) fn lock(&mut self, name: Word, ctx: &mut Ctx<'_>) {
         let operation = ctx.invoke(Operation::Lock(name.clone()));
         if self.locks.iter().any(|lock| lock.name == name) {
-            ctx.complete(operation, Completion::Refused("it has or wants the lock already"));
+            ctx.complete(operation, Completion::Refused("lock already held or requested"));
             return;
         }
         let (id, operation) = (operation.number, Some(operation));
@@ -81,8 +81,8 @@ impl Client {
         match (lock.phase, answer.body) {
             (Phase::Acquiring, Body::Acquired(locked)) => {
                 (lock.since, lock.locked) = (answer.index, locked);
-                ctx.note("{0} has the {1}", [ctx.me().into(), lock.name.to_string().into()]);
-                ctx.mark(config::GRANTED);
+                ctx.note("{0} acquires lock \"{1}\"", [ctx.me().into(), lock.name.to_string().into()]);
+                ctx.mark_as(config::GRANTED, "lock \"{0}\" acquired", [lock.name.to_string().into()]);
                 if let Some(operation) = lock.operation.take() {
                     ctx.complete(operation, Completion::Done(Outcome::Locked(answer.index)));
                 }
@@ -104,11 +104,8 @@ impl Client {
     fn lose(&mut self, id: u64, ctx: &mut Ctx<'_>) {
         if let Some(place) = self.locks.iter().position(|lock| lock.id == id) {
             let lock = self.locks.remove(place);
-            ctx.note(
-                "{0} learns that it does not have the {1} any more",
-                [ctx.me().into(), lock.name.to_string().into()],
-            );
-            ctx.mark(config::LOST);
+            ctx.note("{0} learns that it has lost lock \"{1}\"", [ctx.me().into(), lock.name.to_string().into()]);
+            ctx.mark_as(config::LOST, "lock \"{0}\" lost", [lock.name.to_string().into()]);
         }
     }
 
@@ -116,15 +113,15 @@ impl Client {
         let operation = ctx.invoke(Operation::Unlock(name.clone()));
         let place = self.locks.iter().position(|lock| lock.name == *name);
         let (Some(place), Some(session)) = (place, self.session.id) else {
-            ctx.complete(operation, Completion::Refused("it does not have the lock"));
+            ctx.complete(operation, Completion::Refused("lock not held"));
             return;
         };
         let lock = self.locks.remove(place);
         self.forget_lock(&lock, ctx);
         if let Some(waiting) = lock.operation {
-            ctx.complete(waiting, Completion::Refused("it was taken back"));
+            ctx.complete(waiting, Completion::Refused("cancelled"));
         }
-        ctx.mark(config::GIVEN_BACK);
+        ctx.mark_as(config::GIVEN_BACK, "lock \"{0}\" released", [lock.name.to_string().into()]);
         let request = Request::Release { key: lock.name, session };
         self.ask(What::Log(request), Purpose::Person(operation), ctx);
     }
@@ -147,7 +144,7 @@ impl Client {
     pub(super) fn write(&mut self, name: Word, value: Word, ctx: &mut Ctx<'_>) {
         let operation = ctx.invoke(Operation::Write { lock: name.clone(), value: value.clone() });
         let Some(lock) = self.locks.iter().find(|lock| lock.name == name && lock.phase == Phase::Held) else {
-            ctx.complete(operation, Completion::Refused("it does not have the lock"));
+            ctx.complete(operation, Completion::Refused("lock not held"));
             return;
         };
         if self.config.is_far(ctx.me()) {
@@ -166,7 +163,7 @@ impl Client {
         let Some(place) = self.writes.iter().position(|(known, _)| *known == number) else { return };
         let (_, operation) = self.writes.remove(place);
         ctx.cancel_timer(Timer::Request(number));
-        let refusal = Completion::Refused("the resource has seen a later holder");
+        let refusal = Completion::Refused("stale fencing token");
         ctx.complete(operation, if is_accepted { Completion::Done(Outcome::Done) } else { refusal });
     }
 }

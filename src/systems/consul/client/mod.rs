@@ -12,6 +12,7 @@ use raft::message::{CLIENT, Reply};
 use services::{Carrier, Part};
 use sim::{Completion, Event, NodeId, OperationId, Span};
 use swim::{Health, Life};
+use text::Text;
 
 use self::following::Follower;
 use self::locking::Lock;
@@ -157,7 +158,7 @@ impl Client {
             }
             Event::Connected { peer, channel } => ctx.close(peer, channel),
             Event::Lost { peer, .. } if peer == self.home => {
-                self.abandon("the connection was lost before the answer", ctx);
+                self.abandon("connection lost", ctx);
                 self.turn_to(self.next_server(), ctx);
                 ctx.set_timer(Timer::Retry, RETRY);
             }
@@ -173,7 +174,10 @@ impl Client {
 
     fn on_input(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         if self.asked.len() >= MOST {
-            ctx.note("{0} has too much to do and does not take `{1}`", [ctx.me().into(), input.to_string().into()]);
+            ctx.note(
+                "{0} drops `{1}`: too many pending requests",
+                [ctx.me().into(), Text::verbatim(input.to_string()).into()],
+            );
             return;
         }
         match input {
@@ -203,17 +207,20 @@ impl Client {
             Input::Unlock(name) => self.unlock(&name, ctx),
             Input::Write { lock, value } => self.write(lock, value, ctx),
             Input::Use(server) if !self.servers().any(|id| id == server) => {
-                ctx.note("{0} knows no such server", [ctx.me().into()]);
+                ctx.note("{0} does not know that server", [ctx.me().into()]);
             }
             Input::Use(server) if server != self.home => {
                 ctx.close(self.home, CLIENT);
-                self.abandon("its agent left for another server", ctx);
+                self.abandon("agent switched servers", ctx);
                 self.turn_to(server, ctx);
                 self.send_all(ctx);
             }
             Input::Use(_) | Input::Gossip(_) | Input::ForceLeave(_) => {}
             Input::Service(input) => {
-                ctx.note("{0} takes no part in a service: `{1}`", [ctx.me().into(), input.to_string().into()]);
+                ctx.note(
+                    "{0} ignores `{1}`: it is not a service instance or a caller",
+                    [ctx.me().into(), Text::verbatim(input.to_string()).into()],
+                );
             }
         }
     }
@@ -263,8 +270,8 @@ impl Client {
 
     fn turn_to(&mut self, server: NodeId, ctx: &mut Ctx<'_>) {
         if server != self.home {
-            ctx.note("{0} turns to {1}", [ctx.me().into(), server.into()]);
-            ctx.mark(config::MOVED);
+            ctx.note("{0} switches to server {1}", [ctx.me().into(), server.into()]);
+            ctx.mark_as(config::MOVED, "switched to server {0}", [server.into()]);
         }
         self.home = server;
         self.is_connected = false;
@@ -273,7 +280,7 @@ impl Client {
     /// Its server does not answer, or is not there any more: the next one may.
     fn leave(&mut self, ctx: &mut Ctx<'_>) {
         ctx.close(self.home, CLIENT);
-        self.abandon("no answer in time", ctx);
+        self.abandon("timed out", ctx);
         self.turn_to(self.next_server(), ctx);
         self.send_all(ctx);
     }
@@ -304,7 +311,7 @@ impl Client {
             Message::NoLeader { number } => self.on_no_leader(number, ctx),
             Message::Pong => self.is_awaited = false,
             Message::Renewed { session, is_there, .. } => self.on_renewed(session, is_there, ctx),
-            _ => ctx.expect(false, "an agent was given what is for servers"),
+            _ => ctx.expect(false, "an agent received a message meant for a server"),
         }
     }
 
@@ -318,10 +325,13 @@ impl Client {
         let Some(Asked { what, purpose, .. }) = self.take(number, ctx) else { return };
         match (purpose, what) {
             (Purpose::Person(operation), What::Log(Request::Release { .. })) if answer.body == Body::Unchanged => {
-                ctx.complete(operation, Completion::Refused("it did not have the lock any more"));
+                ctx.complete(operation, Completion::Refused("lock no longer held"));
+            }
+            (Purpose::Person(operation), What::Log(Request::Restore)) if answer.body == Body::Unchanged => {
+                ctx.complete(operation, Completion::Refused("no snapshot saved"));
             }
             (Purpose::Person(operation), _) if answer.body == Body::Unchanged => {
-                ctx.complete(operation, Completion::Refused("its index is another by now"));
+                ctx.complete(operation, Completion::Refused("CAS index mismatch"));
             }
             (Purpose::Person(operation), _) => ctx.complete(operation, Completion::Done(Outcome::Store(answer))),
             (Purpose::Sync, What::Log(request)) => self.on_synced(&request, ctx),
@@ -364,13 +374,13 @@ impl Client {
     fn on_overdue(&mut self, number: u64, ctx: &mut Ctx<'_>) {
         if let Some(place) = self.writes.iter().position(|(known, _)| *known == number) {
             let (_, operation) = self.writes.remove(place);
-            ctx.complete(operation, Completion::Unknown("no answer in time"));
+            ctx.complete(operation, Completion::Unknown("timed out"));
             return;
         }
         let Some(Asked { what, purpose, is_sent, .. }) = self.take(number, ctx) else { return };
         match purpose {
             Purpose::Person(operation) => {
-                let why = "no answer in time";
+                let why = "timed out";
                 let may_be = is_sent && what.is_write();
                 ctx.complete(operation, if may_be { Completion::Unknown(why) } else { Completion::Refused(why) });
             }

@@ -5,12 +5,12 @@ use machines::key_value::Word;
 
 use super::{Client, Purpose, What};
 use crate::message::Query;
-use crate::store::{Answer, Body, Offer, Request};
+use crate::store::{Answer, Body, Registration, Request};
 use crate::{Ctx, Timer, config};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Local {
-    pub offer: Offer,
+    pub offer: Registration,
     /// Otherwise it is only there until the catalog has forgotten it.
     pub is_wanted: bool,
     /// The catalog has it so.
@@ -30,7 +30,7 @@ impl Client {
 
     pub(super) fn offer(&mut self, service: Word, address: Word, ctx: &mut Ctx<'_>) {
         self.offers.retain(|local| !local.is_of(&service));
-        let offer = Offer { service, address, is_passing: true };
+        let offer = Registration { service, address, is_passing: true };
         self.offers.push(Local { offer, is_wanted: true, is_known: false });
         self.sync(ctx);
     }
@@ -50,7 +50,7 @@ impl Client {
                 local.offer.is_passing = is_passing;
                 self.sync(ctx);
             }
-            None => ctx.note("{0} does not offer {1}", [ctx.me().into(), service.into()]),
+            None => ctx.note("{0} has no local service {1}", [ctx.me().into(), service.into()]),
         }
     }
 
@@ -92,14 +92,14 @@ impl Client {
     pub(super) fn compare(&mut self, ctx: &mut Ctx<'_>) {
         ctx.set_timer(Timer::Compare, self.config.sync_interval);
         if !self.asked.iter().any(|asked| asked.purpose == Purpose::Comparison) {
-            let question = Request::Offers(self.name.clone());
+            let question = Request::NodeServices(self.name.clone());
             let query = Query { question, is_stale: true, index: 0, wait: super::WAIT, is_far: None };
             self.ask(What::Query(query), Purpose::Comparison, ctx);
         }
     }
 
     pub(super) fn on_compared(&mut self, answer: Answer, ctx: &mut Ctx<'_>) {
-        let Body::Offers(known) = answer.body else { return };
+        let Body::NodeServices(known) = answer.body else { return };
         let mut is_off = false;
         for local in &mut self.offers {
             let is_there = known.iter().any(|offer| local.is_of(&offer.service));
@@ -115,7 +115,7 @@ impl Client {
             }
         }
         if is_off {
-            ctx.note("the catalog has something else than {0} offers, and is corrected", [ctx.me().into()]);
+            ctx.note("anti-entropy on {0} corrects the catalog to match its local services", [ctx.me().into()]);
             ctx.mark(config::CORRECTED);
         }
         self.sync(ctx);

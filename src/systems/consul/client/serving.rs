@@ -4,7 +4,7 @@ use machines::key_value::Word;
 use services::{Address, Carrier, Part, Role};
 
 use super::{Client, Purpose, What};
-use crate::store::{Offer, Request};
+use crate::store::{Registration, Request};
 use crate::{Consul, Ctx};
 
 /// What all instances offer.
@@ -20,7 +20,7 @@ impl Carrier for Client {
     fn register_instance(&mut self, address: Address, ctx: &mut Ctx<'_>) {
         let address: Word = address.to_string().into();
         if self.config.services.flaws.registers_for_good {
-            let offer = Offer { service: SERVICE.into(), address, is_passing: true };
+            let offer = Registration { service: SERVICE.into(), address, is_passing: true };
             self.ask(What::Log(Request::Register { host: self.stranger(), offer }), Purpose::Sync, ctx);
         } else {
             self.offer(SERVICE.into(), address, ctx);

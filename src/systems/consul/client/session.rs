@@ -44,7 +44,7 @@ impl Client {
     pub(super) fn on_session(&mut self, answer: &Answer, ctx: &mut Ctx<'_>) {
         self.session.is_wanted = false;
         let Body::Session(id) = answer.body else {
-            self.give_up_locks("what its session would hang on has failed", ctx);
+            self.give_up_locks("session health check is not passing", ctx);
             return;
         };
         self.session.id = Some(id);
@@ -75,10 +75,10 @@ impl Client {
     }
 
     pub(super) fn end_session(&mut self, ctx: &mut Ctx<'_>) {
-        self.session.id = None;
+        let Some(session) = self.session.id.take() else { return };
         ctx.cancel_timer(Timer::Renew);
-        ctx.note("{0} learns that its session is over", [ctx.me().into()]);
-        ctx.mark(config::SESSION_OVER);
-        self.give_up_locks("the session is over", ctx);
+        ctx.note("{0} finds that its session has ended", [ctx.me().into()]);
+        ctx.mark_as(config::SESSION_OVER, "session {0} ended", [session.into()]);
+        self.give_up_locks("session ended", ctx);
     }
 }

@@ -4,6 +4,7 @@ use describe::Table;
 use itertools::Itertools;
 use raft::replicated::{leader, servers};
 use sim::World;
+use text::{Text, text};
 
 use crate::Consul;
 
@@ -15,14 +16,14 @@ pub fn tables(world: &World<Consul>) -> Vec<Table> {
     let Some(server) = newest.filter(|server| !server.machine.catalog.hosts.is_empty()) else { return Vec::new() };
     let row = |(name, host): (&machines::key_value::Word, &crate::store::Host)| {
         let offers = host.offers.values().map(|offer| {
-            let health = if offer.is_passing && host.is_alive { "passing" } else { "critical" };
-            format!("{} {health}", offer.service)
+            let health = if offer.is_passing && host.is_alive { text!("passing") } else { text!("critical") };
+            text!("{service}: {health}", service = offer.service)
         });
-        let offers = offers.collect::<Vec<_>>().join(", ");
-        let health = if host.is_alive { "passing" } else { "✕ critical" };
-        vec![name.to_string(), health.to_owned(), if offers.is_empty() { "–".to_owned() } else { offers }]
+        let offers = if host.offers.is_empty() { Text::data("–") } else { Text::list(offers) };
+        let health = if host.is_alive { text!("passing") } else { text!("✕ critical") };
+        vec![Text::data(name), health, offers]
     };
-    let columns = ["host", "gossip", "services"].map(str::to_owned).to_vec();
+    let columns = vec![text!("node"), text!("serfHealth"), text!("services")];
     let hosts = server
         .machine
         .catalog
@@ -34,5 +35,5 @@ pub fn tables(world: &World<Consul>) -> Vec<Table> {
         })
         .collect_vec();
     let rows = hosts.into_iter().take(MOST).map(row).collect();
-    vec![Table { title: "The catalog".to_owned(), columns, rows, is_beside: true }]
+    vec![Table { title: text!("Catalog"), columns, rows, is_beside: true }]
 }

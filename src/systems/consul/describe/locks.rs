@@ -4,6 +4,7 @@ use describe::{Belief, Certainty, Gauge, Holder, Queue};
 use machines::key_value::Word;
 use raft::replicated::leader;
 use sim::{NodeId, Span, World};
+use text::text;
 
 use super::clients;
 use crate::client::Client;
@@ -15,7 +16,7 @@ pub fn beliefs(world: &World<Consul>, id: NodeId, client: &Client) -> Vec<Belief
     let clock = world.slot(id).clock.monotonic(world.now());
     let span = Span::seconds(world.config().session_ttl);
     let gauge = client.session.id.map(|session| Gauge {
-        label: format!("session {session}"),
+        label: text!("session {session}"),
         ends: world.now() + client.session.until.since(clock),
         span,
     });
@@ -48,12 +49,12 @@ pub fn queues(world: &World<Consul>, server: &Server) -> Vec<Queue> {
     Queue::first_come(held.map(|(key, id)| {
         let node = clients(world).find(|(_, client)| client.session.id == Some(id)).map(|(node, _)| node);
         let gauge = server.locks.ends.get(&id).zip(store.sessions.get(&id)).map(|(end, session)| Gauge {
-            label: format!("session {id}"),
+            label: text!("session {session}", session = id),
             ends: world.now() + end.since(now),
             span: Span::seconds(2 * session.ttl),
         });
         let holder = Holder {
-            name: node.map_or("nobody", |id| world.roster().name(id)).to_owned(),
+            name: node.map_or("?", |id| world.roster().name(id)).to_owned(),
             node,
             token: None,
             certainty: Certainty::Settled,

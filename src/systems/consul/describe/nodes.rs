@@ -6,6 +6,7 @@ use raft::replicated::leader;
 use sim::{NodeId, World};
 use swim::Status;
 use swim::describe::nodes::{accusations, detail};
+use text::{Text, text};
 
 use super::locks;
 use crate::client::Client;
@@ -42,8 +43,8 @@ fn by_role(world: &World<Consul>, id: NodeId) -> NodeView {
     }
 }
 
-fn plain(role: &str) -> NodeView {
-    NodeView { label: role.to_owned(), role: role.to_owned(), ..NodeView::default() }
+fn plain(role: &'static str) -> NodeView {
+    NodeView { label: role.into(), role: role.to_owned(), ..NodeView::default() }
 }
 
 /// Whom gossip takes for gone without a farewell.
@@ -57,10 +58,10 @@ fn member_view(world: &World<Consul>, server: &Server) -> NodeView {
     let store = &server.raft.machine;
     let mut view = server_view(world, &server.raft);
     let mut rows = vec![Row::new("index", store.index)];
-    rows.extend(store.keys.iter().take(KEYS).map(|(key, entry)| Row::new(format!("{key} ="), &entry.value)));
+    rows.extend(store.keys.iter().take(KEYS).map(|(key, entry)| Row::new(format!("{key} ="), entry.value.clone())));
     let failed = failed(world, &server.member);
     if !failed.is_empty() {
-        rows.push(Row::new("failed, by gossip", failed));
+        rows.push(Row::new("failed members", failed));
     }
     rows.append(&mut view.rows);
     let leads = leader(world).is_some_and(|leader| leader.me == server.raft.me);
@@ -68,33 +69,36 @@ fn member_view(world: &World<Consul>, server: &Server) -> NodeView {
 }
 
 fn client_view(world: &World<Consul>, id: NodeId, client: &Client) -> NodeView {
-    let link = if client.is_connected { "connected to" } else { "its server" };
-    let mut rows = vec![Row::new(link, world.roster().name(client.home))];
+    let link = if client.is_connected { "connected to" } else { "server (not connected)" };
+    let mut rows = vec![Row::new(link, Text::data(world.roster().name(client.home)))];
     for local in &client.offers {
         let state = match (local.is_wanted, local.is_known, local.offer.is_passing) {
-            (false, ..) => "is taken back",
-            (_, false, _) => "not in the catalog yet",
+            (false, ..) => "deregistering",
+            (_, false, _) => "not yet synced to the catalog",
             (_, _, true) => "passing",
             (_, _, false) => "critical",
         };
-        rows.push(Row::new(&*local.offer.service, state));
+        rows.push(Row::new(local.offer.service.clone(), state));
     }
     for follower in &client.followers {
-        rows.push(Row::new(format!("watches {} from", follower.question), follower.index));
+        rows.push(Row::new(
+            text!("watch on `{query}`", query = Text::verbatim(follower.question.to_string())),
+            text!("index {index}", index = follower.index),
+        ));
     }
     let failed = failed(world, &client.member);
     if !failed.is_empty() {
-        rows.push(Row::new("failed, by gossip", failed));
+        rows.push(Row::new("failed members", failed));
     }
     if let Some(session) = client.session.id {
-        rows.push(Row::new("its session", session));
+        rows.push(Row::new("session", session));
     }
     let beliefs = locks::beliefs(world, id, client);
     let (label, role) = match (client.locks.first(), beliefs.first()) {
-        (None, _) => ("client".to_owned(), "client"),
-        (Some(lock), None) if locks::is_delayed(world, &lock.name) => ("waits: lock delay".to_owned(), "waiter"),
-        (_, None) => ("waits".to_owned(), "waiter"),
-        (_, Some(belief)) => (format!("holds {}", belief.token.as_deref().unwrap_or_default()), "holder"),
+        (None, _) => (text!("client"), "client"),
+        (Some(lock), None) if locks::is_delayed(world, &lock.name) => (text!("waiting: lock-delay"), "waiter"),
+        (_, None) => (text!("waiting"), "waiter"),
+        (_, Some(belief)) => (text!("holds {token}", token = belief.token.as_deref().unwrap_or_default()), "holder"),
     };
     NodeView { rows, beliefs, label, role: role.to_owned(), ..NodeView::default() }
 }
@@ -103,11 +107,11 @@ fn resource_view(world: &World<Consul>, resource: &Resource) -> NodeView {
     let token = |token: u64| format!("#{token}");
     let highest = token(resource.fence.highest);
     let mut strip = Strip::of(&resource.fence, token, |id| world.roster().name(id));
-    strip.note = format!("latest holder seen: {highest}");
+    strip.note = text!("highest token seen: {highest}");
     NodeView {
-        label: format!("latest holder {highest}"),
+        label: text!("highest token {highest}"),
         strip: Some(strip),
-        rows: vec![Row::new("latest holder", highest)],
+        rows: vec![Row::new("highest token", highest)],
         ..plain("resource")
     }
 }

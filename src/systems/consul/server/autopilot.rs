@@ -46,16 +46,22 @@ impl Server {
             self.health.note(id, self.is_well(id), now);
         }
         let Some(step) = self.next_step(now) else { return };
-        let (template, milestone) = match step {
-            Step::Learn(_) => ("{0} has {1} follow, without a vote yet", config::SERVER_FOLLOWS),
-            Step::Vote(_) => ("{1} has been well for long enough: {0} gives it a vote", config::SERVER_VOTES),
-            Step::Leave(_) => ("{0} takes {1} out of those who vote", config::SERVER_REMOVED),
+        let (template, milestone, summary) = match step {
+            Step::Learn(_) => ("{0} adds {1} as a non-voter", config::SERVER_FOLLOWS, "{0} added as a non-voter"),
+            Step::Vote(_) => (
+                "{0} promotes {1} to voter after the stabilization time",
+                config::SERVER_VOTES,
+                "{0} promoted to voter",
+            ),
+            Step::Leave(_) => {
+                ("{0} removes {1} from the Raft configuration", config::SERVER_REMOVED, "server {0} removed")
+            }
         };
         let mut is_begun = false;
         self.let_raft(|raft, ctx| is_begun = raft.change_of_its_own(Change(vec![step]), ctx), ctx);
         if is_begun {
             ctx.note(template, [ctx.me().into(), step.who().into()]);
-            ctx.mark(milestone);
+            ctx.mark_as(milestone, summary, [step.who().into()]);
         }
     }
 
@@ -89,7 +95,7 @@ impl Server {
         let has_failed = |id: &NodeId| members.everyone().contains(id) && self.status(*id) == Status::Failed;
         let dead = self.config.servers(self.is_far()).find(|id| has_failed(id) && may_go(id));
         let Some(dead) = dead.filter(|_| self.config.buries_servers) else { return Vec::new() };
-        ctx.note("{0} does not wait for {1} any more", [ctx.me().into(), dead.into()]);
+        ctx.note("Autopilot on {0} cleans up dead server {1}", [ctx.me().into(), dead.into()]);
         gossip::step(&mut self.member, Event::Input(swim::Input::ForceLeave(dead)), ctx)
     }
 

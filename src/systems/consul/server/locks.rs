@@ -67,7 +67,7 @@ pub fn may_free(entry: &Entry<Store>) -> bool {
     match request {
         Request::DestroySession(_) | Request::Deregister { .. } => true,
         Request::Register { offer, .. } => !offer.is_passing,
-        Request::Judge(members) => members.iter().any(|(_, verdict)| *verdict != Verdict::Alive),
+        Request::Reconcile(members) => members.iter().any(|(_, verdict)| *verdict != Verdict::Alive),
         _ => false,
     }
 }

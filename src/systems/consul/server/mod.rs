@@ -14,6 +14,7 @@ use raft::message::CLIENT;
 use services::Address;
 use sim::{Event, NodeId, Span, Time};
 use swim::Input as Gossip;
+use text::Text;
 
 use self::autopilot::Health;
 pub use self::locks::Locks;
@@ -74,7 +75,7 @@ impl Server {
         );
         let Some(raft) = raft else { unreachable!("a child that is embedded steps") };
         if config.gossip.is_stranger(ctx.me()) && !config.is_far(ctx.me()) && ctx.monotonic() == Time::ZERO {
-            ctx.note("{0} is switched off yet", [ctx.me().into()]);
+            ctx.note("{0} is a spare and stays powered off", [ctx.me().into()]);
             ctx.exit();
         }
         Server {
@@ -143,7 +144,10 @@ impl Server {
                 }
             }
             Event::Input(input) => {
-                ctx.note("{0} is a server: `{1}` is for an agent", [ctx.me().into(), input.to_string().into()]);
+                ctx.note(
+                    "{0} is a server: send `{1}` to a client agent",
+                    [ctx.me().into(), Text::verbatim(input.to_string()).into()],
+                );
             }
             event => {
                 if let Event::Lost { peer, channel: CLIENT, .. } = &event {
@@ -154,7 +158,7 @@ impl Server {
                         self.look_at(&mut event, ctx.monotonic());
                         self.let_raft(|raft, ctx| raft.step(event, ctx), ctx);
                     }
-                    None => ctx.expect(false, "a server was given what is for others"),
+                    None => ctx.expect(false, "a server received an event meant for another role"),
                 }
             }
         }
@@ -175,7 +179,7 @@ impl Server {
         for turn in std::mem::take(&mut self.raft.machine.turns) {
             self.locks.on_turn(&turn, at);
             if !is_far {
-                ctx.output(Output::Turn { turn, at, leads_in: self.raft.is_leader().then_some(self.raft.term) });
+                ctx.output(Output::LockChanged { turn, at, leads_in: self.raft.is_leader().then_some(self.raft.term) });
             }
         }
     }
@@ -223,8 +227,8 @@ impl Server {
         }
         ctx.set_timer(Timer::Sessions, SESSIONS);
         for session in self.locks.over(&self.raft.machine, ctx.monotonic()) {
-            ctx.note("nobody has renewed session {0}: {1} ends it", [session.into(), ctx.me().into()]);
-            ctx.mark(config::UNRENEWED);
+            ctx.note("{1} invalidates session {0}: its TTL expired", [session.into(), ctx.me().into()]);
+            ctx.mark_as(config::UNRENEWED, "session {0} expired", [session.into()]);
             self.let_raft(|raft, ctx| raft.submit(Request::DestroySession(session), ctx), ctx);
         }
     }

@@ -35,19 +35,19 @@ impl Server {
             match (known, verdict) {
                 (None, Verdict::Gone) | (Some(true), Verdict::Alive) | (Some(false), Verdict::Failed) => continue,
                 (Some(true), Verdict::Failed) => {
-                    ctx.note("{0} hears that {1} has failed, and has the catalog say so", [ctx.me().into(), id.into()]);
-                    ctx.mark(config::FAILED);
+                    ctx.note("leader {0} marks {1}'s serfHealth check critical", [ctx.me().into(), id.into()]);
+                    ctx.mark_as(config::FAILED, "serfHealth of {0} critical", [id.into()]);
                 }
                 (Some(false), Verdict::Alive) => {
-                    ctx.note("{0} hears that {1} is back, and has the catalog say so", [ctx.me().into(), id.into()]);
-                    ctx.mark(config::BACK);
+                    ctx.note("leader {0} marks {1}'s serfHealth check passing", [ctx.me().into(), id.into()]);
+                    ctx.mark_as(config::BACK, "serfHealth of {0} passing", [id.into()]);
                 }
                 _ => {}
             }
             news.push((name, verdict));
         }
         if !news.is_empty() {
-            self.let_raft(|raft, ctx| raft.submit(Request::Judge(news), ctx), ctx);
+            self.let_raft(|raft, ctx| raft.submit(Request::Reconcile(news), ctx), ctx);
         }
     }
 }

@@ -32,7 +32,7 @@ impl Server {
         self.relays.newest += 1;
         let number = self.relays.newest;
         let Some(other) = others.get(number as usize % others.len().max(1)) else { return };
-        ctx.note("{0} passes a question on to {1}, in the other datacenter", [ctx.me().into(), (*other).into()]);
+        ctx.note("{0} forwards a query to {1} in the other datacenter", [ctx.me().into(), (*other).into()]);
         self.relays.open.retain(|relay| relay.until > now);
         self.relays.open.push(Relay { number, client, asked, until: now + query.wait + PATIENCE });
         ctx.send(*other, Message::Relay { number, query });

@@ -7,8 +7,8 @@ use super::request::{Body, Verdict};
 use super::{Answer, Store};
 
 /// An instance of a service, as the agent of its host has it.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Offer {
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
+pub struct Registration {
     pub service: Word,
     /// Where it is called.
     pub address: Word,
@@ -16,12 +16,12 @@ pub struct Offer {
     pub is_passing: bool,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Host {
     /// The check of gossip (`serfHealth`).
     pub is_alive: bool,
     /// By service.
-    pub offers: LiteMap<Word, Offer>,
+    pub offers: LiteMap<Word, Registration>,
 }
 
 impl Default for Host {
@@ -31,13 +31,13 @@ impl Default for Host {
 }
 
 /// An instance as callers are told.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Listed {
     pub address: Word,
     pub is_healthy: bool,
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Catalog {
     pub hosts: LiteMap<Word, Host>,
     /// When instances of each service last changed, and when anything here did.
@@ -54,7 +54,7 @@ impl Store {
         }
     }
 
-    pub(super) fn register(&mut self, host: &Word, offer: &Offer) {
+    pub(super) fn register(&mut self, host: &Word, offer: &Registration) {
         let offers = &mut self.catalog.hosts.entry(host.clone()).or_default().offers;
         if offers.insert(offer.service.clone(), offer.clone()).as_ref() != Some(offer) {
             self.touch([offer.service.clone()]);
@@ -101,6 +101,6 @@ impl Store {
 
     pub(super) fn offers(&self, host: &Word) -> Answer {
         let offers = self.catalog.hosts.get(host).map(|host| host.offers.values().cloned().collect());
-        Answer { index: self.catalog.changed, body: Body::Offers(offers.unwrap_or_default()) }
+        Answer { index: self.catalog.changed, body: Body::NodeServices(offers.unwrap_or_default()) }
     }
 }

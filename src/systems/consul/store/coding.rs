@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use machines::key_value::Word;
 
-use super::{Behaviour, Entry, Host, Offer, Session, Store};
+use super::{Behaviour, Entry, Host, Registration, Session, Store};
 
 /// Before each line of the copy that is kept.
 const COPY: &str = "> ";
@@ -23,7 +23,7 @@ pub fn encode(store: &Store) -> Vec<u8> {
     }
     for (name, host) in &store.catalog.hosts {
         text += &format!("host {name} {}\n", u8::from(host.is_alive));
-        for Offer { service, address, is_passing } in host.offers.values() {
+        for Registration { service, address, is_passing } in host.offers.values() {
             text += &format!("offer {name} {service} {address} {}\n", u8::from(*is_passing));
         }
     }
@@ -87,7 +87,7 @@ fn read(line: &str, store: &mut Store) -> Option<()> {
             store.catalog.hosts.insert(word(1)?, Host { is_alive: number(2)? == 1, ..Host::default() });
         }
         "offer" => {
-            let offer = Offer { service: word(2)?, address: word(3)?, is_passing: number(4)? == 1 };
+            let offer = Registration { service: word(2)?, address: word(3)?, is_passing: number(4)? == 1 };
             store.catalog.hosts.get_mut(words[1])?.offers.insert(word(2)?, offer);
         }
         "service" => {

@@ -13,12 +13,12 @@ use machines::Machine;
 use machines::key_value::Word;
 use sim::fingerprint::Stable;
 
-pub use self::catalog::{Catalog, Host, Listed, Offer};
+pub use self::catalog::{Catalog, Host, Listed, Registration};
 pub use self::request::{Answer, Body, Request, Verdict};
 pub use self::sessions::{Behaviour, Session, Turn};
 
 /// A key's value, and when it was created and last changed.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Entry {
     pub value: Word,
     /// A number that clients give it, and that means nothing here.
@@ -30,7 +30,7 @@ pub struct Entry {
     pub session: Option<u64>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Store {
     pub index: u64,
     pub keys: LiteMap<Word, Entry>,
@@ -121,7 +121,7 @@ impl Machine for Store {
             }
             Request::Register { host, offer } => self.register(host, offer),
             Request::Deregister { host, service } => self.deregister(host, service),
-            Request::Judge(members) => members.iter().for_each(|(host, verdict)| self.judge(host, *verdict)),
+            Request::Reconcile(members) => members.iter().for_each(|(host, verdict)| self.judge(host, *verdict)),
             Request::CreateSession(session) => {
                 let body = self.create_session(session);
                 return Answer { index: self.index, body };
@@ -143,7 +143,7 @@ impl Machine for Store {
                 let body = self.restore();
                 return Answer { index: self.index, body };
             }
-            Request::Get(_) | Request::Instances { .. } | Request::Offers(_) => return self.read(request),
+            Request::Get(_) | Request::Instances { .. } | Request::NodeServices(_) => return self.read(request),
         }
         // What has failed or is gone takes its sessions with it.
         self.end_sessions();
@@ -151,14 +151,14 @@ impl Machine for Store {
     }
 
     fn is_read(request: &Request) -> bool {
-        matches!(request, Request::Get(_) | Request::Instances { .. } | Request::Offers(_))
+        matches!(request, Request::Get(_) | Request::Instances { .. } | Request::NodeServices(_))
     }
 
     fn read(&self, request: &Request) -> Answer {
         match request {
             Request::Get(key) => self.get(key),
             Request::Instances { service, is_healthy } => self.instances(service, *is_healthy),
-            Request::Offers(host) => self.offers(host),
+            Request::NodeServices(host) => self.offers(host),
             _ => Answer::default(),
         }
     }
@@ -183,8 +183,8 @@ impl Machine for Store {
 mod tests {
     use super::*;
 
-    fn offer(service: &str, is_passing: bool) -> Offer {
-        Offer { service: service.into(), address: "c1".into(), is_passing }
+    fn offer(service: &str, is_passing: bool) -> Registration {
+        Registration { service: service.into(), address: "c1".into(), is_passing }
     }
 
     fn session(host: &str, behaviour: Behaviour) -> Request {
@@ -208,7 +208,7 @@ mod tests {
 
     #[test]
     fn a_session_ends_with_what_it_hangs_on() {
-        let gone = |verdict| Request::Judge(vec![("c1".into(), verdict)]);
+        let gone = |verdict| Request::Reconcile(vec![("c1".into(), verdict)]);
         for end in [
             gone(Verdict::Failed),
             gone(Verdict::Gone),
@@ -281,8 +281,8 @@ mod tests {
             (put("2", Some(2)), 3),
             (Request::Register { host: "c1".into(), offer: offer("web", true) }, 4),
             (Request::Register { host: "c1".into(), offer: offer("web", true) }, 4),
-            (Request::Judge(vec![("c1".into(), Verdict::Alive)]), 4),
-            (Request::Judge(vec![("c1".into(), Verdict::Failed)]), 5),
+            (Request::Reconcile(vec![("c1".into(), Verdict::Alive)]), 4),
+            (Request::Reconcile(vec![("c1".into(), Verdict::Failed)]), 5),
         ] {
             assert_eq!(store.apply(&request).index, index, "{request}");
         }

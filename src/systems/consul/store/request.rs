@@ -2,13 +2,15 @@
 
 use std::fmt;
 
+use itertools::Itertools;
 use machines::key_value::Word;
+use text::{Text, text};
 
 use super::Entry;
-use super::catalog::{Listed, Offer};
+use super::catalog::{Listed, Registration};
 use super::sessions::{Behaviour, Session};
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Request {
     Put {
         key: Word,
@@ -24,7 +26,7 @@ pub enum Request {
     /// This is offered at a host: it and its agent have one name.
     Register {
         host: Word,
-        offer: Offer,
+        offer: Registration,
     },
     Deregister {
         host: Word,
@@ -48,18 +50,18 @@ pub enum Request {
     Save,
     Restore,
     /// What gossip has it of members.
-    Judge(Vec<(Word, Verdict)>),
+    Reconcile(Vec<(Word, Verdict)>),
     /// Instances of a service, all or the healthy ones.
     Instances {
         service: Word,
         is_healthy: bool,
     },
     /// What the catalog has of a host.
-    Offers(Word),
+    NodeServices(Word),
 }
 
 /// What becomes of a member in the catalog.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Verdict {
     Alive,
     Failed,
@@ -67,14 +69,14 @@ pub enum Verdict {
     Gone,
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Answer {
     /// Of what was asked for: whoever asks again with it hears of the next change.
     pub index: u64,
     pub body: Body,
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Body {
     #[default]
     Done,
@@ -85,7 +87,7 @@ pub enum Body {
     /// So many have had the key (`LockIndex`).
     Acquired(u64),
     Instances(Vec<Listed>),
-    Offers(Vec<Offer>),
+    NodeServices(Vec<Registration>),
 }
 
 impl Verdict {
@@ -93,7 +95,7 @@ impl Verdict {
         match self {
             Verdict::Alive => "alive",
             Verdict::Failed => "failed",
-            Verdict::Gone => "gone",
+            Verdict::Gone => "left",
         }
     }
 }
@@ -129,31 +131,36 @@ impl fmt::Display for Request {
             Request::Release { key, session } => write!(f, "release {key} {session}"),
             Request::Save => f.write_str("snapshot save"),
             Request::Restore => f.write_str("snapshot restore"),
-            Request::Judge(members) => {
+            Request::Reconcile(members) => {
                 let words = members.iter().map(|(host, verdict)| format!("{host} {}", verdict.word()));
                 f.write_str(&words.collect::<Vec<_>>().join(", "))
             }
             Request::Instances { service, is_healthy: true } => write!(f, "health {service}"),
             Request::Instances { service, .. } => write!(f, "catalog {service}"),
-            Request::Offers(host) => write!(f, "offers {host}"),
+            Request::NodeServices(host) => write!(f, "node-services {host}"),
+        }
+    }
+}
+
+impl Answer {
+    /// The answer as it is shown to the user.
+    pub fn text(&self) -> Text {
+        match &self.body {
+            Body::Done => text!("ok"),
+            Body::Unchanged => Text::verbatim("false"),
+            Body::Session(session) => text!("session {session}"),
+            Body::Acquired(locked) => text!("acquired, LockIndex {locked}"),
+            Body::Found(None) => text!("not found"),
+            Body::Found(Some(entry)) => Text::data(&entry.value),
+            Body::Instances(instances) if instances.is_empty() => text!("no instances"),
+            Body::Instances(instances) => Text::data(instances.iter().map(|one| &one.address).join(" ")),
+            Body::NodeServices(offers) => Text::data(offers.iter().map(|one| &one.service).join(" ")),
         }
     }
 }
 
 impl fmt::Display for Answer {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match &self.body {
-            Body::Done => f.write_str("ok"),
-            Body::Unchanged => f.write_str("false"),
-            Body::Session(session) => write!(f, "session {session}"),
-            Body::Acquired(locked) => write!(f, "acquired, #{locked}"),
-            Body::Found(None) => f.write_str("nothing"),
-            Body::Found(Some(entry)) => f.write_str(&entry.value),
-            Body::Instances(instances) if instances.is_empty() => f.write_str("nobody"),
-            Body::Instances(instances) => {
-                f.write_str(&instances.iter().map(|one| &*one.address).collect::<Vec<_>>().join(" "))
-            }
-            Body::Offers(offers) => f.write_str(&offers.iter().map(|one| &*one.service).collect::<Vec<_>>().join(" ")),
-        }
+        f.write_str(&self.text())
     }
 }

@@ -9,14 +9,14 @@ use super::request::Body;
 use super::{Entry, Store};
 
 /// What becomes of a session's keys when it ends.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Behaviour {
     #[default]
     Release,
     Delete,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Session {
     pub host: Word,
     /// It ends when gossip has its host for failed (`serfHealth`).
@@ -30,7 +30,7 @@ pub struct Session {
 }
 
 /// Somebody has a key from now on, or nobody.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Turn {
     /// How often the store was restored, and its index.
     pub at: (u64, u64),

@@ -43,10 +43,10 @@ fn the_catalog_is_corrected() {
     assert!(matches!(run.claim("agents_are_right"), sim::Verdict::Holds), "{run}");
     run.crash(3, Crash::Power);
     run.run(Span::seconds(30));
-    assert_eq!(run.count("member failed in the catalog"), 1, "{run}");
+    assert_eq!(run.count("serfHealth critical"), 1, "{run}");
     run.restart(3);
     run.run(Span::seconds(30));
-    assert_eq!(run.count("member back in the catalog"), 1, "{run}");
+    assert_eq!(run.count("serfHealth passing"), 1, "{run}");
     run.holds();
 }
 
@@ -59,10 +59,10 @@ fn a_lock_passes_on_when_its_holder_fails() {
     run.run(Span::seconds(1));
     run.say(4, "lock printer");
     run.run(Span::seconds(1));
-    assert_eq!(run.count("lock taken"), 1, "{run}");
+    assert_eq!(run.count("lock acquired"), 1, "{run}");
     run.fault(sim::Fault::Pause { node: NodeId(3) });
     run.run(Span::seconds(45));
-    assert_eq!(run.count("lock taken"), 2, "{run}");
+    assert_eq!(run.count("lock acquired"), 2, "{run}");
     run.say(4, "write printer new");
     run.run(Span::seconds(1));
     run.fault(sim::Fault::Resume { node: NodeId(3) });
@@ -71,7 +71,7 @@ fn a_lock_passes_on_when_its_holder_fails() {
     run.say(4, "unlock printer");
     run.say(3, "lock printer");
     run.run(Span::seconds(3));
-    assert_eq!(run.count("lock taken"), 3, "{run}");
+    assert_eq!(run.count("lock acquired"), 3, "{run}");
     run.holds();
 }
 
@@ -86,7 +86,7 @@ fn a_session_ends_that_nobody_renews() {
     run.crash(3, Crash::Process);
     run.restart(3);
     run.run(Span::seconds(30));
-    assert_eq!(run.count("session not renewed"), 1, "{run}");
+    assert_eq!(run.count("session expired"), 1, "{run}");
     assert!(!matches!(run.claim("no_lock_is_forgotten"), sim::Verdict::Violated { .. }), "{run}");
     run.holds();
 }
@@ -99,6 +99,6 @@ fn a_write_happens_only_where_nothing_has_changed() {
         run.say(3, text);
         run.run(Span::seconds(1));
     }
-    assert_eq!(run.count("its index is another by now"), 2, "{run}");
+    assert_eq!(run.count("CAS index mismatch"), 2, "{run}");
     run.holds();
 }
