@@ -78,7 +78,7 @@ impl Client {
     fn turn(&mut self, server: NodeId, ctx: &mut Ctx<'_>) {
         if self.inner.desk != server {
             self.inner.desk = server;
-            ctx.mark(config::MOVED);
+            ctx.mark_as(config::MOVED, "switched to server {0}", [server.into()]);
         }
     }
 }

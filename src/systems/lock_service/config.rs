@@ -10,31 +10,31 @@ const HOUR: Span = Span::seconds(3_600);
 const OWN: [OptionSpec; 5] = [
     OptionSpec {
         name: "servers",
-        title: "How many servers replicate the lock table",
+        title: "Number of servers that replicate the lock table",
         default: "3",
         range: Range::Number { from: 1, to: 7 },
     },
     OptionSpec {
         name: "tick_time",
-        title: "The unit of the servers' limits (tickTime)",
+        title: "Length of one tick, the unit of initLimit and syncLimit (tickTime)",
         default: "500ms",
         range: Range::Span { from: Span::millis(1), to: HOUR },
     },
     OptionSpec {
         name: "init_limit",
-        title: "Ticks that a server may take to catch up with a leader (initLimit)",
+        title: "Ticks allowed for a follower to connect and synchronize with the leader (initLimit)",
         default: "10",
         range: Range::Number { from: 1, to: 1_000 },
     },
     OptionSpec {
         name: "sync_limit",
-        title: "Ticks of silence that leader and followers bear (syncLimit)",
+        title: "Heartbeat timeout between the leader and a follower, in ticks (syncLimit)",
         default: "4",
         range: Range::Number { from: 1, to: 1_000 },
     },
     OptionSpec {
         name: "commit_log",
-        title: "Committed operations kept in memory for a server that was away (commitLogCount)",
+        title: "Committed operations kept in memory to catch up a lagging follower (commitLogCount)",
         default: "500",
         range: Range::Number { from: 1, to: 1_000_000 },
     },
@@ -46,63 +46,75 @@ pub const OPTIONS: [OptionSpec; LOCKS.len() + OWN.len()] = joined(LOCKS, &OWN);
 pub const FLAWS: &[Flaw] = &[
     Flaw {
         name: "no_fencing",
-        title: "The resource takes every write and looks at no token",
+        title: "No fencing: the resource accepts writes without checking the token",
         violates: "accepted_tokens_never_decrease",
         scenario: "paused_across_failover_no_fencing",
     },
     Flaw {
         name: "answered_before_commit",
-        title: "The leader answers as soon as it has proposed, before a quorum has it on disk",
+        title: "The leader responds before a quorum has committed the operation",
         violates: "one_grant_at_a_time",
         scenario: "granted_in_a_minority",
     },
     Flaw {
         name: "lease_ignored",
-        title: "A client does not look whether its lease is over, and works on",
+        title: "A client keeps using its lock after the lease has expired",
         violates: "nobody_writes_past_its_lease",
         scenario: "lease_ignored",
     },
 ];
 
-pub const LEASES_ANEW: &str = "leases begin anew";
-pub const MOVED: &str = "client turned to another server";
+pub const LEASES_ANEW: &str = "leases restarted";
+pub const MOVED: &str = "switched server";
 
 pub const MILESTONES: &[Milestone] = &[
     Milestone {
         name: zab::config::ESTABLISHED,
-        title: "A quorum has the leader's history on disk: it keeps the table",
+        title: "A quorum has synchronized with the leader, which starts serving",
     },
-    Milestone { name: zab::config::SYNCED, title: "A server has caught up with the leader" },
-    Milestone { name: zab::config::LEFT, title: "A server left its leader, or its leadership" },
-    Milestone { name: zab::config::ELECTED, title: "A server is elected; it has no epoch yet" },
-    Milestone { name: zab::config::EPOCH_ACCEPTED, title: "A quorum has promised to follow the new epoch" },
-    Milestone { name: zab::config::SUPERSEDED, title: "A former leader has learned that another one was established" },
-    Milestone { name: zab::config::LEARNER_LOST, title: "A leader lost a follower" },
-    Milestone { name: zab::config::COMMITTED, title: "An operation of the table was committed" },
-    Milestone { name: zab::config::DIFF_SENT, title: "The leader gives a server what it lacks" },
-    Milestone { name: zab::config::TRUNC_SENT, title: "The leader has a server cut off what was never committed" },
-    Milestone { name: zab::config::SNAP_SENT, title: "The leader sends a server the whole table" },
-    Milestone { name: LEASES_ANEW, title: "A new leader has the table; leases, offers and waits begin anew in full" },
-    Milestone { name: MOVED, title: "A client sends its orders to another server from now on" },
-    Milestone { name: lock_queue::config::QUEUED, title: "A request stands in line" },
-    Milestone { name: lock_queue::config::OFFERED, title: "The leader offers a lock to a client" },
-    Milestone { name: lock_queue::config::HELD, title: "The client has acknowledged the offer: its lease begins" },
-    Milestone { name: lock_queue::config::RELEASED, title: "The holder has given the lock back" },
-    Milestone { name: lock_queue::config::EXPIRED, title: "A lease ended without renewal" },
-    Milestone { name: lock_queue::config::PASSED, title: "An offer was not acknowledged and goes on to the next" },
-    Milestone { name: lock_queue::config::TIMED_OUT, title: "A request has waited for as long as it would" },
-    Milestone { name: lock_queue::config::CANCELLED, title: "A request was taken back by its client" },
-    Milestone { name: lock_queue::config::REPEATED, title: "A request came again, was recognized and not done twice" },
-    Milestone { name: lock_queue::config::FORGOTTEN, title: "The client has confirmed the last answer" },
+    Milestone { name: zab::config::SYNCED, title: "A follower has synchronized with the leader" },
+    Milestone { name: zab::config::LEFT, title: "A server stopped leading or following" },
+    Milestone { name: zab::config::ELECTED, title: "A server won the election; it has no new epoch yet" },
+    Milestone { name: zab::config::EPOCH_ACCEPTED, title: "A quorum accepted the new epoch" },
+    Milestone { name: zab::config::SUPERSEDED, title: "A former leader now follows the leader of a newer epoch" },
+    Milestone { name: zab::config::LEARNER_LOST, title: "A leader lost its connection to a follower" },
+    Milestone { name: zab::config::COMMITTED, title: "An operation on the lock table was committed" },
+    Milestone { name: zab::config::DIFF_SENT, title: "The leader sent a follower its missing operations (DIFF)" },
     Milestone {
-        name: lock_queue::config::STALE_RELEASE,
-        title: "A release by one who holds no longer changed nothing",
+        name: zab::config::TRUNC_SENT,
+        title: "The leader told a follower to truncate uncommitted operations (TRUNC)",
     },
-    Milestone { name: lock_queue::config::DEADLOCK, title: "Clients wait for one another in a circle" },
-    Milestone { name: lock_queue::config::GAVE_UP, title: "By its own clock a client holds its lock no longer" },
-    Milestone { name: lock_queue::config::ACCEPTED, title: "The resource has taken a write" },
-    Milestone { name: lock_queue::config::REFUSED, title: "The resource has seen a higher token and refuses a write" },
-    Milestone { name: lock_queue::config::STALE_ACCEPTED, title: "The resource has taken a write with an old token" },
+    Milestone { name: zab::config::SNAP_SENT, title: "The leader sent a follower a snapshot of the lock table (SNAP)" },
+    Milestone { name: LEASES_ANEW, title: "A new leader took over and restarted all lease, offer and wait timers" },
+    Milestone { name: MOVED, title: "A client switched to another server" },
+    Milestone { name: lock_queue::config::QUEUED, title: "A request joins the wait queue" },
+    Milestone { name: lock_queue::config::OFFERED, title: "The leader offers a lock to a client" },
+    Milestone { name: lock_queue::config::HELD, title: "The client acknowledges the offer, and its lease starts" },
+    Milestone { name: lock_queue::config::RELEASED, title: "The holder releases the lock" },
+    Milestone { name: lock_queue::config::EXPIRED, title: "A lease expires without renewal" },
+    Milestone {
+        name: lock_queue::config::PASSED,
+        title: "An offer is not acknowledged in time, and the lock goes to the next waiter",
+    },
+    Milestone { name: lock_queue::config::TIMED_OUT, title: "A request reaches its wait timeout" },
+    Milestone { name: lock_queue::config::CANCELLED, title: "A client cancels its request" },
+    Milestone { name: lock_queue::config::REPEATED, title: "A duplicate request is detected and not applied again" },
+    Milestone {
+        name: lock_queue::config::FORGOTTEN,
+        title: "The client confirms the final response, and the request's deduplication entry is dropped",
+    },
+    Milestone { name: lock_queue::config::STALE_RELEASE, title: "A release from a former holder is rejected" },
+    Milestone { name: lock_queue::config::DEADLOCK, title: "Clients wait for each other's locks in a cycle" },
+    Milestone {
+        name: lock_queue::config::GAVE_UP,
+        title: "A client stops using its lock: the lease ran out on its own clock, or the server reported it lost",
+    },
+    Milestone { name: lock_queue::config::ACCEPTED, title: "The resource accepts a write" },
+    Milestone { name: lock_queue::config::REFUSED, title: "The resource rejects a write with a stale fencing token" },
+    Milestone {
+        name: lock_queue::config::STALE_ACCEPTED,
+        title: "The resource accepts a write with a stale fencing token",
+    },
 ];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

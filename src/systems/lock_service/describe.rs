@@ -8,6 +8,7 @@ use describe::{
 };
 use lock_queue::describe::{self as locks, ownership, parties, tags as lock_tags};
 use sim::{NodeId, World};
+use text::Text;
 use zab::describe::{epoch, needs, standing, tags as zab_tags};
 
 use super::invariants::leader;
@@ -15,11 +16,14 @@ use super::{Answer, LockService, Message, Node, Operation, Timer};
 
 impl Describe for LockService {
     const HOLDS_FOR: &'static str = "lease";
-    const LEADS_BY: &'static str = "the most recent epoch wins, then the longest history, then the largest id";
+    const LEADS_BY: &'static str = "the highest epoch wins, then the highest zxid, then the highest server id";
     const ROLES: &'static [&'static str] =
         &["leader", "follower", "looking", "old", "server", "holder", "believer", "waiter", "client", "resource"];
     const CHINESE: &'static [&'static str] =
         &[include_str!("chinese.txt"), lock_queue::LockQueue::CHINESE[0], zab::Zab::CHINESE[0]];
+    const RELEASED: &'static [&'static str] =
+        &[include_str!("released.txt"), lock_queue::LockQueue::RELEASED[0], zab::Zab::RELEASED[0]];
+    const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = lock_queue::LockQueue::COMMANDS;
     const SCENARIOS: &'static [(&'static str, &'static str)] = &[
         ("leader_crashes", scenario!("scenarios/leader_crashes.txt")),
         ("grant_survives_its_leader", scenario!("scenarios/grant_survives_its_leader.txt")),
@@ -41,16 +45,29 @@ impl Describe for LockService {
     const NAMES: &'static [(&'static str, &'static str)] = &[
         (
             "lease",
-            "How long a lock is held without renewal; only the leader's clock knows, and a new leader begins anew",
+            "How long a lock stays held without renewal; only the leader times it, and a new leader restarts it in full",
         ),
-        ("fencing token", "A number that grows with each grant; the resource refuses a write whose token is too low"),
-        ("offer", "A grant that the client has not acknowledged yet; after a while it goes on to the next"),
-        ("belief", "What a client takes for true by its own clock, whatever the servers know by now"),
-        ("established", "A quorum has the leader's history on disk: it may serve"),
+        (
+            "fencing token",
+            "A number that increases with every grant; the resource rejects writes with a lower token than it has seen",
+        ),
+        (
+            "offer",
+            "A grant that the client has not acknowledged yet; after the grant timeout it goes to the next waiter",
+        ),
+        ("local lease", "The lease as the client times it on its own clock; the leader may already have expired it"),
+        ("established", "A quorum has synchronized with the leader, so it can serve requests"),
         ("quorum", "More than half of the servers"),
-        ("zxid", "The name of an operation: the epoch in which it was proposed and its number there, 4:3"),
-        ("duplicate suppression", "The table remembers requests until their client confirms the last answer"),
+        ("zxid", "An operation's id: the epoch in which it was proposed and a counter, such as 4:3"),
+        ("deduplication", "The lock table remembers each request until its client confirms the final response"),
     ];
+
+    fn answer(answer: &Answer) -> Text {
+        match answer {
+            Answer::Lock(answer) => answer.text(),
+            Answer::Zab(outcomes) => Text::verbatim(outcomes.to_string()),
+        }
+    }
 
     fn node(world: &World<Self>, id: NodeId) -> NodeView {
         nodes::view(world, id)
@@ -61,7 +78,7 @@ impl Describe for LockService {
             Message::Zab(body) => zab_tags::tag(body, world.config().zab.first),
             Message::Lock(body) => lock_tags::tag(body),
             Message::Elsewhere { leader } => {
-                let whom = leader.map_or("nobody leads", |leader| world.roster().name(leader));
+                let whom = leader.map_or("?", |leader| world.roster().name(leader));
                 Tag {
                     label: format!("ELSEWHERE {whom}"),
                     shape: Shape::Decision,
@@ -74,17 +91,17 @@ impl Describe for LockService {
     }
 
     fn legend() -> Vec<LegendLine> {
-        let line = |shape, fill, words: &str| LegendLine { shape, fill, words: words.to_owned() };
+        let line = |shape, fill, words: &'static str| LegendLine { shape, fill, words: words.into() };
         let (yes, no) = (Fill::Reply { positive: true }, Fill::Reply { positive: false });
         vec![
-            line(Shape::Election, Fill::Request, "vote, word of an epoch"),
-            line(Shape::Election, yes, "answer: has a leader"),
-            line(Shape::Proposal, Fill::Request, "order, proposal, write"),
-            line(Shape::Proposal, yes, "acknowledged: on disk"),
-            line(Shape::Decision, Fill::Agreed, "committed, granted"),
-            line(Shape::Decision, yes, "an answer"),
-            line(Shape::Decision, no, "a refusal"),
-            line(Shape::Bulk, Fill::Request, "the whole table"),
+            line(Shape::Election, Fill::Request, "vote, new epoch"),
+            line(Shape::Election, yes, "reply: leader known"),
+            line(Shape::Proposal, Fill::Request, "request or proposal"),
+            line(Shape::Proposal, yes, "ACK (on disk)"),
+            line(Shape::Decision, Fill::Agreed, "commit, grant"),
+            line(Shape::Decision, yes, "response"),
+            line(Shape::Decision, no, "error response"),
+            line(Shape::Bulk, Fill::Request, "lock table snapshot"),
             line(Shape::Routine, Fill::Request, "pings and renewals"),
         ]
     }

@@ -3,17 +3,18 @@
 use std::collections::BTreeMap;
 
 use sim::{NodeId, What, Witness};
+use text::{Text, text};
 use zab::Zxid;
 
 use super::LockService;
 
 /// What nodes tell the ghost.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Output {
     /// A leader keeps the table from here on, with all up to here performed.
     Leads { epoch: u32, upto: Zxid },
     /// A copy of the table has performed this.
-    Performed { zxid: Zxid, digest: u64 },
+    Applied { zxid: Zxid, digest: u64 },
     /// What the lock queue tells; with the operation of the log that it came of, if it came of one.
     Lock { at: Option<Zxid>, output: lock_queue::Output },
 }
@@ -29,7 +30,7 @@ pub struct Ghost {
     /// What the newest leader began with. A former leader that learns late what was committed tells nothing new.
     floor: Zxid,
     digests: BTreeMap<Zxid, u64>,
-    pub diverged: Option<String>,
+    pub diverged: Option<Text>,
 }
 
 impl Ghost {
@@ -48,7 +49,7 @@ impl Ghost {
                     self.floor = *upto;
                 }
             }
-            Output::Performed { zxid, digest } => self.compare(*zxid, *digest),
+            Output::Applied { zxid, digest } => self.compare(*zxid, *digest),
             Output::Lock { at: Some(zxid), .. } if *zxid <= self.floor => {}
             Output::Lock { output: lock_queue::Output::Recovered { .. }, .. }
                 if self.leader.is_none_or(|(_, newest)| newest != witness.node) => {}
@@ -59,7 +60,7 @@ impl Ghost {
     fn compare(&mut self, zxid: Zxid, digest: u64) {
         let known = *self.digests.entry(zxid).or_insert(digest);
         if known != digest && self.diverged.is_none() {
-            self.diverged = Some(format!("after {zxid} two copies of the table differ"));
+            self.diverged = Some(text!("two replicas of the lock table differ after zxid {zxid}"));
         }
         if self.digests.len() > REMEMBERED {
             self.digests.pop_first();

@@ -7,7 +7,7 @@ use super::{LockService, Node};
 
 pub const CLAIMS: &[Claim<LockService>] = &promises::claims(Claim {
     name: "copies_agree",
-    says: "Servers that have performed the same operations have the same table",
+    says: "Replicas that have applied the same operations have the same lock table",
     expectation: Expectation::Always,
     check: copies_agree,
 });

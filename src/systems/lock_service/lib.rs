@@ -16,9 +16,7 @@
 //! that kind. If the answer is lost with its leader, the client asks again, and the table remembers its request: the same
 //! token, not another one.
 //!
-//! # What does not change
-//! A former leader that does not know it yet still renews leases. A client believes by its own clock. A paused client wakes
-//! and writes. Consensus among servers makes none of these impossible, and needs not: the resource refuses old tokens.
+//! `docs/systems/lock_service.md` lists what replication does not protect against, and how the model is validated.
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
@@ -41,6 +39,7 @@ use sim::{
     Claim, Context, Embeds, Event, Flaw, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Roster, Route, Settings,
     Setup, Witness,
 };
+use text::Text;
 use zab::{self, Zab};
 
 pub use config::Config;
@@ -61,7 +60,7 @@ pub enum Role {
     Resource,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Message {
     Zab(zab::Message<LockTable>),
     Lock(lock_queue::Message),
@@ -77,7 +76,7 @@ pub enum Timer {
     Lock(lock_queue::Timer),
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Record {
     Zab(zab::Record<LockTable>),
     Lock(lock_queue::Record),
@@ -276,9 +275,8 @@ fn lock_event(event: Event<LockService>) -> Option<Event<LockQueue>> {
 
 impl Protocol for LockService {
     const NAME: &'static str = "lock_service";
-    const TITLE: &'static str = "A lock service replicated by Zab";
-    const SUMMARY: &'static str =
-        "The lock queue's table on several servers: a leader may die, and locks, lines and tokens live on.";
+    const TITLE: &'static str = "Replicated lock service (Zab)";
+    const SUMMARY: &'static str = "A distributed lock service whose lock table is replicated with Zab: locks, wait queues and fencing tokens survive a leader failure.";
     const SAMPLE_INPUT: &'static str = LockQueue::SAMPLE_INPUT;
 
     type Role = Role;
@@ -344,7 +342,7 @@ impl Protocol for LockService {
         if file < ZAB_FILES { stable.zab.erase(file) } else { stable.own = lock_queue::Stable::default() }
     }
 
-    fn parse_input(text: &str) -> Result<lock_queue::Input, String> {
+    fn parse_input(text: &str) -> Result<lock_queue::Input, Text> {
         lock_queue::Input::parse(text)
     }
 

@@ -9,6 +9,7 @@ use lock_queue::{self, Lessor, LockQueue, Renewal};
 use machines::key_value::Word;
 use machines::lock_table::{Entry, LockTable, Op, Outcome, RequestId};
 use sim::{Event, NodeId, Time};
+use text::Text;
 use zab::{self, Zab, Zxid};
 
 use super::{Config, Ctx, LockService, Message, Output, Timer, config};
@@ -57,11 +58,14 @@ impl Server {
             }
             Event::Timer(Timer::Lock(timer)) => self.on_time_over(&timer, ctx),
             Event::Input(input) => {
-                ctx.note("{0} is a server: `{1}` is for a client", [ctx.me().into(), input.to_string().into()]);
+                ctx.note(
+                    "{0} is a server: send `{1}` to a client",
+                    [ctx.me().into(), Text::verbatim(input.to_string()).into()],
+                );
             }
             event => match super::zab_event(event) {
                 Some(event) => self.run(ctx, |zab, ctx| zab.step(event, ctx)),
-                None => ctx.expect(false, "a server was given what is for others"),
+                None => ctx.expect(false, "a server received an event meant for another role"),
             },
         }
     }
@@ -75,9 +79,9 @@ impl Server {
             |output, ctx| match output {
                 zab::Output::Established { epoch, last, .. } => turn = Some(Turn::Leads { epoch, upto: last }),
                 zab::Output::Leaves => turn = Some(Turn::Follows),
-                zab::Output::Serves { zxid, digest } => ctx.output(Output::Performed { zxid, digest }),
+                zab::Output::Serves { zxid, digest } => ctx.output(Output::Applied { zxid, digest }),
                 zab::Output::Delivers { zxid, digest, answer, .. } => {
-                    ctx.output(Output::Performed { zxid, digest });
+                    ctx.output(Output::Applied { zxid, digest });
                     if *leads && !config.answers_early {
                         let from = proposed.pop_front();
                         if let Some(Op::Acquire { request, .. }) = from.as_ref().map(|from| &from.op) {
@@ -131,7 +135,7 @@ impl Server {
     fn on_order(&mut self, from: NodeId, order: Order, ctx: &mut Ctx<'_>) {
         if !self.leads {
             let leader = self.zab.known_leader();
-            ctx.note("{0} does not lead, and sends {1} on", [ctx.me().into(), from.into()]);
+            ctx.note("{0} is not the leader and redirects {1}", [ctx.me().into(), from.into()]);
             ctx.send(from, Message::Elsewhere { leader });
             return;
         }
@@ -152,7 +156,10 @@ impl Server {
     fn on_renew(&mut self, request: RequestId, resource: &Word, token: u64, sent: Time, ctx: &mut Ctx<'_>) {
         let is_ending = |op: &Op| matches!(op, Op::Expire { token: ending, .. } if *ending == token);
         if self.proposed.iter().any(|proposed| is_ending(&proposed.op)) {
-            ctx.note("{0} has proposed to end the lease of token {1}", [ctx.me().into(), token.into()]);
+            ctx.note(
+                "{0} ignores the renewal: it has already proposed to expire the lease of token {1}",
+                [ctx.me().into(), token.into()],
+            );
             return;
         }
         let mut renewal = None;
@@ -183,7 +190,7 @@ impl Server {
     /// What changes the table is proposed, and answered once it is committed; what changes nothing is answered at once.
     fn perform(&mut self, op: Op, sent: Option<Time>, quiet: bool, ctx: &mut Ctx<'_>) {
         if self.proposed.iter().any(|proposed| proposed.op == op) {
-            ctx.note("{0} has proposed this already: `{1}`", [ctx.me().into(), op.to_string().into()]);
+            ctx.note("{0} has already proposed `{1}`", [ctx.me().into(), Text::verbatim(op.to_string()).into()]);
             return;
         }
         let rules = self.config.locks.rules;

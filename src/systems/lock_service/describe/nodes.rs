@@ -5,6 +5,7 @@ use lock_queue::describe::ownership::queues;
 use lock_queue::describe::parties::{client_view, keeper_gauges, resource_view, table_rows};
 use lock_queue::leased::Leased;
 use sim::{NodeId, World};
+use text::{Text, text};
 use zab::describe::lanes::lane;
 use zab::describe::standing::standing_of;
 use zab::describe::{committed, epoch};
@@ -30,7 +31,7 @@ fn server_view(world: &World<LockService>, id: NodeId, server: &Server) -> NodeV
     let (label, role, standing) = standing_of(&server.zab, number, behind, &name);
     let is_keeper = <LockService as Leased>::keeper(world) == Some(id);
     let mut rows = table_rows(world, &server.zab.machine);
-    rows.push(Row::new("performed", server.zab.applied.zxid));
+    rows.push(Row::new("last applied zxid", Text::data(server.zab.applied.zxid)));
     NodeView {
         label,
         role: role.to_owned(),
@@ -51,11 +52,11 @@ fn server_view(world: &World<LockService>, id: NodeId, server: &Server) -> NodeV
 fn down_view(world: &World<LockService>, id: NodeId) -> NodeView {
     let stable = world.slot(id).disk.stable();
     let (role, label, row) = match world.roster().get(id).role {
-        Role::Client => ("client", "client".to_owned(), Row::new("lives so far", stable.own.life)),
-        Role::Server => ("server", "server".to_owned(), Row::new("history ends at", stable.zab.last().zxid)),
+        Role::Client => ("client", text!("client"), Row::new("incarnation", stable.own.life)),
+        Role::Server => ("server", text!("server"), Row::new("last logged zxid", Text::data(stable.zab.last().zxid))),
         Role::Resource => {
             let row = Row::new("highest token on disk", format!("#{}", stable.own.highest));
-            ("resource", world.config().locks.resource_name(id).to_owned(), row)
+            ("resource", Text::verbatim(world.config().locks.resource_name(id)), row)
         }
     };
     NodeView { label, role: role.to_owned(), rows: vec![row], ..NodeView::default() }

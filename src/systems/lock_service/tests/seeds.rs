@@ -93,7 +93,7 @@ fn check(seeds: std::ops::Range<u64>) {
         offers += ghost.offers;
         refused += ghost.refused;
         over += ghost.leases_over;
-        anew += run.count("leases begin anew");
+        anew += run.count("leases restarted");
     }
     let counts = format!("{offers} offers, {refused} refused, {over} leases over, {anew} leaders");
     assert!(offers > 100 && refused > 0 && over > 0 && anew > 100, "{counts}");
