@@ -1,6 +1,7 @@
 //! The backup: it follows the highest promotion it has heard of, and says what its disk holds.
 
 use sim::NodeId;
+use text::Text;
 
 use super::Timer;
 use super::config;
@@ -9,6 +10,7 @@ use super::join::Incoming;
 use super::log::{Entry, Position};
 use super::message::Message;
 use super::node::{Ctx, Duty, Server};
+use super::reason::Reason;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Backup {
@@ -56,11 +58,11 @@ impl Server {
     /// 2, 5, 8 to n2; so that no two servers ever act under one number, whatever each has heard.
     pub fn on_promote(&mut self, ctx: &mut Ctx<'_>) {
         let Duty::Backup(backup) = &self.duty else {
-            ctx.note("{0} is primary already", [self.me.into()]);
+            ctx.note("{0} is already the primary", [self.me.into()]);
             return;
         };
         if backup.was_promoted || self.is_installing() {
-            ctx.note("{0} cannot be promoted amid a promotion or a snapshot", [self.me.into()]);
+            ctx.note("{0} cannot be promoted during another promotion or a snapshot install", [self.me.into()]);
             return;
         }
         let (servers, mine) = (u64::from(self.config.servers()), u64::from(self.me.0) + 1);
@@ -75,8 +77,8 @@ impl Server {
     pub fn follow(&mut self, promotion: Promotion, ctx: &mut Ctx<'_>) {
         if matches!(self.duty, Duty::Primary(_)) {
             ctx.mark(config::SUPERSEDED);
-            ctx.note("{0} hears of promotion {1} and steps down", [self.me.into(), promotion.number.into()]);
-            self.step_down("its primary was superseded", ctx);
+            ctx.note("{0} learns of epoch {1} and steps down", [self.me.into(), promotion.number.into()]);
+            self.step_down(Reason::Superseded, ctx);
         }
         let has_joined = self.backup().is_some_and(|backup| backup.has_joined);
         self.duty = Duty::Backup(Backup { has_joined, ..Backup::default() });
@@ -111,12 +113,12 @@ impl Server {
         }
         if promotion < known.number && (self.adopting.is_none() || known.primary != Some(self.me)) {
             ctx.note(
-                "{0} leads under promotion {1}, and {2} knows of {3}",
+                "{2} rejects primary {0}: epoch {1} is stale (current epoch {3})",
                 [from.into(), promotion.into(), self.me.into(), known.number.into()],
             );
             ctx.send(from, Message::Superseded { by: known.number, primary: known.primary });
         } else {
-            ctx.note("{0} waits and does not heed {1} for now", [self.me.into(), from.into()]);
+            ctx.note("{0} is not ready to follow {1} and ignores its message", [self.me.into(), from.into()]);
         }
         false
     }
@@ -148,7 +150,7 @@ impl Server {
         let log = self.journal.log();
         let follows =
             if is_matched { log.last() == previous } else { log.holds(previous) && self.floor() <= previous.index };
-        ctx.expect(follows, "an append does not follow the log of its backup");
+        ctx.expect(follows, "appended entries do not continue the backup's log");
         if !follows {
             return;
         }
@@ -180,7 +182,7 @@ impl Server {
         }
         ctx.mark(config::WRITES_DISCARDED);
         ctx.note(
-            "{0} cuts its log back from {1} to {2}, and had committed up to {3}: the new primary never had what goes",
+            "{0} truncates its log from {1} to {2} (commit index {3}): the new primary does not have those entries",
             [self.me.into(), last.into(), agreed.into(), self.committed.into()],
         );
         self.journal.cut_after(agreed, ctx);
@@ -225,9 +227,10 @@ impl Server {
         let Some(backup) = self.backup() else { return };
         if !backup.suspects {
             backup.suspects = true;
-            ctx.mark(config::SUSPECTED);
+            ctx.mark_as(config::SUSPECTED, "primary {0} suspected", [primary.into()]);
             ctx.note(
-                "{0} hears nothing from {1}; it may be dead, cut off or slow, and only the operator decides",
+                "{0} gets no heartbeat from {1}, which may be crashed, partitioned or slow; failover is up to the \
+                 operator",
                 [me.into(), primary.into()],
             );
         }
@@ -235,8 +238,8 @@ impl Server {
 
     pub fn on_primary_lost(&mut self, primary: NodeId, why: &'static str, ctx: &mut Ctx<'_>) {
         ctx.note(
-            "{0} has lost its connection to {1} ({2}) and waits to be called",
-            [self.me.into(), primary.into(), why.into()],
+            "{0} loses its connection to {1} ({2}) and waits for it to reconnect",
+            [self.me.into(), primary.into(), Text::from(why).into()],
         );
         self.drop_incoming(ctx);
         if let Some(backup) = self.backup() {

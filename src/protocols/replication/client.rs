@@ -7,6 +7,7 @@ use std::collections::{BTreeSet, VecDeque};
 
 use machines::key_value::Op;
 use sim::{Completion, Event, NodeId, OperationId, Span};
+use text::Text;
 
 use super::config::{Config, Reads};
 use super::ghost::Output;
@@ -68,10 +69,13 @@ impl Client {
             Event::Input(Input::Use(server)) => self.on_use(server, ctx),
             Event::Input(Input::Cancel) => self.on_cancel(ctx),
             Event::Input(input) => {
-                ctx.note("{0} is a client: `{1}` is for a server", [self.me.into(), input.to_string().into()]);
+                ctx.note(
+                    "{0} is a client; `{1}` is a server command",
+                    [self.me.into(), Text::verbatim(input.to_string()).into()],
+                );
             }
             Event::Message { from, body: Message::Reply { number, reply } } => self.on_reply(from, number, reply, ctx),
-            Event::Message { .. } => ctx.expect(false, "a client was given what is for servers"),
+            Event::Message { .. } => ctx.expect(false, "a client received a message meant for servers"),
             Event::Connected { peer, .. } => self.on_connected(peer, ctx),
             Event::Lost { peer, .. } => self.on_lost(peer, ctx),
             Event::Timer(Timer::Request) => self.on_request_timeout(ctx),
@@ -82,7 +86,10 @@ impl Client {
 
     fn on_ask(&mut self, op: Op, ctx: &mut Ctx<'_>) {
         if self.queue.len() >= QUEUE {
-            ctx.note("{0} has too much to do and does not take `{1}`", [self.me.into(), op.to_string().into()]);
+            ctx.note(
+                "{0} drops `{1}`: its request queue is full",
+                [self.me.into(), Text::verbatim(op.to_string()).into()],
+            );
             return;
         }
         self.queue.push_back(op);
@@ -91,7 +98,7 @@ impl Client {
 
     fn on_use(&mut self, server: NodeId, ctx: &mut Ctx<'_>) {
         if server.0 >= self.config.servers() {
-            ctx.note("{0} knows no such server", [self.me.into()]);
+            ctx.note("{0} ignores the command: unknown server", [self.me.into()]);
             return;
         }
         self.home = server;
@@ -101,11 +108,11 @@ impl Client {
     /// Its process has lost patience. What was sent is not taken back by that: the server answers how it stands.
     fn on_cancel(&mut self, ctx: &mut Ctx<'_>) {
         match &self.current {
-            None => ctx.note("{0} waits for nothing", [self.me.into()]),
+            None => ctx.note("{0} has no pending request", [self.me.into()]),
             Some(current) if current.is_sent => {
                 ctx.send(current.target, Message::Cancel { number: current.operation.number });
             }
-            Some(_) => self.finish(Completion::Refused("it was cancelled before it was sent"), ctx),
+            Some(_) => self.finish(Completion::Refused("cancelled before sending"), ctx),
         }
     }
 
@@ -146,7 +153,7 @@ impl Client {
         let Some(current) = self.current.as_ref().filter(|current| current.target == peer) else { return };
         if current.is_sent && !current.op.is_read() {
             self.primary = self.after(peer);
-            self.finish(Completion::Unknown("the connection was lost before the answer"), ctx);
+            self.finish(Completion::Unknown("connection lost"), ctx);
         } else {
             ctx.note("{0} cannot reach {1} and tries another server", [self.me.into(), peer.into()]);
             self.turn_to(self.after(peer), ctx);
@@ -163,7 +170,7 @@ impl Client {
         let Some(current) = &mut self.current else { return };
         current.hops += 1;
         if current.hops > limit {
-            self.finish(Completion::Refused("no server would answer"), ctx);
+            self.finish(Completion::Refused("no server accepted the request"), ctx);
             return;
         }
         current.target = target;
@@ -176,12 +183,12 @@ impl Client {
 
     fn on_reply(&mut self, from: NodeId, number: u64, reply: Reply, ctx: &mut Ctx<'_>) {
         let Some(current) = self.current.as_ref().filter(|current| current.operation.number == number) else {
-            ctx.note("{0} answers {1} too late: it no longer waits", [from.into(), self.me.into()]);
+            ctx.note("{1} ignores a late response from {0}", [from.into(), self.me.into()]);
             return;
         };
         if matches!(reply, Reply::Warned { .. }) {
             ctx.note(
-                "{0} is warned: its write stands at {1}, and may be on no other disk",
+                "{0} gets a warning: its write is committed on {1} but may not be replicated",
                 [self.me.into(), from.into()],
             );
         }
@@ -204,15 +211,15 @@ impl Client {
                 let next = primary.filter(|primary| *primary != from).unwrap_or(self.after(from));
                 self.turn_to(next, ctx);
             }
-            Reply::Refused(why) => self.finish(Completion::Refused(why), ctx),
-            Reply::Unsure(why) => {
+            Reply::Refused(why) => self.finish(Completion::Refused(why.words()), ctx),
+            Reply::Indeterminate(why) => {
                 self.primary = self.after(from);
-                self.finish(Completion::Unknown(why), ctx);
+                self.finish(Completion::Unknown(why.words()), ctx);
             }
-            Reply::Forgotten => {
+            Reply::SessionLost => {
                 self.seen = Position::default();
                 ctx.output(Output::SessionEnded);
-                self.finish(Completion::Refused("what this session has seen was lost"), ctx);
+                self.finish(Completion::Refused("session lost in a failover"), ctx);
             }
         }
     }
@@ -224,9 +231,9 @@ impl Client {
         self.linked.remove(&target);
         self.primary = self.after(target);
         if is_sent {
-            self.finish(Completion::Unknown("no answer in time"), ctx);
+            self.finish(Completion::Unknown("timed out"), ctx);
         } else {
-            self.finish(Completion::Refused("no server could be reached in time"), ctx);
+            self.finish(Completion::Refused("timed out connecting to a server"), ctx);
         }
     }
 

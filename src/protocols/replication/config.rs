@@ -3,88 +3,77 @@
 use sim::{Flaw, Milestone, OptionSpec, Range, Settings, Span};
 
 pub const OPTIONS: &[OptionSpec] = &[
-    OptionSpec {
-        name: "backups",
-        title: "How many backups the primary has",
-        default: "2",
-        range: Range::Number { from: 1, to: 8 },
-    },
-    OptionSpec {
-        name: "clients",
-        title: "How many clients there are",
-        default: "2",
-        range: Range::Number { from: 1, to: 8 },
-    },
+    OptionSpec { name: "backups", title: "Number of backups", default: "2", range: Range::Number { from: 1, to: 8 } },
+    OptionSpec { name: "clients", title: "Number of clients", default: "2", range: Range::Number { from: 1, to: 8 } },
     OptionSpec {
         name: "mode",
-        title: "Whose disks must hold a write before it is acknowledged: the primary's, some backups' too, or all",
+        title: "Replication mode: a write waits for the primary only, for some backups, or for all",
         default: "semi_synchronous",
         range: Range::Choice(&["asynchronous", "semi_synchronous", "synchronous"]),
     },
     OptionSpec {
         name: "acknowledgements",
-        title: "In semi-synchronous mode, how many backups must hold a write",
+        title: "Backup acknowledgements required per write in semi-synchronous mode",
         default: "1",
         range: Range::Number { from: 1, to: 8 },
     },
     OptionSpec {
         name: "reads",
-        title: "Who answers reads: the primary alone, or any server",
+        title: "Read routing: the primary only, or any server",
         default: "primary",
         range: Range::Choice(&["primary", "anywhere"]),
     },
     OptionSpec {
         name: "sessions",
-        title: "Whether a server waits until it has what the client has seen",
+        title: "Session consistency: a read waits until the server has caught up with the client",
         default: "on",
         range: Range::Choice(&["on", "off"]),
     },
     OptionSpec {
         name: "heartbeat",
-        title: "How often the primary says that it is there",
+        title: "Heartbeat interval",
         default: "500ms",
         range: Range::Span { from: Span::millis(1), to: Span::seconds(60) },
     },
     OptionSpec {
         name: "failure_timeout",
-        title: "How long a silence means that the other is gone",
+        title: "Failure detection timeout",
         default: "2s",
         range: Range::Span { from: Span::millis(2), to: Span::seconds(600) },
     },
     OptionSpec {
         name: "request_timeout",
-        title: "How long a client waits for an answer",
+        title: "Client request timeout",
         default: "1s",
         range: Range::Span { from: Span::millis(1), to: Span::seconds(600) },
     },
     OptionSpec {
         name: "keep_entries",
-        title: "How many applied entries stay in the log; a backup further behind gets a snapshot",
+        title: "Log retention in applied entries; a backup further behind needs a snapshot",
         default: "100",
         range: Range::Number { from: 1, to: 100_000 },
     },
     OptionSpec {
         name: "snapshot_chunk",
-        title: "Bytes of a snapshot sent at a time",
+        title: "Snapshot chunk size in bytes",
         default: "256",
         range: Range::Number { from: 4, to: 65_536 },
     },
     OptionSpec {
         name: "data_durability",
-        title: "What becomes of writes where too few backups answer: they are refused (required), or wait for a while and then \
-                count on the primary's disk alone (preferred)",
+        title: "With too few backups: reject writes (required) or fall back to asynchronous (preferred)",
         default: "required",
         range: Range::Choice(&["required", "preferred"]),
     },
     OptionSpec {
         name: "semi_sync_timeout",
-        title: "How long a write waits for backups that are preferred (MySQL: rpl_semi_sync_source_timeout)",
+        title: "Timeout before falling back to asynchronous (MySQL: rpl_semi_sync_source_timeout)",
         default: "10s",
         range: Range::Span { from: Span::millis(1), to: Span::seconds(600) },
     },
     OptionSpec {
         name: "wait_point",
-        title: "Whether others see a write only once its backups hold it, or before (MySQL: rpl_semi_sync_source_wait_point)",
+        title: "Show a write after or before backups acknowledge it (MySQL: rpl_semi_sync_source_wait_point)",
         default: "after_sync",
         range: Range::Choice(&["after_sync", "after_commit"]),
     },
@@ -93,19 +82,19 @@ pub const OPTIONS: &[OptionSpec] = &[
 pub const FLAWS: &[Flaw] = &[
     Flaw {
         name: "ack_before_sync",
-        title: "A server counts a write as held when it is written, before the disk has it",
+        title: "A server acknowledges a write before fsync",
         violates: "acknowledged_writes_survive",
         scenario: "ack_before_sync",
     },
     Flaw {
         name: "apply_out_of_order",
-        title: "Two appliers share a backup's work, and the one of the even entries is ahead",
+        title: "Parallel appliers on a backup apply entries out of order",
         violates: "prefixes_agree",
         scenario: "apply_out_of_order",
     },
     Flaw {
         name: "torn_snapshot_accepted",
-        title: "A snapshot cut off in transfer is taken for whole",
+        title: "A backup installs an incomplete snapshot",
         violates: "prefixes_agree",
         scenario: "torn_snapshot_accepted",
     },
@@ -119,35 +108,41 @@ pub const SUSPECTED: &str = "primary suspected";
 pub const BACKUP_JOINED: &str = "backup joined";
 pub const BACKUP_LOST: &str = "backup lost";
 pub const WRITE_COMMITTED: &str = "write committed";
-pub const WRITE_REFUSED: &str = "write refused";
+pub const WRITE_REFUSED: &str = "write rejected";
 pub const WAIT_CANCELLED: &str = "wait cancelled";
 pub const SEMI_SYNC_OFF: &str = "semi-sync off";
 pub const SEMI_SYNC_ON: &str = "semi-sync on";
 pub const WRITES_DISCARDED: &str = "writes discarded";
-pub const SNAPSHOT_BEGUN: &str = "snapshot begun";
+pub const SNAPSHOT_BEGUN: &str = "snapshot started";
 pub const SNAPSHOT_INSTALLED: &str = "snapshot installed";
 pub const SNAPSHOT_DISCARDED: &str = "snapshot discarded";
 
 pub const MILESTONES: &[Milestone] = &[
     Milestone {
         name: PRIMARY_READY,
-        title: "The primary may answer: enough backups follow it and what it inherited is safe",
+        title: "The primary can serve requests: its inherited log is sufficiently replicated",
     },
-    Milestone { name: PROMOTED, title: "A backup was made primary by the operator" },
-    Milestone { name: DEMOTED, title: "A primary was made a backup by the operator" },
-    Milestone { name: SUPERSEDED, title: "A primary heard of a higher promotion and stepped down" },
-    Milestone { name: SUSPECTED, title: "A backup has not heard of its primary for too long" },
-    Milestone { name: BACKUP_JOINED, title: "A backup has all that the primary had when it joined" },
-    Milestone { name: BACKUP_LOST, title: "The primary has given up a backup that does not answer" },
-    Milestone { name: WRITE_COMMITTED, title: "A write may be performed: as many disks have it as it had to wait for" },
-    Milestone { name: WRITE_REFUSED, title: "A write was refused, for too few backups answer" },
-    Milestone { name: WAIT_CANCELLED, title: "A write stands and is shown, though its backups have not confirmed it" },
-    Milestone { name: SEMI_SYNC_OFF, title: "Backups took too long: the primary goes on without them, asynchronously" },
-    Milestone { name: SEMI_SYNC_ON, title: "Enough backups have caught up: writes wait for them again" },
-    Milestone { name: WRITES_DISCARDED, title: "A former primary threw away writes that its successor never had" },
-    Milestone { name: SNAPSHOT_BEGUN, title: "A backup begins to receive a snapshot" },
-    Milestone { name: SNAPSHOT_INSTALLED, title: "A backup now stands where a snapshot stood" },
-    Milestone { name: SNAPSHOT_DISCARDED, title: "A snapshot that came in part was thrown away" },
+    Milestone { name: PROMOTED, title: "The operator promoted a backup to primary" },
+    Milestone { name: DEMOTED, title: "The operator demoted a primary to backup" },
+    Milestone { name: SUPERSEDED, title: "A primary saw a higher epoch and stepped down" },
+    Milestone { name: SUSPECTED, title: "A backup timed out waiting for its primary's heartbeat" },
+    Milestone { name: BACKUP_JOINED, title: "A backup caught up to the primary's position at the time it joined" },
+    Milestone { name: BACKUP_LOST, title: "The primary dropped an unresponsive backup" },
+    Milestone { name: WRITE_COMMITTED, title: "A write reached the required number of replicas and can be applied" },
+    Milestone { name: WRITE_REFUSED, title: "A write was rejected because too few backups are available" },
+    Milestone {
+        name: WAIT_CANCELLED,
+        title: "A write became visible without backup acknowledgements because its wait was cancelled",
+    },
+    Milestone {
+        name: SEMI_SYNC_OFF,
+        title: "Semi-sync timed out and the primary fell back to asynchronous replication",
+    },
+    Milestone { name: SEMI_SYNC_ON, title: "Enough backups caught up and semi-sync resumed" },
+    Milestone { name: WRITES_DISCARDED, title: "A server truncated writes that the new primary does not have" },
+    Milestone { name: SNAPSHOT_BEGUN, title: "A snapshot transfer to a backup started" },
+    Milestone { name: SNAPSHOT_INSTALLED, title: "A backup installed a snapshot" },
+    Milestone { name: SNAPSHOT_DISCARDED, title: "A backup discarded an incomplete snapshot" },
 ];
 
 /// Whose disks must hold a write before it is acknowledged.

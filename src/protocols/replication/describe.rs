@@ -13,6 +13,7 @@ use describe::{
 };
 use machines::key_value::{Answer, Op};
 use sim::{NodeId, World};
+use text::{Text, text};
 
 use super::invariants::{is_held, servers};
 use super::node::{Duty, Node, Server};
@@ -48,9 +49,11 @@ const SCENARIOS: &[(&str, &str)] = &[
 ];
 
 impl Describe for Replication {
-    const LEADS_BY: &'static str = "a person says who, and nobody else";
+    const LEADS_BY: &'static str = "the operator promotes a backup; there is no election";
     const ROLES: &'static [&'static str] = &["primary", "backup", "client"];
     const CHINESE: &'static [&'static str] = &[include_str!("chinese.txt")];
+    const RELEASED: &'static [&'static str] = &[include_str!("released.txt")];
+    const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[crate::input::COMMANDS];
     const TELLS_OPERATIONS: bool = false;
     const SCENARIOS: &'static [(&'static str, &'static str)] = SCENARIOS;
 
@@ -64,22 +67,28 @@ impl Describe for Replication {
     ];
 
     const NAMES: &'static [(&'static str, &'static str)] = &[
-        ("primary", "The server that orders the writes and answers for them"),
-        ("backup", "A server that copies the primary's log"),
-        ("promotion", "The operator's word that makes a backup primary, and its number: p2"),
-        ("superseded", "A primary that does not know yet that another server was promoted"),
-        ("committed", "To be performed: on as many disks as the mode asks for, or its wait for them was cut short"),
-        ("semi-sync", "Whether writes wait for backups now; off once these have taken too long"),
-        ("applied", "Performed by the server's own key-value machine"),
-        ("durable", "On disk: it is there after a crash"),
-        ("position", "Promotion and number of a log entry: 2:7 is the seventh, made under promotion 2"),
-        ("asynchronous", "A write is acknowledged once the primary's own disk has it"),
-        ("semi-synchronous", "A write is acknowledged once some backups' disks have it too"),
-        ("synchronous", "A write is acknowledged once every server's disk has it"),
-        ("join", "A backup tells the primary what it has and is given the rest, or a snapshot"),
-        ("snapshot", "The state of the machine at one position, in place of the entries before it"),
-        ("session", "What a client has seen so far; a server answers it only from there on"),
+        ("primary", "The server that orders and acknowledges writes"),
+        ("backup", "A server that replicates the primary's log; also called replica or standby"),
+        ("epoch", "The number of a promotion; the higher epoch wins. Also called term or timeline"),
+        ("flushed", "Written to disk with fsync"),
+        ("promotion", "The operator makes a backup the primary, in a new epoch such as p2"),
+        ("superseded", "An old primary that has not yet learned of a newer promotion"),
+        ("committed", "Ready to apply: replicated as the mode requires, or no longer waiting for backups"),
+        ("semi-sync", "Whether writes currently wait for backups; turns off after a timeout"),
+        ("applied", "Executed by the server's key-value state machine"),
+        ("durable", "Flushed to disk, so it survives a crash"),
+        ("position", "Epoch and index of a log entry: 2:7 is entry 7, written in epoch 2"),
+        ("asynchronous", "A write is acknowledged once the primary has flushed it"),
+        ("semi-synchronous", "A write is acknowledged once the primary and some backups have flushed it"),
+        ("synchronous", "A write is acknowledged once every server has flushed it"),
+        ("join", "A backup reports its log and receives the missing entries or a snapshot"),
+        ("snapshot", "The full state at one log position; it replaces the earlier entries"),
+        ("session", "The newest position a client has seen; gives monotonic reads and read-your-writes"),
     ];
+
+    fn answer(answer: &Answer) -> Text {
+        answer.text()
+    }
 
     fn copies(world: &World<Self>) -> Vec<u64> {
         let servers = world.roster().ids().filter_map(|id| match world.node(id) {
@@ -161,7 +170,7 @@ impl Describe for Replication {
     }
 
     fn over(world: &World<Self>) -> Option<&'static str> {
-        may_have_lost(world).then_some("a backup was promoted that may lack what was acknowledged")
+        may_have_lost(world).then_some("the promoted backup may be missing acknowledged writes")
     }
 
     fn said(op: &Op, answer: Option<&Answer>) -> Option<Said> {
@@ -173,7 +182,7 @@ impl Describe for Replication {
         match world.node(id) {
             Some(Node::Server(server)) => server_verbs(world, server),
             Some(Node::Client(client)) => {
-                let idle = client.current.is_none().then(|| "it waits for nothing".to_owned());
+                let idle = client.current.is_none().then(|| text!("no request is pending"));
                 [("Put", "put x 1", None), ("Get", "get x", None), ("Cancel", "cancel", idle)]
                     .into_iter()
                     .map(|(word, input, refused)| OwnVerb { word, input: input.to_owned(), refused })
@@ -197,18 +206,18 @@ fn may_have_lost(world: &World<Replication>) -> bool {
 fn server_verbs(world: &World<Replication>, server: &Server) -> Vec<OwnVerb> {
     let name = world.roster().name(server.me);
     let (promote, demote) = match &server.duty {
-        Duty::Primary(_) => (Some(format!("{name} is primary already")), None),
+        Duty::Primary(_) => (Some(text!("{name} is already the primary")), None),
         Duty::Backup(backup) if backup.was_promoted => {
-            let why = Some(format!("{name} is being promoted"));
+            let why = Some(text!("{name} is being promoted"));
             (why.clone(), why)
         }
         Duty::Backup(_) if server.is_installing() => {
-            (Some(format!("{name} is installing a snapshot")), Some(format!("{name} is no primary")))
+            (Some(text!("{name} is installing a snapshot")), Some(text!("{name} is not the primary")))
         }
-        Duty::Backup(_) => (None, Some(format!("{name} is no primary"))),
+        Duty::Backup(_) => (None, Some(text!("{name} is not the primary"))),
     };
     let waits = matches!(&server.duty, Duty::Primary(primary) if !primary.waiting.is_empty());
-    let cancel = (!waits).then(|| format!("no write waits at {name}"));
+    let cancel = (!waits).then(|| text!("no write is pending on {name}"));
     vec![
         OwnVerb { word: "Promote", input: "promote".to_owned(), refused: promote },
         OwnVerb { word: "Demote", input: "demote".to_owned(), refused: demote },

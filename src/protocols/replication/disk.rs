@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use machines::key_value::KeyValue;
 use sim::{Context, NodeId};
+use text::Inspect;
 
 use super::Replication;
 use super::log::{Entry, Log, Position, Run};
@@ -15,14 +16,14 @@ pub const SNAPSHOT: u8 = 2;
 pub const FILES: &[&str] = &["log", "promotion", "snapshot"];
 
 /// The highest promotion that a server has heard of, and whom it made primary; nobody after a demotion.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub struct Promotion {
     pub number: u64,
     pub primary: Option<NodeId>,
 }
 
 /// The machine after all entries up to a position.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub struct Snapshot {
     pub runs: Vec<Run>,
     pub state: KeyValue,
@@ -38,7 +39,7 @@ impl Snapshot {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Record {
     /// The next entry of the log.
     Entry(Entry),
@@ -51,7 +52,7 @@ pub enum Record {
         upto: u64,
     },
     /// The log begins anew behind a snapshot that came from elsewhere.
-    Anew {
+    Reset {
         runs: Vec<Run>,
     },
     Promotion(Promotion),
@@ -61,7 +62,7 @@ pub enum Record {
 impl Record {
     pub fn file(&self) -> u8 {
         match self {
-            Record::Entry(_) | Record::Cut { .. } | Record::Forget { .. } | Record::Anew { .. } => LOG,
+            Record::Entry(_) | Record::Cut { .. } | Record::Forget { .. } | Record::Reset { .. } => LOG,
             Record::Promotion(_) => PROMOTION,
             Record::Snapshot(_) => SNAPSHOT,
         }
@@ -84,7 +85,7 @@ impl Stable {
             }
             Record::Cut { after } => self.log.truncate_after(*after),
             Record::Forget { upto } => self.log.forget_upto(*upto),
-            Record::Anew { runs } => self.log = Log::after(runs.clone()),
+            Record::Reset { runs } => self.log = Log::after(runs.clone()),
             Record::Promotion(promotion) => self.promotion = *promotion,
             Record::Snapshot(snapshot) => self.snapshot = Arc::clone(snapshot),
         }
@@ -163,7 +164,7 @@ impl Journal {
     /// Only after the snapshot that covers it is durable.
     pub fn begin_anew(&mut self, runs: Vec<Run>, ctx: &mut Context<'_, Replication>) {
         self.log = Log::after(runs.clone());
-        ctx.write(Record::Anew { runs });
+        ctx.write(Record::Reset { runs });
         ctx.sync(LOG);
         self.pending.clear();
         self.durable = self.log.last().index;

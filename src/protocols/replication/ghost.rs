@@ -6,12 +6,13 @@ use std::hash::{Hash, Hasher};
 use collections::ChunkedLog;
 use litemap::LiteMap;
 use sim::{NodeId, Time, What, Witness};
+use text::Inspect;
 
 use super::Replication;
 use super::log::{Position, Run, holds};
 
 /// What nodes tell the ghost.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Output {
     /// This server acts as primary from now on; it was given this history.
     Leads { promotion: u64, runs: Vec<Run> },
@@ -20,7 +21,7 @@ pub enum Output {
     /// The primary performs what is not yet on as many disks as the mode asks for.
     ShownEarly,
     /// The machine stands at this position in this state.
-    Stands { position: Position, digest: u64 },
+    Applied { position: Position, digest: u64 },
     /// A client was given an answer from this position.
     Saw { position: Position },
     /// A client's session ended, and it was told so.
@@ -92,7 +93,7 @@ impl Ghost {
                 self.on_acknowledged(*position, *is_confirmed);
             }
             Output::ShownEarly => self.was_shown_early = true,
-            Output::Stands { position, digest } => self.on_stands(node, *position, *digest),
+            Output::Applied { position, digest } => self.on_stands(node, *position, *digest),
             Output::Saw { position } => self.on_saw(node, *position),
             Output::SessionEnded => {
                 self.seen.remove(&node);

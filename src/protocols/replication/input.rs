@@ -5,6 +5,7 @@ use std::fmt;
 use machines::key_value::{Op, offer};
 use sim::NodeId;
 use sim::random::below;
+use text::{Text, text};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Input {
@@ -24,7 +25,7 @@ impl Input {
     ///
     /// # Errors
     /// A sentence that says what is understood.
-    pub fn parse(text: &str) -> Result<Input, String> {
+    pub fn parse(text: &str) -> Result<Input, Text> {
         match text.trim() {
             "promote" => Ok(Input::Promote),
             "demote" => Ok(Input::Demote),
@@ -33,19 +34,19 @@ impl Input {
                 Some(name) => server(name.trim()).map(Input::Use),
                 None => Op::parse(other)
                     .map(Input::Ask)
-                    .map_err(|why| format!("{why}; a server can be told `promote`, `demote` or `cancel`")),
+                    .map_err(|why| text!("{why}; server commands are `promote`, `demote` and `cancel`")),
             },
         }
     }
 }
 
 /// Servers come first in the roster, so that a name tells the place.
-fn server(name: &str) -> Result<NodeId, String> {
+fn server(name: &str) -> Result<NodeId, Text> {
     name.strip_prefix('n')
         .and_then(|number| number.parse::<u16>().ok())
         .and_then(|number| number.checked_sub(1))
         .map(NodeId)
-        .ok_or_else(|| format!("`{name}` is no server: say `use n2`"))
+        .ok_or_else(|| text!("unknown server `{name}`; example: `use n2`", name = Text::verbatim(name)))
 }
 
 impl fmt::Display for Input {
@@ -60,11 +61,24 @@ impl fmt::Display for Input {
     }
 }
 
+pub const COMMANDS: &[(&str, &str)] = &[
+    ("c1 put x 1", "Set a key"),
+    ("c1 get x", "Read a key"),
+    ("c1 delete x", "Delete a key"),
+    ("c1 append x 1", "Append to a key's value"),
+    ("c1 cas x 1 2", "Compare and swap: set x to 2 if it is 1"),
+    ("c1 use n2", "Send requests to this server"),
+    ("c1 cancel", "Cancel the pending request; a logged write is not rolled back"),
+    ("n2 promote", "Promote a backup to primary"),
+    ("n1 demote", "Demote the primary to a backup"),
+    ("n1 cancel", "Stop all pending writes from waiting for backups"),
+];
+
 pub const WORKLOADS: &[(&str, &str)] = &[
-    ("writes", "puts a new value under one of three keys"),
-    ("reads", "gets one of three keys"),
+    ("writes", "writes a new value to one of three keys"),
+    ("reads", "reads one of three keys"),
     ("mixed", "half writes, half reads"),
-    ("appends", "adds a letter to one of three keys"),
+    ("appends", "appends a letter to one of three keys"),
 ];
 
 pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Input> {

@@ -1,6 +1,7 @@
 //! The claims: what is promised, and nothing more. Each says when it has nothing to judge.
 
 use sim::{Claim, Expectation, NodeId, Verdict, World};
+use text::{Text, text};
 
 use super::Replication;
 use super::config::Mode;
@@ -10,45 +11,44 @@ use super::node::{Duty, Node};
 pub const CLAIMS: &[Claim<Replication>] = &[
     Claim {
         name: "acknowledged_writes_survive",
-        says: "An acknowledged write is on as many disks as the mode promises, and on the primary's: for ever in \
-               synchronous mode, otherwise until a server without it is promoted. One whose wait for backups was cut \
-               short is on the primary's, until then",
+        says: "An acknowledged write is on the primary and on as many backups as the mode requires (none if its wait \
+               was cut short). Except in synchronous mode, this ends when a server without the write is promoted",
         expectation: Expectation::Always,
         check: acknowledged_writes_survive,
     },
     Claim {
         name: "prefixes_agree",
-        says: "Two servers that have performed the log up to the same position are in the same state",
+        says: "Servers that have applied the log up to the same position have the same state",
         expectation: Expectation::Always,
         check: prefixes_agree,
     },
     Claim {
         name: "reads_are_monotonic",
-        says: "In a session a client never sees time go back: what it sees next includes what it has seen",
+        says: "Monotonic reads: within a session, a client never sees an older state than before",
         expectation: Expectation::Always,
         check: reads_are_monotonic,
     },
     Claim {
         name: "one_primary_per_promotion",
-        says: "No two servers ever act as primary under one promotion number",
+        says: "There is at most one primary per epoch",
         expectation: Expectation::Always,
         check: one_primary_per_promotion,
     },
     Claim {
         name: "a_write_is_acknowledged",
-        says: "Some write was acknowledged",
+        says: "At least one write is acknowledged",
         expectation: Expectation::Sometimes,
         check: a_write_is_acknowledged,
     },
     Claim {
         name: "backups_catch_up",
-        says: "Once faults have healed, every server has performed what the newest primary has",
+        says: "After faults heal, every server catches up with the newest primary",
         expectation: Expectation::Eventually,
         check: backups_catch_up,
     },
 ];
 
-fn violated(says: String, nodes: Vec<NodeId>) -> Verdict {
+fn violated(says: Text, nodes: Vec<NodeId>) -> Verdict {
     Verdict::Violated { says, nodes }
 }
 
@@ -86,13 +86,12 @@ fn survives(world: &World<Replication>, position: Position, copies: usize) -> Ve
     let missing: Vec<NodeId> = servers(world).filter(|server| !is_held(world, *server, position)).collect();
     let held = usize::from(world.config().servers()) - missing.len();
     if held < copies {
-        let disks = if copies == 1 { "disk" } else { "disks" };
-        let says = format!("write {position} was acknowledged as on {copies} {disks} and is on {held}");
+        let says = text!("acknowledged write {position} has too few replicas: {held} of {copies} required");
         return violated(says, missing);
     }
     if let Some(newest) = world.ghost().newest().filter(|newest| missing.contains(&newest.primary)) {
         let name = world.roster().name(newest.primary);
-        return violated(format!("write {position} was acknowledged and the primary {name} lacks it"), missing);
+        return violated(text!("acknowledged write {position} is missing on primary {name}"), missing);
     }
     Verdict::Holds
 }
@@ -101,7 +100,10 @@ fn prefixes_agree(world: &World<Replication>) -> Verdict {
     match world.ghost().two_states {
         Some((position, node)) => {
             let name = world.roster().name(node);
-            violated(format!("{name} has performed the log up to {position} and is in another state"), vec![node])
+            violated(
+                text!("{name} has diverged: its state differs after applying the log up to {position}"),
+                vec![node],
+            )
         }
         None if !world.ghost().was_compared => Verdict::Vacuous,
         None => Verdict::Holds,
@@ -112,7 +114,7 @@ fn reads_are_monotonic(world: &World<Replication>) -> Verdict {
     match world.ghost().went_back {
         Some((client, seen, then)) => {
             let name = world.roster().name(client);
-            violated(format!("{name} had seen {seen} and was then answered from {then}"), vec![client])
+            violated(text!("{name} saw position {seen}, then got a response from position {then}"), vec![client])
         }
         None if !world.ghost().was_followed => Verdict::Vacuous,
         None => Verdict::Holds,
@@ -123,7 +125,7 @@ fn one_primary_per_promotion(world: &World<Replication>) -> Verdict {
     match world.ghost().two_primaries {
         Some((promotion, one, other)) => {
             let (a, b) = (world.roster().name(one), world.roster().name(other));
-            violated(format!("{a} and {b} both led under promotion {promotion}"), vec![one, other])
+            violated(text!("{a} and {b} were both primary in epoch {promotion}"), vec![one, other])
         }
         None if world.ghost().reigns.is_empty() => Verdict::Vacuous,
         None => Verdict::Holds,
@@ -151,5 +153,6 @@ fn backups_catch_up(world: &World<Replication>) -> Verdict {
     if behind.is_empty() {
         return Verdict::Holds;
     }
-    violated(format!("not all servers have performed the log up to {}", primary.applied_position()), behind)
+    let position = primary.applied_position();
+    violated(text!("some servers have not applied the log up to {position}"), behind)
 }

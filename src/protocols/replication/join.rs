@@ -85,10 +85,10 @@ impl Server {
         let runs = log.runs_upto(self.applied.max(agreed));
         let bytes: Arc<[u8]> = state.encode().into();
         ctx.note(
-            "{0} lacks entries that {1} no longer keeps: a snapshot of {2} bytes is sent",
+            "{0} needs entries that {1} has compacted, so it gets a snapshot ({2} bytes)",
             [to.into(), self.me.into(), (bytes.len() as u64).into()],
         );
-        ctx.mark(config::SNAPSHOT_BEGUN);
+        ctx.mark_as(config::SNAPSHOT_BEGUN, "snapshot started for {0}", [to.into()]);
         let checksum = hash_of(&bytes);
         let Some(follower) = self.follower(to) else { return };
         follower.stage = Stage::Snapshot(Transfer { runs, bytes, checksum, confirmed: 0, sent: 0 });
@@ -107,7 +107,7 @@ impl Server {
         let Some(follower) = self.hears(from, promotion, ctx) else { return };
         let Stage::Snapshot(transfer) = &mut follower.stage else { return };
         if upto != transfer.sent {
-            ctx.note("{0} confirms a part that was not sent last", [from.into()]);
+            ctx.note("{0} acknowledges an outdated snapshot chunk", [from.into()]);
             return;
         }
         transfer.confirmed = upto;
@@ -127,7 +127,7 @@ impl Server {
             backup.incoming = Some(Incoming::begin(&part));
         }
         let Some(incoming) = backup.incoming.as_mut().filter(|incoming| incoming.continues(&part)) else {
-            ctx.expect(false, "a part of a snapshot does not continue it");
+            ctx.expect(false, "snapshot chunk out of sequence");
             return;
         };
         incoming.bytes.extend_from_slice(&part.bytes);
@@ -137,7 +137,7 @@ impl Server {
         let Some(whole) = whole else { return };
         if hash_of(&Arc::<[u8]>::from(&whole.bytes[..])) != whole.checksum {
             ctx.mark(config::SNAPSHOT_DISCARDED);
-            ctx.note("{0} refuses a snapshot whose checksum is wrong", [me.into()]);
+            ctx.note("{0} rejects a snapshot: checksum mismatch", [me.into()]);
             self.join(ctx);
             return;
         }
@@ -150,7 +150,7 @@ impl Server {
         let Some(incoming) = self.backup().and_then(|backup| backup.incoming.take()) else { return };
         if trusts {
             ctx.note(
-                "{0} takes {1} of {2} bytes for a whole snapshot",
+                "{0} installs an incomplete snapshot ({1} of {2} bytes)",
                 [me.into(), (incoming.bytes.len() as u64).into(), incoming.length.into()],
             );
             self.save(&incoming, ctx);
@@ -158,7 +158,7 @@ impl Server {
         }
         ctx.mark(config::SNAPSHOT_DISCARDED);
         ctx.note(
-            "{0} throws away {1} of {2} bytes of a snapshot",
+            "{0} discards an incomplete snapshot ({1} of {2} bytes)",
             [me.into(), (incoming.bytes.len() as u64).into(), incoming.length.into()],
         );
     }

@@ -1,4 +1,4 @@
-//! Primary and backups: the smallest honest protocol.
+//! Primary-backup replication with manual failover. `docs/systems/replication.md` describes the model and its limits.
 //!
 //! One server, the *primary*, puts all writes in an order: its log. *Backups* copy the log, and every server performs
 //! it on a machine of its own, so that all come to the same state. Clients speak to the primary. Nobody votes: who is
@@ -115,6 +115,7 @@ mod log;
 mod message;
 mod node;
 mod primary;
+mod reason;
 mod request;
 #[cfg(test)]
 mod tests;
@@ -125,6 +126,7 @@ use sim::{
     Claim, Context, Event, Flaw, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Roster, Route, Settings, Setup,
     Witness,
 };
+use text::Text;
 
 pub use config::{Config, Durability, Mode, Reads, WaitPoint};
 pub use disk::{Promotion, Record, Stable};
@@ -195,8 +197,8 @@ impl Kinds for Replication {
     fn timer_name(timer: &Timer) -> String {
         match timer {
             Timer::Heartbeat => "heartbeat".to_owned(),
-            Timer::Silence => "silence".to_owned(),
-            Timer::Redial(peer) => format!("redial n{}", peer.0 + 1),
+            Timer::Silence => "failure timeout".to_owned(),
+            Timer::Redial(peer) => format!("reconnect n{}", peer.0 + 1),
             Timer::Request => "request".to_owned(),
             Timer::Retry => "retry".to_owned(),
             Timer::Wait(index) => format!("wait {index}"),
@@ -206,9 +208,9 @@ impl Kinds for Replication {
 
 impl Protocol for Replication {
     const NAME: &'static str = "replication";
-    const TITLE: &'static str = "Primary and backups";
+    const TITLE: &'static str = "Primary-backup replication";
     const SUMMARY: &'static str =
-        "One primary copies its log to backups; an operator, not an election, decides who is primary.";
+        "Asynchronous, semi-synchronous or synchronous log replication, with manual failover.";
     const SAMPLE_INPUT: &'static str = "put x 1";
 
     type Role = Role;
@@ -264,7 +266,7 @@ impl Protocol for Replication {
         stable.erase(file);
     }
 
-    fn parse_input(text: &str) -> Result<Input, String> {
+    fn parse_input(text: &str) -> Result<Input, Text> {
         Input::parse(text)
     }
 

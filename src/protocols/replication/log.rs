@@ -4,6 +4,7 @@ use std::fmt;
 
 use collections::ChunkedLog;
 use machines::key_value::Op;
+use text::Inspect;
 
 /// A place in the log: the promotion under which the entry was made, and its number.
 ///
@@ -15,20 +16,22 @@ pub struct Position {
     pub index: u64,
 }
 
+text::inspect_as_display!(Position);
+
 impl fmt::Display for Position {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}:{}", self.promotion, self.index)
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Entry {
     pub promotion: u64,
     pub op: Op,
 }
 
 /// Neighbouring entries made under one promotion; `upto` is the last of them.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Run {
     pub promotion: u64,
     pub upto: u64,

@@ -4,10 +4,12 @@ use std::sync::Arc;
 
 use machines::key_value::{Answer, Op};
 use sim::NodeId;
+use text::Inspect;
 
 use super::log::{Entry, Position, Run};
+use super::reason::Reason;
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Message {
     /// Primary to a server it has just reached: follow me under this promotion.
     Lead { promotion: u64 },
@@ -38,7 +40,7 @@ pub enum Message {
 }
 
 /// How far a backup is with its primary's log.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub struct Reach {
     /// The last entry that it has received and written.
     pub written: u64,
@@ -49,7 +51,7 @@ pub struct Reach {
 }
 
 /// Some bytes of a snapshot. Each part says what the whole is, so that none can be taken for a part of another.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Part {
     pub runs: Vec<Run>,
     pub offset: u32,
@@ -59,7 +61,7 @@ pub struct Part {
     pub checksum: u64,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Reply {
     /// Performed; the server's machine then stood at this position.
     Done { answer: Answer, at: Position },
@@ -68,11 +70,11 @@ pub enum Reply {
     /// Ask that one.
     Redirect { primary: Option<NodeId> },
     /// It was not performed and will not be.
-    Refused(&'static str),
+    Refused(Reason),
     /// It stands in a log, and nobody knows yet whether it will stay there.
-    Unsure(&'static str),
+    Indeterminate(Reason),
     /// This server will never have what the client has seen.
-    Forgotten,
+    SessionLost,
 }
 
 pub const MESSAGES: &[&str] =

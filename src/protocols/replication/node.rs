@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use machines::key_value::KeyValue;
 use sim::{Context, Event, NodeId};
+use text::Text;
 
 use super::backup::Backup;
 use super::client::Client;
@@ -14,6 +15,7 @@ use super::ghost::Output;
 use super::log::Position;
 use super::message::{Message, Reach};
 use super::primary::Primary;
+use super::reason::Reason;
 use super::request::Request;
 use super::{Input, Replication, Role, Timer};
 
@@ -124,7 +126,10 @@ impl Server {
             Event::Input(Input::Demote) => self.on_demote(ctx),
             Event::Input(Input::Cancel) => self.cancel_all(ctx),
             Event::Input(input) => {
-                ctx.note("{0} is a server: `{1}` is for a client", [self.me.into(), input.to_string().into()]);
+                ctx.note(
+                    "{0} is a server; `{1}` is a client command",
+                    [self.me.into(), Text::verbatim(input.to_string()).into()],
+                );
             }
             Event::Durable { file: disk::LOG, upto } => self.on_log_durable(upto, ctx),
             Event::Durable { file: disk::PROMOTION, upto } => self.on_promotion_durable(upto, ctx),
@@ -151,7 +156,7 @@ impl Server {
                 self.on_request(Request { client: from, number, op, seen }, ctx);
             }
             Message::Cancel { number } => self.on_cancel(from, number, ctx),
-            Message::Reply { .. } => ctx.expect(false, "a server was given a reply"),
+            Message::Reply { .. } => ctx.expect(false, "a server received a response meant for a client"),
         }
     }
 
@@ -213,7 +218,7 @@ impl Server {
 
     fn on_superseded(&mut self, from: NodeId, by: u64, primary: Option<NodeId>, ctx: &mut Ctx<'_>) {
         if by <= self.promotion.number {
-            ctx.note("{0} speaks of promotion {1}, which is old news", [from.into(), by.into()]);
+            ctx.note("{0} reports epoch {1}, which is not newer than the current one", [from.into(), by.into()]);
             return;
         }
         self.follow(Promotion { number: by, primary }, ctx);
@@ -291,7 +296,7 @@ impl Server {
     }
 
     pub fn stand(&self, ctx: &mut Ctx<'_>) {
-        ctx.output(Output::Stands { position: self.applied_position(), digest: self.machine.digest() });
+        ctx.output(Output::Applied { position: self.applied_position(), digest: self.machine.digest() });
     }
 
     /// Once twice as much stands in the log as is to be kept, a snapshot takes the older half's place. Not while a backup
@@ -318,7 +323,7 @@ impl Server {
         }
         let forgotten = self.snapshot.index().saturating_sub(self.config.keep_entries);
         ctx.note(
-            "{0} has a snapshot at {1} and lets go of the log up to {2}",
+            "{0} has a snapshot at {1} and compacts its log up to {2}",
             [self.me.into(), self.snapshot.position().to_string().into(), forgotten.into()],
         );
         self.journal.forget_upto(forgotten, ctx);
@@ -326,11 +331,11 @@ impl Server {
 
     fn on_demote(&mut self, ctx: &mut Ctx<'_>) {
         let Duty::Primary(_) = self.duty else {
-            ctx.note("{0} is no primary: there is nothing to take from it", [self.me.into()]);
+            ctx.note("{0} cannot be demoted: it is not the primary", [self.me.into()]);
             return;
         };
         ctx.mark(config::DEMOTED);
-        self.step_down("its primary was demoted", ctx);
+        self.step_down(Reason::Demoted, ctx);
         self.adopt(Promotion { number: self.promotion.number, primary: None }, ctx);
     }
 }

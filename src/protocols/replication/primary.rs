@@ -2,6 +2,7 @@
 
 use litemap::LiteMap;
 use sim::NodeId;
+use text::Text;
 
 use super::Timer;
 use super::config;
@@ -10,6 +11,7 @@ use super::join::Transfer;
 use super::log::{Entry, Run, agreement};
 use super::message::{Message, Reach, Reply};
 use super::node::{Ctx, Duty, Server};
+use super::reason::Reason;
 use super::waiting::Waiting;
 
 /// Entries in one message, and entries under way to one backup.
@@ -103,13 +105,13 @@ impl Server {
             }
         }
         for request in std::mem::take(&mut self.parked) {
-            self.reply(&request, Reply::Refused("the primary is not ready"), ctx);
+            self.reply(&request, Reply::Refused(Reason::NotReady), ctx);
         }
         self.commit(ctx);
     }
 
     /// Ends to lead. Whoever waits is told that nobody knows.
-    pub fn step_down(&mut self, why: &'static str, ctx: &mut Ctx<'_>) {
+    pub fn step_down(&mut self, why: Reason, ctx: &mut Ctx<'_>) {
         let Duty::Primary(primary) = std::mem::replace(&mut self.duty, Duty::Backup(super::backup::Backup::default()))
         else {
             return;
@@ -117,7 +119,7 @@ impl Server {
         self.end_wait(primary.inherited, ctx);
         for (index, waiting) in primary.waiting {
             self.end_wait(index, ctx);
-            self.reply(&waiting.request, Reply::Unsure(why), ctx);
+            self.reply(&waiting.request, Reply::Indeterminate(why), ctx);
         }
         ctx.cancel_timer(Timer::Heartbeat);
         for peer in self.others() {
@@ -144,7 +146,7 @@ impl Server {
     pub fn hears(&mut self, from: NodeId, promotion: u64, ctx: &mut Ctx<'_>) -> Option<&mut Follower> {
         if promotion != self.promotion.number || matches!(self.duty, Duty::Backup(_)) {
             ctx.note(
-                "{0} speaks to a primary of promotion {1}, which {2} is not",
+                "{2} ignores {0}: it is not the primary of epoch {1}",
                 [from.into(), promotion.into(), self.me.into()],
             );
             return None;
@@ -163,7 +165,7 @@ impl Server {
     pub fn on_join(&mut self, from: NodeId, promotion: u64, runs: &[Run], floor: u64, ctx: &mut Ctx<'_>) {
         let Some(follower) = self.hears(from, promotion, ctx) else { return };
         if !follower.may_join() {
-            ctx.note("{0} has joined already: only the first answer to a call counts", [from.into()]);
+            ctx.note("{0} has already joined; its duplicate JOIN is ignored", [from.into()]);
             return;
         }
         let log = self.journal.log();
@@ -173,7 +175,7 @@ impl Server {
             return;
         }
         ctx.note(
-            "{0} and {1} agree up to {2}; {1} has {3} and is given the rest of the log",
+            "The logs of {0} and {1} match up to {2}; {1} is at {3} and gets the missing entries",
             [self.me.into(), from.into(), agreed.into(), theirs.into()],
         );
         let target = self.journal.durable();
@@ -230,7 +232,7 @@ impl Server {
         follower.held = follower.held.max(reach.flushed);
         (follower.written, follower.applied) = (reach.written, reach.applied);
         if follower.joins_at.take_if(|target| *target <= reach.flushed).is_some() {
-            ctx.mark(config::BACKUP_JOINED);
+            ctx.mark_as(config::BACKUP_JOINED, "backup {0} joined", [from.into()]);
         }
         self.feed(from, ctx);
         self.commit(ctx);
@@ -291,7 +293,7 @@ impl Server {
         for peer in silent {
             ctx.close(peer, 0);
             self.linked.remove(&peer);
-            self.on_backup_lost(peer, "silent", ctx);
+            self.on_backup_lost(peer, "heartbeat timeout", ctx);
         }
     }
 
@@ -300,10 +302,10 @@ impl Server {
         let me = self.me;
         let Some(follower) = self.follower(peer) else { return };
         if follower.is_fed() {
-            ctx.mark(config::BACKUP_LOST);
+            ctx.mark_as(config::BACKUP_LOST, "backup {0} lost", [peer.into()]);
             ctx.note(
-                "{0} gives up its connection to {1} ({2}) and will seek it again",
-                [me.into(), peer.into(), why.into()],
+                "{0} drops its connection to {1} ({2}) and will reconnect",
+                [me.into(), peer.into(), Text::from(why).into()],
             );
         }
         let attempts = follower.attempts.saturating_add(1);

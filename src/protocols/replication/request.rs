@@ -8,6 +8,7 @@ use super::disk;
 use super::log::{Entry, Position};
 use super::message::{Message, Reply};
 use super::node::{Ctx, Duty, Server};
+use super::reason::Reason;
 use super::waiting::Waiting;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -30,10 +31,10 @@ impl Server {
         match self.coverage(request.seen) {
             Coverage::Never => {
                 ctx.note(
-                    "{0} has seen {1}, which {2} will never have: its session is broken",
+                    "{0} loses its session: it has seen position {1}, which {2} will never have",
                     [request.client.into(), request.seen.to_string().into(), self.me.into()],
                 );
-                self.reply(&request, Reply::Forgotten, ctx);
+                self.reply(&request, Reply::SessionLost, ctx);
             }
             coverage if request.op.is_read() => self.on_read(request, matches!(coverage, Coverage::Has), ctx),
             _ => self.on_write(request, ctx),
@@ -46,8 +47,8 @@ impl Server {
                 self.redirect(&request, ctx);
             }
             Duty::Primary(primary) if !primary.is_ready => {
-                ctx.note("{0} refuses a read: not all that it inherited is known to be safe", [self.me.into()]);
-                self.reply(&request, Reply::Refused("the primary is not ready"), ctx);
+                ctx.note("{0} rejects a read: its inherited log is not yet sufficiently replicated", [self.me.into()]);
+                self.reply(&request, Reply::Refused(Reason::NotReady), ctx);
             }
             Duty::Primary(_) if request.seen.promotion > self.promotion.number => self.refuse_newer(&request, ctx),
             _ if has_seen => {
@@ -57,7 +58,7 @@ impl Server {
             }
             _ => {
                 ctx.note(
-                    "{0} lets a read wait: {1} has seen {2}, and the machine is at {3}",
+                    "{0} delays a read: {1} has seen position {2}, but only {3} is applied",
                     [
                         self.me.into(),
                         request.client.into(),
@@ -83,10 +84,10 @@ impl Server {
         if self.config.durability == Durability::Required && !self.has_enough_backups() {
             ctx.mark(config::WRITE_REFUSED);
             ctx.note(
-                "{0} refuses a write before it is in any log: it needs {1} backups that answer",
+                "{0} rejects a write without logging it: too few backups are available ({1} required)",
                 [self.me.into(), u32::from(self.config.needed()).into()],
             );
-            self.reply(&request, Reply::Refused("too few backups answer"), ctx);
+            self.reply(&request, Reply::Refused(Reason::TooFewBackups), ctx);
             return;
         }
         let entry = Entry { promotion: self.promotion.number, op: request.op.clone() };
@@ -102,14 +103,14 @@ impl Server {
 
     fn refuse_newer(&mut self, request: &Request, ctx: &mut Ctx<'_>) {
         ctx.note(
-            "{0} has seen promotion {1}: {2} must be superseded, and refuses",
+            "{2} rejects the request: {0} has already seen the newer epoch {1}",
             [request.client.into(), request.seen.promotion.into(), self.me.into()],
         );
-        self.reply(request, Reply::Refused("its client has seen a newer primary"), ctx);
+        self.reply(request, Reply::Refused(Reason::StalePrimary), ctx);
     }
 
     fn redirect(&mut self, request: &Request, ctx: &mut Ctx<'_>) {
-        ctx.note("{0} is a backup and sends {1} on to its primary", [self.me.into(), request.client.into()]);
+        ctx.note("{0} is a backup and redirects {1} to the primary", [self.me.into(), request.client.into()]);
         let primary = self.promotion.primary.filter(|primary| *primary != self.me);
         self.reply(request, Reply::Redirect { primary }, ctx);
     }

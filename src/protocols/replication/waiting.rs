@@ -9,6 +9,7 @@ use super::ghost::Output;
 use super::message::Reply;
 use super::node::{Ctx, Duty, Server};
 use super::primary::Primary;
+use super::reason::Reason;
 use super::request::Request;
 
 /// A write in the log, whose client has no answer yet.
@@ -78,7 +79,7 @@ impl Server {
         let Duty::Primary(primary) = &mut self.duty else { return };
         primary.is_alone = true;
         ctx.mark(config::SEMI_SYNC_OFF);
-        ctx.note("{0} has waited too long for its backups and goes on without them", [self.me.into()]);
+        ctx.note("{0} times out waiting for backups and falls back to asynchronous replication", [self.me.into()]);
         self.commit(ctx);
     }
 
@@ -87,7 +88,7 @@ impl Server {
         let is_its = |request: &Request| request.client == client && request.number == number;
         if let Some(place) = self.parked.iter().position(is_its) {
             let request = self.parked.remove(place);
-            self.reply(&request, Reply::Refused("it was cancelled"), ctx);
+            self.reply(&request, Reply::Refused(Reason::Cancelled), ctx);
             return;
         }
         self.cancel(|waiting| is_its(&waiting.request), ctx);
@@ -107,7 +108,7 @@ impl Server {
             }
         }
         if !is_any {
-            ctx.note("no write waits at {0} that could be cancelled", [self.me.into()]);
+            ctx.note("{0} has no pending write to cancel", [self.me.into()]);
             return;
         }
         ctx.mark(config::WAIT_CANCELLED);

@@ -5,10 +5,12 @@ use std::collections::{BTreeSet, VecDeque};
 
 use machines::bank::{Account, Order};
 use sim::{Completion, Event, NodeId, OperationId};
+use text::Text;
 
 use super::config::Config;
 use super::message::{Goal, Message, Reading, Tx};
 use super::node::Ctx;
+use super::reason::Reason;
 use super::{Input, Timer, TwoPhaseCommit};
 
 /// Transactions that wait for their turn; more are turned away.
@@ -60,11 +62,11 @@ impl Client {
             Event::Input(Input::Proceed(goal)) => self.on_proceed(goal, ctx),
             Event::Input(Input::Rollback) => self.on_rollback(ctx),
             Event::Input(input) => {
-                ctx.note("{0} is a client: `{1}` is for a server", [self.me.into(), input.to_string().into()]);
+                ctx.note("{0} is a client; `{1}` is a server command", [self.me.into(), Text::verbatim(&input).into()]);
             }
             Event::Message { body: Message::Outcome { number, outcome }, .. } => self.on_outcome(number, outcome, ctx),
             Event::Message { body: Message::Worked { number, readings }, .. } => self.on_worked(number, readings, ctx),
-            Event::Message { .. } => ctx.expect(false, "a client was given what is for servers"),
+            Event::Message { .. } => ctx.expect(false, "a client received a message meant for servers"),
             Event::Connected { peer, .. } => {
                 self.linked.insert(peer);
                 self.attempt(ctx);
@@ -77,13 +79,13 @@ impl Client {
 
     fn on_ask(&mut self, order: Order, via: NodeId, goal: Goal, ctx: &mut Ctx<'_>) {
         if !self.config.is_server(via) {
-            ctx.note("{0} knows no such server to coordinate `{1}`", [self.me.into(), order.to_string().into()]);
+            ctx.note("{0} ignores `{1}`: unknown coordinator", [self.me.into(), Text::verbatim(&order).into()]);
         } else if self.queue.len() >= QUEUE {
-            ctx.note("{0} has too much to do and does not take `{1}`", [self.me.into(), order.to_string().into()]);
+            ctx.note("{0} drops `{1}`: its request queue is full", [self.me.into(), Text::verbatim(&order).into()]);
         } else {
             if let Some(open) = self.current.as_ref().filter(|current| current.is_open()) {
-                let args = [self.me.into(), order.to_string().into(), open.tx.to_string().into()];
-                ctx.note("{0} keeps `{1}` until {2} has ended, which is open", args);
+                let args = [self.me.into(), Text::verbatim(&order).into(), open.tx.to_string().into()];
+                ctx.note("{0} queues `{1}` until its open transaction {2} ends", args);
             }
             self.queue.push_back((order, via, goal));
             self.start(ctx);
@@ -92,7 +94,7 @@ impl Client {
 
     fn on_proceed(&mut self, goal: Goal, ctx: &mut Ctx<'_>) {
         let Some(current) = self.current.as_mut().filter(|current| current.is_open()) else {
-            return ctx.note("{0} has no transaction open", [self.me.into()]);
+            return ctx.note("{0} has no open transaction", [self.me.into()]);
         };
         current.goal = current.goal.max(goal);
         // What is prepared may stay so for as long as a person thinks.
@@ -108,13 +110,13 @@ impl Client {
 
     fn on_rollback(&mut self, ctx: &mut Ctx<'_>) {
         let Some(current) = self.current.as_ref().filter(|current| current.is_open()) else {
-            return ctx.note("{0} has no transaction open", [self.me.into()]);
+            return ctx.note("{0} has no open transaction", [self.me.into()]);
         };
         if current.is_sent {
             ctx.set_timer(Timer::Answer, self.config.request_timeout);
             ctx.send(current.via, Message::Rollback { tx: current.tx });
         } else {
-            self.finish(Completion::Refused("it was rolled back"), ctx);
+            self.finish(Completion::Refused("rolled back"), ctx);
         }
     }
 
@@ -126,7 +128,7 @@ impl Client {
         }
         let (me, tx) = (self.me.into(), current.tx.to_string().into());
         if readings.is_empty() {
-            ctx.note("{0} has done its work in {1}, which stays open", [me, tx]);
+            ctx.note("{0} has executed {1}, which stays open", [me, tx]);
         } else {
             readings.sort();
             ctx.note("{0} reads {2} in {1}, which stays open", [me, tx, Answer::of(&readings).to_string().into()]);
@@ -165,16 +167,16 @@ impl Client {
         self.linked.remove(&peer);
         let Some(current) = self.current.as_ref().filter(|current| current.via == peer) else { return };
         let completion = match (current.is_sent, current.goal) {
-            (false, _) => Completion::Refused("the coordinator cannot be reached"),
-            (true, Goal::Work) => Completion::Refused("the coordinator was lost, and what was open with it"),
-            (true, _) => Completion::Unknown("the coordinator was lost before it told the outcome"),
+            (false, _) => Completion::Refused("coordinator unreachable"),
+            (true, Goal::Work) => Completion::Refused("coordinator disconnected, open transaction lost"),
+            (true, _) => Completion::Unknown("coordinator disconnected before reporting the outcome"),
         };
         self.finish(completion, ctx);
     }
 
-    fn on_outcome(&mut self, number: u64, outcome: Result<Vec<Reading>, &'static str>, ctx: &mut Ctx<'_>) {
+    fn on_outcome(&mut self, number: u64, outcome: Result<Vec<Reading>, Reason>, ctx: &mut Ctx<'_>) {
         let Some(_) = self.current.as_ref().filter(|current| current.operation.number == number) else {
-            ctx.note("{0} is told an outcome that it no longer waits for", [self.me.into()]);
+            ctx.note("{0} ignores a late response", [self.me.into()]);
             return;
         };
         let completion = match outcome {
@@ -183,7 +185,7 @@ impl Client {
                 readings.sort();
                 Completion::Done(Answer::of(&readings))
             }
-            Err(why) => Completion::Refused(why),
+            Err(why) => Completion::Refused(why.words()),
         };
         self.finish(completion, ctx);
     }
@@ -195,9 +197,9 @@ impl Client {
         ctx.close(via, 0);
         self.linked.remove(&via);
         let completion = if may_happen {
-            Completion::Unknown("no outcome in time")
+            Completion::Unknown("timed out")
         } else {
-            Completion::Refused("the coordinator could not be reached in time")
+            Completion::Refused("timed out connecting to the coordinator")
         };
         self.finish(completion, ctx);
     }
@@ -207,9 +209,11 @@ impl Client {
         ctx.cancel_timer(Timer::Answer);
         let (me, tx) = (self.me.into(), current.tx.to_string().into());
         match completion {
-            Completion::Done(_) => ctx.note("{0} is told that {1} is committed", [me, tx]),
-            Completion::Refused(why) => ctx.note("{0} is told that {1} did not happen: {2}", [me, tx, why.into()]),
-            Completion::Unknown(why) => ctx.note("{0} does not know how {1} ended: {2}", [me, tx, why.into()]),
+            Completion::Done(_) => ctx.note("{0} learns that {1} committed", [me, tx]),
+            Completion::Refused(why) => ctx.note("{0} learns that {1} failed: {2}", [me, tx, Text::from(why).into()]),
+            Completion::Unknown(why) => {
+                ctx.note("{0} does not know the outcome of {1}: {2}", [me, tx, Text::from(why).into()])
+            }
         }
         ctx.complete(current.operation, completion);
         self.start(ctx);

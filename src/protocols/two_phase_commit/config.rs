@@ -10,75 +10,70 @@ const fn span(name: &'static str, title: &'static str, default: &'static str) ->
 pub const OPTIONS: &[OptionSpec] = &[
     OptionSpec {
         name: "participants",
-        title: "How many servers hold accounts",
+        title: "Number of participants",
         default: "3",
         range: Range::Number { from: 1, to: 8 },
     },
-    OptionSpec {
-        name: "clients",
-        title: "How many clients there are",
-        default: "2",
-        range: Range::Number { from: 1, to: 8 },
-    },
+    OptionSpec { name: "clients", title: "Number of clients", default: "2", range: Range::Number { from: 1, to: 8 } },
     OptionSpec {
         name: "termination",
-        title: "Whom a participant in doubt asks: the coordinator alone, or the other participants too",
+        title: "Termination protocol: an in-doubt participant also asks its peers, or only the coordinator",
         default: "cooperative",
         range: Range::Choice(&["cooperative", "coordinator"]),
     },
-    span("vote_timeout", "How long the coordinator waits for work and votes", "2s"),
-    span("work_timeout", "How long a participant works, or waits for locks, before it gives up", "1s"),
-    span("inquiry", "How long a participant in doubt waits before it first asks", "500ms"),
-    span("resend", "How long the coordinator waits for acknowledgements before it first repeats itself", "500ms"),
-    span("request_timeout", "How long a client waits for the outcome", "10s"),
+    span("vote_timeout", "Coordinator timeout for execution and votes", "2s"),
+    span("work_timeout", "Participant timeout for locks and for PREPARE", "1s"),
+    span("inquiry", "Delay before an in-doubt participant first asks for the outcome", "500ms"),
+    span("resend", "Delay before the coordinator first resends an unacknowledged commit", "500ms"),
+    span("request_timeout", "Client request timeout", "10s"),
 ];
 
 pub const FLAWS: &[Flaw] = &[
     Flaw {
         name: "majority",
-        title: "The coordinator commits once more than half have voted yes",
+        title: "The coordinator commits with only a majority of yes votes",
         violates: "all_or_nothing",
         scenario: "majority",
     },
     Flaw {
         name: "decision_not_forced",
-        title: "The coordinator announces a commit before its disk has it",
+        title: "The coordinator sends a commit decision before it is durable",
         violates: "commit_is_durable_before_it_leaves",
         scenario: "decision_not_forced",
     },
     Flaw {
         name: "prepared_not_forced",
-        title: "A participant votes yes before its disk has its promise",
+        title: "A participant votes yes before its prepare record is durable",
         violates: "prepared_is_durable_before_yes_leaves",
         scenario: "prepared_not_forced",
     },
     Flaw {
         name: "timeout_decides",
-        title: "A participant that is in doubt for too long aborts by itself",
+        title: "An in-doubt participant aborts unilaterally after a timeout",
         violates: "all_or_nothing",
         scenario: "timeout_decides",
     },
     Flaw {
         name: "no_overlooked",
-        title: "The coordinator counts answers and does not look whether they are yes",
+        title: "The coordinator counts a no vote as a yes",
         violates: "a_no_means_abort",
         scenario: "no_overlooked",
     },
     Flaw {
         name: "participants_not_logged",
-        title: "The commit record does not say who takes part",
+        title: "The commit record omits the list of participants",
         violates: "all_or_nothing",
         scenario: "participants_not_logged",
     },
     Flaw {
         name: "late_yes_revives",
-        title: "A yes that comes after the abort completes the votes, and the coordinator commits",
+        title: "A late yes vote makes the coordinator commit a transaction that it has aborted",
         violates: "decisions_are_final",
         scenario: "late_yes_revives",
     },
 ];
 
-pub const BEGUN: &str = "transaction begun";
+pub const BEGUN: &str = "transaction started";
 pub const OPEN: &str = "transaction open";
 pub const PREPARED: &str = "prepared";
 pub const UNANIMOUS: &str = "all voted yes";
@@ -87,35 +82,32 @@ pub const DECIDED_ABORT: &str = "abort decided";
 pub const COMMITTED: &str = "committed";
 pub const ABORTED: &str = "aborted";
 pub const FORGOTTEN: &str = "forgotten";
-pub const SETTLED: &str = "settled by hand";
+pub const SETTLED: &str = "heuristic decision";
 pub const HEURISTIC: &str = "heuristic outcome";
-pub const WAITS: &str = "lock awaited";
+pub const WAITS: &str = "lock wait";
 pub const IN_DOUBT: &str = "recovered in doubt";
 pub const RESOLVED: &str = "resolved by a peer";
-pub const ASKED: &str = "asked in vain";
+pub const ASKED: &str = "peer also in doubt";
 
 pub const MILESTONES: &[Milestone] = &[
-    Milestone { name: BEGUN, title: "A coordinator takes a transaction on" },
-    Milestone { name: OPEN, title: "The work of a transaction is done, and its client has not said how it is to end" },
-    Milestone { name: PREPARED, title: "A participant's promise is on its disk: from here on it is in doubt" },
-    Milestone { name: UNANIMOUS, title: "Every participant has voted yes, or has only read" },
-    Milestone { name: DECIDED_COMMIT, title: "A coordinator has decided to commit, and tells it" },
-    Milestone { name: DECIDED_ABORT, title: "A coordinator gives a transaction up" },
-    Milestone { name: COMMITTED, title: "A participant has committed" },
-    Milestone { name: ABORTED, title: "A participant has aborted" },
+    Milestone { name: BEGUN, title: "A coordinator started a transaction" },
+    Milestone { name: OPEN, title: "A transaction has executed and is waiting for its client to commit or roll back" },
+    Milestone { name: PREPARED, title: "A participant logged its prepare record and is now in doubt" },
+    Milestone { name: UNANIMOUS, title: "Every participant voted yes or read-only" },
+    Milestone { name: DECIDED_COMMIT, title: "A coordinator decided to commit and is sending the decision" },
+    Milestone { name: DECIDED_ABORT, title: "A coordinator decided to abort" },
+    Milestone { name: COMMITTED, title: "A participant committed" },
+    Milestone { name: ABORTED, title: "A participant aborted" },
     Milestone {
         name: FORGOTTEN,
-        title: "All have acknowledged the commit: the coordinator need not know it any longer",
+        title: "Every participant has acknowledged the commit, so the coordinator can drop its record",
     },
-    Milestone { name: SETTLED, title: "A person has ended what a participant was in doubt about" },
-    Milestone {
-        name: HEURISTIC,
-        title: "It comes out that a participant has not ended a transaction as it was decided",
-    },
-    Milestone { name: WAITS, title: "A transaction waits for a lock" },
-    Milestone { name: IN_DOUBT, title: "A participant came back and finds a promise in its log" },
-    Milestone { name: RESOLVED, title: "A participant in doubt learned the outcome from another participant" },
-    Milestone { name: ASKED, title: "A participant in doubt asked another one that is in doubt as well" },
+    Milestone { name: SETTLED, title: "An operator committed or rolled back an in-doubt transaction on a participant" },
+    Milestone { name: HEURISTIC, title: "A participant's outcome is found to differ from the coordinator's decision" },
+    Milestone { name: WAITS, title: "A transaction is waiting for a lock" },
+    Milestone { name: IN_DOUBT, title: "A restarted participant found a prepared transaction in its log" },
+    Milestone { name: RESOLVED, title: "An in-doubt participant learned the outcome from another participant" },
+    Milestone { name: ASKED, title: "An in-doubt participant asked a peer that does not know the outcome either" },
 ];
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]

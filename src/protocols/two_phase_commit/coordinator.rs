@@ -6,6 +6,7 @@ use std::sync::Arc;
 use litemap::LiteMap;
 use machines::bank::{Account, Order, Step};
 use sim::NodeId;
+use text::Text;
 
 use super::Timer;
 use super::config::{BEGUN, DECIDED_ABORT, DECIDED_COMMIT, FORGOTTEN, UNANIMOUS};
@@ -13,6 +14,7 @@ use super::disk::{LOG, Record, Stable};
 use super::ghost::Output;
 use super::message::{Ballot, Goal, Message, Reading, Tx};
 use super::node::{Ctx, Forced, Server, back_off};
+use super::reason::Reason;
 
 /// How many ended transactions a coordinator keeps in memory.
 const KEPT: usize = 32;
@@ -39,7 +41,7 @@ pub enum Phase {
     /// The commit decision is on its way to the disk.
     Deciding,
     Committed,
-    Aborted(&'static str),
+    Aborted(Reason),
     /// All know of the commit.
     Forgotten,
     /// All know of the commit, and not all have committed.
@@ -120,14 +122,14 @@ impl Server {
             let (goal, phase) = (Goal::Commit, Phase::Committed);
             let coordinated = Coordinated { client: None, goal, phase, parts: parts.collect(), tries: 0 };
             self.coordinated.insert(tx, coordinated);
-            self.note("{0} finds its commit of {1} in the log and tells it again", tx, ctx);
+            self.note("{0} recovers the commit record of {1} and resends the decision", tx, ctx);
             self.tell_commit(tx, ctx);
         }
     }
 
     pub fn on_begin(&mut self, client: (NodeId, u64), tx: Tx, order: &Order, goal: Goal, ctx: &mut Ctx<'_>) {
         if self.coordinated.contains_key(&tx) {
-            self.note("{0} knows {1} already", tx, ctx);
+            self.note("{0} ignores a duplicate request for {1}", tx, ctx);
             return;
         }
         let mut steps: LiteMap<NodeId, Vec<(Account, Step)>> = LiteMap::new();
@@ -138,7 +140,7 @@ impl Server {
         let coordinated = Coordinated { client: Some(client), goal, phase: Phase::Working, parts, tries: 0 };
         self.make_room();
         self.coordinated.insert(tx, coordinated);
-        ctx.mark(BEGUN);
+        ctx.mark_as(BEGUN, "tx{0} started", [tx.0.into()]);
         ctx.set_timer(Timer::Votes(tx), self.config.vote_timeout);
         self.send_work(tx, ctx);
     }
@@ -191,7 +193,7 @@ impl Server {
     pub fn on_vote(&mut self, from: NodeId, tx: Tx, vote: Ballot, ctx: &mut Ctx<'_>) {
         let Some(coordinated) = self.coordinated.get_mut(&tx) else {
             if vote == Ballot::Yes {
-                self.note("{0} knows nothing of {1}: it is presumed aborted", tx, ctx);
+                self.note("{0} has no record of {1}: presumed abort", tx, ctx);
                 self.tell(from, Message::Decision { tx, commit: false }, ctx);
             }
             return;
@@ -207,7 +209,7 @@ impl Server {
                 part.vote = Some(vote);
                 part.late = true;
                 let is_unanimous = coordinated.is_unanimous();
-                ctx.note("the yes of {0} comes after the abort of {1}", [from.into(), tx.to_string().into()]);
+                ctx.note("The yes vote from {0} arrives after {1} was aborted", [from.into(), tx.to_string().into()]);
                 if revives && is_unanimous {
                     self.commit(tx, ctx);
                 }
@@ -239,13 +241,13 @@ impl Server {
         if let Some(why) = refusal {
             self.abort(tx, why, ctx);
         } else if ayes >= needed && coordinated.phase == Phase::Voting {
-            ctx.mark(UNANIMOUS);
+            ctx.mark_as(UNANIMOUS, "all voted yes on tx{0}", [tx.0.into()]);
             if coordinated.goal == Goal::Commit {
                 self.commit(tx, ctx);
             } else {
                 coordinated.phase = Phase::Prepared;
                 ctx.cancel_timer(Timer::Votes(tx));
-                self.note("{0} has every yes for {1}, and waits to be told how it is to end", tx, ctx);
+                self.note("{0} has all yes votes for {1} and waits for a commit or rollback command", tx, ctx);
             }
         }
     }
@@ -257,7 +259,7 @@ impl Server {
         let concerned: Arc<[NodeId]> = concerned.map(|part| part.node).collect();
         if concerned.is_empty() {
             // Nothing changes anywhere: there is nothing to write down and nobody to tell.
-            self.note("{0} need not write down how {1} ended: it changes nothing", tx, ctx);
+            self.note("{0} logs no decision for {1}: it is read-only", tx, ctx);
             self.conclude(tx, ctx);
             return;
         }
@@ -267,7 +269,7 @@ impl Server {
         let record = ctx.write(Record::Decided { tx, participants });
         ctx.sync(LOG);
         if flaws.decision_not_forced {
-            self.note("{0} tells the commit of {1} before its disk has it", tx, ctx);
+            self.note("{0} sends the commit decision for {1} before it is durable", tx, ctx);
             self.conclude(tx, ctx);
         } else {
             self.forcing.push((record, Forced::Decided(tx)));
@@ -276,7 +278,7 @@ impl Server {
 
     pub fn on_decision_durable(&mut self, tx: Tx, ctx: &mut Ctx<'_>) {
         if self.coordinated.get(&tx).is_some_and(|coordinated| coordinated.phase == Phase::Deciding) {
-            self.note("{0} has decided: the commit of {1} is on its disk", tx, ctx);
+            self.note("{0} has flushed the commit record of {1}: this is the commit point", tx, ctx);
             self.conclude(tx, ctx);
         }
     }
@@ -288,14 +290,14 @@ impl Server {
         let readings = coordinated.readings();
         let client = coordinated.client;
         let is_read_only = !coordinated.parts.iter().any(Part::is_concerned);
-        ctx.mark(DECIDED_COMMIT);
+        ctx.mark_as(DECIDED_COMMIT, "decided to commit tx{0}", [tx.0.into()]);
         let participants = coordinated.parts.iter().map(|part| part.node).collect();
         ctx.output(Output::Decided { tx, commit: true, unanimous: coordinated.is_unanimous(), participants });
         if !readings.is_empty() {
             ctx.output(Output::Read { tx, readings: readings.clone() });
         }
         if is_read_only {
-            ctx.mark(FORGOTTEN);
+            ctx.mark_as(FORGOTTEN, "tx{0} forgotten", [tx.0.into()]);
             self.forget(tx);
         } else {
             self.tell_commit(tx, ctx);
@@ -316,12 +318,14 @@ impl Server {
             let is_mixed = undone < coordinated.parts.iter().filter(|part| part.is_concerned()).count();
             ctx.write(Record::Forgotten { tx });
             ctx.cancel_timer(Timer::Resend(tx));
-            ctx.mark(FORGOTTEN);
+            ctx.mark_as(FORGOTTEN, "tx{0} forgotten", [tx.0.into()]);
             match (undone, is_mixed) {
-                (0, _) if was_told => self.note("{0} has all acknowledgements of {1}, and forgets it", tx, ctx),
+                (0, _) if was_told => self.note("{0} has all acknowledgements for {1} and forgets it", tx, ctx),
                 (0, _) => {}
-                (_, true) => self.note("{0} ends {1} with a mixed outcome: it is committed in part", tx, ctx),
-                (_, false) => self.note("{0} ends {1} with a heuristic rollback: nobody has committed it", tx, ctx),
+                (_, true) => {
+                    self.note("{0} ends {1} with a heuristic mixed outcome: only some participants committed", tx, ctx)
+                }
+                (_, false) => self.note("{0} ends {1} with a heuristic rollback: no participant committed", tx, ctx),
             }
             self.forget(tx);
             return;
@@ -358,7 +362,7 @@ impl Server {
     }
 
     pub fn on_votes_timeout(&mut self, tx: Tx, ctx: &mut Ctx<'_>) {
-        self.abort(tx, "not every vote came in time", ctx);
+        self.abort(tx, Reason::VoteTimeout, ctx);
     }
 
     /// A person asks to abort what is not yet being committed.
@@ -366,14 +370,14 @@ impl Server {
         let undecided = self.coordinated.iter().filter(|(_, coordinated)| coordinated.is_undecided());
         let undecided: Vec<Tx> = undecided.map(|(tx, _)| *tx).collect();
         if undecided.is_empty() {
-            ctx.note("{0} has nothing to give up", [self.me.into()]);
+            ctx.note("{0} has no undecided transaction to abort", [self.me.into()]);
         }
         for tx in undecided {
-            self.abort(tx, "the coordinator gave up", ctx);
+            self.abort(tx, Reason::AbortedByOperator, ctx);
         }
     }
 
-    pub fn abort(&mut self, tx: Tx, why: &'static str, ctx: &mut Ctx<'_>) {
+    pub fn abort(&mut self, tx: Tx, why: Reason, ctx: &mut Ctx<'_>) {
         let Some(coordinated) = self.coordinated.get_mut(&tx).filter(|it| it.is_undecided()) else { return };
         coordinated.phase = Phase::Aborted(why);
         // Whoever has all prepare first may still roll back.
@@ -388,8 +392,8 @@ impl Server {
             coordinated.parts.iter().filter(|part| part.sent && matches!(part.vote, None | Some(Ballot::Yes)));
         let to_tell: Vec<NodeId> = to_tell.map(|part| part.node).collect();
         ctx.cancel_timer(Timer::Votes(tx));
-        ctx.mark(DECIDED_ABORT);
-        ctx.note("{0} aborts {1}: {2}", [self.me.into(), tx.to_string().into(), why.into()]);
+        ctx.mark_as(DECIDED_ABORT, "decided to abort tx{0}", [tx.0.into()]);
+        ctx.note("{0} aborts {1}: {2}", [self.me.into(), tx.to_string().into(), Text::from(why.words()).into()]);
         ctx.output(Output::Decided { tx, commit: false, unanimous, participants });
         for node in to_tell {
             self.tell(node, Message::Decision { tx, commit: false }, ctx);
@@ -428,7 +432,7 @@ impl Server {
         };
         let lost: Vec<Tx> = self.coordinated.iter().filter(|(_, it)| waits(it)).map(|(tx, _)| *tx).collect();
         for tx in lost {
-            self.abort(tx, "a participant was lost before it voted", ctx);
+            self.abort(tx, Reason::ParticipantDisconnected, ctx);
         }
     }
 }

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use machines::bank::{Bank, Change};
 use sim::NodeId;
+use text::Inspect;
 
 use super::message::Tx;
 
@@ -12,7 +13,7 @@ use super::message::Tx;
 const REMEMBERED: usize = 64;
 
 /// A participant's promise: it will commit if it is told so, whatever happens to it meanwhile.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Promise {
     pub coordinator: NodeId,
     /// Whom it may ask how it ended. Not those that only read: they remember nothing of it.
@@ -21,13 +22,13 @@ pub struct Promise {
 }
 
 /// What a person has decided for a participant in doubt.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Settled {
     pub coordinator: NodeId,
     pub commit: bool,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Record {
     /// Participant, forced before its yes.
     Prepared { tx: Tx, promise: Promise },

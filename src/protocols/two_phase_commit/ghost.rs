@@ -7,6 +7,7 @@ use std::sync::Arc;
 use litemap::LiteMap;
 use machines::bank::Account;
 use sim::{NodeId, What, Witness};
+use text::Inspect;
 
 use super::TwoPhaseCommit;
 use super::disk::Record;
@@ -16,7 +17,7 @@ use super::message::{Ballot, Message, Reading, Tx};
 const REMEMBERED: usize = 48;
 
 /// What nodes tell the ghost.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Output {
     Voted { tx: Tx, vote: Ballot },
     Decided { tx: Tx, commit: bool, unanimous: bool, participants: Arc<[NodeId]> },

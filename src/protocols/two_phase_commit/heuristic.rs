@@ -47,13 +47,13 @@ impl Server {
     }
 
     pub fn on_settled_durable(&mut self, tx: Tx, settled: Settled, ctx: &mut Ctx<'_>) {
-        ctx.mark(SETTLED);
+        ctx.mark_as(SETTLED, "heuristic decision on tx{0}", [tx.0.into()]);
         if settled.commit {
-            self.note("{0} commits {1} by hand, and lets its locks go", tx, ctx);
+            self.note("{0} commits {1} by heuristic decision and releases its locks", tx, ctx);
             self.fulfil(tx, ctx);
         } else {
-            self.note("{0} rolls {1} back by hand, and lets its locks go", tx, ctx);
-            ctx.mark(ABORTED);
+            self.note("{0} rolls back {1} by heuristic decision and releases its locks", tx, ctx);
+            ctx.mark_as(ABORTED, "tx{0} aborted", [tx.0.into()]);
             ctx.output(Output::Ended { tx, commit: false });
         }
         self.end(tx, Outcome::Settled { commit: settled.commit }, ctx);
@@ -75,12 +75,12 @@ impl Server {
             return;
         }
         match (commit, settled.commit) {
-            (true, false) => self.note("{0} has rolled back {1}, which was committed", tx, ctx),
+            (true, false) => self.note("{0} rolled back {1}, but the decision was commit", tx, ctx),
             (false, true) => {
-                ctx.mark(HEURISTIC);
-                self.note("{0} has committed {1}, which was aborted", tx, ctx);
+                ctx.mark_as(HEURISTIC, "heuristic outcome of tx{0}", [tx.0.into()]);
+                self.note("{0} committed {1}, but the decision was abort", tx, ctx);
             }
-            _ => self.note("{0} hears that {1} ended as it was settled here", tx, ctx),
+            _ => self.note("{0} learns that its heuristic decision on {1} matches the outcome", tx, ctx),
         }
         ctx.cancel_timer(Timer::Doubt(tx));
         let record = ctx.write(Record::Told { tx });
@@ -110,14 +110,14 @@ impl Server {
     pub fn on_heuristic(&mut self, from: NodeId, tx: Tx, commit: bool, ctx: &mut Ctx<'_>) {
         let args = [self.me.into(), from.into(), tx.to_string().into()];
         if commit {
-            ctx.note("{0} hears that {1} has committed {2}, which was aborted", args);
+            ctx.note("{0} learns that {1} committed {2}, although the decision was abort", args);
             return;
         }
         let Some(coordinated) = self.coordinated.get_mut(&tx).filter(|it| it.phase == Phase::Committed) else { return };
         let Some(part) = coordinated.part(from).filter(|part| !part.acked) else { return };
         part.undone = true;
-        ctx.mark(HEURISTIC);
-        ctx.note("{0} hears that {1} has not committed {2}", args);
+        ctx.mark_as(HEURISTIC, "heuristic outcome of tx{0}", [tx.0.into()]);
+        ctx.note("{0} learns that {1} did not commit {2}", args);
         self.on_ack(from, tx, ctx);
     }
 }

@@ -6,6 +6,7 @@ use std::fmt;
 use machines::bank::{Account, Order};
 use sim::NodeId;
 use sim::random::{below, fold};
+use text::{Text, text};
 
 use super::config::DEDICATED;
 use super::message::{Goal, Tx};
@@ -33,7 +34,7 @@ impl Input {
     ///
     /// # Errors
     /// A sentence that says what is understood.
-    pub fn parse(text: &str) -> Result<Input, String> {
+    pub fn parse(text: &str) -> Result<Input, Text> {
         match text.trim() {
             "vote no" => Ok(Input::VoteNo),
             "give up" => Ok(Input::GiveUp),
@@ -51,10 +52,7 @@ impl Input {
                     None => (other, DEDICATED),
                 };
                 let order = Order::parse(order).map_err(|why| {
-                    format!(
-                        "{why}, with `begin` before it to end it later; a server can be told `vote no`, `give up` or \
-                         `commit prepared tx1`"
-                    )
+                    text!("{why} (prefix `begin` to keep it open); server commands are `vote no`, `give up` and `commit prepared tx1`")
                 })?;
                 Ok(if is_begun { Input::Begin { order, via } } else { Input::Ask { order, via } })
             }
@@ -62,7 +60,7 @@ impl Input {
     }
 }
 
-fn settlement(text: &str) -> Result<Input, String> {
+fn settlement(text: &str) -> Result<Input, Text> {
     let tx = |number: &str| number.parse().ok().filter(|number| *number > 0).map(Tx);
     let words: Vec<&str> = text.split_whitespace().collect();
     let found = match words[..] {
@@ -75,16 +73,21 @@ fn settlement(text: &str) -> Result<Input, String> {
         }
         _ => None,
     };
-    found.ok_or_else(|| format!("`{text}` names no transaction: say `commit prepared tx1` or `rollback prepared tx1`"))
+    found.ok_or_else(|| {
+        text!(
+            "invalid command `{text}`: expected `commit prepared tx1` or `rollback prepared tx1`",
+            text = Text::verbatim(text)
+        )
+    })
 }
 
 /// The dedicated coordinator comes first in the roster, then the participants, so that a name tells the place.
-fn server(name: &str) -> Result<NodeId, String> {
+fn server(name: &str) -> Result<NodeId, Text> {
     let place = name.strip_prefix('n').and_then(|number| number.parse::<u16>().ok());
     match (name, place) {
         ("t1", _) => Ok(DEDICATED),
         (_, Some(number)) if number > 0 => Ok(NodeId(number)),
-        _ => Err(format!("`{name}` is no server: say `via t1` or `via n2`")),
+        _ => Err(text!("unknown server `{name}`: expected `via t1` or `via n2`", name = Text::verbatim(name))),
     }
 }
 
@@ -107,12 +110,28 @@ impl fmt::Display for Input {
     }
 }
 
+pub const COMMANDS: &[(&str, &str)] = &[
+    ("c1 transfer a b 30", "Transfer 30 from account a to account b"),
+    ("c1 write a 1 b 2", "Set several accounts in one transaction"),
+    ("c1 write a 1 read b", "Write and read in one transaction"),
+    ("c1 read a b", "Read several accounts in one transaction"),
+    ("c1 transfer a b 30 via n2", "Use this server as the coordinator"),
+    ("c1 begin transfer a b 30", "Execute a transaction and keep it open"),
+    ("c1 prepare", "Run phase one of the open transaction"),
+    ("c1 commit", "Commit the open transaction"),
+    ("c1 rollback", "Roll back the open transaction"),
+    ("n2 vote no", "Vote no on all unprepared transactions, or else on the next one"),
+    ("t1 give up", "Abort this coordinator's undecided transactions"),
+    ("n1 commit prepared tx1", "Commit a prepared transaction; on a participant, a heuristic decision"),
+    ("n1 rollback prepared tx1", "Roll back a prepared transaction; on a participant, a heuristic decision"),
+];
+
 pub const WORKLOADS: &[(&str, &str)] = &[
-    ("transfers", "moves a little money between two of six accounts"),
+    ("transfers", "transfers a small amount between two of six accounts"),
     ("writes", "sets two of six accounts"),
     ("reads", "reads two of six accounts"),
-    ("mixed", "mostly transfers, some reads, a few writes, with and without a read"),
-    ("wide", "sets three of six accounts that lie next to each other"),
+    ("mixed", "mostly transfers, with some reads and writes"),
+    ("wide", "sets three adjacent accounts out of six"),
 ];
 
 const ACCOUNTS: u64 = 6;

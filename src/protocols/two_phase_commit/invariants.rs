@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use machines::bank::{Account, INITIAL};
 use sim::{Claim, Expectation, Health, NodeId, Verdict, World};
+use text::{Text, text};
 
 use super::TwoPhaseCommit;
 use super::disk::Outcome;
@@ -18,45 +19,53 @@ const fn always(name: &'static str, says: &'static str, check: fn(&TheWorld) -> 
 }
 
 pub const CLAIMS: &[Claim<TwoPhaseCommit>] = &[
-    always("all_or_nothing", "No participant ever aborts or loses what another commits", all_or_nothing),
+    always(
+        "all_or_nothing",
+        "Atomicity: no participant aborts or loses a transaction that another commits",
+        all_or_nothing,
+    ),
     always(
         "commit_needs_every_yes",
-        "A coordinator commits only what every participant has agreed to",
+        "A coordinator commits only if every participant voted yes or read-only",
         commit_needs_every_yes,
     ),
-    always("a_no_means_abort", "What one participant refuses, no coordinator commits", a_no_means_abort),
-    always(
-        "decisions_are_final",
-        "Nobody who has decided ever decides otherwise, not even after a crash",
-        decisions_are_final,
-    ),
+    always("a_no_means_abort", "A transaction with a no vote is never committed", a_no_means_abort),
+    always("decisions_are_final", "A decision is never reversed, even after a crash", decisions_are_final),
     always(
         "commits_are_obeyed",
-        "No participant ever aborts what its coordinator has decided to commit",
+        "No participant aborts a transaction that its coordinator decided to commit",
         commits_are_obeyed,
     ),
-    always("all_yes_commits", "A coordinator that has every yes does not abort", all_yes_commits),
+    always(
+        "all_yes_commits",
+        "A coordinator does not abort after receiving yes votes from all participants",
+        all_yes_commits,
+    ),
     always(
         "prepared_is_durable_before_yes_leaves",
-        "A yes leaves a participant only once its disk has the promise",
+        "A participant votes yes only after its prepare record is durable",
         prepared_is_durable_before_yes_leaves,
     ),
     always(
         "commit_is_durable_before_it_leaves",
-        "A commit leaves a coordinator only once its disk has the decision",
+        "A coordinator sends a commit decision only after it is durable",
         commit_is_durable_before_it_leaves,
     ),
-    always("the_sum_is_kept", "Transfers never change how much money there is", the_sum_is_kept),
-    always("no_half_transfer_is_read", "No reader sees one half of a transaction", no_half_transfer_is_read),
+    always("the_sum_is_kept", "Transfers preserve the total balance", the_sum_is_kept),
+    always(
+        "no_half_transfer_is_read",
+        "Isolation: a read sees all of a transaction's writes or none",
+        no_half_transfer_is_read,
+    ),
     Claim {
         name: "a_transaction_commits",
-        says: "Some transaction was committed",
+        says: "At least one transaction commits",
         expectation: Expectation::Sometimes,
         check: a_transaction_commits,
     },
     Claim {
         name: "every_transaction_ends",
-        says: "Once faults have healed, no transaction is open anywhere",
+        says: "After faults heal, every transaction finishes on every node",
         expectation: Expectation::Eventually,
         check: every_transaction_ends,
     },
@@ -66,7 +75,7 @@ pub const CLAIMS: &[Claim<TwoPhaseCommit>] = &[
 fn stories(
     world: &TheWorld,
     premise: impl Fn(&Story) -> bool,
-    wrong: impl Fn(Tx, &Story) -> Option<(String, Vec<NodeId>)>,
+    wrong: impl Fn(Tx, &Story) -> Option<(Text, Vec<NodeId>)>,
 ) -> Verdict {
     let mut verdict = Verdict::Vacuous;
     for (tx, story) in world.ghost().stories.iter().filter(|(_, story)| premise(story)) {
@@ -78,8 +87,8 @@ fn stories(
     verdict
 }
 
-fn names(world: &TheWorld, nodes: impl Iterator<Item = NodeId>) -> String {
-    nodes.map(|node| world.roster().name(node).to_owned()).collect::<Vec<_>>().join(", ")
+fn names(world: &TheWorld, nodes: impl Iterator<Item = NodeId>) -> Text {
+    Text::list(nodes.map(|node| Text::data(world.roster().name(node))))
 }
 
 /// What some did and others did the opposite of.
@@ -87,11 +96,11 @@ fn at_odds(
     world: &TheWorld,
     some: Nodes,
     others: Nodes,
-    says: impl FnOnce(&str, &str) -> String,
-) -> Option<(String, Vec<NodeId>)> {
+    says: impl FnOnce(Text, Text) -> Text,
+) -> Option<(Text, Vec<NodeId>)> {
     (!some.is_empty() && !others.is_empty()).then(|| {
         let nodes = some.iter().chain(others.iter()).collect();
-        (says(&names(world, some.iter()), &names(world, others.iter())), nodes)
+        (says(names(world, some.iter()), names(world, others.iter())), nodes)
     })
 }
 
@@ -120,12 +129,12 @@ fn all_or_nothing(world: &TheWorld) -> Verdict {
         |tx, story| {
             let committed = committed(world, tx, story);
             let aborted = at_odds(world, committed, story.aborted, |done, undone| {
-                format!("{tx} is committed at {done} and aborted at {undone}")
+                text!("{tx} is committed on {done} but aborted on {undone}")
             });
             aborted.or_else(|| {
                 let lost = lost(world, tx, story);
                 at_odds(world, committed.without(lost), lost, |done, undone| {
-                    format!("{tx} is committed at {done} and lost at {undone}")
+                    text!("{tx} is committed on {done} but lost on {undone}")
                 })
             })
         },
@@ -138,7 +147,7 @@ fn commits_are_obeyed(world: &TheWorld) -> Verdict {
         |story| !story.decided_commit.is_empty(),
         |tx, story| {
             at_odds(world, story.decided_commit, story.aborted, |by, undone| {
-                format!("{by} has decided to commit {tx}, and it is aborted at {undone}")
+                text!("{by} decided to commit {tx}, but it is aborted on {undone}")
             })
         },
     )
@@ -150,7 +159,8 @@ fn commit_needs_every_yes(world: &TheWorld) -> Verdict {
         |story| !story.decided_commit.is_empty(),
         |tx, story| {
             let lacked = story.lacked?;
-            Some((format!("{tx} was committed without the yes of {}", world.roster().name(lacked)), vec![lacked]))
+            let node = world.roster().name(lacked);
+            Some((text!("{tx} was committed without a yes vote from {node}"), vec![lacked]))
         },
     )
 }
@@ -160,7 +170,7 @@ fn a_no_means_abort(world: &TheWorld) -> Verdict {
         world,
         |story| !story.no.is_empty(),
         |tx, story| {
-            at_odds(world, story.no, story.decided_commit, |no, _| format!("{tx} was committed although {no} voted no"))
+            at_odds(world, story.no, story.decided_commit, |no, _| text!("{tx} was committed although {no} voted no"))
         },
     )
 }
@@ -173,7 +183,8 @@ fn decisions_are_final(world: &TheWorld) -> Verdict {
             let coordinator = story.decided_commit.iter().find(|node| story.decided_abort.contains(*node));
             let participant = story.committed.iter().find(|node| story.aborted.contains(*node));
             let node = coordinator.or(participant)?;
-            Some((format!("{} decided {tx} both ways", world.roster().name(node)), vec![node]))
+            let name = world.roster().name(node);
+            Some((text!("{name} both committed and aborted {tx}"), vec![node]))
         },
     )
 }
@@ -184,7 +195,7 @@ fn all_yes_commits(world: &TheWorld) -> Verdict {
         |story| !story.decided_commit.is_empty() || story.wasted,
         |tx, story| {
             let nodes = story.decided_abort.iter().collect();
-            story.wasted.then(|| (format!("{tx} was aborted although every vote was yes"), nodes))
+            story.wasted.then(|| (text!("{tx} was aborted although every vote was yes"), nodes))
         },
     )
 }
@@ -195,7 +206,8 @@ fn prepared_is_durable_before_yes_leaves(world: &TheWorld) -> Verdict {
         |story| story.said_yes,
         |tx, story| {
             let early = story.early_yes?;
-            Some((format!("{} promised {tx} before its disk had it", world.roster().name(early)), vec![early]))
+            let node = world.roster().name(early);
+            Some((text!("{node} voted yes on {tx} before its prepare record was durable"), vec![early]))
         },
     )
 }
@@ -206,10 +218,8 @@ fn commit_is_durable_before_it_leaves(world: &TheWorld) -> Verdict {
         |story| story.said_commit,
         |tx, story| {
             let early = story.early_commit?;
-            Some((
-                format!("{} told the commit of {tx} before its disk had it", world.roster().name(early)),
-                vec![early],
-            ))
+            let node = world.roster().name(early);
+            Some((text!("{node} announced the commit of {tx} before its commit record was durable"), vec![early]))
         },
     )
 }
@@ -247,7 +257,7 @@ fn the_sum_is_kept(world: &TheWorld) -> Verdict {
         (false, _) => Verdict::Vacuous,
         (true, true) => Verdict::Holds,
         (true, false) => Verdict::Violated {
-            says: format!("there should be {should} in all accounts, and there is {sum}"),
+            says: text!("the total balance is {sum}, expected {should}"),
             nodes: config.holders().collect(),
         },
     }
@@ -257,7 +267,7 @@ fn no_half_transfer_is_read(world: &TheWorld) -> Verdict {
     let ghost = world.ghost();
     match ghost.half_read {
         Some((reader, writer)) => {
-            Verdict::Violated { says: format!("{reader} saw one half of {writer}"), nodes: Vec::new() }
+            Verdict::Violated { says: text!("{reader} read only some of the writes of {writer}"), nodes: Vec::new() }
         }
         None if ghost.compared == 0 => Verdict::Vacuous,
         None => Verdict::Holds,
@@ -289,7 +299,8 @@ fn every_transaction_ends(world: &TheWorld) -> Verdict {
     let found = world.roster().ids().find_map(|id| open(id).map(|tx| (id, tx)));
     match found {
         Some((id, tx)) => {
-            Verdict::Violated { says: format!("{tx} is open at {}", world.roster().name(id)), nodes: vec![id] }
+            let node = world.roster().name(id);
+            Verdict::Violated { says: text!("{tx} is still unfinished on {node}"), nodes: vec![id] }
         }
         None => Verdict::Holds,
     }

@@ -1,4 +1,4 @@
-//! Two-phase commit: atomic or blocked.
+//! Two-phase commit: atomic or blocked. `docs/systems/two_phase_commit.md` describes the model and its limits.
 //!
 //! A transaction changes rows at several servers, and must change all of them or none. Its *coordinator* sends each
 //! *participant* its share of the work; a participant locks the rows and works the changes out. Then, in the first
@@ -53,6 +53,7 @@ mod node;
 mod open;
 mod participant;
 mod projection;
+mod reason;
 mod strict_locks;
 mod termination;
 #[cfg(test)]
@@ -63,6 +64,7 @@ use sim::{
     Claim, Context, Event, Flaw, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Roster, Route, Settings, Setup,
     Witness,
 };
+use text::Text;
 
 pub use client::Answer;
 pub use config::Config;
@@ -121,11 +123,11 @@ impl Kinds for TwoPhaseCommit {
 
     fn timer_name(timer: &Timer) -> String {
         match timer {
-            Timer::Votes(tx) => format!("votes {tx}"),
+            Timer::Votes(tx) => format!("vote timeout {tx}"),
             Timer::Resend(tx) => format!("resend {tx}"),
-            Timer::Work(tx) => format!("work {tx}"),
-            Timer::Doubt(tx) => format!("doubt {tx}"),
-            Timer::Answer => "answer".to_owned(),
+            Timer::Work(tx) => format!("work timeout {tx}"),
+            Timer::Doubt(tx) => format!("inquiry {tx}"),
+            Timer::Answer => "request".to_owned(),
         }
     }
 }
@@ -134,7 +136,7 @@ impl Protocol for TwoPhaseCommit {
     const NAME: &'static str = "two_phase_commit";
     const TITLE: &'static str = "Two-phase commit";
     const SUMMARY: &'static str =
-        "All participants commit or none does; and if the coordinator is lost at the wrong moment, they wait.";
+        "2PC: all participants commit or none does, but a coordinator failure can block them.";
     const SAMPLE_INPUT: &'static str = "transfer a b 30";
 
     type Role = Role;
@@ -187,7 +189,7 @@ impl Protocol for TwoPhaseCommit {
         stable.replay(record);
     }
 
-    fn parse_input(text: &str) -> Result<Input, String> {
+    fn parse_input(text: &str) -> Result<Input, Text> {
         Input::parse(text)
     }
 

@@ -5,6 +5,9 @@ use std::sync::Arc;
 
 use machines::bank::{Account, Order, Step};
 use sim::NodeId;
+use text::Inspect;
+
+use super::reason::Reason;
 
 /// A transaction: clients number theirs so that no two are the same.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -14,7 +17,7 @@ pub struct Tx(pub u32);
 pub type Reading = (Account, i64, u32);
 
 /// How far a client lets its transaction go for now.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Inspect)]
 pub enum Goal {
     /// The work is done, and the locks are held.
     Work,
@@ -23,7 +26,7 @@ pub enum Goal {
     Commit,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Message {
     /// Client to coordinator.
     Begin {
@@ -93,14 +96,14 @@ pub enum Message {
     /// Coordinator to client: how it ended.
     Outcome {
         number: u64,
-        outcome: Result<Vec<Reading>, &'static str>,
+        outcome: Result<Vec<Reading>, Reason>,
     },
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Ballot {
     Yes,
-    No(&'static str),
+    No(Reason),
     /// Nothing changes here: the outcome does not matter to me.
     ReadOnly,
 }
@@ -156,6 +159,8 @@ impl Message {
         48 + body as u32
     }
 }
+
+text::inspect_as_display!(Tx);
 
 impl fmt::Display for Tx {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -6,6 +6,7 @@ use crate::strict_locks::StrictLocks;
 use litemap::LiteMap;
 use machines::bank::{Account, Bank};
 use sim::{Context, Event, NodeId, Span};
+use text::Text;
 
 use super::client::Client;
 use super::config::{Config, DEDICATED};
@@ -108,7 +109,7 @@ impl Server {
             Event::Input(Input::GiveUp) => self.on_give_up(ctx),
             Event::Input(Input::Settle { tx, commit }) => self.on_settle(tx, commit, ctx),
             Event::Input(input) => {
-                ctx.note("{0} is a server: `{1}` is for a client", [self.me.into(), input.to_string().into()]);
+                ctx.note("{0} is a server; `{1}` is a client command", [self.me.into(), Text::verbatim(&input).into()]);
             }
             Event::Durable { upto, .. } => self.on_durable(upto, ctx),
             Event::Connected { peer, .. } => self.on_connected(peer, ctx),
@@ -132,7 +133,7 @@ impl Server {
             Message::Proceed { tx, goal } => self.on_proceed(tx, goal, ctx),
             Message::Rollback { tx } => self.on_rollback(tx, ctx),
             Message::Outcome { .. } | Message::Worked { .. } => {
-                ctx.expect(false, "a server was told an outcome meant for a client");
+                ctx.expect(false, "a server received a response meant for a client");
             }
         }
     }

@@ -7,6 +7,7 @@ use super::config::OPEN;
 use super::coordinator::{Coordinated, Phase};
 use super::message::{Goal, Message, Tx};
 use super::node::{Ctx, Server};
+use super::reason::Reason;
 
 impl Server {
     /// The client has its answer, and all locks are held until it says more.
@@ -14,7 +15,7 @@ impl Server {
         let Some(coordinated) = self.coordinated.get_mut(&tx) else { return };
         coordinated.phase = Phase::Open;
         ctx.cancel_timer(Timer::Votes(tx));
-        ctx.mark(OPEN);
+        ctx.mark_as(OPEN, "tx{0} executed, still open", [tx.0.into()]);
         if let Some((client, number)) = coordinated.client {
             ctx.send(client, Message::Worked { number, readings: coordinated.readings() });
         }
@@ -35,7 +36,7 @@ impl Server {
     }
 
     pub fn on_rollback(&mut self, tx: Tx, ctx: &mut Ctx<'_>) {
-        self.abort(tx, "it was rolled back", ctx);
+        self.abort(tx, Reason::RolledBack, ctx);
     }
 
     /// Without its client nobody could end what is open. What is prepared waits for a person.
@@ -44,7 +45,7 @@ impl Server {
         let orphans = self.coordinated.iter().filter(|(_, it)| it.is_undecided() && is_orphan(it));
         let orphans: Vec<Tx> = orphans.map(|(tx, _)| *tx).collect();
         for tx in orphans {
-            self.abort(tx, "its client was lost", ctx);
+            self.abort(tx, Reason::ClientDisconnected, ctx);
         }
     }
 }

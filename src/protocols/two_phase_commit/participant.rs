@@ -5,6 +5,7 @@ use std::sync::Arc;
 use crate::strict_locks::Mode;
 use machines::bank::{Account, Change, Step};
 use sim::{NodeId, Time};
+use text::Text;
 
 use super::Timer;
 use super::config::{ABORTED, COMMITTED, IN_DOUBT, PREPARED, RESOLVED, WAITS};
@@ -12,6 +13,7 @@ use super::disk::{LOG, Outcome, Promise, Record, Stable};
 use super::ghost::Output;
 use super::message::{Ballot, Message, Reading, Tx};
 use super::node::{Ctx, Forced, Server};
+use super::reason::Reason;
 
 /// A transaction that a participant has not ended.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -68,8 +70,8 @@ impl Server {
                 tries: 0,
             };
             self.active.insert(tx, active);
-            ctx.mark(IN_DOUBT);
-            self.note("{0} finds its promise for {1} in the log, and keeps its locks", tx, ctx);
+            ctx.mark_as(IN_DOUBT, "recovered tx{0} in doubt", [tx.0.into()]);
+            self.note("{0} recovers the prepare record of {1} and keeps its locks", tx, ctx);
             self.await_decision(tx, ctx);
             let coordinator = promise.coordinator;
             self.tell(coordinator, Message::Inquiry { tx, coordinator }, ctx);
@@ -78,7 +80,7 @@ impl Server {
 
     pub fn on_work(&mut self, from: NodeId, tx: Tx, steps: &Arc<[(Account, Step)]>, is_open: bool, ctx: &mut Ctx<'_>) {
         if self.active.contains_key(&tx) || self.outcomes.get(tx).is_some() {
-            self.note("{0} has heard of {1} before", tx, ctx);
+            self.note("{0} ignores a duplicate request for {1}", tx, ctx);
             return;
         }
         let active = Active {
@@ -96,9 +98,9 @@ impl Server {
         for (account, step) in steps.iter() {
             let mode = if *step == Step::Get { Mode::Shared } else { Mode::Exclusive };
             if !self.locks.request(*account, tx, mode) {
-                ctx.mark(WAITS);
+                ctx.mark_as(WAITS, "tx{0} waits for the lock on {1}", [tx.0.into(), account.to_string().into()]);
                 ctx.note(
-                    "{0} waits for {1} at {2}",
+                    "{0} waits for the lock on {1} at {2}",
                     [tx.to_string().into(), account.to_string().into(), self.me.into()],
                 );
             }
@@ -112,11 +114,11 @@ impl Server {
         if !self.locks.has_all(tx) {
             return;
         }
-        let planned: Result<Vec<Option<Change>>, &'static str> =
+        let planned: Result<Vec<Option<Change>>, _> =
             active.steps.iter().map(|(account, step)| self.bank.plan(*account, *step)).collect();
         let changes = match planned {
             Ok(changes) => changes.into_iter().flatten().collect(),
-            Err(why) => return self.refuse(tx, why, ctx),
+            Err(_) => return self.refuse(tx, Reason::InsufficientFunds, ctx),
         };
         active.changes = changes;
         active.stage = Stage::Working;
@@ -140,8 +142,8 @@ impl Server {
     pub fn on_prepare(&mut self, from: NodeId, tx: Tx, writers: Arc<[NodeId]>, ctx: &mut Ctx<'_>) {
         let Some(active) = self.active.get_mut(&tx) else {
             if self.outcomes.get(tx).is_none() {
-                self.note("{0} has lost its work for {1}, and votes no", tx, ctx);
-                self.vote(from, tx, Ballot::No("a participant has lost its work"), ctx);
+                self.note("{0} has lost the uncommitted changes of {1} and votes no", tx, ctx);
+                self.vote(from, tx, Ballot::No(Reason::WorkLost), ctx);
                 self.outcomes.insert(tx, Outcome::Aborted);
             }
             return;
@@ -149,10 +151,10 @@ impl Server {
         match active.stage {
             Stage::Working if self.refuses_next => {
                 self.refuses_next = false;
-                self.refuse(tx, "a participant was told to vote no", ctx);
+                self.refuse(tx, Reason::VotedNo, ctx);
             }
             Stage::Working if active.changes.is_empty() => {
-                self.note("{0} has only read for {1}: it votes and is done", tx, ctx);
+                self.note("{0} votes read-only on {1} and skips phase two", tx, ctx);
                 self.vote(from, tx, Ballot::ReadOnly, ctx);
                 self.end(tx, Outcome::ReadOnly, ctx);
             }
@@ -179,8 +181,8 @@ impl Server {
         active.stage = Stage::Prepared;
         active.since = ctx.monotonic();
         let coordinator = active.coordinator;
-        ctx.mark(PREPARED);
-        self.note("{0} votes yes on {1} and is in doubt until it is told", tx, ctx);
+        ctx.mark_as(PREPARED, "tx{0} prepared", [tx.0.into()]);
+        self.note("{0} votes yes on {1} and is in doubt until it learns the decision", tx, ctx);
         self.vote(coordinator, tx, Ballot::Yes, ctx);
         self.await_decision(tx, ctx);
     }
@@ -198,13 +200,13 @@ impl Server {
             return;
         }
         if active.stage == Stage::Prepared && from != active.coordinator {
-            ctx.mark(RESOLVED);
-            ctx.note("{0} hears from {1} how {2} ended", [self.me.into(), from.into(), tx.to_string().into()]);
+            ctx.mark_as(RESOLVED, "tx{0} resolved by peer {1}", [tx.0.into(), from.into()]);
+            ctx.note("{0} learns the outcome of {2} from {1}", [self.me.into(), from.into(), tx.to_string().into()]);
         }
         if commit {
             self.commit_here(tx, ctx);
         } else {
-            self.note("{0} is told to abort {1}, and lets its locks go", tx, ctx);
+            self.note("{0} receives the abort decision for {1} and releases its locks", tx, ctx);
             self.abort_here(tx, ctx);
         }
     }
@@ -222,7 +224,7 @@ impl Server {
             // A promise is kept until it is fulfilled: what is as old as this was committed, and dropped since.
             (true, None) if !self.outcomes.would_know(tx) => self.answer_commit(from, tx, true, ctx),
             (true, Some(Outcome::Aborted) | None) => {
-                self.note("{0} is told to commit {1} and has nothing to commit", tx, ctx);
+                self.note("{0} receives the commit decision for {1} but has no prepared changes", tx, ctx);
                 self.answer_commit(from, tx, false, ctx);
             }
         }
@@ -246,7 +248,7 @@ impl Server {
         let Some(active) = self.active.get(&tx) else { return };
         let coordinator = active.coordinator;
         self.fulfil(tx, ctx);
-        self.note("{0} has committed {1} and lets its locks go", tx, ctx);
+        self.note("{0} commits {1} and releases its locks", tx, ctx);
         self.tell(coordinator, Message::Ack { tx }, ctx);
         self.end(tx, Outcome::Committed, ctx);
     }
@@ -255,17 +257,17 @@ impl Server {
     pub fn fulfil(&mut self, tx: Tx, ctx: &mut Ctx<'_>) {
         let Some(active) = self.active.get(&tx) else { return };
         active.changes.iter().for_each(|change| self.bank.apply(change));
-        ctx.mark(COMMITTED);
+        ctx.mark_as(COMMITTED, "tx{0} committed", [tx.0.into()]);
         ctx.output(Output::Ended { tx, commit: true });
         let versions = active.changes.iter().map(|change| (change.account, change.after.version)).collect();
         ctx.output(Output::Changed { tx, versions });
     }
 
     /// Refuses what it has not promised: it tells the coordinator and aborts at once.
-    pub fn refuse(&mut self, tx: Tx, why: &'static str, ctx: &mut Ctx<'_>) {
+    pub fn refuse(&mut self, tx: Tx, why: Reason, ctx: &mut Ctx<'_>) {
         let Some(active) = self.active.get(&tx).filter(|active| !active.is_bound()) else { return };
         let coordinator = active.coordinator;
-        ctx.note("{0} refuses {1}: {2}", [self.me.into(), tx.to_string().into(), why.into()]);
+        ctx.note("{0} votes no on {1}: {2}", [self.me.into(), tx.to_string().into(), Text::from(why.words()).into()]);
         self.vote(coordinator, tx, Ballot::No(why), ctx);
         self.abort_here(tx, ctx);
     }
@@ -275,7 +277,7 @@ impl Server {
         if matches!(active.stage, Stage::Preparing | Stage::Prepared) {
             ctx.write(Record::Aborted { tx });
         }
-        ctx.mark(ABORTED);
+        ctx.mark_as(ABORTED, "tx{0} aborted", [tx.0.into()]);
         ctx.output(Output::Ended { tx, commit: false });
         self.end(tx, Outcome::Aborted, ctx);
     }
@@ -293,8 +295,7 @@ impl Server {
 
     pub fn on_work_timeout(&mut self, tx: Tx, ctx: &mut Ctx<'_>) {
         let waits = !self.locks.has_all(tx);
-        let why =
-            if waits { "a lock did not come free in time" } else { "a participant was not asked to vote in time" };
+        let why = if waits { Reason::LockWaitTimeout } else { Reason::PrepareTimeout };
         self.refuse(tx, why, ctx);
     }
 
@@ -303,10 +304,10 @@ impl Server {
         let free: Vec<Tx> = self.active.iter().filter(|(_, it)| !it.is_bound()).map(|(tx, _)| *tx).collect();
         if free.is_empty() {
             self.refuses_next = true;
-            ctx.note("{0} will vote no the next time", [self.me.into()]);
+            ctx.note("{0} will vote no on the next transaction", [self.me.into()]);
         }
         for tx in free {
-            self.refuse(tx, "a participant was told to vote no", ctx);
+            self.refuse(tx, Reason::VotedNo, ctx);
         }
     }
 
@@ -315,7 +316,7 @@ impl Server {
         let orphaned = self.active.iter().filter(|(_, it)| it.coordinator == peer && !it.is_bound());
         let orphaned: Vec<Tx> = orphaned.map(|(tx, _)| *tx).collect();
         for tx in orphaned {
-            self.note("{0} has lost the coordinator of {1} and has promised nothing", tx, ctx);
+            self.note("{0} loses its connection to the coordinator before voting and aborts {1}", tx, ctx);
             self.abort_here(tx, ctx);
         }
     }

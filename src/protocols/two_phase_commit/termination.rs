@@ -10,6 +10,7 @@ use super::disk::Outcome;
 use super::message::{Message, Tx};
 use super::node::{Ctx, Server, back_off};
 use super::participant::Stage;
+use super::reason::Reason;
 
 impl Server {
     /// Sets the clock by which a participant in doubt asks.
@@ -24,14 +25,14 @@ impl Server {
         self.ask_for_the_outcome(tx, ctx);
         let Some(active) = self.active.get(&tx).filter(|active| active.stage == Stage::Prepared) else { return };
         if self.config.flaws.timeout_decides {
-            self.note("{0} does not wait for {1} any longer and aborts it", tx, ctx);
+            self.note("{0} times out and aborts {1} unilaterally", tx, ctx);
             self.abort_here(tx, ctx);
             return;
         }
         let (coordinator, writers) = (active.coordinator, active.writers.clone());
         // What it asks again is no news.
         if active.tries == 1 {
-            self.note("{0} has been in doubt about {1} for a while, and asks", tx, ctx);
+            self.note("{0} is still in doubt about {1} and asks for the outcome", tx, ctx);
         }
         self.tell(coordinator, Message::Inquiry { tx, coordinator }, ctx);
         if self.config.cooperative {
@@ -84,7 +85,7 @@ impl Server {
             (Some(Stage::Committing), _) | (None, Some(Outcome::Committed)) => Answer::Commit,
             (None, Some(Outcome::Aborted)) => Answer::Abort,
             (Some(Stage::Locking | Stage::Working | Stage::Preparing), _) => {
-                self.refuse(tx, "a participant in doubt asked before the others had promised", ctx);
+                self.refuse(tx, Reason::TerminationProtocol, ctx);
                 Answer::Abort
             }
             (None, None) if self.outcomes.would_know(tx) => {
@@ -98,9 +99,9 @@ impl Server {
 
     pub fn on_unknown(&mut self, from: NodeId, tx: Tx, ctx: &mut Ctx<'_>) {
         let Some(active) = self.active.get(&tx).filter(|active| active.stage == Stage::Prepared) else { return };
-        ctx.mark(ASKED);
+        ctx.mark_as(ASKED, "peer {1} is also in doubt about tx{0}", [tx.0.into(), from.into()]);
         if active.tries <= 2 {
-            ctx.note("{0} does not know either how {1} ended", [from.into(), tx.to_string().into()]);
+            ctx.note("{0} does not know the outcome of {1} either", [from.into(), tx.to_string().into()]);
         }
     }
 }

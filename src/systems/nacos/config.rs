@@ -6,18 +6,18 @@ use services::Address;
 use sim::{Flaw, Milestone, NodeId, OptionSpec, Protocol, Range, Settings, Span};
 
 const OWN_OPTIONS: [OptionSpec; 16] = [
-    OptionSpec::number("servers", "3", 1, 7, "How many servers the cluster has"),
-    OptionSpec::number("clients", "3", 0, 8, "How many clients there are"),
+    OptionSpec::number("servers", "3", 1, 7, "Number of servers"),
+    OptionSpec::number("clients", "3", 0, 8, "Number of clients"),
     OptionSpec::choice(
         "sdk",
         "2.x",
-        "How clients speak: by a connection (2.x and 3.x), or by heartbeats, and are told of changes by UDP (1.x)",
+        "Client SDK: a long-lived connection (2.x and 3.x), or heartbeats and UDP push (1.x)",
         &["2.x", "1.x"],
     ),
     OptionSpec::choice(
         "registration",
         "ephemeral",
-        "Whether instances of the service are known while they live, or until they are taken back",
+        "Whether the service's instances register as ephemeral or persistent",
         &["ephemeral", "persistent"],
     ),
     OptionSpec::number(
@@ -25,33 +25,33 @@ const OWN_OPTIONS: [OptionSpec; 16] = [
         "0",
         0,
         100,
-        "If at most so many of a hundred instances are healthy, all are said to be (protectThreshold)",
+        "Protection threshold in percent: at or below it, all instances are reported healthy (protectThreshold)",
     ),
-    OptionSpec::span("beat", "5s", "How often a client says that it is there"),
-    OptionSpec::span("beat_timeout", "15s", "After which silence an instance of 1.x is unhealthy"),
-    OptionSpec::span("delete_timeout", "30s", "After which silence an instance of 1.x is removed"),
-    OptionSpec::span("pull", "10s", "How often a client asks again who is there, whatever it was told"),
+    OptionSpec::span("beat", "5s", "Client heartbeat interval"),
+    OptionSpec::span("beat_timeout", "15s", "Heartbeat timeout after which a 1.x instance is marked unhealthy"),
+    OptionSpec::span("delete_timeout", "30s", "Heartbeat timeout after which a 1.x instance is removed"),
+    OptionSpec::span("pull", "10s", "Interval at which a subscriber polls the instance list, in addition to pushes"),
     OptionSpec::span(
         "compare",
         "5min",
-        "How often a client asks whether what it listens to has changed, whatever it was told",
+        "Interval at which a listener checks all its configurations, in addition to notifications",
     ),
     OptionSpec {
         name: "dump_all",
-        title: "How often a server loads all configurations anew",
+        title: "Interval at which a server reloads all configurations (full dump)",
         default: "360min",
         range: Range::Span { from: Span::millis(100), to: Span::seconds(86_400) },
     },
-    OptionSpec::number("snapshot_count", "10000", 1, 1_000_000, "Entries of the log between two snapshots"),
+    OptionSpec::number("snapshot_count", "10000", 1, 1_000_000, "Raft log entries between snapshots"),
     OptionSpec::choice(
         "judged",
         "off",
-        "Whether a judge holds the registry and configurations to what nobody promises: that a change is seen everywhere at once",
+        "Check the registry and configurations for linearizability, which Nacos does not guarantee",
         &["off", "on"],
     ),
-    OptionSpec::span("lock_ttl", "30s", "How long a lock lasts that nobody renews"),
-    OptionSpec::span("election_timeout", "5s", "How long a server bears silence of Raft's leader, at least"),
-    OptionSpec::span("request_timeout", "3s", "How long a client waits for an answer"),
+    OptionSpec::span("lock_ttl", "30s", "Lock TTL: how long a lock lasts without renewal"),
+    OptionSpec::span("election_timeout", "5s", "Minimum Raft election timeout"),
+    OptionSpec::span("request_timeout", "3s", "Client request timeout"),
 ];
 
 const WITH_DISTRO: [OptionSpec; OWN_OPTIONS.len() + distro::config::OPTIONS.len()] =
@@ -63,31 +63,31 @@ pub const OPTIONS: [OptionSpec; WITH_DISTRO.len() + services::config::OPTIONS.le
 const OWN_FLAWS: [Flaw; 5] = [
     Flaw {
         name: "loads_before_it_serves",
-        title: "A server that has not loaded yet turns clients away: the other remedy for Nacos #15857",
+        title: "A server rejects clients until it has loaded a Distro snapshot (an alternative fix for Nacos #15857)",
         violates: "every_server_answers",
         scenario: "loads_before_it_serves",
     },
     Flaw {
         name: "index_lost",
-        title: "Persistent instances that a server has from a snapshot are in no list (Nacos #6684)",
+        title: "Persistent instances restored from a snapshot are missing from the service index (Nacos #6684)",
         violates: "registrations_last",
         scenario: "gone_after_the_restart",
     },
     Flaw {
         name: "told_once",
-        title: "Servers load a configuration only when the one that published it tells them, once (Nacos #4906)",
+        title: "Servers reload a configuration only on a single notification from the publishing server (Nacos #4906)",
         violates: "configurations_come_right",
         scenario: "configuration_missed",
     },
     Flaw {
         name: "clock_in_the_lock",
-        title: "Each server ends a lock by its own clock, while it applies the log (Nacos 3.0)",
+        title: "Each server expires locks by its local clock while applying the log (Nacos 3.0)",
         violates: "state_machine_safety",
         scenario: "clock_in_the_lock",
     },
     Flaw {
         name: "anyone_unlocks",
-        title: "Whoever gives a lock back is not asked whether it has it (Nacos 3.0)",
+        title: "Unlock does not check the lock's owner (Nacos 3.0)",
         violates: "only_the_holder_gives_back",
         scenario: "anyone_unlocks",
     },
@@ -102,30 +102,27 @@ pub const UNHEALTHY: &str = "instance unhealthy";
 pub const REMOVED: &str = "instance removed";
 pub const PUSHED: &str = "change pushed";
 pub const PROTECTED: &str = "protection threshold reached";
-pub const MOVED: &str = "client turned to another server";
+pub const MOVED: &str = "client switched server";
 pub const LOADED: &str = "configuration loaded";
-pub const HEARD: &str = "configuration heard";
-pub const LOCKED: &str = "lock taken";
+pub const HEARD: &str = "configuration received";
+pub const LOCKED: &str = "lock acquired";
 pub const LOST: &str = "lock lost";
-pub const LOCK_OVER: &str = "lock ended";
+pub const LOCK_OVER: &str = "lock expired";
 
 const OWN: [Milestone; 10] = [
     Milestone {
         name: UNHEALTHY,
-        title: "A server has heard no heartbeat of an instance for long, and takes it for unhealthy",
+        title: "A server marked an instance unhealthy after missed heartbeats or failed probes",
     },
-    Milestone {
-        name: REMOVED,
-        title: "A server has heard nothing of a client for too long, and removes its instances",
-    },
-    Milestone { name: PUSHED, title: "A server tells its subscribers who offers a service now" },
-    Milestone { name: PROTECTED, title: "So few instances are healthy that all are said to be" },
-    Milestone { name: MOVED, title: "A client turns to another server" },
-    Milestone { name: LOADED, title: "A server says something else of a configuration from now on" },
-    Milestone { name: HEARD, title: "A client that listens has read a new configuration" },
-    Milestone { name: LOCKED, title: "A client has a lock" },
-    Milestone { name: LOST, title: "A client has learned that its lock is over" },
-    Milestone { name: LOCK_OVER, title: "The leader ends a lock that nobody has renewed" },
+    Milestone { name: REMOVED, title: "A server removed the instances of a client that timed out" },
+    Milestone { name: PUSHED, title: "A server pushed a service's new instance list to its subscribers" },
+    Milestone { name: PROTECTED, title: "Too few instances are healthy, so all are reported healthy" },
+    Milestone { name: MOVED, title: "A client switched to another server" },
+    Milestone { name: LOADED, title: "A server started serving a new value of a configuration" },
+    Milestone { name: HEARD, title: "A listener received a new value of a configuration" },
+    Milestone { name: LOCKED, title: "A client acquired a lock" },
+    Milestone { name: LOST, title: "A client learned that it no longer holds its lock" },
+    Milestone { name: LOCK_OVER, title: "The leader expired a lock that was not renewed" },
 ];
 
 const RAFTS: &[Milestone] = raft::config::MILESTONES;

@@ -15,6 +15,7 @@ use machines::key_value;
 use raft::describe::{has_room, sides, tags as raft_tags, term};
 use raft::replicated::leader;
 use sim::{NodeId, Settings, Span, World};
+use text::{Text, text};
 
 use super::client::{Client, What};
 use super::message::{Reply, Request};
@@ -68,7 +69,7 @@ const STORES: &[Store] = &[
 ];
 
 impl Describe for Nacos {
-    const LEADS_BY: &'static str = "who first asks for votes wins, if its log is as new as those of a majority";
+    const LEADS_BY: &'static str = "the first candidate wins if its log is at least as up to date as a majority's";
     const ROLES: &'static [&'static str] = &[
         "leader",
         "follower",
@@ -86,9 +87,20 @@ impl Describe for Nacos {
     const CHINESE: &'static [&'static str] =
         &[include_str!("chinese.txt"), raft::Raft::CHINESE[0], distro::describe::CHINESE, services::describe::CHINESE];
     const SCENARIOS: &'static [(&'static str, &'static str)] = SCENARIOS;
+    const RELEASED: &'static [&'static str] = &[
+        include_str!("released.txt"),
+        raft::Raft::RELEASED[0],
+        distro::describe::RELEASED,
+        services::describe::RELEASED,
+    ];
+    const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[crate::input::COMMANDS, services::COMMANDS];
     const STORES: &'static [Store] = STORES;
 
     const NAMES: &'static [(&'static str, &'static str)] = &NAMES;
+
+    fn answer(answer: &Outcome) -> Text {
+        answer.text()
+    }
 
     fn node(world: &World<Self>, id: NodeId) -> NodeView {
         nodes::view(world, id)
@@ -99,11 +111,11 @@ impl Describe for Nacos {
     }
 
     fn legend() -> Vec<LegendLine> {
-        let line = |shape, fill, words: &str| LegendLine { shape, fill, words: words.to_owned() };
+        let line = |shape, fill, words: &'static str| LegendLine { shape, fill, words: words.into() };
         let mut lines = raft_tags::legend();
         lines.push(distro::describe::legend());
-        lines.push(line(Shape::Decision, Fill::Reply { positive: true }, "change, answer"));
-        lines.push(line(Shape::Decision, Fill::Reply { positive: false }, "a refusal"));
+        lines.push(line(Shape::Decision, Fill::Reply { positive: true }, "push, response"));
+        lines.push(line(Shape::Decision, Fill::Reply { positive: false }, "error response"));
         lines
     }
 
@@ -127,7 +139,7 @@ impl Describe for Nacos {
     fn deadlines(world: &World<Self>) -> Vec<Deadline> {
         deadlines(world, |timer| match timer {
             Timer::Raft(timer) => sides::limit(timer),
-            Timer::Request(_) => Some(Limit::new("gives its request up", "request_timeout")),
+            Timer::Request(_) => Some(Limit::new("times out its request", "request_timeout")),
             Timer::Retry => Some(Limit::fixed("tries another server")),
             _ => None,
         })
@@ -136,7 +148,7 @@ impl Describe for Nacos {
     fn waits(world: &World<Self>) -> Vec<WaitsFor> {
         let asked = |(id, client): (NodeId, &Client)| {
             let what = client.asked.iter().find_map(|asked| words(&asked.what))?;
-            Some(WaitsFor::new(id, format!("an answer to `{what}`"), [client.home]))
+            Some(WaitsFor::new(id, text!("a response to `{request}`", request = Text::verbatim(what)), [client.home]))
         };
         clients(world).filter_map(asked).chain(locks::waits(world)).chain(sides::servers_wait(world)).collect()
     }
@@ -191,8 +203,8 @@ impl Describe for Nacos {
             Some(Node::Client(_)) => &[
                 ("Register", "register orders"),
                 ("Deregister", "deregister orders"),
-                ("Register for good", "register ledger --persistent"),
-                ("Who is there?", "lookup orders"),
+                ("Register persistent", "register ledger --persistent"),
+                ("List instances", "lookup orders"),
                 ("Subscribe", "subscribe orders"),
                 ("Publish", "put app.yaml 1"),
                 ("Listen", "listen app.yaml"),
@@ -205,17 +217,22 @@ impl Describe for Nacos {
     }
 }
 
-const OWN_NAMES: [(&str, &str); 10] = [
-    ("ephemeral instance", "Known while it lives: Distro copies it"),
-    ("persistent instance", "Known until it is taken back: Raft copies it"),
-    ("protection threshold", "If fewer instances are healthy, all are said to be, so that these few are not crushed"),
-    ("health check", "Whether an instance is there: by its connection, or by its heartbeats"),
-    ("configuration", "A text by its name; who listens to it is told when it changes"),
-    ("long polling", "A question that waits at the server until there is something to answer"),
-    ("push", "A server tells its subscribers of a change; they also ask by themselves"),
-    ("leader", "The server that writes the log in its term"),
+const OWN_NAMES: [(&str, &str); 12] = [
+    ("ephemeral instance", "Registered only while its client is alive; replicated by Distro"),
+    ("persistent instance", "Registered until it is explicitly deregistered; replicated by Raft"),
+    (
+        "protection threshold",
+        "At or below this healthy ratio, all instances are reported healthy, to avoid overloading the survivors",
+    ),
+    ("health check", "Detects dead instances by connection, heartbeat or server-side probe"),
+    ("configuration", "A named value (dataId); listeners are notified when it changes"),
+    ("long polling", "The server holds a request until there is a change or a timeout"),
+    ("push", "A server sends the new instance list to subscribers when a service changes"),
+    ("Beaten", "The response to a heartbeat (Beat) of a 1.x client"),
+    ("Given", "Notifies a waiting client that it has acquired the lock"),
+    ("leader", "The server that appends to the Raft log in its term"),
     ("majority", "More than half of the servers"),
-    ("term", "The number of an election and of the reign after it: t4. It has one leader at most"),
+    ("term", "A numbered election period, such as t4, with at most one leader"),
 ];
 
 const WITH_DISTRO: [(&str, &str); OWN_NAMES.len() + distro::describe::NAMES.len()] =
@@ -267,17 +284,17 @@ fn tag(body: &Message) -> Tag {
             Request::Read { key } => (format!("Read {key}"), Shape::Proposal, Fill::Request),
             Request::Compare { known, .. } => (format!("Compare {}", known.len()), Shape::Routine, Fill::Request),
         },
-        Message::Reply { reply: Reply::Refused(_), .. } => ("Refused".to_owned(), Shape::Decision, no),
+        Message::Reply { reply: Reply::Refused(_), .. } => ("Rejected".to_owned(), Shape::Decision, no),
         Message::Reply { reply: Reply::Instances { listing, .. }, .. } => {
             (format!("Instances {}", listing.healthy().count()), Shape::Decision, yes)
         }
         Message::Reply { reply: Reply::Differ(keys), .. } if keys.is_empty() => {
-            ("Same".to_owned(), Shape::Routine, yes)
+            ("Unchanged".to_owned(), Shape::Routine, yes)
         }
         Message::Reply { reply: Reply::Differ(keys), .. } => {
-            (format!("Differs {}", keys.join(" ")), Shape::Decision, yes)
+            (format!("Modified {}", keys.join(" ")), Shape::Decision, yes)
         }
-        Message::Reply { .. } => ("Done".to_owned(), Shape::Decision, yes),
+        Message::Reply { .. } => ("OK".to_owned(), Shape::Decision, yes),
         Message::Push { listing, .. } => (format!("Push {}", listing.healthy().count()), Shape::Decision, yes),
         Message::Ping => ("Ping".to_owned(), Shape::Routine, Fill::Request),
         Message::Pong => ("Pong".to_owned(), Shape::Routine, yes),
@@ -290,10 +307,10 @@ fn tag(body: &Message) -> Tag {
         Message::Given { token, .. } => (format!("Given #{token}"), Shape::Decision, yes),
         Message::Renew { token, .. } => (format!("Renew #{token}"), Shape::Routine, Fill::Request),
         Message::Renewed { token, is_there: true, .. } => (format!("Renewed #{token}"), Shape::Routine, yes),
-        Message::Renewed { token, .. } => (format!("Gone #{token}"), Shape::Decision, no),
+        Message::Renewed { token, .. } => (format!("Expired #{token}"), Shape::Decision, no),
     };
     let rows = match body {
-        Message::Push { service, listing, .. } => vec![Row::new(&**service, listing)],
+        Message::Push { service, listing, .. } => vec![Row::new(Text::data(service), listing.text())],
         _ => Vec::new(),
     };
     Tag { label, shape, fill, epoch: None, rows }

@@ -2,13 +2,14 @@
 
 use services::Address;
 use sim::{Judgements, NodeId, What, Witness};
+use text::{Inspect, text};
 
 use super::Nacos;
 use super::directory::Directory;
 use super::directory::locks::News;
 
 /// What nodes tell the ghost.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Output {
     Raft(raft::Output<Directory>),
     Distro(distro::Output),
@@ -52,7 +53,7 @@ impl Ghost {
             What::Output { output: Output::Dropped(address) } => self.services.on_dropped(*address, seen.now),
             What::Output { output: Output::Asked { is_answered } } => {
                 self.judgements.judge(Judged::Answers as u8, *is_answered, &[seen.node], || {
-                    "was asked about ephemeral instances, and answered nothing".to_owned()
+                    text!("rejected a request about ephemeral instances")
                 });
             }
             // The first server to apply it tells what it was.
@@ -67,7 +68,7 @@ impl Ghost {
                 let Some((_, holder)) = self.given.iter().find(|(known, _)| known == token) else { return };
                 let is_right = by.is_none_or(|by| by == *holder);
                 self.judgements.judge(Judged::Locks as u8, is_right, &[seen.node], || {
-                    "let somebody give back a lock that another has".to_owned()
+                    text!("let a client release a lock held by another client")
                 });
             }
             _ => {}

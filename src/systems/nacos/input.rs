@@ -4,6 +4,7 @@ use std::fmt;
 
 use machines::key_value::Word;
 use sim::NodeId;
+use text::{Text, text};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Input {
@@ -46,16 +47,33 @@ pub enum Input {
     Service(services::Input),
 }
 
-const MORE: &str = "say `register orders`, `deregister orders`, either with `--persistent`, `instances orders`, `subscribe orders`, \
-                    `instance orders c1`, `offline orders c1`, `online orders c1`, \
-                    `publish app.yaml 1`, `config app.yaml`, `listen app.yaml`, `lock printer`, `unlock printer` or `use n2`";
+pub const COMMANDS: &[(&str, &str)] = &[
+    ("c1 register orders", "Register this client as an ephemeral instance of a service"),
+    ("c1 register ledger --persistent", "Register a persistent instance"),
+    ("c1 deregister orders", "Deregister an ephemeral instance"),
+    ("c1 deregister ledger --persistent", "Deregister a persistent instance"),
+    ("c1 instances orders", "List the healthy instances of a service"),
+    ("c1 lookup orders", "Same as `instances`"),
+    ("c1 instance orders c2", "Check whether an instance is registered and healthy"),
+    ("c1 subscribe orders", "List a service's instances and receive a push on every change"),
+    ("c1 offline orders c2", "Take an instance offline (enabled=false)"),
+    ("c1 online orders c2", "Bring an instance back online"),
+    ("c1 publish app.yaml 1", "Publish a configuration"),
+    ("c1 put app.yaml 1", "Same as `publish`"),
+    ("c1 config app.yaml", "Read a configuration"),
+    ("c1 get app.yaml", "Same as `config`"),
+    ("c1 listen app.yaml", "Read a configuration and listen for changes"),
+    ("c1 lock printer", "Acquire a distributed lock"),
+    ("c1 unlock printer", "Release a lock"),
+    ("c1 use n2", "Connect to this server"),
+];
 
 impl Input {
     /// Reads what is asked of a client.
     ///
     /// # Errors
     /// A sentence that says what is understood.
-    pub fn parse(text: &str) -> Result<Input, String> {
+    pub fn parse(text: &str) -> Result<Input, Text> {
         if let Some(input) = services::Input::parse(text) {
             return input.map(Input::Service);
         }
@@ -80,7 +98,13 @@ impl Input {
             ["lock", name] => Ok(Input::Lock(name.into())),
             ["unlock", name] => Ok(Input::Unlock(name.into())),
             ["use", server] => Ok(Input::Use(raft::members::server(server)?)),
-            _ => Err(format!("`{text}` is nothing that a client does; {MORE}")),
+            _ => Err(text!(
+                "invalid command `{text}`: expected `register orders`, `deregister orders` (both accept \
+                 `--persistent`), `instances orders`, `subscribe orders`, `instance orders c1`, `offline orders c1`, \
+                 `online orders c1`, `publish app.yaml 1`, `config app.yaml`, `listen app.yaml`, `lock printer`, \
+                 `unlock printer` or `use n2`",
+                text = Text::verbatim(text)
+            )),
         }
     }
 }
@@ -109,11 +133,11 @@ impl fmt::Display for Input {
 }
 
 pub const WORKLOADS: &[(&str, &str)] = &[
-    ("ephemeral", "registers two services, asks who offers them, and takes one back, over and over"),
-    ("persistent", "the same with persistent instances"),
-    ("subscribed", "subscribes to a service, registers it and takes it back"),
+    ("ephemeral", "repeatedly registers, looks up and deregisters ephemeral instances of two services"),
+    ("persistent", "repeatedly registers, looks up and deregisters persistent instances of two services"),
+    ("subscribed", "subscribes to a service, and registers and deregisters an instance"),
     ("configured", "publishes a configuration, listens to it and reads it"),
-    ("locks", "takes a lock and gives it back"),
+    ("locks", "acquires and releases a lock"),
 ];
 
 pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Input> {

@@ -2,6 +2,7 @@
 
 use raft::replicated::leader;
 use sim::{Claim, Expectation, Verdict, World};
+use text::text;
 
 use super::client::publishing::Publication;
 use super::ghost::Judged;
@@ -31,7 +32,10 @@ fn registrations_last(world: &World<Nacos>) -> Verdict {
             });
             if let Some(server) = lacks {
                 let (server_name, name) = (world.roster().name(server), world.roster().name(id));
-                let says = format!("{server_name} does not know that {name} offers {}", publication.service);
+                let says = text!(
+                    "{server_name} is missing instance {name} of service {service}",
+                    service = publication.service
+                );
                 return Verdict::Violated { says, nodes: vec![server, id] };
             }
         }
@@ -55,7 +59,7 @@ fn configurations_come_right(world: &World<Nacos>) -> Verdict {
             None => false,
         };
         if is_old {
-            let says = format!("{} has an old configuration", world.roster().name(id));
+            let says = text!("{node} has a stale configuration", node = world.roster().name(id));
             return Verdict::Violated { says, nodes: vec![id] };
         }
     }
@@ -65,25 +69,25 @@ fn configurations_come_right(world: &World<Nacos>) -> Verdict {
 const OWN: [Claim<Nacos>; 4] = [
     Claim {
         name: "registrations_last",
-        says: "Once faults have healed, every server knows what a client that is there has registered",
+        says: "After faults heal, every server has the registrations of all live clients",
         expectation: Expectation::Eventually,
         check: registrations_last,
     },
     Claim {
         name: "every_server_answers",
-        says: "Every server that is up answers what it is asked about ephemeral instances, whomever it reaches",
+        says: "Availability: a running server handles requests about ephemeral instances, even when partitioned",
         expectation: Expectation::Always,
         check: |world| world.ghost().judgements.verdict(Judged::Answers as u8, world.roster()),
     },
     Claim {
         name: "configurations_come_right",
-        says: "Once faults have healed, all servers say what was published last, and whoever listens has heard it",
+        says: "After faults heal, all servers and listeners have the latest configuration",
         expectation: Expectation::Eventually,
         check: configurations_come_right,
     },
     Claim {
         name: "only_the_holder_gives_back",
-        says: "A lock ends when whoever has it gives it back, or when nobody renews it",
+        says: "A lock is released only by its holder or by expiry",
         expectation: Expectation::Always,
         check: |world| world.ghost().judgements.verdict(Judged::Locks as u8, world.roster()),
     },

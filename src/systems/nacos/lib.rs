@@ -1,35 +1,10 @@
-//! Nacos: a registry that is available and consistent at once, each for another kind of instance, and the callers who feel the difference.
+//! Nacos: a service registry and configuration center, with the callers that depend on it.
 //!
-//! # Two ways to be known
-//! *Ephemeral* instances are known while they live. Each server registers them by itself and copies them to the others by
-//! [Distro](distro): it answers in any partition, and two servers may say different things. *Persistent* ones are in a log that Raft
-//! copies: they stay until they are taken back, and without a majority none is registered. The kind is the service's, and not the
-//! instance's.
+//! Ephemeral instances are replicated by [Distro](distro), which stays available in any partition. Persistent instances,
+//! configurations, locks and the offline flags of instances are in a Raft log and need a majority. A service is either
+//! ephemeral or persistent.
 //!
-//! *Configurations*, *locks*, and which instances somebody has taken offline are in that log, too. Each server tells of a configuration what
-//! its own log has, and who listens is told that it has changed. A lock goes to who waited longest, and ends when nobody renews it: by an
-//! entry of the log, since no clock may decide what an entry does.
-//!
-//! # Who remembers an instance
-//! Its server, the other servers, the client that asked for it (which is told of changes, and asks again every ten seconds), and that
-//! client's balancer. A dead instance is called until the last of them has forgotten it.
-//!
-//! # What the common accounts get wrong
-//! - *"Nacos is AP."* For ephemeral instances. Everything else needs a majority.
-//! - *"A dead instance is gone at once."* With a connection, if its host can still close it. With heartbeats it is served for 15 seconds,
-//!   and removed after 30.
-//! - *"Who has registered is known."* At its own server; elsewhere a second later. Reading one's own registration from another server is
-//!   promised by nobody: `option judged on` has a judge say so.
-//! - *"Only healthy instances are told."* Below the protection threshold all are, so that the few healthy ones are not crushed.
-//!
-//! # Where this differs from Nacos
-//! - One Raft group keeps all that is persistent; Nacos has one for each kind of data.
-//! - A server that loads a snapshot leaves its own clients as they are. Nacos does so only behind a flaw's name here: #15857 is open.
-//! - Every server takes over a configuration with its log. That of Nacos is told to by the one that published it, which is a flaw here.
-//! - Locks are as they were made anew after 3.1. The two mistakes of 3.0 are flaws. Who waited longest has the next turn even if it is gone,
-//!   and loses it when it does not renew.
-//! - A service is there as long as it has instances. There are no namespaces, groups and clusters.
-//! - Revisions of all clients of a server are compared in one message.
+//! `docs/systems/nacos.md` describes the model, its differences from Nacos, and common misconceptions.
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
@@ -61,10 +36,12 @@ pub use config::Config;
 use directory::Directory;
 pub use ghost::{Ghost, Output};
 pub use input::Input;
+use machines::Machine;
 use machines::key_value::{self, Word};
 pub use message::Message;
 use naming::{Listing, Published};
 pub use node::Node;
+use text::{Text, text};
 
 /// The replicated directory.
 type Log = Raft<Directory>;
@@ -159,16 +136,25 @@ impl fmt::Display for Operation {
     }
 }
 
+impl Outcome {
+    /// The answer as users see it.
+    fn text(&self) -> Text {
+        match self {
+            Outcome::Done => text!("ok"),
+            Outcome::Instances(listing) => listing.text(),
+            Outcome::Value(Some(value)) if **value == *client::THERE => text!("registered"),
+            Outcome::Value(Some(value)) => Text::data(value),
+            Outcome::Value(None) => text!("not found"),
+            Outcome::Locked(token) => Text::data(format!("#{token}")),
+            Outcome::Log(answer) => Directory::answer(answer),
+            Outcome::Service(answer) => Text::data(answer),
+        }
+    }
+}
+
 impl fmt::Display for Outcome {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Outcome::Done => f.write_str("ok"),
-            Outcome::Instances(listing) => listing.fmt(f),
-            Outcome::Value(value) => f.write_str(value.as_deref().unwrap_or("nothing")),
-            Outcome::Locked(token) => write!(f, "#{token}"),
-            Outcome::Log(answer) => answer.fmt(f),
-            Outcome::Service(answer) => answer.fmt(f),
-        }
+        self.text().fmt(f)
     }
 }
 
@@ -227,15 +213,15 @@ impl Kinds for Nacos {
             Timer::Raft(timer) => <Log as Kinds>::timer_name(timer),
             Timer::Distro(timer) => <Clients as Kinds>::timer_name(timer),
             Timer::Service(timer) => <Services as Kinds>::timer_name(timer),
-            Timer::Look => "look".to_owned(),
+            Timer::Look => "health check".to_owned(),
             Timer::Push => "push".to_owned(),
             Timer::Request(number) => format!("request {number}"),
             Timer::Retry => "retry".to_owned(),
             Timer::Beat => "beat".to_owned(),
             Timer::Pull => "pull".to_owned(),
             Timer::Compare => "compare".to_owned(),
-            Timer::Held => "held".to_owned(),
-            Timer::LoadAll => "load all".to_owned(),
+            Timer::Held => "long poll".to_owned(),
+            Timer::LoadAll => "dump all".to_owned(),
         }
     }
 }
@@ -310,7 +296,7 @@ impl Protocol for Nacos {
     const NAME: &'static str = "nacos";
     const TITLE: &'static str = "Nacos";
     const SUMMARY: &'static str =
-        "A registry with two minds: what lives is known by Distro, whoever is cut off; what stays, by Raft's majority.";
+        "Service registry and configuration center: Distro (AP) for ephemeral instances, Raft (CP) for the rest.";
     const SAMPLE_INPUT: &'static str = "register orders";
 
     type Role = Role;
@@ -367,7 +353,7 @@ impl Protocol for Nacos {
         node.listens(channel)
     }
 
-    fn parse_input(text: &str) -> Result<Input, String> {
+    fn parse_input(text: &str) -> Result<Input, Text> {
         Input::parse(text)
     }
 

@@ -4,12 +4,13 @@ use collections::joined;
 use distro::Id;
 use machines::key_value::Word;
 use sim::NodeId;
+use text::Inspect;
 
 use super::directory::Directory;
 use super::naming::{Instance, Listing, Published};
 use super::{Clients, Log};
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Message {
     Raft(raft::Message<Directory>),
     Distro(distro::Message<Published>),
@@ -77,7 +78,7 @@ pub enum Message {
     },
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Request {
     Register {
         service: Word,
@@ -105,7 +106,7 @@ pub enum Request {
     },
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Reply {
     Done,
     Instances {
@@ -122,7 +123,7 @@ pub enum Reply {
     Refused(Refusal),
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Refusal {
     /// The kind is the service's, and not the instance's.
     IsPersistent,
@@ -136,11 +137,11 @@ pub enum Refusal {
 impl Refusal {
     pub fn words(self) -> &'static str {
         match self {
-            Refusal::IsPersistent => "the service is persistent and takes no ephemeral instance",
-            Refusal::IsEphemeral => "the service is ephemeral and takes no persistent instance",
-            Refusal::NoLeader => "the server knows no leader",
-            Refusal::NotLoaded => "the server has not loaded yet",
-            Refusal::Absent => "it is not there",
+            Refusal::IsPersistent => "service is persistent, can't register ephemeral instance",
+            Refusal::IsEphemeral => "service is ephemeral, can't register persistent instance",
+            Refusal::NoLeader => "no Raft leader",
+            Refusal::NotLoaded => "server not ready: snapshot not loaded",
+            Refusal::Absent => "no such entry",
         }
     }
 }

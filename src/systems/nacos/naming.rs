@@ -4,9 +4,10 @@ use std::fmt;
 
 use litemap::LiteMap;
 use machines::key_value::Word;
+use text::{Inspect, Text, text};
 
 /// One that offers a service.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Inspect)]
 pub struct Instance {
     pub address: Word,
     /// Of a hundred.
@@ -28,7 +29,7 @@ impl Instance {
 pub type Published = LiteMap<Word, Instance>;
 
 /// What is told of a service.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub struct Listing {
     pub instances: Vec<Instance>,
     /// Too few were healthy, and all are said to be, so that these few are not crushed.
@@ -50,13 +51,16 @@ impl Listing {
     pub fn healthy(&self) -> impl Iterator<Item = &Word> {
         self.instances.iter().filter(|instance| instance.is_healthy).map(|instance| &instance.address)
     }
+
+    /// The healthy instances as users see them.
+    pub fn text(&self) -> Text {
+        if self.healthy().next().is_none() { text!("no instances") } else { Text::list(self.healthy().map(Text::data)) }
+    }
 }
 
 impl fmt::Display for Listing {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let healthy: Vec<&str> = self.healthy().map(|address| &**address).collect();
-        f.write_str(if healthy.is_empty() { "nobody" } else { "" })?;
-        f.write_str(&healthy.join(", "))
+        self.text().fmt(f)
     }
 }
 

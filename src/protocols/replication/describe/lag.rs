@@ -2,6 +2,7 @@
 
 use describe::Progress;
 use sim::World;
+use text::{Text, text};
 
 use super::{is_primary, server};
 use crate::Replication;
@@ -28,13 +29,13 @@ fn reach(world: &World<Replication>, server: &Server) -> Reach {
 }
 
 /// For the stage; nothing of a primary, and nothing before there is a log.
-pub fn words(world: &World<Replication>, server: &Server) -> String {
+pub fn words(world: &World<Replication>, server: &Server) -> Text {
     let Reach { flushed, applied, written } = reach(world, server);
     match (&server.duty, goal(world, server)) {
-        (Duty::Primary(_), _) | (_, Some(0)) => String::new(),
-        (_, None) if written == 0 => String::new(),
-        (_, None) => format!("flushed {flushed}, applied {applied}"),
-        (_, Some(goal)) => format!("flushed {flushed}, applied {applied} of {goal}"),
+        (Duty::Primary(_), _) | (_, Some(0)) => Text::default(),
+        (_, None) if written == 0 => Text::default(),
+        (_, None) => text!("flushed {flushed}, applied {applied}"),
+        (_, Some(goal)) => text!("flushed {flushed}, applied {applied} of {goal}"),
     }
 }
 

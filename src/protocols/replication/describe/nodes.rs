@@ -2,11 +2,12 @@
 
 use describe::{Cell, CellState, Gauge, Lane, NodeView, Pointer, Row, Standing, Tally, Vote};
 use sim::{NodeId, World};
+use text::{Text, text};
 
 use super::{epoch, is_primary, lag};
 use crate::backup::Backup;
 use crate::client::Client;
-use crate::disk::Stable;
+use crate::disk::{Promotion, Stable};
 use crate::log::{Entry, Log};
 use crate::node::{Duty, Node, Server};
 use crate::primary::{Follower, Primary, Stage};
@@ -22,7 +23,7 @@ pub fn view(world: &World<Replication>, id: NodeId) -> NodeView {
         Some(Node::Server(server)) => server_view(world, server),
         Some(Node::Client(client)) => client_view(world, client),
         None if world.roster().get(id).role == Role::Server => disk_view(world, id),
-        None => NodeView { label: "client".to_owned(), role: "client".to_owned(), ..NodeView::default() },
+        None => NodeView { label: text!("client"), role: "client".to_owned(), ..NodeView::default() },
     };
     view.gauges = gauges(world, id);
     view
@@ -31,17 +32,15 @@ pub fn view(world: &World<Replication>, id: NodeId) -> NodeView {
 fn gauges(world: &World<Replication>, id: NodeId) -> Vec<Gauge> {
     let label = |timer: &Timer| match timer {
         Timer::Heartbeat => Some("heartbeat"),
-        Timer::Silence => Some("patience with the primary"),
-        Timer::Request => Some("patience with the answer"),
-        Timer::Wait(_) => Some("patience with the backups"),
+        Timer::Silence => Some("failure timeout"),
+        Timer::Request => Some("request timeout"),
+        Timer::Wait(_) => Some("semi-sync timeout"),
         Timer::Redial(_) | Timer::Retry => None,
     };
     world
         .slot(id)
         .timers()
-        .filter_map(|(timer, armed)| {
-            Some(Gauge { label: label(timer)?.to_owned(), ends: armed.ends, span: armed.span })
-        })
+        .filter_map(|(timer, armed)| Some(Gauge { label: label(timer)?.into(), ends: armed.ends, span: armed.span }))
         .take(GAUGES)
         .collect()
 }
@@ -50,17 +49,21 @@ fn highest(world: &World<Replication>) -> u64 {
     world.ghost().newest().map_or(0, |reign| reign.promotion)
 }
 
-fn name(world: &World<Replication>, id: Option<NodeId>) -> String {
-    id.map_or("nobody".to_owned(), |id| world.roster().name(id).to_owned())
+fn name(world: &World<Replication>, id: Option<NodeId>) -> Text {
+    id.map_or(text!("(none)"), |id| Text::data(world.roster().name(id)))
+}
+
+fn epoch_and_primary(world: &World<Replication>, promotion: Promotion) -> Text {
+    text!("{epoch}, primary {primary}", epoch = promotion.number, primary = name(world, promotion.primary))
 }
 
 fn server_view(world: &World<Replication>, server: &Server) -> NodeView {
     let number = server.promotion.number;
     let behind = number < highest(world);
     let (label, standing) = match &server.duty {
-        Duty::Primary(_) if behind => ("primary, superseded".to_owned(), Standing::Alone),
-        Duty::Primary(primary) if primary.is_alone => ("primary, asynchronous".to_owned(), Standing::Leader),
-        Duty::Primary(_) => ("primary".to_owned(), Standing::Leader),
+        Duty::Primary(_) if behind => (text!("primary, superseded"), Standing::Alone),
+        Duty::Primary(primary) if primary.is_alone => (text!("primary, asynchronous"), Standing::Leader),
+        Duty::Primary(_) => (text!("primary"), Standing::Leader),
         Duty::Backup(backup) => backup_words(world, server, backup),
     };
     let log = server.journal.log();
@@ -81,16 +84,16 @@ fn server_view(world: &World<Replication>, server: &Server) -> NodeView {
     }
 }
 
-fn backup_words(world: &World<Replication>, server: &Server, backup: &Backup) -> (String, Standing) {
+fn backup_words(world: &World<Replication>, server: &Server, backup: &Backup) -> (Text, Standing) {
     if backup.was_promoted {
-        return ("backup, being promoted".to_owned(), Standing::Follower);
+        return (text!("backup, being promoted"), Standing::Follower);
     }
-    let primary = server.promotion.primary.filter(|primary| *primary != server.me);
-    if let Some(incoming) = &backup.incoming {
-        return (format!("backup of {}, snapshot", name(world, primary)), Standing::Joining(incoming.percent()));
+    let primary = name(world, server.promotion.primary.filter(|primary| *primary != server.me));
+    match &backup.incoming {
+        Some(incoming) => (text!("backup of {primary}, snapshot"), Standing::Joining(incoming.percent())),
+        None if backup.suspects => (text!("backup of {primary}, timed out"), Standing::Follower),
+        None => (text!("backup of {primary}"), Standing::Follower),
     }
-    let silent = if backup.suspects { ", which is silent" } else { "" };
-    (format!("backup of {}{silent}", name(world, primary)), Standing::Follower)
 }
 
 fn lane(world: &World<Replication>, server: &Server) -> Lane {
@@ -107,15 +110,15 @@ fn lane(world: &World<Replication>, server: &Server) -> Lane {
         }
     });
     let before = lane.before;
-    let mut point = |index: u64, label: String| {
+    let mut point = |index: u64, label: Text| {
         if index > before {
             lane.pointers.push(Pointer { cell: (index - before - 1) as u32, label });
         }
     };
-    point(server.committed, "committed".to_owned());
+    point(server.committed, text!("committed"));
     if let Duty::Primary(primary) = &server.duty {
         for (peer, follower) in &primary.followers {
-            point(follower.held.min(log.last().index), world.roster().name(*peer).to_owned());
+            point(follower.held.min(log.last().index), Text::data(world.roster().name(*peer)));
         }
     }
     lane
@@ -124,7 +127,7 @@ fn lane(world: &World<Replication>, server: &Server) -> Lane {
 fn cells(log: &Log, state: impl Fn(u64) -> CellState) -> Lane {
     let cell = |(index, entry): (u64, &Entry)| Cell {
         label: index.to_string(),
-        title: format!("{}:{index} {}", entry.promotion, entry.op),
+        title: Text::verbatim(format!("{}:{index} {}", entry.promotion, entry.op)),
         epoch: Some(epoch(entry.promotion)),
         state: state(index),
     };
@@ -134,34 +137,34 @@ fn cells(log: &Log, state: impl Fn(u64) -> CellState) -> Lane {
 fn rows(world: &World<Replication>, server: &Server) -> Vec<Row> {
     let log = server.journal.log();
     let mut rows = vec![
-        Row::new("promotion", format!("{} of {}", server.promotion.number, name(world, server.promotion.primary))),
-        Row::new("last entry", log.last()),
-        Row::new("on this disk up to", server.journal.durable()),
+        Row::new("epoch", epoch_and_primary(world, server.promotion)),
+        Row::new("last entry", Text::data(log.last())),
+        Row::new("flushed", server.journal.durable()),
         Row::new("committed", server.committed),
         Row::new("applied", server.applied),
     ];
-    rows.extend(lag::goal(world, server).map(|goal| Row::new("its primary is at", goal)));
+    rows.extend(lag::goal(world, server).map(|goal| Row::new("primary's last index", goal)));
     if server.snapshot.index() > 0 {
-        rows.push(Row::new("snapshot at", server.snapshot.position()));
-        rows.push(Row::new("log begins at", log.base() + 1));
+        rows.push(Row::new("snapshot at", Text::data(server.snapshot.position())));
+        rows.push(Row::new("first log index", log.base() + 1));
     }
     if let Duty::Primary(primary) = &server.duty {
         for (peer, follower) in &primary.followers {
             let stage = match &follower.stage {
-                Stage::Away => "not connected".to_owned(),
-                Stage::Greeted => "called".to_owned(),
+                Stage::Away => text!("not connected"),
+                Stage::Greeted => text!("handshaking"),
                 Stage::Snapshot(transfer) => {
-                    format!("snapshot, {} of {} bytes", transfer.confirmed, transfer.bytes.len())
+                    text!("snapshot, {sent} of {total} bytes", sent = transfer.confirmed, total = transfer.bytes.len())
                 }
                 Stage::Fed => {
                     let Follower { sent, written, held, applied, .. } = follower;
-                    format!("sent {sent}, written {written}, flushed {held}, applied {applied}")
+                    text!("sent {sent}, written {written}, flushed {held}, applied {applied}")
                 }
             };
-            rows.push(Row::new(world.roster().name(*peer), stage));
+            rows.push(Row::new(Text::data(world.roster().name(*peer)), stage));
         }
     }
-    rows.extend(server.machine.iter().take(KEYS).map(|(key, value)| Row::new(format!("{key} ="), value)));
+    rows.extend(server.machine.iter().take(KEYS).map(|(key, value)| Row::new(format!("{key} ="), Text::data(value))));
     if server.machine.len() > KEYS as u64 {
         rows.push(Row::new("more keys", server.machine.len() - KEYS as u64));
     }
@@ -175,7 +178,7 @@ fn tallies(server: &Server) -> Vec<Tally> {
         return Vec::new();
     }
     let needed = u32::from(server.config.needed()) + 1;
-    vec![Tally { title: format!("write {index} needs {needed} disks"), needed, votes: votes(server, primary, index) }]
+    vec![Tally { title: text!("write {index} needs {needed} replicas"), needed, votes: votes(server, primary, index) }]
 }
 
 /// On whose disks an entry is, as far as the primary knows.
@@ -191,9 +194,13 @@ fn votes(server: &Server, primary: &Primary, index: u64) -> Vec<(NodeId, Vote)> 
 fn disk_view(world: &World<Replication>, id: NodeId) -> NodeView {
     let stable: &Stable = world.slot(id).disk.stable();
     let promotion = stable.promotion;
-    let role = if promotion.primary == Some(id) { "primary" } else { "backup" };
+    let (role, label) = if promotion.primary == Some(id) {
+        ("primary", text!("last role: primary"))
+    } else {
+        ("backup", text!("last role: backup"))
+    };
     NodeView {
-        label: format!("{role} when it went down"),
+        label,
         role: role.to_owned(),
         standing: Standing::Follower,
         epoch: Some(epoch(promotion.number)),
@@ -201,27 +208,28 @@ fn disk_view(world: &World<Replication>, id: NodeId) -> NodeView {
         last: Some(stable.log.last().index.to_string()),
         lane: Some(cells(&stable.log, |_| CellState::Durable)),
         rows: vec![
-            Row::new("promotion on disk", format!("{} of {}", promotion.number, name(world, promotion.primary))),
-            Row::new("last entry on disk", stable.log.last()),
-            Row::new("snapshot on disk at", stable.snapshot.position()),
+            Row::new("epoch on disk", epoch_and_primary(world, promotion)),
+            Row::new("last entry on disk", Text::data(stable.log.last())),
+            Row::new("snapshot on disk", Text::data(stable.snapshot.position())),
         ],
         ..NodeView::default()
     }
 }
 
 fn client_view(world: &World<Replication>, client: &Client) -> NodeView {
-    let mut rows = vec![Row::new("takes for the primary", world.roster().name(client.primary))];
+    let mut rows = vec![Row::new("presumed primary", name(world, Some(client.primary)))];
     if client.home != client.primary {
-        rows.push(Row::new("reads at", world.roster().name(client.home)));
+        rows.push(Row::new("reads from", name(world, Some(client.home))));
     }
     if world.config().sessions {
-        rows.push(Row::new("has seen", client.seen));
+        rows.push(Row::new("session position", Text::data(client.seen)));
     }
     if let Some(current) = &client.current {
-        rows.push(Row::new("asks", format!("{} of {}", current.op, world.roster().name(current.target))));
+        let (op, server) = (Text::verbatim(current.op.to_string()), world.roster().name(current.target));
+        rows.push(Row::new("pending request", text!("{op}, sent to {server}")));
     }
     if !client.queue.is_empty() {
-        rows.push(Row::new("still to ask", client.queue.len()));
+        rows.push(Row::new("queued requests", client.queue.len()));
     }
-    NodeView { label: "client".to_owned(), role: "client".to_owned(), rows, ..NodeView::default() }
+    NodeView { label: text!("client"), role: "client".to_owned(), rows, ..NodeView::default() }
 }

@@ -3,6 +3,7 @@
 use describe::sides::{Nearness, among};
 use describe::{Limit, Need, Territory, WaitsFor};
 use sim::{NodeId, World};
+use text::{Text, text};
 
 use super::{is_primary, server};
 use crate::config::Durability;
@@ -22,22 +23,22 @@ fn territory(world: &World<Replication>, members: Vec<NodeId>) -> Territory {
     let all = world.config().servers();
     let here: Vec<NodeId> = members.iter().copied().filter(|id| id.0 < all).collect();
     let up = here.iter().filter(|id| world.slot(**id).is_up()).count();
-    let primaries: Vec<&str> = here
+    let primaries: Vec<Text> = here
         .iter()
         .filter(|id| server(world, **id).is_some_and(is_primary) && world.slot(**id).is_up())
-        .map(|id| world.roster().name(*id))
+        .map(|id| Text::data(world.roster().name(*id)))
         .collect();
     let needed = match world.config().durability {
         Durability::Required => world.config().needed(),
         Durability::Preferred => 0,
     };
     let enough = up > usize::from(needed);
-    let says = match (primaries.as_slice(), enough) {
-        ([], _) => "no primary".to_owned(),
-        (names, true) => format!("primary {}, writes go on", names.join(" and ")),
-        (names, false) => format!("primary {}, writes refused", names.join(" and ")),
-    };
     let able = enough && !primaries.is_empty();
+    let says = match (primaries.is_empty(), enough) {
+        (true, _) => text!("no primary"),
+        (false, true) => text!("primary {names}, writable", names = Text::list(primaries)),
+        (false, false) => text!("primary {names}, writes rejected", names = Text::list(primaries)),
+    };
     Territory { share: Some((here.len() as u32, all.into())), says, members, able }
 }
 
@@ -63,11 +64,11 @@ pub fn needs(world: &World<Replication>) -> Vec<Need> {
 /// What servers and clients do once they have waited long enough.
 pub fn limit(timer: &Timer) -> Option<Limit> {
     Some(match timer {
-        Timer::Silence => Limit::new("takes its primary for dead", "failure_timeout"),
-        Timer::Redial(_) => Limit::fixed("seeks a lost backup again"),
-        Timer::Request => Limit::new("gives its request up", "request_timeout"),
+        Timer::Silence => Limit::new("suspects that its primary has failed", "failure_timeout"),
+        Timer::Redial(_) => Limit::fixed("reconnects to a backup"),
+        Timer::Request => Limit::new("times out its request", "request_timeout"),
         Timer::Retry => Limit::fixed("tries another server"),
-        Timer::Wait(_) => Limit::new("waits for no backup any more", "semi_sync_timeout"),
+        Timer::Wait(_) => Limit::new("falls back to asynchronous replication", "semi_sync_timeout"),
         Timer::Heartbeat => return None,
     })
 }
@@ -77,7 +78,10 @@ pub fn waits(world: &World<Replication>) -> Vec<WaitsFor> {
     for id in world.roster().ids() {
         if let Some(Node::Client(client)) = world.node(id) {
             let asked = client.current.as_ref();
-            waits.extend(asked.map(|asked| WaitsFor::new(id, format!("an answer to {}", asked.op), [asked.target])));
+            waits.extend(asked.map(|asked| {
+                let op = Text::verbatim(asked.op.to_string());
+                WaitsFor::new(id, text!("a response to {op}"), [asked.target])
+            }));
         }
     }
     waits.extend(servers(world).filter_map(|id| server_waits(world, id)));
@@ -96,14 +100,15 @@ fn server_waits(world: &World<Replication>, id: NodeId) -> Option<WaitsFor> {
             let from: Vec<NodeId> = behind.map(|(peer, _)| *peer).collect();
             let held = primary.followers.len() - from.len();
             let missing = usize::from(server.config.needed()).saturating_sub(held);
-            let disks = if missing == 1 { "disk" } else { "disks" };
-            Some(
-                WaitsFor::new(id, format!("{missing} more {disks} with write {index}"), from)
-                    .needing(missing.max(1) as u32),
-            )
+            let what = if missing == 1 {
+                text!("1 more acknowledgement of write {index}")
+            } else {
+                text!("{missing} more acknowledgements of write {index}")
+            };
+            Some(WaitsFor::new(id, what, from).needing(missing.max(1) as u32))
         }
         Duty::Backup(backup) if backup.suspects => {
-            Some(WaitsFor::new(id, "its primary, or a promotion", server.promotion.primary))
+            Some(WaitsFor::new(id, "its primary or a failover", server.promotion.primary))
         }
         Duty::Backup(_) => None,
     }

@@ -1,6 +1,7 @@
 //! Messages in flight.
 
 use describe::{Fill, LegendLine, Row, Shape, Tag};
+use text::{Text, text};
 
 use super::epoch;
 use crate::message::{Message, Reply};
@@ -39,12 +40,12 @@ fn words(body: &Message) -> (String, Shape, Fill) {
         Message::Request { op, .. } => (op.to_string(), Shape::Proposal, Fill::Request),
         Message::Reply { reply, .. } => match reply {
             Reply::Done { answer, .. } => (answer.to_string(), Shape::Decision, Fill::Agreed),
-            Reply::Warned { answer, .. } => (format!("{answer}, warned"), Shape::Decision, Fill::Agreed),
-            Reply::Redirect { primary: Some(primary) } => (format!("ask n{}", primary.0 + 1), Shape::Decision, NO),
-            Reply::Redirect { primary: None } => ("ask another".to_owned(), Shape::Decision, NO),
-            Reply::Refused(_) => ("refused".to_owned(), Shape::Decision, NO),
-            Reply::Unsure(_) => ("unknown".to_owned(), Shape::Decision, NO),
-            Reply::Forgotten => ("session lost".to_owned(), Shape::Decision, NO),
+            Reply::Warned { answer, .. } => (format!("{answer}, warning"), Shape::Decision, Fill::Agreed),
+            Reply::Redirect { primary: Some(primary) } => (format!("redirect n{}", primary.0 + 1), Shape::Decision, NO),
+            Reply::Redirect { primary: None } => ("redirect".to_owned(), Shape::Decision, NO),
+            Reply::Refused(_) => ("rejected".to_owned(), Shape::Decision, NO),
+            Reply::Indeterminate(_) => ("indeterminate".to_owned(), Shape::Decision, NO),
+            Reply::SessionLost => ("session lost".to_owned(), Shape::Decision, NO),
         },
     }
 }
@@ -52,45 +53,54 @@ fn words(body: &Message) -> (String, Shape, Fill) {
 fn rows(body: &Message) -> Vec<Row> {
     match body {
         Message::Join { runs, floor, .. } => {
-            let history = runs.iter().map(|run| format!("p{} up to {}", run.promotion, run.upto)).collect::<Vec<_>>();
+            let history = runs
+                .iter()
+                .map(|run| text!("epoch {epoch} up to {index}", epoch = run.promotion, index = run.upto))
+                .collect::<Vec<_>>();
             vec![
-                Row::new("has", if history.is_empty() { "nothing".to_owned() } else { history.join(", ") }),
-                Row::new("cannot go back below", floor),
+                Row::new("log", if history.is_empty() { text!("empty") } else { Text::list(history) }),
+                Row::new("cannot truncate below", *floor),
             ]
         }
         Message::Append { previous, entries, committed, .. } => {
-            let mut rows = vec![Row::new("follows", previous), Row::new("committed", committed)];
+            let mut rows = vec![Row::new("previous entry", Text::data(previous)), Row::new("committed", *committed)];
             let numbered = entries.iter().zip(previous.index + 1..);
-            rows.extend(numbered.map(|(entry, index)| Row::new(format!("{}:{index}", entry.promotion), &entry.op)));
+            rows.extend(numbered.map(|(entry, index)| {
+                Row::new(format!("{}:{index}", entry.promotion), Text::verbatim(entry.op.to_string()))
+            }));
             rows
         }
         Message::Held { reach, .. } => vec![Row::new("written", reach.written), Row::new("applied", reach.applied)],
-        Message::Alive { applied, .. } => vec![Row::new("applied", applied)],
-        Message::Beat { committed, .. } => vec![Row::new("committed", committed)],
+        Message::Alive { applied, .. } => vec![Row::new("applied", *applied)],
+        Message::Beat { committed, .. } => vec![Row::new("committed", *committed)],
         Message::Chunk { part, .. } => {
             vec![
-                Row::new("from byte", part.offset),
-                Row::new("checksum of the whole", format!("{:016x}", part.checksum)),
+                Row::new("byte offset", part.offset),
+                Row::new("snapshot checksum", Text::verbatim(format!("{:016x}", part.checksum))),
             ]
         }
-        Message::Request { seen, .. } => vec![Row::new("the client has seen", seen)],
-        Message::Reply { reply: Reply::Done { at, .. } | Reply::Warned { at, .. }, .. } => vec![Row::new("as of", at)],
-        Message::Reply { reply: Reply::Refused(why) | Reply::Unsure(why), .. } => vec![Row::new("because", why)],
+        Message::Request { seen, .. } => vec![Row::new("session position", Text::data(seen))],
+        Message::Reply { reply: Reply::Done { at, .. } | Reply::Warned { at, .. }, .. } => {
+            vec![Row::new("at position", Text::data(at))]
+        }
+        Message::Reply { reply: Reply::Refused(why) | Reply::Indeterminate(why), .. } => {
+            vec![Row::new("reason", why.words())]
+        }
         _ => Vec::new(),
     }
 }
 
 pub fn legend() -> Vec<LegendLine> {
-    let line = |shape, fill, words: &str| LegendLine { shape, fill, words: words.to_owned() };
+    let line = |shape, fill, words: &'static str| LegendLine { shape, fill, words: words.into() };
     vec![
-        line(Shape::Proposal, Fill::Request, "a write or a read"),
-        line(Shape::Proposal, YES, "my disk holds it"),
-        line(Shape::Decision, Fill::Agreed, "done: on enough disks"),
-        line(Shape::Decision, NO, "not done, or not here"),
-        line(Shape::Election, Fill::Request, "who is primary"),
-        line(Shape::Election, YES, "a joining backup's log"),
-        line(Shape::Election, NO, "another was promoted"),
-        line(Shape::Bulk, Fill::Request, "a part of a snapshot"),
+        line(Shape::Proposal, Fill::Request, "request, log entries"),
+        line(Shape::Proposal, YES, "ack: flushed"),
+        line(Shape::Decision, Fill::Agreed, "success"),
+        line(Shape::Decision, NO, "error or redirect"),
+        line(Shape::Election, Fill::Request, "primary handshake"),
+        line(Shape::Election, YES, "backup joins"),
+        line(Shape::Election, NO, "stale epoch"),
+        line(Shape::Bulk, Fill::Request, "snapshot chunk"),
         line(Shape::Routine, Fill::Request, "heartbeat"),
     ]
 }

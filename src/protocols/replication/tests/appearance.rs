@@ -2,6 +2,7 @@
 
 use describe::{CellState, Describe, Standing, Vote};
 use sim::{Crash, Fault, NodeId, Span};
+use text::Text;
 
 use super::Run;
 use crate::Replication;
@@ -24,13 +25,13 @@ fn a_write_in_progress_shows_what_it_waits_for() {
     assert_eq!((primary.label.as_str(), primary.standing), ("primary", Standing::Leader));
     assert_eq!((primary.last.as_deref(), primary.committed.as_deref()), (Some("1"), Some("0")));
     let tally = &primary.tallies[0];
-    assert_eq!((tally.title.as_str(), tally.needed), ("write 1 needs 3 disks", 3));
+    assert_eq!((tally.title.as_str(), tally.needed), ("write 1 needs 3 replicas", 3));
     assert_eq!(tally.votes[2], (NodeId(2), Vote::Awaited));
     let backup = Replication::node(&run.world, NodeId(2));
     assert_eq!(backup.lane.expect("a log").cells[0].state, CellState::Volatile);
     let waits = Replication::waits(&run.world);
-    assert_eq!(waits[0].what, "an answer to put x 1");
-    assert_eq!(waits[1].what, "1 more disk with write 1");
+    assert_eq!(waits[0].what, "a response to put x 1");
+    assert_eq!(waits[1].what, "1 more acknowledgement of write 1");
     assert_eq!(waits[1].nodes().collect::<Vec<_>>(), [NodeId(2)]);
 }
 
@@ -54,10 +55,10 @@ fn two_primaries_show_as_one_and_one_superseded() {
     let sides = Replication::territories(&run.world).into_iter().map(|side| (side.share, side.says));
     assert_eq!(
         sides.collect::<Vec<_>>(),
-        [(Some((1, 3)), "primary n1, writes go on".to_owned()), (Some((2, 3)), "primary n2, writes go on".to_owned())]
+        [(Some((1, 3)), "primary n1, writable".into()), (Some((2, 3)), "primary n2, writable".into())]
     );
     let promote = &Replication::verbs(&run.world, NodeId(0))[0];
-    assert_eq!(promote.refused.as_deref(), Some("n1 is primary already"));
+    assert_eq!(promote.refused.as_deref(), Some("n1 is already the primary"));
 }
 
 #[test]
@@ -67,7 +68,7 @@ fn a_server_that_is_down_shows_its_disk() {
     run.run(SECOND);
     run.crash(0, Crash::Power);
     let view = Replication::node(&run.world, NodeId(0));
-    assert_eq!((view.label.as_str(), view.last.as_deref()), ("primary when it went down", Some("1")));
+    assert_eq!((view.label.as_str(), view.last.as_deref()), ("last role: primary", Some("1")));
     assert_eq!(view.lane.expect("a log").cells[0].state, CellState::Durable);
     assert_eq!(Replication::leader(&run.world), None);
 }
@@ -79,7 +80,7 @@ fn a_backup_shows_how_far_it_is_beside_its_primary() {
     let reach = |run: &Run, id: u16| -> Vec<u64> {
         Replication::node(&run.world, NodeId(id)).progress.iter().map(|progress| progress.upto).collect()
     };
-    assert_eq!((detail(&run, 0), detail(&run, 2)), (String::new(), String::new()), "there is no log yet");
+    assert_eq!((detail(&run, 0), detail(&run, 2)), (Text::default(), Text::default()), "there is no log yet");
     run.fault(Fault::SlowDisk { node: NodeId(2), by: SECOND });
     for value in 1..=3 {
         run.say(3, &format!("put x {value}"));

@@ -73,7 +73,7 @@ fn asynchronous_failover_loses_what_only_the_old_primary_had() {
     run.saw("writes discarded");
     run.say(3, "get x");
     run.run(SECOND);
-    run.saw("what this session has seen was lost");
+    run.saw("session lost in a failover");
     run.say(3, "get x");
     run.run(SECOND);
     run.saw("#3 Done(Value(\"kept\"))");
@@ -87,17 +87,17 @@ fn synchronous_mode_refuses_under_a_partition_and_two_primaries_cannot_both_writ
     run.part(&[0, 3], &[1, 2, 4], true);
     run.say(3, "put x 1");
     run.run(SECOND.times(4));
-    run.saw("#3 Unknown(\"no answer in time\")");
+    run.saw("#3 Unknown(\"timed out\")");
     run.say(3, "use n1");
     run.say(3, "put x 2");
     run.run(SECOND);
-    run.saw("#3 Refused(\"too few backups answer\")");
+    run.saw("#3 Refused(\"not enough backups available\")");
     run.say(1, "promote");
     run.run(SECOND);
     run.say(4, "use n2");
     run.say(4, "put x 3");
     run.run(SECOND);
-    run.saw("#4 Refused(\"too few backups answer\")");
+    run.saw("#4 Refused(\"not enough backups available\")");
     run.part(&[0, 3], &[1, 2, 4], false);
     run.run(SECOND.times(6));
     run.holds();
@@ -106,7 +106,7 @@ fn synchronous_mode_refuses_under_a_partition_and_two_primaries_cannot_both_writ
 
 #[test]
 fn a_stale_backup_joins_by_log_and_a_staler_one_by_snapshot() {
-    for (keep, way) in [("100", "is given the rest of the log"), ("2", "snapshot installed")] {
+    for (keep, way) in [("100", "gets the missing entries"), ("2", "snapshot installed")] {
         let mut run = Run::new(1, &[("keep_entries", keep), ("snapshot_chunk", "8"), ("jitter", "off")], &[]);
         run.run(SECOND);
         run.crash(2, Crash::Power);
@@ -133,7 +133,7 @@ fn half_a_snapshot_is_thrown_away_and_sent_again() {
         run.run(Span::millis(100));
     }
     run.restart(2);
-    while run.count("snapshot begun") == 0 {
+    while run.count("snapshot started") == 0 {
         run.run(Span::millis(1));
     }
     run.run(Span::millis(3));

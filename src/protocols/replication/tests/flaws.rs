@@ -52,7 +52,7 @@ fn a_torn_snapshot_leaves_two_states_at_one_position() {
             run.run(Span::millis(100));
         }
         run.restart(2);
-        while run.count("snapshot begun") == 0 {
+        while run.count("snapshot started") == 0 {
             run.run(Span::millis(1));
         }
         run.run(Span::millis(3));

@@ -105,7 +105,7 @@ fn no_schedule_breaks_a_claim_and_all_come_right() {
             run.run(Span::seconds(2));
         }
         let answered = run.seen.lines.iter().rev().any(|line| line.contains("Done(Value(\"last\"))"));
-        let forgotten = run.count("what this session has seen was lost") > 0;
+        let forgotten = run.count("session lost in a failover") > 0;
         assert!(answered || forgotten, "{run}");
         acknowledged += run.world.ghost().acknowledged.len();
     }

@@ -90,7 +90,7 @@ fn a_cancelled_read_is_refused_and_an_idle_client_has_nothing_to_cancel() {
     let mut run = Run::new(1, &[("reads", "anywhere"), ("mode", "asynchronous"), ("jitter", "off")], &[]);
     run.run(SECOND);
     run.say(3, "cancel");
-    run.saw("waits for nothing");
+    run.saw("has no pending request");
     run.part(&[0], &[2], true);
     run.say(3, "put x 1");
     run.run(Span::millis(50));
@@ -99,7 +99,7 @@ fn a_cancelled_read_is_refused_and_an_idle_client_has_nothing_to_cancel() {
     run.run(Span::millis(50));
     run.say(3, "cancel");
     run.run(Span::millis(50));
-    run.saw("#3 Refused(\"it was cancelled\")");
+    run.saw("#3 Refused(\"request cancelled\")");
     run.holds();
 }
 

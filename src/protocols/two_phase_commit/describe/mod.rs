@@ -14,6 +14,7 @@ use describe::{
 };
 use machines::bank::{Account, INITIAL, Order};
 use sim::{Kind, NodeId, World};
+use text::{Text, text};
 
 use super::node::Node;
 use super::{Answer, Config, Input, Message, TwoPhaseCommit, projection};
@@ -56,38 +57,43 @@ const fn dies(word: &'static str, before: &'static str) -> Trap {
 }
 
 const COORDINATOR_TRAPS: &[Trap] = &[
-    dies("Die before it asks for votes", "PREPARE"),
-    dies("Die before its decision is on disk", "sync"),
-    dies("Die before it tells its decision", "DECISION"),
+    dies("Crash before PREPARE", "PREPARE"),
+    dies("Crash before logging the decision", "sync"),
+    dies("Crash before sending the decision", "DECISION"),
 ];
 const PARTICIPANT_TRAPS: &[Trap] = &[
-    dies("Die before its promise is on disk", "sync"),
-    dies("Die before its vote", "VOTE"),
-    dies("Die before it acknowledges", "ACK"),
+    dies("Crash before logging the prepare record", "sync"),
+    dies("Crash before voting", "VOTE"),
+    dies("Crash before ACK", "ACK"),
 ];
 
 impl Describe for TwoPhaseCommit {
     const ROLES: &'static [&'static str] = &["coordinator", "participant", "client"];
     const CHINESE: &'static [&'static str] = &[include_str!("../chinese.txt")];
+    const RELEASED: &'static [&'static str] = &[include_str!("../released.txt")];
+    const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[crate::input::COMMANDS];
     const HAS_LEADER: bool = false;
     const SCENARIOS: &'static [(&'static str, &'static str)] = SCENARIOS;
     const PROJECTIONS: &'static [&'static str] = &["twophase"];
     /// One transaction over all participants, in a network that keeps every message ever sent.
     const EXPLORING: &'static [(&'static str, &'static str)] = &[("delivery", "set"), ("clients", "1")];
     const NAMES: &'static [(&'static str, &'static str)] = &[
-        ("coordinator", "The server that collects the votes on a transaction and decides"),
-        ("participant", "A server that holds some of the rows that a transaction changes"),
-        ("prepare", "The question whether a participant promises to commit if it is told so"),
-        ("in doubt", "It has promised and does not know the outcome: it may not decide alone, and keeps its locks"),
-        ("presumed abort", "Whoever asks about a transaction that its coordinator does not know is told: aborted"),
-        ("forced write", "A record that must be on disk before anything follows from it"),
-        ("cooperative termination", "A participant in doubt asks the others, one of whom may know the outcome"),
-        ("read-only", "A participant that changed nothing: it leaves at its vote"),
-        ("heuristic decision", "A person ends what a participant is in doubt about; elsewhere it may end otherwise"),
-        ("heuristic outcome", "A participant has not ended a transaction as its coordinator decided"),
-        ("two-phase locking", "A transaction takes locks, and gives none back before it has ended"),
-        ("deadlock", "Two transactions wait for each other's locks; here a time-out ends it"),
-        ("forgotten", "All have acknowledged a commit, and the coordinator need not know it any longer"),
+        ("coordinator", "The server that collects the votes and decides the outcome (transaction manager)"),
+        ("participant", "A server that stores some of a transaction's rows (resource manager)"),
+        ("prepare", "Phase one: the coordinator asks each participant to guarantee that it can commit"),
+        ("in doubt", "The participant voted yes but does not know the outcome; it must wait and keep its locks"),
+        ("presumed abort", "A transaction that the coordinator has no record of is treated as aborted"),
+        ("forced write", "A log record that must be flushed to disk before the protocol continues"),
+        ("cooperative termination", "An in-doubt participant asks the other participants for the outcome"),
+        ("read-only", "A participant with no writes; it releases its locks when it votes and skips phase two"),
+        (
+            "heuristic decision",
+            "An operator commits or rolls back an in-doubt transaction on one participant, risking atomicity",
+        ),
+        ("heuristic outcome", "A participant's outcome differs from the coordinator's decision"),
+        ("two-phase locking", "A transaction holds all its locks until it commits or aborts (strict 2PL)"),
+        ("deadlock", "Transactions wait for each other's locks; here a timeout breaks the cycle"),
+        ("forgotten", "Every participant has acknowledged the commit, so the coordinator can drop its record"),
     ];
 
     /// A transaction was called `T1`, which nobody told from `t1` when it was said aloud.
@@ -98,6 +104,14 @@ impl Describe for TwoPhaseCommit {
         };
         words.split(' ').map(today).collect::<Vec<_>>().join(" ")
     }
+
+    fn answer(answer: &Answer) -> Text {
+        match answer {
+            Answer::Committed => text!("committed"),
+            Answer::Read(_) => Text::data(answer),
+        }
+    }
+
     fn node(world: &World<Self>, id: NodeId) -> NodeView {
         nodes::view(world, id)
     }

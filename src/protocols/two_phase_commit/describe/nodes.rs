@@ -3,6 +3,7 @@
 use crate::strict_locks::Mode;
 use describe::{Cell, CellState, Gauge, Lane, NodeView, Row, Tally, Vote};
 use sim::{Kind, NodeId, World};
+use text::{Text, text};
 
 use super::super::client::Client;
 use super::super::coordinator::{Coordinated, Phase};
@@ -54,56 +55,56 @@ fn running(world: &TheWorld, server: &Server) -> NodeView {
 }
 
 /// The oldest transaction that has not ended, or the newest that has.
-fn coordinating(server: &Server) -> String {
+fn coordinating(server: &Server) -> Text {
     let open = server.coordinated.iter().find(|(_, it)| !it.has_ended());
     match open.or_else(|| server.coordinated.iter().next_back()) {
-        Some((tx, it)) => format!("{tx} {}", phase_words(it.phase)),
-        None => "coordinator".to_owned(),
+        Some((tx, it)) => text!("{tx} {state}", state = phase_words(it.phase)),
+        None => text!("coordinator"),
     }
 }
 
-fn phase_words(phase: Phase) -> &'static str {
-    match phase {
-        Phase::Working => "at work",
+fn phase_words(phase: Phase) -> Text {
+    Text::from(match phase {
+        Phase::Working => "executing",
         Phase::Open => "open",
-        Phase::Voting => "awaits votes",
-        Phase::Prepared => "prepared, waits to be told",
-        Phase::Deciding => "writes its commit",
-        Phase::Committed => "committed, awaits acknowledgements",
+        Phase::Voting => "collecting votes",
+        Phase::Prepared => "prepared, awaiting client",
+        Phase::Deciding => "logging commit",
+        Phase::Committed => "committed, awaiting ACKs",
         Phase::Aborted(_) => "aborted",
         Phase::Forgotten => "committed, forgotten",
         Phase::Heuristic => "has a heuristic outcome",
-    }
+    })
 }
 
-fn taking_part(server: &Server) -> String {
+fn taking_part(server: &Server) -> Text {
     let Some((tx, active)) = most_binding(server) else {
         return match server.outcomes.last() {
-            Some((tx, Outcome::Committed)) => format!("{tx} committed, holds nothing"),
-            Some((tx, Outcome::Aborted)) => format!("{tx} aborted, holds nothing"),
-            Some((tx, Outcome::ReadOnly)) => format!("{tx} only read, holds nothing"),
-            Some((tx, Outcome::Settled { commit: true })) => format!("{tx} committed by hand, holds nothing"),
-            Some((tx, Outcome::Settled { commit: false })) => format!("{tx} rolled back by hand, holds nothing"),
-            None => "participant".to_owned(),
+            Some((tx, Outcome::Committed)) => text!("{tx} committed, no locks"),
+            Some((tx, Outcome::Aborted)) => text!("{tx} aborted, no locks"),
+            Some((tx, Outcome::ReadOnly)) => text!("{tx} read-only, no locks"),
+            Some((tx, Outcome::Settled { commit: true })) => text!("{tx} committed manually, no locks"),
+            Some((tx, Outcome::Settled { commit: false })) => text!("{tx} rolled back manually, no locks"),
+            None => text!("participant"),
         };
     };
     let (held, blocked) = (server.locks.held_by(tx), server.locks.blocked_by(tx).len());
-    let own = format!("{tx} {}, holds {held}, blocks {blocked}", stage_words(active.stage));
+    let own = text!("{tx} {state}, locks {held}, blocks {blocked}", state = stage_words(active.stage));
     match server.active.len() - 1 {
         0 => own,
-        others => format!("{own}; {others} more"),
+        others => text!("{own}; {others} more"),
     }
 }
 
-pub fn stage_words(stage: Stage) -> &'static str {
-    match stage {
-        Stage::Locking => "waits for locks",
+pub fn stage_words(stage: Stage) -> Text {
+    Text::from(match stage {
+        Stage::Locking => "waiting for locks",
         Stage::Working => "working",
         Stage::Preparing => "preparing",
         Stage::Prepared => "in doubt",
         Stage::Committing => "committing",
-        Stage::Settling => "settled by hand",
-    }
+        Stage::Settling => "resolving manually",
+    })
 }
 
 fn rows(world: &TheWorld, server: &Server) -> Vec<Row> {
@@ -112,21 +113,25 @@ fn rows(world: &TheWorld, server: &Server) -> Vec<Row> {
         rows.push(Row::new(tx.to_string(), active_words(world, active)));
     }
     for (account, lock) in server.locks.iter() {
-        let mode = |mode: &Mode| if *mode == Mode::Shared { "reads" } else { "writes" };
-        let list = |list: &[(Tx, Mode)]| {
-            list.iter().map(|(tx, it)| format!("{tx} {}", mode(it))).collect::<Vec<_>>().join(", ")
+        let request = |(tx, mode): &(Tx, Mode)| match mode {
+            Mode::Shared => text!("{tx} (shared)"),
+            Mode::Exclusive => text!("{tx} (exclusive)"),
         };
-        let waiting =
-            if lock.waiters.is_empty() { String::new() } else { format!("; waiting: {}", list(&lock.waiters)) };
-        rows.push(Row::new(format!("lock {account}"), format!("{}{waiting}", list(&lock.holders))));
+        let holders = Text::list(lock.holders.iter().map(request));
+        let state = if lock.waiters.is_empty() {
+            holders
+        } else {
+            text!("{holders}; waiting: {waiters}", waiters = Text::list(lock.waiters.iter().map(request)))
+        };
+        rows.push(Row::new(text!("lock {account}"), state));
     }
     for (tx, it) in server.coordinated.iter().filter(|(_, it)| !it.has_ended()) {
-        rows.push(Row::new(format!("coordinates {tx}"), phase_words(it.phase)));
+        rows.push(Row::new(text!("coordinating {tx}"), phase_words(it.phase)));
     }
     let stable = world.slot(server.me).disk.stable();
     if !stable.decided.is_empty() {
         let txs: Vec<String> = stable.decided.keys().map(Tx::to_string).collect();
-        rows.push(Row::new("commits on its disk", txs.join(", ")));
+        rows.push(Row::new("logged commit decisions", txs.join(", ")));
     }
     let held = (0..6).map(machines::bank::Account).filter(|account| world.config().holder(*account) == server.me);
     let balances: Vec<String> =
@@ -137,9 +142,9 @@ fn rows(world: &TheWorld, server: &Server) -> Vec<Row> {
     rows
 }
 
-fn active_words(world: &TheWorld, active: &Active) -> String {
+fn active_words(world: &TheWorld, active: &Active) -> Text {
     let coordinator = world.roster().name(active.coordinator);
-    format!("{} since {} s, coordinated by {coordinator}", stage_words(active.stage), active.since)
+    text!("{state} since {time} s, coordinator {coordinator}", state = stage_words(active.stage), time = active.since)
 }
 
 fn tally(tx: Tx, it: &Coordinated) -> Tally {
@@ -158,18 +163,19 @@ fn tally(tx: Tx, it: &Coordinated) -> Tally {
         };
         (part.node, shown)
     });
-    let what = if acknowledged { "acknowledgements of" } else { "votes on" };
-    Tally {
-        title: format!("{what} {tx}: all {} needed", it.parts.len()),
-        needed: it.parts.len() as u32,
-        votes: votes.collect(),
-    }
+    let count = it.parts.len();
+    let title = if acknowledged {
+        text!("{tx} needs all {count} acknowledgements")
+    } else {
+        text!("{tx} needs all {count} votes")
+    };
+    Tally { title, needed: it.parts.len() as u32, votes: votes.collect() }
 }
 
 fn of_client(client: &Client) -> NodeView {
     let label = match &client.current {
-        Some(current) => format!("{} {}", current.tx, current.order),
-        None => "client".to_owned(),
+        Some(current) => Text::verbatim(format!("{} {}", current.tx, current.order)),
+        None => text!("client"),
     };
     NodeView { label, role: "client".to_owned(), ..NodeView::default() }
 }
@@ -177,11 +183,11 @@ fn of_client(client: &Client) -> NodeView {
 /// What its disk would tell.
 fn down(world: &TheWorld, id: NodeId) -> NodeView {
     let stable = world.slot(id).disk.stable();
-    let decided = stable.decided.keys().next().map(|tx| format!("decided {tx}: commit"));
-    let promised = stable.prepared.keys().next().map(|tx| format!("{tx} in doubt on its disk"));
+    let decided = stable.decided.keys().next().map(|tx| text!("{tx} commit logged"));
+    let promised = stable.prepared.keys().next().map(|tx| text!("{tx} in doubt on disk"));
     let role = role(world, id);
     NodeView {
-        label: promised.or(decided).unwrap_or_else(|| role.to_owned()),
+        label: promised.or(decided).unwrap_or_else(|| role.into()),
         role: role.to_owned(),
         emblem: emblem_on_disk(stable),
         ..NodeView::default()
@@ -194,11 +200,11 @@ fn gauges(world: &TheWorld, id: NodeId) -> Vec<Gauge> {
         .take(2)
         .map(|(timer, armed)| Gauge {
             label: match timer {
-                Timer::Votes(tx) => format!("{tx} is given up"),
-                Timer::Resend(tx) => format!("{tx} is told again"),
-                Timer::Work(tx) => format!("{tx} is refused"),
-                Timer::Doubt(tx) => format!("asks about {tx}"),
-                Timer::Answer => String::new(),
+                Timer::Votes(tx) => text!("{tx} vote timeout"),
+                Timer::Resend(tx) => text!("{tx} resend"),
+                Timer::Work(tx) => text!("{tx} work timeout"),
+                Timer::Doubt(tx) => text!("{tx} inquiry"),
+                Timer::Answer => Text::default(),
             },
             ends: armed.ends,
             span: armed.span,
@@ -211,29 +217,29 @@ fn lane(world: &TheWorld, id: NodeId) -> Lane {
     let disk = &world.slot(id).disk;
     let stable = disk.stable();
     let mut cells: Vec<Cell> = Vec::new();
-    let mut add = |label: String, title: String, state| cells.push(Cell { label, title, epoch: None, state });
+    let mut add = |label: String, title: Text, state| cells.push(Cell { label, title, epoch: None, state });
     for (tx, outcome) in stable.outcomes.latest(SHOWN) {
         if outcome.has_committed() {
-            add(format!("{tx} ✓"), format!("{tx} committed"), CellState::Applied);
+            add(format!("{tx} ✓"), text!("{tx} committed"), CellState::Applied);
         } else {
-            add(format!("{tx} ✗"), format!("{tx} aborted"), CellState::Truncated);
+            add(format!("{tx} ✗"), text!("{tx} aborted"), CellState::Truncated);
         }
     }
     for tx in stable.prepared.keys() {
-        add(format!("{tx} P"), format!("{tx} prepared"), CellState::Durable);
+        add(format!("{tx} P"), text!("{tx} prepared"), CellState::Durable);
     }
     for tx in stable.decided.keys() {
-        add(format!("{tx} ✓"), format!("{tx}: commit decided"), CellState::Committed);
+        add(format!("{tx} ✓"), text!("{tx}: commit decided"), CellState::Committed);
     }
     for record in disk.pending(LOG) {
         let (label, title) = match record {
-            Record::Prepared { tx, .. } => (format!("{tx} P"), format!("{tx} prepared")),
+            Record::Prepared { tx, .. } => (format!("{tx} P"), text!("{tx} prepared")),
             Record::Committed { tx } | Record::Settled { tx, settled: Settled { commit: true, .. } } => {
-                (format!("{tx} ✓"), format!("{tx} committed"))
+                (format!("{tx} ✓"), text!("{tx} committed"))
             }
-            Record::Aborted { tx } | Record::Settled { tx, .. } => (format!("{tx} ✗"), format!("{tx} aborted")),
-            Record::Decided { tx, .. } => (format!("{tx} ✓"), format!("{tx}: commit decided")),
-            Record::Forgotten { tx } | Record::Told { tx } => (format!("{tx} end"), format!("{tx} forgotten")),
+            Record::Aborted { tx } | Record::Settled { tx, .. } => (format!("{tx} ✗"), text!("{tx} aborted")),
+            Record::Decided { tx, .. } => (format!("{tx} ✓"), text!("{tx}: commit decided")),
+            Record::Forgotten { tx } | Record::Told { tx } => (format!("{tx} end"), text!("{tx} forgotten")),
         };
         add(label, title, CellState::Volatile);
     }

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use describe::{Certainty, Emblem, Figure, Holder, Queue, Reading, Tenure, Ticket, Viewpoint};
 use itertools::Itertools;
 use sim::{NodeId, Time, World};
+use text::{Text, text};
 
 use super::super::TwoPhaseCommit;
 use super::super::config::{DECIDED_ABORT, DECIDED_COMMIT};
@@ -34,17 +35,17 @@ fn in_doubt(world: &TheWorld, tx: Tx) -> Vec<NodeId> {
 }
 
 /// What one transaction is now, in the order of what matters most.
-fn state(world: &TheWorld, tx: Tx) -> (String, Certainty) {
+fn state(world: &TheWorld, tx: Tx) -> (Text, Certainty) {
     let doubtful = in_doubt(world, tx);
     if !doubtful.is_empty() {
-        return (format!("{} in doubt", names(world, &doubtful)), Certainty::Uncertain);
+        return (text!("{nodes} in doubt", nodes = names(world, &doubtful)), Certainty::Uncertain);
     }
     for server in servers(world) {
         for (account, lock) in server.locks.iter() {
             if lock.waiters.iter().any(|(waiter, _)| *waiter == tx) {
                 let holders: Vec<String> = lock.holders.iter().map(|(tx, _)| tx.to_string()).collect();
                 let (holders, at) = (holders.join(", "), world.roster().name(server.me));
-                return (format!("waits for {account}, held by {holders} at {at}"), Certainty::Waiting);
+                return (text!("waiting for {account}, locked by {holders} on {at}"), Certainty::Waiting);
             }
         }
     }
@@ -52,18 +53,18 @@ fn state(world: &TheWorld, tx: Tx) -> (String, Certainty) {
     let ended = |wanted: Outcome| servers(world).any(|server| server.outcomes.get(tx) == Some(wanted));
     let is_settled = servers(world).any(|server| server.settled.contains_key(&tx));
     match phase {
-        Some(Phase::Working) => ("working".to_owned(), Certainty::Open),
-        Some(Phase::Open) => ("open".to_owned(), Certainty::Open),
-        Some(Phase::Prepared) => ("prepared".to_owned(), Certainty::Open),
-        Some(Phase::Voting) => ("prepare, vote".to_owned(), Certainty::Open),
-        Some(Phase::Deciding) => ("commit on its way to disk".to_owned(), Certainty::Open),
-        Some(Phase::Committed | Phase::Forgotten) => ("committed".to_owned(), Certainty::Settled),
-        Some(Phase::Heuristic) => ("heuristic outcome".to_owned(), Certainty::Refused),
-        Some(Phase::Aborted(why)) => (format!("aborted: {why}"), Certainty::Refused),
-        None if is_settled => ("settled by hand".to_owned(), Certainty::Uncertain),
-        None if ended(Outcome::Committed) => ("committed".to_owned(), Certainty::Settled),
-        None if ended(Outcome::Aborted) => ("aborted".to_owned(), Certainty::Refused),
-        None => ("working".to_owned(), Certainty::Open),
+        Some(Phase::Working) => (text!("working"), Certainty::Open),
+        Some(Phase::Open) => (text!("open"), Certainty::Open),
+        Some(Phase::Prepared) => (text!("prepared"), Certainty::Open),
+        Some(Phase::Voting) => (text!("voting"), Certainty::Open),
+        Some(Phase::Deciding) => (text!("logging commit"), Certainty::Open),
+        Some(Phase::Committed | Phase::Forgotten) => (text!("committed"), Certainty::Settled),
+        Some(Phase::Heuristic) => (text!("heuristic outcome"), Certainty::Refused),
+        Some(Phase::Aborted(why)) => (text!("aborted: {reason}", reason = Text::from(why.words())), Certainty::Refused),
+        None if is_settled => (text!("resolved manually"), Certainty::Uncertain),
+        None if ended(Outcome::Committed) => (text!("committed"), Certainty::Settled),
+        None if ended(Outcome::Aborted) => (text!("aborted"), Certainty::Refused),
+        None => (text!("working"), Certainty::Open),
     }
 }
 
@@ -88,7 +89,7 @@ pub fn tenures(world: &TheWorld) -> Vec<Tenure> {
         let (words, certainty) = state(world, tx);
         Tenure {
             subject: "transactions".to_owned(),
-            row: format!("{tx} {}", world.roster().name(client(world, tx))),
+            row: format!("{tx} {}", world.roster().name(client(world, tx))).into(),
             words,
             certainty,
             view: Viewpoint::Truth,
@@ -113,14 +114,14 @@ pub fn emblem(world: &TheWorld, server: &Server) -> Option<Emblem> {
                 } else {
                     Certainty::Refused
                 };
-                (certainty, if commit { "committed by hand" } else { "rolled back by hand" })
+                (certainty, if commit { "committed manually" } else { "rolled back manually" })
             }
         };
         return Some(Emblem {
             certainty,
-            words: format!("{tx} {word}"),
+            words: text!("{tx} {state}", state = Text::from(word)),
             since: None,
-            detail: "holds nothing".to_owned(),
+            detail: text!("no locks"),
         });
     };
     let certainty = match active.stage {
@@ -132,9 +133,9 @@ pub fn emblem(world: &TheWorld, server: &Server) -> Option<Emblem> {
     let (held, blocked) = (server.locks.held_by(tx), server.locks.blocked_by(tx).len());
     Some(Emblem {
         certainty,
-        words: format!("{tx} {}", super::nodes::stage_words(active.stage)),
+        words: text!("{tx} {state}", state = super::nodes::stage_words(active.stage)),
         since: (active.stage == Stage::Prepared).then(|| since(world, server.me, active)),
-        detail: format!("holds {held}, blocks {blocked}"),
+        detail: text!("locks {held}, blocks {blocked}"),
     })
 }
 
@@ -156,8 +157,8 @@ fn since(world: &TheWorld, id: NodeId, active: &Active) -> Time {
 /// What the disk of one that is down would tell.
 pub fn emblem_on_disk(stable: &Stable) -> Option<Emblem> {
     let tx = stable.prepared.keys().next()?;
-    let detail = "its promise is on disk".to_owned();
-    Some(Emblem { certainty: Certainty::Uncertain, words: format!("{tx} in doubt"), since: None, detail })
+    let detail = text!("prepare record on disk");
+    Some(Emblem { certainty: Certainty::Uncertain, words: text!("{tx} in doubt"), since: None, detail })
 }
 
 /// The rows that are locked at a participant.
@@ -209,12 +210,12 @@ pub fn figures(world: &TheWorld) -> Vec<Figure> {
     }
     let figure = |label, reading, is_main| Figure { label, reading, is_main, is_bad: false };
     vec![
-        figure("Longest in doubt", Reading::Longest(in_doubt.clone()), true),
+        figure("Longest time in doubt", Reading::Longest(in_doubt.clone()), true),
         figure("Locks held in doubt", Reading::Count(held), true),
-        figure("Blocked behind them", Reading::Count(behind.len() as u64), true),
-        figure("Decided to commit", Reading::Reached(DECIDED_COMMIT), false),
-        figure("Decided to abort", Reading::Reached(DECIDED_ABORT), false),
-        figure("In doubt, places", Reading::Count(in_doubt.len() as u64), false),
-        figure("Stalled operations", Reading::Count(waiting.len() as u64), false),
+        figure("Blocked by those locks", Reading::Count(behind.len() as u64), true),
+        figure("Commit decisions", Reading::Reached(DECIDED_COMMIT), false),
+        figure("Abort decisions", Reading::Reached(DECIDED_ABORT), false),
+        figure("In-doubt branches", Reading::Count(in_doubt.len() as u64), false),
+        figure("Transactions waiting for locks", Reading::Count(waiting.len() as u64), false),
     ]
 }

@@ -1,6 +1,7 @@
 //! Messages in flight.
 
 use describe::{Fill, LegendLine, Row, Shape, Tag};
+use text::Text;
 
 use super::super::Message;
 use super::super::message::{Ballot, Goal, MESSAGES};
@@ -56,13 +57,13 @@ fn look(body: &Message) -> (&'static str, Shape, Fill) {
 
 fn rows(body: &Message) -> Vec<Row> {
     match body {
-        Message::Begin { order, .. } => vec![Row::new("order", order)],
+        Message::Begin { order, .. } => vec![Row::new("transaction", Text::verbatim(order))],
         Message::Work { steps, .. } => {
             let accounts: Vec<String> = steps.iter().map(|(account, _)| account.to_string()).collect();
             vec![Row::new("accounts", accounts.join(" "))]
         }
         Message::Vote { vote: Ballot::No(why), .. } | Message::Outcome { outcome: Err(why), .. } => {
-            vec![Row::new("why", why)]
+            vec![Row::new("reason", why.words())]
         }
         Message::Prepare { writers, .. } => vec![Row::new("writers", writers.len())],
         _ => Vec::new(),
@@ -70,15 +71,15 @@ fn rows(body: &Message) -> Vec<Row> {
 }
 
 pub fn legend() -> Vec<LegendLine> {
-    let line = |shape, fill, words: &str| LegendLine { shape, fill, words: words.to_owned() };
+    let line = |shape, fill, words: &'static str| LegendLine { shape, fill, words: words.into() };
     vec![
         line(Shape::Proposal, Fill::Request, "work"),
         line(Shape::Election, Fill::Request, "prepare"),
-        line(Shape::Election, Fill::Reply { positive: true }, "a yes"),
-        line(Shape::Election, Fill::Reply { positive: false }, "a no"),
+        line(Shape::Election, Fill::Reply { positive: true }, "yes vote"),
+        line(Shape::Election, Fill::Reply { positive: false }, "no vote"),
         line(Shape::Decision, Fill::Agreed, "commit"),
         line(Shape::Decision, Fill::Reply { positive: false }, "abort"),
-        line(Shape::Routine, Fill::Request, "how did it end?"),
-        line(Shape::Routine, Fill::Reply { positive: false }, "I do not know"),
+        line(Shape::Routine, Fill::Request, "outcome inquiry"),
+        line(Shape::Routine, Fill::Reply { positive: false }, "outcome not known"),
     ]
 }

@@ -2,6 +2,7 @@
 
 use describe::OwnVerb;
 use sim::{Kind, NodeId, World};
+use text::text;
 
 use super::super::TwoPhaseCommit;
 use super::super::client::{Client, Current};
@@ -33,15 +34,15 @@ fn of_client(client: &Client) -> Vec<OwnVerb> {
 
 fn of_server(server: &Server, is_dedicated: bool) -> Vec<OwnVerb> {
     let is_undecided = server.coordinated.values().any(Coordinated::is_undecided);
-    let refused = (!is_undecided).then(|| "it coordinates nothing undecided".to_owned());
+    let refused = (!is_undecided).then(|| text!("it is not coordinating an undecided transaction"));
     let mut verbs = if is_dedicated { Vec::new() } else { vec![verb("Vote no", "vote no")] };
-    verbs.push(OwnVerb { refused, ..verb("Give up", "give up") });
+    verbs.push(OwnVerb { refused, ..verb("Abort", "give up") });
     let prepared = server.coordinated.iter().find(|(_, it)| it.phase == Phase::Prepared);
     let in_doubt = server.active.iter().find(|(_, active)| active.stage == Stage::Prepared);
     // Offered only where there is something to end: a hunt asks what is offered at the start, and settles nothing by hand.
     let (commit, rollback, tx) = match (prepared, in_doubt) {
         (Some((tx, _)), _) => ("Commit", "Roll back", tx),
-        (None, Some((tx, _))) => ("Commit by hand", "Roll back by hand", tx),
+        (None, Some((tx, _))) => ("Force commit", "Force rollback", tx),
         (None, None) => return verbs,
     };
     verbs.push(verb(commit, format!("commit prepared {tx}")));

@@ -3,6 +3,7 @@
 use describe::sides::{Nearness, among};
 use describe::{Limit, Party, Territory, WaitsFor};
 use sim::{Kind, NodeId, World};
+use text::{Text, text};
 
 use super::super::disk::Outcome;
 use super::super::message::Tx;
@@ -46,40 +47,39 @@ fn is_cut_off(world: &TheWorld, from: NodeId, to: NodeId) -> bool {
 /// Why someone who could tell does not; nothing if all is on its way.
 fn hindrance(world: &TheWorld, from: NodeId, to: NodeId) -> Option<&'static str> {
     if !world.slot(to).is_up() {
-        Some("is down")
+        Some("down")
     } else if is_cut_off(world, from, to) {
-        Some("is cut off")
+        Some("unreachable")
     } else {
         None
     }
 }
 
 /// Why whoever could tell does not: a clause for each.
-fn reason(world: &TheWorld, me: NodeId, id: NodeId, tx: Tx, coordinator: NodeId) -> Option<String> {
-    let hindrance = hindrance(world, me, id)?;
+fn reason(world: &TheWorld, me: NodeId, id: NodeId, tx: Tx, coordinator: NodeId) -> Option<Text> {
+    let state = Text::from(hindrance(world, me, id)?);
     let name = world.roster().name(id);
     let decided = match world.node(id) {
         Some(Node::Server(server)) => server.coordinated.get(&tx).is_some_and(|it| !it.is_undecided()),
         _ => world.slot(id).disk.stable().decided.contains_key(&tx),
     };
-    let knows = if id != coordinator {
-        ", which knows the outcome,"
+    Some(if id != coordinator {
+        text!("{name} knows the outcome but is {state}")
     } else if decided {
-        ", which decided,"
+        text!("coordinator {name} has decided but is {state}")
     } else {
-        ", which decides,"
-    };
-    Some(format!("{name}{knows} {hindrance}"))
+        text!("coordinator {name} has not decided and is {state}")
+    })
 }
 
 /// What servers and clients do once they have waited long enough.
 pub fn limit(timer: &Timer) -> Option<Limit> {
     Some(match timer {
-        Timer::Votes(tx) => Limit::fixed(format!("aborts {tx}")),
-        Timer::Resend(tx) => Limit::fixed(format!("tells the outcome of {tx} again")),
-        Timer::Work(tx) => Limit::fixed(format!("gives {tx} up")),
-        Timer::Doubt(tx) => Limit::fixed(format!("asks for the outcome of {tx} again")),
-        Timer::Answer => Limit::fixed("gives up waiting for the outcome"),
+        Timer::Votes(tx) => Limit::fixed(text!("aborts {tx} (vote timeout)")),
+        Timer::Resend(tx) => Limit::fixed(text!("resends the decision for {tx}")),
+        Timer::Work(tx) => Limit::fixed(text!("aborts {tx} (work timeout)")),
+        Timer::Doubt(tx) => Limit::fixed(text!("asks for the outcome of {tx} again")),
+        Timer::Answer => Limit::fixed("times out its request"),
     })
 }
 
@@ -103,8 +103,8 @@ pub fn waits(world: &TheWorld) -> Vec<WaitsFor> {
             for (waiter, _) in &lock.waiters {
                 let from: Vec<Party> = lock.holders.iter().map(|(tx, _)| at(world, server, *tx)).collect();
                 let needs = from.len() as u32;
-                let who = Party::new(waiter.to_string(), format!("wants {account}"), client_of(world, *waiter));
-                waits.push(WaitsFor { who, what: account.to_string(), from, needs, blocked: None });
+                let who = Party::new(waiter.to_string(), text!("needs {account}"), client_of(world, *waiter));
+                waits.push(WaitsFor { who, what: text!("the lock on {account}"), from, needs, blocked: None });
             }
         }
     }
@@ -114,8 +114,8 @@ pub fn waits(world: &TheWorld) -> Vec<WaitsFor> {
 
 /// A transaction as it stands at one participant: `tx7 at n1`, in doubt.
 fn at(world: &TheWorld, server: &Server, tx: Tx) -> Party {
-    let stage = server.active.get(&tx).map_or("", |active| stage_words(active.stage));
-    Party::new(format!("{tx} at {}", world.roster().name(server.me)), stage, Some(server.me))
+    let stage = server.active.get(&tx).map_or_else(Text::default, |active| stage_words(active.stage));
+    Party::new(text!("{tx} at {node}", node = world.roster().name(server.me)), stage, Some(server.me))
 }
 
 /// The coordinator, and where it may ask others those of them that are not in doubt themselves.
@@ -140,17 +140,17 @@ impl Doubt {
         let Some(&first) = self.members.first() else { return Vec::new() };
         let why = || {
             let reasons = self.from.iter().filter_map(|id| reason(world, first, *id, self.tx, self.coordinator));
-            format!(
-                "{} voted yes on {} and may not decide alone. {}.",
-                names(world, &self.members).replace(' ', " and "),
-                self.tx,
-                reasons.collect::<Vec<_>>().join(". ")
+            text!(
+                "{nodes} voted yes on {tx} and cannot decide unilaterally; {reasons}",
+                nodes = names(world, &self.members),
+                tx = self.tx,
+                reasons = Text::clauses(reasons)
             )
         };
         let blocked = self.is_blocked.then(why);
         let from = self.from.iter().map(|id| {
-            let words = hindrance(world, first, *id).unwrap_or_default();
-            Party::new("", words.trim_start_matches("is "), Some(*id))
+            let state = hindrance(world, first, *id).map_or_else(Text::default, Text::from);
+            Party::new(Text::default(), state, Some(*id))
         });
         let from: Vec<Party> = from.collect();
         let servers = self.members.iter().filter_map(|id| match world.node(*id) {
@@ -159,7 +159,7 @@ impl Doubt {
         });
         let wait = |server: &Server| WaitsFor {
             who: at(world, server, self.tx),
-            what: format!("the outcome of {}", self.tx),
+            what: text!("the outcome of {tx}", tx = self.tx),
             from: from.clone(),
             needs: 1,
             blocked: blocked.clone(),
@@ -168,9 +168,9 @@ impl Doubt {
     }
 }
 
-/// `n1 n2`
-pub fn names(world: &TheWorld, ids: &[NodeId]) -> String {
-    ids.iter().map(|id| world.roster().name(*id)).collect::<Vec<_>>().join(" ")
+/// `n1, n2`
+pub fn names(world: &TheWorld, ids: &[NodeId]) -> Text {
+    Text::list(ids.iter().map(|id| Text::data(world.roster().name(*id))))
 }
 
 fn client_of(world: &TheWorld, tx: Tx) -> Option<NodeId> {
@@ -194,7 +194,7 @@ pub fn territories(world: &TheWorld) -> Vec<Territory> {
     let territory = |members: Vec<NodeId>| {
         let here: Vec<NodeId> = stuck.iter().copied().filter(|id| members.contains(id)).collect();
         let able = here.is_empty();
-        let says = if able { "nobody in doubt".to_owned() } else { format!("{}: in doubt", names(world, &here)) };
+        let says = if able { text!("none in doubt") } else { text!("{nodes} in doubt", nodes = names(world, &here)) };
         Territory { members, share: None, says, able }
     };
     sides.into_iter().map(territory).collect()

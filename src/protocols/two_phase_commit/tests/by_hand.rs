@@ -69,13 +69,13 @@ fn a_commit_is_not_taken_back_and_a_rollback_does_not_happen() {
     run.say(CLIENT, "rollback");
     run.run(SECOND);
     run.saw("#4 Done(Committed)");
-    run.saw("has no transaction open");
+    run.saw("has no open transaction");
     run.say(CLIENT, "begin transfer a b 30");
     run.run(SECOND);
     run.say(CLIENT, "rollback");
     run.say(CLIENT, "commit");
     run.run(SECOND);
-    run.saw("#4 Refused(\"it was rolled back\")");
+    run.saw("#4 Refused(\"rolled back\")");
     run.holds();
 }
 
@@ -87,7 +87,7 @@ fn whoever_settles_as_the_others_end_is_not_told_otherwise_later() {
     run.run(SECOND);
     run.say(2, "commit prepared tx1");
     run.run(SECOND);
-    run.saw("#2 settled by hand");
+    run.saw("#2 heuristic decision");
     run.part(&[2], &[0, 1, 3, 4], false);
     run.run(SECOND.times(30));
     run.saw("#0 forgotten");
@@ -118,12 +118,12 @@ fn a_rollback_by_hand_of_what_is_committed_is_told() {
 fn what_can_be_done_by_hand_is_offered_where_it_can() {
     let fresh = Run::new(1, &[], &[]);
     assert_eq!(offered(&fresh, CLIENT), ["Transfer", "Write", "Read", "Begin"]);
-    assert_eq!(offered(&fresh, 1), ["Vote no", "Give up"]);
+    assert_eq!(offered(&fresh, 1), ["Vote no", "Abort"]);
     assert_eq!(offered(&begun(), CLIENT), ["Transfer", "Write", "Read", "Prepare", "Commit", "Roll back"]);
     let run = prepared();
-    assert_eq!(offered(&run, COORDINATOR), ["Give up", "Commit", "Roll back"]);
-    assert_eq!(offered(&run, 1), ["Vote no", "Give up", "Commit by hand", "Roll back by hand"]);
-    assert_eq!(offered(&run, 3), ["Vote no", "Give up"]);
+    assert_eq!(offered(&run, COORDINATOR), ["Abort", "Commit", "Roll back"]);
+    assert_eq!(offered(&run, 1), ["Vote no", "Abort", "Force commit", "Force rollback"]);
+    assert_eq!(offered(&run, 3), ["Vote no", "Abort"]);
 }
 
 /// Faults, transactions, and people who settle at random; then all heals. Whether something is half done by it.
@@ -154,7 +154,7 @@ fn settle_at_random(seed: u64) -> bool {
     assert!(run.seen.broken.is_empty(), "{:?}\n{run}", run.seen.broken);
     let is_half_done = run.violations.iter().any(|(claim, _)| *claim == "all_or_nothing");
     assert!(!is_half_done || run.count("heuristic outcome") > 0, "half done, and nobody says so\n{run}");
-    assert!(run.violations.is_empty() || run.count("settled by hand") > 0, "{:?}\n{run}", run.violations);
+    assert!(run.violations.is_empty() || run.count("heuristic decision") > 0, "{:?}\n{run}", run.violations);
     is_half_done
 }
 

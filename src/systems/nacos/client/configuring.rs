@@ -7,6 +7,7 @@ use std::hash::{Hash, Hasher};
 use machines::key_value::Word;
 use sim::OperationId;
 use sim::fingerprint::Stable;
+use text::{Text, text};
 
 use super::{Client, What};
 use crate::message::Request;
@@ -54,6 +55,7 @@ impl Client {
 
     pub(super) fn on_compared(&mut self, differ: &[Word], ctx: &mut Ctx<'_>) {
         for key in differ {
+            ctx.report("{0} is notified that {1} has changed", [ctx.me().into(), key.clone().into()]);
             self.ask(What::Read(key.clone()), None, ctx);
         }
         if differ.is_empty() && !self.config.by_connection {
@@ -65,7 +67,8 @@ impl Client {
         let Some(listened) = self.listened.iter_mut().find(|listened| listened.key == *key) else { return };
         if listened.value.as_ref() != value {
             listened.value = value.cloned();
-            ctx.mark(config::HEARD);
+            let value = value.map_or_else(|| text!("not found"), Text::data);
+            ctx.mark_as(config::HEARD, "configuration received: {0} = {1}", [key.clone().into(), value.into()]);
         }
         self.compare(ctx);
     }

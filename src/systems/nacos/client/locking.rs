@@ -48,7 +48,7 @@ impl Client {
         // Where anybody may, also who never had it.
         let number = lock.and_then(|lock| lock.numbers.pop()).unwrap_or_default();
         if number == 0 && !self.config.flaws.anyone_unlocks {
-            let refused = Completion::Refused("it does not have the lock");
+            let refused = Completion::Refused("lock not held");
             return operation.map_or((), |operation| ctx.complete(operation, refused));
         }
         self.locks.retain(|lock| !lock.numbers.is_empty());
@@ -85,8 +85,8 @@ impl Client {
         let Some(lock) = self.locks.iter_mut().find(|lock| lock.name == *name) else { return };
         if lock.token != Some(token) {
             (lock.token, lock.until) = (Some(token), until);
-            ctx.note("{0} has the {1}", [ctx.me().into(), name.clone().into()]);
-            ctx.mark(config::LOCKED);
+            ctx.note("{0} acquires lock \"{1}\"", [ctx.me().into(), name.clone().into()]);
+            ctx.mark_as(config::LOCKED, "lock \"{0}\" acquired", [name.clone().into()]);
         }
         for operation in std::mem::take(&mut lock.waiting) {
             ctx.complete(operation, Completion::Done(Outcome::Locked(token)));
@@ -107,8 +107,8 @@ impl Client {
     }
 
     fn lose_lock(&self, name: &Word, ctx: &mut Ctx<'_>) {
-        ctx.note("{0} has lost the {1}", [ctx.me().into(), name.clone().into()]);
-        ctx.mark(config::LOST);
+        ctx.note("{0} has lost lock \"{1}\"", [ctx.me().into(), name.clone().into()]);
+        ctx.mark_as(config::LOST, "lock \"{0}\" lost", [name.clone().into()]);
     }
 
     pub(super) fn on_renewed(&mut self, name: &Word, token: u64, is_there: bool, ctx: &mut Ctx<'_>) {

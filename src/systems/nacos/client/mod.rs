@@ -10,6 +10,7 @@ use machines::key_value::Word;
 use raft::message::{CLIENT, Reply as LogReply};
 use services::{Carrier, Part};
 use sim::{Completion, Event, NodeId, OperationId, Span};
+use text::Text;
 
 use self::configuring::Listened;
 use self::following::Followed;
@@ -24,7 +25,7 @@ use super::{Config, Ctx, Input, Nacos, Operation, Outcome, Output, Timer, config
 /// Requests that are open at once; more are turned away.
 const MOST: usize = 64;
 /// What is said of an instance that is.
-pub const THERE: &str = "there";
+pub const THERE: &str = "registered";
 /// How long to wait before the next server is tried.
 const RETRY: Span = Span::millis(100);
 
@@ -132,7 +133,13 @@ impl Client {
                 self.is_awaited = false;
                 self.on_reply(number, Reply::Done, ctx);
             }
-            Event::Message { body: Message::Push { service, listing, .. }, .. } => self.learn(&service, listing, ctx),
+            Event::Message { from, body: Message::Push { service, listing, .. } } => {
+                if self.part.is_none() {
+                    let args = [ctx.me().into(), from.into(), service.clone().into(), listing.text().into()];
+                    ctx.report("{0} receives a push from {1} for {2}: {3}", args);
+                }
+                self.learn(&service, listing, ctx);
+            }
             Event::Message { from, body: Message::Probe { address } } if self.is_at(&address) => {
                 ctx.send(from, Message::Alive { address });
             }
@@ -153,7 +160,7 @@ impl Client {
             }
             Event::Connected { peer, channel } => ctx.close(peer, channel),
             Event::Lost { peer, .. } if peer == self.home => {
-                self.abandon("the connection was lost before the answer", ctx);
+                self.abandon("connection lost", ctx);
                 self.turn_to(self.next_server(), ctx);
                 ctx.set_timer(Timer::Retry, RETRY);
             }
@@ -168,7 +175,7 @@ impl Client {
 
     fn on_input(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         if self.asked.len() >= MOST {
-            ctx.note("{0} has too much to do and does not take `{1}`", [ctx.me().into(), input.to_string().into()]);
+            ctx.note("{0} drops `{1}`: its request queue is full", [ctx.me().into(), Text::verbatim(&input).into()]);
             return;
         }
         let is_asked = !matches!(input, Input::Use(_) | Input::Service(_));
@@ -187,7 +194,10 @@ impl Client {
             Input::Unlock(name) => return self.unlock(name, operation, ctx),
             Input::Use(server) => return self.leave_for(server, ctx),
             Input::Service(input) => {
-                return ctx.note("{0} takes no part in a service: `{1}`", [ctx.me().into(), input.to_string().into()]);
+                return ctx.note(
+                    "{0} ignores `{1}`: it is neither a caller nor a service instance",
+                    [ctx.me().into(), Text::verbatim(&input).into()],
+                );
             }
             Input::Instances(service) => What::Query(service),
             Input::Instance { service, address } => What::Find { service, address },
@@ -200,10 +210,10 @@ impl Client {
 
     fn leave_for(&mut self, server: NodeId, ctx: &mut Ctx<'_>) {
         if !self.config.raft.is_server(server) {
-            ctx.note("{0} knows no such server", [ctx.me().into()]);
+            ctx.note("{0} ignores the command: unknown server", [ctx.me().into()]);
         } else if server != self.home {
             ctx.close(self.home, CLIENT);
-            self.abandon("its client left for another server", ctx);
+            self.abandon("client switched servers", ctx);
             self.turn_to(server, ctx);
             self.send_all(ctx);
         }
@@ -284,8 +294,8 @@ impl Client {
 
     fn turn_to(&mut self, server: NodeId, ctx: &mut Ctx<'_>) {
         if server != self.home {
-            ctx.note("{0} turns to {1}", [ctx.me().into(), server.into()]);
-            ctx.mark(config::MOVED);
+            ctx.note("{0} switches to server {1}", [ctx.me().into(), server.into()]);
+            ctx.mark_as(config::MOVED, "switched to server {0}", [server.into()]);
         }
         self.home = server;
         self.is_connected = false;
@@ -297,7 +307,7 @@ impl Client {
         if self.is_connected {
             ctx.close(self.home, CLIENT);
         }
-        self.abandon("no answer in time", ctx);
+        self.abandon("timed out", ctx);
         self.turn_to(self.next_server(), ctx);
         self.send_all(ctx);
     }
@@ -335,7 +345,7 @@ impl Client {
                 };
                 self.on_reply(xid, reply, ctx);
             }
-            _ => ctx.expect(false, "a client was given what is for servers"),
+            _ => ctx.expect(false, "a client received a message meant for servers"),
         }
     }
 
@@ -387,7 +397,7 @@ impl Client {
         let Asked { what, operation, is_sent, .. } = self.asked.remove(place);
         if let Some(operation) = operation {
             let is_write = what.is_write();
-            let why = "no answer in time";
+            let why = "timed out";
             let may_be = is_sent && is_write;
             ctx.complete(operation, if may_be { Completion::Unknown(why) } else { Completion::Refused(why) });
             if !may_be {

@@ -3,6 +3,7 @@
 use describe::{Belief, Certainty, Gauge, Holder, Queue, Ticket, WaitsFor};
 use machines::key_value::Word;
 use sim::{NodeId, Time, World};
+use text::text;
 
 use crate::client::Client;
 use crate::directory::locks::Lock;
@@ -10,9 +11,9 @@ use crate::server::Server;
 use crate::{Nacos, Node};
 use raft::replicated::leader;
 
-fn gauge(world: &World<Nacos>, node: NodeId, label: &str, until: Time) -> Gauge {
+fn gauge(world: &World<Nacos>, node: NodeId, label: &'static str, until: Time) -> Gauge {
     let clock = world.slot(node).clock.monotonic(world.now());
-    Gauge { label: label.to_owned(), ends: world.now() + until.since(clock), span: world.config().lock_ttl }
+    Gauge { label: label.into(), ends: world.now() + until.since(clock), span: world.config().lock_ttl }
 }
 
 /// As the leader has it, by whose clock locks end.
@@ -20,7 +21,7 @@ pub fn queues(world: &World<Nacos>, server: &Server) -> Vec<Queue> {
     let name = |id: NodeId| world.roster().name(id).to_owned();
     let queue = |(resource, lock): (&Word, &Lock)| {
         let client = lock.holder.client;
-        let ends = server.deadlines.get(resource).map(|(_, ends)| gauge(world, server.raft.me, "lock", *ends));
+        let ends = server.deadlines.get(resource).map(|(_, ends)| gauge(world, server.raft.me, "lock TTL", *ends));
         let token = Some(format!("#{}", lock.token));
         let holder =
             Holder { name: name(client), node: Some(client), token, certainty: Certainty::Settled, gauge: ends };
@@ -47,7 +48,7 @@ pub fn beliefs(world: &World<Nacos>, client: &Client, me: NodeId) -> Vec<Belief>
             resource: lock.name.to_string(),
             token: Some(format!("#{token}")),
             certainty: if is_so { Certainty::Settled } else { Certainty::Uncertain },
-            gauge: Some(gauge(world, me, "lock", lock.until)),
+            gauge: Some(gauge(world, me, "lock TTL", lock.until)),
         });
     }
     beliefs
@@ -66,7 +67,7 @@ pub fn waits(world: &World<Nacos>) -> Vec<WaitsFor> {
         for lock in client.locks.iter().filter(|lock| lock.token.is_none()) {
             let has = |other: &Client| other.locks.iter().any(|held| held.name == lock.name && held.token.is_some());
             let holder = clients().find(|(_, other)| has(other)).map(|(id, _)| id);
-            waits.push(WaitsFor::new(id, format!("the {}", lock.name), holder));
+            waits.push(WaitsFor::new(id, text!("lock \"{name}\"", name = lock.name), holder));
         }
     }
     waits

@@ -3,9 +3,11 @@
 use describe::{NodeView, Row};
 use raft::describe::nodes::{disk_view, server_view};
 use sim::{NodeId, World};
+use text::{Text, text};
 
 use super::locks;
 use crate::client::Client;
+use crate::naming::Listing;
 use crate::server::Server;
 use crate::{Nacos, Node, Role};
 
@@ -21,44 +23,45 @@ pub fn view(world: &World<Nacos>, id: NodeId) -> NodeView {
     }
 }
 
-fn plain(role: &str) -> NodeView {
-    NodeView { label: role.to_owned(), role: role.to_owned(), ..NodeView::default() }
+fn plain(role: &'static str) -> NodeView {
+    NodeView { label: role.into(), role: role.to_owned(), ..NodeView::default() }
 }
 
 fn server_with_clients(world: &World<Nacos>, server: &Server) -> NodeView {
     let mut view = server_view(world, &server.raft);
     let mut rows: Vec<Row> = Vec::new();
     for (service, instances) in &server.naming.views {
-        rows.push(Row::new(&**service, instances.len()));
+        rows.push(Row::new(Text::data(service), instances.len()));
     }
     for (key, value) in &server.configurations {
-        rows.push(Row::new(format!("{key} ="), value));
+        rows.push(Row::new(format!("{key} ="), Text::data(value)));
     }
     rows.extend(distro::describe::rows(world, &server.distro));
     rows.append(&mut view.rows);
     let all: usize = server.naming.views.values().map(Vec::len).sum();
     let queues = if server.raft.is_leader() { locks::queues(world, server) } else { Vec::new() };
-    let detail = if all == 1 { "1 instance".to_owned() } else { format!("{all} instances") };
+    let detail = if all == 1 { text!("1 instance") } else { text!("{all} instances") };
     NodeView { detail, queues, rows, ..view }
 }
 
 fn client_view(world: &World<Nacos>, id: NodeId, client: &Client) -> NodeView {
-    let link = if client.is_connected { "connected to" } else { "its server" };
-    let mut rows = vec![Row::new(link, world.roster().name(client.home))];
+    let link = if client.is_connected { "connected to" } else { "target server" };
+    let mut rows = vec![Row::new(link, Text::data(world.roster().name(client.home)))];
     for one in &client.publications {
         let state = match (one.is_wanted, one.is_known) {
-            (true, false) => "registers",
+            (true, false) => "registering",
             (true, true) => "registered",
-            (false, _) => "is taken back",
+            (false, _) => "deregistering",
         };
-        rows.push(Row::new(&*one.service, state));
+        rows.push(Row::new(Text::data(&one.service), state));
     }
     for followed in &client.followed {
-        let known = followed.listing.as_ref().map_or_else(|| "not told yet".to_owned(), ToString::to_string);
+        let known = followed.listing.as_ref().map_or_else(|| text!("not received yet"), Listing::text);
         rows.push(Row::new(format!("{} =", followed.service), known));
     }
     for listened in &client.listened {
-        rows.push(Row::new(format!("{} =", listened.key), listened.value.as_deref().unwrap_or("nothing")));
+        let value = listened.value.as_ref().map_or_else(|| text!("not found"), Text::data);
+        rows.push(Row::new(format!("{} =", listened.key), value));
     }
     let beliefs = locks::beliefs(world, client, id);
     let waits = client.locks.len() > beliefs.len();

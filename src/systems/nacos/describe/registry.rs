@@ -3,6 +3,7 @@
 use describe::Table;
 use machines::key_value::Word;
 use sim::{Kind, NodeId, World};
+use text::{Text, text};
 
 use crate::server::Server;
 use crate::{Nacos, Node};
@@ -37,9 +38,9 @@ pub fn table(world: &World<Nacos>) -> Option<Table> {
     }
     rows.sort_by_key(|row| !row[0].starts_with(DIFFERS));
     rows.truncate(MOST);
-    let title = "Registry: ✓ healthy, ✕ not, ‖ offline, – unknown".to_owned();
-    let names = nodes.iter().map(|id| world.roster().name(*id).to_owned());
-    let columns = [String::new()].into_iter().chain(names).chain(["responsible".to_owned()]).collect();
+    let title = text!("Registry: ✓ healthy, ✕ unhealthy, ‖ offline, – absent");
+    let names = nodes.iter().map(|id| Text::data(world.roster().name(*id)));
+    let columns = [Text::default()].into_iter().chain(names).chain([text!("responsible")]).collect();
     (!rows.is_empty()).then_some(Table { title, columns, rows, is_beside: true })
 }
 
@@ -50,13 +51,13 @@ fn once<T: Ord + Copy>(mut all: Vec<T>) -> Vec<T> {
 }
 
 /// Where servers that are up say different things a sign stands before the name.
-fn row(name: String, says: Vec<&str>, responsible: String) -> Vec<String> {
+fn row(name: String, says: Vec<&str>, responsible: String) -> Vec<Text> {
     let mut said = says.iter().filter(|word| !word.is_empty());
     let first = said.next();
     let differs = said.any(|word| Some(word) != first);
     let name = if differs { format!("{DIFFERS} {name}") } else { name };
     let says = says.into_iter().map(str::to_owned);
-    [name].into_iter().chain(says).chain([responsible]).collect()
+    [name].into_iter().chain(says).chain([responsible]).map(Text::verbatim).collect()
 }
 
 /// Persistent instances are nobody's in particular.

@@ -4,15 +4,16 @@
 use litemap::LiteMap;
 use machines::key_value::Word;
 use sim::NodeId;
+use text::Inspect;
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub struct Locks {
     pub held: LiteMap<Word, Lock>,
     /// Counts all that were ever given.
     granted: u64,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Lock {
     pub holder: Claimant,
     pub token: u64,
@@ -23,14 +24,14 @@ pub struct Lock {
 }
 
 /// A client, and each request by which it has taken the lock: it gives it back as often.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Claimant {
     pub client: NodeId,
     pub requests: Vec<u64>,
 }
 
 /// What became of a lock, for the claims.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum News {
     Given {
         to: NodeId,

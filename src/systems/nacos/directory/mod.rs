@@ -10,11 +10,12 @@ use machines::Machine;
 use machines::key_value::Word;
 use sim::NodeId;
 use sim::fingerprint::Stable;
+use text::{Inspect, Text, text};
 
 use self::locks::{Locks, News};
 use super::naming::Instance;
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Request {
     Register {
         service: Word,
@@ -59,7 +60,7 @@ pub enum Request {
     },
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub enum Answer {
     #[default]
     Done,
@@ -70,7 +71,7 @@ pub enum Answer {
     Waits,
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub struct Directory {
     /// By service and address.
     pub instances: LiteMap<(Word, Word), Instance>,
@@ -107,12 +108,7 @@ impl fmt::Display for Request {
 
 impl fmt::Display for Answer {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Answer::Done => f.write_str("ok"),
-            Answer::Absent => f.write_str("nothing"),
-            Answer::Locked(token) => write!(f, "#{token}"),
-            Answer::Waits => f.write_str("waits"),
-        }
+        Directory::answer(self).fmt(f)
     }
 }
 
@@ -166,6 +162,15 @@ impl Machine for Directory {
             Request::Expire { name, token } => self.locks.release(name, *token, None, &mut self.news),
         };
         if is_done { Answer::Done } else { Answer::Absent }
+    }
+
+    fn answer(answer: &Answer) -> Text {
+        match answer {
+            Answer::Done => text!("ok"),
+            Answer::Absent => text!("not found"),
+            Answer::Locked(token) => Text::data(format!("#{token}")),
+            Answer::Waits => text!("queued"),
+        }
     }
 
     fn is_read(_: &Request) -> bool {

@@ -39,7 +39,7 @@ impl Server {
         if self.configurations.insert(key.clone(), value.clone()) == Some(value) {
             return;
         }
-        ctx.mark(config::LOADED);
+        ctx.mark_as(config::LOADED, "configuration {0} loaded", [key.clone().into()]);
         for connection in self.connections.iter_mut().filter(|connection| connection.listens.contains(key)) {
             let body = match connection.held.take() {
                 Some((number, _)) => Message::Reply { number, reply: Reply::Differ(vec![key.clone()]) },

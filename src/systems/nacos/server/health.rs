@@ -32,8 +32,8 @@ impl Server {
         let patience = self.config.beat.times(BORNE);
         let silent = self.connections.iter().filter(|connection| now.since(connection.heard) > patience);
         for client in silent.map(|connection| connection.id.client).collect::<Vec<NodeId>>() {
-            ctx.note("{0} hears nothing of {1} and closes its connection", [ctx.me().into(), client.into()]);
-            ctx.mark(config::REMOVED);
+            ctx.note("{0} closes the connection of {1} after a keepalive timeout", [ctx.me().into(), client.into()]);
+            ctx.mark_as(config::REMOVED, "connection of {0} closed, its instances removed", [client.into()]);
             ctx.close(client, CLIENT);
             self.raft.desk.forget(client);
             self.on_lost(client, ctx);
@@ -77,8 +77,8 @@ impl Server {
             return;
         }
         if !is_healthy {
-            ctx.note("{0} gets no answer from {1}: it is unhealthy", [ctx.me().into(), address.clone().into()]);
-            ctx.mark(config::UNHEALTHY);
+            ctx.note("{0} marks {1} unhealthy after failed health probes", [ctx.me().into(), address.clone().into()]);
+            ctx.mark_as(config::UNHEALTHY, "instance {0} unhealthy", [address.clone().into()]);
         }
         let request = Request::Mark { service, address, is_healthy };
         self.let_raft(|raft, ctx| raft.submit(request, ctx), ctx);
@@ -93,19 +93,16 @@ impl Server {
         }
         let client = &client.data;
         if silence > self.config.delete_timeout {
-            ctx.note(
-                "{0} has heard no heartbeat of {1} for too long, and removes it",
-                [ctx.me().into(), id.client.into()],
-            );
-            ctx.mark(config::REMOVED);
+            ctx.note("{0} removes {1} after a heartbeat timeout", [ctx.me().into(), id.client.into()]);
+            ctx.mark_as(config::REMOVED, "instance {0} removed", [id.client.into()]);
             self.let_distro(|distro, ctx| distro.forget(id, ctx), ctx);
         } else if client.values().any(|instance| instance.is_healthy) {
             let sick = |(service, instance): (&Word, &Instance)| {
                 (service.clone(), Instance { is_healthy: false, ..instance.clone() })
             };
             let data: Published = client.iter().map(sick).collect();
-            ctx.note("{0} has heard no heartbeat of {1}: it is unhealthy", [ctx.me().into(), id.client.into()]);
-            ctx.mark(config::UNHEALTHY);
+            ctx.note("{0} marks {1} unhealthy after missed heartbeats", [ctx.me().into(), id.client.into()]);
+            ctx.mark_as(config::UNHEALTHY, "instance {0} unhealthy", [id.client.into()]);
             self.let_distro(|distro, ctx| distro.publish(id, data, ctx), ctx);
         }
     }

@@ -45,8 +45,8 @@ impl Server {
         let now = ctx.monotonic();
         let over = self.deadlines.iter().filter(|(_, (_, ends))| *ends <= now);
         for (name, token) in over.map(|(name, (token, _))| (name.clone(), *token)).collect::<Vec<(Word, u64)>>() {
-            ctx.note("nobody has renewed the {0}: {1} ends the lock", [name.clone().into(), ctx.me().into()]);
-            ctx.mark(config::LOCK_OVER);
+            ctx.note("{1} expires lock \"{0}\": it was not renewed", [name.clone().into(), ctx.me().into()]);
+            ctx.mark_as(config::LOCK_OVER, "lock \"{0}\" expired", [name.clone().into()]);
             self.let_raft(|raft, ctx| raft.submit(Request::Expire { name, token }, ctx), ctx);
         }
     }

@@ -14,6 +14,7 @@ use machines::key_value::Word;
 use raft::message::CLIENT;
 use sim::fingerprint::Stable;
 use sim::{Event, NodeId, Time};
+use text::Text;
 
 pub use self::configurations::HELD;
 pub use self::views::Naming;
@@ -153,7 +154,10 @@ impl Server {
             Event::Timer(Timer::Push) => self.push(ctx),
             Event::Timer(Timer::Held) => self.end_held(ctx),
             Event::Input(input) => {
-                ctx.note("{0} is a server: `{1}` is for a client", [ctx.me().into(), input.to_string().into()]);
+                ctx.note(
+                    "{0} is a server; `{1}` is a client command",
+                    [ctx.me().into(), Text::verbatim(&input).into()],
+                );
             }
             event => {
                 match &event {
@@ -163,7 +167,7 @@ impl Server {
                 }
                 match raft_event(event) {
                     Some(event) => self.let_raft(|raft, ctx| raft.step(event, ctx), ctx),
-                    None => ctx.expect(false, "a server was given what is for others"),
+                    None => ctx.expect(false, "a server received a message meant for another role"),
                 }
             }
         }

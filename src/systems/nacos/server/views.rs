@@ -99,13 +99,16 @@ impl Server {
             let view = self.naming.views.get(&service).map_or(&[][..], |view| view);
             let listing = Listing::of(view, self.config.protect_threshold);
             if listing.is_protected {
-                ctx.note("{0} says that all instances are healthy: too few are", [ctx.me().into()]);
-                ctx.mark(config::PROTECTED);
+                ctx.note(
+                    "{0} reports all instances as healthy: the protection threshold is reached",
+                    [ctx.me().into()],
+                );
+                ctx.mark_as(config::PROTECTED, "protection threshold reached for {0}", [service.clone().into()]);
             }
             let followers = self.connections.iter().filter(|connection| connection.follows.contains(&service));
             let followers: Vec<_> = followers.map(|connection| connection.id.client).collect();
             if !followers.is_empty() {
-                ctx.mark(config::PUSHED);
+                ctx.mark_as(config::PUSHED, "change of {0} pushed", [service.clone().into()]);
                 let by_datagram = !self.config.by_connection;
                 ctx.broadcast(followers, Message::Push { service, listing, by_datagram });
             }

@@ -27,7 +27,7 @@ fn the_ephemeral_go_with_their_client_and_the_persistent_stay() {
     run.crash(3, Crash::Process);
     run.crash(4, Crash::Process);
     run.run(Span::seconds(3));
-    assert_eq!(["orders", "ledger"].map(|service| instances(&mut run, 5, service)), ["nobody", "c2"]);
+    assert_eq!(["orders", "ledger"].map(|service| instances(&mut run, 5, service)), ["no instances", "c2"]);
     run.holds();
 }
 
