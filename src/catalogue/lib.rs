@@ -62,9 +62,8 @@ pub fn find(name: &str) -> Result<&'static dyn System, Problem> {
 /// The nearest name as a hint.
 #[cfg(not(target_family = "wasm"))]
 pub fn searched(name: &str) -> Result<&'static dyn system::Search, Problem> {
-    let system = find(name)?.name();
-    let found = SEARCHES.iter().copied().find(|search| search.name() == system);
-    found.ok_or_else(|| Problem::new(format!("{name} cannot be searched"), "choose another system"))
+    let found = SEARCHES.iter().copied().find(|search| search.name() == name);
+    found.ok_or_else(|| worker_api::naming::no_system(name, SEARCHES.iter().map(|search| search.name())))
 }
 
 /// The system that a script runs, and the settings it asks for.

@@ -13,6 +13,7 @@ use litemap::LiteMap;
 use sim::fingerprint::Stable;
 use sim::observer::{Arg, fill};
 use sim::{Completion, Fault, FlightId, Kind, NodeId, OperationId, Roster, Span, Time};
+use text::Text;
 use worker_api::TraceLine;
 use worker_api::frame::{OperationFrame, Outcome, Position, Violation};
 use worker_api::{Arrival, LeaderBar, Mark, MarkKind};
@@ -20,8 +21,9 @@ use worker_api::{Arrival, LeaderBar, Mark, MarkKind};
 use crate::entry::{Body, Names, Plain, PlainEntry};
 use crate::faults::{Faults, Order};
 use crate::narration::Notes;
+use crate::quoting::requote;
 use crate::story::Story;
-use crate::telling::{asked, operation_line, trace_line};
+use crate::telling::{asked, labelled, operation_line, trace_line};
 use crate::tenures::{Stretches, Tenures};
 use crate::testimony::{Testimony, When, Which};
 use crate::trace::{Segment, Short};
@@ -97,7 +99,7 @@ pub struct Chronicle {
 /// Promises have ended, and the clients' history until then broke theirs, or did not.
 #[derive(Clone, Debug)]
 pub struct Over {
-    pub says: String,
+    pub says: Text,
     pub contradiction: Option<Violation>,
 }
 
@@ -118,7 +120,7 @@ pub struct Operations {
     sent_to: LiteMap<NodeId, NodeId>,
     /// Over the whole run.
     pub ended: Counts,
-    pub since: Option<(Time, String)>,
+    pub since: Option<(Time, Text)>,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -191,11 +193,21 @@ impl Chronicle {
         self.names.node(id)
     }
 
-    pub fn sentence(&self, template: &str, args: &[Arg]) -> String {
+    pub fn sentence(&self, template: &'static str, args: &[Arg]) -> Text {
         fill(template, args, &self.names.roster)
     }
 
-    pub fn mark(&mut self, time: Time, words: String, kind: MarkKind) {
+    /// Prefixes a sentence with the node's name, unless it starts with that name already.
+    fn attributed(&self, node: NodeId, sentence: Text) -> Text {
+        let name = self.name(node);
+        if sentence.split([' ', ':', '\'']).next() == Some(name) {
+            sentence
+        } else {
+            labelled(Text::data(name), sentence)
+        }
+    }
+
+    pub fn mark(&mut self, time: Time, words: Text, kind: MarkKind) {
         if kind != MarkKind::Milestone {
             self.story.news(time);
         }
@@ -252,7 +264,7 @@ impl Chronicle {
 
     fn say(&mut self, time: Time, line: impl FnOnce(&Self) -> String) {
         if self.tap.is_some() {
-            let line = line(self);
+            let line = requote(line(self));
             if let Some(tap) = &mut self.tap {
                 tap.lines.push((time, line));
             }
@@ -265,7 +277,7 @@ impl Chronicle {
         }
     }
 
-    fn completed(&mut self, when: When, operation: OperationId, completion: &Completion<String>, said: Option<&Said>) {
+    fn completed(&mut self, when: When, operation: OperationId, completion: &Completion<Text>, said: Option<&Said>) {
         let time = when.at.time;
         let Some(mut ended) = self.operations.end(operation) else { return };
         let which = Which { operation, process: ended.process.clone() };
@@ -276,17 +288,17 @@ impl Chronicle {
             }
             Completion::Refused(why) => {
                 self.testimony.refused(when, which, why);
-                (Outcome::Refused, (*why).to_owned())
+                (Outcome::Refused, Text::from(*why))
             }
             Completion::Unknown(why) => {
                 self.testimony.given_up(when, which, why);
-                (Outcome::Unknown, (*why).to_owned())
+                (Outcome::Unknown, Text::from(*why))
             }
         };
         ended.outcome = outcome;
         ended.answer = Some(answer);
         ended.ended = Some(time);
-        self.say(time, |this| operation_line(this.name(operation.client), &ended));
+        self.say(time, |this| operation_line(this.name(operation.client), &ended).to_string());
         match outcome {
             Outcome::Done => {
                 self.writes.push(time);
@@ -294,14 +306,14 @@ impl Chronicle {
                 let told = self.tells_operations && self.notes.newest().is_some_and(|newest| newest >= ended.invoked);
                 if ended.invoked < time && !told {
                     let (words, answer) = (ended.words.clone(), ended.answer.clone().unwrap_or_default());
-                    let args = vec![Arg::Node(operation.client), words.into(), answer.into()];
-                    self.notes.put_routine(time, "{0} has its answer to {1}: {2}", args, &self.marks);
+                    let args = vec![Arg::Node(operation.client), Text::verbatim(words).into(), answer.into()];
+                    self.notes.put_routine(time, "{0}: `{1}` returned {2}", args, &self.marks);
                 }
             }
             Outcome::Refused => self.story.news(time),
             Outcome::Unknown if !self.tells_operations => {
-                let args = vec![Arg::Node(operation.client), ended.words.clone().into()];
-                self.note(time, "{0} will not know what came of {1}", args);
+                let args = vec![Arg::Node(operation.client), Text::verbatim(&ended.words).into()];
+                self.note(time, "{0}: `{1}` may or may not have been applied", args);
             }
             Outcome::Unknown | Outcome::Pending => {}
         }
@@ -316,7 +328,7 @@ impl Chronicle {
     }
 
     /// Called when something has moved: which parts of nodes have failed by themselves.
-    pub(super) fn suffer(&mut self, now: Time, casualties: Vec<String>, line: Option<&str>) {
+    pub(super) fn suffer(&mut self, now: Time, casualties: Vec<Text>, line: Option<&str>) {
         if self.faults.suffered(now, casualties, line) {
             self.story.news(now);
         }
@@ -341,7 +353,9 @@ impl Chronicle {
                     self.departed.push((*flight, body.kind()));
                 }
                 if self.tap.as_ref().is_some_and(|tap| tap.messages) && !body.routine() {
-                    self.say(time, |this| format!("{} -> {} {body:?}", this.name(entry.node), this.name(*to)));
+                    self.say(time, |this| {
+                        format!("{} -> {} {}", this.name(entry.node), this.name(*to), this.names.render(*body))
+                    });
                 }
             }
             Plain::Delivered { body, .. } => {
@@ -353,8 +367,8 @@ impl Chronicle {
             Plain::Fired { name, is_step: true } => {
                 self.last_of_interest = time;
                 if self.order.take().is_some() {
-                    let words = vec![Arg::from(name()), Arg::Node(entry.node)];
-                    self.note(time, "{0} of {1} goes on", words);
+                    let words = vec![Text::verbatim(name()).into(), Arg::Node(entry.node)];
+                    self.note(time, "{0} on {1} runs one step", words);
                 }
                 if self.is_shown {
                     self.stepped.push(entry.node);
@@ -389,21 +403,23 @@ impl Chronicle {
                 let when = When { at: Position { time, k: self.k }, entry: entry.number };
                 self.completed(when, *operation, completion, said.as_ref());
             }
-            Plain::Marked { milestone } => {
+            Plain::Marked { milestone, sentence } => {
                 *self.reached.entry(*milestone).or_default() += 1;
                 self.unsettled = true;
-                self.say(time, |this| format!("{}: {milestone}", this.name(entry.node)));
-                let words = format!("{} {milestone}", self.name(entry.node));
+                let words =
+                    sentence.map_or_else(|| Text::from(*milestone), |(template, args)| self.sentence(template, args));
+                let words = self.attributed(entry.node, words);
+                self.say(time, |_| words.to_string());
                 self.mark(time, words, MarkKind::Milestone);
             }
-            Plain::Noted { template, args } => {
+            Plain::Noted { template, args, is_report } => {
                 self.note(time, template, args.to_vec());
-                if self.tap.as_ref().is_some_and(|tap| tap.notes) {
-                    self.say(time, |this| format!("{}: {}", this.name(entry.node), this.sentence(template, args)));
+                if self.tap.as_ref().is_some_and(|tap| tap.notes || *is_report) {
+                    self.say(time, |this| this.attributed(entry.node, this.sentence(template, args)).to_string());
                 }
             }
             Plain::Broken { why } => {
-                let says = format!("{}: {why}", self.name(entry.node));
+                let says = self.attributed(entry.node, Text::from(*why));
                 self.say(time, |_| format!("violated: {says}"));
                 self.mark(time, says.clone(), MarkKind::Violation);
                 let at = Position { time, k: self.k };
@@ -418,14 +434,14 @@ impl Chronicle {
                 self.testimony.crashed(entry.node);
                 self.faults.crashed(time, self.names.node(entry.node), self.order.as_ref());
                 if self.order.is_none() {
-                    self.note(time, "{0} crashes at the moment that was chosen", vec![Arg::Node(entry.node)]);
+                    self.note(time, "{0} goes down", vec![Arg::Node(entry.node)]);
                 }
             }
             Plain::Paused => {
                 self.unsettled = true;
                 self.faults.paused(time, self.names.node(entry.node));
                 if self.order.is_none() {
-                    self.note(time, "{0} is paused at the moment that was chosen", vec![Arg::Node(entry.node)]);
+                    self.note(time, "{0} pauses at the chosen step", vec![Arg::Node(entry.node)]);
                 }
             }
             Plain::Booted | Plain::Offered { .. } | Plain::Resumed => self.unsettled = true,

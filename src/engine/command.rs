@@ -6,8 +6,11 @@
 use std::fmt;
 
 use sim::{Crash, Kind, Span, Time};
+use text::{Text, text};
+use worker_api::closest;
 
-use crate::words::{Line, Wrong};
+use crate::script::ITEM_WORDS;
+use crate::words::{Line, Word, Wrong, example, unknown};
 
 /// A node by its name (`n2`) or by the role it has when the command is performed (`primary`).
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -150,16 +153,14 @@ pub const VERBS: &[(&str, &str)] = &[
     ("isolate", "isolate n2"),
     ("rejoin", "rejoin n2"),
     ("cut", "cut n1 n3, or cut n1 -> n3"),
-    ("mend", "mend n1 n3, or mend n1 -> n3, or mend n1 n2 | n3"),
     ("partition", "partition n1 n2 | n3"),
-    ("heal", "heal"),
+    ("heal", "heal, or heal n1 n3, or heal n1 -> n3, or heal n1 n2 | n3"),
     ("slow", "slow n1 n2 20ms"),
     ("lose", "lose n1 n2 30%"),
-    ("double", "double n1 n2 30%"),
-    ("narrow", "narrow n1 n2 50000 (bytes a second), or narrow n1 n2 off"),
+    ("bandwidth", "bandwidth n1 n2 50000 (bytes per second), or bandwidth n1 n2 off"),
     ("reset", "reset n1 n2"),
     ("drop", "drop n1 -> n3 Append [#2]"),
-    ("duplicate", "duplicate n1 -> n3 Append [#2]"),
+    ("duplicate", "duplicate n1 -> n3 Append [#2], or duplicate n1 n2 30%"),
     ("hold", "hold, or hold n1 -> n3"),
     ("release", "release, or release n1 -> n3"),
     ("deliver", "deliver n1 -> n3 Append [#2]"),
@@ -169,40 +170,49 @@ pub const VERBS: &[(&str, &str)] = &[
     ("slow-disk", "slow-disk n2 200ms"),
     ("disk-error", "disk-error n2, or disk-error n2 off"),
     ("wipe", "wipe n2, or wipe n2 log"),
-    ("workload", "workload c1 KIND every 2s [until 30s]"),
-    ("rest", "rest c1"),
+    ("workload", "workload c1 KIND every 2s [until 30s], or workload c1 off"),
     ("say", "say \"a sentence\""),
 ];
 
-/// What people type for one of them, and what they are told.
-const OTHERWISE: &[(&str, &str)] = &[
-    ("kill", "write crash n2, or crash n2 power"),
-    ("stop", "write crash n2 to end its process, or pause n2 to make it stand still"),
-    ("shutdown", "write crash n2"),
-    ("start", "write restart n2"),
-    ("boot", "write restart n2"),
-    ("freeze", "write pause n2"),
-    ("unpause", "write resume n2"),
-    ("sleep", "write run 5s"),
-    ("wait", "write run 5s, or until and what to wait for"),
-    ("disconnect", "write cut n1 n3, or isolate n2 for all its links"),
-    ("connect", "write mend n1 n3, or rejoin n2 for all its links"),
-    ("reconnect", "write mend n1 n3, or rejoin n2 for all its links"),
-    ("split", "write partition n1 n2 | n3"),
-    ("delay", "write slow n1 n2 20ms"),
-    ("lag", "write slow n1 n2 20ms"),
-    ("repair", "write heal"),
-    ("fix", "write heal"),
-    ("assert", "write expect and what should be so"),
-    ("print", "write say \"a sentence\""),
-    ("echo", "write say \"a sentence\""),
-    ("disk-full", "write disk-error n2: what it writes is refused"),
+/// Words that users are likely to try, and the hint for each group.
+const SYNONYMS: &[(&[&str], &str)] = &[
+    (&["kill", "shutdown"], "use `crash n2`, or `crash n2 power` for a power loss"),
+    (&["stop", "freeze"], "use `crash n2` to kill a process, or `pause n2` to suspend it"),
+    (&["start", "boot"], "use `restart n2`"),
+    (&["unpause"], "use `resume n2`"),
+    (&["sleep", "wait"], "use `run 5s`, or `until` with a condition"),
+    (&["disconnect"], "use `cut n1 n3`, or `isolate n2` for all links of a node"),
+    (&["connect", "reconnect"], "use `heal n1 n3`, or `rejoin n2` for all links of a node"),
+    (&["split"], "use `partition n1 n2 | n3`"),
+    (&["delay", "lag", "latency"], "use `slow n1 n2 20ms`"),
+    (&["repair", "fix"], "use `heal`"),
+    (&["assert"], "use `expect` with a condition"),
+    (&["print", "echo"], "use `say` with text in double quotes"),
+    (&["disk-full"], "use `disk-error n2` to make disk writes fail"),
+    (
+        &["get", "put", "set", "delete", "create", "lock", "watch"],
+        "start a client command with the client's name, as in `c1 get x`",
+    ),
 ];
+
+fn unknown_command(line: &Line<'_>, verb: Word<'_>) -> Wrong {
+    let lowercase = verb.text.to_ascii_lowercase();
+    let synonym = SYNONYMS.iter().find(|(words, _)| words.contains(&lowercase.as_str()));
+    let known = VERBS.iter().map(|(name, _)| *name).chain(ITEM_WORDS.iter().copied());
+    let hint = match (synonym, closest(verb.text, known)) {
+        (Some((_, hint)), _) => Text::from(*hint),
+        (None, Some(name)) => text!("did you mean `{name}`?"),
+        (None, None) => text!("common commands: crash, restart, pause, partition, heal, run, until, expect"),
+    };
+    line.wrong(verb, unknown("command", verb.text), hint)
+}
 
 impl Command {
     /// Reads one command; `line` stands at its first word.
     pub fn parse(line: &mut Line<'_>) -> Result<Command, Wrong> {
         let verb = line.word("a command")?;
+        let arguments = line.clone().rest("").unwrap_or_default();
+        // `mend`, `double`, `narrow` and `rest` are spellings of earlier releases.
         let command = match verb.text.to_ascii_lowercase().as_str() {
             "crash" => parse_crash(line)?,
             "pause" => {
@@ -217,44 +227,52 @@ impl Command {
             "isolate" => Command::Isolate { node: pick(line)? },
             "rejoin" => Command::Rejoin { node: pick(line)? },
             "cut" => Command::Cut(link(line)?),
-            "mend" if line.clone().rest("").is_ok_and(|rest| rest.contains('|')) => Command::Unite(sides(line)?),
-            "mend" => Command::Mend(link(line)?),
             "partition" => Command::Partition(sides(line)?),
-            "heal" => Command::Heal,
+            "heal" if arguments.is_empty() => Command::Heal,
+            "heal" | "mend" if arguments.contains('|') => Command::Unite(sides(line)?),
+            "heal" | "mend" => Command::Mend(link(line)?),
             "slow" => Command::Slow { link: link(line)?, by: span(line)? },
             "lose" => Command::Lose { link: link(line)?, percent: percent(line)? },
             "double" => Command::Double { link: link(line)?, percent: percent(line)? },
-            "narrow" => Command::Narrow { link: link(line)?, bandwidth: bandwidth(line)? },
+            "duplicate" if arguments.ends_with('%') => Command::Double { link: link(line)?, percent: percent(line)? },
+            "bandwidth" | "narrow" => Command::Narrow { link: link(line)?, bandwidth: bandwidth(line)? },
             "reset" => Command::Reset { a: pick(line)?, b: pick(line)? },
             "drop" => Command::Drop(message(line)?),
             "duplicate" => Command::Duplicate(message(line)?),
             "hold" => Command::Hold(optional_link(line)?),
             "release" => Command::Release(optional_link(line)?),
             "deliver" => Command::Deliver(message(line)?),
-            "fire" => Command::Fire { node: pick(line)?, timer: line.rest("a timer's name")?.to_owned() },
-            "persist" => Command::Persist { node: pick(line)?, file: line.word("a file's name")?.text.to_owned() },
+            "fire" => Command::Fire { node: pick(line)?, timer: line.rest("a timer name")?.to_owned() },
+            "persist" => Command::Persist { node: pick(line)?, file: line.word("a file name")?.text.to_owned() },
             "clock" => parse_clock(line)?,
             "slow-disk" => Command::SlowDisk { node: pick(line)?, by: span(line)? },
             "disk-error" => Command::FailDisk { node: pick(line)?, fails: !line.skip("off") },
             "wipe" => {
                 let node = pick(line)?;
-                let file = if line.is_at_end() { None } else { Some(line.word("a file's name")?.text.to_owned()) };
+                let file = if line.is_at_end() { None } else { Some(line.word("a file name")?.text.to_owned()) };
                 Command::Wipe { node, file }
             }
             "workload" => parse_workload(line)?,
             "rest" => Command::Rest { node: pick(line)? },
             "say" => Command::Say(line.quoted()?),
             name if Pick::looks_like_node(name) => {
-                Command::Input { node: Pick::new(name), text: line.rest("what to ask of it")?.to_owned() }
+                Command::Input { node: Pick::new(name), text: line.rest("a command for this node")?.to_owned() }
             }
-            other => {
-                let wrong = line.unknown(verb, "command", VERBS.iter().map(|(name, _)| *name));
-                let known = OTHERWISE.iter().find(|(name, _)| *name == other);
-                return Err(known.map_or(wrong.clone(), |(_, hint)| Wrong { hint: (*hint).to_owned(), ..wrong }));
-            }
+            _ => return Err(unknown_command(line, verb)),
         };
         line.end()?;
         Ok(command)
+    }
+
+    /// The name under which the fuzzer counts this command. It is the verb of the first release, because saved tallies use it.
+    pub fn fault_name(&self) -> String {
+        match self {
+            Command::Mend(_) | Command::Unite(_) => "mend".to_owned(),
+            Command::Double { .. } => "double".to_owned(),
+            Command::Narrow { .. } => "narrow".to_owned(),
+            Command::Rest { .. } => "rest".to_owned(),
+            _ => self.to_string().split(' ').next().unwrap_or_default().to_owned(),
+        }
     }
 
     /// One end of its links may be all nodes.
@@ -363,19 +381,27 @@ fn pick(line: &mut Line<'_>) -> Result<Pick, Wrong> {
     if word.text.chars().all(|c| c.is_ascii_alphanumeric() || c == '_') {
         Ok(Pick::new(word.text))
     } else {
-        Err(line.wrong(word, "that is not a node", "name a node such as n2, or a role such as primary"))
+        Err(line.wrong(
+            word,
+            text!("invalid node `{word}`", word = word.text),
+            "use a node name such as n2, or a role such as leader",
+        ))
     }
 }
 
 fn span(line: &mut Line<'_>) -> Result<Span, Wrong> {
-    line.span("a time, such as 200ms")
+    line.span("a duration, such as 200ms")
 }
 
 fn percent(line: &mut Line<'_>) -> Result<u8, Wrong> {
-    let word = line.word("a share, such as 30%")?;
+    let word = line.word("a percentage, such as 30%")?;
     match word.text.trim_end_matches('%').parse::<u8>() {
         Ok(n) if n <= 100 => Ok(n),
-        _ => Err(line.wrong(word, "that is not a share", "write a whole number from 0% to 100%")),
+        _ => Err(line.wrong(
+            word,
+            text!("invalid percentage `{word}`", word = word.text),
+            "use an integer from 0% to 100%",
+        )),
     }
 }
 
@@ -393,11 +419,11 @@ fn optional_link(line: &mut Line<'_>) -> Result<Option<LinkPick>, Wrong> {
 fn message(line: &mut Line<'_>) -> Result<MessagePick, Wrong> {
     let from = pick(line)?;
     if !line.skip("->") {
-        let word = line.word("->")?;
-        return Err(line.wrong(word, "a message has a direction", "write n1 -> n3 and the message's short name"));
+        let word = line.word("`->` and the receiver")?;
+        return Err(line.wrong(word, "expected `->` between sender and receiver", example("drop n1 -> n3 Append")));
     }
     let to = pick(line)?;
-    let name = line.word("a message's short name")?.text.to_owned();
+    let name = line.word("a message name")?.text.to_owned();
     Ok(MessagePick { from, to, name, nth: nth(line)? })
 }
 
@@ -408,7 +434,11 @@ fn nth(line: &mut Line<'_>) -> Result<u32, Wrong> {
             let word = line.word("#2")?;
             match word.text[1..].parse::<u32>() {
                 Ok(n) if n > 0 => Ok(n),
-                _ => Err(line.wrong(word, "that is not a place in a line", "count from #1")),
+                _ => Err(line.wrong(
+                    word,
+                    text!("invalid message number `{word}`", word = word.text),
+                    "messages are counted from #1",
+                )),
             }
         }
         _ => Ok(1),
@@ -417,7 +447,7 @@ fn nth(line: &mut Line<'_>) -> Result<u32, Wrong> {
 
 fn before(line: &mut Line<'_>) -> Result<Option<(String, u32)>, Wrong> {
     if line.skip("before") {
-        let name = line.word("a message's short name, or write, sync, answer")?.text.to_owned();
+        let name = line.word("a message name, `write`, `sync` or `answer`")?.text.to_owned();
         Ok(Some((name, nth(line)?)))
     } else {
         Ok(None)
@@ -440,7 +470,7 @@ fn parse_crash(line: &mut Line<'_>) -> Result<Command, Wrong> {
 }
 
 fn bandwidth(line: &mut Line<'_>) -> Result<Option<u64>, Wrong> {
-    if line.skip("off") { Ok(None) } else { line.number("bytes a second", 1, 1 << 40).map(Some) }
+    if line.skip("off") { Ok(None) } else { line.number("a bandwidth in bytes per second", 1, 1 << 40).map(Some) }
 }
 
 /// `n1 n2 | n3`
@@ -453,14 +483,14 @@ fn sides(line: &mut Line<'_>) -> Result<Vec<Vec<Pick>>, Wrong> {
         }
         let node = pick(line)?;
         if sides.iter().flatten().any(|other| *other == node) {
-            return Err(line.wrong(word, &format!("{node} stands here twice"), "name each node once"));
+            return Err(line.wrong(word, text!("{node} is listed twice"), "list each node once"));
         }
         if let Some(side) = sides.last_mut() {
             side.push(node);
         }
     }
     if sides.len() < 2 || sides.iter().any(Vec::is_empty) {
-        return Err(line.wrong_at_end("a partition has at least two sides", "write partition n1 n2 | n3"));
+        return Err(line.wrong_at_end("a partition needs at least two sides", example("partition n1 n2 | n3")));
     }
     Ok(sides)
 }
@@ -468,34 +498,45 @@ fn sides(line: &mut Line<'_>) -> Result<Vec<Vec<Pick>>, Wrong> {
 fn parse_clock(line: &mut Line<'_>) -> Result<Command, Wrong> {
     let node = pick(line)?;
     if line.skip("rate") {
-        let word = line.word("a rate, such as -200ppm")?;
+        let word = line.word("a clock drift, such as -200ppm")?;
         let ppm = word.text.strip_suffix("ppm").and_then(|n| n.parse::<i32>().ok());
         return match ppm {
             Some(ppm) if (-900_000..=9_000_000).contains(&ppm) => Ok(Command::SkewClock { node, ppm }),
-            _ => Err(line.wrong(word, "that is not a rate", "write a deviation such as -200ppm or 50000ppm")),
+            _ => Err(line.wrong(
+                word,
+                text!("invalid clock drift `{word}`", word = word.text),
+                "use a value from -900000ppm to 9000000ppm",
+            )),
         };
     }
-    let word = line.word("a step, such as +500ms")?;
+    let word = line.word("a clock offset, such as +500ms")?;
     let (sign, text) = match word.text.split_at_checked(1) {
         Some(("-", rest)) => (-1, rest),
         Some(("+", rest)) => (1, rest),
         _ => (1, word.text),
     };
-    let span = line.span_in(word, text, "write a step such as +500ms or -2s")?;
+    let span = line.span_in(word, text, "use an offset such as +500ms or -2s")?;
     Ok(Command::StepClock { node, by_micros: sign * span.0 as i64 })
 }
 
 fn parse_workload(line: &mut Line<'_>) -> Result<Command, Wrong> {
     let node = pick(line)?;
-    let kind = line.word("a kind of workload")?.text.to_owned();
+    if line.skip("off") {
+        return Ok(Command::Rest { node });
+    }
+    let kind = line.word("a workload name, or `off`")?.text.to_owned();
     if !line.skip("every") {
-        let word = line.word("every")?;
-        return Err(line.wrong(word, "how often?", "write every 2s"));
+        let word = line.word("`every` and an interval")?;
+        return Err(line.wrong(word, "expected `every` and an interval", example("workload c1 writes every 2s")));
     }
     let at = line.peek();
     let every = span(line)?;
     if every == Span::ZERO {
-        return Err(line.wrong_maybe(at, "that would never end", "give a time above zero"));
+        return Err(line.wrong_maybe(
+            at,
+            "the interval must be greater than zero",
+            example("workload c1 writes every 2s"),
+        ));
     }
     let until = if line.skip("until") { Some(Time::ZERO + span(line)?) } else { None };
     Ok(Command::Workload { node, kind, every, until })
@@ -536,9 +577,9 @@ impl fmt::Display for Command {
             Command::Isolate { node } => write!(f, "isolate {node}"),
             Command::Rejoin { node } => write!(f, "rejoin {node}"),
             Command::Cut(link) => write!(f, "cut {link}"),
-            Command::Mend(link) => write!(f, "mend {link}"),
+            Command::Mend(link) => write!(f, "heal {link}"),
             Command::Partition(sides) | Command::Unite(sides) => {
-                f.write_str(if matches!(self, Command::Partition(_)) { "partition" } else { "mend" })?;
+                f.write_str(if matches!(self, Command::Partition(_)) { "partition" } else { "heal" })?;
                 for (i, side) in sides.iter().enumerate() {
                     if i > 0 {
                         f.write_str(" |")?;
@@ -550,9 +591,9 @@ impl fmt::Display for Command {
             Command::Heal => f.write_str("heal"),
             Command::Slow { link, by } => write!(f, "slow {link} {by}"),
             Command::Lose { link, percent } => write!(f, "lose {link} {percent}%"),
-            Command::Double { link, percent } => write!(f, "double {link} {percent}%"),
-            Command::Narrow { link, bandwidth: Some(bandwidth) } => write!(f, "narrow {link} {bandwidth}"),
-            Command::Narrow { link, bandwidth: None } => write!(f, "narrow {link} off"),
+            Command::Double { link, percent } => write!(f, "duplicate {link} {percent}%"),
+            Command::Narrow { link, bandwidth: Some(bandwidth) } => write!(f, "bandwidth {link} {bandwidth}"),
+            Command::Narrow { link, bandwidth: None } => write!(f, "bandwidth {link} off"),
             Command::Reset { a, b } => write!(f, "reset {a} {b}"),
             Command::Drop(message) => write!(f, "drop {message}"),
             Command::Duplicate(message) => write!(f, "duplicate {message}"),
@@ -582,7 +623,7 @@ impl fmt::Display for Command {
                 write!(f, "workload {node} {kind} every {every}")?;
                 until.map_or(Ok(()), |time| write!(f, " until {}", Span(time.0)))
             }
-            Command::Rest { node } => write!(f, "rest {node}"),
+            Command::Rest { node } => write!(f, "workload {node} off"),
             Command::Say(text) => write!(f, "say \"{text}\""),
         }
     }

@@ -1,104 +1,168 @@
 //! What was done to the cluster, as a sentence for people: the line of script says it for the program.
 
-use sim::{Crash, Span};
+use sim::{Crash, Fault, Interrupt, NodeId, Span};
+use text::{Text, text};
 
 use crate::command::{Command, LinkPick, MessagePick, Pick};
+use crate::entry::Names;
 use crate::words::Line;
 
 /// The sentence of a line that was carried out; the line itself where it has none.
-pub fn deed(line: &str) -> String {
+pub fn deed(line: &str) -> Text {
     let command = Command::parse(&mut Line::new(line));
-    command.ok().and_then(|command| sentence(&command)).unwrap_or_else(|| line.to_owned())
+    command.ok().and_then(|command| sentence(&command)).unwrap_or_else(|| Text::verbatim(line))
 }
 
-fn sentence(command: &Command) -> Option<String> {
-    Some(match command {
-        Command::Crash { node, how: Crash::Process } => format!("{} crashes", who(node)),
-        Command::Crash { node, how: Crash::Power } => format!("{} loses its power", who(node)),
-        Command::Crash { node, how: Crash::Torn } => format!("{} loses its power amid a write", who(node)),
-        Command::Restart { node } => format!("{} starts again", who(node)),
-        Command::Pause { node } => format!("{} is paused", who(node)),
-        Command::Resume { node } => format!("{} goes on after its pause", who(node)),
-        Command::Isolate { node } => format!("{} is cut off from all others", who(node)),
-        Command::Rejoin { node } => format!("{} is joined to all others again", who(node)),
-        Command::Cut(link) => format!("{} is cut", path(link)),
-        Command::Mend(link) => format!("{} is mended", path(link)),
-        Command::Partition(sides) => format!("The network splits: {}", apart(sides)),
-        Command::Unite(sides) => format!("The network is joined again: {}", apart(sides)),
-        Command::Heal => "All faults are mended; who is down stays down".to_owned(),
-        Command::Slow { link, by: Span::ZERO } => format!("{} is as quick as before", path(link)),
-        Command::Slow { link, by } => format!("{} takes {by} longer", path(link)),
-        Command::Lose { link, percent: 0 } => format!("{} loses nothing any more", path(link)),
-        Command::Lose { link, percent } => format!("{} loses {percent} %", path(link)),
-        Command::Double { link, percent: 0 } => format!("{} doubles nothing any more", path(link)),
-        Command::Double { link, percent } => format!("{} doubles {percent} %", path(link)),
-        Command::Narrow { link, bandwidth: None } => format!("{} is as wide as before", path(link)),
-        Command::Narrow { link, bandwidth: Some(bytes) } => format!("{} carries {bytes} bytes a second", path(link)),
-        Command::Reset { a, b } => format!("The connections of {} and {} are torn", who(a), who(b)),
-        Command::Drop(message) => format!("{} is lost", letter(message)),
-        Command::Duplicate(message) => format!("{} comes twice", letter(message)),
-        Command::Deliver(message) => format!("{} is delivered", letter(message)),
-        Command::Hold(None) => "Everything is held".to_owned(),
-        Command::Hold(Some(link)) => format!("{} is held", path(link)),
-        Command::Release(None) => "Everything moves again".to_owned(),
-        Command::Release(Some(link)) => format!("{} is released", path(link)),
-        Command::Fire { node, timer } => format!("{}: the timer {timer} goes off", who(node)),
-        Command::Persist { node, file } => format!("{}: {file} is on the disk", who(node)),
-        Command::StepClock { node, by_micros } => format!("{}'s clock is set {}", who(node), step(*by_micros)),
-        Command::SkewClock { node, ppm: 0 } => format!("{}'s clock goes right again", who(node)),
-        Command::SkewClock { node, ppm } => format!("{}'s clock goes {}", who(node), rate(*ppm)),
-        Command::SlowDisk { node, by: Span::ZERO } => format!("{}'s disk is as quick as before", who(node)),
-        Command::SlowDisk { node, by } => format!("{}'s disk takes {by} longer", who(node)),
-        Command::FailDisk { node, fails: true } => format!("{}'s disk refuses what is written", who(node)),
-        Command::FailDisk { node, fails: false } => format!("{}'s disk works again", who(node)),
-        Command::Wipe { node, file: None } => format!("{}'s disk is lost", who(node)),
-        Command::Wipe { node, file: Some(file) } => format!("{} loses its file {file}", who(node)),
-        Command::Arm { node, pause: true, before, nth, .. } => {
-            format!("{} is to pause before {}", who(node), which(before, *nth))
+/// Describes a fault of the trace in the same words as the command that injects only that fault.
+pub(crate) fn fault_sentence(fault: &Fault, names: &Names) -> Text {
+    let pick = |id: NodeId| Pick::new(names.node(id));
+    let link = |from, to| LinkPick { a: pick(from), b: pick(to), one_way: true };
+    let command = match *fault {
+        Fault::Crash { node, how } => Command::Crash { node: pick(node), how },
+        Fault::Restart { node } => Command::Restart { node: pick(node) },
+        Fault::Pause { node } => Command::Pause { node: pick(node) },
+        Fault::Resume { node } => Command::Resume { node: pick(node) },
+        Fault::Cut { from, to } => Command::Cut(link(from, to)),
+        Fault::Mend { from, to } => Command::Mend(link(from, to)),
+        Fault::Slow { from, to, by } => Command::Slow { link: link(from, to), by },
+        Fault::Lose { from, to, percent } => Command::Lose { link: link(from, to), percent },
+        Fault::Double { from, to, percent } => Command::Double { link: link(from, to), percent },
+        Fault::Narrow { from, to, bandwidth } => Command::Narrow { link: link(from, to), bandwidth },
+        Fault::Reset { a, b } => Command::Reset { a: pick(a), b: pick(b) },
+        Fault::Drop(flight) | Fault::Duplicate(flight) => {
+            let name = format!("#{}", flight.number);
+            let message = MessagePick { from: pick(flight.from), to: pick(flight.to), name, nth: 1 };
+            if matches!(fault, Fault::Drop(_)) { Command::Drop(message) } else { Command::Duplicate(message) }
         }
-        Command::Arm { node, before, nth, .. } => format!("{} is to crash before {}", who(node), which(before, *nth)),
+        Fault::Hold => Command::Hold(None),
+        Fault::Release => Command::Release(None),
+        Fault::HoldLane { from, to } => Command::Hold(Some(link(from, to))),
+        Fault::ReleaseLane { from, to } => Command::Release(Some(link(from, to))),
+        Fault::StepClock { node, by_micros } => Command::StepClock { node: pick(node), by_micros },
+        Fault::SkewClock { node, ppm } => Command::SkewClock { node: pick(node), ppm },
+        Fault::SlowDisk { node, by } => Command::SlowDisk { node: pick(node), by },
+        Fault::FailDisk { node, fails } => Command::FailDisk { node: pick(node), fails },
+        Fault::Wipe { node, file } => {
+            let file = file.and_then(|file| names.files.get(usize::from(file)));
+            Command::Wipe { node: pick(node), file: file.map(ToString::to_string) }
+        }
+        Fault::Arm { node, before, nth, interrupt } => {
+            let pause = interrupt == Interrupt::Pause;
+            Command::Arm { node: pick(node), pause, how: Crash::Process, before: before.to_owned(), nth }
+        }
+        Fault::Disarm => return text!("Pending crashes and pauses are cancelled"),
+    };
+    sentence(&command).unwrap_or_default()
+}
+
+fn sentence(command: &Command) -> Option<Text> {
+    Some(match command {
+        Command::Crash { node, how: Crash::Process } => text!("{node} crashes", node = who(node)),
+        Command::Crash { node, how: Crash::Power } => text!("{node} loses power", node = who(node)),
+        Command::Crash { node, how: Crash::Torn } => text!("{node} loses power during a write", node = who(node)),
+        Command::Restart { node } => text!("{node} restarts", node = who(node)),
+        Command::Pause { node } => text!("{node} is paused", node = who(node)),
+        Command::Resume { node } => text!("{node} resumes", node = who(node)),
+        Command::Isolate { node } => text!("{node} is isolated", node = who(node)),
+        Command::Rejoin { node } => text!("{node} is reconnected", node = who(node)),
+        Command::Cut(link) => text!("{link} is cut", link = path(link)),
+        Command::Mend(link) => text!("{link} is healed", link = path(link)),
+        Command::Partition(sides) => text!("The network is partitioned: {sides}", sides = apart(sides)),
+        Command::Unite(sides) => text!("The partition is healed: {sides}", sides = apart(sides)),
+        Command::Heal => text!("All network and disk faults are healed"),
+        Command::Slow { link, by: Span::ZERO } => text!("{link} has normal latency again", link = path(link)),
+        Command::Slow { link, by } => text!("{link} has {by} of extra latency", link = path(link)),
+        Command::Lose { link, percent: 0 } => text!("{link} stops dropping packets", link = path(link)),
+        Command::Lose { link, percent } => text!("{link} drops {percent}% of packets", link = path(link)),
+        Command::Double { link, percent: 0 } => text!("{link} stops duplicating packets", link = path(link)),
+        Command::Double { link, percent } => text!("{link} duplicates {percent}% of packets", link = path(link)),
+        Command::Narrow { link, bandwidth: None } => text!("{link} has full bandwidth again", link = path(link)),
+        Command::Narrow { link, bandwidth: Some(bytes) } => {
+            text!("{link} is limited to {bytes} bytes/s", link = path(link))
+        }
+        Command::Reset { a, b } => text!("The connections between {a} and {b} are reset", a = who(a), b = who(b)),
+        Command::Drop(message) => text!("{message} is dropped", message = letter(message)),
+        Command::Duplicate(message) => text!("{message} is duplicated", message = letter(message)),
+        Command::Deliver(message) => text!("{message} is delivered", message = letter(message)),
+        Command::Hold(None) => text!("All events are put on hold"),
+        Command::Hold(Some(link)) => text!("{link} is put on hold", link = path(link)),
+        Command::Release(None) => text!("All events on hold are released"),
+        Command::Release(Some(link)) => text!("{link} is no longer on hold", link = path(link)),
+        Command::Fire { node, timer } => {
+            text!("{node}'s timer `{timer}` fires", node = who(node), timer = Text::verbatim(timer))
+        }
+        Command::Persist { node, file } => {
+            text!("{node} syncs `{file}` to disk", node = who(node), file = Text::verbatim(file))
+        }
+        Command::StepClock { node, by_micros } => clock_step(who(node), *by_micros),
+        Command::SkewClock { node, ppm } => clock_drift(who(node), *ppm),
+        Command::SlowDisk { node, by: Span::ZERO } => text!("{node}'s disk has normal latency again", node = who(node)),
+        Command::SlowDisk { node, by } => text!("{node}'s disk syncs take {by} longer", node = who(node)),
+        Command::FailDisk { node, fails: true } => text!("{node}'s disk writes start failing", node = who(node)),
+        Command::FailDisk { node, fails: false } => text!("{node}'s disk works again", node = who(node)),
+        Command::Wipe { node, file: None } => text!("{node}'s disk is wiped", node = who(node)),
+        Command::Wipe { node, file: Some(file) } => {
+            text!("{node}'s file `{file}` is deleted", node = who(node), file = Text::verbatim(file))
+        }
+        Command::Arm { node, pause: true, before, nth, .. } => {
+            text!("{node} is set to pause before {step}", node = who(node), step = which(before, *nth))
+        }
+        Command::Arm { node, before, nth, .. } => {
+            text!("{node} is set to crash before {step}", node = who(node), step = which(before, *nth))
+        }
         Command::Input { .. } | Command::Workload { .. } | Command::Rest { .. } | Command::Say(_) => return None,
     })
 }
 
 /// A node by its name, or by the part that it plays.
-fn who(pick: &Pick) -> String {
-    if Pick::looks_like_node(&pick.0) || pick.is_all() { pick.0.clone() } else { format!("the {}", pick.0) }
-}
-
-fn path(LinkPick { a, b, one_way }: &LinkPick) -> String {
-    if *one_way {
-        format!("The way from {} to {}", who(a), who(b))
-    } else {
-        format!("The link of {} and {}", who(a), who(b))
+fn who(pick: &Pick) -> Text {
+    match pick.0.as_str() {
+        name if Pick::looks_like_node(name) => Text::data(name),
+        "all" => text!("any node"),
+        "leader" => text!("the leader"),
+        role => text!("the {role}", role = Text::verbatim(role)),
     }
 }
 
-fn letter(MessagePick { from, to, name, nth }: &MessagePick) -> String {
-    format!("{} from {} to {}", which(name, *nth), who(from), who(to))
+fn path(LinkPick { a, b, one_way }: &LinkPick) -> Text {
+    let (a, b) = (who(a), who(b));
+    if *one_way { text!("The link from {a} to {b}") } else { text!("The link between {a} and {b}") }
 }
 
-fn which(name: &str, nth: u32) -> String {
-    if nth > 1 { format!("`{name}` #{nth}") } else { format!("`{name}`") }
+fn letter(MessagePick { from, to, name, nth }: &MessagePick) -> Text {
+    text!("{message} from {from} to {to}", message = which(name, *nth), from = who(from), to = who(to))
 }
 
-fn apart(sides: &[Vec<Pick>]) -> String {
-    let side = |side: &Vec<Pick>| side.iter().map(who).collect::<Vec<_>>().join(" ");
-    sides.iter().map(side).collect::<Vec<_>>().join(" | ")
+fn which(name: &str, nth: u32) -> Text {
+    Text::verbatim(if nth > 1 { format!("`{name}` #{nth}") } else { format!("`{name}`") })
 }
 
-fn step(micros: i64) -> String {
-    format!("{} by {}", if micros < 0 { "back" } else { "forward" }, Span(micros.unsigned_abs()))
+fn apart(sides: &[Vec<Pick>]) -> Text {
+    let side = |side: &Vec<Pick>| side.iter().map(|pick| pick.0.as_str()).collect::<Vec<_>>().join(" ");
+    Text::verbatim(sides.iter().map(side).collect::<Vec<_>>().join(" | "))
 }
 
-/// Parts in a million are whole per cents in most scripts.
-fn rate(ppm: i32) -> String {
+fn clock_step(node: Text, micros: i64) -> Text {
+    let span = Span(micros.unsigned_abs());
+    if micros < 0 {
+        text!("{node}'s clock jumps back by {span}")
+    } else {
+        text!("{node}'s clock jumps forward by {span}")
+    }
+}
+
+fn clock_drift(node: Text, ppm: i32) -> Text {
     let parts = ppm.unsigned_abs();
-    match (parts.is_multiple_of(10_000), ppm < 0) {
-        (true, false) => format!("{} % fast", parts / 10_000),
-        (true, true) => format!("{} % slow", parts / 10_000),
-        (false, false) => format!("{parts} ppm fast"),
-        (false, true) => format!("{parts} ppm slow"),
+    // Most scripts use whole percentages.
+    let drift = Text::verbatim(if parts.is_multiple_of(10_000) {
+        format!("{}%", parts / 10_000)
+    } else {
+        format!("{parts} ppm")
+    });
+    match ppm {
+        0 => text!("{node}'s clock stops drifting"),
+        1.. => text!("{node}'s clock runs {drift} fast"),
+        _ => text!("{node}'s clock runs {drift} slow"),
     }
 }
 
@@ -111,13 +175,13 @@ mod tests {
     fn what_is_done_reads_as_a_sentence() {
         for (line, sentence) in [
             ("crash leader", "the leader crashes"),
-            ("cut n1 -> n3", "The way from n1 to n3 is cut"),
-            ("partition n1 n2 | n3 c1", "The network splits: n1 n2 | n3 c1"),
-            ("drop n1 -> n3 Append #2", "`Append` #2 from n1 to n3 is lost"),
-            ("clock n2 rate -500000ppm", "n2's clock goes 50 % slow"),
-            ("clock n2 +500ms", "n2's clock is set forward by 500ms"),
-            ("slow n1 n2 0s", "The link of n1 and n2 is as quick as before"),
-            ("lose all -> n7 85%", "The way from all to n7 loses 85 %"),
+            ("cut n1 -> n3", "The link from n1 to n3 is cut"),
+            ("partition n1 n2 | n3 c1", "The network is partitioned: n1 n2 | n3 c1"),
+            ("drop n1 -> n3 Append #2", "`Append` #2 from n1 to n3 is dropped"),
+            ("clock n2 rate -500000ppm", "n2's clock runs 50% slow"),
+            ("clock n2 +500ms", "n2's clock jumps forward by 500ms"),
+            ("slow n1 n2 0s", "The link between n1 and n2 has normal latency again"),
+            ("lose all -> n7 85%", "The link from any node to n7 drops 85% of packets"),
             ("c1 put x 1", "c1 put x 1"),
         ] {
             assert_eq!(deed(line), sentence);

@@ -1,7 +1,7 @@
 //! An entry of the trace in no protocol's types, and the observer that brings it into this form. What follows runs reads
 //! entries so, and is compiled once for all protocols.
 
-use std::fmt::{Debug, Display};
+use std::fmt::Display;
 use std::marker::PhantomData;
 
 use describe::{Describe, Said};
@@ -10,8 +10,10 @@ use sim::observer::Arg;
 use sim::{
     Completion, Crash, Entry, Fault, FlightId, Kinds, Loss, NodeId, Observer, OperationId, Protocol, Roster, Time, What,
 };
+use text::{Inspect, Inspected, Text};
 
 use crate::chronicle::Chronicle;
+use crate::quoting::requote;
 
 pub struct PlainEntry<'a> {
     pub number: u32,
@@ -29,17 +31,17 @@ pub enum Plain<'a> {
     Delivered { flight: FlightId, from: NodeId, body: &'a dyn Body },
     Dropped { flight: FlightId, to: NodeId, body: &'a dyn Body, why: &'static str },
     Fired { name: &'a dyn Fn() -> String, is_step: bool },
-    Wrote { file: u8, record: &'a dyn Debug },
+    Wrote { file: u8, record: &'a dyn Inspect },
     Synced { file: u8 },
     Durable { file: u8, upto: u64 },
     Connected { peer: NodeId, channel: u8 },
     Lost { peer: NodeId, channel: u8, why: Loss },
     Offered { input: &'a dyn Display },
     Invoked { operation: OperationId, process: Option<String>, words: String, said: Option<Said> },
-    Completed { operation: OperationId, completion: Completion<String>, said: Option<Said> },
-    Output { output: &'a dyn Debug, says: Option<String> },
-    Marked { milestone: &'static str },
-    Noted { template: &'static str, args: &'a [Arg] },
+    Completed { operation: OperationId, completion: Completion<Text>, said: Option<Said> },
+    Output { output: &'a dyn Inspect, says: Option<Text> },
+    Marked { milestone: &'static str, sentence: Option<(&'static str, &'a [Arg])> },
+    Noted { template: &'static str, args: &'a [Arg], is_report: bool },
     Crashed { how: Crash },
     Paused,
     Resumed,
@@ -48,7 +50,7 @@ pub enum Plain<'a> {
 }
 
 /// What is asked of a message.
-pub trait Body: Debug {
+pub trait Body: Inspect {
     fn kind(&self) -> u8;
     fn routine(&self) -> bool;
     fn flows(&self) -> bool;
@@ -61,9 +63,9 @@ struct Carried<'a, P: Protocol> {
     protocol: PhantomData<P>,
 }
 
-impl<P: Protocol> Debug for Carried<'_, P> {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        self.message.fmt(f)
+impl<P: Protocol> Inspect for Carried<'_, P> {
+    fn inspect(&self) -> Inspected {
+        self.message.inspect()
     }
 }
 
@@ -105,6 +107,15 @@ impl Names {
     pub fn node(&self, id: NodeId) -> &str {
         self.roster.name(id)
     }
+
+    /// Formats a message, record or output on one line, with nodes by name.
+    pub fn render(&self, value: &dyn Inspect) -> Text {
+        let name = |index: u16| {
+            let id = NodeId(index);
+            if usize::from(index) < self.roster.len() { self.node(id).to_owned() } else { id.to_string() }
+        };
+        Text::verbatim(value.inspect().render(&name))
+    }
 }
 
 /// What was asked and is not answered yet.
@@ -142,7 +153,7 @@ impl<P: Describe> Observer<P> for Listener<'_, P> {
             What::Lost { peer, channel, why } => tell(Plain::Lost { peer, channel, why }),
             What::Offered { input } => tell(Plain::Offered { input }),
             What::Invoked { operation, body } => {
-                let (process, words, said) = (P::process(body), body.to_string(), P::said(body, None));
+                let (process, words, said) = (P::process(body), requote(body.to_string()), P::said(body, None));
                 tell(Plain::Invoked { operation, process, words, said });
                 self.unanswered.insert(operation, body.clone());
             }
@@ -151,7 +162,7 @@ impl<P: Describe> Observer<P> for Listener<'_, P> {
                 let (completion, said) = match completion {
                     Completion::Done(answer) => {
                         let said = asked.and_then(|asked| P::said(&asked, Some(answer)));
-                        (Completion::Done(answer.to_string()), said)
+                        (Completion::Done(P::answer(answer)), said)
                     }
                     Completion::Refused(why) => (Completion::Refused(why), None),
                     Completion::Unknown(why) => (Completion::Unknown(why), None),
@@ -159,8 +170,8 @@ impl<P: Describe> Observer<P> for Listener<'_, P> {
                 tell(Plain::Completed { operation, completion, said });
             }
             What::Output { output } => tell(Plain::Output { output, says: P::says(output) }),
-            What::Marked { milestone } => tell(Plain::Marked { milestone }),
-            What::Noted { template, args } => tell(Plain::Noted { template, args }),
+            What::Marked { milestone, sentence } => tell(Plain::Marked { milestone, sentence }),
+            What::Noted { template, args, is_report } => tell(Plain::Noted { template, args, is_report }),
             What::Crashed { how } => tell(Plain::Crashed { how }),
             What::Paused => tell(Plain::Paused),
             What::Resumed => tell(Plain::Resumed),

@@ -2,7 +2,11 @@
 
 use collections::ChunkedLog;
 use sim::{Fault, NodeId, Span, Time};
+use text::{Text, text};
 use worker_api::FaultBar;
+
+use crate::deed::deed;
+use crate::telling::labelled;
 
 /// Those that have ended, and those that last.
 #[derive(Clone, Debug, Default)]
@@ -10,7 +14,7 @@ pub struct Faults {
     pub ended: ChunkedLog<FaultBar>,
     lasting: Vec<Lasting>,
     /// Parts of nodes that have failed by themselves.
-    casualties: Vec<String>,
+    casualties: Vec<Text>,
 }
 
 /// A line, and the one that would end what it begins.
@@ -24,7 +28,9 @@ pub struct Order {
 #[derive(Clone, Debug)]
 struct Lasting {
     bar: FaultBar,
-    parts: Vec<String>,
+    /// The sentence of the line that began it.
+    sentence: Text,
+    parts: Vec<Text>,
     /// Whom all parts have in common.
     struck: Vec<String>,
 }
@@ -54,14 +60,14 @@ impl Faults {
     }
 
     /// A node stopped: by a fault that is known, or because a trap went off.
-    fn stopped(&mut self, now: Time, part: String) {
+    fn stopped(&mut self, now: Time, part: Text) {
         if !self.lasting.iter().any(|lasting| lasting.parts.contains(&part)) {
             self.begin(now, None, "", Part::of_nobody(part));
         }
     }
 
     /// Which parts of nodes have failed by themselves now, and the line that may have done it; says whether one more has.
-    pub fn suffered(&mut self, now: Time, casualties: Vec<String>, line: Option<&str>) -> bool {
+    pub fn suffered(&mut self, now: Time, casualties: Vec<Text>, line: Option<&str>) -> bool {
         let before = std::mem::replace(&mut self.casualties, casualties);
         let now_failed = self.casualties.clone();
         for part in before.iter().filter(|part| !now_failed.contains(part)) {
@@ -77,6 +83,7 @@ impl Faults {
     }
 
     fn begin(&mut self, now: Time, line: Option<&str>, remedy: &str, part: Part) {
+        let sentence = || line.map_or_else(|| part.words.clone(), deed);
         let line = line.unwrap_or(&part.words).to_owned();
         let same = |lasting: &Lasting| lasting.bar.line == line && lasting.bar.from == now;
         match self.lasting.iter_mut().find(|lasting| same(lasting)) {
@@ -84,7 +91,7 @@ impl Faults {
             None => {
                 let (remedy, struck) = (remedy.to_owned(), part.nodes.clone());
                 let bar = FaultBar { line, entry: u32::MAX, from: now, remedy, ..FaultBar::default() };
-                let mut lasting = Lasting { bar, parts: Vec::new(), struck };
+                let mut lasting = Lasting { bar, sentence: sentence(), parts: Vec::new(), struck };
                 lasting.add(part);
                 self.lasting.push(lasting);
             }
@@ -114,19 +121,22 @@ impl Lasting {
         let is_said = |name: &&String| line.split_whitespace().any(|word| word == *name);
         let unsaid: Vec<&String> = self.struck.iter().filter(|name| !is_said(name)).collect();
         // Of both ends of a way either may have been meant.
-        self.bar.words = if let [who] = unsaid[..] { format!("{line}: {who}") } else { line.clone() };
+        (self.bar.words, self.bar.says) = match unsaid[..] {
+            [who] => (format!("{line}: {who}"), labelled(self.sentence.clone(), who.into())),
+            _ => (line.clone(), self.sentence.clone()),
+        };
     }
 }
 
 /// A single fault of those that a bar consists of.
 struct Part {
-    words: String,
+    words: Text,
     /// Whom it is about, if it was meant for somebody.
     nodes: Vec<String>,
 }
 
 impl Part {
-    fn of_nobody(words: String) -> Part {
+    fn of_nobody(words: Text) -> Part {
         Part { words, nodes: Vec::new() }
     }
 }
@@ -134,25 +144,25 @@ impl Part {
 /// What a node is called.
 type Name<'a> = &'a dyn Fn(NodeId) -> String;
 
-fn down(name: &str) -> String {
-    format!("{name} down")
+fn down(name: &str) -> Text {
+    text!("{name} down")
 }
 
-fn paused(name: &str) -> String {
-    format!("{name} paused")
+fn paused(name: &str) -> Text {
+    text!("{name} paused")
 }
 
 /// The part of a bar that a fault opens (true) or closes on the timeline.
 fn part(fault: &Fault, name: Name<'_>) -> Option<(Part, bool)> {
-    let at = |node: &NodeId, says: fn(&str) -> String| {
+    let at = |node: &NodeId, says: fn(&str) -> Text| {
         let name = name(*node);
         Part { words: says(&name), nodes: vec![name] }
     };
     let lane = |what: &str, from: &NodeId, to: &NodeId| {
         let (from, to) = (name(*from), name(*to));
-        Part { words: format!("{what} {from} -> {to}"), nodes: vec![from, to] }
+        Part { words: Text::verbatim(format!("{what} {from} -> {to}")), nodes: vec![from, to] }
     };
-    let held = || Part::of_nobody("held".to_owned());
+    let held = || Part::of_nobody(Text::verbatim("hold"));
     Some(match fault {
         Fault::Crash { node, .. } => (at(node, down), true),
         Fault::Restart { node } => (at(node, down), false),
@@ -164,13 +174,15 @@ fn part(fault: &Fault, name: Name<'_>) -> Option<(Part, bool)> {
         Fault::Lose { from, to, percent } => (lane("loss", from, to), *percent > 0),
         Fault::Double { from, to, percent } => (lane("doubling", from, to), *percent > 0),
         Fault::Narrow { from, to, bandwidth } => (lane("narrow", from, to), bandwidth.is_some()),
-        Fault::SlowDisk { node, by } => (at(node, |name| format!("slow disk {name}")), *by > Span::ZERO),
-        Fault::FailDisk { node, fails } => (at(node, |name| format!("disk of {name} fails")), *fails),
+        Fault::SlowDisk { node, by } => {
+            (at(node, |name| Text::verbatim(format!("slow-disk {name}"))), *by > Span::ZERO)
+        }
+        Fault::FailDisk { node, fails } => (at(node, |name| Text::verbatim(format!("disk-error {name}"))), *fails),
         Fault::Hold => (held(), true),
         Fault::Release => (held(), false),
         Fault::HoldLane { from, to } => (lane("held", from, to), true),
         Fault::ReleaseLane { from, to } => (lane("held", from, to), false),
-        Fault::SkewClock { node, ppm } => (at(node, |name| format!("clock of {name} skewed")), *ppm != 0),
+        Fault::SkewClock { node, ppm } => (at(node, |name| Text::verbatim(format!("clock {name}"))), *ppm != 0),
         Fault::StepClock { .. }
         | Fault::Wipe { .. }
         | Fault::Reset { .. }

@@ -6,7 +6,7 @@
 //! protocol's types, `chronicle` what a run leaves behind, `telling` how that is said, `faults` its bars, `narration` its
 //! sentences, `deed` those of what was done, `outage` what cannot be had, `tenures` its rows and times, `story` its beats and
 //! silences, `testimony` what clients saw, `picture` how it becomes a frame; `play` runs a script to its end, `explore`
-//! searches all orders.
+//! searches all orders. `quoting` handles quoted values, and `released` the spellings of earlier releases.
 
 pub mod chronicle;
 pub mod command;
@@ -17,8 +17,9 @@ mod faults;
 mod narration;
 mod outage;
 mod picture;
-mod plain;
 pub mod play;
+mod quoting;
+mod released;
 pub mod run;
 pub mod schedule;
 pub mod script;
@@ -32,6 +33,7 @@ pub mod words;
 
 use describe::Guarantee;
 use sim::{Expectation, NoEffect, Span, Time};
+use text::Text;
 use worker_api::TraceLine;
 use worker_api::frame::{Frame, Position, Violation};
 use worker_api::why::Outage;
@@ -59,8 +61,8 @@ pub trait Engine: Send {
     ///
     /// # Errors
     /// What is wrong, and a hint.
-    fn check(&self, command: &Command) -> Result<(), (String, String)>;
-    fn check_condition(&self, condition: &Condition) -> Result<(), (String, String)>;
+    fn check(&self, command: &Command) -> Result<(), (Text, Text)>;
+    fn check_condition(&self, condition: &Condition) -> Result<(), (Text, Text)>;
     /// # Errors
     /// Why the command changes nothing now.
     fn act(&mut self, command: &Command) -> Result<(), NoEffect>;
@@ -72,7 +74,7 @@ pub trait Engine: Send {
     /// How often each milestone has been reached, to count from.
     fn reached(&self) -> Reached;
     /// A condition's present state, for the one who asked in vain.
-    fn explain(&self, condition: &Condition) -> String;
+    fn explain(&self, condition: &Condition) -> Text;
     fn record(&self) -> Record;
     /// A fingerprint of what each server that is up has for clients.
     fn copies(&self) -> Vec<u64>;
@@ -99,7 +101,7 @@ pub trait Engine: Send {
     /// The claims judged in this very state, `Eventually` ones included.
     fn judge(&self, name: &str) -> Option<Promise>;
     /// Why a condition that is not so now will never be, where that is certain.
-    fn hopeless(&self, condition: &Condition) -> Option<String>;
+    fn hopeless(&self, condition: &Condition) -> Option<Text>;
     fn narration(&self, newest: usize) -> Vec<Sentence>;
     /// Listens from now on; what was heard is taken by [`Engine::heard`].
     fn listen(&mut self, notes: bool, messages: bool);
@@ -130,16 +132,16 @@ pub struct Claim {
     pub premises: u64,
     pub violation: Option<Violation>,
     /// It promises nothing any more: since when, and why.
-    pub over: Option<String>,
+    pub over: Option<Text>,
 }
 
 /// How a claim stands in one state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Promise {
     Kept,
-    Broken(String),
+    Broken(Text),
     /// It promises nothing any more: since when, and why.
-    Over(String),
+    Over(Text),
 }
 
 /// Milestones and how often they were reached.

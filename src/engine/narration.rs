@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 
 use collections::ChunkedLog;
 use sim::{Arg, Span, Time};
+use text::{Text, text};
 use worker_api::{Mark, MarkKind, Sentence, SentenceKind};
 
 use crate::deed::deed;
@@ -53,7 +54,7 @@ impl Notes {
         &self,
         marks: &ChunkedLog<Mark>,
         newest: usize,
-        say: &dyn Fn(&'static str, &[Arg]) -> String,
+        say: &dyn Fn(&'static str, &[Arg]) -> Text,
     ) -> Vec<Sentence> {
         let mut all: Vec<((u64, u8), Topic)> = Vec::new();
         for (place, mark) in marks.iter_from(marks.next_index().saturating_sub(MARKS)) {
@@ -93,17 +94,16 @@ enum Topic<'n> {
 }
 
 impl Topic<'_> {
-    fn sentence(self, say: &dyn Fn(&'static str, &[Arg]) -> String) -> Sentence {
+    fn sentence(self, say: &dyn Fn(&'static str, &[Arg]) -> Text) -> Sentence {
         let notes = match self {
             Topic::Marked(sentence) => return sentence,
             Topic::Noted(notes) => notes,
         };
         let first = notes[0];
         let mut words = say(first.template, &first.args);
-        for (nth, note) in notes.iter().enumerate().skip(1) {
-            let Some(place) = differing(first, note) else { continue };
-            words.push_str(if nth == 1 { "; likewise " } else { ", " });
-            words.push_str(&say("{0}", &note.args[place..=place]));
+        if notes.len() > 1 {
+            let node = |note: &&Note| differing(first, note).map(|place| say("{0}", &note.args[place..=place]));
+            words = text!("{words} (same for {nodes})", nodes = Text::list(notes[1..].iter().filter_map(node)));
         }
         Sentence { at: first.at, words, kind: SentenceKind::Noted }
     }
@@ -151,27 +151,27 @@ mod tests {
         put(follows(103, 3, 5), &marks);
         put(follows(104, 3, 4), &marks);
         let at = Position::at(Time(105));
-        marks.push(Mark { at, words: "look".to_owned(), kind: MarkKind::Say });
+        marks.push(Mark { at, words: "look".into(), kind: MarkKind::Say });
         put(follows(106, 1, 4), &marks);
         put(follows(107, 2, 4), &marks);
         put(follows(108, 3, 4), &marks);
         put((Time(109), "{0} leads", vec![Arg::Node(NodeId(4))]), &marks);
         put(follows(110 + TOGETHER.0, 5, 4), &marks);
         let say = |template: &'static str, args: &[Arg]| {
-            args.iter().enumerate().fold(template.to_owned(), |words, (place, arg)| match arg {
+            Text::data(args.iter().enumerate().fold(template.to_owned(), |words, (place, arg)| match arg {
                 Arg::Node(id) => words.replace(&format!("{{{place}}}"), &format!("n{}", id.0)),
                 _ => words,
-            })
+            }))
         };
-        let told: Vec<String> = notes.narration(&marks, 9, &say).into_iter().map(|sentence| sentence.words).collect();
+        let told: Vec<Text> = notes.narration(&marks, 9, &say).into_iter().map(|sentence| sentence.words).collect();
         assert_eq!(
             told,
             [
-                "n1 follows n5; likewise n2",
-                "n2 follows n5; likewise n3",
+                "n1 follows n5 (same for n2)",
+                "n2 follows n5 (same for n3)",
                 "n3 follows n4",
                 "look",
-                "n1 follows n4; likewise n2, n3",
+                "n1 follows n4 (same for n2, n3)",
                 "n4 leads",
                 "n5 follows n4",
             ]

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use describe::sides::joined;
 use describe::{Describe, Need, WaitsFor};
 use sim::{Health, NodeId, World};
+use text::{Text, text};
 use worker_api::why::Outage;
 
 /// Whole systems first, then those that wait for someone who cannot answer.
@@ -47,14 +48,14 @@ impl<P: Describe> Net<'_, P> {
         };
         let what = need.what.clone();
         let says = match need.by {
-            Some(who) => format!("{} waits in vain for {what}: {reason}", self.name(who)),
-            None => format!("No {what}: {reason}"),
+            Some(who) => text!("{who} is waiting for {what}: {reason}", who = self.name(who)),
+            None => text!("No {what}: {reason}"),
         };
         Some(Outage { what, who: need.by, reason, says })
     }
 
     /// Why somebody reaches too few of those who could help.
-    fn unreached(&self, who: NodeId, need: &Need) -> Option<String> {
+    fn unreached(&self, who: NodeId, need: &Need) -> Option<Text> {
         let reaches = |id| id == who || self.world.network().is_whole(who, id);
         let weight = self.weight(need, |id| self.is_up(id) && reaches(id));
         if weight >= need.enough || !self.is_up(who) {
@@ -62,47 +63,51 @@ impl<P: Describe> Net<'_, P> {
         }
         let far = need.voices.iter().map(|(id, _)| *id).filter(|id| self.is_up(*id) && !reaches(*id));
         let far: Vec<NodeId> = far.collect();
-        let cut = (!far.is_empty()).then(|| format!("{} cannot reach {}", self.name(who), self.names(&far)));
-        Some(cut.into_iter().chain(self.stopped(need)).collect::<Vec<_>>().join("; "))
+        let cut = (!far.is_empty())
+            .then(|| text!("{who} cannot reach {nodes}", who = self.name(who), nodes = self.names(&far)));
+        Some(self.with_stopped(cut, need))
     }
 
     /// Why none of them has enough of the others around it.
-    fn apart(&self, need: &Need) -> Option<String> {
+    fn apart(&self, need: &Need) -> Option<Text> {
         let up: Vec<NodeId> = need.voices.iter().map(|(id, _)| *id).filter(|id| self.is_up(*id)).collect();
         let near = |a: NodeId, b: NodeId| a == b || self.world.network().is_whole(a, b);
         let around = |center: NodeId| self.weight(need, |id| up.contains(&id) && near(center, id));
         if up.iter().any(|id| around(*id) >= need.enough) {
             return None;
         }
-        let are = if up.len() == 1 { "is" } else { "are" };
+        let nodes = self.names(&up);
         let talk = if up.is_empty() {
             None
         } else if self.weight(need, |id| up.contains(&id)) < need.enough {
-            let alone = if up.len() == 1 { " alone" } else { "" };
-            Some(format!("{}{alone} {are} not enough", self.names(&up)))
+            Some(if up.len() == 1 { text!("{nodes} alone is not a quorum") } else { text!("{nodes} are not a quorum") })
         } else {
             let sides = joined(&up, &near);
             if sides.len() == 1 || sides.iter().all(|side| side.len() == 1) {
-                Some(format!("{} {are} enough, but cannot talk", self.names(&up)))
+                Some(text!("{nodes} would be a quorum but cannot reach each other"))
             } else {
-                let sides: Vec<String> = sides.iter().map(|side| self.names(side)).collect();
-                Some(format!("no side is enough, {}", sides.join(" | ")))
+                let sides = Text::join("{side} | {next}", sides.iter().map(|side| self.names(side)));
+                Some(text!("no side has a quorum ({sides})"))
             }
         };
-        Some(talk.into_iter().chain(self.stopped(need)).collect::<Vec<_>>().join("; "))
+        Some(self.with_stopped(talk, need))
     }
 
-    /// `n3 is down`, `n1 and n4 are paused`
-    fn stopped(&self, need: &Need) -> Vec<String> {
-        let of = |is_paused: bool, word: &str| {
-            let health = |id: &NodeId| self.world.slot(*id).health;
-            let stopped = need.voices.iter().map(|(id, _)| *id);
-            let stopped: Vec<NodeId> =
-                stopped.filter(|id| !self.is_up(*id) && (health(id) == Health::Paused) == is_paused).collect();
-            let are = if stopped.len() == 1 { "is" } else { "are" };
-            (!stopped.is_empty()).then(|| format!("{} {are} {word}", self.names(&stopped)))
+    /// Appends the needed nodes that are down or paused to a reason.
+    fn with_stopped(&self, reason: Option<Text>, need: &Need) -> Text {
+        let stopped = need.voices.iter().map(|(id, _)| *id).filter(|id| !self.is_up(*id));
+        let (paused, down): (Vec<NodeId>, _) = stopped.partition(|id| self.world.slot(*id).health == Health::Paused);
+        let down = match down.len() {
+            0 => None,
+            1 => Some(text!("{node} is down", node = self.names(&down))),
+            _ => Some(text!("{nodes} are down", nodes = self.names(&down))),
         };
-        [of(false, "down"), of(true, "paused")].into_iter().flatten().collect()
+        let paused = match paused.len() {
+            0 => None,
+            1 => Some(text!("{node} is paused", node = self.names(&paused))),
+            _ => Some(text!("{nodes} are paused", nodes = self.names(&paused))),
+        };
+        Text::join("{first}; {next}", [reason, down, paused].into_iter().flatten())
     }
 
     fn is_up(&self, id: NodeId) -> bool {
@@ -118,12 +123,12 @@ impl<P: Describe> Net<'_, P> {
     }
 
     /// `n1, n2 and n3`
-    fn names(&self, ids: &[NodeId]) -> String {
-        let names: Vec<&str> = ids.iter().map(|id| self.name(*id)).collect();
+    fn names(&self, ids: &[NodeId]) -> Text {
+        let names: Vec<Text> = ids.iter().map(|id| Text::data(self.name(*id))).collect();
         match names.as_slice() {
-            [] => String::new(),
-            [one] => (*one).to_owned(),
-            [before @ .., last] => format!("{} and {last}", before.join(", ")),
+            [] => Text::default(),
+            [one] => one.clone(),
+            [before @ .., last] => text!("{others} and {last}", others = Text::list(before)),
         }
     }
 }

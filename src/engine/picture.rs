@@ -4,6 +4,7 @@ use describe::sides::joined;
 use describe::{Deadline, Describe, Standing, WaitsFor};
 use litemap::LiteMap;
 use sim::{End, Expectation, Health as WorldHealth, Kind, LaneFaults, NodeId, World};
+use text::{Text, text};
 use worker_api::frame::{
     ClaimFrame, ClaimKind, Flight, Frame, Health, Lane, LinkFrame, LinkState, NodeFrame, Position, Readout, Side, Verb,
 };
@@ -46,11 +47,12 @@ fn deadlines<P: Describe>(world: &World<P>, nodes: &[NodeFrame], waits: &[WaitsF
         let holders = node.view.queues.iter().flat_map(|queue| queue.holders.iter().map(move |holder| (queue, holder)));
         deadlines.extend(holders.filter_map(|(queue, holder)| {
             let gauge = holder.gauge.as_ref()?;
-            let frees =
-                waits.iter().map(|wait| &wait.what).find(|what| what.rsplit(' ').next() == Some(&queue.resource));
+            let frees = waits.iter().map(|wait| &wait.what).find(|what| {
+                what.rsplit(' ').next().map(|last| last.trim_matches(['"', '`'])) == Some(&queue.resource)
+            });
             Some(Deadline {
                 node: node.id,
-                does: format!("ends the {}, which {} has", gauge.label, holder.name),
+                does: text!("{holder}'s {timer} expires", holder = holder.name, timer = gauge.label),
                 ends: gauge.ends,
                 option: Some(P::HOLDS_FOR.to_owned()).filter(|option| !option.is_empty()),
                 frees: Some(frees?.clone()),
@@ -69,7 +71,7 @@ fn deadlines<P: Describe>(world: &World<P>, nodes: &[NodeFrame], waits: &[WaitsF
 fn claim_frame(claim: Claim) -> ClaimFrame {
     ClaimFrame {
         name: claim.name.to_owned(),
-        says: claim.says.to_owned(),
+        says: claim.says.into(),
         kind: match claim.expectation {
             Expectation::Always => ClaimKind::Always,
             Expectation::Sometimes => ClaimKind::Sometimes,
@@ -87,7 +89,7 @@ fn node<P: Describe>(world: &World<P>, id: NodeId, leads: Option<NodeId>) -> Nod
     if P::HAS_LEADER && view.standing == Standing::Leader && leads != Some(id) {
         view.standing = Standing::Alone;
         if view.detail.is_empty() {
-            "by its own belief alone".clone_into(&mut view.detail);
+            view.detail = text!("not backed by a quorum");
         }
     }
     let slot = world.slot(id);
@@ -111,8 +113,8 @@ fn node<P: Describe>(world: &World<P>, id: NodeId, leads: Option<NodeId>) -> Nod
     }
 }
 
-fn verb(word: &str, line: String, refused: Option<String>, primary: bool) -> Verb {
-    Verb { word: word.to_owned(), line, refused, primary }
+fn verb(word: &'static str, line: String, refused: Option<Text>, primary: bool) -> Verb {
+    Verb { word: word.into(), line, refused, primary }
 }
 
 fn node_verbs<P: Describe>(world: &World<P>, id: NodeId) -> Vec<Verb> {
@@ -124,14 +126,14 @@ fn node_verbs<P: Describe>(world: &World<P>, id: NodeId) -> Vec<Verb> {
     } else {
         vec![verb("Crash", format!("crash {name}"), None, true)]
     };
-    let is_down = down.then(|| format!("{name} is down"));
+    let is_down = down.then(|| text!("{name} is down"));
     match health {
         WorldHealth::Paused => verbs.push(verb("Resume", format!("resume {name}"), None, true)),
         _ => verbs.push(verb("Pause", format!("pause {name}"), is_down.clone(), true)),
     }
     // Whoever goes by its clock is worth deceiving.
     let believes = !P::node(world, id).beliefs.is_empty();
-    let step_clock = verb("Step its clock", format!("clock {name} +1s"), None, believes);
+    let step_clock = verb("Clock jump +1 s", format!("clock {name} +1s"), None, believes);
     if believes {
         verbs.push(step_clock.clone());
     }
@@ -142,7 +144,7 @@ fn node_verbs<P: Describe>(world: &World<P>, id: NodeId) -> Vec<Verb> {
         verbs.push(verb("Isolate", format!("isolate {name}"), None, true));
     }
     if others().any(is_cut) {
-        verbs.push(verb("Rejoin", format!("rejoin {name}"), None, is_isolated));
+        verbs.push(verb("Reconnect", format!("rejoin {name}"), None, is_isolated));
     }
     for own in P::verbs(world, id) {
         let refused = is_down.clone().or(own.refused);
@@ -151,24 +153,24 @@ fn node_verbs<P: Describe>(world: &World<P>, id: NodeId) -> Vec<Verb> {
     for trap in P::traps(world, id) {
         verbs.push(verb(trap.word, format!("{} {name} before {}", trap.command, trap.before), is_down.clone(), false));
     }
-    verbs.push(verb("Cut the power", format!("crash {name} power"), is_down.clone(), false));
-    verbs.push(verb("Cut the power amid a write", format!("crash {name} torn"), is_down, false));
+    verbs.push(verb("Power loss", format!("crash {name} power"), is_down.clone(), false));
+    verbs.push(verb("Power loss with a torn write", format!("crash {name} torn"), is_down, false));
     verbs.push(if world.slot(id).slow_disk().0 > 0 {
-        verb("Mend the disk", format!("slow-disk {name} 0s"), None, false)
+        verb("Restore disk speed", format!("slow-disk {name} 0s"), None, false)
     } else {
-        verb("Slow the disk", format!("slow-disk {name} 200ms"), None, false)
+        verb("Slow down the disk", format!("slow-disk {name} 200ms"), None, false)
     });
     verbs.push(if world.slot(id).disk_fails() {
-        verb("Let its disk work again", format!("disk-error {name} off"), None, false)
+        verb("Stop disk errors", format!("disk-error {name} off"), None, false)
     } else {
-        verb("Have its disk refuse writes", format!("disk-error {name}"), None, false)
+        verb("Fail disk writes", format!("disk-error {name}"), None, false)
     });
-    let runs = world.node(id).is_some().then(|| "crash it first".to_owned());
-    verbs.push(verb("Lose its disk", format!("wipe {name}"), runs, false));
+    let runs = world.node(id).is_some().then(|| text!("crash the node first"));
+    verbs.push(verb("Wipe the disk", format!("wipe {name}"), runs, false));
     verbs.extend(Some(step_clock).filter(|_| !believes));
     let skewed = world.slot(id).clock.ppm != 0;
     let rate = if skewed { 0 } else { 100_000 };
-    let word = if skewed { "Mend its clock" } else { "Make its clock fast" };
+    let word = if skewed { "Stop clock drift" } else { "Clock drift +10%" };
     verbs.push(verb(word, format!("clock {name} rate {rate}ppm"), None, false));
     verbs
 }

@@ -3,11 +3,12 @@
 use std::fmt::Write as _;
 
 use sim::{Expectation, Settings, Span, Time};
+use text::{Text, text};
 use worker_api::Problem;
 use worker_api::frame::{Position, Violation};
 
 use crate::schedule::{Entry, Schedule};
-use crate::script::{Condition, Item, Script, alone};
+use crate::script::{Condition, Item, LastOutcome, Script, alone};
 use crate::system::{self, Keep, System, Systems};
 use crate::words::Wrong;
 use crate::{Claim, Engine, Promise, Reached};
@@ -21,7 +22,7 @@ pub struct Played {
     pub end: Position,
     pub transcript: String,
     /// What was expected and is not so, each with its line.
-    pub failures: Vec<(u32, String)>,
+    pub failures: Vec<(u32, Text)>,
     /// What should be so eventually and, as the script expects, is not at its end, though all has healed.
     pub unfulfilled: Vec<(String, Violation)>,
 }
@@ -92,7 +93,7 @@ pub fn play_within(
         player.can_come(script, *line, item)?;
         player.carry_out(*line, item);
         if player.is_exhausted() {
-            player.fail(*line, format!("this does not end: {most} events happened"));
+            player.fail(*line, text!("stopped at the limit of {most} events"));
             break;
         }
     }
@@ -121,7 +122,7 @@ struct Player {
     engine: Box<dyn Engine>,
     schedule: Schedule,
     transcript: String,
-    failures: Vec<(u32, String)>,
+    failures: Vec<(u32, Text)>,
     /// Milestones reached when the script last stopped waiting.
     since: Reached,
     times: bool,
@@ -153,16 +154,16 @@ impl Player {
         let now = self.engine.position().time;
         let (message, hint) = match item {
             Item::At(position) if position.time < now => (
-                format!("{} is over: it is {now} s already", position.words()),
-                "times go forward: put the line where its time is, or name a later one",
+                text!("{time} is in the past: the run is already at {now} s", time = position.words()),
+                "move this line up, or use a later time",
             ),
             Item::Until { condition, .. } if !self.engine.satisfies(condition, &self.since) => {
                 let Some(why) = self.engine.hopeless(condition) else { return Ok(()) };
-                (format!("this can never be: {why}"), "ask for it in a line before this one")
+                (text!("this condition can never become true: {why}"), "send a request before this line")
             }
             _ => return Ok(()),
         };
-        Err(Problem { line, column: column(script, line), message, hint: hint.to_owned() })
+        Err(Problem { line, column: column(script, line), message, hint: hint.into() })
     }
 
     fn carry_out(&mut self, line: u32, item: &Item) {
@@ -246,7 +247,7 @@ impl Player {
         if !self.is_exhausted() && !self.engine.satisfies(condition, &since) {
             let why = self.engine.explain(condition);
             let waited = self.engine.hopeless(condition).map_or(within, |_| self.engine.position().time.since(begun));
-            self.fail(line, format!("waited {waited} in vain: {why}"));
+            self.fail(line, text!("timed out after {waited}: {why}"));
         }
         self.since = self.engine.reached();
     }
@@ -268,7 +269,7 @@ impl Player {
         // Where nothing is to come, whoever waits does so for ever.
         let goes_on = self.engine.next().is_some();
         if !self.is_exhausted() && goes_on && !self.engine.is_calm() {
-            self.fail(line, format!("it did not settle within {within}"));
+            self.fail(line, text!("the run did not settle within {within}"));
         }
         self.since = self.engine.reached();
     }
@@ -285,14 +286,14 @@ impl Player {
         let so = self.engine.satisfies(condition, &Reached::default());
         let words = condition_words(condition);
         if so {
-            self.write(time, &format!("expect {words}: so"));
+            self.write(time, &format!("expect {words}: ok"));
         } else {
             if let Condition::Claim { name, holds: true } = condition {
                 self.told.push(name.clone());
             }
             let why = self.engine.explain(condition);
-            self.write(time, &format!("expect {words}: NOT SO, {why}"));
-            self.failures.push((line, format!("expected {words}: {why}")));
+            self.write(time, &format!("expect {words}: FAILED, {why}"));
+            self.failures.push((line, text!("expected `{words}`: {why}", words = Text::verbatim(words))));
         }
         if let (Condition::Claim { name, holds: false }, true) = (condition, so)
             && let Some(Promise::Broken(says)) = self.engine.judge(name)
@@ -306,7 +307,7 @@ impl Player {
         }
     }
 
-    fn fail(&mut self, line: u32, words: String) {
+    fn fail(&mut self, line: u32, words: Text) {
         let time = self.engine.position().time;
         self.write(time, &format!("FAILED: {words}"));
         self.failures.push((line, words));
@@ -317,12 +318,20 @@ impl Player {
         for Claim { name, expectation, premises, violation, over, .. } in self.engine.claims() {
             let expected = self.expected_violations.iter().any(|other| other == name);
             if let Some(violation) = violation.filter(|_| !expected && !self.told.iter().any(|told| told == name)) {
-                self.fail(0, format!("{name} is violated at {}: {}", violation.at.time, violation.says));
+                self.fail(
+                    0,
+                    text!(
+                        "{name} is violated at {time} s: {why}",
+                        name = Text::verbatim(name),
+                        time = violation.at.time,
+                        why = violation.says
+                    ),
+                );
             }
             if premises == 0 && over.is_none() && expectation != Expectation::Eventually {
                 let cited = self.cited.iter().find(|(_, other)| other == name).map(|(line, _)| *line);
                 if let Some(line) = cited {
-                    self.fail(line, format!("{name} never had anything to judge here"));
+                    self.fail(line, text!("{name} was never exercised in this run", name = Text::verbatim(name)));
                 }
             }
         }
@@ -334,13 +343,19 @@ fn condition_words(condition: &Condition) -> String {
         Condition::Milestone { name, times: 1 } => name.clone(),
         Condition::Milestone { name, times } => format!("{name} x{times}"),
         Condition::Claim { name, holds } => format!("{name} {}", if *holds { "holds" } else { "violated" }),
-        Condition::Over { name } => format!("{name} over"),
+        Condition::Over { name } => format!("{name} unchecked"),
         Condition::Is { node, words, so } => format!("{node} is {}{words}", if *so { "" } else { "not " }),
         Condition::Has { node, word, upto, so } => {
             format!("{node} has {}{word} {upto}", if *so { "" } else { "not " })
         }
         Condition::Last { client, outcome, answer } => {
-            let outcome = format!("{outcome:?}").to_lowercase();
+            let outcome = match outcome {
+                LastOutcome::Done => "ok",
+                LastOutcome::Refused => "failed",
+                LastOutcome::Unknown => "indeterminate",
+                LastOutcome::Pending => "pending",
+                LastOutcome::Idle => "idle",
+            };
             answer.as_ref().map_or(format!("{client} {outcome}"), |answer| format!("{client} {outcome} {answer}"))
         }
         Condition::Leader { node } => format!("leader {node}"),

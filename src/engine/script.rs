@@ -3,11 +3,12 @@
 //! A scenario file, a link and a recorded session are all scripts. Reading stops at the first mistake and gives its place.
 
 use sim::{Span, Time};
+use text::text;
 use worker_api::frame::Position;
-use worker_api::{LONGEST_SCRIPT, Problem, nearest};
+use worker_api::{LONGEST_SCRIPT, Problem};
 
 use crate::command::{Command, Pick};
-use crate::words::{Line, Word, Wrong};
+use crate::words::{Line, Word, Wrong, example};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Script {
@@ -145,8 +146,8 @@ impl Script {
     pub fn parse(text: &str) -> Result<Script, Problem> {
         if text.len() > LONGEST_SCRIPT {
             return Err(Problem {
-                message: "this script is longer than a million characters".to_owned(),
-                hint: "split it into several".to_owned(),
+                message: text!("the script is larger than 1 MiB"),
+                hint: text!("split it into several scripts"),
                 ..Problem::default()
             });
         }
@@ -179,8 +180,8 @@ impl Script {
             return Err(Problem {
                 line: 1,
                 column: 1,
-                message: "the script does not say what to run".to_owned(),
-                hint: "begin with a line such as: system replication".to_owned(),
+                message: text!("the script has no `system` line"),
+                hint: example("system raft"),
             });
         }
         Ok(script)
@@ -189,40 +190,43 @@ impl Script {
     fn read(&mut self, raw: &str, number: u32) -> Result<(), Wrong> {
         let mut line = Line::new(raw);
         let first = line.clone().word("a command")?;
-        let verb = first.text.to_ascii_lowercase();
+        let verb =
+            if first.text.eq_ignore_ascii_case("bug") { "flaw".to_owned() } else { first.text.to_ascii_lowercase() };
         if !ITEM_WORDS.contains(&verb.as_str()) {
-            let command = Command::parse(&mut line).map_err(|wrong| widen(wrong, first.text))?;
+            let command = Command::parse(&mut line)?;
             self.items.push((number, Item::Do(command)));
             return Ok(());
         }
         line.word("")?;
         match verb.as_str() {
-            "system" => self.system = Placed::name(line.word("a system's name")?, number),
+            "system" => self.system = Placed::name(line.word("a system name")?, number),
             "seed" => self.seed = Some(line.number("a seed", 0, u64::MAX)?),
             "option" => {
-                let name = line.word("an option's name")?;
-                let value = line.word("its value")?;
+                let name = line.word("an option name")?;
+                let value = line.word("a value")?;
                 self.options.push((Placed::name(name, number), Placed::new(value, number)));
             }
             "flaw" => {
-                self.flaws.push(Placed::name(line.word("a flaw's name")?, number));
+                self.flaws.push(Placed::name(line.word("the name of a seeded bug")?, number));
                 line.skip("on");
             }
             "playhead" => self.playhead = Some(position(&mut line)?),
-            "select" => self.selection = Some(line.rest("what is selected")?.to_owned()),
+            "select" => self.selection = Some(line.rest("a selection")?.to_owned()),
             "digest" => {
                 while !line.is_at_end() {
                     let word = line.word("")?;
                     if self.digest.len() == DIGESTS {
-                        let hint = "copy it again, the whole of it";
-                        return Err(line.wrong(word, &format!("a link has {DIGESTS} digests at most"), hint));
+                        let hint = "copy the whole link again";
+                        return Err(line.wrong(word, text!("a link has at most {max} digests", max = DIGESTS), hint));
                     }
                     let digest = u16::from_str_radix(word.text, 16);
-                    self.digest
-                        .push(digest.map_err(|_| line.wrong(word, "that is no digest", "four hexadecimal digits"))?);
+                    self.digest.push(
+                        digest
+                            .map_err(|_| line.wrong(word, "invalid digest", "a digest is four hexadecimal digits"))?,
+                    );
                 }
             }
-            "run" => self.items.push((number, Item::Run(line.span("how long")?))),
+            "run" => self.items.push((number, Item::Run(line.span("a duration, such as 200ms")?))),
             "at" => self.items.push((number, Item::At(position(&mut line)?))),
             "settle" => {
                 let within = within(&mut line)?;
@@ -247,17 +251,7 @@ impl Script {
 /// Two commands on one line go wrong in many ways, and have one cause.
 pub fn alone(raw: &str, wrong: Wrong) -> Wrong {
     let is_split = [";", "&&", "||"].iter().any(|between| raw.contains(between));
-    if is_split { Wrong { hint: "one command a line".to_owned(), ..wrong } } else { wrong }
-}
-
-/// An unknown first word may have been meant for a script's own words as well as for a command.
-fn widen(wrong: Wrong, first: &str) -> Wrong {
-    if !wrong.message.ends_with("is no command") || wrong.hint.starts_with("write ") {
-        return wrong;
-    }
-    let known = ITEM_WORDS.iter().copied().chain(crate::command::VERBS.iter().map(|(name, _)| *name));
-    let hint = nearest(first, known);
-    Wrong { hint, ..wrong }
+    if is_split { Wrong { hint: text!("write one command per line"), ..wrong } } else { wrong }
 }
 
 fn position(line: &mut Line<'_>) -> Result<Position, Wrong> {
@@ -267,7 +261,7 @@ fn position(line: &mut Line<'_>) -> Result<Position, Wrong> {
             line.word("")?;
             word.text[1..]
                 .parse::<u32>()
-                .map_err(|_| line.wrong(word, "that is not a count of events", "write #3 for after three events"))?
+                .map_err(|_| line.wrong(word, "invalid event count", "#3 means after three events at that time"))?
         }
         _ => 0,
     };
@@ -275,7 +269,7 @@ fn position(line: &mut Line<'_>) -> Result<Position, Wrong> {
 }
 
 fn within(line: &mut Line<'_>) -> Result<Span, Wrong> {
-    if line.skip("within") { line.span("how long at most") } else { Ok(PATIENCE) }
+    if line.skip("within") { line.span("a duration, such as 200ms") } else { Ok(PATIENCE) }
 }
 
 fn parse_show(line: &mut Line<'_>) -> Result<Item, Wrong> {
@@ -288,7 +282,11 @@ fn parse_show(line: &mut Line<'_>) -> Result<Item, Wrong> {
             "times" => times = true,
             "nothing" => {}
             _ => {
-                return Err(line.unknown(word, "thing to show", ["notes", "messages", "times", "nothing"].into_iter()));
+                return Err(line.unknown(
+                    word,
+                    "`show` argument",
+                    ["notes", "messages", "times", "nothing"].into_iter(),
+                ));
             }
         }
     }
@@ -300,7 +298,7 @@ fn split_within<'a>(line: &mut Line<'a>, waits: bool) -> Result<(Vec<Word<'a>>, 
     let mut words = vec![line.word("a condition")?];
     while !line.is_at_end() {
         if waits && line.skip("within") {
-            return Ok((words, line.span("how long at most")?));
+            return Ok((words, line.span("a duration, such as 200ms")?));
         }
         words.push(line.word("")?);
     }
@@ -333,15 +331,13 @@ impl Condition {
         let texts: Vec<&str> = texts.iter().map(String::as_str).collect();
         let count = |index: usize| match texts.get(index).map(|text| text.parse::<u32>()) {
             Some(Ok(n)) => Ok(n),
-            _ => {
-                Err(line.wrong_maybe(words.get(index).copied(), "a number should stand here", "such as: expect lost 1"))
-            }
+            _ => Err(line.wrong_maybe(words.get(index).copied(), "expected a number", example("expect lost 1"))),
         };
         Ok(match texts.as_slice() {
             [name, verdict @ ("holds" | "violated")] => {
                 Condition::Claim { name: (*name).to_owned(), holds: *verdict == "holds" }
             }
-            [name, "over"] => Condition::Over { name: (*name).to_owned() },
+            [name, "unchecked" | "over"] => Condition::Over { name: (*name).to_owned() },
             ["no", "leader"] => Condition::NoLeader,
             ["leader", node] => Condition::Leader { node: Pick((*node).to_owned()) },
             ["kept", _] => Condition::Kept(count(1)?),
@@ -355,22 +351,26 @@ impl Condition {
             [node, "has", rest @ ..] if Pick::looks_like_node(node) => {
                 let (so, rest) = rest.strip_prefix(&["not"]).map_or((true, rest), |rest| (false, rest));
                 let [word, upto] = rest else {
-                    return Err(line.wrong(words[1], "it is not said how much", "such as: expect n2 has applied 8"));
+                    return Err(line.wrong(
+                        words[1],
+                        "expected a counter name and a number",
+                        example("expect n2 has applied 8"),
+                    ));
                 };
                 let upto = upto.parse().map_err(|_| {
-                    line.wrong(words[texts.len() - 1], "that is no entry's number", "such as: expect n2 has applied 8")
+                    line.wrong(words[texts.len() - 1], "expected a number", example("expect n2 has applied 8"))
                 })?;
                 Condition::Has { node: Pick((*node).to_owned()), word: (*word).to_owned(), upto, so }
             }
             [client, outcome, rest @ ..] if Pick::looks_like_node(client) => {
                 let outcome = match *outcome {
-                    "done" => LastOutcome::Done,
-                    "refused" => LastOutcome::Refused,
-                    "unknown" => LastOutcome::Unknown,
+                    "ok" | "done" => LastOutcome::Done,
+                    "failed" | "refused" => LastOutcome::Refused,
+                    "indeterminate" | "unknown" => LastOutcome::Unknown,
                     "pending" => LastOutcome::Pending,
                     "idle" => LastOutcome::Idle,
                     _ => {
-                        let known = ["done", "refused", "unknown", "pending", "idle", "is", "has"];
+                        let known = ["ok", "failed", "indeterminate", "pending", "idle", "is", "has"];
                         return Err(line.unknown(words[1], "outcome", known.into_iter()));
                     }
                 };
@@ -414,16 +414,16 @@ mod tests {
             "rejoin n3",
             "cut n1 n3",
             "cut n1 -> n3",
-            "mend n1 -> n3",
+            "heal n1 -> n3",
             "partition n1 n2 | n3 | c1",
-            "mend n1 n2 | n3 | c1",
+            "heal n1 n2 | n3 | c1",
             "heal",
             "slow n1 n2 20ms",
             "slow n1 -> n2 1.5s",
             "lose n1 n2 30%",
-            "double n1 -> n2 100%",
-            "narrow n1 n2 5000",
-            "narrow n1 -> n2 off",
+            "duplicate n1 -> n2 100%",
+            "bandwidth n1 n2 5000",
+            "bandwidth n1 -> n2 off",
             "reset n1 n2",
             "drop n1 -> n3 Ack",
             "duplicate n1 -> n3 Ack #2",
@@ -446,7 +446,7 @@ mod tests {
             "n2 promote",
             "workload c1 writes every 2s",
             "workload c1 writes every 2s until 30s",
-            "rest c1",
+            "workload c1 off",
             "say \"the primary is cut off\"",
         ] {
             check(line);
@@ -454,26 +454,54 @@ mod tests {
     }
 
     #[test]
+    fn released_spellings_parse_and_keep_their_fault_names() {
+        for (released, current) in [
+            ("mend n1 n2", "heal n1 n2"),
+            ("mend n1 | n2", "heal n1 | n2"),
+            ("double n1 n2 30%", "duplicate n1 n2 30%"),
+            ("narrow n1 n2 off", "bandwidth n1 n2 off"),
+            ("rest c1", "workload c1 off"),
+            ("crash n1", "crash n1"),
+        ] {
+            assert_eq!(Command::parse(&mut Line::new(released)), Ok(check(current)));
+            assert_eq!(released.split(' ').next(), Some(check(current).fault_name().as_str()));
+        }
+        for (released, current) in [
+            ("c1 done 1", "c1 ok 1"),
+            ("c1 refused", "c1 failed"),
+            ("c1 unknown", "c1 indeterminate"),
+            ("x over", "x unchecked"),
+        ] {
+            assert_eq!(Condition::read(released).expect(released), Condition::read(current).expect(current));
+        }
+    }
+
+    #[test]
     fn mistakes_have_a_place_and_a_hint() {
         let cases = [
-            ("system x\ncrsh n2", 2, 1, "did you mean crash?"),
-            ("system x\n  untl ready", 2, 3, "did you mean until?"),
-            ("system x\nslow n1 n2 fast", 2, 12, "write a number and us, ms, s or min: 200ms, 1.5s"),
-            ("system x\nkill n2", 2, 1, "write crash n2, or crash n2 power"),
-            ("system x\ncrash n1; run 5s", 2, 7, "one command a line"),
-            ("crash n1", 1, 1, "begin with a line such as: system replication"),
+            ("system x\ncrsh n2", 2, 1, "did you mean `crash`?"),
+            ("system x\n  untl ready", 2, 3, "did you mean `until`?"),
+            (
+                "system x\nslow n1 n2 fast",
+                2,
+                12,
+                "use a number and a unit (us, ms, s, min or h), such as 200ms or 1.5s",
+            ),
+            ("system x\nkill n2", 2, 1, "use `crash n2`, or `crash n2 power` for a power loss"),
+            ("system x\ncrash n1; run 5s", 2, 7, "write one command per line"),
+            ("crash n1", 1, 1, "for example: system raft"),
             ("system x\ncut n1", 2, 7, ""),
-            ("system x\nheal now", 2, 6, "one command a line"),
-            ("system x\nlose n1 n2 101%", 2, 12, "write a whole number from 0% to 100%"),
-            ("system x\npartition n1 n2", 2, 16, "write partition n1 n2 | n3"),
-            ("system x\nexpect c1 dun", 2, 11, "did you mean done?"),
-            ("system x\nexpect n2 has applied", 2, 11, "such as: expect n2 has applied 8"),
-            ("system x\nuntil n2 has not applied all", 2, 26, "such as: expect n2 has applied 8"),
-            ("system x\npartition n1 n2 | n2 n3", 2, 19, "name each node once"),
-            ("system x\nmend n1 n2 | n2", 2, 14, "name each node once"),
-            ("system x\nslow n1 n2 18446744073709551615us", 2, 12, "a thousand days at most: 1440000min"),
-            ("system x\nclock n1 -1440001min", 2, 10, "a thousand days at most: 1440000min"),
-            (&format!("system x\ndigest{}", " 0f0f".repeat(17)), 2, 88, "copy it again, the whole of it"),
+            ("system x\nrestart n1 now", 2, 12, "write one command per line"),
+            ("system x\nlose n1 n2 101%", 2, 12, "use an integer from 0% to 100%"),
+            ("system x\npartition n1 n2", 2, 16, "for example: partition n1 n2 | n3"),
+            ("system x\nexpect c1 faild", 2, 11, "did you mean `failed`?"),
+            ("system x\nexpect n2 has applied", 2, 11, "for example: expect n2 has applied 8"),
+            ("system x\nuntil n2 has not applied all", 2, 26, "for example: expect n2 has applied 8"),
+            ("system x\npartition n1 n2 | n2 n3", 2, 19, "list each node once"),
+            ("system x\nmend n1 n2 | n2", 2, 14, "list each node once"),
+            ("system x\nslow n1 n2 18446744073709551615us", 2, 12, "the maximum is 24000h (1000 days)"),
+            ("system x\nclock n1 -1440001min", 2, 10, "the maximum is 24000h (1000 days)"),
+            (&format!("system x\ndigest{}", " 0f0f".repeat(17)), 2, 88, "copy the whole link again"),
         ];
         for (text, line, column, hint) in cases {
             let problem = Script::parse(text).expect_err(text);

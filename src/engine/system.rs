@@ -5,6 +5,7 @@ use std::marker::PhantomData;
 use describe::{Describe, OwnVerb, Store};
 pub use sim::Settings;
 use sim::{Flaw, NodeId, OptionSpec, PHYSICS, Range, World};
+use text::{Text, text};
 use worker_api::naming::no_system;
 use worker_api::{Problem, ScenarioCard, SystemCard, Vocabulary, nearest};
 
@@ -30,6 +31,8 @@ pub trait System: Sync {
     fn stores(&self) -> &'static [Store];
     fn scenarios(&self) -> &'static [(&'static str, &'static str)];
     fn workloads(&self) -> &'static [(&'static str, &'static str)];
+    /// Every client and operator command: an example line and a description.
+    fn commands(&self) -> Vec<(&'static str, &'static str)>;
     fn claims(&self) -> Vec<&'static str>;
     /// Terms of art with a sentence each.
     fn names(&self) -> &'static [(&'static str, &'static str)];
@@ -127,6 +130,10 @@ impl<P: Describe> System for Entry<P> {
         P::WORKLOADS
     }
 
+    fn commands(&self) -> Vec<(&'static str, &'static str)> {
+        P::COMMANDS.concat()
+    }
+
     fn claims(&self) -> Vec<&'static str> {
         P::claims().iter().map(|claim| claim.name).collect()
     }
@@ -161,12 +168,12 @@ impl<P: Describe> System for Entry<P> {
 
     fn vocabulary(&self) -> Vocabulary {
         let world = World::<P>::new(&Settings::defaults(P::options()), &mut ());
-        let pair = |word: &str, means: &str| (word.to_owned(), means.to_owned());
-        let mut asks: Vec<(String, String)> = Vec::new();
+        let pair = |word: &str, means: &'static str| (word.to_owned(), Text::from(means));
+        let mut asks: Vec<(String, Text)> = Vec::new();
         for id in world.roster().ids() {
             for OwnVerb { word, input, .. } in P::verbs(&world, id) {
                 if !asks.iter().any(|(_, known)| known == word) {
-                    asks.push((format!("{} {input}", world.roster().name(id)), word.to_owned()));
+                    asks.push((format!("{} {input}", world.roster().name(id)), word.into()));
                 }
             }
         }
@@ -175,6 +182,7 @@ impl<P: Describe> System for Entry<P> {
         let options = P::options().iter().chain(PHYSICS);
         Vocabulary {
             asks,
+            commands: self.commands().into_iter().map(|(line, description)| pair(line, description)).collect(),
             milestones: P::milestones().iter().map(|it| pair(it.name, it.title)).collect(),
             claims: claims.map(|(name, says)| pair(name, says)).collect(),
             options: options.map(|spec| pair(&format!("{} {}", spec.name, spec.default), spec.title)).collect(),
@@ -201,7 +209,7 @@ impl<P: Describe> Search for Entry<P> {
 
     fn projection(&self, name: &str) -> Result<&'static str, Problem> {
         P::PROJECTIONS.iter().copied().find(|known| *known == name).ok_or_else(|| Problem {
-            message: format!("{} has no projection {name}", P::NAME),
+            message: text!("{system} has no projection `{name}`", system = P::NAME),
             hint: nearest(name, P::PROJECTIONS.iter().copied()),
             ..Problem::default()
         })
@@ -222,7 +230,7 @@ pub fn find(systems: Systems, name: &str) -> Result<&'static dyn System, Problem
 pub fn scenario(system: &dyn System, name: &str) -> Result<&'static str, Problem> {
     let found = system.scenarios().iter().find(|(known, _)| *known == name);
     found.map(|(_, text)| *text).ok_or_else(|| Problem {
-        message: format!("{} has no scenario called {name}", system.name()),
+        message: text!("{system} has no scenario `{name}`", system = system.name()),
         hint: nearest(name, system.scenarios().iter().map(|(known, _)| *known)),
         ..Problem::default()
     })
@@ -258,7 +266,7 @@ fn option(system: &dyn System, name: &str) -> Result<&'static OptionSpec, Proble
     let mut known = system.options().iter().chain(PHYSICS);
     known.clone().find(|spec| spec.name == name).ok_or_else(|| {
         let hint = nearest(name, known.by_ref().map(|spec| spec.name));
-        Problem::new(format!("{} has no option {name}", system.name()), hint)
+        Problem::new(text!("{system} has no option `{name}`", system = system.name()), hint)
     })
 }
 
@@ -284,7 +292,7 @@ pub fn searching(system: &dyn Search, options: &[(&str, &str)]) -> Result<Settin
 pub fn set_flaw(system: &dyn System, settings: &mut Settings, name: &str, on: bool) -> Result<(), Problem> {
     let Some(flaw) = system.flaws().iter().find(|flaw| flaw.name == name) else {
         return Err(Problem {
-            message: format!("{} has no flaw {name}", system.name()),
+            message: text!("{system} has no seeded bug `{name}`", system = system.name()),
             hint: nearest(name, system.flaws().iter().map(|flaw| flaw.name)),
             ..Problem::default()
         });
@@ -300,16 +308,16 @@ pub fn set_flaw(system: &dyn System, settings: &mut Settings, name: &str, on: bo
 pub fn change(system: &dyn System, settings: &mut Settings, line: &str) -> Result<(), Problem> {
     let mut words = Line::new(line);
     let wrong = |wrong: Wrong| wrong.at_line(0);
-    let what = words.word("option, flaw or seed").map_err(wrong)?;
+    let what = words.word("`option`, `flaw` or `seed`").map_err(wrong)?;
     match what.text {
         "seed" => settings.seed = words.number("a seed", 0, u64::MAX).map_err(wrong)?,
         "option" => {
-            let name = words.word("an option's name").map_err(wrong)?.text;
-            let value = words.word("its value").map_err(wrong)?.text;
+            let name = words.word("an option name").map_err(wrong)?.text;
+            let value = words.word("a value").map_err(wrong)?.text;
             set_option(system, settings, name, value)?;
         }
-        "flaw" => {
-            let name = words.word("a flaw's name").map_err(wrong)?.text;
+        "flaw" | "bug" => {
+            let name = words.word("the name of a seeded bug").map_err(wrong)?.text;
             let on = words.skip("on") || !words.skip("off");
             set_flaw(system, settings, name, on)?;
         }
@@ -327,8 +335,8 @@ pub fn sizes(system: &dyn System) -> usize {
 pub fn card(system: &dyn System) -> SystemCard {
     SystemCard {
         name: system.name().to_owned(),
-        title: system.title().to_owned(),
-        summary: system.summary().to_owned(),
+        title: system.title().into(),
+        summary: system.summary().into(),
         scenarios: system
             .scenarios()
             .iter()
@@ -337,32 +345,57 @@ pub fn card(system: &dyn System) -> SystemCard {
                 title: title(text, name),
                 caption: caption(text),
                 symptoms: symptoms(text),
+                topics: topics(text),
+                settings: setting_names(text),
+                search_terms: Vec::new(),
             })
             .collect(),
-        flaws: system.flaws().iter().map(|flaw| (flaw.name.to_owned(), flaw.title.to_owned())).collect(),
-        names: system.names().iter().map(|(term, says)| ((*term).to_owned(), (*says).to_owned())).collect(),
+        flaws: system.flaws().iter().map(|flaw| (flaw.name.to_owned(), flaw.title.into())).collect(),
+        names: system.names().iter().map(|(term, says)| ((*term).into(), (*says).into())).collect(),
         vocabulary: system.vocabulary(),
     }
 }
 
-/// A scenario's first paragraph after its title.
-pub fn caption(text: &str) -> String {
-    let prose = text.lines().map_while(|line| line.strip_prefix('#')).map(str::trim).skip(1);
-    let paragraph = prose.skip_while(|line| line.is_empty()).take_while(|line| !line.is_empty());
-    paragraph.collect::<Vec<_>>().join(" ")
+/// The comment lines at the top of a scenario, without `#`.
+fn header(text: &str) -> impl Iterator<Item = &str> {
+    text.lines().map_while(|line| line.strip_prefix('#')).map(str::trim)
 }
 
-/// What people complain of who have this, by whose words it is found: `# Symptoms: no leader; client hangs`.
-pub fn symptoms(text: &str) -> Vec<String> {
-    let line =
-        text.lines().map_while(|line| line.strip_prefix('#')).find_map(|line| line.trim().strip_prefix("Symptoms:"));
-    line.into_iter().flat_map(|line| line.split(';')).map(|symptom| symptom.trim().to_owned()).collect()
+const SYMPTOMS: &str = "Symptoms:";
+const TOPICS: &str = "Topics:";
+
+/// A scenario's first paragraph after its title; empty if there is none.
+pub fn caption(text: &str) -> Text {
+    let prose = header(text).skip(1).filter(|line| !line.starts_with(SYMPTOMS) && !line.starts_with(TOPICS));
+    let paragraph: Vec<&str> = prose.skip_while(|line| line.is_empty()).take_while(|line| !line.is_empty()).collect();
+    if paragraph.is_empty() { Text::default() } else { Text::key(paragraph.join(" ")) }
+}
+
+/// What an operator would observe, for search: `# Symptoms: no leader; client hangs`.
+pub fn symptoms(text: &str) -> Vec<Text> {
+    header_list(text, SYMPTOMS)
+}
+
+/// The standard terms that a scenario illustrates, for search: `# Topics: CAP; quorum`.
+pub fn topics(text: &str) -> Vec<Text> {
+    header_list(text, TOPICS)
+}
+
+fn header_list(text: &str, prefix: &str) -> Vec<Text> {
+    let lists = header(text).filter_map(|line| line.strip_prefix(prefix));
+    lists.flat_map(|list| list.split(';')).map(|item| Text::key(item.trim())).collect()
+}
+
+/// The names of the options and seeded bugs that a scenario sets.
+fn setting_names(text: &str) -> Vec<String> {
+    let Ok(script) = Script::parse(text) else { return Vec::new() };
+    script.options.into_iter().map(|(name, _)| name).chain(script.flaws).map(|name| name.text).collect()
 }
 
 /// A scenario's first line of prose.
-pub fn title(text: &str, otherwise: &str) -> String {
+pub fn title(text: &str, otherwise: &str) -> Text {
     let first = text.lines().find_map(|line| line.strip_prefix('#'));
-    first.map_or(otherwise, str::trim).to_owned()
+    first.map_or_else(|| Text::verbatim(otherwise), |title| Text::key(title.trim()))
 }
 
 #[cfg(test)]
@@ -375,5 +408,9 @@ mod tests {
         assert_eq!((title(text, "x").as_str(), caption(text).as_str()), ("A title", "What happens in it."));
         assert_eq!(caption("# A title\n\nsystem x\n# a remark\n"), "");
         assert_eq!(symptoms("# A title\n#\n# Symptoms: no leader; client hangs\n"), ["no leader", "client hangs"]);
+        let tagged = "# A title\n# What happens.\n# Topics: CAP; quorum\nsystem x\noption voters 3\nflaw no_sync\n";
+        assert_eq!(caption(tagged), "What happens.");
+        assert_eq!(topics(tagged), ["CAP", "quorum"]);
+        assert_eq!(setting_names(tagged), ["voters", "no_sync"]);
     }
 }

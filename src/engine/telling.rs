@@ -2,11 +2,13 @@
 
 use sim::observer::fill;
 use sim::{Completion, NodeId};
+use text::{Text, text};
 use worker_api::TraceLine;
 use worker_api::frame::{OperationFrame, Outcome, Position};
 
+use crate::deed::fault_sentence;
 use crate::entry::{Names, Plain, PlainEntry};
-use crate::plain::plain;
+use crate::quoting::requote;
 use crate::trace::Short;
 
 /// Who asks, where its client has several processes, and what: `t1 lock a`.
@@ -15,13 +17,14 @@ pub fn asked(process: Option<&str>, words: &str) -> String {
 }
 
 /// `c1 put x 1 -> ok`, and for what did not succeed the outcome before the reason.
-pub fn operation_line(client: &str, frame: &OperationFrame) -> String {
-    let answer = frame.answer.as_deref().unwrap_or("");
+pub fn operation_line(client: &str, frame: &OperationFrame) -> Text {
+    let operation = Text::verbatim(format!("{client} {}", frame.words));
+    let answer = frame.answer.clone().unwrap_or_default();
     match frame.outcome {
-        Outcome::Pending => format!("{client} {} pending", frame.words),
-        Outcome::Done => format!("{client} {} -> {answer}", frame.words),
-        Outcome::Refused => format!("{client} {} refused: {answer}", frame.words),
-        Outcome::Unknown => format!("{client} {} unknown: {answer}", frame.words),
+        Outcome::Pending => text!("{operation} pending"),
+        Outcome::Done => text!("{operation} -> {answer}"),
+        Outcome::Refused => text!("{operation} failed: {answer}"),
+        Outcome::Unknown => text!("{operation} indeterminate: {answer}"),
     }
 }
 
@@ -39,49 +42,64 @@ pub fn trace_line(entry: &PlainEntry, at: Position, names: &Names) -> TraceLine 
 }
 
 /// An entry's content in words.
-fn entry_words(entry: &PlainEntry, names: &Names) -> String {
-    let roster = &names.roster;
-    let name = |id: NodeId| roster.name(id);
-    let plain = |value: &dyn std::fmt::Debug| {
-        plain(&format!("{value:?}"), &|id| roster.ids().nth(usize::from(id)).map(|id| roster.name(id)))
-    };
-    let file = |file: u8| names.files.get(usize::from(file)).copied().unwrap_or("file");
+fn entry_words(entry: &PlainEntry, names: &Names) -> Text {
+    let name = |id: NodeId| names.node(id);
+    let file = |file: u8| Text::verbatim(names.files.get(usize::from(file)).copied().unwrap_or("file"));
     match &entry.what {
-        Plain::Booted => String::new(),
-        Plain::Sent { flight, to, body } => format!("to {} #{} {}", name(*to), flight.number, plain(body)),
-        Plain::Unsent { to, body } => format!("to {}: no connection: {}", name(*to), plain(body)),
+        Plain::Booted | Plain::Paused | Plain::Resumed => Text::default(),
+        Plain::Sent { flight, to, body } => {
+            text!("to {to} #{number} {message}", to = name(*to), number = flight.number, message = names.render(*body))
+        }
+        Plain::Unsent { to, body } => {
+            text!("to {to}: no connection: {message}", to = name(*to), message = names.render(*body))
+        }
         Plain::Delivered { flight, from, body } => {
-            format!("from {} #{} {}", name(*from), flight.number, plain(body))
+            text!(
+                "from {from} #{number} {message}",
+                from = name(*from),
+                number = flight.number,
+                message = names.render(*body)
+            )
         }
-        Plain::Dropped { flight, to, body, why } => {
-            format!("from {} to {} #{} {}: {why}", name(flight.from), name(*to), flight.number, plain(body))
+        Plain::Dropped { flight, to, body, why } => text!(
+            "from {from} to {to} #{number} {message}: {why}",
+            from = name(flight.from),
+            to = name(*to),
+            number = flight.number,
+            message = names.render(*body),
+            why = Text::from(*why)
+        ),
+        Plain::Fired { name, .. } => Text::verbatim(name()),
+        Plain::Wrote { file: number, record } => labelled(file(*number), names.render(*record)),
+        Plain::Synced { file: number } => file(*number),
+        Plain::Durable { file: number, upto } => text!("{file} up to record {upto}", file = file(*number)),
+        Plain::Connected { peer, channel } => text!("{peer} on channel {channel}", peer = name(*peer)),
+        Plain::Lost { peer, channel, why } => {
+            text!("{peer} on channel {channel}: {why}", peer = name(*peer), why = Text::from(why.words()))
         }
-        Plain::Fired { name, .. } => name(),
-        Plain::Wrote { file: number, record } => format!("{}: {}", file(*number), plain(record)),
-        Plain::Synced { file: number } => file(*number).to_owned(),
-        Plain::Durable { file: number, upto } => format!("{} up to {upto}", file(*number)),
-        Plain::Connected { peer, channel } => format!("{} on {channel}", name(*peer)),
-        Plain::Lost { peer, channel, why } => format!("{} on {channel}: {}", name(*peer), why.words()),
-        Plain::Offered { input } => input.to_string(),
+        Plain::Offered { input } => Text::verbatim(requote(input.to_string())),
         Plain::Invoked { operation, process, words, .. } => {
-            format!("#{} {}", operation.number, asked(process.as_deref(), words))
+            Text::verbatim(format!("#{} {}", operation.number, asked(process.as_deref(), words)))
         }
         Plain::Completed { operation, completion, .. } => {
-            let words = match completion {
-                Completion::Done(answer) => format!("done: {answer}"),
-                Completion::Refused(why) => format!("refused: {why}"),
-                Completion::Unknown(why) => format!("unknown: {why}"),
-            };
-            format!("#{} {words}", operation.number)
+            let number = operation.number;
+            match completion {
+                Completion::Done(answer) => text!("#{number} ok: {answer}"),
+                Completion::Refused(why) => text!("#{number} failed: {why}", why = Text::from(*why)),
+                Completion::Unknown(why) => text!("#{number} indeterminate: {why}", why = Text::from(*why)),
+            }
         }
         Plain::Output { says: Some(says), .. } => says.clone(),
-        Plain::Output { output, .. } => plain(output),
-        Plain::Marked { milestone } => (*milestone).to_owned(),
-        Plain::Noted { template, args } => fill(template, args, roster),
-        Plain::Crashed { how } => how.to_string(),
-        Plain::Paused => String::new(),
-        Plain::Resumed => String::new(),
-        Plain::Faulted { fault } => plain(fault),
-        Plain::Broken { why } => (*why).to_owned(),
+        Plain::Output { output, .. } => names.render(*output),
+        Plain::Marked { milestone, .. } => Text::from(*milestone),
+        Plain::Noted { template, args, .. } => fill(template, args, &names.roster),
+        Plain::Crashed { how } => how.text(),
+        Plain::Faulted { fault } => fault_sentence(fault, names),
+        Plain::Broken { why } => Text::from(*why),
     }
+}
+
+/// `n1: elected`
+pub fn labelled(label: Text, content: Text) -> Text {
+    text!("{label}: {content}")
 }

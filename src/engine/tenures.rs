@@ -98,7 +98,7 @@ impl Stretches {
                 Reading::Total(_) => stretch.map_or(never, |stretch| stretch.total(now)),
                 Reading::Longest(_) => stretch.map_or(never, |stretch| stretch.longest(now)),
             };
-            FigureFrame { label: figure.label.to_owned(), value, is_main: figure.is_main, is_bad: figure.is_bad }
+            FigureFrame { label: figure.label.into(), value, is_main: figure.is_main, is_bad: figure.is_bad }
         };
         figures.into_iter().enumerate().map(frame).collect()
     }
@@ -110,7 +110,7 @@ mod tests {
 
     use super::*;
 
-    fn tenure(row: &str, words: &str) -> Tenure {
+    fn tenure(row: &'static str, words: &'static str) -> Tenure {
         Tenure {
             subject: "printer".into(),
             row: row.into(),

@@ -11,6 +11,7 @@ use collections::ChunkedLog;
 use describe::{Guarantee, Said};
 use litemap::LiteMap;
 use sim::{NodeId, OperationId};
+use text::{Text, text};
 use worker_api::frame::{Outcome, Position};
 use worker_api::hearing::{Hearing, Judgement, Row, Told};
 
@@ -47,7 +48,7 @@ struct Heard {
     life: u32,
     what: What,
     /// In the protocol's words: what was asked or answered, or why not.
-    words: String,
+    words: Text,
 }
 
 /// What the judge is told of it; none where an operation neither changes anything nor tells anything.
@@ -198,7 +199,7 @@ impl Watch {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Contradiction {
     pub at: Position,
-    pub says: String,
+    pub says: Text,
     pub client: NodeId,
     pub process: Option<String>,
 }
@@ -213,27 +214,27 @@ const EFFORT: u64 = 200_000;
 
 impl Testimony {
     pub fn called(&mut self, when: When, which: Which, words: String, said: Option<Said>) {
-        self.hear(when, which, What::Call(said), words);
+        self.hear(when, which, What::Call(said), Text::verbatim(words));
     }
 
-    pub fn answered(&mut self, when: When, which: Which, words: String, said: Option<Said>) {
+    pub fn answered(&mut self, when: When, which: Which, words: Text, said: Option<Said>) {
         self.answers += u64::from(said.is_some());
         self.hear(when, which, What::Return(said), words);
     }
 
-    pub fn refused(&mut self, when: When, which: Which, why: &str) {
-        self.hear(when, which, What::Refusal, why.to_owned());
+    pub fn refused(&mut self, when: When, which: Which, why: &'static str) {
+        self.hear(when, which, What::Refusal, why.into());
     }
 
-    pub fn given_up(&mut self, when: When, which: Which, why: &str) {
-        self.hear(when, which, What::GivingUp, why.to_owned());
+    pub fn given_up(&mut self, when: When, which: Which, why: &'static str) {
+        self.hear(when, which, What::GivingUp, why.into());
     }
 
     pub fn crashed(&mut self, client: NodeId) {
         *self.lives.entry(client).or_default() += 1;
     }
 
-    fn hear(&mut self, when: When, which: Which, what: What, words: String) {
+    fn hear(&mut self, when: When, which: Which, what: What, words: Text) {
         let Which { operation, process } = which;
         let life = self.lives.get(&operation.client).copied().unwrap_or_default();
         self.heard.push(Heard { at: when.at, entry: when.entry, operation, process, life, what, words });
@@ -283,7 +284,7 @@ impl Testimony {
         };
         Some(Contradiction {
             at: heard.at,
-            says: format!("no order of all operations explains {answer}"),
+            says: text!("no valid order of the operations explains `{answer}`", answer = Text::verbatim(answer)),
             client: heard.operation.client,
             process: heard.process.clone(),
         })
@@ -303,8 +304,8 @@ impl Testimony {
                     let row = rows.partition_point(|&who| who < heard.who());
                     hearing.operations.push(Told {
                         row: row as u32,
-                        asked: heard.words.clone(),
-                        answered: String::new(),
+                        asked: heard.words.to_string(),
+                        answered: Text::default(),
                         outcome: Outcome::Pending,
                         called: heard.at,
                         ended: None,
@@ -353,7 +354,7 @@ pub fn hear(testimony: &mut Testimony, entry: &Entry, at: u32) {
     let said = Some(Said { function, value: entry.value.clone() });
     match entry.phase {
         Phase::Invoke => testimony.called(when, which, String::new(), said),
-        Phase::Ok => testimony.answered(when, which, String::new(), said),
+        Phase::Ok => testimony.answered(when, which, Text::default(), said),
         Phase::Fail => testimony.refused(when, which, ""),
         Phase::Info => testimony.given_up(when, which, ""),
     }

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
+use text::Inspect;
 
 use super::clock::Clock;
 use super::id::NodeId;
@@ -33,13 +34,13 @@ pub enum Effect<K: Kinds> {
 }
 
 /// An operation of the history: the client's process and its number there.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Inspect)]
 pub struct OperationId {
     pub client: NodeId,
     pub number: u64,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Completion<A> {
     Done(A),
     /// It did not and will not happen.

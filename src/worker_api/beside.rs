@@ -1,5 +1,6 @@
 //! Runs beside each other: what is asked about two of them, or about all stores under one partition, and what comes of it.
 
+use text::Text;
 use checker_types::Ruling;
 use describe::{Span, Time};
 use serde::{Deserialize, Serialize};
@@ -72,7 +73,7 @@ pub struct Parted {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Happened {
     pub at: Time,
-    pub words: String,
+    pub words: Text,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -82,14 +83,14 @@ pub struct End {
     /// How long the client waited, or has so far.
     pub took: Span,
     pub outcome: Outcome,
-    pub answered: String,
+    pub answered: Text,
 }
 
 /// What a run had come to by an instant.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Account {
     pub system: String,
-    pub title: String,
+    pub title: Text,
     /// Time without a leader; none where nobody leads.
     pub leaderless: Option<Span>,
     /// Answered, refused and unknown, in the whole run.
@@ -100,8 +101,8 @@ pub struct Account {
     pub lost: Option<(u32, u32)>,
     pub reads: Reads,
     /// What became of calls between services, where there are any.
-    pub calls: Vec<(String, u32)>,
-    pub violated: Vec<String>,
+    pub calls: Vec<(Text, u32)>,
+    pub violated: Vec<Text>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -123,8 +124,8 @@ pub struct Reads {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Measured {
     pub system: String,
-    pub title: String,
-    pub manner: String,
+    pub title: Text,
+    pub manner: Text,
     /// The larger side, and the smaller.
     pub sides: [Served; 2],
     pub judged: Judged,

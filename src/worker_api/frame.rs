@@ -1,5 +1,6 @@
 //! What is seen: one instant of a run as plain data, whole each time.
 
+use text::Text;
 use describe::{Course, Deadline, LedgerEntry, LegendLine, NodeView, Opinions, Table, Tag, Territory, WaitsFor};
 use serde::{Deserialize, Serialize};
 use sim::{Kind, NodeId, OperationId, Span, Time};
@@ -87,11 +88,11 @@ impl Health {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Verb {
     /// What stands on the button: `Crash`.
-    pub word: String,
+    pub word: Text,
     /// The command, as in a script: `crash n2`.
     pub line: String,
     /// Why it cannot be done now; the button is disabled and says so.
-    pub refused: Option<String>,
+    pub refused: Option<Text>,
     /// Among the first four, or under "more".
     pub primary: bool,
 }
@@ -165,7 +166,7 @@ pub struct OperationFrame {
     pub words: String,
     pub outcome: Outcome,
     /// The answer in words, once there is one.
-    pub answer: Option<String>,
+    pub answer: Option<Text>,
     pub invoked: Time,
     pub ended: Option<Time>,
 }
@@ -190,7 +191,7 @@ pub struct Readout {
     /// One line per side of the present partition, or one for all.
     pub sides: Vec<Side>,
     /// Since when the sides are counted, and the fault that began it.
-    pub since: Option<(Time, String)>,
+    pub since: Option<(Time, Text)>,
     /// Every acknowledged write, newest last; only the newest 400 travel.
     pub ledger: Vec<LedgerEntry>,
     pub kept: u32,
@@ -202,7 +203,7 @@ pub struct Readout {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FigureFrame {
-    pub label: String,
+    pub label: Text,
     pub value: FigureValue,
     /// Drawn large.
     pub is_main: bool,
@@ -213,7 +214,7 @@ pub struct FigureFrame {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FigureValue {
     Count(u64),
-    Words(String),
+    Words(Text),
     /// As of the frame's instant; while it runs it grows with the clock.
     Time {
         passed: Span,
@@ -235,13 +236,13 @@ pub struct ClaimFrame {
     /// The property's name: `acknowledged_writes_survive`.
     pub name: String,
     /// The claim as a sentence.
-    pub says: String,
+    pub says: Text,
     pub kind: ClaimKind,
     /// How often its premise held so far.
     pub premises: u64,
     pub violation: Option<Violation>,
     /// It promises nothing any more: since when, and why.
-    pub over: Option<String>,
+    pub over: Option<Text>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -254,7 +255,7 @@ pub enum ClaimKind {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Violation {
     pub at: Position,
-    pub says: String,
+    pub says: Text,
     pub nodes: Vec<NodeId>,
 }
 

@@ -1,6 +1,7 @@
 //! A history and what a judge makes of it, as plain data to be drawn: who asked what and when, what came back, and in
 //! which orders that makes sense.
 
+use text::Text;
 use checker_types::EventNumber;
 use checker_types::ModelKind;
 pub use checker_types::Property;
@@ -42,7 +43,7 @@ pub struct Told {
     pub row: u32,
     pub asked: String,
     /// The answer, or why there is none.
-    pub answered: String,
+    pub answered: Text,
     pub outcome: Outcome,
     /// In a recording, which may have no clock, a time is a number of calls and returns.
     pub called: Position,
@@ -169,7 +170,7 @@ pub struct Judged {
     /// What there is at the start if nobody says so; empty where that depends on the recording.
     pub initial: String,
     /// What is to be said beside the verdict.
-    pub notes: Vec<String>,
+    pub notes: Vec<Text>,
     /// How long reading and judging took.
     pub micros: u64,
 }

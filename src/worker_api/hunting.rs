@@ -2,6 +2,7 @@
 
 use std::ops::Range;
 
+use text::Text;
 use serde::{Deserialize, Serialize};
 
 use crate::tally::Tally;
@@ -29,8 +30,8 @@ pub struct Find {
     pub seed: u64,
     /// The claim's name, its sentence, and how it was violated.
     pub property: String,
-    pub claim: String,
-    pub says: String,
+    pub claim: Text,
+    pub says: Text,
     /// A script that plays; opened, it stands shortly before the violation.
     pub script: String,
     /// How many commands it has.

@@ -5,12 +5,11 @@
 //! click, a typed line and a scenario file mean the same.
 //!
 //! In reading order: `frame` is an instant and `trace` what happened, `hearing` what clients saw and what a judge makes of
-//! it, `hunting` what is looked for, with `tally` and `seeds`, `beside` what is asked about two runs; `spoken` says which texts are for people, and `dictionary` puts
-//! them into another language; `share` packs a run into a link and `recorded` a recording, `naming` tells whose it is; `news` and `pace` are laws that both
+//! it, `hunting` what is looked for, with `tally` and `seeds`, `beside` what is asked about two runs; `search` finds scenarios;
+//! `share` packs a run into a link and `recorded` a recording, `naming` tells whose it is; `news` and `pace` are laws that both
 //! sides keep.
 
 pub mod beside;
-pub mod dictionary;
 pub mod frame;
 pub mod hearing;
 pub mod hunting;
@@ -19,17 +18,20 @@ mod nearest;
 pub mod news;
 pub mod pace;
 pub mod recorded;
+pub mod search;
 pub mod seeds;
 pub mod share;
-pub mod spoken;
 pub mod tally;
 mod trace;
 mod utf16;
 pub mod why;
 
 use std::ops::Range;
+use std::rc::Rc;
 
+use text::{Catalog, Text};
 use describe::{Stamp, Tenure};
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use sim::{NodeId, Span, Time};
 
@@ -37,7 +39,7 @@ use crate::frame::{FigureFrame, Frame, Position, Violation};
 use crate::hearing::{Hearing, Judged, Recording};
 use crate::hunting::{Find, Quarry, Tried};
 use crate::why::{Answer, Inquiry, Prospect};
-pub use nearest::nearest;
+pub use nearest::{closest, nearest};
 pub use trace::{Code, TraceLine};
 pub use utf16::decode_utf16;
 
@@ -132,7 +134,7 @@ pub enum Source {
     /// same.
     Found {
         text: String,
-        words: String,
+        words: Text,
     },
     /// The script of a run, reopened after the worker was started again; like a script, and the playhead is kept.
     Resume {
@@ -270,7 +272,7 @@ pub struct View {
     pub timeline: TimelineView,
     pub pace: Pace,
     /// What the last request made of the person's act: "New branch; the old one is kept", or why it had no effect.
-    pub notice: Option<String>,
+    pub notice: Option<Text>,
     /// The newest sentences of the narration at this instant, oldest first; eight at most.
     pub narration: Vec<Sentence>,
     /// The whole schedule as lines, with which of them had no effect.
@@ -278,26 +280,26 @@ pub struct View {
     /// [`Request::Until`] has not found what it looks for; it goes on when asked again.
     pub looking: bool,
     /// What [`Request::Undo`] would take back.
-    pub undo: Option<String>,
+    pub undo: Option<Text>,
 }
 
 /// What is being run. Changes only when another run is opened or an option set.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RunCard {
     pub system: String,
-    pub title: String,
+    pub title: Text,
     pub scenario: String,
     /// The scenario's own title, its first line of prose.
-    pub caption: String,
+    pub caption: Text,
     pub seed: u64,
     pub options: Vec<OptionView>,
     pub flaws: Vec<FlawView>,
     /// What clients can be told to ask for by themselves: the kind, and what it does.
-    pub workloads: Vec<(String, String)>,
+    pub workloads: Vec<(String, Text)>,
     /// An input every client takes, as a template for the Write tool: `put x 1`.
     pub sample_input: String,
     /// What can be waited for: by which name, and in which words.
-    pub milestones: Vec<(String, String)>,
+    pub milestones: Vec<(String, Text)>,
     /// What a selection was when the link was made.
     pub selection: Option<String>,
 }
@@ -305,12 +307,12 @@ pub struct RunCard {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OptionView {
     pub name: String,
-    pub title: String,
+    pub title: Text,
     pub value: String,
     pub default: String,
     /// The values it can take with a word for each, where they are few; otherwise the range in words.
-    pub choices: Vec<(String, String)>,
-    pub range: String,
+    pub choices: Vec<(String, Text)>,
+    pub range: Text,
     /// It says how many there are of something: the cluster's size.
     pub is_size: bool,
 }
@@ -318,7 +320,7 @@ pub struct OptionView {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FlawView {
     pub name: String,
-    pub title: String,
+    pub title: Text,
     pub violates: String,
     pub on: bool,
 }
@@ -365,7 +367,7 @@ pub struct Stretch {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Mark {
     pub at: Position,
-    pub words: String,
+    pub words: Text,
     pub kind: MarkKind,
 }
 
@@ -382,7 +384,7 @@ pub struct FaultBar {
     /// The line that began it, with whom it struck where it does not say: `crash leader: n3`. Where no line did, what failed.
     pub words: String,
     /// The same as a sentence.
-    pub says: String,
+    pub says: Text,
     /// That line alone, as the schedule has it; what failed, where no line did.
     pub line: String,
     /// The line's place in the schedule; `u32::MAX` where no entry began it.
@@ -420,7 +422,7 @@ pub struct BranchView {
     pub id: u32,
     pub parent: Option<u32>,
     /// What made it: `crash n2 at 2.500`.
-    pub words: String,
+    pub words: Text,
     /// What the person calls it, if anything.
     pub name: String,
     pub at: Time,
@@ -453,7 +455,7 @@ pub struct Pace {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Sentence {
     pub at: Time,
-    pub words: String,
+    pub words: Text,
     pub kind: SentenceKind,
 }
 
@@ -474,20 +476,20 @@ pub struct EntryView {
     pub at: Position,
     pub line: String,
     /// Why it changed nothing: "n2 is already down".
-    pub no_effect: Option<String>,
+    pub no_effect: Option<Text>,
 }
 
 /// A system, its options, flaws and scenarios, for the menu.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SystemCard {
     pub name: String,
-    pub title: String,
-    pub summary: String,
+    pub title: Text,
+    pub summary: Text,
     pub scenarios: Vec<ScenarioCard>,
     /// By name, with what each is.
-    pub flaws: Vec<(String, String)>,
+    pub flaws: Vec<(String, Text)>,
     /// Terms of art with a sentence each.
-    pub names: Vec<(String, String)>,
+    pub names: Vec<(Text, Text)>,
     pub vocabulary: Vocabulary,
 }
 
@@ -495,22 +497,30 @@ pub struct SystemCard {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Vocabulary {
     /// What nodes can be asked, as a script says it: `c1 put x 1`.
-    pub asks: Vec<(String, String)>,
+    pub asks: Vec<(String, Text)>,
+    /// Every client and operator command: an example line and a description.
+    pub commands: Vec<(String, Text)>,
     /// What can be waited for.
-    pub milestones: Vec<(String, String)>,
-    pub claims: Vec<(String, String)>,
+    pub milestones: Vec<(String, Text)>,
+    pub claims: Vec<(String, Text)>,
     /// With their defaults; first the system's own, then those that every system has.
-    pub options: Vec<(String, String)>,
+    pub options: Vec<(String, Text)>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ScenarioCard {
     pub name: String,
-    pub title: String,
+    pub title: Text,
     /// What happens in it, in a sentence or two; empty where its file says no more.
-    pub caption: String,
+    pub caption: Text,
     /// What people complain of who have this.
-    pub symptoms: Vec<String>,
+    pub symptoms: Vec<Text>,
+    /// Standard terms under which it is found.
+    pub topics: Vec<Text>,
+    /// The names of the options and seeded bugs that its script sets.
+    pub settings: Vec<String>,
+    /// Further words for search; the engine leaves this empty.
+    pub search_terms: Vec<String>,
 }
 
 /// A mistake in text from outside, with its place and a hint.
@@ -519,13 +529,13 @@ pub struct Problem {
     /// Counted from 1; 0 where the text has no lines.
     pub line: u32,
     pub column: u32,
-    pub message: String,
-    pub hint: String,
+    pub message: Text,
+    pub hint: Text,
 }
 
 impl Problem {
     /// One that has no place.
-    pub fn new(message: impl Into<String>, hint: impl Into<String>) -> Problem {
+    pub fn new(message: impl Into<Text>, hint: impl Into<Text>) -> Problem {
         Problem { message: message.into(), hint: hint.into(), ..Problem::default() }
     }
 }
@@ -543,4 +553,10 @@ pub fn encode<T: Serialize>(value: &T) -> Vec<u8> {
 
 pub fn decode<'a, T: Deserialize<'a>>(bytes: &'a [u8]) -> Option<T> {
     postcard::from_bytes(bytes).ok()
+}
+
+/// Returns a copy of `value` in which every [`Text`] is in the catalog's language.
+pub fn translated<T: Serialize + DeserializeOwned>(value: &T, catalog: &Rc<Catalog>) -> T {
+    let bytes = text::translate_while(catalog, || encode(value));
+    decode(&bytes).expect("a value decodes from its own encoding")
 }

@@ -1,23 +1,32 @@
 //! "did you mean …": a hint for whoever wrote a name that is not known.
 
 use itertools::Itertools;
+use text::{Text, text};
 
 /// Of more names only those are told that are most alike.
 const MOST_NAMES: usize = 16;
 const ALIKE: usize = 6;
 
-/// "did you mean …", or what is known where nothing is near.
-pub fn nearest<'b>(text: &str, known: impl Iterator<Item = &'b str>) -> String {
+/// The known name that `name` is most likely a typo of. About one edit in three characters is tolerated.
+pub fn closest<'b>(name: &str, known: impl Iterator<Item = &'b str>) -> Option<&'b str> {
+    let name = name.to_lowercase();
+    let (distance, closest) = known.map(|known| (strsim::osa_distance(&name, &known.to_lowercase()), known)).min()?;
+    let length = closest.chars().count();
+    (distance < length && distance <= (length / 3).clamp(1, 3)).then_some(closest)
+}
+
+/// Suggests the [`closest`] known name, or lists known names if none is close.
+pub fn nearest<'b>(name: &str, known: impl Iterator<Item = &'b str>) -> Text {
     let known: Vec<&str> = known.collect();
-    let near = known.iter().map(|name| (strsim::osa_distance(&text.to_lowercase(), &name.to_lowercase()), *name)).min();
-    match near {
-        Some((distance, name)) if distance <= 2 && distance < name.chars().count() => format!("did you mean {name}?"),
-        _ if known.is_empty() => "there is none here".to_owned(),
-        _ if known.len() <= MOST_NAMES => format!("known: {}", known.join(", ")),
-        _ => {
-            let likeness = |name: &&str| strsim::sorensen_dice(text, name);
+    let list = |names: &[&str]| Text::list(names.iter().map(Text::verbatim));
+    match closest(name, known.iter().copied()) {
+        Some(name) => text!("did you mean `{name}`?", name = Text::verbatim(name)),
+        None if known.is_empty() => text!("this system has none"),
+        None if known.len() <= MOST_NAMES => text!("available: {names}", names = list(&known)),
+        None => {
+            let likeness = |known: &&str| strsim::sorensen_dice(name, known);
             let alike = known.into_iter().sorted_by(|a, b| likeness(b).total_cmp(&likeness(a))).collect_vec();
-            format!("known: {}, …", alike[..ALIKE].join(", "))
+            text!("available: {names}, …", names = list(&alike[..ALIKE]))
         }
     }
 }
@@ -29,11 +38,12 @@ mod tests {
     #[test]
     fn a_hint_is_short() {
         let few = ["crash", "cut", "heal"];
-        assert_eq!(nearest("cash", few.into_iter()), "did you mean crash?");
-        assert_eq!(nearest("explode", few.into_iter()), "known: crash, cut, heal");
+        assert_eq!(nearest("cash", few.into_iter()), "did you mean `crash`?");
+        assert_eq!(nearest("explode", few.into_iter()), "available: crash, cut, heal");
+        assert_eq!(nearest("zone", ["lose"].into_iter()), "available: lose");
         let many = (0..30).map(|n| format!("scenario_{n}")).chain(["leader_crash_under_load".to_owned()]);
         let many: Vec<String> = many.collect();
         let hint = nearest("crash_leader", many.iter().map(String::as_str));
-        assert!(hint.starts_with("known: leader_crash_under_load, ") && hint.len() < 120, "{hint}");
+        assert!(hint.starts_with("available: leader_crash_under_load, ") && hint.len() < 120, "{hint}");
     }
 }

@@ -26,7 +26,7 @@ mod tests {
 
     #[test]
     fn what_is_reached_again_is_no_news_before_the_next_fault() {
-        let mark = |kind, words: &str| Mark { at: Position::default(), words: words.to_owned(), kind };
+        let mark = |kind, words: &'static str| Mark { at: Position::default(), words: words.into(), kind };
         let reached = |words| mark(MarkKind::Milestone, words);
         let marks = [
             reached("n1 leads"),

@@ -40,8 +40,8 @@ pub fn pack(named: &Named) -> Option<String> {
 /// # Errors
 /// Why the link cannot be read.
 pub fn unpack(fragment: &str) -> Result<Named, Problem> {
-    let nothing = || Problem::new("this link holds no recording", "copy it again, the whole of it");
-    let too_long = || Problem::new("this link holds more than a recording in a link may", "open the file itself");
+    let nothing = || Problem::new("this link contains no history", "copy the whole link again");
+    let too_long = || Problem::new("the history in this link is too large", "open the file instead");
     let body = fragment.strip_prefix(VERSION).ok_or_else(nothing)?;
     if body.len() > 2 * LONGEST_LINK {
         return Err(too_long());

@@ -18,9 +18,9 @@ pub(crate) fn deflated(bytes: &[u8]) -> String {
 
 /// What was packed; none where it is more than so many bytes.
 pub(crate) fn inflated(body: &str, most: usize) -> Result<Option<Vec<u8>>, Problem> {
-    let packed = URL_SAFE_NO_PAD.decode(body).map_err(|_| {
-        Problem::new("this link has characters that do not belong in it", "copy it again, the whole of it")
-    })?;
+    let packed = URL_SAFE_NO_PAD
+        .decode(body)
+        .map_err(|_| Problem::new("this link contains invalid characters", "copy the whole link again"))?;
     match miniz_oxide::inflate::decompress_to_vec_with_limit(&packed, most) {
         Ok(bytes) => Ok(Some(bytes)),
         Err(error) if error.status == TINFLStatus::HasMoreOutput => Ok(None),
@@ -29,20 +29,17 @@ pub(crate) fn inflated(body: &str, most: usize) -> Result<Option<Vec<u8>>, Probl
 }
 
 fn damaged() -> Problem {
-    Problem::new("this link is cut short or damaged", "copy it again, the whole of it")
+    Problem::new("this link is truncated or corrupted", "copy the whole link again")
 }
 
 /// # Errors
 /// Why the link cannot be read.
 pub fn unpack(fragment: &str) -> Result<String, Problem> {
     let Some(body) = fragment.strip_prefix(VERSION) else {
-        return Err(Problem::new(
-            "this link is of a kind that this Netsplit does not know",
-            "it should begin with #v1.",
-        ));
+        return Err(Problem::new("unsupported link format", "a link to a run starts with #v1."));
     };
     let text = inflated(body, LONGEST_SCRIPT)?.ok_or_else(damaged)?;
-    String::from_utf8(text).map_err(|_| Problem::new("this link holds no text", "copy it again, the whole of it"))
+    String::from_utf8(text).map_err(|_| Problem::new("this link contains no script", "copy the whole link again"))
 }
 
 #[cfg(test)]

@@ -1,5 +1,6 @@
 //! Entries of the trace in words.
 
+use text::Text;
 use serde::{Deserialize, Serialize};
 use sim::NodeId;
 
@@ -82,7 +83,7 @@ pub struct TraceLine {
     /// The size of a message that was sent.
     pub bytes: u32,
     pub routine: bool,
-    pub words: String,
+    pub words: Text,
 }
 
 impl TraceLine {

@@ -1,5 +1,6 @@
 //! Why something is as it is: what stands in the way now, and what each mend would bring.
 
+use text::Text;
 use serde::{Deserialize, Serialize};
 use sim::{NodeId, OperationId, Span, Time};
 
@@ -10,20 +11,20 @@ use crate::frame::Position;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Outage {
     /// `leader`, `an answer to put x 1`
-    pub what: String,
+    pub what: Text,
     /// Who misses it; all, if nobody is named.
     pub who: Option<NodeId>,
     /// `n1 and n2 are enough, but cannot talk; n3 is down`
-    pub reason: String,
+    pub reason: Text,
     /// Both in a sentence.
-    pub says: String,
+    pub says: Text,
 }
 
 /// A fault that lasts, and what its end would bring.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Prospect {
     /// `The link of n1 and n2 is cut`
-    pub fault: String,
+    pub fault: Text,
     /// The line that ends it: `mend n1 n2`.
     pub line: String,
     pub brings: Brings,
@@ -32,9 +33,9 @@ pub struct Prospect {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Brings {
     /// What was missing is there after so long.
-    This { what: String, after: Span },
+    This { what: Text, after: Span },
     /// It is still missing, for this reason.
-    Nothing { reason: String },
+    Nothing { reason: Text },
 }
 
 /// What somebody wants to know the cause of, in a run up to an instant.
@@ -70,7 +71,7 @@ pub struct Answer {
     /// Of whom the fact is said, where it does not say so itself: `n2`.
     pub about: String,
     /// What is so: `n4 leads`.
-    pub fact: String,
+    pub fact: Text,
     /// What a person would name as its cause: a known mistake alone, or what was done last.
     pub because: Vec<Cause>,
     /// Back to what somebody did, set or switched on; five sentences at most.
@@ -83,7 +84,7 @@ pub struct Answer {
     pub runs: u32,
     pub of: u32,
     /// A scenario that tells the same story at leisure: its name and its title.
-    pub told_by: Option<(String, String)>,
+    pub told_by: Option<(String, Text)>,
 }
 
 impl Answer {
@@ -98,7 +99,7 @@ impl Answer {
         let causes: Vec<String> = self.because.iter().map(|cause| clause(&cause.words)).collect();
         match self.because.first() {
             Some(first) if first.kind == Kind::Mistake => {
-                format!("{fact}, because of a known mistake: {}.", first.words)
+                format!("{fact}, because of a seeded bug: {}.", first.words)
             }
             Some(_) => format!("{fact}, because {}.", causes.join(", and ")),
             None => format!("{}.", fact.trim_end_matches('.')),
@@ -130,7 +131,7 @@ pub fn clause(sentence: &str) -> String {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Lack {
-    pub says: String,
+    pub says: Text,
     pub since: Time,
 }
 
@@ -139,8 +140,10 @@ pub struct Lack {
 pub struct Proof {
     /// One thing, or several that decide only together.
     pub without: Vec<Cause>,
-    /// `n5 stays leader`
-    pub comes_to: String,
+    /// The whole counterfactual, without a full stop: `If n3 had not been isolated at 4s, n1 would still be the leader`.
+    pub says: Text,
+    /// `n1 would still be the leader`
+    pub comes_to: Text,
     pub decides: bool,
 }
 
@@ -148,7 +151,7 @@ pub struct Proof {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Cause {
     /// `the link of n1 and n2 is cut`
-    pub words: String,
+    pub words: Text,
     /// As a script has it: `cut n1 n2`, `flaw vote_by_id`.
     pub line: String,
     pub kind: Kind,

@@ -7,7 +7,8 @@ use super::frontier::key;
 use super::pieces::Stage;
 use super::worker::{Violation, Worker};
 use crate::chronicle::{Chronicle, OWN_CODE};
-use crate::entry::{Listener, Unanswered};
+use crate::deed::fault_sentence;
+use crate::entry::{Listener, Names, Unanswered};
 use crate::run::claims::claim_of;
 use crate::testimony::Watch;
 
@@ -56,7 +57,7 @@ impl<P: Describe> Worker<'_, P> {
         lines.push(String::new());
         let says = match (violation.then, claim.map(|claim| (claim.check)(&world))) {
             (Some((_, why)), _) => why.to_owned(),
-            (None, Some(Verdict::Violated { says, .. })) => says,
+            (None, Some(Verdict::Violated { says, .. })) => says.to_string(),
             (None, _) => String::new(),
         };
         (lines.join("\n"), says)
@@ -73,8 +74,7 @@ fn note_violations<P: Describe>(world: &World<P>, violated: &mut Vec<&'static st
 }
 
 fn header<P: Describe>(settings: &Settings, claim: &str) -> Vec<String> {
-    let mut lines =
-        vec![format!("# The shortest way to violate {claim}"), String::new(), format!("system {}", P::NAME)];
+    let mut lines = vec![format!("# Shortest counterexample to {claim}"), String::new(), format!("system {}", P::NAME)];
     for spec in P::options().iter().chain(PHYSICS) {
         if settings.text(spec.name) != spec.default {
             lines.push(format!("option {} {}", spec.name, settings.text(spec.name)));
@@ -99,7 +99,7 @@ fn line<P: Describe>(world: &World<P>, action: &Action<P>) -> String {
         Action::Fault(Fault::Restart { node }) => format!("restart {}", name(*node)),
         Action::Fault(Fault::Crash { node, .. }) => format!("crash {}", name(*node)),
         Action::Fault(Fault::Reset { a, b }) => format!("reset {} {}", name(*a), name(*b)),
-        Action::Fault(fault) => format!("# {fault:?}"),
+        Action::Fault(fault) => format!("# {}", fault_sentence(fault, &Names::of::<P>(world.roster()))),
     }
 }
 

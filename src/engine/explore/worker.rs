@@ -162,6 +162,9 @@ impl<'a, P: Describe> Worker<'a, P> {
                 put.instead.into_iter().for_each(|was_far| self.found(was_far).is_contested = true);
             }
         }
+        if self.search.limits.verified {
+            assert_eq!(self.stage.world.fingerprint(), node.state.fingerprint);
+        }
     }
 
     fn found(&mut self, is_far: bool) -> &mut Found {
@@ -237,7 +240,6 @@ impl<'a, P: Describe> Worker<'a, P> {
 
     /// Holds a step to what the kernel makes of it.
     fn verify(&mut self, before: &State, choice: &Choice<P>, after: Option<&State>) {
-        assert_eq!(self.stage.world.fingerprint(), before.fingerprint);
         let mut world = self.stage.world.clone();
         let action = choice.action(before, &self.pieces);
         if let (Action::Happen(Due::Arrive(flight)), None) = (&action, after) {

@@ -2,15 +2,19 @@
 
 use describe::{Describe, Guarantee, Property};
 use sim::{Expectation, Health, Kind, NodeId, Time, Verdict};
+use text::{Text, text};
 use worker_api::MarkKind;
 use worker_api::frame::{Outcome, Violation};
 
 use super::Run;
 use super::orders::known;
 use crate::chronicle::{OWN_CODE, Over};
+use crate::command::Pick;
+use crate::quoting::is_same_answer;
 use crate::script::{Condition, LastOutcome};
-use crate::telling::operation_line;
+use crate::telling::{labelled, operation_line};
 use crate::testimony::{Contradiction, row_name};
+use crate::words::{example, unknown};
 use crate::{Claim, Engine, Promise, Reached};
 
 /// A property as a claim: its name, and what it says.
@@ -18,11 +22,11 @@ pub fn claim_of(property: Property) -> (&'static str, &'static str) {
     match property {
         Property::Linearizable => (
             "linearizable",
-            "One order explains all that clients saw, and each operation stands in it between call and answer",
+            "Linearizability: each operation appears to take effect at one instant between its call and its return",
         ),
         Property::SequentiallyConsistent => (
             "sequentially_consistent",
-            "One order explains all that clients saw, and has each client's operations in its own order",
+            "Sequential consistency: all results fit one order of operations that keeps each client's own order",
         ),
     }
 }
@@ -32,7 +36,7 @@ impl<P: Describe> Run<P> {
         if self.chronicle.unpromised.is_none()
             && let Some(why) = P::over(&self.world)
         {
-            self.chronicle.unpromised = Some(self.over(now, why));
+            self.chronicle.unpromised = Some(self.over(now, why.into()));
         }
         if self.chronicle.disk_lost.is_some() {
             return;
@@ -58,11 +62,11 @@ impl<P: Describe> Run<P> {
     }
 
     /// From now on nothing is promised.
-    pub(super) fn over(&self, now: Time, why: &str) -> Over {
+    pub(super) fn over(&self, now: Time, why: Text) -> Over {
         // Whoever does not look at the run does not ask, and judging takes its time.
         let promised = self.chronicle.promised.as_ref().filter(|_| self.chronicle.is_shown);
         let contradiction = promised.and_then(|promised| self.contradiction_of(promised));
-        Over { says: format!("it promises nothing since {now} s: {why}"), contradiction }
+        Over { says: text!("not checked after {now} s: {why}"), contradiction }
     }
 
     /// The guarantee that clients have, or had until it was over.
@@ -98,7 +102,7 @@ impl<P: Describe> Run<P> {
         });
         let broken = self.chronicle.broken.iter().map(|violation| Claim {
             name: OWN_CODE,
-            says: "What the protocol's code expects of itself is so",
+            says: "The assertions in the protocol's code hold",
             expectation: Expectation::Always,
             premises: 1,
             violation: Some(violation.clone()),
@@ -108,7 +112,7 @@ impl<P: Describe> Run<P> {
     }
 
     /// What a protocol promises of every state, it promises on disks that keep what they have.
-    fn own_over(&self, expectation: Expectation) -> Option<String> {
+    fn own_over(&self, expectation: Expectation) -> Option<Text> {
         let lost = self.chronicle.disk_lost.as_ref().filter(|_| expectation == Expectation::Always);
         lost.map(|over| over.says.clone())
     }
@@ -137,7 +141,7 @@ impl<P: Describe> Run<P> {
         }
         Some(match claim.expectation {
             Expectation::Sometimes if self.chronicle.verdicts[index].premises == 0 => {
-                Promise::Broken("it never was so".to_owned())
+                Promise::Broken(text!("it never happened in this run"))
             }
             Expectation::Sometimes | Expectation::Always => Promise::Kept,
             Expectation::Eventually => match (claim.check)(&self.world) {
@@ -155,35 +159,44 @@ impl<P: Describe> Run<P> {
     fn contradiction_of(&self, guarantee: &Guarantee) -> Option<Violation> {
         let found = self.watch.borrow_mut().contradiction(&self.chronicle.testimony, guarantee);
         let Contradiction { at, says, client, process } = found?;
-        let says = format!("{}: {says}", row_name(self.world.roster().name(client), process.as_deref()));
+        let says = labelled(row_name(self.world.roster().name(client), process.as_deref()).into(), says);
         Some(Violation { at, says, nodes: vec![client] })
     }
 
+    /// The milestone that a condition names, and how often it must be reached. `leader elected` parses like `leader n1`.
+    fn milestone(&self, condition: &Condition) -> Option<(&'static str, u32)> {
+        let find = |name: &str| self.released.milestone(P::milestones(), name);
+        match condition {
+            Condition::Milestone { name, times } => Some((find(name)?, *times)),
+            Condition::Leader { node } if !Pick::looks_like_node(&node.0) => {
+                Some((find(&format!("leader {node}"))?, 1))
+            }
+            _ => None,
+        }
+    }
+
     /// Whether a condition names what exists here.
-    pub(super) fn check_names(&self, condition: &Condition) -> Result<(), (String, String)> {
+    pub(super) fn check_names(&self, condition: &Condition) -> Result<(), (Text, Text)> {
+        if self.milestone(condition).is_some() {
+            return Ok(());
+        }
         match condition {
             Condition::Has { node, word, .. } => {
                 self.check_pick(node)?;
                 let all: Vec<_> = self.world.roster().ids().flat_map(|id| self.progress(id)).collect();
-                known("nothing that a node has is called", word, all.iter().map(|progress| progress.word.as_str()))
+                known("counter", word, all.iter().map(|progress| progress.word.as_str()))
             }
-            Condition::Milestone { name, .. } => known(
-                "no milestone or condition is called",
-                name,
-                P::milestones().iter().map(|milestone| milestone.name),
-            ),
+            Condition::Milestone { name, .. } => {
+                known("milestone or condition", name, P::milestones().iter().map(|milestone| milestone.name))
+            }
             Condition::Claim { name, .. } | Condition::Over { name } => {
                 let claims = P::claims().iter().map(|claim| claim.name);
-                known(
-                    "no promise is called",
-                    name,
-                    claims.chain([OWN_CODE]).chain(self.promised().map(|(name, _)| name)),
-                )
+                known("property", name, claims.chain([OWN_CODE]).chain(self.promised().map(|(name, _)| name)))
             }
             Condition::Leader { node } => self.check_pick(node).map_err(|(message, hint)| {
                 // `until leader elected` means what is reached then.
-                let meant = P::milestones().iter().find(|milestone| milestone.name == node.0);
-                (message, meant.map_or(hint, |milestone| format!("write until {}", milestone.name)))
+                let meant = self.released.milestone(P::milestones(), &node.0);
+                (message, meant.map_or(hint, |name| example(&format!("until {name}"))))
             }),
             Condition::Is { node, .. } | Condition::Last { client: node, .. } => self.check_pick(node),
             Condition::NoLeader | Condition::Kept(_) | Condition::Lost(_) => Ok(()),
@@ -191,17 +204,19 @@ impl<P: Describe> Run<P> {
     }
 
     pub(super) fn is_so(&self, condition: &Condition, since: &Reached) -> bool {
+        if let Some((name, times)) = self.milestone(condition) {
+            let reached = self.chronicle.reached.get(name).copied().unwrap_or_default();
+            return reached >= since.count(name).saturating_add(times);
+        }
         match condition {
-            Condition::Milestone { name, times } => {
-                let reached = self.chronicle.reached.iter().find(|(known, _)| *known == name).map_or(0, |(_, n)| *n);
-                reached >= since.count(name) + times
-            }
+            Condition::Milestone { .. } => false,
             Condition::Claim { name, holds: true } => self.judge_now(name) == Some(Promise::Kept),
             Condition::Claim { name, holds: false } => matches!(self.judge_now(name), Some(Promise::Broken(_))),
             Condition::Over { name } => matches!(self.judge_now(name), Some(Promise::Over(_))),
             Condition::Is { node, words, so } => {
                 let words = P::in_todays_words(words);
-                self.find(node).is_ok_and(|id| self.label(id).contains(&words) == *so)
+                self.find(node)
+                    .is_ok_and(|id| self.released.matches(&self.label(id), |label| affirms(label, &words)) == *so)
             }
             Condition::Has { node, word, upto, so } => {
                 let has =
@@ -218,7 +233,11 @@ impl<P: Describe> Run<P> {
                     LastOutcome::Pending => last.outcome == Outcome::Pending,
                     LastOutcome::Idle => last.outcome != Outcome::Pending,
                 };
-                fits && answer.as_ref().is_none_or(|answer| last.answer.as_ref() == Some(answer))
+                let has_answer = |expected: &String| {
+                    let is_expected = |answer: &str| is_same_answer(answer, expected);
+                    last.answer.as_ref().is_some_and(|answer| self.released.matches(answer, is_expected))
+                };
+                fits && answer.as_ref().is_none_or(has_answer)
             }
             Condition::Leader { node } => {
                 self.find(node).is_ok_and(|id| P::leader(&self.world).is_some_and(|(leader, _)| leader == id))
@@ -230,7 +249,7 @@ impl<P: Describe> Run<P> {
     }
 
     /// Why a condition will never be so, where that is certain: whoever would have to ask has nothing to ask any more.
-    pub(super) fn is_hopeless(&self, condition: &Condition) -> Option<String> {
+    pub(super) fn is_hopeless(&self, condition: &Condition) -> Option<Text> {
         let Condition::Last { client, outcome, .. } = condition else { return None };
         // Others than clients may ask of their own accord.
         let id = self.find(client).ok().filter(|id| self.world.roster().get(*id).kind == Kind::Client)?;
@@ -238,39 +257,49 @@ impl<P: Describe> Run<P> {
         let waits = last.is_some_and(|last| last.outcome == Outcome::Pending);
         let asks = self.workloads.iter().any(|workload| workload.node == id);
         let is_busy = waits || asks || last.is_some() && !self.is_calm() || *outcome == LastOutcome::Idle;
-        (!is_busy).then(|| format!("{client} has nothing under way, and nobody asks it for anything"))
+        (!is_busy).then(|| text!("{client} has no pending operation and no workload"))
     }
 
     /// What is so where a condition is not.
-    pub(super) fn state_of(&self, condition: &Condition) -> String {
+    pub(super) fn state_of(&self, condition: &Condition) -> Text {
+        if let Some((name, _)) = self.milestone(condition) {
+            return text!("`{name}` was not reached", name = Text::verbatim(name));
+        }
         match condition {
-            Condition::Milestone { name, .. } => format!("`{name}` was not reached"),
+            Condition::Milestone { name, .. } => unknown("milestone or condition", name),
             Condition::Claim { name, .. } | Condition::Over { name } => match self.judge_now(name) {
-                Some(Promise::Broken(says)) => format!("violated: {says}"),
+                Some(Promise::Broken(says)) => text!("violated: {says}"),
                 Some(Promise::Over(says)) => says,
-                _ => "it holds".to_owned(),
+                _ => text!("it holds"),
             },
             Condition::Is { node, .. } => {
-                self.find(node).map_or_else(|none| none.0, |id| format!("{node} is {}", self.label(id)))
+                self.find(node).map_or_else(|none| none.0, |id| text!("{node} is {label}", label = self.label(id)))
             }
             Condition::Has { node, .. } => self.find(node).map_or_else(
                 |none| none.0,
                 |id| {
                     let has = self.progress(id).iter().map(|it| format!("{} {}", it.word, it.upto)).collect::<Vec<_>>();
-                    format!("{node} has {}", if has.is_empty() { "nothing".to_owned() } else { has.join(", ") })
+                    if has.is_empty() {
+                        text!("{node} has no counters")
+                    } else {
+                        text!("{node} has {counters}", counters = Text::verbatim(has.join(", ")))
+                    }
                 },
             ),
             Condition::Last { client, .. } => {
                 let last = self.find(client).ok().and_then(|id| self.chronicle.operations.last(id));
-                last.map_or_else(|| format!("{client} has asked nothing yet"), |frame| operation_line(&client.0, frame))
+                last.map_or_else(
+                    || text!("{client} has not sent a request yet"),
+                    |frame| operation_line(&client.0, frame),
+                )
             }
             Condition::Leader { .. } | Condition::NoLeader => match P::leader(&self.world) {
-                Some((id, _)) => format!("the leader is {}", self.world.roster().name(id)),
-                None => "nobody leads".to_owned(),
+                Some((id, _)) => text!("the leader is {node}", node = self.world.roster().name(id)),
+                None => text!("there is no leader"),
             },
             Condition::Kept(_) | Condition::Lost(_) => {
                 let ledger = P::ledger(&self.world);
-                format!("{} kept, {} lost", ledger.kept, ledger.lost)
+                text!("acknowledged writes: {kept} kept, {lost} lost", kept = ledger.kept, lost = ledger.lost)
             }
         }
     }
@@ -280,14 +309,33 @@ impl<P: Describe> Run<P> {
     }
 
     /// A node's label as conditions see it: its health where it is not well.
-    fn label(&self, id: NodeId) -> String {
-        let word = match self.world.slot(id).health {
-            Health::Up => "",
-            Health::Paused => "paused ",
-            Health::Crashed | Health::PowerLost => "down ",
-        };
+    fn label(&self, id: NodeId) -> Text {
         let view = P::node(&self.world, id);
-        let detail = if view.detail.is_empty() { String::new() } else { format!(", {}", view.detail) };
-        format!("{word}{}{detail}", view.label)
+        let label = if view.detail.is_empty() { view.label } else { Text::clauses([view.label, view.detail]) };
+        match self.world.slot(id).health {
+            Health::Up => label,
+            Health::Paused => text!("paused {label}"),
+            Health::Crashed | Health::PowerLost => text!("down {label}"),
+        }
+    }
+}
+
+/// Whether `label` contains `words` other than directly after "no" or "not".
+fn affirms(label: &str, words: &str) -> bool {
+    label.match_indices(words).any(|(at, _)| {
+        let before = label[..at].strip_suffix(' ').unwrap_or_default();
+        !matches!(before.rsplit(|char: char| !char.is_alphanumeric()).next(), Some("no" | "not"))
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::affirms;
+
+    #[test]
+    fn negated_words_do_not_match() {
+        assert!(!affirms("follower, no leader", "leader") && !affirms("not voting", "voting"));
+        assert!(affirms("follower, no leader", "no leader") && affirms("leader, no leader lease", "leader"));
+        assert!(affirms("cannot vote", "vote"));
     }
 }

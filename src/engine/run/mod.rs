@@ -10,6 +10,7 @@ use collections::ChunkedLog;
 use describe::{Describe, Epoch, Standing};
 use sim::random;
 use sim::{Action, Kind, NoEffect, NodeId, Settings, Span, Time, World};
+use text::Text;
 use worker_api::TraceLine;
 use worker_api::frame::{Frame, Position, Violation};
 use worker_api::why::Outage;
@@ -20,6 +21,7 @@ use crate::command::Command;
 use crate::entry::{Listener, Unanswered};
 use crate::outage::{lacks, outages};
 use crate::picture;
+use crate::released::Released;
 use crate::script::Condition;
 use crate::story::Story;
 use crate::testimony::Watch;
@@ -34,6 +36,7 @@ pub struct Run<P: Describe> {
     events: u64,
     workloads: Arc<Vec<Workload>>,
     watch: RefCell<Watch>,
+    released: Released,
 }
 
 /// Operations on an absolute grid of time, so that they fall back into step after an edit.
@@ -67,8 +70,15 @@ impl<P: Describe> Run<P> {
         let (mut chronicle, mut unanswered) = (Chronicle::new::<P>(&roster), Unanswered::<P>::new());
         prepare(&mut chronicle);
         let world = World::new(settings, &mut Listener { chronicle: &mut chronicle, unanswered: &mut unanswered });
-        let mut run =
-            Run { world, chronicle, unanswered, events: 0, workloads: Arc::default(), watch: RefCell::default() };
+        let mut run = Run {
+            world,
+            chronicle,
+            unanswered,
+            events: 0,
+            workloads: Arc::default(),
+            watch: RefCell::default(),
+            released: Released::new(P::RELEASED),
+        };
         run.chronicle.promised = P::guarantee(&run.world);
         run.settle_accounts(None);
         run
@@ -221,11 +231,11 @@ impl<P: Describe> Engine for Run<P> {
         }
     }
 
-    fn check(&self, command: &Command) -> Result<(), (String, String)> {
+    fn check(&self, command: &Command) -> Result<(), (Text, Text)> {
         self.check_command(command)
     }
 
-    fn check_condition(&self, condition: &Condition) -> Result<(), (String, String)> {
+    fn check_condition(&self, condition: &Condition) -> Result<(), (Text, Text)> {
         self.check_names(condition)
     }
 
@@ -255,7 +265,7 @@ impl<P: Describe> Engine for Run<P> {
         Reached(self.chronicle.reached.iter().map(|(name, count)| (*name, *count)).collect())
     }
 
-    fn explain(&self, condition: &Condition) -> String {
+    fn explain(&self, condition: &Condition) -> Text {
         self.state_of(condition)
     }
 
@@ -339,7 +349,7 @@ impl<P: Describe> Engine for Run<P> {
         self.judge_now(name)
     }
 
-    fn hopeless(&self, condition: &Condition) -> Option<String> {
+    fn hopeless(&self, condition: &Condition) -> Option<Text> {
         self.is_hopeless(condition)
     }
 

@@ -4,11 +4,15 @@ use std::sync::Arc;
 
 use describe::Describe;
 use sim::{Action, CONTROL, Due, Fault, FlightId, Interrupt, LaneFaults, NoEffect, NodeId, Span};
-use worker_api::{MarkKind, nearest};
+use text::{Text, text};
+use worker_api::{MarkKind, closest, nearest};
 
 use super::{Run, Workload};
 use crate::command::{Command, LinkPick, MessagePick, Pick};
+use crate::deed::deed;
 use crate::faults::Order;
+use crate::quoting::unquote;
+use crate::words::{example, unknown};
 
 impl<P: Describe> Run<P> {
     pub(super) fn carry_out(&mut self, command: &Command) -> Result<(), NoEffect> {
@@ -19,12 +23,12 @@ impl<P: Describe> Run<P> {
         if outcome.is_ok() {
             let now = self.world.now();
             match order {
-                Some(Order { line, .. }) => self.chronicle.mark(now, line, MarkKind::Fault),
+                Some(Order { line, .. }) => self.chronicle.mark(now, Text::verbatim(line), MarkKind::Fault),
                 None if command.is_fault() => self.chronicle.story.news(now),
                 None => {}
             }
             if changes_network(command) {
-                let since = (self.world.now(), command.to_string());
+                let since = (self.world.now(), deed(&command.to_string()));
                 self.chronicle.operations.counts.clear();
                 self.chronicle.operations.since = Some(since);
             }
@@ -44,7 +48,7 @@ impl<P: Describe> Run<P> {
         let ids = leader.into_iter().chain(self.world.roster().ids());
         ids.filter(has_role)
             .find(|id| self.world.node(*id).is_some())
-            .ok_or_else(|| NoEffect(format!("no node is {pick} now")))
+            .ok_or_else(|| NoEffect(text!("no running node has the role `{role}`", role = Text::verbatim(pick))))
     }
 
     fn directions(&self, link: &LinkPick) -> Result<Vec<(NodeId, NodeId)>, NoEffect> {
@@ -56,7 +60,7 @@ impl<P: Describe> Run<P> {
         let pairs = one.iter().flat_map(|a| other.iter().map(|b| (*a, *b)));
         let mut lanes: Vec<(NodeId, NodeId)> = pairs.filter(|(a, b)| a != b).collect();
         if lanes.is_empty() {
-            return Err(NoEffect("a link has two ends".to_owned()));
+            return Err(NoEffect(text!("a link needs two different nodes")));
         }
         if !link.one_way {
             let back: Vec<_> = lanes.iter().map(|(a, b)| (*b, *a)).collect();
@@ -76,17 +80,19 @@ impl<P: Describe> Run<P> {
             named.map(|flight| flight.id.number).chain(control.map(|(id, _)| id.number)).collect();
         numbers.sort();
         let index = message.nth as usize - 1;
-        let number = numbers.get(index).ok_or_else(|| NoEffect(format!("no {message} is in flight")))?;
+        let number = numbers
+            .get(index)
+            .ok_or_else(|| NoEffect(text!("no message `{message}` is in flight", message = Text::verbatim(message))))?;
         Ok(FlightId { from, to, number: *number })
     }
 
     /// Performs faults of which at least one must have an effect.
     fn faults(&mut self, faults: impl IntoIterator<Item = Fault>) -> Result<(), NoEffect> {
-        let mut outcome = Err(NoEffect("there is nothing to do".to_owned()));
+        let mut outcome = Err(NoEffect(text!("there is nothing to change")));
         for fault in faults {
             let is_idle = self.is_so_already(&fault);
             let result = self.perform(Action::Fault(fault));
-            let result = if is_idle { Err(NoEffect("it is so already".to_owned())) } else { result };
+            let result = if is_idle { Err(NoEffect(text!("it already has that value"))) } else { result };
             if outcome.is_err() {
                 outcome = result;
             }
@@ -113,7 +119,7 @@ impl<P: Describe> Run<P> {
         let mut lanes = between(sides);
         lanes.retain(|(from, to)| !self.world.network().faults(*from, *to).cut);
         let cuts = lanes.into_iter().map(|(from, to)| Fault::Cut { from, to });
-        self.faults(cuts).map_err(|_| NoEffect("these links are cut already".to_owned()))
+        self.faults(cuts).map_err(|_| NoEffect(text!("these links are already cut")))
     }
 
     fn mend_between(&mut self, sides: &[Vec<NodeId>]) -> Result<(), NoEffect> {
@@ -127,7 +133,7 @@ impl<P: Describe> Run<P> {
         let mut find = |pick: &Pick| {
             let id = self.find(pick)?;
             if seen.contains(&id) {
-                return Err(NoEffect(format!("{} cannot stand on two sides", self.world.roster().name(id))));
+                return Err(NoEffect(text!("{node} cannot be on two sides", node = self.world.roster().name(id))));
             }
             seen.push(id);
             Ok(id)
@@ -170,7 +176,7 @@ impl<P: Describe> Run<P> {
         if self.world.is_armed() {
             faults.push(Fault::Disarm);
         }
-        self.faults(faults).map_err(|_| NoEffect("nothing is broken".to_owned()))
+        self.faults(faults).map_err(|_| NoEffect(text!("there is no fault to heal")))
     }
 
     fn each_way(&mut self, link: &LinkPick, fault: impl Fn(NodeId, NodeId) -> Fault) -> Result<(), NoEffect> {
@@ -195,7 +201,7 @@ impl<P: Describe> Run<P> {
             }
             Command::Rejoin { node } => {
                 let sides = self.apart(self.find(node)?);
-                self.mend_between(&sides).map_err(|_| NoEffect(format!("no link of {node} is cut")))
+                self.mend_between(&sides).map_err(|_| NoEffect(text!("no link of {node} is cut")))
             }
             Command::Cut(link) => self.each_way(link, |from, to| Fault::Cut { from, to }),
             Command::Mend(link) => self.each_way(link, |from, to| Fault::Mend { from, to }),
@@ -205,7 +211,7 @@ impl<P: Describe> Run<P> {
             }
             Command::Unite(sides) => {
                 let sides = self.sides(sides)?;
-                self.mend_between(&sides).map_err(|_| NoEffect("no link between them is cut".to_owned()))
+                self.mend_between(&sides).map_err(|_| NoEffect(text!("no link between these nodes is cut")))
             }
             Command::Heal => self.heal(),
             Command::Slow { link, by } => self.each_way(link, |from, to| Fault::Slow { from, to, by: *by }),
@@ -240,8 +246,7 @@ impl<P: Describe> Run<P> {
             Command::Release(Some(link)) => self.each_way(link, |from, to| Fault::ReleaseLane { from, to }),
             Command::Fire { node, timer } => {
                 let id = self.find(node)?;
-                let set = self.world.slot(id).timers().map(|(timer, _)| timer).find(|set| P::timer_name(set) == *timer);
-                let timer = set.cloned().ok_or_else(|| NoEffect(format!("{node} has set no timer {timer}")))?;
+                let timer = self.timer(id, timer)?;
                 self.perform(Action::Happen(Due::Fire { node: id, timer }))
             }
             Command::Persist { node, file } => {
@@ -261,12 +266,12 @@ impl<P: Describe> Run<P> {
                 // What a node writes to its disk is no message WRITE.
                 let exact = effects::<P>().find(|known| known == before);
                 let known = exact.or_else(|| effects::<P>().find(|known| known.eq_ignore_ascii_case(before)));
-                let before = known.ok_or_else(|| NoEffect(format!("no effect is called {before}")))?;
+                let before = known.ok_or_else(|| NoEffect(unknown("message or step", before)))?;
                 self.fault_at(node, |node| Fault::Arm { node, before, nth: *nth, interrupt })
             }
             Command::Input { node, text } => {
                 let node = self.find(node)?;
-                let input = P::parse_input(text).map_err(NoEffect)?;
+                let input = Self::parse_input(text).map_err(NoEffect)?;
                 self.perform(Action::Offer { node, input })
             }
             Command::Workload { node, kind, every, until } => {
@@ -283,19 +288,36 @@ impl<P: Describe> Run<P> {
                 let workloads = Arc::make_mut(&mut self.workloads);
                 let before = workloads.len();
                 workloads.retain(|other| other.node != node);
-                if workloads.len() < before { Ok(()) } else { Err(NoEffect("it has no workload".to_owned())) }
+                if workloads.len() < before { Ok(()) } else { Err(NoEffect(text!("the node has no workload"))) }
             }
             Command::Say(text) => {
                 let now = self.world.now();
-                self.chronicle.mark(now, text.clone(), MarkKind::Say);
+                self.chronicle.mark(now, Text::key(text), MarkKind::Say);
                 Ok(())
             }
         }
     }
 
+    /// Parses a command with its quotes removed, or else as written: earlier releases treated quotes as ordinary characters.
+    fn parse_input(text: &str) -> Result<P::Input, Text> {
+        if !text.contains('"') {
+            return P::parse_input(text);
+        }
+        P::parse_input(&unquote(text)).or_else(|_| P::parse_input(text))
+    }
+
+    /// Finds a timer that is set by its current name, or else by its released one.
+    fn timer(&self, id: NodeId, name: &str) -> Result<P::Timer, NoEffect> {
+        let timers = || self.world.slot(id).timers().map(|(timer, _)| timer);
+        let current = timers().find(|timer| P::timer_name(timer) == name);
+        let timer = current.or_else(|| timers().find(|timer| self.released.is_timer(&P::timer_name(timer), name)));
+        let node = self.world.roster().name(id);
+        timer.cloned().ok_or_else(|| NoEffect(text!("{node} has no timer `{name}` set", name = Text::verbatim(name))))
+    }
+
     fn file(name: &str) -> Result<u8, NoEffect> {
         let known = P::FILES.iter().position(|known| known.eq_ignore_ascii_case(name));
-        known.map(|file| file as u8).ok_or_else(|| NoEffect(format!("no file is called {name}")))
+        known.map(|file| file as u8).ok_or_else(|| NoEffect(unknown("file", name)))
     }
 
     /// Every claim is made on disks that keep what they have.
@@ -305,42 +327,42 @@ impl<P: Describe> Run<P> {
         self.perform(Action::Fault(Fault::Wipe { node: id, file: number }))?;
         if self.chronicle.disk_lost.is_none() {
             let name = self.world.roster().name(id);
-            let why =
-                file.map_or_else(|| format!("{name}'s disk was lost"), |file| format!("{name}'s file {file} was lost"));
-            self.chronicle.disk_lost = Some(self.over(self.world.now(), &why));
+            let why = file.map_or_else(
+                || text!("{name}'s disk was wiped"),
+                |file| text!("{name}'s file `{file}` was deleted", file = Text::verbatim(file)),
+            );
+            self.chronicle.disk_lost = Some(self.over(self.world.now(), why));
         }
         Ok(())
     }
 
-    pub(super) fn check_command(&self, command: &Command) -> Result<(), (String, String)> {
+    pub(super) fn check_command(&self, command: &Command) -> Result<(), (Text, Text)> {
         let is_each = |node: &&mut Pick| command.is_about_links() && node.is_all();
         command.clone().nodes().into_iter().filter(|node| !is_each(node)).try_for_each(|node| self.check_pick(node))?;
         match command {
             Command::Drop(message) | Command::Duplicate(message) | Command::Deliver(message) => {
-                known("no message is called", &message.name, P::MESSAGES.iter().chain(&CONTROL).copied())
+                known("message", &message.name, P::MESSAGES.iter().chain(&CONTROL).copied())
             }
             Command::Persist { file, .. } | Command::Wipe { file: Some(file), .. } => {
-                known("no file is called", file, P::FILES.iter().copied())
+                known("file", file, P::FILES.iter().copied())
             }
-            Command::Arm { before, .. } => known("no effect is called", before, effects::<P>()),
+            Command::Arm { before, .. } => known("message or step", before, effects::<P>()),
             Command::Input { text, .. } => {
-                P::parse_input(text).map(|_| ()).map_err(|why| (why, format!("for example: {}", P::SAMPLE_INPUT)))
+                Self::parse_input(text).map(|_| ()).map_err(|why| (why, input_hint::<P>(text)))
             }
-            Command::Workload { kind, .. } => {
-                known("no workload is called", kind, P::WORKLOADS.iter().map(|(name, _)| *name))
-            }
+            Command::Workload { kind, .. } => known("workload", kind, P::WORKLOADS.iter().map(|(name, _)| *name)),
             _ => Ok(()),
         }
     }
 
-    pub(super) fn check_pick(&self, pick: &Pick) -> Result<(), (String, String)> {
+    pub(super) fn check_pick(&self, pick: &Pick) -> Result<(), (Text, Text)> {
         let roster = self.world.roster();
         let names = roster.ids().map(|id| roster.name(id));
         if Pick::looks_like_node(&pick.0) {
-            return known("no node is called", &pick.0, names);
+            return known("node", &pick.0, names);
         }
         let leader = P::HAS_LEADER.then_some("leader");
-        known("no node and no role is called", &pick.0, names.chain(P::ROLES.iter().copied()).chain(leader))
+        known("node or role", &pick.0, names.chain(P::ROLES.iter().copied()).chain(leader))
     }
 }
 
@@ -397,16 +419,24 @@ fn effects<P: Describe>() -> impl Iterator<Item = &'static str> {
     P::MESSAGES.iter().chain(&["write", "sync", "answer"]).copied()
 }
 
+/// An example of the client command that `input` resembles most.
+fn input_hint<P: Describe>(input: &str) -> Text {
+    let examples = || P::COMMANDS.iter().copied().flatten().map(|(line, _)| *line);
+    let verb_of = |line: &'static str| line.split(' ').nth(1).unwrap_or_default();
+    let verb = closest(input.split(' ').next().unwrap_or_default(), examples().map(verb_of));
+    example(examples().find(|line| Some(verb_of(line)) == verb).unwrap_or(P::SAMPLE_INPUT))
+}
+
 /// One of these, or the nearest as a hint.
 pub(super) fn known<'a>(
-    otherwise: &str,
+    kind: &'static str,
     name: &str,
     names: impl Iterator<Item = &'a str>,
-) -> Result<(), (String, String)> {
+) -> Result<(), (Text, Text)> {
     let names: Vec<&str> = names.collect();
     if names.iter().any(|known| known.eq_ignore_ascii_case(name)) {
         Ok(())
     } else {
-        Err((format!("{otherwise} {name}"), nearest(name, names.into_iter())))
+        Err((unknown(kind, name), nearest(name, names.into_iter())))
     }
 }

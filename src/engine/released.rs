@@ -1,0 +1,61 @@
+//! Matches the words of a script against both the current wording and that of the last release.
+
+use std::sync::{Arc, OnceLock};
+
+use text::template::literals;
+use text::{Catalog, Text};
+
+/// The released wording of answers and failure reasons that all systems share.
+const COMMON: &str = include_str!("released.txt");
+
+/// A system's released spellings. The tables are parsed on first use, and clones share the result.
+#[derive(Clone)]
+pub struct Released {
+    tables: &'static [&'static str],
+    catalog: Arc<OnceLock<Catalog>>,
+}
+
+impl Released {
+    pub fn new(tables: &'static [&'static str]) -> Released {
+        Released { tables, catalog: Arc::default() }
+    }
+
+    fn catalog(&self) -> &Catalog {
+        self.catalog.get_or_init(|| Catalog::parse(&format!("{COMMON}\n{}", self.tables.join("\n"))))
+    }
+
+    /// Whether `is_match` accepts the current or the released wording of `text`.
+    pub fn matches(&self, text: &Text, is_match: impl Fn(&str) -> bool) -> bool {
+        is_match(text) || is_match(&text.translate(self.catalog()))
+    }
+
+    /// The current name of the milestone that a script calls `written`. A current name wins over a released one.
+    pub fn milestone(&self, milestones: &[sim::Milestone], written: &str) -> Option<&'static str> {
+        let names = || milestones.iter().map(|milestone| milestone.name);
+        let is_written = |name: &str| name.eq_ignore_ascii_case(written);
+        names()
+            .find(|name| is_written(name))
+            .or_else(|| names().find(|name| self.catalog().get(name).is_some_and(is_written)))
+    }
+
+    /// Whether the timer that is now called `name` was called `written`. Timer names are plain strings, so the fixed words of
+    /// each pair are substituted.
+    pub fn is_timer(&self, name: &str, written: &str) -> bool {
+        self.catalog().iter().any(|(current, released)| {
+            let pieces = literals(current).zip(literals(released));
+            pieces.fold(name.to_owned(), |name, (current, released)| name.replacen(current, released, 1)) == written
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn released_timer_names_are_recognized() {
+        let released = Released::new(&["election timeout\nsilence\n", "lease {id}\nend of {id}\n"]);
+        assert!(released.is_timer("election timeout", "silence") && released.is_timer("lease 7", "end of 7"));
+        assert!(!released.is_timer("heartbeat", "silence") && !released.is_timer("lease 7", "end of 8"));
+    }
+}
