@@ -34,8 +34,8 @@ fn a_remedy_names_the_nodes_that_were_meant() {
         ("pause leader", "resume n5"),
         ("isolate leader", "rejoin n5"),
         ("slow leader n1 20ms", "slow n5 n1 0s"),
-        ("narrow leader -> n1 900", "narrow n5 -> n1 off"),
-        ("partition leader | n1 n2", "mend n5 | n1 n2"),
+        ("bandwidth leader -> n1 900", "bandwidth n5 -> n1 off"),
+        ("partition leader | n1 n2", "heal n5 | n1 n2"),
         ("slow-disk leader 20ms", "slow-disk n5 0s"),
         ("clock leader rate 200ppm", "clock n5 rate 0ppm"),
     ] {
@@ -72,7 +72,7 @@ fn each_of_several_faults_has_a_remedy_of_its_own() {
     let healed = |bar: &&FaultBar| bar.ended_by.as_ref().is_some_and(|(line, _)| line == "heal");
     let bars: Vec<FaultBar> = begun.timeline.faults.iter().filter(healed).cloned().collect();
     let remedies: Vec<&str> = bars.iter().map(|bar| bar.remedy.as_str()).collect();
-    assert_eq!(remedies, ["mend t1 n1", "mend t1 n2", "mend n1 n2 | n3"]);
+    assert_eq!(remedies, ["heal t1 n1", "heal t1 n2", "heal n1 n2 | n3"]);
     let (was, heal) = (bars[2].to.expect("it ends"), bars[2].ended_by.clone().expect("it ends").1);
     let insert = |at: Time, bar: &FaultBar| Change::Insert { at, line: bar.remedy.clone() };
     let later = was + Span::millis(500);

@@ -3,6 +3,7 @@
 use catalogue::SYSTEMS;
 use describe::{Admission, Certainty, Time, Viewpoint};
 use lab::session::Session;
+use text::Text;
 use worker_api::frame::{FigureValue, NodeFrame, Position};
 use worker_api::{Reply, Request, Source, View};
 
@@ -40,7 +41,7 @@ fn marked(view: &View, words: &str) -> Position {
 #[test]
 fn a_paused_holder_believes_while_the_next_one_holds() {
     let (mut session, view) = played("lock_queue", "paused_holder");
-    let bars = |view: Viewpoint, row: &str, tenures: &View| -> Vec<(String, Certainty)> {
+    let bars = |view: Viewpoint, row: &str, tenures: &View| -> Vec<(Text, Certainty)> {
         let bars = tenures.timeline.tenures.iter().map(|bar| &bar.tenure);
         let wanted = bars.filter(|tenure| tenure.view == view && tenure.row == row);
         wanted.map(|tenure| (tenure.words.clone(), tenure.certainty)).collect()
@@ -54,10 +55,10 @@ fn a_paused_holder_believes_while_the_next_one_holds() {
     let trapped =
         view.timeline.faults.iter().find(|bar| bar.words == "c1 paused").expect("a trap that went off is a fault");
     assert!(trapped.to.is_some(), "it went on");
-    assert_eq!(*figure(&view, "Stale writes refused"), FigureValue::Count(1));
+    assert_eq!(*figure(&view, "Stale writes rejected"), FigureValue::Count(1));
     assert_eq!(*figure(&view, "Stale writes accepted"), FigureValue::Count(0));
-    assert_eq!(*figure(&view, "Handovers"), FigureValue::Count(2));
-    let FigureValue::Time { passed, is_running: false } = figure(&view, "Two believe they hold it") else {
+    assert_eq!(*figure(&view, "Acquisitions"), FigureValue::Count(2));
+    let FigureValue::Time { passed, is_running: false } = figure(&view, "Two clients claim the lock") else {
         panic!("it has ended")
     };
     assert!(passed.0 > 0);
@@ -66,7 +67,7 @@ fn a_paused_holder_believes_while_the_next_one_holds() {
     assert_eq!((last.label.as_str(), last.admission), ("#1", Admission::Refused));
     assert_eq!(last.says.as_deref(), Some("stale #1 < #2: refused"));
     // At the instant of the pause c1 holds and c2 stands in line.
-    let view = ask(&mut session, Request::Seek { to: marked(&view, "c1 is to pause before `WRITE`") });
+    let view = ask(&mut session, Request::Seek { to: marked(&view, "c1 is set to pause before `WRITE`") });
     let queue = &node(&view, "n1").view.queues[0];
     assert_eq!((queue.resource.as_str(), queue.next_token.as_deref()), ("printer", Some("#2")));
     assert_eq!(queue.holders[0].token.as_deref(), Some("#1"));
@@ -116,7 +117,7 @@ fn a_table_that_nobody_agreed_on_holds_nothing() {
 #[test]
 fn clients_in_a_circle_are_blocked_and_nobody_else_is() {
     let (mut session, view) = played("lock_queue", "deadlock");
-    let view = ask(&mut session, Request::Seek { to: marked(&view, "n1 deadlock") });
+    let view = ask(&mut session, Request::Seek { to: marked(&view, "n1: deadlock") });
     let waits = &view.frame.waits;
     assert_eq!(waits.len(), 2, "{waits:?}");
     let says = waits[0].blocked.as_deref().expect("a circle");
@@ -131,7 +132,7 @@ fn servers_without_a_quorum_are_blocked_whether_cut_off_or_alone() {
     let mut session = Session::new(SYSTEMS);
     let text = "system zab\nuntil established\nrun 1s\ncrash n1\ncrash n2\nrun 1s\ncrash n3\nrun 20s\n";
     let _opened = ask(&mut session, Request::Open { source: Source::Script { text: text.into() } });
-    let mut reasons_after = |seconds: u64| -> Vec<String> {
+    let mut reasons_after = |seconds: u64| -> Vec<Text> {
         let to = Position { time: Time(seconds * 1_000_000), k: u32::MAX };
         let waits = ask(&mut session, Request::Seek { to }).frame.waits;
         waits.into_iter().filter_map(|wait| wait.blocked).collect()
@@ -139,14 +140,22 @@ fn servers_without_a_quorum_are_blocked_whether_cut_off_or_alone() {
     assert!(reasons_after(2).is_empty(), "three of five are a quorum");
     let reasons = reasons_after(22);
     assert_eq!(reasons.len(), 2, "{reasons:?}");
-    assert!(reasons.iter().all(|why| why == "n4 n5 are 2 of 5 servers, and 3 have to agree."), "{reasons:?}");
+    assert!(
+        reasons.iter().all(|why| why == "only 2 of 5 servers (n4, n5) can take part, and a quorum needs 3"),
+        "{reasons:?}"
+    );
 }
 
 #[test]
 fn a_blocked_transaction_shows_who_could_free_it() {
     let (mut session, view) = played("two_phase_commit", "blocked");
-    let healed =
-        view.timeline.marks.iter().find(|mark| mark.words.starts_with("All faults are mended")).expect("it heals").at;
+    let healed = view
+        .timeline
+        .marks
+        .iter()
+        .find(|mark| mark.words.starts_with("All network and disk faults"))
+        .expect("it heals")
+        .at;
     let end = view;
     let before = Position { time: Time(healed.time.0 - 1), k: u32::MAX };
     let view = ask(&mut session, Request::Seek { to: before });
@@ -195,7 +204,7 @@ fn belief_outlives_a_change_of_leader() {
     let bars = view.timeline.tenures.iter().map(|bar| &bar.tenure);
     let uncertain: Vec<_> = bars.filter(|bar| bar.certainty == Certainty::Uncertain).map(|bar| &*bar.row).collect();
     assert!(uncertain.contains(&"c1"), "{uncertain:?}");
-    assert_eq!(*figure(&view, "Stale writes refused"), FigureValue::Count(1));
+    assert_eq!(*figure(&view, "Stale writes rejected"), FigureValue::Count(1));
 }
 
 #[test]

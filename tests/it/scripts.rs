@@ -1,10 +1,17 @@
 //! What becomes of a script: its settings, its end, and what is wrong with it.
 
+use engine::command::{Command, Pick};
 use engine::play::{MOST_EVENTS, play_within};
-use engine::script::Script;
-use engine::system::{Keep, scenario};
+use engine::script::{Item, Script};
+use engine::system::{Keep, Settings, scenario};
+use engine::words::Line;
+use lab::session::Session;
+use sim::{NodeId, Span, Time};
+use text::Text;
+use worker_api::frame::Position;
+use worker_api::{Reply, Request, Source, share};
 
-fn failures(text: &str, most: u64) -> Vec<(u32, String)> {
+fn failures(text: &str, most: u64) -> Vec<(u32, Text)> {
     let script = Script::parse(text).expect("reads");
     let (system, settings) = catalogue::settings(&script).expect("settles");
     play_within(&script, system, settings, Keep::default(), most).expect("plays").failures
@@ -14,7 +21,7 @@ fn failures(text: &str, most: u64) -> Vec<(u32, String)> {
 fn a_script_that_does_not_end_is_stopped_once() {
     let text = "system replication\nworkload c1 writes every 1ms\nrun 1s\nrun 100s\nrun 100s\nuntil promoted\n";
     let failures = failures(text, 20_000);
-    assert_eq!(failures, [(4, "this does not end: 20000 events happened".to_owned())]);
+    assert_eq!(failures, [(4, "stopped at the limit of 20000 events".into())]);
 }
 
 #[test]
@@ -22,15 +29,15 @@ fn an_instant_that_is_over_is_no_silent_wait() {
     let script = Script::parse("system replication\nrun 5s\nat 5s\n  at 1s\ncrash n1\nrun 1s\n").expect("reads");
     let problem = catalogue::play(&script, Keep::default()).map(|_| ()).expect_err("time goes backwards");
     assert_eq!((problem.line, problem.column), (4, 3));
-    assert_eq!(problem.message, "1s is over: it is 5.000 s already");
+    assert_eq!(problem.message, "1s is in the past: the run is already at 5.000 s");
 }
 
 /// The name of one claim is in the words of another failure.
 #[test]
 fn a_violation_is_told_whatever_else_failed() {
     let text = "system replication\noption mode asynchronous\nflaw ack_before_sync\nuntil backup joined x2\n\
-        slow-disk n1 200ms\ncrash n1 power before APPEND\nc1 put x 1\nuntil c1 done\nrestart n1\nrun 1s\n\
-        expect c1 done acknowledged_writes_survive\n";
+        slow-disk n1 200ms\ncrash n1 power before APPEND\nc1 put x 1\nuntil c1 ok\nrestart n1\nrun 1s\n\
+        expect c1 ok acknowledged_writes_survive\n";
     let failures = failures(text, MOST_EVENTS);
     assert!(failures.iter().any(|(line, why)| *line == 0 && why.contains("is violated at")), "{failures:?}");
 }
@@ -58,27 +65,29 @@ fn a_mistake_stands_where_its_word_does() {
 fn problem(text: &str) -> (u32, String) {
     let refused = Script::parse(text).and_then(|script| catalogue::play(&script, Keep::default()).map(|_| ()));
     let problem = refused.expect_err(text);
-    (problem.line, problem.hint)
+    (problem.line, problem.hint.to_string())
 }
 
 #[test]
 fn what_nothing_bears_is_a_mistake() {
     for (line, hint) in [
-        ("crash primry", "did you mean primary?"),
-        ("until leader promoted", "write until promoted"),
-        ("crash n9", "did you mean n1?"),
-        ("deliver n1 -> n2 Apend", "did you mean APPEND?"),
-        ("until c1 done", "ask for it in a line before this one"),
-        ("c1 put x 1; crash n1", "one command a line"),
+        ("crash primry", "did you mean `primary`?"),
+        ("until leader promoted", "for example: until promoted"),
+        ("zone n1", "common commands: crash, restart, pause, partition, heal, run, until, expect"),
+        ("put x 1", "start a client command with the client's name, as in `c1 get x`"),
+        ("crash n9", "did you mean `n1`?"),
+        ("deliver n1 -> n2 Apend", "did you mean `APPEND`?"),
+        ("until c1 ok", "send a request before this line"),
+        ("c1 put x 1; crash n1", "write one command per line"),
     ] {
         assert_eq!(problem(&format!("system replication\n{line}\n")), (2, hint.to_owned()), "{line}");
     }
-    assert_eq!(problem("system ZK\n"), (1, "write system zookeeper".to_owned()));
+    assert_eq!(problem("system ZK\n"), (1, "did you mean `zookeeper`?".to_owned()));
 }
 
 #[test]
 fn large_and_small_letters_are_the_same() {
-    let text = "System Replication\nuntil Backup Joined x2\nCrash PRIMARY before append\nC1 put x 1\nuntil C1 Unknown\nexpect N1 is down\n";
+    let text = "System Replication\nuntil Backup Joined x2\nCrash PRIMARY before append\nC1 put x 1\nuntil C1 Indeterminate\nexpect N1 is down\n";
     assert_eq!(failures(text, MOST_EVENTS), []);
 }
 
@@ -94,7 +103,7 @@ fn a_command_without_effect_says_so() {
     for line in [
         "slow n1 n2 0s",
         "lose n1 n2 0%",
-        "narrow n1 n2 off",
+        "bandwidth n1 n2 off",
         "slow-disk n1 0s",
         "clock n1 rate 0ppm",
         "heal",
@@ -109,10 +118,82 @@ fn a_command_without_effect_says_so() {
 #[test]
 fn a_promise_that_is_over_neither_holds_nor_is_violated() {
     let text = "system replication\nuntil backup joined x2\nn2 promote\nuntil promoted\n\
-        expect linearizable holds\nexpect linearizable violated\nexpect linearizable over\n";
+        expect linearizable holds\nexpect linearizable violated\nexpect linearizable unchecked\n";
     let text = text.replacen('\n', "\noption mode asynchronous\n", 1);
     let failures = failures(&text, MOST_EVENTS);
     let lines: Vec<u32> = failures.iter().map(|(line, _)| *line).collect();
     assert_eq!(lines, [6, 7], "{failures:?}");
-    assert!(failures[0].1.contains("it promises nothing since"), "{failures:?}");
+    assert!(failures[0].1.contains("not checked after"), "{failures:?}");
+}
+
+/// Plays a script that must pass, and returns its transcript.
+fn transcript(text: &str) -> String {
+    let script = Script::parse(text).expect("parses");
+    let played = catalogue::play(&script, Keep::default()).unwrap_or_else(|problem| panic!("{text}: {problem:?}"));
+    assert!(played.ok(), "{:?}\n{}", played.failures, played.transcript);
+    played.transcript
+}
+
+const READY: &str = "system replication\nuntil backup joined x2\n";
+
+#[test]
+fn a_quoted_value_may_contain_spaces() {
+    let transcript = transcript(&format!(
+        "{READY}c1 put x \"hello world\"\nuntil c1 ok\nc1 get x\nuntil c1 ok\nexpect c1 ok \"hello world\"\n\
+         c1 put y \"1\"\nuntil c1 ok\nc1 cas y 1 2\nuntil c1 ok\nexpect c1 ok ok\n"
+    ));
+    for line in ["> c1 put x \"hello world\"", "c1 put x \"hello world\" -> ok", "c1 get x -> \"hello world\""] {
+        assert!(transcript.lines().any(|other| other == line), "{line}\n{transcript}");
+    }
+}
+
+#[test]
+fn a_quoted_value_survives_a_link() {
+    let text = format!("{READY}c1 put x \"a  b\"\nuntil c1 ok\n");
+    let mut session = Session::new(catalogue::SYSTEMS);
+    session.answer(Request::Open { source: Source::Script { text } });
+    let reply = session.answer(Request::Link { at: Position::at(Time(1_000_000)), selection: None });
+    let Reply::Link { script } = reply else { panic!("{reply:?}") };
+    let shared = share::unpack(&share::pack(&script)).expect("unpacks");
+    assert!(transcript(&shared).contains("c1 put x \"a  b\" -> ok"), "{shared}");
+}
+
+#[test]
+fn released_scripts_with_quote_characters_still_play() {
+    for value in ["\"a\"", "\"a", "{\"k\":1}", "\"\""] {
+        transcript(&format!(
+            "{READY}c1 put x {value}\nuntil c1 done\nc1 get x\nuntil c1 done\nexpect c1 done {value}\n"
+        ));
+    }
+    transcript(&format!("{READY}c1 put x \"a\nuntil c1 done\nc1 cas x \"a b\"\nuntil c1 done\nexpect c1 done ok\n"));
+}
+
+#[test]
+fn answers_match_in_current_and_released_wording() {
+    transcript(&format!(
+        "{READY}c1 get x\nuntil c1 ok\nexpect c1 ok not found\nexpect c1 done nothing\n\
+         c1 put x 1\nuntil c1 ok\nc1 cas x 2 3\nuntil c1 ok\nexpect c1 ok mismatch, found 1\nexpect c1 done no, it is 1\n\
+         c1 put x 2\ncrash c1\nexpect c1 indeterminate the client crashed\nexpect c1 unknown its client went down\n"
+    ));
+}
+
+#[test]
+fn hours_are_a_unit_of_time() {
+    let script = Script::parse("system replication\nrun 1h\n").expect("parses");
+    assert_eq!(script.items, [(2, Item::Run(Span::seconds(3_600)))]);
+}
+
+#[test]
+fn every_documented_client_command_parses() {
+    for system in catalogue::SYSTEMS {
+        let engine = system.start(&Settings::defaults(system.options()), Keep::default());
+        assert!(!system.commands().is_empty(), "{}", system.name());
+        for (line, description) in system.commands() {
+            let Ok(Command::Input { text, .. }) = Command::parse(&mut Line::new(line)) else { panic!("{line}") };
+            // The example's own node may exist only with other options.
+            let command = Command::Input { node: Pick::new(&engine.node_name(NodeId(0))), text };
+            assert_eq!(engine.check(&command), Ok(()), "{}: {line}", system.name());
+            assert!(!description.is_empty(), "{}: {line}", system.name());
+        }
+    }
 }

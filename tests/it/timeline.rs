@@ -129,7 +129,7 @@ fn a_branch_still_knows_what_had_no_effect_before_it() {
     let why = parent.ineffective(0).expect("n1 is not down").to_owned();
     let mut child = parent.branch(parent.schedule().clone(), end);
     child.seek(end, u64::MAX);
-    assert_eq!(child.ineffective(0), Some(why.as_str()));
+    assert_eq!(child.ineffective(0), Some(&why));
     let before = parent.branch(parent.schedule().clone(), Position::default());
     assert_eq!(before.ineffective(0), None, "it may come out otherwise");
 }

@@ -248,7 +248,7 @@ fn old_packets_never_reach_a_new_connection() {
         let losses = stage.diary(node).into_iter().filter(|perceived| matches!(perceived, Perceived::Lost(..)));
         assert_eq!(losses.count(), 1, "an answer to an old packet does not end the new connection");
     }
-    assert!(stage.find(1, "dropped #1 Word(1): its connection is gone").is_some());
+    assert!(stage.find(1, "dropped #1 Word(1): the connection is closed").is_some());
 }
 
 #[test]

@@ -8,6 +8,7 @@ use sim::{
     Action, Claim, Context, Entry, Event, Fault, Flaw, FlightId, Kind, Kinds, Milestone, NodeId, Observer, OptionSpec,
     Protocol, Roster, Route, Settings, Setup, Time, What, World,
 };
+use text::{Inspect, Text};
 
 use super::stage::{ms, settings};
 
@@ -15,10 +16,10 @@ use super::stage::{ms, settings};
 pub struct Courier;
 
 /// A client and its operation there.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Inspect)]
 pub struct Operation(u16, u32);
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Letter {
     Ask(Operation),
     Copy(Operation),
@@ -191,8 +192,8 @@ impl Protocol for Courier {
     fn replay(stable: &mut u64, _: &Operation) {
         *stable += 1;
     }
-    fn parse_input(_: &str) -> Result<Operation, String> {
-        Err("not from a script".to_owned())
+    fn parse_input(_: &str) -> Result<Operation, Text> {
+        Err("not from a script".into())
     }
     fn workload(_: &str, _: NodeId, _: u64, _: u64) -> Option<Operation> {
         None

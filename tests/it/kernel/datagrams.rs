@@ -32,7 +32,7 @@ fn loss_takes_its_share() {
         stage.run(ms(10));
         let lost = 1_000 - stage.words(2).len();
         assert!(expected.contains(&lost), "{lost} of 1000 lost at {everywhere} and {here} in a hundred");
-        let told = stage.seen.0.iter().filter(|seen| seen.says.ends_with("lost on the way")).count();
+        let told = stage.seen.0.iter().filter(|seen| seen.says.ends_with("packet loss")).count();
         assert_eq!(told, lost);
     }
 }

@@ -6,6 +6,7 @@ use sim::{
     Action, Claim, Context, Crash, Embeds, Event, Fault, Flaw, Interrupt, Kind, Kinds, Milestone, NodeId, OptionSpec,
     Protocol, Roster, Route, Settings, Setup, Time, World,
 };
+use text::{Inspect, Text};
 
 use super::stage::{Trace, ms, n, settings};
 
@@ -15,7 +16,7 @@ struct Knocker {
     noted: u64,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 enum Knock {
     First(u32),
     Second(u32),
@@ -79,7 +80,7 @@ impl Knocker {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct House;
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 enum Said {
     Child(Knock),
     Report(u32),
@@ -188,7 +189,7 @@ impl Protocol for House {
     fn replay(stable: &mut Vec<u32>, record: &u32) {
         stable.push(*record);
     }
-    fn parse_input(text: &str) -> Result<Number, String> {
+    fn parse_input(text: &str) -> Result<Number, Text> {
         text.parse().map(Number).map_err(|_| "a number".to_owned())
     }
     fn workload(_: &str, _: NodeId, _: u64, _: u64) -> Option<Number> {

@@ -119,7 +119,7 @@ fn a_timer_that_waits_in_an_inbox_fires_no_second_time() {
     stage.run(ms(10));
     stage.fault(Fault::SkewClock { node: n(1), ppm: 500_000 });
     let again = stage.act(Action::Happen(Due::Fire { node: n(1), timer: "bell" }));
-    assert_eq!(again, Err(NoEffect("that timer is not set".to_owned())));
+    assert_eq!(again, Err(NoEffect("that timer is not set".into())));
     stage.run(ms(10));
     stage.resume(1);
     assert_eq!(stage.diary(1), [Perceived::Fired("bell")]);
@@ -204,8 +204,8 @@ fn what_no_longer_applies_says_why() {
         (Fault::Restart { node: n(2) }, "n2 is not down"),
         (Fault::Cut { from, to }, "n1 -> n2 is already cut"),
         (Fault::Mend { from: to, to: from }, "n2 -> n1 is not cut"),
-        (Fault::ReleaseLane { from, to }, "n1 -> n2 is not held"),
-        (Fault::Hold, "everything is already held"),
+        (Fault::ReleaseLane { from, to }, "n1 -> n2 is not on hold"),
+        (Fault::Hold, "all events are already on hold"),
     ] {
         assert_eq!(stage.refused(fault), why);
     }
@@ -215,6 +215,6 @@ fn what_no_longer_applies_says_why() {
 fn a_fault_is_the_cause_of_what_it_does() {
     let mut stage = Stage::connected(&[]);
     stage.crash(1, Crash::Process);
-    let (fault, crash) = (stage.find(1, "faulted").expect("seen"), stage.find(1, "crash").expect("seen"));
+    let (fault, crash) = (stage.find(1, "faulted").expect("seen"), stage.find(1, "process crash").expect("seen"));
     assert_eq!((fault.cause, crash.cause), (0, fault.number));
 }

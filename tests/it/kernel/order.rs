@@ -37,7 +37,7 @@ fn no_hand_carries_a_message_over_a_cut() {
     stage.tell(1, [Say(2, 1)]);
     stage.cut(1, 2);
     let number = stage.world.network().in_flight(n(1), n(2)).next().expect("one flies").id.number;
-    assert_eq!(stage.deliver(1, 2, number), Err(NoEffect("the link is cut".to_owned())));
+    assert_eq!(stage.deliver(1, 2, number), Err(NoEffect("the link is cut".into())));
     assert_eq!(stage.world.actions(), []);
 
     let mut stage = Stage::connected(&[("send_window", "64")]);

@@ -6,6 +6,7 @@ use sim::{
     Arg, Claim, Context, Event, Flaw, Kind, Kinds, Loss, Milestone, NodeId, OptionSpec, Protocol, Range, Roster, Route,
     Settings, Setup, Span, Time,
 };
+use text::{Inspect, Text};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Puppet;
@@ -54,7 +55,7 @@ pub struct Node {
     habits: Vec<(Perceived, Vec<Order>)>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Message {
     Word(u32),
     Freight(u32, u32),
@@ -227,8 +228,8 @@ impl Protocol for Puppet {
         stable.push(*record);
     }
 
-    fn parse_input(text: &str) -> Result<Orders, String> {
-        Err(format!("a puppet takes no words: {text}"))
+    fn parse_input(text: &str) -> Result<Orders, Text> {
+        Err(format!("a puppet takes no words: {text}").into())
     }
 
     fn workload(_kind: &str, _client: NodeId, _ordinal: u64, _bits: u64) -> Option<Orders> {

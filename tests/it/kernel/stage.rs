@@ -4,6 +4,7 @@ use sim::{
     Action, Completion, Crash, Due, Entry, Fault, FlightId, NoEffect, NodeId, Observer, PHYSICS, Protocol, Settings,
     Span, Time, What, World,
 };
+use text::Text;
 
 use super::puppet::{Order, Orders, Perceived, Puppet};
 
@@ -48,8 +49,8 @@ impl<P: Protocol> Observer<P> for Trace {
             }
             What::Completed { operation, .. } => format!("completed {}", operation.number),
             What::Output { output } => format!("output {output:?}"),
-            What::Marked { milestone } => format!("marked {milestone}"),
-            What::Noted { template, args } => format!("{template} {args:?}"),
+            What::Marked { milestone, .. } => format!("marked {milestone}"),
+            What::Noted { template, args, .. } => format!("{template} {args:?}"),
             What::Crashed { how } => how.to_string(),
             What::Paused => "paused".to_owned(),
             What::Resumed => "resumed".to_owned(),
@@ -112,7 +113,7 @@ impl Stage {
         self.act(Action::Fault(fault)).expect("the fault has an effect");
     }
 
-    pub fn refused(&mut self, fault: Fault) -> String {
+    pub fn refused(&mut self, fault: Fault) -> Text {
         let before = self.seen.clone();
         let NoEffect(why) = self.act(Action::Fault(fault)).expect_err("the fault has no effect");
         assert_eq!(self.seen, before, "what has no effect leaves no trace");

@@ -109,7 +109,7 @@ fn a_host_without_power_opens_no_window() {
         stage.tell(1, [Say(2, number)]);
         stage.run(ms(10));
     }
-    let vanished = stage.seen.0.iter().filter(|seen| seen.says.ends_with("nobody is there")).count();
+    let vanished = stage.seen.0.iter().filter(|seen| seen.says.ends_with("the receiver is down")).count();
     assert_eq!(vanished, 10);
 }
 
