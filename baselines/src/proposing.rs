@@ -29,7 +29,7 @@ fn simulate() {
     let script = format!("system raft\nuntil committed\nworkload c1 writes every 1ms\nuntil committed x{PROPOSALS}\n");
     let script = Script::parse(&script).expect("a script");
     let played = catalogue::play(&script, Keep::default()).expect("a system");
-    assert!(Played::ok(&played), "all is committed, and no promise broken");
+    assert!(Played::ok(&played), "all is committed, and no invariant violated");
 }
 
 struct Cluster {

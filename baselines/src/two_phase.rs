@@ -101,7 +101,7 @@ impl Model for TwoPhase {
     }
 
     fn properties(&self) -> Vec<Property<Self>> {
-        vec![Property::always("nobody commits what another aborts", |_, state: &State| {
+        vec![Property::always("no participant commits while another aborts", |_, state: &State| {
             let any = |wanted| state.participants.contains(&wanted);
             !(any(Participant::Committed) && any(Participant::Aborted))
         })]

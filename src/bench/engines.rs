@@ -31,7 +31,7 @@ const WRITES: &str = "workload c1 writes every 2ms\nworkload c2 writes every 2ms
 /// Five servers that follow a leader, fifty instances whose callers found them at three, and a hundred agents that gossip.
 fn load(clock: Clock<'_>) -> Vec<Figure> {
     const SPAN: Span = Span::seconds(20);
-    const AGAINST: &str = "… virtual time against real time";
+    const AGAINST: &str = "… speed relative to real time";
     let systems = [
         (LEADER_BASED, format!("until synced x4\n{WRITES}"), ["Zab, 5 servers, 1,000 writes a second", AGAINST]),
         ("raft", format!("until committed\n{WRITES}"), ["Raft, 5 servers, 1,000 writes a second", AGAINST]),
@@ -61,30 +61,23 @@ fn load(clock: Clock<'_>) -> Vec<Figure> {
 fn leaderless() -> Vec<Figure> {
     const SEEDS: u64 = 200;
     let dies = [
-        "process dies: least",
-        "process dies: a tenth below",
-        "process dies: median",
-        "process dies: a tenth above",
-        "process dies: most",
+        "process crash: min",
+        "process crash: p10",
+        "process crash: median",
+        "process crash: p90",
+        "process crash: max",
     ];
-    let goes = [
-        "power goes: least",
-        "power goes: a tenth below",
-        "power goes: median",
-        "power goes: a tenth above",
-        "power goes: most",
-    ];
+    let goes = ["power loss: min", "power loss: p10", "power loss: median", "power loss: p90", "power loss: max"];
     let Ok(system) = catalogue::find(LEADER_BASED) else { return Vec::new() };
     let defaults = Settings::defaults(system.options());
     let (finalize, tick) = (defaults.span("finalize_wait"), defaults.span("tick_time"));
     let silence = tick.times(defaults.number("sync_limit"));
     let mut figures = leaderless_by("crash leader", SEEDS, dies);
-    figures
-        .push(Figure { name: "… implied: finalize_wait, and messages", value: finalize.0, unit: Unit::VirtualTime });
+    figures.push(Figure { name: "… expected: finalize_wait + messages", value: finalize.0, unit: Unit::VirtualTime });
     figures.extend(leaderless_by("crash leader power", SEEDS, goes));
     let implied = Span(silence.0 + finalize.0);
     figures.push(Figure {
-        name: "… implied: syncLimit ticks, finalize_wait",
+        name: "… expected: syncLimit ticks + finalize_wait",
         value: implied.0,
         unit: Unit::VirtualTime,
     });
@@ -116,9 +109,9 @@ fn searches(clock: Clock<'_>) -> Vec<Figure> {
     let counted = Limits { projection: Some("twophase"), ..Limits::default() };
     let led = Limits { timers: 3, ..Limits::default() };
     let searched = [
-        ("search of two-phase commit: states", COUNTED, &[("participants", "4")][..], counted),
+        ("model checking 2PC: states", COUNTED, &[("participants", "4")][..], counted),
         (
-            "search of Zab, 3 voters: states",
+            "model checking Zab, 3 voters: states",
             LEADER_BASED,
             &[("voters", "3"), ("clients", "1"), ("election", "oracle")],
             led,

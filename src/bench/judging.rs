@@ -13,9 +13,9 @@ pub fn figures(clock: Clock<'_>) -> Vec<Figure> {
     let kind = ModelKind::Register;
     let lost = crowd(20, OPERATIONS, 5, 1);
     [
-        ("20 clients at a register, 10000 operations", crowd(20, OPERATIONS, 0, 1)),
-        ("… of them 5 in 100 with unknown outcome", lost.clone()),
-        ("… and one answer wrong near the end", spoil(kind, lost)),
+        ("20 clients on a register, 10000 operations", crowd(20, OPERATIONS, 0, 1)),
+        ("… with 5% indeterminate", lost.clone()),
+        ("… and one wrong result near the end", spoil(kind, lost)),
     ]
     .map(|(name, entries)| Figure { name, value: judging(clock, entries), unit: Unit::Nanoseconds })
     .into()

@@ -13,10 +13,10 @@ pub(super) fn figures(clock: Clock<'_>) -> Vec<Figure> {
         rally::<Streams>(clock, "streams, 50 nodes, trace on", "50", &mut Tape::default()),
         rally::<Datagrams>(clock, "datagrams, 2 nodes", "2", &mut ()),
         rally::<PatientStreams>(clock, "streams and a timer, 2 nodes", "2", &mut ()),
-        copy(clock, "copy of a world, 5 nodes, 50 in flight", ("5", "17")),
-        copy(clock, "copy of a world, 50 nodes, 1000 in flight", ("50", "40")),
-        fork(clock, "copy and ten messages, 5 nodes", ("5", "17")),
-        fork(clock, "copy and ten messages, 50 nodes", ("50", "40")),
+        copy(clock, "clone a world, 5 nodes, 50 in flight", ("5", "17")),
+        copy(clock, "clone a world, 50 nodes, 1000 in flight", ("50", "40")),
+        fork(clock, "clone and 10 messages, 5 nodes", ("5", "17")),
+        fork(clock, "clone and 10 messages, 50 nodes", ("50", "40")),
     ]
 }
 

@@ -76,7 +76,7 @@ impl fmt::Display for Figure {
             Unit::PerSecond => write!(f, "{:<44} {value:>9} a second", self.name),
             Unit::Times => write!(f, "{:<44} {value:>9} times", self.name),
             Unit::VirtualTime => write!(f, "{:<44} {:>9} ms of virtual time", self.name, value / 1_000),
-            Unit::RunsPerSecond => write!(f, "hunt runs, {:<33} {value:>9} a second", self.name),
+            Unit::RunsPerSecond => write!(f, "fuzz runs,  {:<33} {value:>9} a second", self.name),
             Unit::Bytes => write!(f, "{:<44} {value:>9} bytes", self.name),
             Unit::Nanoseconds if value < 10_000 => write!(f, "{:<44} {value:>9} ns", self.name),
             Unit::Nanoseconds => write!(f, "{:<44} {:>9} us", self.name, value / 1_000),

@@ -28,7 +28,7 @@ pub fn figures(clock: Clock<'_>) -> Vec<Figure> {
     Watch::default().contradiction(&testimony, &guarantee);
     let once = (clock() - began) * 1_000;
     vec![
-        Figure { name: "judged live, 2000 operations: an answer", value: live, unit: Unit::Nanoseconds },
-        Figure { name: "… all of them from the beginning, once", value: once, unit: Unit::Nanoseconds },
+        Figure { name: "live check, 2000 operations: per response", value: live, unit: Unit::Nanoseconds },
+        Figure { name: "… full check from the start", value: once, unit: Unit::Nanoseconds },
     ]
 }

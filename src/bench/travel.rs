@@ -15,13 +15,18 @@ use super::{Clock, Figure, Unit, time};
 pub fn figures(clock: Clock<'_>) -> Vec<Figure> {
     let mut figures = Vec::new();
     for (names, things) in [
-        (["a run of 100,000 things, each", "the worst of 40 seeks in it", "a step back at its end"], 100_000),
-        (["a run of 1,000,000 things, each", "the worst of 40 seeks in it", "a step back at its end"], 1_000_000),
+        (["a run of 100,000 steps: per step", "… slowest of 40 seeks", "… one step back from the end"], 100_000),
+        (["a run of 1,000,000 steps: per step", "… slowest of 40 seeks", "… one step back from the end"], 1_000_000),
     ] {
         figures.extend(seeks(clock, names, things));
     }
-    figures.extend(frames(clock, ["a frame, 5 nodes and 50 in flight", "… written", "… read"], 5, 50));
-    figures.extend(frames(clock, ["a frame, 50 nodes and 1,000 in flight", "… written", "… read"], 50, 1_000));
+    figures.extend(frames(clock, ["a frame, 5 nodes and 50 in flight", "… serialized", "… deserialized"], 5, 50));
+    figures.extend(frames(
+        clock,
+        ["a frame, 50 nodes and 1,000 in flight", "… serialized", "… deserialized"],
+        50,
+        1_000,
+    ));
     figures
 }
 

@@ -37,7 +37,7 @@ impl Style for PatientStreams {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Volley<S>(S);
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Ball {
     pub number: u32,
     pub hits: u64,
@@ -161,7 +161,7 @@ impl<S: Style> Protocol for Volley<S> {
 
     fn replay((): &mut (), (): &()) {}
 
-    fn parse_input(text: &str) -> Result<String, String> {
+    fn parse_input(text: &str) -> Result<String, text::Text> {
         Ok(text.to_owned())
     }
 

@@ -22,6 +22,3 @@ pub mod sequential;
 mod sweep;
 
 pub use checker_types::{value, verdict};
-
-/// The Chinese translations of this crate's messages.
-pub const CHINESE: &str = include_str!("chinese.txt");

@@ -3,6 +3,7 @@
 use describe::Course;
 use engine::Engine;
 use sim::Time;
+use text::Text;
 use worker_api::beside::{Account, SideAccount};
 use worker_api::frame::Frame;
 
@@ -10,7 +11,7 @@ use crate::ages::ages;
 use crate::run::{Run, stand_at};
 
 /// How often each came, over the whole run.
-fn totals(course: &Course) -> Vec<(String, u32)> {
+fn totals(course: &Course) -> Vec<(Text, u32)> {
     let total = |part: usize| course.bars.iter().map(|bar| bar[part]).sum();
     course.parts.iter().enumerate().map(|(part, name)| (name.clone(), total(part))).collect()
 }
@@ -42,7 +43,7 @@ pub fn account(run: &Run, engine: &dyn Engine, frame: &Frame) -> Account {
     let broken = frame.claims.iter().filter(|claim| claim.violation.is_some());
     Account {
         system: system.name().to_owned(),
-        title: system.title().to_owned(),
+        title: system.title().into(),
         leaderless: readout.leaderless,
         operations: [ended.answered, ended.refused, ended.unknown],
         sides: sides(engine, frame).or_else(|| healed_sides(run, engine)).unwrap_or_default(),

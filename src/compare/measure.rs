@@ -48,8 +48,8 @@ pub fn measure(system: &'static dyn System, store: &Store) -> Result<Measured, P
         [false, true].map(|is_smaller| served(&statement, |client| partition.smaller.contains(&client) == is_smaller));
     Ok(Measured {
         system: system.name().to_owned(),
-        title: system.title().to_owned(),
-        manner: store.manner.to_owned(),
+        title: system.title().into(),
+        manner: store.manner.into(),
         sides: [larger.0, smaller.0],
         judged,
         lost,
@@ -130,7 +130,7 @@ fn judged(statement: &Statement, name: impl Fn(NodeId) -> String) -> (Judged, Po
 fn told(operation: &Operation, name: impl Fn(NodeId) -> String) -> String {
     let who = client(operation).map(name).unwrap_or_default();
     let word = |value: &Value| {
-        value.as_name().map_or_else(|| "nothing".to_owned(), |name| name.trim_start_matches('/').to_owned())
+        value.as_name().map_or_else(|| "nil".to_owned(), |name| name.trim_start_matches('/').to_owned())
     };
     let Some((key, asked)) = operation.asked.as_pair() else { return who };
     let key = word(key);

@@ -47,7 +47,7 @@ pub fn partition(system: &'static dyn System, store: &Store) -> Result<Partition
     let names = |ids: &[NodeId]| ids.iter().map(|id| engine.node_name(*id)).collect::<Vec<_>>().join(" ");
 
     let manner = if store.manner.is_empty() { String::new() } else { format!(", {}", store.manner) };
-    let mut text = format!("# {}{manner}: cut into three and two\n\nsystem {}\n", system.title(), system.name());
+    let mut text = format!("# {}{manner}: 3/2 network partition\n\nsystem {}\n", system.title(), system.name());
     for (name, value) in store.options {
         let _infallible = writeln!(text, "option {name} {value}");
     }

@@ -4,9 +4,6 @@ mod zookeeper;
 
 use text::Text;
 
-/// The Chinese translations of this crate's messages.
-pub const CHINESE: &str = include_str!("chinese.txt");
-
 /// A cluster as somebody configured it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Configured {

@@ -6,6 +6,7 @@ use engine::Record;
 use engine::schedule::{Entry, Schedule};
 use engine::system::System;
 use sim::{PHYSICS, Settings, Time};
+use text::{Text, text};
 use worker_api::frame::{Position, Violation};
 use worker_api::{Mark, MarkKind};
 
@@ -20,7 +21,7 @@ pub struct Branch {
     /// Of the script that it came from.
     pub title: String,
     /// What made it.
-    pub words: String,
+    pub words: Text,
     /// What the person calls it, if anything.
     pub name: String,
     /// The lines that set other conditions for it than its parent has.
@@ -55,7 +56,7 @@ impl Branch {
             id: 0,
             parent: None,
             title,
-            words: "original".to_owned(),
+            words: text!("original"),
             name: String::new(),
             set: Vec::new(),
             at: Position::default(),
@@ -70,7 +71,7 @@ impl Branch {
         }
     }
 
-    pub fn child(&self, id: u32, words: String, schedule: Schedule, at: Position) -> Branch {
+    pub fn child(&self, id: u32, words: Text, schedule: Schedule, at: Position) -> Branch {
         Branch {
             id,
             parent: Some(self.id),
@@ -118,7 +119,7 @@ impl Branch {
             self.set.push(line.to_owned());
         }
         let said = self.set.iter().map(|line| line.strip_prefix("option ").unwrap_or(line));
-        self.words = said.collect::<Vec<_>>().join(", ");
+        self.words = Text::verbatim(said.collect::<Vec<_>>().join(", "));
         self.settings = settings;
         self.written = None;
         // A title speaks of the cluster that it was written for.
@@ -126,6 +127,14 @@ impl Branch {
             self.title = format!("{BASED_ON}{}”", self.title);
         }
         (self.known, self.told) = (Position::default(), Position::default());
+    }
+
+    /// The title for display. `title` itself is a string because it is written to scripts and links.
+    pub fn caption(&self) -> Text {
+        match self.title.strip_prefix(BASED_ON).and_then(|rest| rest.strip_suffix('”')) {
+            Some(title) => text!("Based on “{title}”", title = Text::key(title.to_owned())),
+            None => Text::key(self.title.clone()),
+        }
     }
 
     pub fn forget_after(&mut self, at: Position) {
@@ -154,8 +163,10 @@ impl Branch {
     /// The branch as a script whose every line has its instant.
     pub fn script(&self, system: &dyn System) -> String {
         let mut text = String::new();
-        let title =
-            [&self.name, &self.title].into_iter().find(|title| !title.is_empty()).map_or("A run", String::as_str);
+        let title = [&self.name, &self.title]
+            .into_iter()
+            .find(|title| !title.is_empty())
+            .map_or("Untitled run", String::as_str);
         let _infallible = write!(text, "# {title}\n\nsystem {}\n", system.name());
         for spec in system.options().iter().chain(PHYSICS) {
             let value = self.settings.text(spec.name);

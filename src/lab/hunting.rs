@@ -65,7 +65,7 @@ fn find(hunt: &Hunt, found: &Found) -> Find {
     Find {
         seed: found.seed,
         property: property.to_owned(),
-        claim: hunt.system.says(property).unwrap_or(property).to_owned(),
+        claim: hunt.system.says(property).unwrap_or(property).into(),
         says: found.violated.says.clone(),
         entries: found.entries() as u32,
         script,

@@ -5,6 +5,7 @@ use engine::command::Command;
 use engine::deed::deed;
 use engine::words::Line;
 use sim::Span;
+use text::{Text, text};
 use worker_api::FaultBar;
 use worker_api::why::{Brings, Outage, Prospect};
 
@@ -17,15 +18,15 @@ const MOST_FAULTS: usize = 6;
 /// What the end of each fault would bring. Where no single one brings anything, all of them are tried together.
 pub fn prospects(engine: &dyn Engine) -> Vec<Prospect> {
     let Some(outage) = engine.outages().into_iter().next() else { return Vec::new() };
-    let mut lasting: Vec<(String, String)> = Vec::new();
+    let mut lasting: Vec<(Text, String)> = Vec::new();
     for FaultBar { line, remedy, .. } in engine.record().faults.into_iter().filter(|fault| fault.to.is_none()) {
         let remedy = if remedy.is_empty() { restart(&line) } else { Some(remedy) };
         lasting.extend(remedy.map(|remedy| (deed(&line), remedy)));
     }
     lasting.truncate(MOST_FAULTS);
     let all: Vec<&str> = lasting.iter().map(|(_, remedy)| remedy.as_str()).collect();
-    let all = ("All of these".to_owned(), all.join("\n"));
-    let prospect = |(fault, line): (String, String)| {
+    let all = (text!("All of these faults"), all.join("\n"));
+    let prospect = |(fault, line): (Text, String)| {
         let brings = after(engine, &line, &outage);
         Prospect { fault, line, brings }
     };
@@ -71,5 +72,5 @@ fn after(engine: &dyn Engine, lines: &str, outage: &Outage) -> Brings {
             break;
         }
     }
-    Brings::Nothing { reason: format!("not within {AHEAD}") }
+    Brings::Nothing { reason: text!("no recovery within {AHEAD} of simulated time") }
 }

@@ -7,6 +7,7 @@ use engine::schedule::Schedule;
 use engine::trace::Short;
 use litemap::LiteMap;
 use sim::Time;
+use text::Text;
 use worker_api::frame::Position;
 
 /// Things (events and entries) between checkpoints at first; doubled whenever there would be too many.
@@ -19,7 +20,7 @@ pub struct Timeline {
     spacing: u64,
     cursor: Moment,
     /// Why entries changed nothing, by their place.
-    ineffective: LiteMap<u32, String>,
+    ineffective: LiteMap<u32, Text>,
 }
 
 /// A run at one instant, and how far its schedule has been carried out.
@@ -107,8 +108,8 @@ impl Timeline {
         self.spacing
     }
 
-    pub fn ineffective(&self, entry: u32) -> Option<&str> {
-        self.ineffective.get(&entry).map(String::as_str)
+    pub fn ineffective(&self, entry: u32) -> Option<&Text> {
+        self.ineffective.get(&entry)
     }
 
     /// Goes to an instant: everything up to it has happened, nothing after it. False if the budget of things ran out.
@@ -256,7 +257,7 @@ impl Moment {
     }
 
     /// Carries out the next thing; an entry without effect is returned with its reason.
-    fn perform(&mut self, schedule: &Schedule) -> Option<(u32, String)> {
+    fn perform(&mut self, schedule: &Schedule) -> Option<(u32, Text)> {
         self.things += 1;
         match self.next(schedule) {
             Next::Entry(at) => {
@@ -279,7 +280,7 @@ impl Moment {
 pub struct Ahead {
     moment: Moment,
     schedule: Arc<Schedule>,
-    ineffective: LiteMap<u32, String>,
+    ineffective: LiteMap<u32, Text>,
 }
 
 impl Ahead {

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use checkers::history::{Complaint, Entry, Phase, Place};
 use checkers::value::Value;
+use text::Text;
 
 /// A call or a return, as far as its line tells it.
 pub(super) struct Draft {
@@ -86,6 +87,6 @@ pub(super) fn number(entries: &mut [Entry], numbers: &[u32]) {
     }
 }
 
-pub(super) fn no_function(place: Place, hint: &str) -> Complaint {
-    Complaint::new(place, "neither it nor its call names a function", hint)
+pub(super) fn no_function(place: Place, hint: Text) -> Complaint {
+    Complaint::new(place, "missing function: neither this entry nor its invocation has one", hint)
 }

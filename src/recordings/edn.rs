@@ -6,14 +6,18 @@ use checkers::history::{Complaint, Phase, Place};
 use checkers::value::Value;
 use clojure_reader::edn::{self, Edn};
 use clojure_reader::error::{Code, Error};
+use text::{Text, text};
 
 use super::Lines;
 use super::calls::{Calls, Draft, no_function};
+use super::example;
 use super::nemesis::{self, Deed};
 
 const NESTED_AT_MOST: u32 = 100;
-const AN_ENTRY: &str =
-    "an operation is {:process 0, :type :invoke, :f :read, :value nil}; :type is one of :invoke, :ok, :fail and :info";
+fn entry_hint() -> Text {
+    let example = Text::verbatim("{:process 0, :type :invoke, :f :read, :value nil}");
+    text!("an entry looks like {example}; :type is :invoke, :ok, :fail or :info")
+}
 
 /// What clients and nemesis did.
 pub(super) fn lines(text: &str) -> Result<Lines, Complaint> {
@@ -38,7 +42,7 @@ pub(super) fn lines(text: &str) -> Result<Lines, Complaint> {
             form = inside;
         }
         let Edn::Map(_) = form else {
-            return Err(Complaint::new(place, "this is no operation", AN_ENTRY));
+            return Err(Complaint::new(place, "expected an operation map", entry_hint()));
         };
         if number == 1 && form.get(&Edn::key("process")).is_none() {
             if form.get(&Edn::key("valid?")).is_some() {
@@ -56,19 +60,17 @@ pub(super) fn lines(text: &str) -> Result<Lines, Complaint> {
         }
         if let Some(Edn::Int(index)) = form.get(&Edn::key("index")) {
             if last_index.is_some_and(|last| last >= *index) {
-                let message =
-                    format!("time goes backwards: :index {index} comes after :index {}", last_index.unwrap_or(0));
-                return Err(Complaint::new(
-                    place,
-                    message,
-                    "the lines of a history stand in the order of their :index",
-                ));
+                let message = text!(
+                    "entries are out of order: :index {index} follows :index {last}",
+                    last = last_index.unwrap_or(0)
+                );
+                return Err(Complaint::new(place, message, "entries must be sorted by :index"));
             }
             last_index = Some(*index);
         }
         let draft = draft(form, process, place)?;
         lines.numbers.push(number);
-        lines.entries.push(calls.entry(draft).ok_or_else(|| no_function(place, AN_ENTRY))?);
+        lines.entries.push(calls.entry(draft).ok_or_else(|| no_function(place, entry_hint()))?);
     }
 }
 
@@ -78,8 +80,8 @@ fn are_results(text: &str) -> bool {
 }
 
 fn results(place: Place) -> Complaint {
-    let message = "these are the results of Jepsen's checkers (results.edn), not what clients saw";
-    Complaint::new(place, message, "give history.edn, which is in the same folder")
+    let message = "this is the output of Jepsen's checkers (results.edn), not a history";
+    Complaint::new(place, message, "use history.edn from the same directory")
 }
 
 /// A value, whatever comes after it.
@@ -96,25 +98,26 @@ pub(super) fn only_value(text: &str) -> Result<Value, Complaint> {
     let rest = rest.trim_start();
     if !rest.is_empty() {
         let place = Place::BEGINNING.after(&plain[..plain.len() - rest.len()]);
-        return Err(Complaint::new(place, "there is more than one value", "write several in brackets: [1 2]"));
+        return Err(Complaint::new(place, "found more than one value", "put several values in brackets: [1 2]"));
     }
     value(text)
 }
 
 fn draft(form: &Edn, process: Option<Value>, place: Place) -> Result<Draft, Complaint> {
     let field = |name: &'static str| form.get(&Edn::key(name));
-    let missing = |name: &str| Complaint::new(place, format!("the operation has no :{name}"), AN_ENTRY);
+    let missing =
+        |name: &str| Complaint::new(place, text!("missing field :{name}", name = Text::verbatim(name)), entry_hint());
     let process = process.ok_or_else(|| missing("process"))?;
     let phase = match field("type").ok_or_else(|| missing("type"))? {
         Edn::Key(name) | Edn::Str(name) | Edn::Symbol(name) => {
-            Phase::named(name).ok_or_else(|| Complaint::new(place, format!("there is no type :{name}"), AN_ENTRY))?
+            Phase::named(name).ok_or_else(|| Complaint::new(place, text!("unknown type :{name}"), entry_hint()))?
         }
-        _ => return Err(Complaint::new(place, "the type is no keyword", AN_ENTRY)),
+        _ => return Err(Complaint::new(place, ":type must be a keyword", entry_hint())),
     };
     let function = match field("f") {
         None => None,
         Some(Edn::Key(name) | Edn::Str(name) | Edn::Symbol(name)) => Some(name.as_ref().into()),
-        Some(_) => return Err(Complaint::new(place, "the function is no keyword", AN_ENTRY)),
+        Some(_) => return Err(Complaint::new(place, ":f must be a keyword", entry_hint())),
     };
     let value = match field("value") {
         Some(value) if matches!(phase, Phase::Invoke | Phase::Ok) => Some(read_value(value, place, 0)?),
@@ -143,7 +146,7 @@ pub(super) fn is_nemesis(process: &Value) -> bool {
 
 fn read_value(form: &Edn, place: Place, depth: u32) -> Result<Value, Complaint> {
     if depth > NESTED_AT_MOST {
-        return Err(Complaint::new(place, "a value is nested too deep", "real histories hold flat values"));
+        return Err(Complaint::new(place, "value is nested too deeply", "use flatter values"));
     }
     let inside = |form: &Edn| read_value(form, place, depth + 1);
     Ok(match form {
@@ -195,8 +198,11 @@ impl<'t> Forms<'t> {
                     None => Ok(None),
                     Some((bracket, place)) => Err(Complaint::new(
                         self.place,
-                        format!("the history ends inside the `{bracket}` of line {}", place.line),
-                        "is the end of the file missing?",
+                        text!(
+                            "unexpected end of input: the `{bracket}` on line {line} is not closed",
+                            line = place.line
+                        ),
+                        "is the file truncated?",
                     )),
                 };
             };
@@ -254,20 +260,20 @@ fn complaint(error: &Error, start: Place) -> Complaint {
     let column = if line == 0 { start.column + column } else { column + 1 };
     let place = Place { line: start.line + line, column, entry: 0 };
     let (message, hint) = match &error.code {
-        Code::UnexpectedEOF => ("the text ends inside a value".to_owned(), "is the end of the file missing?"),
+        Code::UnexpectedEOF => (text!("unexpected end of input"), text!("is the file truncated?")),
         Code::UnmatchedDelimiter(bracket) => {
-            (format!("`{bracket}` closes what is not open"), "look for a bracket too many or too few before it")
+            (text!("unmatched `{bracket}`"), text!("check for a missing or extra bracket before it"))
         }
-        Code::HashMapDuplicateKey => ("a map has the same key twice".to_owned(), "or a bracket is missing before it"),
+        Code::HashMapDuplicateKey => (text!("duplicate key in a map"), text!("check for a missing bracket before it")),
         Code::InvalidNumber | Code::InvalidRadix(_) => {
-            ("this is no number".to_owned(), "write it in plain digits, and beyond 64 bits as text")
+            (text!("invalid number"), text!("use plain digits, and quote numbers that exceed 64 bits"))
         }
-        Code::InvalidEscape => ("this escape is not known".to_owned(), r#"known are \t \r \n \\ \" and \u0041"#),
-        Code::SetDuplicateKey => ("a set has the same value twice".to_owned(), "or a bracket is missing before it"),
-        Code::InvalidKeyword => ("this is no keyword".to_owned(), "a keyword is a colon and a name, as in :read"),
-        Code::InvalidTag => ("this is no tag".to_owned(), "a tag is # and a name before a value, as in #inst \"2014\""),
-        Code::InvalidChar => ("this is no character".to_owned(), r"a character is \a, \newline or \u0041"),
-        _ => ("this cannot be read".to_owned(), "look for a bracket or a quote too many or too few before it"),
+        Code::InvalidEscape => (text!("unknown escape sequence"), example(r#"\t \r \n \\ \" \u0041"#)),
+        Code::SetDuplicateKey => (text!("duplicate element in a set"), text!("check for a missing bracket before it")),
+        Code::InvalidKeyword => (text!("invalid keyword"), example(":read")),
+        Code::InvalidTag => (text!("invalid tag"), example("#inst \"2014\"")),
+        Code::InvalidChar => (text!("invalid character literal"), example(r"\a \newline \u0041")),
+        _ => (text!("invalid EDN"), text!("check for a missing or extra bracket or quote before it")),
     };
     Complaint::new(place, message, hint)
 }
@@ -363,18 +369,18 @@ mod tests {
             assert_eq!(value(text).expect(text).to_string(), shown, "{text}");
         }
         for (wrong, column, says) in [
-            ("", 1, "ends inside"),
-            ("[1", 3, "ends inside"),
-            ("]", 1, "closes what is not open"),
-            ("{:a}", 4, "ends inside"),
-            ("\"x", 3, "ends inside"),
-            ("#", 2, "ends inside"),
-            ("1x", 1, "no number"),
-            ("[1 :]", 4, "no keyword"),
-            ("[\\foo]", 2, "no character"),
-            ("[# 1]", 3, "no tag"),
-            ("#{1 1}", 6, "the same value twice"),
-            ("{1 2 1 3}", 9, "the same key twice"),
+            ("", 1, "unexpected end"),
+            ("[1", 3, "unexpected end"),
+            ("]", 1, "unmatched"),
+            ("{:a}", 4, "unexpected end"),
+            ("\"x", 3, "unexpected end"),
+            ("#", 2, "unexpected end"),
+            ("1x", 1, "invalid number"),
+            ("[1 :]", 4, "invalid keyword"),
+            ("[\\foo]", 2, "invalid character"),
+            ("[# 1]", 3, "invalid tag"),
+            ("#{1 1}", 6, "duplicate element"),
+            ("{1 2 1 3}", 9, "duplicate key"),
         ] {
             let complaint = value(wrong).expect_err(wrong);
             assert!(complaint.message.contains(says), "{wrong}: {complaint:?}");

@@ -6,16 +6,20 @@ use std::collections::BTreeMap;
 use checkers::history::{Complaint, Phase, Place};
 use checkers::value::Value;
 use serde_json::Value as Json;
+use text::{Text, text};
 
 use super::Lines;
 use super::calls::{Calls, Draft, no_function};
-use super::json_lines::{field, name_by_numbers, value};
+use super::json_lines::{field, missing_field, name_by_numbers, value};
 
 const PROCESS: &[&str] = &["process", "clientid", "client_id", "client"];
 const FUNCTION: &[&str] = &["op", "f"];
 const CALL: &[&str] = &["call", "start"];
 const RETURN: &[&str] = &["return", "end"];
-const AN_ENTRY: &str = r#"an operation is {"process": 0, "f": "write", "value": 3, "call": 100, "return": 200}; what it returned is its "output""#;
+fn entry_hint() -> Text {
+    let example = Text::verbatim(r#"{"process": 0, "f": "write", "value": 3, "call": 100, "return": 200}"#);
+    text!("an operation looks like {example}; its result goes in `output`")
+}
 
 /// Billionths of the recorder's unit: times may have fractions.
 type Instant = i128;
@@ -48,19 +52,19 @@ struct Whole {
 
 impl Whole {
     fn read(json: &Json, place: Place, number: u32) -> Result<Whole, Complaint> {
-        let wrong = |message: String| Complaint::new(place, message, AN_ENTRY);
+        let wrong = |message: Text| Complaint::new(place, message, entry_hint());
         let read = |json: Option<&Json>| json.map(|json| value(json, place)).transpose();
         let time = |names: &[&str]| {
             let said = any(json, names);
-            said.map(|time| instant(time).ok_or_else(|| wrong(format!("{time} is no time")))).transpose()
+            said.map(|time| instant(time).ok_or_else(|| wrong(text!("invalid time {time}")))).transpose()
         };
         let input = any(json, &["input"]).filter(|input| input.is_object()).unwrap_or(json);
         let output = any(json, &["output"]);
-        let process = read(any(json, PROCESS))?.ok_or_else(|| wrong("the operation has no \"process\"".to_owned()))?;
-        let call = time(CALL)?.ok_or_else(|| wrong("the operation has no \"call\"".to_owned()))?;
+        let process = read(any(json, PROCESS))?.ok_or_else(|| wrong(missing_field("process")))?;
+        let call = time(CALL)?.ok_or_else(|| wrong(missing_field("call")))?;
         let returned = time(RETURN)?;
         if returned.is_some_and(|returned| returned < call) {
-            return Err(wrong("time goes backwards: it returned before it was called".to_owned()));
+            return Err(wrong(text!("time goes backwards: the operation returns before it is called")));
         }
         let answer = match output {
             Some(object @ Json::Object(_)) => any(object, &["value"]),
@@ -115,7 +119,7 @@ pub(super) fn lines(objects: &[(Json, Place)]) -> Result<Lines, Complaint> {
         let (process, key, value) = (process.clone(), key.clone(), value.clone());
         let draft = Draft { process, phase, function, key, value, time: None, place: *place };
         lines.numbers.push(*number);
-        lines.entries.push(calls.entry(draft).ok_or_else(|| no_function(*place, AN_ENTRY))?);
+        lines.entries.push(calls.entry(draft).ok_or_else(|| no_function(*place, entry_hint()))?);
     }
     name_by_numbers(&mut lines);
     Ok(lines)

@@ -5,12 +5,13 @@
 
 use checkers::history::{Complaint, Phase, Place};
 use checkers::value::Value;
+use text::text;
 
 use super::calls::{Calls, Draft};
 use super::nemesis::Deed;
 use super::{Lines, edn};
 
-const A_LINE: &str = "a line is `INFO  jepsen.util - 0  :invoke  :write  3`: process, phase, function, value";
+const A_LINE: &str = "a line has a process, type, function and value: `INFO  jepsen.util - 0  :invoke  :write  3`";
 
 /// A word, and the column in bytes where it begins.
 fn words(line: &str) -> impl Iterator<Item = (usize, &str)> {
@@ -77,7 +78,7 @@ pub(super) fn lines(text: &str) -> Result<Lines, Complaint> {
             if let Some((_, rest)) = line.split_once("jepsen.util")
                 && words(rest).nth(1).is_some_and(|(_, word)| is_client(word))
             {
-                return Err(Complaint::new(place(line.len()), "the line ends before it says what happened", A_LINE));
+                return Err(Complaint::new(place(line.len()), "incomplete line: missing type", A_LINE));
             }
             continue;
         };
@@ -91,19 +92,19 @@ pub(super) fn lines(text: &str) -> Result<Lines, Complaint> {
         }
         let process = process
             .parse()
-            .map_err(|_| Complaint::new(place(at), format!("{process} is no process"), "processes are numbered"))?;
+            .map_err(|_| Complaint::new(place(at), text!("invalid process {process}"), "a process id is an integer"))?;
         let rest = &line[after..];
         let Some((at, function)) = words(rest).next() else {
-            return Err(Complaint::new(place(line.len()), "the line ends before its function", A_LINE));
+            return Err(Complaint::new(place(line.len()), "incomplete line: missing function", A_LINE));
         };
         let Some(name) = function.strip_prefix(':').filter(|name| !name.is_empty()) else {
-            return Err(Complaint::new(place(after + at), format!("{function} is no function"), A_LINE));
+            return Err(Complaint::new(place(after + at), text!("invalid function {function}"), A_LINE));
         };
         let from = after + at + function.len();
         let value = if matches!(phase, Phase::Fail | Phase::Info) {
             Value::Nil
         } else if line[from..].trim().is_empty() {
-            return Err(Complaint::new(place(line.len()), "the line ends before its value", A_LINE));
+            return Err(Complaint::new(place(line.len()), "incomplete line: missing value", A_LINE));
         } else {
             edn::value(&line[from..]).map_err(|complaint| {
                 let column = place(from).column + complaint.place.column.saturating_sub(1);

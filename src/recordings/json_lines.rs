@@ -6,6 +6,7 @@ use checkers::history::{Complaint, Phase, Place};
 use checkers::value::Value;
 use serde_json::Value as Json;
 use serde_json::value::RawValue;
+use text::{Text, text};
 
 use super::Lines;
 use super::calls::{Calls, Draft, no_function};
@@ -13,7 +14,14 @@ use super::edn::is_nemesis;
 use super::intervals;
 use super::nemesis::{self, Deed};
 
-pub(super) const A_LINE: &str = r#"a line is {"process": 0, "type": "invoke", "f": "write", "value": 3}; "type" is one of invoke, ok, fail and info"#;
+fn line_hint() -> Text {
+    let example = Text::verbatim(r#"{"process": 0, "type": "invoke", "f": "write", "value": 3}"#);
+    text!("a line looks like {example}; `type` is invoke, ok, fail or info")
+}
+
+pub(super) fn missing_field(name: &str) -> Text {
+    text!("missing field `{name}`", name = Text::verbatim(name))
+}
 
 /// Each object, and where it begins.
 type Objects = Vec<(Json, Place)>;
@@ -22,8 +30,8 @@ fn no_json(error: &serde_json::Error, begins: Place) -> Complaint {
     let column = error.column() as u32;
     let column = if error.line() == 1 { begins.column - 1 + column } else { column };
     let place = Place { line: begins.line + error.line() as u32 - 1, column, entry: 0 };
-    let message = if error.is_eof() { "the text ends inside a value" } else { "this is no JSON" };
-    Complaint::new(place, message, A_LINE)
+    let message = if error.is_eof() { "unexpected end of input" } else { "invalid JSON" };
+    Complaint::new(place, message, line_hint())
 }
 
 fn by_line(text: &str) -> Result<Objects, Complaint> {
@@ -112,7 +120,7 @@ pub(super) fn lines(text: &str) -> Result<Lines, Complaint> {
     let mut now = None;
     for ((json, place), number) in objects.iter().zip(1..) {
         let (field, place) = (|name: &str| field(json, name), *place);
-        let missing = |name: &str| Complaint::new(place, format!("the operation has no \"{name}\""), A_LINE);
+        let missing = |name: &str| Complaint::new(place, missing_field(name), line_hint());
         let read = |json: &Json| value(json, place);
         let process = read(field("process").ok_or_else(|| missing("process"))?)?;
         if is_nemesis(&process) {
@@ -124,22 +132,21 @@ pub(super) fn lines(text: &str) -> Result<Lines, Complaint> {
         }
         let phase = field("type").and_then(Json::as_str).ok_or_else(|| missing("type"))?;
         let phase = Phase::named(phase.trim().trim_start_matches(':'))
-            .ok_or_else(|| Complaint::new(place, format!("there is no type \"{phase}\""), A_LINE))?;
+            .ok_or_else(|| Complaint::new(place, text!("unknown type `{phase}`"), line_hint()))?;
         let function = field("f").and_then(Json::as_str).map(|function| function.trim().trim_start_matches(':').into());
         let (key, said) = (field("key").map(read).transpose()?, field("value").map(read).transpose()?);
         let time = if field("index").is_some() { None } else { field("time").and_then(Json::as_i64) };
         if let (Some(before), Some(time)) = (now, time)
             && time < before
         {
-            let message = format!("time goes backwards, from {before} to {time}");
-            let hint =
-                "lines stand in the order in which things happened; where clocks differ, number them by \"index\"";
+            let message = text!("time goes backwards, from {before} to {time}");
+            let hint = "lines must be in chronological order; if the clocks differ, number the lines with `index`";
             return Err(Complaint::new(place, message, hint));
         }
         now = time.or(now);
         let draft = Draft { process, phase, function, key, value: said, time, place };
         lines.numbers.push(number);
-        lines.entries.push(calls.entry(draft).ok_or_else(|| no_function(place, A_LINE))?);
+        lines.entries.push(calls.entry(draft).ok_or_else(|| no_function(place, line_hint()))?);
     }
     name_by_numbers(&mut lines);
     Ok(lines)
@@ -194,8 +201,8 @@ pub(super) fn value(json: &Json, place: Place) -> Result<Value, Complaint> {
         Json::Null => Value::Nil,
         Json::Bool(truth) => Value::Bool(*truth),
         Json::Number(number) if number.is_f64() && number.as_f64().is_some_and(|number| number.abs() >= WHOLE) => {
-            let message = format!("{number} is not told apart from its neighbours");
-            return Err(Complaint::new(place, message, "write numbers beyond 64 bits as text, in quotes"));
+            let message = text!("{number} cannot be represented exactly");
+            return Err(Complaint::new(place, message, "quote numbers that exceed 64 bits"));
         }
         Json::Number(number) => {
             // Some tools write 50 as 50.0.

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use checkers::models::{self, Property};
 use checkers::verdict::{Conflict, Verdict};
 use sim::Time;
+use text::{Text, text};
 use worker_api::frame::{Outcome, Position};
 use worker_api::hearing::{Hearing, Judged, Judgement, Recording, Row, Terms, Told};
 use worker_api::{FaultBar, Problem, Reply};
@@ -23,7 +24,7 @@ pub struct Examined {
     /// What stands against the operation that no order explains, as far as that is certain.
     pub conflict: Option<Conflict>,
     /// What is to be said beside the verdict.
-    pub notes: Vec<String>,
+    pub notes: Vec<Text>,
 }
 
 /// Reads a file and judges it; `keep_going` is told of how many operations, and how many configurations were tried.
@@ -35,12 +36,9 @@ pub fn examine(text: &str, terms: &Terms, keep_going: &mut dyn FnMut(u32, u64) -
     let account = crate::read(text, format)?;
     let Account { history, format, .. } = &account;
     let kind = kind.or_else(|| crate::guess(history)).ok_or_else(|| unjudged(history))?;
-    let initial = terms
-        .initial
-        .as_deref()
-        .map(|text| crate::initial(text, kind))
-        .transpose()
-        .map_err(|problem| Problem { message: format!("initial value: {}", problem.message), ..problem })?;
+    let initial = terms.initial.as_deref().map(|text| crate::initial(text, kind)).transpose().map_err(|problem| {
+        Problem { message: text!("invalid initial value: {message}", message = problem.message), ..problem }
+    })?;
     let is_given = initial.is_some();
     let premises = crate::premises(*format, kind, initial, history);
     let operations = history.operations.len() as u32;
@@ -55,8 +53,7 @@ pub fn examine(text: &str, terms: &Terms, keep_going: &mut dyn FnMut(u32, u64) -
 
 fn unjudged(history: &History) -> Problem {
     let function = history.operations.first().map(|operation| operation.function.to_string()).unwrap_or_default();
-    let models = ModelKind::ALL.map(ModelKind::name).join(", ");
-    Problem::new(format!("no model judges `{function}`"), format!("choose one of the models that there are: {models}"))
+    Problem::new(text!("no model supports the function `{function}`"), crate::model_hint())
 }
 
 pub fn judge(recording: Recording, clock: &dyn Fn() -> u64, tell: &mut dyn FnMut(Reply)) -> Result<Reply, Problem> {
@@ -92,7 +89,7 @@ fn bar(fault: Fault) -> FaultBar {
     let from = Time(u64::from(fault.from));
     FaultBar {
         line: fault.words.clone(),
-        says: fault.words.clone(),
+        says: Text::verbatim(&fault.words),
         words: fault.words,
         entry: u32::MAX,
         from,
@@ -123,7 +120,7 @@ fn hearing(history: &History) -> Hearing {
         Told {
             row: processes[&operation.process],
             asked,
-            answered,
+            answered: Text::verbatim(answered),
             outcome,
             called,
             ended,
@@ -141,7 +138,7 @@ fn hearing(history: &History) -> Hearing {
 
 #[cfg(test)]
 mod tests {
-    use worker_api::dictionary::{COMMON, Dictionary};
+    use text::Catalog;
 
     use super::*;
 
@@ -167,12 +164,11 @@ mod tests {
         let examined = examine(&text, &terms, &mut |_, _| true).unwrap_or_else(|problem| panic!("{problem:?}\n{text}"));
         assert!(examined.verdict.illegal.is_some(), "{text}");
         let says = examined.conflict.map(|conflict| conflict.says).unwrap_or_default();
-        let chinese = Dictionary::new(COMMON);
+        let chinese = Catalog::parse(include_str!("../checkers/chinese.txt"));
         for says in &says {
-            let translation = chinese.translate(says).unwrap_or_default();
+            let translation = says.translate(&chinese);
             let is_left = ["process", "line", "held", "had", "the "].iter().any(|word| translation.contains(word));
-            assert!(!translation.is_empty() && !is_left, "{says} => {translation}");
-            assert_eq!(chinese.rivals(says), 1, "{says}");
+            assert!(*says != translation && !is_left, "{says} => {translation}");
         }
         says.join("; ")
     }
@@ -184,63 +180,63 @@ mod tests {
                 "register",
                 None,
                 &["0 write 3", "1 write 4", "2 read 3"],
-                "by then the register held 4, which process 1 had written in line 3",
+                "at that point the register was 4, written by process 1 (line 3)",
             ),
             (
                 "register",
                 None,
                 &["0 write 3", "2 read 9"],
-                "nobody had written 9 yet; by then the register held 3, which process 0 had written in line 1",
+                "no process had written 9 yet; at that point the register was 3, written by process 0 (line 1)",
             ),
-            ("register", Some("5"), &["0 read 5", "1 read 4"], "nobody had written 4 yet"),
+            ("register", Some("5"), &["0 read 5", "1 read 4"], "no process had written 4 yet"),
             (
                 "register",
                 None,
                 &["1( write 4", "0 write 3", "2 read 9"],
-                "nobody had written 9 yet; by then the register held 3, which process 0 had written in line 2; or it held 4, which process 1 had written in line 1",
+                "no process had written 9 yet; at that point the register was 3, written by process 0 (line 2); or 4, written by process 1 (line 1)",
             ),
             // It may have been either's.
             (
                 "register",
                 None,
                 &["0( write 4", "1( write 4", "0) write 4", "1) write 4", "2 read 0"],
-                "by then the register held 4",
+                "at that point the register was 4",
             ),
             (
                 "cas-register",
                 None,
                 &["0 write 3", "1 cas [4 5]"],
-                "nobody had written 4 yet; by then the register held 3, which process 0 had written in line 1",
+                "no process had written 4 yet; at that point the register was 3, written by process 0 (line 1)",
             ),
             (
                 "register",
                 None,
                 &["0 write [:x 1]", "1 write [:y 2]", "2 read [:x 2]"],
-                "nobody had written 2 yet; by then key :x held 1, which process 0 had written in line 1",
+                "no process had written 2 yet; at that point key :x was 1, written by process 0 (line 1)",
             ),
             (
                 "key-value",
                 None,
                 &["0 put [\"x\" \"a\"]", "1 append [\"x\" \"b\"]", "2 get [\"x\" \"a\"]"],
-                "by then key x held \"ab\", which process 1 had written in line 3",
+                "at that point key x was \"ab\", written by process 1 (line 3)",
             ),
             (
                 "key-value",
                 None,
                 &["0 put [\"x\" 1]", "1 delete [\"x\" nil]", "2 get [\"x\" 1]"],
-                "by then key x held nothing, which process 1 had written in line 3",
+                "at that point key x was nil, written by process 1 (line 3)",
             ),
             (
                 "multi-register",
                 None,
                 &["0 txn [[:w x 1] [:w y 1]]", "1 txn [[:w y 2]]", "2 txn [[:r x 1] [:r y 1]]"],
-                "by then key y held 2, which process 1 had written in line 3",
+                "at that point key y was 2, written by process 1 (line 3)",
             ),
             (
                 "multi-register",
                 None,
                 &["0( txn [[:w x 1] [:w y 1]]", "2 txn [[:r x 0] [:r y 1]]"],
-                "what it found can have been there one by one, and never all at once",
+                "each value that it read was possible, but never all at the same time",
             ),
             ("mutex", None, &["3 acquire", "4 acquire"], "process 3 has held the lock since line 1"),
             (
@@ -253,9 +249,9 @@ mod tests {
                 "mutex",
                 None,
                 &["3 acquire", "3 release", "4 release"],
-                "nobody held the lock, which process 3 had released in line 3",
+                "the lock was free: process 3 had released it (line 3)",
             ),
-            ("mutex", None, &["4 release"], "nobody held the lock"),
+            ("mutex", None, &["4 release"], "the lock was free"),
             // One of two may have been first.
             (
                 "mutex",
@@ -267,49 +263,59 @@ mod tests {
                 "fenced-lock",
                 None,
                 &["1 acquire [a 7]", "2 acquire [a 7]"],
-                "process 1 had been given token 7 in line 1",
+                "process 1 had been granted fencing token 7 (line 1)",
             ),
-            ("fenced-lock", None, &["1 write [a 9]", "2 write [a 7]"], "process 1 had written under token 9 in line 1"),
+            (
+                "fenced-lock",
+                None,
+                &["1 write [a 9]", "2 write [a 7]"],
+                "process 1 had written with fencing token 9 (line 1)",
+            ),
             (
                 "bank",
                 Some("{a 10, b 0}"),
                 &["0 transfer {:from a, :to b, :amount 5}", "1 read {a 5, b 0}"],
-                "it read 5 in all accounts together, which hold 10",
+                "it read a total of 5, but the total is 10",
             ),
             (
                 "bank",
                 None,
                 &["0 read {a 10, b 0}", "0 transfer {:from a, :to b, :amount 5}", "1 read {a 5, b 0}"],
-                "it read 5 in all accounts together, where process 0 had read 10 in line 1",
+                "it read a total of 5, but process 0 had read a total of 10 (line 1)",
             ),
             (
                 "bank",
                 Some("{a 10, b 0}"),
                 &["0 transfer {:from a, :to b, :amount 5}", "1 read {a 10, b 0}"],
-                "by then account a held 5",
+                "at that point the balance of account a was 5",
             ),
-            ("bank", Some("{a 3, b 0}"), &["0 transfer {:from a, :to b, :amount 5}"], "by then account a held 3"),
-            ("queue", None, &["0 enqueue 1", "1 dequeue 2"], "nobody had put 2 there yet"),
+            (
+                "bank",
+                Some("{a 3, b 0}"),
+                &["0 transfer {:from a, :to b, :amount 5}"],
+                "at that point the balance of account a was 3",
+            ),
+            ("queue", None, &["0 enqueue 1", "1 dequeue 2"], "no process had enqueued 2 yet"),
             (
                 "queue",
                 None,
                 &["0 enqueue 1", "1 dequeue 1", "2 dequeue 1"],
-                "1 was put once, and process 1 had taken it in line 3",
+                "1 was enqueued once, and process 1 had already dequeued it (line 3)",
             ),
             (
                 "queue",
                 None,
                 &["0 enqueue 1", "0 enqueue 2", "1 dequeue 2"],
-                "1 still waited before 2, which process 0 had put in line 1",
+                "1, enqueued by process 0 (line 1), was still ahead of 2",
             ),
-            ("queue", None, &["0 enqueue 1", "1 dequeue"], "1 still waited there, which process 0 had put in line 1"),
-            ("queue", Some("[7]"), &["0 enqueue 1", "1 dequeue 1"], "7 still waited before 1, as at the start"),
-            ("set", None, &["0 add 1", "0 add 2", "1 read #{2}"], "it lacks 1; process 0 in line 1: it added 1"),
+            ("queue", None, &["0 enqueue 1", "1 dequeue"], "1, enqueued by process 0 (line 1), was still in the queue"),
+            ("queue", Some("[7]"), &["0 enqueue 1", "1 dequeue 1"], "7, from the initial queue, was still ahead of 1"),
+            ("set", None, &["0 add 1", "0 add 2", "1 read #{2}"], "did not see 1; process 0 (line 1): added 1"),
             (
                 "list-append",
                 None,
                 &["0 txn [[:append x 1]]", "1 txn [[:r x [1 7]]]"],
-                "it read 7 in x, which nobody had appended",
+                "read 7 in x, which was never appended",
             ),
         ];
         let wrong: Vec<String> = table

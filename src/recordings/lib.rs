@@ -27,6 +27,7 @@
 mod calls;
 mod drain;
 mod edn;
+mod encoding;
 mod guess;
 mod intervals;
 mod jepsen_log;
@@ -35,7 +36,6 @@ pub mod judging;
 mod nemesis;
 mod notes;
 mod start;
-mod text;
 
 use std::borrow::Cow;
 
@@ -52,11 +52,12 @@ use worker_api::Problem;
 pub use worker_api::hearing::Format;
 use worker_api::hearing::Terms;
 
+pub use self::encoding::decoded;
 pub use self::guess::guess;
 pub use self::nemesis::Fault;
 pub use self::notes::notes;
 use self::start::Start;
-pub use self::text::decoded;
+use text::{Text, text};
 
 /// The format that a text looks like, and where its history begins: behind a title or remarks.
 fn format_of(text: &str) -> Option<(Format, usize)> {
@@ -109,18 +110,16 @@ pub fn read(text: &str, format: Option<Format>) -> Result<Account, Problem> {
     let text = if text.contains('\n') { Cow::from(text) } else { Cow::from(text.replace('\r', "\n")) };
     let text = &*text;
     // It is wrong from its first line on.
-    let wrong = |message: String| {
+    let wrong = |message: Text| {
         let blank = text.lines().take_while(|line| line.trim().is_empty()).count() as u32;
         let line = if text.trim().is_empty() { 1 } else { 1 + blank };
-        let hint = format!("say which format it is: {}", Format::ALL.map(Format::name).join(", "));
+        let hint = format_hint();
         Problem { line, column: 1, message, hint }
     };
     // As it was copied from a page.
     let text = text.trim_end().strip_suffix("\n```").unwrap_or(text);
     let told = format_of(text);
-    let format = format
-        .or(told.map(|(format, _)| format))
-        .ok_or_else(|| wrong("this looks like no history that can be read".to_owned()))?;
+    let format = format.or(told.map(|(format, _)| format)).ok_or_else(|| wrong(text!("unrecognised file format")))?;
     // What stands before it leaves its lines empty.
     let (title, history) = text.split_at(told.map_or(0, |(_, begins)| begins));
     let text = if title.trim().is_empty() {
@@ -138,7 +137,10 @@ pub fn read(text: &str, format: Option<Format>) -> Result<Account, Problem> {
     calls::number(&mut entries, &numbers);
     let history = History::from_entries(drain::as_dequeues(entries)).map_err(problem)?;
     if history.operations.is_empty() {
-        return Err(wrong(format!("there is no operation in it, read as {}", format.name())));
+        return Err(wrong(text!(
+            "no operations found when reading it as {format}",
+            format = Text::verbatim(format.name())
+        )));
     }
     Ok(Account { history, faults: nemesis::faults(&deeds), format })
 }
@@ -177,16 +179,26 @@ pub fn judge(
 /// # Errors
 /// There is no such model or format.
 pub fn named(terms: &Terms) -> Result<(Option<ModelKind>, Option<Format>), Problem> {
-    let kind = terms.model.as_deref().map(|name| {
-        let names = || format!("the models are {}", ModelKind::ALL.map(ModelKind::name).join(", "));
-        ModelKind::named(name).ok_or_else(|| Problem::new(format!("there is no model `{name}`"), names()))
-    });
+    let kind = terms
+        .model
+        .as_deref()
+        .map(|name| ModelKind::named(name).ok_or_else(|| Problem::new(text!("unknown model `{name}`"), model_hint())));
     let format = terms.format.as_deref().map(|name| {
-        let names = || format!("the formats are {}", Format::ALL.map(Format::name).join(", "));
         let format = Format::ALL.into_iter().find(|format| format.name() == name);
-        format.ok_or_else(|| Problem::new(format!("there is no format `{name}`"), names()))
+        format.ok_or_else(|| Problem::new(text!("unknown format `{name}`"), format_hint()))
     });
     Ok((kind.transpose()?, format.transpose()?))
+}
+
+fn model_hint() -> Text {
+    text!("supported models: {names}", names = Text::list(ModelKind::ALL.map(|kind| Text::verbatim(kind.name()))))
+}
+
+fn format_hint() -> Text {
+    text!(
+        "supported history formats: {names}",
+        names = Text::list(Format::ALL.map(|format| Text::verbatim(format.name())))
+    )
 }
 
 /// Reads what there is at the start as EDN writes it: numbers, nil, "texts", [lists], {maps}.
@@ -195,24 +207,24 @@ pub fn named(terms: &Terms) -> Result<(Option<ModelKind>, Option<Format>), Probl
 /// What is wrong with it, or that the model cannot start so.
 pub fn initial(text: &str, kind: ModelKind) -> Result<Value, Problem> {
     let value = edn::only_value(text).map_err(problem)?;
-    let unsuited = |message: String, hint: &str| Problem { line: 1, column: 1, message, hint: hint.to_owned() };
+    let unsuited = |message: Text, hint: Text| Problem { line: 1, column: 1, message, hint };
     match kind {
         ModelKind::KeyValue if !value.is_nil() && value.as_map().is_none() => {
-            return Err(unsuited(format!("{value} is no store"), "write {key value, …}"));
+            return Err(unsuited(text!("expected a map of keys to values, found {value}"), example("{\"x\" 1}")));
         }
         ModelKind::Queue if !value.is_nil() && value.as_list().is_none() => {
-            return Err(unsuited(format!("{value} is no queue"), "write [first second …]"));
+            return Err(unsuited(text!("expected a list of queued values, found {value}"), example("[1 2]")));
         }
         ModelKind::Set if !value.is_nil() && value.as_list().is_none() => {
-            return Err(unsuited(format!("{value} is no set"), "write #{one another …}"));
+            return Err(unsuited(text!("expected a set, found {value}"), example("#{1 2}")));
         }
         ModelKind::ListAppend if !value.is_nil() && value.as_map().is_none() => {
-            return Err(unsuited(format!("{value} are no lists"), "write {key [first second …], …}"));
+            return Err(unsuited(text!("expected a map of keys to lists, found {value}"), example("{x [1 2]}")));
         }
         ModelKind::FencedLock if !value.is_nil() => {
             return Err(unsuited(
-                format!("a fenced lock does not start with {value}"),
-                "leave it out: no token was handed out yet",
+                text!("a fenced lock cannot start with {value}"),
+                text!("omit the initial value: no fencing token has been issued at the start"),
             ));
         }
         _ => {}
@@ -220,8 +232,13 @@ pub fn initial(text: &str, kind: ModelKind) -> Result<Value, Problem> {
     // What the model says by itself.
     let premises = Premises { initial: Some(value.clone()), ..Premises::default() };
     let empty = judge(&History::default(), kind, &premises, &mut |_| true);
-    empty.map_err(|Problem { message, hint, .. }| unsuited(message, &hint))?;
+    empty.map_err(|Problem { message, hint, .. }| unsuited(message, hint))?;
     Ok(value)
+}
+
+/// A hint that shows valid input.
+fn example(input: &'static str) -> Text {
+    text!("for example: {input}", input = Text::verbatim(input))
 }
 
 /// What there is at the start if nobody says so; none where a recording's first answer does.
@@ -257,14 +274,14 @@ mod tests {
             assert_eq!(initial(text, kind).map(|value| value.to_string()), Ok(shown.to_owned()), "{text}");
         }
         for (kind, text, column, says) in [
-            (ModelKind::Register, "", 1, "ends inside"),
-            (ModelKind::Register, "1x", 1, "no number"),
-            (ModelKind::Register, "[1 2", 5, "ends inside"),
+            (ModelKind::Register, "", 1, "unexpected end"),
+            (ModelKind::Register, "1x", 1, "invalid number"),
+            (ModelKind::Register, "[1 2", 5, "unexpected end"),
             (ModelKind::Register, "[1] 2", 5, "more than one value"),
-            (ModelKind::KeyValue, "3", 1, "no store"),
-            (ModelKind::Queue, "{}", 1, "no queue"),
-            (ModelKind::Bank, "7", 1, "no balances"),
-            (ModelKind::FencedLock, "99", 1, "does not start with 99"),
+            (ModelKind::KeyValue, "3", 1, "keys to values"),
+            (ModelKind::Queue, "{}", 1, "queued values"),
+            (ModelKind::Bank, "7", 1, "account balances"),
+            (ModelKind::FencedLock, "99", 1, "cannot start with 99"),
         ] {
             let problem = initial(text, kind).expect_err(text);
             assert!(problem.message.contains(says) && !problem.hint.is_empty(), "{text}: {problem:?}");

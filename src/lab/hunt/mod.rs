@@ -87,8 +87,7 @@ impl Hunt {
         let harm = plan.cues.iter().zip(&tried.effective).filter(|(cue, done)| **done && cue.part == Part::Harm);
         let mut faults = Runs::new();
         for (cue, _) in harm {
-            let line = cue.command.to_string();
-            *faults.entry(line.split(' ').next().unwrap_or_default().to_owned()).or_default() += 1;
+            *faults.entry(cue.command.fault_name().to_owned()).or_default() += 1;
         }
         let named = |name: &&'static str, so: bool| ((*name).to_owned(), u64::from(so));
         let milestones = self.system.milestones();

@@ -6,6 +6,7 @@ use engine::command::Command;
 use engine::system::{Keep, System};
 use engine::{Claim, Engine, Reached};
 use sim::{Expectation, Settings, Span, Time};
+use text::Text;
 use worker_api::Code;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -56,7 +57,7 @@ pub struct Tried {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violated {
     pub property: &'static str,
-    pub says: String,
+    pub says: Text,
     /// Always, or only once faults have healed.
     pub expectation: Expectation,
     /// When, and how many cues had been given.
@@ -174,7 +175,7 @@ fn go_on(engine: &mut dyn Engine, span: Span) -> bool {
 }
 
 /// The first claim that should be so once all has healed, and is not.
-fn unfulfilled(engine: &dyn Engine) -> Option<(&'static str, String)> {
+fn unfulfilled(engine: &dyn Engine) -> Option<(&'static str, Text)> {
     let eventual = engine.claims().into_iter().filter(|claim| claim.expectation == Expectation::Eventually);
     eventual.into_iter().find_map(|Claim { name, .. }| match engine.judge(name) {
         Some(engine::Promise::Broken(says)) => Some((name, says)),

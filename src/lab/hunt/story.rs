@@ -42,8 +42,8 @@ impl Found {
     fn text(&self, hunt: &Hunt, expected: &[&str]) -> String {
         let property = self.violated.property;
         let claim = hunt.system.says(property).unwrap_or(property);
-        let mut text = format!("# {claim}: violated\n#\n# {}.\n", self.violated.says);
-        let _ = writeln!(text, "# Found by the hunt with seed {} and made as small as it goes.\n", self.seed);
+        let mut text = format!("# Counterexample: {claim}\n#\n# Violation: {}.\n", self.violated.says);
+        let _ = writeln!(text, "# Found by the fuzzer with seed {}, then shrunk.\n", self.seed);
         let _ = writeln!(text, "system {}", hunt.system.name());
         let settings = &self.plan.settings;
         let usual = Settings::defaults(hunt.system.options());

@@ -2,6 +2,7 @@
 
 use engine::script::DIGESTS;
 use sim::Time;
+use text::text;
 use worker_api::frame::Position;
 
 use super::{OpenRun, SEEK_BUDGET};
@@ -17,7 +18,7 @@ impl OpenRun {
             }
             let here = self.timeline.position();
             let words: Vec<String> =
-                digests(&mut self.timeline, at, DIGESTS).iter().map(|digest| format!("{digest:04x}")).collect();
+                digests(&mut self.timeline, at, DIGESTS).iter().map(|(digest, _)| format!("{digest:04x}")).collect();
             self.timeline.seek(here, SEEK_BUDGET);
             text.push_str(&format!("digest {}\n", words.join(" ")));
         }
@@ -39,20 +40,24 @@ impl OpenRun {
             return;
         }
         let here = digests(&mut self.timeline, playhead, digest.len());
-        if let Some(index) = digest.iter().zip(&here).position(|(theirs, ours)| theirs != ours) {
+        // The fingerprint covers the wording of a violation, which may differ between versions that run the same.
+        let differs = |(theirs, (ours, is_violated)): (&u16, &(u16, bool))| !is_violated && theirs != ours;
+        if let Some(index) = digest.iter().zip(&here).position(differs) {
             let from = Time(playhead.time.0 / digest.len() as u64 * index as u64);
-            self.notice = Some(format!("Made by another revision of Netsplit: it differs from about {from} s on"));
+            self.notice = Some(text!(
+                "This link was made by another version of Netsplit; the run differs from about {from} s on"
+            ));
         }
     }
 }
 
-/// Sixteen bits of the state at even fractions of the way to an instant.
-fn digests(timeline: &mut Timeline, playhead: Position, count: usize) -> Vec<u16> {
+/// Sixteen bits of the state at even fractions of the way to an instant, each with whether an invariant is violated by then.
+fn digests(timeline: &mut Timeline, playhead: Position, count: usize) -> Vec<(u16, bool)> {
     let step = playhead.time.0 / count as u64;
     (0..count as u64)
         .map(|index| {
             timeline.seek(Position { time: Time(step * index), k: u32::MAX }, SEEK_BUDGET);
-            timeline.engine().fingerprint() as u16
+            (timeline.engine().fingerprint() as u16, timeline.engine().violated().is_some())
         })
         .collect()
 }

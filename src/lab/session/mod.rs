@@ -15,6 +15,7 @@ use engine::system::{self, Keep, System, Systems};
 use engine::words::Line;
 use engine::{Engine, Reached};
 use sim::{Span, Time};
+use text::{Text, text};
 use worker_api::frame::Position;
 use worker_api::news::news;
 use worker_api::{Change, Comparison, LONGEST_NAME, Pace, Problem, Reply, Request, Source, TracePart, share};
@@ -38,8 +39,8 @@ const FARTHEST: Span = Span::seconds(600);
 /// How far ahead a mark is looked for where none is known.
 const QUIET: Span = Span::seconds(60);
 /// What is said of scripts that become branches.
-const BESIDE_THE_OLD: &str = "A branch of its own; the old one is kept";
-const BEFORE_IT_BREAKS: &str = "It stands just before the promise is broken: play, or step";
+const BESIDE_THE_OLD: &str = "Opened as a new branch; the previous one is kept";
+const BEFORE_IT_BREAKS: &str = "Paused just before the violation: play or step to see it";
 /// Runs of which "does it always happen?" makes a distribution.
 const SEEDS: u32 = 100;
 /// A silence may come in pieces.
@@ -63,7 +64,7 @@ struct OpenRun {
     undo: Vec<Undo>,
     timeline: Timeline,
     pace: Option<Pace>,
-    notice: Option<String>,
+    notice: Option<Text>,
     /// The instants of the last answers while playing: what a person saw when they acted may be as old as this.
     played: VecDeque<Position>,
     /// Another past has another number; up to here it is the one before it.
@@ -92,7 +93,7 @@ struct Undo {
     schedule: Schedule,
     at: Position,
     /// What was done then.
-    done: String,
+    done: Text,
 }
 
 impl Session {
@@ -117,7 +118,7 @@ impl Session {
                     }
                     _ => {
                         let opened = OpenRun::new(self.systems, Source::Script { text }, self.revision + 1)?;
-                        self.open.insert(opened).notice.get_or_insert_with(|| BEFORE_IT_BREAKS.to_owned());
+                        self.open.insert(opened).notice.get_or_insert_with(|| BEFORE_IT_BREAKS.into());
                     }
                 }
             }
@@ -127,7 +128,7 @@ impl Session {
                 match &mut self.open {
                     Some(open) if open.system.name() == script.system.text => {
                         let here = open.timeline.position();
-                        open.take_in(self.systems, script, "another script".to_owned(), here, BESIDE_THE_OLD)?;
+                        open.take_in(self.systems, script, text!("edited script"), here, BESIDE_THE_OLD)?;
                     }
                     _ => self.open = Some(OpenRun::new(self.systems, Source::Script { text }, self.revision + 1)?),
                 }
@@ -156,18 +157,22 @@ fn written(script: &Script, schedule: &Schedule, end: Position) -> Option<Writte
 }
 
 /// What a line of a script expects and is not so. What else is violated shows itself.
-fn failure(played: &Played) -> Option<String> {
+fn failure(played: &Played) -> Option<Text> {
     let (line, why) = played.failures.iter().find(|(line, _)| *line > 0)?;
-    Some(format!("What line {line} of its script expects is not so: {why}"))
+    Some(text!("The expectation on line {line} of the script failed: {why}"))
 }
 
 /// What one gesture did; of several lines the first speaks for all.
-fn deeds(lines: &str) -> String {
+fn deeds(lines: &str) -> Text {
     let first = deed(lines.lines().next().unwrap_or_default());
     match lines.lines().count() {
         0 | 1 => first,
-        count => format!("{first}, and {} more", count - 1),
+        count => text!("{first}, and {more} more", more = count - 1),
     }
+}
+
+fn on_new_branch(done: &Text) -> Text {
+    text!("{done}. Created a new branch; the previous one is kept")
 }
 
 impl OpenRun {
@@ -281,7 +286,7 @@ impl OpenRun {
     }
 
     fn find(&self, branch: u32) -> Result<&Branch, Problem> {
-        let none = || Problem::new("there is no such branch", "choose one that is listed");
+        let none = || Problem::new("unknown branch", "choose a branch from the list");
         self.branches.get(branch as usize).ok_or_else(none)
     }
 
@@ -310,7 +315,7 @@ impl OpenRun {
         };
         self.moved();
         if !found {
-            self.notice = Some("Nothing is marked in the minute after this".to_owned());
+            self.notice = Some(text!("No milestone in the next minute"));
         }
     }
 
@@ -394,8 +399,11 @@ impl OpenRun {
             if ended {
                 self.timeline.seek(looking.from, SEEK_BUDGET);
                 self.notice = Some(match &wanted {
-                    Some(_) => format!("`{}` does not come about within {FARTHEST} from here", looking.condition),
-                    None => format!("No promise is broken within {FARTHEST} from here"),
+                    Some(_) => text!(
+                        "`{condition}` is not reached in the next {FARTHEST}",
+                        condition = Text::verbatim(&looking.condition)
+                    ),
+                    None => text!("No property is violated in the next {FARTHEST}"),
                 });
                 return Ok(());
             }
@@ -481,9 +489,9 @@ impl OpenRun {
         let in_place = live && !self.timeline.schedule().goes_on_after(at);
         let done = deeds(lines);
         self.adopt(schedule, at, at, in_place, done.clone());
-        let why: Option<Vec<&str>> = places.iter().map(|&place| self.timeline.ineffective(place)).collect();
-        let why = why.and_then(|why| why.first().map(|why| format!("No effect: {why}")));
-        let said = if in_place { done } else { format!("{done}. New branch; the old one is kept") };
+        let why: Option<Vec<&Text>> = places.iter().map(|&place| self.timeline.ineffective(place)).collect();
+        let why = why.and_then(|why| why.first().map(|why| text!("No effect: {why}")));
+        let said = if in_place { done } else { on_new_branch(&done) };
         self.notice = Some(why.unwrap_or(said));
         Ok(())
     }
@@ -491,7 +499,7 @@ impl OpenRun {
     /// A note changes nothing of what happens: it belongs to this branch, wherever in it it is made.
     fn annotate(&mut self, schedule: Schedule, at: Position) {
         let told = self.branch().told;
-        self.remember(at, "A note".to_owned());
+        self.remember(at, text!("Add a note"));
         self.timeline = self.timeline.branch(schedule.clone(), at);
         self.revision += 1;
         self.kept = at;
@@ -499,21 +507,23 @@ impl OpenRun {
         self.timeline.seek(at, SEEK_BUDGET);
         self.moved();
         self.foretell(told.time);
-        self.notice = Some("Noted at this instant".to_owned());
+        self.notice = Some(text!("Note added at this time"));
     }
 
-    fn remember(&mut self, at: Position, done: String) {
+    fn remember(&mut self, at: Position, done: Text) {
         let schedule = self.timeline.schedule().clone();
         self.undo.push(Undo { branch: self.current, schedule, at, done });
     }
 
     /// Changes entries of the schedule; the run is told again as far as it was known.
     fn edit(&mut self, changes: &[Change]) -> Result<(), Problem> {
-        let gone = || Problem::new("that entry is gone", "look at the script again");
+        let gone = || Problem::new("that script line no longer exists", "check the current script");
         let mut entries: Vec<Option<Entry>> = self.timeline.schedule().iter().cloned().map(Some).collect();
         let mut take = |place: u32| entries.get_mut(place as usize).and_then(Option::take).ok_or_else(gone);
         let (mut added, mut words) = (Vec::new(), Vec::new());
-        let clock = |at: &Time| format!("{} s", Time(at.0 - at.0 % 1_000));
+        let timed = |command: &Command, at: &Time| {
+            text!("`{line}` at {time} s", line = Text::verbatim(command.to_string()), time = Time(at.0 - at.0 % 1_000))
+        };
         let mut from: Option<Position> = None;
         let mut touched = |at: Position| from = Some(from.map_or(at, |from| from.min(at)));
         for change in changes {
@@ -521,17 +531,17 @@ impl OpenRun {
                 Change::Remove { entry } => {
                     let Entry { at, command } = take(*entry)?;
                     touched(at);
-                    words.push(format!("without {command}"));
+                    words.push(text!("without `{line}`", line = Text::verbatim(command.to_string())));
                 }
                 Change::Move { entry, to } => {
                     let Entry { at, command } = take(*entry)?;
                     touched(at);
-                    words.push(format!("{command} at {}", clock(to)));
+                    words.push(timed(&command, to));
                     added.push(Entry { at: Position::at(*to), command });
                 }
                 Change::Insert { at, line } => {
                     let command = self.parse(line)?;
-                    words.push(format!("{command} at {}", clock(at)));
+                    words.push(timed(&command, at));
                     added.push(Entry { at: Position::at(*at), command });
                 }
             }
@@ -539,20 +549,23 @@ impl OpenRun {
         for entry in &added {
             touched(entry.at);
         }
-        let from = from.ok_or_else(|| Problem::new("nothing is to be changed", "name an entry"))?;
+        let from = from.ok_or_else(|| Problem::new("no changes given", "choose a script line"))?;
         let mut schedule = Schedule::default();
         for entry in entries.into_iter().flatten().chain(added.iter().cloned()) {
             schedule.insert(entry);
         }
         let (seen, told) = (self.timeline.position(), self.branch().told);
-        let words = words.join(", ");
+        let words = Text::clauses(words);
         self.adopt(schedule, from, seen, false, words.clone());
         self.timeline.seek(seen, SEEK_BUDGET);
         self.foretell(told.time);
         let places = self.timeline.schedule().iter().zip(0..).filter(|(entry, _)| added.contains(entry));
         let vain = places.filter_map(|(_, place)| self.timeline.ineffective(place)).next();
-        let vain = vain.map(|why| format!(". No effect: {why}")).unwrap_or_default();
-        self.notice = Some(format!("{words}{vain}. New branch; the old one is kept"));
+        let done = match vain {
+            Some(why) => Text::sentences([words, text!("No effect: {why}")]),
+            None => words,
+        };
+        self.notice = Some(on_new_branch(&done));
         Ok(())
     }
 
@@ -571,7 +584,7 @@ impl OpenRun {
     }
 
     /// Makes a changed schedule the present one, at the instant of the change.
-    fn adopt(&mut self, schedule: Schedule, at: Position, seen: Position, in_place: bool, done: String) {
+    fn adopt(&mut self, schedule: Schedule, at: Position, seen: Position, in_place: bool, done: Text) {
         self.remember(seen, done.clone());
         self.timeline = self.timeline.branch(schedule.clone(), at);
         self.revision += 1;
@@ -602,17 +615,17 @@ impl OpenRun {
             |undo: &Undo| Some(undo.branch) == self.branch().parent && undo.schedule == self.branch().schedule;
         let goes_on = again && !self.branch().set.is_empty() && self.undo.last().is_some_and(is_fresh);
         if !goes_on {
-            self.remember(seen, "Other conditions".to_owned());
+            self.remember(seen, text!("Change settings"));
             let id = self.branches.len() as u32;
             let schedule = self.timeline.schedule().clone();
-            let branch = self.branch().child(id, String::new(), schedule, Position::default());
+            let branch = self.branch().child(id, Text::default(), schedule, Position::default());
             self.branches.push(branch);
             self.current = id;
         }
         self.branch_mut().put(settings, lines);
         self.reopen(self.current, seen);
         self.foretell(told.time);
-        self.notice = Some("The same run under other conditions; the old one is kept".to_owned());
+        self.notice = Some(text!("Re-ran with the new settings; the previous run is kept as a branch"));
         Ok(())
     }
 
@@ -621,9 +634,9 @@ impl OpenRun {
         &mut self,
         systems: Systems,
         script: Script,
-        words: String,
+        words: Text,
         otherwise: Position,
-        notice: &str,
+        notice: &'static str,
     ) -> Result<(), Problem> {
         let played = play::play(systems, &script, Keep::default())?;
         let failure = failure(&played);
@@ -642,7 +655,7 @@ impl OpenRun {
         branch.tell(played.engine.record(), played.end);
         self.branches.push(branch);
         self.reopen(id, to);
-        self.notice = failure.or_else(|| Some(notice.to_owned()));
+        self.notice = failure.or_else(|| Some(notice.into()));
         Ok(())
     }
 
@@ -663,14 +676,14 @@ impl OpenRun {
     }
 
     fn undo(&mut self) -> Result<(), Problem> {
-        let undo = self.undo.pop().ok_or_else(|| Problem::new("there is nothing to undo", "act first"))?;
+        let undo = self.undo.pop().ok_or_else(|| Problem::new("nothing to undo", "make a change first"))?;
         let branch = &mut self.branches[undo.branch as usize];
         if branch.schedule != undo.schedule {
             branch.schedule = undo.schedule;
             branch.forget_after(undo.at);
         }
         self.reopen(undo.branch, undo.at);
-        self.notice = Some("Undone".to_owned());
+        self.notice = Some(text!("Undone"));
         Ok(())
     }
 

@@ -54,12 +54,12 @@ impl OpenRun {
         let sizes = engine::system::sizes(system);
         let option = |(place, spec): (usize, &OptionSpec)| OptionView {
             name: spec.name.to_owned(),
-            title: spec.title.to_owned(),
+            title: spec.title.into(),
             value: settings.text(spec.name).to_owned(),
             default: spec.default.to_owned(),
             choices: match spec.range {
                 Range::Choice(choices) => {
-                    choices.iter().map(|choice| ((*choice).to_owned(), (*choice).to_owned())).collect()
+                    choices.iter().map(|choice| ((*choice).to_owned(), (*choice).into())).collect()
                 }
                 _ => Vec::new(),
             },
@@ -68,9 +68,9 @@ impl OpenRun {
         };
         RunCard {
             system: system.name().to_owned(),
-            title: system.title().to_owned(),
+            title: system.title().into(),
             scenario: self.scenario.clone(),
-            caption: self.branch().title.clone(),
+            caption: self.branch().caption(),
             seed: settings.seed,
             options: system.options().iter().chain(PHYSICS).enumerate().map(option).collect(),
             flaws: system
@@ -78,14 +78,14 @@ impl OpenRun {
                 .iter()
                 .map(|flaw| FlawView {
                     name: flaw.name.to_owned(),
-                    title: flaw.title.to_owned(),
+                    title: flaw.title.into(),
                     violates: flaw.violates.to_owned(),
                     on: settings.has_flaw(flaw.name),
                 })
                 .collect(),
-            workloads: system.workloads().iter().map(|(name, does)| ((*name).to_owned(), (*does).to_owned())).collect(),
+            workloads: system.workloads().iter().map(|(name, does)| ((*name).to_owned(), (*does).into())).collect(),
             sample_input: system.sample_input().to_owned(),
-            milestones: system.milestones().into_iter().map(|name| (name.to_owned(), name.to_owned())).collect(),
+            milestones: system.milestones().into_iter().map(|name| (name.to_owned(), name.into())).collect(),
             selection: self.script.selection.clone(),
         }
     }
@@ -139,8 +139,7 @@ impl OpenRun {
             self.branch().schedule.iter().position(same).map_or(u32::MAX, |place| place as u32)
         };
         bar.entry = find(bar.from, &bar.line);
-        let whom = bar.words.strip_prefix(&bar.line).unwrap_or_default();
-        bar.says = deed(&bar.line) + whom;
+
         if let (Some((line, entry)), Some(to)) = (&mut bar.ended_by, bar.to) {
             *entry = find(to, line);
         }
@@ -152,7 +151,7 @@ impl OpenRun {
             .map(|(place, entry)| EntryView {
                 at: entry.at,
                 line: entry.command.to_string(),
-                no_effect: self.timeline.ineffective(place as u32).map(str::to_owned),
+                no_effect: self.timeline.ineffective(place as u32).cloned(),
             })
             .collect()
     }

@@ -2,6 +2,7 @@
 
 use engine::{Claim, Engine, Promise};
 use sim::{Expectation, Kind, NodeId, Span, Time};
+use text::{Text, text};
 use worker_api::hearing::Told;
 use worker_api::{Code, TraceLine};
 
@@ -59,7 +60,9 @@ pub struct Finding {
     pub is_open: bool,
     /// Of whom it is said, where that stands apart.
     pub about: String,
-    pub says: String,
+    pub says: Text,
+    /// The same in the conditional, to follow "If that had not happened,".
+    pub would: Text,
 }
 
 /// The key of what cannot be had.
@@ -69,8 +72,14 @@ pub const MISSING: &str = "missing";
 const NOTICEABLE: Span = Span::millis(100);
 
 impl Finding {
-    fn new(key: impl Into<String>, says: impl Into<String>) -> Finding {
-        Finding { key: key.into(), says: says.into(), ..Finding::default() }
+    fn new(key: impl Into<String>, says: Text, would: Text) -> Finding {
+        Finding { key: key.into(), says, would, ..Finding::default() }
+    }
+
+    /// For a sentence from the engine, which has no conditional form.
+    fn quoting(key: impl Into<String>, says: Text) -> Finding {
+        let would = text!("the result would be: {says}", says = says.lowercased());
+        Finding::new(key, says, would)
     }
 
     pub fn is_as(&self, other: &Finding) -> bool {
@@ -92,16 +101,19 @@ impl Fact {
                 told(engine, *client, asked, *nth).as_ref().map_or_else(Finding::default, operation)
             }
             Fact::Claim(name) => claim(engine, name),
-            Fact::Lost if engine.frame().readout.lost > 0 => {
-                Finding::new("lost", "a write is lost that was acknowledged")
-            }
-            Fact::Lost => Finding::new("", "no write is lost"),
+            Fact::Lost if engine.frame().readout.lost > 0 => Finding::new(
+                "lost",
+                text!("an acknowledged write is lost"),
+                text!("an acknowledged write would be lost"),
+            ),
+            Fact::Lost => Finding::new("", text!("no write is lost"), text!("no write would be lost")),
             Fact::Event { event, nth } => match event.find(engine.trace(), *nth) {
-                Some(_) => {
-                    let Event { node, code, words } = event;
-                    Finding::new("there", format!("{}: {} {words}", engine.node_name(*node), code.word()))
+                Some(line) => {
+                    let (node, kind) = (engine.node_name(line.node), Text::from(line.code.word()));
+                    let says = text!("{node}: {kind} {event}", event = line.words);
+                    Finding::new("there", says, text!("the event would still occur"))
                 }
-                None => Finding::new("", "it does not happen"),
+                None => Finding::new("", text!("the event does not occur"), text!("the event would not occur")),
             },
         }
     }
@@ -128,17 +140,25 @@ pub fn all_told(engine: &dyn Engine, client: NodeId) -> Vec<Told> {
 fn node(engine: &dyn Engine, id: NodeId) -> Finding {
     let frame = engine.frame();
     let Some(node) = frame.nodes.get(usize::from(id.0)) else { return Finding::default() };
+    let name = &node.name;
     if node.health.is_down() {
-        return Finding::new("down", format!("{} is down", node.name));
+        return Finding::new("down", text!("{name} is down"), text!("{name} would be down"));
     }
     if let Some(outage) = frame.outages.iter().find(|outage| outage.who == Some(id)) {
-        return Finding::new(&*outage.what, &*outage.says);
+        return Finding::quoting(&*outage.what, outage.says.clone());
     }
     let wait = frame.waits.iter().find(|wait| wait.who.node == Some(id)).filter(|_| node.kind == Kind::Client);
     if let Some(wait) = wait {
-        return Finding::new(&*wait.what, format!("{} waits for {}", node.name, wait.what));
+        let would = text!("{name} would be waiting for {what}", what = wait.what);
+        return Finding::new(&*wait.what, waiting_for(name, &wait.what), would);
     }
-    Finding { about: node.name.clone(), ..Finding::new(&*node.view.label, &*node.view.label) }
+    let state = &node.view.label;
+    let would = text!("the state of {name} would be “{state}”");
+    Finding { about: name.clone(), ..Finding::new(&**state, state.clone(), would) }
+}
+
+pub fn waiting_for(who: &str, what: &Text) -> Text {
+    text!("{who} is waiting for {what}")
 }
 
 fn service(engine: &dyn Engine, since: Option<Time>) -> Finding {
@@ -149,12 +169,13 @@ fn service(engine: &dyn Engine, since: Option<Time>) -> Finding {
             let bars = engine.record().leaders;
             let bar = bars.iter().rfind(|bar| bar.node == id && bar.to.is_none() && !bar.believed);
             let stays = since.is_some_and(|since| bar.is_some_and(|bar| bar.from <= since));
-            let says = if stays { format!("{name} stays leader") } else { format!("{name} leads") };
-            Finding::new(name, says)
+            let would =
+                if stays { text!("{name} would still be the leader") } else { text!("{name} would be the leader") };
+            Finding::new(&name, text!("{name} is the leader"), would)
         }
-        (None, Some(outage), _) => Finding::new(MISSING, &*outage.says),
-        (None, None, Some(_)) => Finding::new(MISSING, "nobody leads"),
-        (None, None, None) => Finding::new("", "nobody waits in vain"),
+        (None, Some(outage), _) => Finding::quoting(MISSING, outage.says.clone()),
+        (None, None, Some(_)) => Finding::new(MISSING, text!("there is no leader"), text!("there would be no leader")),
+        (None, None, None) => Finding::new("", text!("no node is blocked"), text!("no node would be blocked")),
     }
 }
 
@@ -162,14 +183,18 @@ fn operation(told: &Told) -> Finding {
     use worker_api::frame::Outcome;
     let Told { asked, answered, outcome, called, ended, .. } = told;
     let lasted = ended.map(|ended| ended.time.since(called.time));
-    let says = match outcome {
-        Outcome::Pending => format!("`{asked}` has no answer"),
-        Outcome::Done => match lasted.filter(|lasted| *lasted >= NOTICEABLE) {
-            Some(lasted) => format!("`{asked}` is answered after {lasted}: {answered}"),
-            None => format!("`{asked}` is answered: {answered}"),
-        },
-        Outcome::Refused => format!("`{asked}` is refused: {answered}"),
-        Outcome::Unknown => format!("nobody knows what came of `{asked}`: {answered}"),
+    let asked = Text::verbatim(asked);
+    let (says, would) = match (outcome, lasted.filter(|lasted| *lasted >= NOTICEABLE)) {
+        (Outcome::Pending, _) => (text!("`{asked}` has no response yet"), text!("`{asked}` would get no response")),
+        (Outcome::Done, Some(lasted)) => (
+            text!("`{asked}` returned {answered} after {lasted}"),
+            text!("`{asked}` would return {answered} after {lasted}"),
+        ),
+        (Outcome::Done, None) => (text!("`{asked}` returned {answered}"), text!("`{asked}` would return {answered}")),
+        (Outcome::Refused, _) => (text!("`{asked}` failed ({answered})"), text!("`{asked}` would fail ({answered})")),
+        (Outcome::Unknown, _) => {
+            (text!("`{asked}` is indeterminate ({answered})"), text!("`{asked}` would be indeterminate ({answered})"))
+        }
     };
     Finding {
         key: format!("{outcome:?} {}", unnumbered(answered)),
@@ -177,22 +202,30 @@ fn operation(told: &Told) -> Finding {
         is_open: *outcome == Outcome::Pending,
         about: String::new(),
         says,
+        would,
     }
 }
 
 fn claim(engine: &dyn Engine, name: &str) -> Finding {
     let claims = engine.claims();
     if let Some(says) = broken(engine, &claims, name) {
-        return Finding::new("broken", says);
+        return Finding::quoting("broken", says);
     }
     match claims.iter().find(|claim| claim.violation.is_some()) {
-        Some(other) => Finding::new("kept", format!("another promise is broken: {}", other.says)),
-        None => Finding::new("kept", "no promise is broken"),
+        Some(Claim { says, .. }) => {
+            let other = Text::from(*says);
+            Finding::new(
+                "kept",
+                text!("a different property is violated: {other}"),
+                text!("a different property would be violated: {other}"),
+            )
+        }
+        None => Finding::new("kept", text!("no property is violated"), text!("no property would be violated")),
     }
 }
 
 /// How a claim is broken by now; of what should be so in the end, whether it is not so here.
-pub fn broken(engine: &dyn Engine, claims: &[Claim], name: &str) -> Option<String> {
+pub fn broken(engine: &dyn Engine, claims: &[Claim], name: &str) -> Option<Text> {
     let mut claims = claims.iter().filter(|claim| claim.name == name);
     if let Some(violation) = claims.clone().find_map(|claim| claim.violation.as_ref()) {
         return Some(violation.says.clone());

@@ -3,6 +3,7 @@
 //! `fact` is what is asked about and how it compares between runs, `suspects` what could have caused it, `story` how it came
 //! about. The same seed serves all runs, so that nothing differs but what was taken out.
 
+mod counterfactual;
 mod fact;
 mod story;
 mod suspects;
@@ -11,12 +12,14 @@ use engine::Engine;
 use engine::play::Played;
 use engine::schedule::Schedule;
 use sim::{Kind, NodeId, Span, Time};
+use text::{Text, text};
 use worker_api::frame::{OperationFrame, Outcome, Position};
 use worker_api::why::{Answer, Cause, Lack, Outage, Proof, Question, Undo};
 use worker_api::{Code, Problem, TraceLine};
 
 use crate::timeline::Timeline;
-use fact::{Event, Fact, Finding, MISSING, all_told, broken, told};
+use counterfactual::counterfactual;
+use fact::{Event, Fact, Finding, MISSING, all_told, broken, told, waiting_for};
 use suspects::Inputs;
 
 /// What one run may carry out.
@@ -114,7 +117,12 @@ impl Case {
         let found = self.without(causes);
         let decides = !found.is_as(&self.finding);
         let without = causes.iter().copied().cloned().collect();
-        self.answer.proofs.push(Proof { without, comes_to: found.says, decides });
+        self.answer.proofs.push(Proof {
+            without,
+            says: counterfactual(causes, &found.would),
+            comes_to: found.would,
+            decides,
+        });
         self.answer.runs += 1;
         decides
     }
@@ -220,14 +228,19 @@ impl Case {
             let from: Vec<String> =
                 wait.from.iter().filter_map(|party| party.node).map(|id| engine.node_name(id)).collect();
             let says = match (node, from.as_slice()) {
-                (Some(node), []) => format!("{} waits for {}", engine.node_name(node), wait.what),
+                (Some(node), []) => waiting_for(&engine.node_name(node), &wait.what),
                 (Some(node), from) => {
-                    format!("{} waits for {} from {}", engine.node_name(node), wait.what, from.join(" "))
+                    text!(
+                        "{who} is waiting for {what} from {from}",
+                        who = engine.node_name(node),
+                        what = wait.what,
+                        from = Text::list(from.iter().cloned())
+                    )
                 }
                 _ => continue,
             };
             if !missing.iter().any(|outage| outage.what == wait.what && outage.who == node) {
-                missing.push(Outage { what: wait.what.clone(), who: node, reason: String::new(), says });
+                missing.push(Outage { what: wait.what.clone(), who: node, reason: Text::default(), says });
             }
         }
         let mut lacks = self.since(missing);
@@ -237,8 +250,9 @@ impl Case {
         {
             let bars = engine.record().leaders;
             let since = bars.iter().rfind(|bar| bar.node == leader && !bar.believed).map_or(Time::ZERO, |bar| bar.from);
-            let (name, rule) = (engine.node_name(leader), self.inputs.system.leads_by());
-            let says = if rule.is_empty() { format!("{name} leads") } else { format!("{name} leads: {rule}") };
+            let (name, rule) = (engine.node_name(leader), Text::from(self.inputs.system.leads_by()));
+            let says =
+                if rule.is_empty() { text!("{name} is the leader") } else { text!("{name} is the leader: {rule}") };
             lacks.push(Lack { says, since });
         }
         lacks
@@ -268,7 +282,7 @@ impl Case {
     }
 
     /// One that has the same mistake, breaks the same promise, or misses a leader as this does.
-    fn scenario(&self) -> Option<(String, String)> {
+    fn scenario(&self) -> Option<(String, Text)> {
         let system = self.inputs.system;
         let scenarios = system.scenarios();
         let of_flaw = system.flaws().iter().find(|flaw| {
@@ -327,14 +341,20 @@ fn fact_of(
         Question::Claim(name) => {
             if !engine.claims().iter().any(|claim| claim.name == name) {
                 let hint = worker_api::nearest(name, inputs.system.claims().into_iter());
-                return Err(Problem::new(format!("{} promises nothing called {name}", inputs.system.name()), hint));
+                return Err(Problem::new(
+                    text!("{system} has no property `{name}`", system = Text::verbatim(inputs.system.name())),
+                    hint,
+                ));
             }
             Fact::Claim(name.clone())
         }
         Question::Event(number) => {
             let trace = inputs.traced(at).engine_mut().take_trace();
             let Some(line) = (*number as usize).checked_sub(1).and_then(|place| trace.get(place)) else {
-                return Err(Problem::new("the run has no such event by then", "choose one of `netsplit trace`"));
+                return Err(Problem::new(
+                    "no such event up to this time",
+                    "choose an event number from `netsplit trace`",
+                ));
             };
             let event = Event::of(line);
             let nth = trace[..line.number as usize - 1].iter().filter(|other| event.is(other)).count();
@@ -344,7 +364,7 @@ fn fact_of(
 }
 
 fn not_asked() -> Problem {
-    Problem::new("this was not asked by then", "name an operation that was")
+    Problem::new("no such operation up to this time", "choose an operation that has already been invoked")
 }
 
 /// A client's operation of this number, or its last.

@@ -6,6 +6,7 @@ use engine::deed::deed;
 use engine::schedule::Schedule;
 use engine::system::{self, Keep, System};
 use sim::{PHYSICS, Settings, Span};
+use text::{Text, text};
 use worker_api::frame::Position;
 use worker_api::why::{Cause, Kind, Undo};
 
@@ -36,7 +37,7 @@ impl Inputs {
     /// What a person would name rather comes first, and of that the newest. `is_client` says who asks for itself.
     pub fn suspects(&self, is_client: &dyn Fn(&str) -> bool) -> Vec<Cause> {
         let flaws = self.system.flaws().iter().filter(|flaw| self.settings.has_flaw(flaw.name)).map(|flaw| Cause {
-            words: flaw.title.to_owned(),
+            words: flaw.title.into(),
             line: format!("flaw {}", flaw.name),
             kind: Kind::Mistake,
             at: None,
@@ -46,7 +47,11 @@ impl Inputs {
         let own = self.system.options().iter().skip(system::sizes(self.system));
         let options = own.chain(PHYSICS).filter(|spec| self.settings.text(spec.name) != spec.default);
         let options = options.map(|spec| Cause {
-            words: format!("`{}` is {}", spec.name, self.settings.text(spec.name)),
+            words: text!(
+                "`{name}` is set to {value}",
+                name = Text::verbatim(spec.name),
+                value = Text::verbatim(self.settings.text(spec.name))
+            ),
             line: format!("option {} {}", spec.name, self.settings.text(spec.name)),
             kind: Kind::Setting,
             at: None,
@@ -83,16 +88,28 @@ impl Inputs {
 }
 
 /// What was done, as a cause; none for what only speaks.
-fn named(command: &Command, line: &str, is_client: &dyn Fn(&str) -> bool) -> Option<(Kind, String)> {
+fn named(command: &Command, line: &str, is_client: &dyn Fn(&str) -> bool) -> Option<(Kind, Text)> {
     Some(match command {
         Command::Say(_) => return None,
-        Command::Input { node, text } if is_client(&node.0) => (Kind::Request, format!("{} asks `{text}`", node.0)),
-        Command::Input { node, text } => (Kind::Deed, format!("{} is told to `{text}`", node.0)),
-        Command::Workload { .. } | Command::Rest { .. } => (Kind::Request, format!("`{line}` is said")),
+        Command::Input { node, text } if is_client(&node.0) => {
+            (Kind::Request, text!("{node} sends `{request}`", node = node.0, request = Text::verbatim(text)))
+        }
+        Command::Input { node, text } => (
+            Kind::Deed,
+            text!("the operator runs `{command}` on {node}", node = node.0, command = Text::verbatim(text)),
+        ),
+        Command::Workload { .. } | Command::Rest { .. } => {
+            (Kind::Request, text!("the script runs `{line}`", line = Text::verbatim(line)))
+        }
         Command::Fire { .. } | Command::Persist { .. } => (Kind::Staging, deed(line)),
         // It is a cause only where it has gone off.
-        Command::Arm { .. } => {
-            (Kind::Deed, deed(line).replace(" is to crash ", " crashes ").replace(" is to pause ", " is paused "))
+        Command::Arm { node, pause, before, nth, .. } => {
+            let node = Text::verbatim(&node.0);
+            let step = Text::verbatim(if *nth > 1 { format!("`{before}` #{nth}") } else { format!("`{before}`") });
+            (
+                Kind::Deed,
+                if *pause { text!("{node} is paused before {step}") } else { text!("{node} crashes before {step}") },
+            )
         }
         Command::Restart { .. }
         | Command::Resume { .. }

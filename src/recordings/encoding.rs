@@ -3,6 +3,7 @@
 use std::io::Read;
 
 use flate2::read::MultiGzDecoder;
+use text::{Text, text};
 use worker_api::Problem;
 use worker_api::decode_utf16;
 
@@ -21,19 +22,24 @@ pub fn decoded(bytes: Vec<u8>) -> Result<String, Problem> {
     String::from_utf8(bytes).map_err(|error| {
         let read = &error.as_bytes()[..error.utf8_error().valid_up_to()];
         let line = 1 + read.iter().filter(|byte| **byte == b'\n').count() as u32;
-        let hint = "is the file packed, or in another encoding?".to_owned();
-        Problem { line, column: 1, message: "this is no text in UTF-8".to_owned(), hint }
+        let hint = text!("the file must be UTF-8 or UTF-16 text, optionally compressed with gzip");
+        Problem { line, column: 1, message: text!("invalid UTF-8"), hint }
     })
 }
 
 fn unpacked(bytes: &[u8]) -> Result<Vec<u8>, Problem> {
     let mut whole = Vec::new();
     let read = MultiGzDecoder::new(bytes).take(UNPACKED_AT_MOST + 1).read_to_end(&mut whole);
-    read.map_err(|error| Problem::new(format!("it cannot be unpacked: {error}"), "is the end of the file missing?"))?;
+    read.map_err(|error| {
+        Problem::new(
+            text!("cannot decompress the file: {error}", error = Text::verbatim(error.to_string())),
+            "is the file truncated?",
+        )
+    })?;
     if whole.len() as u64 > UNPACKED_AT_MOST {
         return Err(Problem::new(
-            "unpacked it is larger than can be judged at once",
-            "judge a part of it: the beginning, or one key",
+            "the decompressed history is too large to check",
+            "check a part of it, such as a prefix or a single key",
         ));
     }
     Ok(whole)
@@ -56,6 +62,6 @@ mod tests {
         assert_eq!(decoded(packed.clone()), Ok("é\n".to_owned()));
         assert_eq!(decoded([&packed[..], &packed[..]].concat()), Ok("é\né\n".to_owned()), "one behind the other");
         let half = decoded(packed[..packed.len() / 2].to_vec()).expect_err("half of it is missing");
-        assert!(half.message.contains("unpacked") && !half.hint.is_empty(), "{half:?}");
+        assert!(half.message.contains("decompress") && !half.hint.is_empty(), "{half:?}");
     }
 }

@@ -1,0 +1,64 @@
+//! Phrases the result of a re-run: "If n3 had not been isolated at 4s, n1 would still be the leader".
+
+use engine::command::{Command, LinkPick, Pick};
+use engine::words::Line;
+use sim::{Crash, Span};
+use text::{Text, text};
+use worker_api::why::{Cause, Undo};
+
+/// Combines the causes that a re-run left out with its outcome, a clause in the conditional.
+pub fn counterfactual(causes: &[&Cause], outcome: &Text) -> Text {
+    let conditions = Text::join("{first} and {next}", causes.iter().map(|cause| condition(cause)));
+    text!("If {conditions}, {outcome}")
+}
+
+fn condition(cause: &Cause) -> Text {
+    if let Undo::Setting(line) = &cause.undo {
+        return setting(line);
+    }
+    let command = Command::parse(&mut Line::new(&cause.line)).ok();
+    let line = Text::verbatim(&cause.line);
+    let condition = command.as_ref().and_then(negated).unwrap_or_else(|| text!("the script had not run `{line}`"));
+    match cause.at {
+        Some(at) => text!("{condition} at {time}", time = Span(at.0)),
+        None => condition,
+    }
+}
+
+/// `line` restores the default: `flaw NAME off` or `option NAME VALUE`.
+fn setting(line: &str) -> Text {
+    let mut words = line.splitn(3, ' ');
+    let is_bug = words.next() == Some("flaw");
+    let [name, value] = [words.next(), words.next()].map(|word| Text::verbatim(word.unwrap_or_default()));
+    if is_bug {
+        text!("the seeded bug `{name}` had been off")
+    } else {
+        text!("`{name}` had been left at its default ({value})")
+    }
+}
+
+/// Negates the common commands. Returns `None` for the others, and where a node is picked by role.
+fn negated(command: &Command) -> Option<Text> {
+    let name = |pick: &Pick| Pick::looks_like_node(&pick.0).then(|| pick.0.clone());
+    Some(match command {
+        Command::Crash { node, how: Crash::Process } => text!("{node} had not crashed", node = name(node)?),
+        Command::Crash { node, .. } => text!("{node} had not lost power", node = name(node)?),
+        Command::Restart { node } => text!("{node} had not restarted", node = name(node)?),
+        Command::Pause { node } => text!("{node} had not been paused", node = name(node)?),
+        Command::Resume { node } => text!("{node} had not resumed", node = name(node)?),
+        Command::Isolate { node } => text!("{node} had not been isolated", node = name(node)?),
+        Command::Rejoin { node } => text!("{node} had not been reconnected", node = name(node)?),
+        Command::Cut(LinkPick { a, b, one_way: false }) => {
+            text!("the link between {a} and {b} had not been cut", a = name(a)?, b = name(b)?)
+        }
+        Command::Cut(LinkPick { a, b, .. }) => {
+            text!("the link from {a} to {b} had not been cut", a = name(a)?, b = name(b)?)
+        }
+        Command::Partition(_) => text!("the network had not been partitioned"),
+        Command::Heal => text!("the faults had not been healed"),
+        Command::Input { node, text } => {
+            text!("{node} had not run `{command}`", node = name(node)?, command = Text::verbatim(text))
+        }
+        _ => return None,
+    })
+}
