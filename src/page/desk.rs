@@ -28,7 +28,7 @@ impl Desk {
             let me = me.clone();
             let hunting = Hunting::new(move |mut hunted| {
                 if let Some(desk) = me.upgrade() {
-                    desk.language.translate(|say| hunted.speak(say));
+                    hunted.translate(&desk.language);
                     report(hunted);
                 }
             });

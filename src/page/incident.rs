@@ -50,7 +50,7 @@ impl Incident<'_> {
         });
         let set = run.options.iter().filter(|option| option.value != option.default);
         let set = set.map(|option| (option.name.clone(), format!("{} ({})", option.value, option.title)));
-        let flaws = run.flaws.iter().filter(|flaw| flaw.on).map(|flaw| (flaw.name.clone(), flaw.title.clone()));
+        let flaws = run.flaws.iter().filter(|flaw| flaw.on).map(|flaw| (flaw.name.clone(), flaw.title.to_string()));
         let seed = (words.seed.to_owned(), run.seed.to_string());
         let settings = set.chain(flaws).chain([seed]);
         let settings = settings.map(|(name, value)| format!("<dt>{}</dt><dd>{}</dd>", escaped(&name), escaped(&value)));

@@ -12,6 +12,11 @@ pub fn address(name: &str) -> String {
     format!("?manual={name}")
 }
 
+/// The address of the page that says what is modelled of a system.
+pub fn system_address(system: &str) -> String {
+    address(&format!("systems/{system}"))
+}
+
 /// The page that the address asks for, if any.
 pub fn requested() -> Option<String> {
     // The name becomes part of a path, and the file is shown as HTML: nothing may lead out of the manual's folder.

@@ -72,7 +72,7 @@ pub fn receive(driver: &Driver, dispatch: &UseReducerDispatcher<State>, words: &
                 let broken = matches!(source, Source::Link { .. });
                 let head = if broken { words.broken_link } else { words.refused };
                 let notice = Notice {
-                    hint: problem.hint,
+                    hint: problem.hint.to_string(),
                     lasting: true,
                     ..Notice::brief(format!("{head}{}{}", words.colon, problem.message))
                 };

@@ -2,13 +2,30 @@
 //!
 //! Under trunk the page asks the worker for them, so they are current without a native build.
 
+use std::rc::Rc;
+
 use catalogue::{SYSTEMS, chinese};
 use engine::system;
-use worker_api::dictionary::{COMMON, Dictionary};
-use worker_api::{SystemCard, encode, spoken};
+use text::Catalog;
+use worker_api::{ScenarioCard, SystemCard, encode, translated};
 
 /// The pages of `docs` as HTML fragments, by their path without extension.
 const MANUAL: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/manual.rs"));
+
+/// The Chinese tables of the crates that are not part of any one system.
+const COMMON_CHINESE: &[&str] = &[
+    include_str!("../text/chinese.txt"),
+    include_str!("../sim/chinese.txt"),
+    include_str!("../machines/chinese.txt"),
+    include_str!("../describe/chinese.txt"),
+    include_str!("../checkers/chinese.txt"),
+    include_str!("../worker_api/chinese.txt"),
+    include_str!("../engine/chinese.txt"),
+    include_str!("../lab/chinese.txt"),
+    include_str!("../recordings/chinese.txt"),
+    include_str!("../configurations/chinese.txt"),
+    include_str!("../page/chinese.txt"),
+];
 
 /// The path of every file.
 pub fn paths() -> Vec<String> {
@@ -23,24 +40,32 @@ pub fn read(path: &str) -> Option<Vec<u8>> {
     let (folder, file) = path.split_once('/')?;
     let (name, _) = file.rsplit_once('.')?;
     match (folder, name) {
-        ("menu", "en") => Some(encode(&menu())),
-        ("menu", "zh-Hans") => Some(encode(&chinese_menu())),
-        ("chinese", "common") => Some(COMMON.into()),
+        ("menu", "en") => Some(encode(&menus().0)),
+        ("menu", "zh-Hans") => Some(encode(&menus().1)),
+        ("chinese", "common") => Some(COMMON_CHINESE.join("\n").into()),
         ("chinese", _) => chinese().find(|(system, _)| *system == name).map(|(_, table)| table.into()),
         ("manual", _) => MANUAL.iter().find(|(page, _)| *page == name).map(|(_, html)| (*html).into()),
         _ => None,
     }
 }
 
-fn menu() -> Vec<SystemCard> {
-    SYSTEMS.iter().map(|system| system::card(*system)).collect()
+/// The English and the Chinese menu. Each can also be searched with the words of the other.
+fn menus() -> (Vec<SystemCard>, Vec<SystemCard>) {
+    let common = COMMON_CHINESE.join("\n");
+    let both = SYSTEMS.iter().zip(chinese()).map(|(system, (_, table))| {
+        let card = system::card(*system);
+        // Translating to English as well drops the templates, which the menu does not need.
+        let mut english = translated(&card, &Rc::default());
+        let mut chinese = translated(&card, &Rc::new(Catalog::parse(&format!("{common}\n{table}"))));
+        for (english, chinese) in english.scenarios.iter_mut().zip(&mut chinese.scenarios) {
+            english.search_terms = search_terms(chinese);
+            chinese.search_terms = search_terms(english);
+        }
+        (english, chinese)
+    });
+    both.unzip()
 }
 
-fn chinese_menu() -> Vec<SystemCard> {
-    let mut cards = menu();
-    for (card, (_, table)) in cards.iter_mut().zip(chinese()) {
-        let dictionary = Dictionary::new(&format!("{COMMON}\n{table}"));
-        spoken::in_card(card, &mut |text| dictionary.put(text));
-    }
-    cards
+fn search_terms(scenario: &ScenarioCard) -> Vec<String> {
+    [&scenario.title].into_iter().chain(&scenario.topics).chain(&scenario.symptoms).map(ToString::to_string).collect()
 }

@@ -58,7 +58,7 @@ fn made_up(nodes: u16, flights: u64) -> Frame {
         kind: Kind::Server,
         health: if id % 7 == 3 { Health::Crashed } else { Health::Up },
         view: NodeView {
-            label: format!("following n{}", id % 5 + 1),
+            label: format!("following n{}", id % 5 + 1).into(),
             standing: if id == 0 { Standing::Leader } else { Standing::Follower },
             epoch: Some(Epoch { of: Reign::Epoch, number: u64::from(id % 4) }),
             ..NodeView::default()

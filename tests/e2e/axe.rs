@@ -67,9 +67,9 @@ fn states(view: View, name: &str) {
     }
     page.press("9");
     is_accessible(&page, &format!("{name}, a hunt to be begun"));
-    page.choose("Known mistake", "ack_before_sync");
-    page.click("button", "Find me a bug");
-    page.find("button", "Watch");
+    page.choose("Seeded bug", "ack_before_sync");
+    page.click("button", "Find a bug");
+    page.find("button", "Replay");
     is_accessible(&page, &format!("{name}, what a hunt found"));
 }
 
@@ -92,7 +92,7 @@ fn nothing_is_wrong_on_a_phone() {
 fn nothing_is_wrong_on_a_projector() {
     let page = Page::standing(View::PROJECTOR);
     page.press("p");
-    page.find("button", "Leave");
+    page.find("button", "Exit");
     is_accessible(&page, "projector");
     let size: Value = page.run("return getComputedStyle(document.querySelector('.caption-band span')).fontSize");
     let pixels: f64 = size.as_str().unwrap_or_default().trim_end_matches("px").parse().unwrap_or_default();

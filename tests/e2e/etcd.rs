@@ -8,10 +8,10 @@ use crate::page::{Page, View};
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn an_election_is_seen_by_its_petals() {
     let page = Page::open_at(View::DESKTOP, "#raft/opening").patient(60);
-    page.wait_for_text("asked for its vote");
+    page.wait_for_text("vote requested");
     page.screenshot("raft-1-petals");
     page.wait_until("somebody leads", |page| whoever(page, "leading, term 1").is_some());
-    page.wait_for_text("sends what comes");
+    page.wait_for_text("replicating");
     page.screenshot("raft-2-a-leader");
 }
 

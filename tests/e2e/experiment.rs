@@ -113,9 +113,9 @@ fn a_mistake_has_a_place_and_a_hint_and_the_run_is_kept() {
     let page = opened();
     page.press("Space");
     page.press("6");
-    let script = page.find("textbox", "The branch as a script");
+    let script = page.find("textbox", "Script of this branch");
     assert!(script.value().contains("system "), "{}", script.value());
-    page.fill("textbox", "The branch as a script", "system replication\ncrsh n1\n");
+    page.fill("textbox", "Script of this branch", "system replication\ncrsh n1\n");
     page.click("button", "Run");
     page.wait_for_text("Line 2, column 1");
     page.wait_for_text("did you mean crash?");

@@ -48,12 +48,12 @@ fn the_main_thread_time_of_a_frame() {
     for (what, script, last) in [("5 nodes under load", LOADED, "c4, …"), ("50 nodes under load", CROWDED, "c4, …")]
     {
         page.press("6");
-        page.fill("textbox", "The branch as a script", script);
+        page.fill("textbox", "Script of this branch", script);
         page.click("button", "Run");
         page.wait_until("it is the run on screen", |page| page.has("button", last));
         // A branch opens at the instant that one was at.
         page.press("Home");
-        page.wait_until("it stands at its start", |page| page.text().contains("no write yet"));
+        page.wait_until("it stands at its start", |page| page.text().contains("no writes yet"));
         page.press("6");
         page.click("button", "Steady");
         page.click("button", "Play");
@@ -79,7 +79,7 @@ fn the_main_thread_time_of_a_frame_with_many_members() {
         ("100 agents, of which one crashes", "system swim\noption agents 100\nrun 5s\ncrash n7\nrun 2s\n"),
     ] {
         let page = Page::open_script(View::DESKTOP, script).patient(40);
-        page.wait_for_text("promises hold");
+        page.wait_for_text("No invariant violated");
         page.click("button", "Steady");
         page.click("button", "Play");
         print(&page, what);

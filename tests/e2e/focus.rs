@@ -53,7 +53,7 @@ fn what_closes_gives_the_focus_back() {
     page.find("toolbar", "n2");
     page.find("button", "Present").focus();
     page.press("Enter");
-    page.find("button", "Leave");
+    page.find("button", "Exit");
     page.press("Escape");
     page.wait_until("nothing is selected", |page| !page.has("toolbar", "n2"));
     page.press("Escape");
@@ -64,7 +64,9 @@ fn what_closes_gives_the_focus_back() {
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn a_dialog_keeps_the_focus_inside() {
     let page = Page::standing(View::DESKTOP);
-    for (button, dialog) in [("Scenarios", "Scenarios"), ("Options", "Options"), ("Keys and words", "Keys and words")] {
+    for (button, dialog) in
+        [("Scenarios", "Scenarios"), ("Options", "Options"), ("Keys and glossary", "Keys and glossary")]
+    {
         page.find("button", button).focus();
         page.press("Enter");
         page.find("dialog", dialog);

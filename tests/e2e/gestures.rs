@@ -4,7 +4,7 @@ use crate::page::{Page, View};
 
 fn script(page: &Page) -> String {
     page.press("6");
-    let text = || page.find("textbox", "The branch as a script").value();
+    let text = || page.find("textbox", "Script of this branch").value();
     page.wait_until("the script is written", |_| !text().is_empty());
     let text = text();
     page.press("6");
@@ -55,7 +55,7 @@ fn a_lasso_separates_from_the_rest() {
     page.press("Escape");
     page.stroke(&[(left, top), (right, top), (right, bottom), (left, bottom), (left, top + 8)]);
     page.screenshot("gesture-lasso");
-    page.click("button", "Separate from the rest");
+    page.click("button", "Partition from the rest");
     page.wait_until("the partition is there", |page| page.has("button", "link n1 n2, cut"));
     assert!(script(&page).contains("partition n2 n3 | n1"), "{}", script(&page));
 }
@@ -78,7 +78,7 @@ fn a_group_is_put_together_and_separated_by_keyboard() {
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn the_knife_cuts_what_it_crosses() {
     let page = Page::standing(View::DESKTOP);
-    page.click("button", "Knife");
+    page.click("button", "Cut links");
     let ((x, y), (x1, y1)) = (between(&page, "n1, …", "n2, …"), centre(&page, "n1, …"));
     let (dx, dy) = (x - x1, y - y1);
     let length = f64::from(dx * dx + dy * dy).sqrt();
@@ -104,7 +104,7 @@ fn scissors_and_ports_appear_on_a_link_at_hand() {
     page.hover_at(between(&page, "n1, …", "n3, …"));
     page.find("button", "Cut n1 n3");
     page.screenshot("gesture-ports");
-    page.click("button", "Cut n1 → n3, where it leaves n1");
+    page.click("button", "Cut n1 → n3, outbound from n1");
     page.wait_until("one direction is cut", |page| page.has("button", "link n1 n3, cut from n1 to n3"));
     // By keyboard: the focus is as good as the pointer.
     page.find("button", "link n1 n3, …").focus();
@@ -113,7 +113,7 @@ fn scissors_and_ports_appear_on_a_link_at_hand() {
     page.press("x");
     page.wait_until("the same place mends", |page| page.has("button", "link n1 n3"));
     let script = script(&page);
-    for line in ["cut n1 -> n3", "cut n1 n3", "mend n1 n3"] {
+    for line in ["cut n1 -> n3", "cut n1 n3", "heal n1 n3"] {
         assert!(script.contains(line), "{line} in {script}");
     }
 }
@@ -146,8 +146,8 @@ fn keys_work_on_what_is_under_the_pointer_and_never_in_a_field() {
         page.all("button").iter().any(|thing| thing.name.starts_with("n3,") && thing.name.ends_with("paused"))
     });
     page.press("z");
-    page.click("button", "Write");
-    let field = page.find("textbox", "any line of script…");
+    page.click("button", "Command");
+    let field = page.find("textbox", "any script line…");
     field.focus();
     page.type_text("kzxih 0g+");
     assert_eq!(field.value(), "kzxih 0g+");
@@ -211,7 +211,7 @@ fn fingers_move_pinch_and_cut() {
     page.wait_until("it is larger", |page| width(page) > before * 1.3);
     page.run("document.activeElement.blur()");
     page.pinch(middle, 160, 40);
-    page.click("button", "Knife");
+    page.click("button", "Cut links");
     let (x, y) = between(&page, "n1, …", "n3, …");
     page.swipe(&[(x - 30, y - 4), (x, y), (x + 30, y + 4)]);
     page.swipe(&[(x - 4, y - 30), (x, y), (x + 4, y + 30)]);
@@ -272,7 +272,7 @@ fn is_pressed(page: &Page, name: &str) -> bool {
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn an_operation_is_selected_by_hand_and_by_keyboard_and_travels_with_a_link() {
     let page = answered(View::DESKTOP);
-    let (bubble, waits) = ("operation put x 1 of c1, done", "operation put y 2 of c2, pending");
+    let (bubble, waits) = ("operation put x 1 of c1, ok", "operation put y 2 of c2, pending");
     page.find("button", waits);
     let before = script(&page);
     page.click_at(centre(&page, waits));
@@ -286,7 +286,7 @@ fn an_operation_is_selected_by_hand_and_by_keyboard_and_travels_with_a_link() {
     page.wait_until("its messages are told", |page| inspector(page).contains("c1 → n1"));
     page.screenshot("operation");
     let told = inspector(&page);
-    for words in ["put x 1", "c1, done", "Answer", "ok", "Took", "n1 → n2", "n2 → n1", "n1 → c1"] {
+    for words in ["put x 1", "c1, ok", "Response", "ok", "Latency", "n1 → n2", "n2 → n1", "n1 → c1"] {
         assert!(told.contains(words), "{words} in {told}");
     }
     page.press("Escape");
@@ -308,7 +308,7 @@ fn an_operation_is_selected_by_hand_and_by_keyboard_and_travels_with_a_link() {
     other.wait_until("its causes are told", |page| page.text().contains("complete"));
     other.screenshot("operation-why");
     other.click("button", "History");
-    other.wait_for_text("Takes effect as number 1");
+    other.wait_for_text("Position 1 of");
     // Beside the drawer its client has no room for words.
     other.click("button", "Close");
     other.click_at(centre(&other, "c1, …"));
@@ -345,7 +345,7 @@ fn a_message_says_why_it_flies() {
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn what_a_selected_operation_causes_flies_as_slowly_as_at_first() {
-    let text = "system replication\nuntil backup joined x2\nworkload c1 writes every 500ms\nrun 5s\nrest c1\nrun 1s\n\
+    let text = "system replication\nuntil backup joined x2\nworkload c1 writes every 500ms\nrun 5s\nworkload c1 off\nrun 1s\n\
                 c1 put x 9\nrun 300us";
     let page = Page::open_script(View::DESKTOP, text).patient(40);
     let slower = |page: &Page| {
@@ -369,7 +369,7 @@ fn on_a_phone_an_operation_is_picked_from_its_clients_list() {
     let (x, y) = centre(&page, "c1, …");
     page.swipe(&[(x, y)]);
     page.click("button", "put x 1…");
-    page.wait_until("it is selected", |page| page.text().contains("c1, done"));
+    page.wait_until("it is selected", |page| page.text().contains("c1, ok"));
     page.screenshot("operation-phone");
     page.fits();
 }

@@ -6,7 +6,7 @@ use crate::page::{Page, View};
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn three_hints_wait_for_their_events() {
     let page = Page::open_at(View::DESKTOP, "").patient(60);
-    page.wait_for_text("A write is safe. Crash the leader: select n5.");
+    page.wait_for_text("A write is committed. Crash the leader: select n5.");
     page.screenshot("hint-1-crash-the-leader");
     page.click("button", "Pause");
     page.click("button", "n5, …");
@@ -14,18 +14,18 @@ fn three_hints_wait_for_their_events() {
     page.wait_until("acting dismisses", |page| !page.text().contains("Crash the leader"));
     page.press("Escape");
     page.press("Space");
-    page.wait_for_text("They go on. Now cut a link");
+    page.wait_for_text("The cluster recovered. Now cut the link");
     page.screenshot("hint-2-cut-a-link");
     page.press("Space");
     page.find("button", "n4, …").hover();
     page.press("i");
     page.press("Space");
-    page.wait_for_text("Alone, n4 can agree on nothing: that is what keeps the data right. Press “Heal all”.");
+    page.wait_for_text("n4 has no quorum, so it cannot commit conflicting writes. Press “Heal all”.");
     page.screenshot("hint-3-heal");
     page.click("button", "Heal all");
     page.wait_for_text("All faults are mended");
     page.click("button", "Close");
-    page.wait_for_text("That was the tour.");
+    page.wait_for_text("End of the tour.");
     page.screenshot("hint-4-over");
     page.go("index.html");
     page.wait_until("a write is acknowledged", |page| page.text().contains("1 kept"));
@@ -53,7 +53,7 @@ fn a_hint_goes_with_its_story() {
     page.wait_for_text("Crash the leader: select n5.");
     page.press("Space");
     page.press("6");
-    page.fill("textbox", "The branch as a script", "system zab\nuntil synced x4\nc1 put x 1\nuntil c1 done\nrun 1s");
+    page.fill("textbox", "Script of this branch", "system zab\nuntil synced x4\nc1 put x 1\nuntil c1 done\nrun 1s");
     page.click("button", "Run");
     page.wait_until("another story is open", |page| !page.text().contains("Five servers elect a leader"));
     page.click("button", "Play");

@@ -25,13 +25,13 @@ fn broken(view: View) -> Page {
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn what_cannot_be_placed_leads_to_its_messages() {
     let page = broken(View::DESKTOP);
-    page.wait_for_text("So far one order explains all");
+    page.wait_for_text("Consistent so far");
     page.click("button", "First error");
-    page.wait_for_text("Not linearizable: no order explains c2, get x → nothing");
-    page.wait_for_text("No order explains this answer");
+    page.wait_for_text("Not linearizable: no order explains c2, get x → not found");
+    page.wait_for_text("No order explains this response");
     page.screenshot("history-1-first-error");
     // It can be let go, and clicked where it stands.
-    let canvas = page.find("application", "History: rows of clients…");
+    let canvas = page.find("application", "History: one row per client…");
     canvas.focus();
     page.press("Escape");
     page.wait_for_text("Point at an operation");
@@ -39,10 +39,10 @@ fn what_cannot_be_placed_leads_to_its_messages() {
     let clicked = (0..20).flat_map(|step| [0.62, 0.72, 0.82, 0.92].map(|down| (step, down))).any(|(step, down)| {
         let place = (left + width * (0.95 - 0.04 * f64::from(step)), top + height * down);
         page.click_at((place.0 as i32, place.1 as i32));
-        page.text().contains("No order explains this answer")
+        page.text().contains("No order explains this response")
     });
     assert!(clicked, "it was clicked on the canvas");
-    page.click("button", "Its messages");
+    page.click("button", "Show messages");
     page.find("application", "Space-time diagram…");
     page.wait_for_text("Why?");
     page.wait_for_text("get x");
@@ -54,10 +54,10 @@ fn what_cannot_be_placed_leads_to_its_messages() {
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn transactions_locks_and_registries_are_judged() {
     for (scenario, held_to, wrong) in [
-        ("two_phase_commit/no_overlooked", "as a bank", "Not linearizable: no order explains c1, read a b"),
-        ("mutex/unlock_by_anyone", "as a mutex", "Not linearizable: no order explains n1 t2, unlock a"),
-        ("lock_queue/volatile_tokens", "as a fenced-lock", "Not linearizable: no order explains c3, lock printer"),
-        ("nacos/own_registration", "Held to: linearizable", "Not linearizable: no order explains c2"),
+        ("two_phase_commit/no_overlooked", ", bank model", "Not linearizable: no order explains c1, read a b"),
+        ("mutex/unlock_by_anyone", ", mutex model", "Not linearizable: no order explains n1 t2, unlock a"),
+        ("lock_queue/volatile_tokens", ", fenced-lock model", "Not linearizable: no order explains c3, lock printer"),
+        ("nacos/own_registration", "Checked for: linearizable", "Not linearizable: no order explains c2"),
     ] {
         let page = Page::open_at(View::DESKTOP, &format!("#{scenario}")).patient(40);
         page.wait_until("it plays or stands", |page| page.has("button", "Pause") || page.has("button", "Play"));
@@ -73,17 +73,17 @@ fn transactions_locks_and_registries_are_judged() {
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn it_is_read_by_keyboard() {
     let page = broken(View::DESKTOP);
-    let canvas = page.find("application", "History: rows of clients…");
+    let canvas = page.find("application", "History: one row per client…");
     canvas.focus();
     page.press("e");
-    page.wait_for_text("No order explains this answer");
+    page.wait_for_text("No order explains this response");
     page.press("ArrowLeft");
-    page.wait_for_text("Takes effect as number 1 of 1");
+    page.wait_for_text("Position 1 of 1");
     page.press("ArrowDown");
-    page.wait_for_text("No order explains this answer");
+    page.wait_for_text("No order explains this response");
     // The list has the same in words.
     let lines: Vec<String> = page.all("option").iter().map(|line| line.name.clone()).collect();
-    assert!(lines.iter().any(|line| line.contains("c2") && line.contains("get x → nothing")), "{lines:?}");
+    assert!(lines.iter().any(|line| line.contains("c2") && line.contains("get x → not found")), "{lines:?}");
     page.press("Enter");
     page.find("application", "Space-time diagram…");
 }
@@ -94,7 +94,7 @@ fn the_history_in_every_size_and_light() {
     for (size, view) in [("desktop", View::DESKTOP), ("phone", View::PHONE)] {
         let page = broken(view);
         page.click("button", "First error");
-        page.wait_for_text("No order explains this answer");
+        page.wait_for_text("No order explains this response");
         page.fits();
         assert!(page.nameless().is_empty(), "{:?}", page.nameless());
         page.screenshot(&format!("history-{size}-light"));
@@ -102,7 +102,7 @@ fn the_history_in_every_size_and_light() {
         page.screenshot(&format!("history-{size}-dark"));
         // A longer one, with faults and clients at once.
         page.go("#zab/two_partitions_in_turn");
-        page.wait_for_text("of 3 clients");
+        page.wait_for_text("by 3 clients");
         page.press("End");
         page.wait_until("it stands at the end", |page| page.has("button", "Pause"));
         page.press("Space");
@@ -135,11 +135,11 @@ fn a_recorded_history_is_judged() {
     let text = sample("knossos/cas-register-bad-rethink-fail-minimal.edn");
     hand(&page, "minimal.edn", &text, false);
     page.wait_for_text("Not linearizable: ");
-    page.wait_for_text("Held to: linearizable, as a register");
+    page.wait_for_text("Checked for: linearizable, register model");
     page.wait_for_text("minimal.edn");
     page.click("button", "First error");
-    page.wait_for_text("No order explains this answer");
-    assert!(!page.has("button", "Its messages"), "a recording has none");
+    page.wait_for_text("No order explains this response");
+    assert!(!page.has("button", "Show messages"), "a recording has none");
     page.screenshot("history-3-recorded");
     // Another model, and another file, which is dropped.
     page.choose("Model", "mutex");
@@ -147,10 +147,10 @@ fn a_recorded_history_is_judged() {
     page.choose("Model", "model: automatic");
     page.wait_for_text("Not linearizable: ");
     hand(&page, "many.txt", &sample("porcupine/c10-bad.txt"), true);
-    page.wait_for_text("as a key-value");
+    page.wait_for_text(", key-value model");
     page.wait_for_text("Not linearizable: ");
     page.click("button", "First error");
-    page.wait_for_text("No order explains this answer");
+    page.wait_for_text("No order explains this response");
     page.screenshot("history-4-many");
     page.look(View::DESKTOP.dark());
     page.screenshot("history-4-many-dark");
@@ -158,9 +158,9 @@ fn a_recorded_history_is_judged() {
     page.fits();
     page.screenshot("history-4-many-phone");
     page.look(View::DESKTOP);
-    page.click("button", "Back to the run's own history");
+    page.click("button", "Back to the simulation");
     page.wait_until("the recording is gone", |page| !page.text().contains("many.txt"));
-    page.wait_for_text("Held to: linearizable");
+    page.wait_for_text("Checked for: linearizable");
 }
 
 #[test]
@@ -172,7 +172,7 @@ fn what_a_nemesis_did_is_seen() {
     page.wait_for_text("Faults: 2");
     page.wait_for_text("start Cut off [:n3 #[:n4 :n5 :n1]");
     page.click("button", "First error");
-    page.wait_for_text("No order explains this answer");
+    page.wait_for_text("No order explains this response");
     page.screenshot("history-8-faults");
     page.look(View::PHONE.dark());
     page.fits();
@@ -237,7 +237,7 @@ fn ten_thousand_operations_are_judged_and_walked_through() {
     let page = broken(View::DESKTOP);
     let run = Run { kind: ModelKind::KeyValue, clients: 50, operations: 10_000, unknown: 0, size: 10 };
     hand(&page, "long.edn", &made(&run), true);
-    page.wait_for_text("Held to: linearizable, as a key-value");
+    page.wait_for_text("Checked for: linearizable, key-value model");
     page.wait_for_text("Linearizable");
     page.screenshot("history-6-ten-thousand");
     page.run(
@@ -266,7 +266,7 @@ fn a_long_judgement_says_how_far_it_has_come_and_stops() {
     page.wait_for_text("configurations tried, ");
     page.screenshot("history-7-judging");
     page.click("button", "Stop");
-    page.wait_for_text("stopped before it was known");
+    page.wait_for_text("stopped before a verdict was reached");
     assert!(page.text().contains("hard.edn"), "the file stays: {}", page.text());
 }
 
@@ -289,7 +289,7 @@ fn a_verdict_names_what_stands_against_it() {
     page.wait_for_text("process 3 has held the lock since line 1095");
     // It leads to where the recording tells of it.
     page.click("button", "line 1095");
-    page.wait_for_text("Takes effect as number");
+    page.wait_for_text("in the order shown");
     page.screenshot("history-10-conflict");
     hand(&page, "many.txt", &sample("porcupine/c10-bad.txt"), true);
     page.wait_for_text("which process 4 had written in line 2");
@@ -314,7 +314,7 @@ fn a_recording_has_the_page_and_the_run_waits_behind_it() {
         let apart: Vec<f64> = shown.as_array().expect("four").iter().filter_map(|side| side.as_f64()).collect();
         assert!(apart.iter().all(|apart| apart.abs() < 1.5), "all below the bar: {apart:?}");
         assert!(!page.has("button", "Pause") && !page.has("button", "Play"), "the run is not to be seen");
-        assert!(!page.text().contains("promises hold"), "{}", page.text());
+        assert!(!page.text().contains("No invariant violated"), "{}", page.text());
         let reading = || page.run("return document.querySelector('.reading').textContent");
         let before = reading();
         // Its keys are not the run's.
@@ -324,7 +324,7 @@ fn a_recording_has_the_page_and_the_run_waits_behind_it() {
         assert_eq!(reading(), before, "the clock stands");
         page.fits();
         page.screenshot(if view.phone { "history-11-whole-phone" } else { "history-11-whole" });
-        page.click("button", "Back to the run's own history");
+        page.click("button", "Back to the simulation");
         page.wait_until("it plays on", |page| page.has("button", "Pause"));
         page.wait_until("time goes by", |_| reading() != before);
         assert!(page.run("return document.querySelector('.app > .drawer')").is_null(), "nothing lay beside the stage");
@@ -345,14 +345,14 @@ fn a_recording_travels_as_a_link() {
     page.wait_until("it is judged again", |page| !page.text().contains("taken from the history"));
     page.run("navigator.clipboard.writeText = () => Promise.reject(new Error('refused'))");
     page.click("button", "Share");
-    let link = page.find("textbox", "A link to this recording").value();
+    let link = page.find("textbox", "Link to this history").value();
     let (_, fragment) = link.split_once('#').expect("it has a fragment");
     assert!(fragment.starts_with("h1."), "{link}");
     let other = Page::open_at(View::DESKTOP, &format!("#{fragment}")).patient(40);
     other.wait_for_text("nobody had written 3 yet");
     other.wait_for_text("one.edn");
     assert_eq!(other.find("textbox", "Initial value").value(), "4");
-    other.click("button", "Back to the run's own history");
+    other.click("button", "Back to the simulation");
     other.wait_until("a run plays behind it", |page| page.has("button", "Pause"));
     assert_eq!(other.address(), "", "it is not opened again");
     // One that is damaged says so, and one that is too long is not made.
@@ -371,7 +371,7 @@ fn a_recording_travels_as_a_link() {
     hand(&other, "long.edn", &long, true);
     other.wait_for_text("Linearizable");
     other.click("button", "Share");
-    other.wait_for_text("This recording is too long for a link");
+    other.wait_for_text("This history is too long for a link");
     other.wait_for_text("60,000 characters");
 }
 
@@ -392,7 +392,7 @@ fn a_verdict_is_saved_as_a_text() {
     for part in [
         "locks.edn.verdict.txt",
         "Format: jepsen-edn",
-        "Held to: linearizable, as a mutex",
+        "Checked for: linearizable, mutex model",
         "Not linearizable: no order explains 0, acquire",
         "process 3 has held the lock since line 1095",
         "✕ line 1096  0  acquire",

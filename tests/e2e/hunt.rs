@@ -1,4 +1,4 @@
-//! "Find me a bug": chosen, found, watched, sent as a link; and stopped.
+//! "Find a bug": chosen, found, watched, sent as a link; and stopped.
 
 use std::{thread, time::Duration};
 
@@ -17,8 +17,8 @@ fn figure(page: &Page, word: &str) -> u64 {
 }
 
 fn hunt(page: &Page, flaw: &str) {
-    page.choose("Known mistake", flaw);
-    page.click("button", "Find me a bug");
+    page.choose("Seeded bug", flaw);
+    page.click("button", "Find a bug");
 }
 
 #[test]
@@ -26,24 +26,24 @@ fn hunt(page: &Page, flaw: &str) {
 fn a_bug_is_found_watched_and_sent() {
     let page = Page::open_at(View::DESKTOP, "#lock_queue/contention").patient(60);
     page.click("button", "Pause");
-    assert!(!page.text().contains("promises broken"), "{}", page.text());
+    assert!(!page.text().contains("invariants violated"), "{}", page.text());
     page.press("9");
-    page.find("button", "Find me a bug");
+    page.find("button", "Find a bug");
     page.screenshot("hunt-1-chosen");
     hunt(&page, "no_fencing");
-    page.wait_for_text("A bug was found");
+    page.wait_for_text("Found a violation");
     page.screenshot("hunt-2-found");
     page.look(View::DESKTOP.dark());
     thread::sleep(FADES);
     page.screenshot("hunt-2-found-dark");
     page.look(View::DESKTOP);
-    assert_eq!(figure(&page, "Runs tried"), 43, "the smallest seed is the answer, however many hunt");
-    assert!(page.text().contains("Found in run 43 of the hunt."), "{}", page.text());
+    assert_eq!(figure(&page, "Runs"), 43, "the smallest seed is the answer, however many hunt");
+    assert!(page.text().contains("Found with seed 43."), "{}", page.text());
 
-    page.click("button", "Watch");
-    page.wait_for_text("found in run 43 of the hunt");
+    page.click("button", "Replay");
+    page.wait_for_text("counterexample from seed 43");
     assert!(page.has("button", "Play"), "it stands still");
-    assert!(!page.text().contains("promises broken"), "and before the violation:\n{}", page.text());
+    assert!(!page.text().contains("invariants violated"), "and before the violation:\n{}", page.text());
     page.screenshot("hunt-3-watched");
     page.click("button", "Share");
     page.wait_until("the link is in the address", |page| page.address().contains("#v1."));
@@ -52,9 +52,9 @@ fn a_bug_is_found_watched_and_sent() {
     let other = Page::open_at(View::DESKTOP, &fragment).patient(60);
     other.wait_until("the run is open", |page| page.has("button", "r1, …"));
     assert_eq!(other.clock(), page.clock());
-    assert!(!other.text().contains("promises broken") && !other.text().contains("expects"), "{}", other.text());
+    assert!(!other.text().contains("invariants violated") && !other.text().contains("expects"), "{}", other.text());
     other.click("button", "Play");
-    other.wait_for_text("promises broken");
+    other.wait_for_text("invariants violated");
     other.wait_until("a violation stops the clock", |page| page.has("button", "Play"));
     other.screenshot("hunt-4-the-violation-elsewhere");
 }
@@ -66,20 +66,20 @@ fn stop_stops() {
     page.click("button", "Pause");
     page.press("9");
     hunt(&page, "");
-    page.wait_until("seeds are tried", |page| figure(page, "Runs tried") > 40);
+    page.wait_until("seeds are tried", |page| figure(page, "Runs") > 40);
     page.screenshot("hunt-5-under-way");
     page.click("button", "Stop");
     page.wait_for_text("Stopped");
-    let tried = figure(&page, "Runs tried");
+    let tried = figure(&page, "Runs");
     thread::sleep(Duration::from_millis(1_500));
-    assert_eq!(figure(&page, "Runs tried"), tried);
+    assert_eq!(figure(&page, "Runs"), tried);
 
     // It goes on where it was stopped, and the view may be closed meanwhile.
-    page.click("button", &format!("Look further, from run {}", tried + 1));
-    page.wait_until("it goes on", |page| figure(page, "Runs tried") > 20);
+    page.click("button", &format!("Continue from seed {}", tried + 1));
+    page.wait_until("it goes on", |page| figure(page, "Runs") > 20);
     page.press("9");
     page.press("9");
-    page.wait_until("it still goes on", |page| figure(page, "Runs tried") > 60);
+    page.wait_until("it still goes on", |page| figure(page, "Runs") > 60);
     page.click("button", "Stop");
     page.wait_for_text("Stopped");
 }
@@ -94,10 +94,10 @@ fn a_bug_is_found_on_a_phone_and_what_was_set_is_kept() {
     page.choose("mode…", "asynchronous");
     page.press("Escape");
     page.click("button", "Menu");
-    page.click("button", "Hunt");
-    page.wait_for_text("Keep what is set: mode asynchronous");
+    page.click("button", "Fuzz");
+    page.wait_for_text("Keep current options: mode asynchronous");
     hunt(&page, "apply_out_of_order");
-    page.wait_for_text("A bug was found");
+    page.wait_for_text("Found a violation");
     page.fits();
     let name = page.run(
         "const open = document.querySelector('.drawer-head [aria-pressed=true]').getBoundingClientRect();
@@ -111,10 +111,10 @@ fn a_bug_is_found_on_a_phone_and_what_was_set_is_kept() {
     page.look(View::PHONE.dark());
     thread::sleep(FADES);
     page.screenshot("hunt-phone-found-dark");
-    page.click("button", "Watch");
-    page.wait_until("the stage is seen again", |page| !page.has("button", "Watch"));
+    page.click("button", "Replay");
+    page.wait_until("the stage is seen again", |page| !page.has("button", "Replay"));
     page.screenshot("hunt-phone-watched");
     page.click("button", "Play");
-    page.wait_until("the promise is broken", |page| page.text().contains("broken"));
+    page.wait_until("the promise is broken", |page| page.text().contains("violated"));
     page.screenshot("hunt-phone-violated");
 }

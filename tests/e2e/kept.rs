@@ -20,10 +20,10 @@ fn each_run_is_an_entry_of_the_browsers_history() {
     page.wait_for_text("n3 crashes");
     let instant = page.clock();
     page.click("button", "Scenarios");
-    page.find("searchbox", "Find a scenario").focus();
+    page.find("searchbox", "Search scenarios").focus();
     page.type_text("two primaries");
     page.press("Enter");
-    page.wait_for_text("Another run is open; yours is kept");
+    page.wait_for_text("Opened another run; yours is saved");
     assert!(page.address().ends_with("#replication/two_primaries") && title(&page) != mine);
     page.back();
     page.wait_until("one's own run is back", |page| title(page) == mine && is_down(page, "n3"));
@@ -46,7 +46,7 @@ fn undo_leads_back_to_ones_own_run() {
     page.wait_for_text("n2 crashes");
     assert!(!page.find("button", "Undo").is_disabled());
     page.press("s");
-    page.find("searchbox", "Find a scenario").focus();
+    page.find("searchbox", "Search scenarios").focus();
     page.type_text("two primaries");
     page.press("Enter");
     page.wait_until("another run is open", |page| title(page) == "Two primaries");

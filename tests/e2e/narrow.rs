@@ -56,9 +56,9 @@ fn the_menu_opens_at_its_top_and_leads_to_the_projector() {
     page.find("dialog", "Scenarios");
     assert_eq!(page.run("return document.querySelector('.panel-body').scrollTop"), 0);
     page.click("button", "Present");
-    page.find("button", "Leave");
+    page.find("button", "Exit");
     page.fits();
     page.screenshot("present-phone");
-    page.click("button", "Leave");
+    page.click("button", "Exit");
     page.find("button", "Menu");
 }

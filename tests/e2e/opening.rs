@@ -29,7 +29,7 @@ fn the_page_opens_and_its_worker_answers() {
     let page = Page::open(View::DESKTOP);
     page.find("heading", "Netsplit");
     page.find("button", "n1, …");
-    assert!(!page.text().contains("Starting the engine") && !page.text().contains("loading"));
+    assert!(!page.text().contains("Starting the simulator") && !page.text().contains("Loading Netsplit"));
 }
 
 #[test]
@@ -44,7 +44,7 @@ fn a_file_from_the_command_line_is_opened() {
 fn the_manual_is_behind_the_question_mark() {
     let page = Page::standing(View::DESKTOP);
     page.press("?");
-    let address = page.find("link", "The manual").attribute("href").expect("a link leads somewhere");
+    let address = page.find("link", "Manual").attribute("href").expect("a link leads somewhere");
     page.go(&address);
     page.find("heading", "Using the page");
     page.click("link", "Scripts");
@@ -64,10 +64,10 @@ fn loaded_again_it_shows_the_same_instant_as_the_person_likes_it() {
     };
     page.wait_until("n3 is down", |page| is_down(page, "down"));
     let before = page.find("timer", "…").text();
-    page.click("button", "Light or dark");
+    page.click("button", "Light or dark theme");
     page.click("button", "中文");
     page.reload();
-    page.wait_until("n3 is down still", |page| is_down(page, "停机"));
+    page.wait_until("n3 is down still", |page| is_down(page, "宕机"));
     assert_eq!(page.find("timer", "…").text().lines().next(), before.lines().next());
     assert_eq!(page.run("return document.documentElement.dataset.theme"), "dark");
     page.go("index.html");

@@ -34,7 +34,7 @@ fn a_stale_write_is_refused_and_without_fencing_it_gets_in() {
     page.wait_for_text("Two believe they hold it");
     page.screenshot("lock-1-c1-is-paused");
     page.press("End");
-    page.wait_for_text("promises hold");
+    page.wait_for_text("No invariant violated");
     assert_eq!(figure(&page, "Stale writes refused"), "1");
     assert_eq!(figure(&page, "Stale writes accepted"), "0");
     let tracks = page.text();
@@ -45,7 +45,7 @@ fn a_stale_write_is_refused_and_without_fencing_it_gets_in() {
     // The same run with a resource that looks at no token.
     page.click("button", "Options");
     page.click("checkbox", "The resource takes every write and looks at no token…");
-    page.wait_for_text("promises broken");
+    page.wait_for_text("invariants violated");
     page.press("Escape");
     page.wait_for_text("a write with token 1 was taken after one with token 2");
     assert_eq!(figure(&page, "Stale writes accepted"), "1");
@@ -68,7 +68,7 @@ fn a_blocked_transaction_says_who_could_free_it() {
     assert!(page.has("image", "tx2 → tx1 at n1, tx1 at n1 → t1, tx1 at n1 → n3, tx1 at n2 → t1, tx1 at n2 → n3"));
     page.screenshot("commit-1-blocked");
     page.click("button", "n1, tx1 in doubt…");
-    page.wait_for_text("What would unblock this?");
+    page.wait_for_text("How to unblock");
     page.wait_for_text("tx1 at n1 waits for the outcome of tx1 from t1 (down) or n3 (cut off)");
     page.screenshot("commit-2-what-would-unblock-this");
 
@@ -86,7 +86,7 @@ fn a_majority_is_not_everybody() {
     let page = opened(View::DESKTOP, commands(MAJORITY), 0);
     page.press("End");
     page.wait_for_text("tx1 was committed without the yes of n3");
-    page.wait_for_text("promises broken");
+    page.wait_for_text("invariants violated");
     assert!(page.has("button", "n3, tx1 aborted, holds nothing"), "and n1 has committed:\n{}", page.text());
     assert!(page.has("button", "n1, tx1 committed, holds nothing"));
     page.screenshot("commit-3-a-majority");

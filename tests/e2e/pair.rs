@@ -30,8 +30,8 @@ fn two_settings_are_told_apart() {
     for words in [
         "pre_vote off",
         "pre_vote on",
-        "What happened next",
-        "Clients have seen the same in both so far, give or take a second.",
+        "Next events",
+        "So far clients got the same responses in both runs, within one second.",
     ] {
         page.wait_for_text(words);
     }
@@ -75,9 +75,9 @@ fn from_one_run_to_two_and_back() {
     page.press("k");
     page.wait_for_text("n3 crashes");
     page.click("button", "Scenarios");
-    page.click("link", "Two runs side by side");
+    page.click("link", "Compare side by side");
     page.wait_until("the run is there twice", |page| down(page) == 2);
-    page.click("link", "Open it alone");
+    page.click("link", "Open separately");
     page.wait_until("and once", |page| page.has("main", "Cluster") && down(page) == 1);
     page.back();
     page.wait_until("and twice", |page| down(page) == 2);
@@ -103,7 +103,7 @@ fn a_file_with_two_runs_opens_both() {
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn all_stores_go_through_one_partition() {
     let page = Page::open_at(View::DESKTOP, "#both=partition").patient(90);
-    page.find("button", "Save the picture");
+    page.find("button", "Save chart");
     assert_eq!(page.run("return document.querySelectorAll('.partition tbody tr').length"), 12);
     is_accessible(&page, "one partition");
     page.screenshot("pair-4-partition");
@@ -121,14 +121,14 @@ fn two_runs_on_a_phone_and_in_chinese() {
     is_accessible(&page, "two runs on a phone");
     page.screenshot("pair-5-phone");
     page.wait_for_text("Up to ");
-    page.find("region", "What differs?").focus();
+    page.find("region", "Differences").focus();
     page.press("ArrowRight");
     page.wait_until("the keys scroll what differs", |page| {
         page.run("return document.querySelector('.differs').scrollLeft > 0") == true
     });
     let page = at_their_ends(View::DESKTOP.dark(), LOCKS);
     page.click("button", "中文");
-    page.find("region", "左边的运行：etcd");
+    page.find("region", "左侧运行：etcd");
     page.wait_for_text("持有者停顿，它的锁归了别人");
     page.screenshot("pair-6-chinese-dark");
 }
@@ -139,6 +139,6 @@ fn what_differs_is_said_while_both_play() {
     let page = Page::open_at(View::DESKTOP, LOCKS).patient(60);
     page.wait_for_text("Up to ");
     page.press("End");
-    page.wait_for_text("First to differ: c2 lock printer");
+    page.wait_for_text("First difference: c2 lock printer");
     assert!(page.has("button", "Pause"));
 }

@@ -7,7 +7,7 @@ fn presenting() -> Page {
     page.wait_until("a write is acknowledged", |page| page.text().contains("1 kept"));
     page.press("Space");
     page.press("p");
-    page.find("button", "Leave");
+    page.find("button", "Exit");
     page
 }
 
@@ -40,10 +40,10 @@ fn a_story_has_an_end() {
     page.wait_until("it is live", |page| page.has("button", "Pause"));
     page.press("Space");
     page.press("p");
-    page.find("button", "Leave");
+    page.find("button", "Exit");
     let end = page.clock();
     page.press("PageDown");
-    page.wait_for_text("The story ends here.");
+    page.wait_for_text("End of the scenario.");
     assert!(page.clock() < end + 60.0 && page.has("button", "Play"), "it stands still at {}", page.clock());
     page.press("r");
     page.wait_until("the scene is as it was opened", |page| page.clock() < 0.001);
@@ -63,7 +63,7 @@ fn the_future_is_not_told() {
     page.wait_until("it is at the start", |page| page.clock() < 0.001);
     assert!(page.text().contains("primary ready"), "outside of present mode the marks are there");
     page.press("p");
-    page.find("button", "Leave");
+    page.find("button", "Exit");
     let bars = page.run("return document.querySelectorAll('.present-dock .leader').length");
     assert_eq!(bars, 0, "who will lead is not told");
     let labels = page.run("return document.querySelectorAll('.present-ruler span').length");

@@ -14,12 +14,12 @@ fn a_distance_is_a_branch_that_can_be_undone() {
     page.click("button", "Undo");
     page.wait_for_text("Undone");
     page.press("6");
-    assert!(!page.find("textbox", "The branch as a script").value().contains("latency"));
+    assert!(!page.find("textbox", "Script of this branch").value().contains("latency"));
     page.click("button", "Options");
     page.click("button", "Three continents…");
     page.press("Escape");
     page.wait_until("the script says it", |page| {
-        page.find("textbox", "The branch as a script").value().contains("option latency 60ms")
+        page.find("textbox", "Script of this branch").value().contains("option latency 60ms")
     });
 }
 
@@ -67,7 +67,7 @@ fn another_system_is_two_clicks_away_and_so_is_another_language() {
 fn a_scenario_is_found_by_words() {
     let page = Page::standing(View::DESKTOP);
     page.click("button", "Scenarios");
-    page.find("searchbox", "Find a scenario").focus();
+    page.find("searchbox", "Search scenarios").focus();
     let shown = |page: &Page| {
         page.run(
             "return [...document.querySelectorAll('.menu details[open] b')].map((title) => title.textContent).join()",
@@ -76,7 +76,7 @@ fn a_scenario_is_found_by_words() {
     page.type_text("observer ");
     page.wait_until("others are gone", |page| !shown(page).to_string().contains("Two primaries"));
     page.type_text("knows no such words");
-    page.wait_for_text("No scenario says this.");
+    page.wait_for_text("No matching scenarios.");
     page.run("document.activeElement.value = ''");
     page.type_text("two primaries");
     page.wait_until("one is left", |page| shown(page) == "Two primaries");
@@ -91,12 +91,12 @@ fn a_scenario_is_found_by_words() {
 fn clients_are_told_what_to_ask_for() {
     let page = Page::standing(View::DESKTOP);
     page.click("button", "Options");
-    page.choose("What they ask for…", "reads");
-    page.choose("Each of them every", "500ms");
-    page.click("button", "From now on");
+    page.choose("Operations…", "reads");
+    page.choose("Interval per client", "500ms");
+    page.click("button", "Apply from now");
     page.press("Escape");
     page.press("6");
-    let script = page.find("textbox", "The branch as a script").value();
+    let script = page.find("textbox", "Script of this branch").value();
     assert!(script.contains("workload c1 reads every 500ms"), "{script}");
 }
 
@@ -106,13 +106,13 @@ fn a_node_is_copied_as_text_even_without_a_clipboard() {
     let page = Page::standing(View::DESKTOP);
     page.run("navigator.clipboard.writeText = () => Promise.reject(new Error('refused'))");
     page.click("button", "n1, …");
-    page.click("button", "Copy its state as text");
-    let text = page.find("textbox", "Copy its state as text").value();
+    page.click("button", "Copy state as text");
+    let text = page.find("textbox", "Copy state as text").value();
     assert!(text.starts_with("n1, primary") && text.contains("Log: "), "{text}");
     page.press("Escape");
     page.click("button", "Share");
-    page.wait_for_text("Copy the link by hand");
-    assert!(page.find("textbox", "A link to this instant").value().contains("#v1."));
+    page.wait_for_text("Copy the link manually");
+    assert!(page.find("textbox", "Link to this moment").value().contains("#v1."));
 }
 
 #[test]

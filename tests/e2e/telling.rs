@@ -10,14 +10,14 @@ fn a_lecture_is_one_link_that_a_clicker_goes_through() {
     let add = |page: &Page, note: &str| {
         page.click("button", "Scenarios");
         page.click("button", "Lecture");
-        page.fill("textbox", "What you will say at this instant", note);
+        page.fill("textbox", "Speaker notes for this moment", note);
         page.press("Enter");
         page.wait_for_text(note);
         page.press("Escape");
     };
     add(&page, "Ask who holds it");
     page.click("button", "Scenarios");
-    page.find("searchbox", "Find a scenario").focus();
+    page.find("searchbox", "Search scenarios").focus();
     page.type_text("two primaries");
     page.press("Enter");
     page.wait_until("the second scene", |page| page.address().ends_with("two_primaries") && page.clock() > 0.001);
@@ -29,7 +29,7 @@ fn a_lecture_is_one_link_that_a_clicker_goes_through() {
     page.click("button", "Lecture");
     page.screenshot("lecture");
     page.run("navigator.clipboard.writeText = (text) => { window.copied = text; return Promise.resolve(); }");
-    page.click("button", "Copy its link");
+    page.click("button", "Copy link");
     page.wait_until("it is copied", |page| page.run("return !!window.copied") == true);
     let link = page.run("return window.copied.split('#')[1]");
     page.go(&format!("?given-to-a-colleague#{}", link.as_str().unwrap_or_default()));
@@ -55,13 +55,13 @@ fn an_incident_is_a_page_with_pictures_notes_and_links() {
          URL.createObjectURL = (blob) => { blob.text().then((text) => window.saved = text); return make.call(URL, blob); }",
     );
     page.click("button", "Scenarios");
-    page.click("button", "Incident page");
+    page.click("button", "Incident report");
     page.fill("textbox", "Title", "The night of <the> split");
-    page.fill("textbox", "Note at this instant", "Here it was still well");
+    page.fill("textbox", "Note for this moment", "Here it was still well");
     page.press("Enter");
     page.wait_for_text("Noted at this instant");
     page.screenshot("incident");
-    page.click("button", "Save the page");
+    page.click("button", "Save report");
     page.wait_until("it is saved", |page| page.run("return !!window.saved") == true);
     let saved = page.run("return window.saved");
     let saved = saved.as_str().unwrap_or_default();
@@ -87,7 +87,7 @@ fn a_dropped_zoo_cfg_is_a_cluster() {
     assert_ne!(page.run("return window.wasSaid"), "none", "the page says what can be dropped");
     page.wait_until("three servers elect", |page| page.has("button", "n3, …") && !page.has("button", "n4, …"));
     page.wait_for_text("ZooKeeper as configured, 3 servers");
-    let script = page.find("textbox", "The branch as a script").value();
+    let script = page.find("textbox", "Script of this branch").value();
     assert!(
         script.contains("option tick_time 2000ms") && script.contains("Without a counterpart here: dataDir"),
         "{script}"

@@ -54,8 +54,8 @@ fn a_fault_is_moved_and_taken_out_by_keyboard() {
     page.wait_until("it is gone", |page| !page.has("button", "partition n1 c1 | n2 n3 c2, …"));
     // Branches are in the dock now, and in the drawer with what differs.
     page.press("7");
-    page.click("button", "What differs?");
-    page.wait_for_text("The first difference");
+    page.click("button", "Differences");
+    page.wait_for_text("First difference");
     page.screenshot("timeline-2-what-differs");
     page.click("button", "A original");
     page.wait_until("the first branch is back", |page| bar(page).0 == before);
@@ -128,19 +128,19 @@ fn branches_have_lanes_in_a_dock_that_keeps_its_height() {
 fn a_branch_is_named_by_keyboard() {
     let page = partitioned(View::DESKTOP);
     page.press("7");
-    page.find("button", "Name branch A").focus();
+    page.find("button", "Rename branch A").focus();
     page.press("Enter");
-    page.wait_until("a field", |page| page.has("textbox", "The branch's name"));
+    page.wait_until("a field", |page| page.has("textbox", "Branch name"));
     page.type_text("two sides");
     page.screenshot("branches-1-naming");
     page.press("Enter");
     page.wait_until("its name", |page| page.has("button", "A two sides"));
     assert!(!page.text().contains("the old one is kept"), "no branch was made");
     page.press("Enter");
-    page.wait_until("the field again", |page| page.has("textbox", "The branch's name"));
+    page.wait_until("the field again", |page| page.has("textbox", "Branch name"));
     page.press("Escape");
     page.wait_until("only the field is closed", |page| {
-        !page.has("textbox", "The branch's name") && page.has("button", "Name branch A")
+        !page.has("textbox", "Branch name") && page.has("button", "Rename branch A")
     });
 }
 
@@ -149,20 +149,20 @@ fn a_branch_is_named_by_keyboard() {
 fn what_was_typed_over_a_script_is_kept() {
     let page = partitioned(View::DESKTOP);
     page.press("6");
-    let script = page.find("textbox", "The branch as a script").value();
-    page.fill("textbox", "The branch as a script", &format!("{script}crsh n1\n"));
+    let script = page.find("textbox", "Script of this branch").value();
+    page.fill("textbox", "Script of this branch", &format!("{script}crsh n1\n"));
     page.click("button", "Run");
     page.wait_for_text("`crsh` is no command");
-    page.find("textbox", "The branch as a script").focus();
+    page.find("textbox", "Script of this branch").focus();
     page.press("Escape");
-    assert!(page.has("textbox", "The branch as a script"), "Escape leaves the field first");
+    assert!(page.has("textbox", "Script of this branch"), "Escape leaves the field first");
     page.press("Escape");
-    page.wait_until("the drawer is closed", |page| !page.has("textbox", "The branch as a script"));
+    page.wait_until("the drawer is closed", |page| !page.has("textbox", "Script of this branch"));
     page.press("6");
     page.wait_until("the draft is there", |page| {
-        page.find("textbox", "The branch as a script").value().ends_with("crsh n1\n")
+        page.find("textbox", "Script of this branch").value().ends_with("crsh n1\n")
     });
-    page.fill("textbox", "The branch as a script", &format!("{script}crash n1\n"));
+    page.fill("textbox", "Script of this branch", &format!("{script}crash n1\n"));
     page.wait_until("the mistake is gone", |page| !page.text().contains("is no command"));
 }
 
@@ -210,7 +210,7 @@ fn the_timeline_seeks_steps_and_measures() {
     page.wait_until("and back", |page| page.clock() <= there);
     page.press("a");
     page.wait_until("the axis is the clock's", |page| {
-        page.find("button", "To scale").attribute("aria-pressed").as_deref() == Some("true")
+        page.find("button", "Linear").attribute("aria-pressed").as_deref() == Some("true")
     });
     page.press("a");
     page.press("m");
@@ -249,15 +249,15 @@ fn axis_measuring_and_run_until_are_within_reach_of_the_thumb() {
         let pressed = page.find("button", name).attribute("aria-pressed");
         pressed.as_deref() == Some("true")
     };
-    assert!(!pressed(&page, "To scale"));
+    assert!(!pressed(&page, "Linear"));
     page.screenshot("timeline-phone-1-menu");
-    for name in ["Stretched", "To scale", "Measure"] {
+    for name in ["Stretched", "Linear", "Measure"] {
         let [_, _, width, height] = page.find("button", name).place();
         assert!(width >= 44.0 && height >= 44.0, "{name}: {width} by {height}");
     }
-    page.click("button", "To scale");
+    page.click("button", "Linear");
     page.wait_until("the menu is closed", |page| !page.has("button", "Options"));
-    assert!(pressed(&page, "To scale"));
+    assert!(pressed(&page, "Linear"));
     page.click("button", "Stretched");
     assert!(!pressed(&page, "Measure"));
     page.click("button", "Measure");
@@ -286,8 +286,8 @@ fn axis_measuring_and_run_until_are_within_reach_of_the_thumb() {
 fn events_are_filtered_and_gone_to() {
     let page = partitioned(View::DESKTOP);
     page.press("3");
-    page.wait_until("the trace is read", |page| !page.all("option").is_empty() && !page.text().contains("Reading …"));
-    page.fill("searchbox", "Filter by words", "promote");
+    page.wait_until("the trace is read", |page| !page.all("option").is_empty() && !page.text().contains("Loading …"));
+    page.fill("searchbox", "Filter events", "promote");
     page.wait_until("few are left", |page| {
         let counted = page.run("return document.querySelector('.events .caption').textContent.match(/\\d+/g)");
         let count = |nth: usize| counted[nth].as_str().and_then(|count| count.parse::<u32>().ok()).unwrap_or(0);
@@ -306,7 +306,7 @@ fn the_diagram_selects_what_is_clicked() {
     let page = partitioned(View::DESKTOP);
     page.press("1");
     let canvas = page.find("application", "Space-time diagram…");
-    page.wait_until("the trace is read", |page| !page.text().contains("Reading …"));
+    page.wait_until("the trace is read", |page| !page.text().contains("Loading …"));
     page.press("End");
     page.press("Space");
     page.wait_until("it stands", |page| page.has("button", "Play"));
@@ -342,7 +342,7 @@ const CHANGED: &str = "const canvas = document.querySelector('.diagram canvas');
 fn the_diagram_keeps_nothing_that_has_changed() {
     let page = partitioned(View::DESKTOP);
     page.press("1");
-    page.wait_until("the trace is read", |page| !page.text().contains("Reading …"));
+    page.wait_until("the trace is read", |page| !page.text().contains("Loading …"));
     let changed = || {
         thread::sleep(Duration::from_millis(300));
         page.run(CHANGED).as_f64().expect("a share")
@@ -356,7 +356,7 @@ fn the_diagram_keeps_nothing_that_has_changed() {
         page.press("1");
         page.wait_until("it is closed", |page| page.all("application").len() < 2);
         page.press("1");
-        page.wait_until("the trace is read", |page| !page.text().contains("Reading …"));
+        page.wait_until("the trace is read", |page| !page.text().contains("Loading …"));
         let share = changed();
         assert!(share < 0.001, "{share} of it after {way:?}");
     }
@@ -370,13 +370,13 @@ fn charts_promises_and_a_hundred_seeds() {
     page.press("Space");
     page.wait_until("it stands", |page| page.has("button", "Play"));
     page.press("4");
-    page.wait_for_text("put to the test");
+    page.wait_for_text(" · checked ");
     page.press("5");
     page.wait_for_text("Does it always happen?");
-    page.wait_until("the trace is read", |page| page.text().contains("answered, "));
-    page.click("button", "Run a hundred");
+    page.wait_until("the trace is read", |page| page.text().contains(" ok, "));
+    page.click("button", "Run 100 seeds");
     page.wait_for_text("Show seed");
-    page.wait_until("all have run", |page| page.has("button", "Run a hundred"));
+    page.wait_until("all have run", |page| page.has("button", "Run 100 seeds"));
     page.screenshot("timeline-6-charts");
 }
 
@@ -413,7 +413,7 @@ fn the_whole_drawer_in_every_size_and_light() {
         let page = partitioned(view);
         for key in ["1", "2", "3", "4", "5", "6", "7", "8", "9"] {
             page.press(key);
-            page.wait_until("nothing is being read", |page| !page.text().contains("Reading …"));
+            page.wait_until("nothing is being read", |page| !page.text().contains("Loading …"));
             page.screenshot(&format!("drawer-{size}-{key}-light"));
             page.look(view.dark());
             page.screenshot(&format!("drawer-{size}-{key}-dark"));

@@ -16,7 +16,7 @@ fn what_is_missing_is_said_first_and_mended_by_a_button() {
         page.wait_until("it is known what a mend brings", |page| page.text().contains("leader after"));
         assert!(page.has("button", "Restart"), "who is down can be started");
         page.screenshot(picture);
-        page.click("button", "Mend");
+        page.click("button", "Heal");
         page.press("Space");
         page.wait_until("somebody leads", |page| !page.text().contains("No leader"));
     }
@@ -29,12 +29,12 @@ fn a_cause_is_proven_and_each_proof_opens_as_a_branch() {
     page.wait_for_text("No leader:");
     page.press("w");
     page.find("region", "Why?");
-    page.wait_for_text("What decides");
+    page.wait_for_text("Causes (tested by re-running");
     page.wait_for_text("n3 crashes");
     page.screenshot("why-2-proven");
     page.click("button", "Without the link of n1 and n2 is cut…");
     page.wait_for_text("New branch; the old one is kept");
-    page.wait_until("nothing is to be mended there", |page| !page.has("button", "Mend"));
+    page.wait_until("nothing is to be mended there", |page| !page.has("button", "Heal"));
     page.press("Escape");
     page.wait_until("the answer is put away", |page| !page.has("region", "Why?"));
 }

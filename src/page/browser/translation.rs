@@ -1,64 +1,82 @@
-//! What engines say, in the page's language: a table for each system and one for what is common to all, which only those who
-//! need them fetch.
+//! Translates the workers' texts into the page's language. A system's table is fetched when it is first needed.
 
 use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
+use std::rc::Rc;
 
-use worker_api::dictionary::Dictionary;
-use worker_api::spoken;
+use futures_util::future::join;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use text::Catalog;
+use worker_api::{Reply, translated};
 
 use super::files;
 use crate::words::Words;
 
 pub struct Language {
     words: Cell<&'static Words>,
-    /// The systems whose tables are in the dictionary.
-    learnt: RefCell<Vec<String>>,
-    dictionary: RefCell<Option<Dictionary>>,
+    /// The table that all systems share, once it is loaded.
+    common: RefCell<Option<String>>,
+    /// The loaded tables, by system name.
+    systems: RefCell<BTreeMap<String, String>>,
+    catalog: RefCell<Rc<Catalog>>,
 }
 
 impl Language {
     pub fn new(words: &'static Words) -> Language {
-        Language { words: Cell::new(words), learnt: RefCell::default(), dictionary: RefCell::default() }
+        Language {
+            words: Cell::new(words),
+            common: RefCell::default(),
+            systems: RefCell::default(),
+            catalog: RefCell::default(),
+        }
     }
 
     pub fn speak(&self, words: &'static Words) {
         self.words.set(words);
     }
 
-    /// Whether what a system's engine says can be told in this language.
+    /// Whether a system's texts can be shown in the current language without loading a table.
     pub fn knows(&self, system: &str) -> bool {
-        !self.words.get().is_translated() || self.learnt.borrow().iter().any(|learnt| learnt == system)
+        !self.words.get().is_translated() || self.systems.borrow().contains_key(system)
     }
 
-    /// False where a table cannot be had.
+    /// Loads a system's table, and the common one if necessary. Returns false if either cannot be fetched.
     pub async fn learn(&self, system: &str) -> bool {
-        loop {
-            let known = self.learnt.borrow().clone();
-            let mut systems = known.clone();
-            systems.push(system.to_owned());
-            let Some(dictionary) = fetch(&systems).await else { return false };
-            // Where another was learnt meanwhile, both are needed.
-            if *self.learnt.borrow() == known {
-                *self.dictionary.borrow_mut() = Some(dictionary);
-                *self.learnt.borrow_mut() = systems;
-                return true;
-            }
+        let loaded = self.common.borrow().clone();
+        let common = async { if loaded.is_some() { loaded } else { fetch("common").await } };
+        let (Some(common), Some(table)) = join(common, fetch(system)).await else { return false };
+        let mut systems = self.systems.borrow_mut();
+        systems.remove(system);
+        // A later entry wins, so the newest system's wording of a shared template is used.
+        let tables = [&common].into_iter().chain(systems.values()).chain([&table]).map(String::as_str);
+        *self.catalog.borrow_mut() = Rc::new(Catalog::parse(&tables.collect::<Vec<_>>().join("\n")));
+        systems.insert(system.to_owned(), table);
+        *self.common.borrow_mut() = Some(common);
+        true
+    }
+
+    /// Replaces every text in `value` with its translation.
+    pub fn translate<T: Clone + Serialize + DeserializeOwned>(&self, value: &mut T) {
+        if self.words.get().is_translated() {
+            *value = translated(value, &self.catalog.borrow());
         }
     }
 
-    /// The one place where what engines say is put into the page's language.
-    pub fn translate(&self, walk: impl FnOnce(spoken::Say)) {
-        if let (Some(dictionary), true) = (&*self.dictionary.borrow(), self.words.get().is_translated()) {
-            walk(&mut |text| dictionary.put(text));
+    /// Like [`Language::translate`]. It also translates the nodes' roles, which the page looks up in the translated glossary.
+    pub fn translate_reply(&self, reply: &mut Reply) {
+        self.translate(reply);
+        if let (Reply::View(view), true) = (reply, self.words.get().is_translated()) {
+            let catalog = self.catalog.borrow();
+            for node in &mut view.frame.nodes {
+                if let Some(term) = catalog.get(&node.view.role) {
+                    node.view.role = term.to_owned();
+                }
+            }
         }
     }
 }
 
-async fn fetch(systems: &[String]) -> Option<Dictionary> {
-    let mut tables = String::new();
-    for name in std::iter::once("common").chain(systems.iter().map(String::as_str)) {
-        tables += &files::text(&format!("chinese/{name}.txt")).await?;
-        tables.push('\n');
-    }
-    Some(Dictionary::new(&tables))
+async fn fetch(table: &str) -> Option<String> {
+    files::text(&format!("chinese/{table}.txt")).await
 }

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use worker_api::{Reply, Request, Source, View, share, spoken};
+use worker_api::{Reply, Request, Source, View, share};
 
 use super::{Driver, Report, Said};
 use crate::animation::performance_now;
@@ -17,7 +17,7 @@ impl Driver {
     }
 
     fn take(&self, request: &Request, mut reply: Reply) {
-        self.desk.language.translate(|say| spoken::in_reply(&mut reply, say));
+        self.desk.language.translate_reply(&mut reply);
         self.number_past(&mut reply);
         if matches!(request, Request::Open { .. }) && self.conversation.opening.replace(false) {
             // What was asked for meanwhile was asked of nobody.
@@ -115,7 +115,7 @@ impl Driver {
             Request::Open { source } => matches!(source, Source::Found { .. }),
             request => matches!(request, Request::Act { .. } | Request::Edit { .. } | Request::Set { .. }),
         };
-        let said = view.notice.clone().map(|words| Said { words, of_edit });
+        let said = view.notice.as_ref().map(|notice| Said { words: notice.to_string(), of_edit });
         if matches!(request, Request::Open { source: Source::Script { .. } }) {
             self.report(Report::Ran);
         }

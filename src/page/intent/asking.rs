@@ -41,11 +41,11 @@ pub fn ask(driver: &Rc<Driver>, dispatch: &UseReducerDispatcher<State>, state: &
         asked.is_over = !matches!(found, Found::So(_));
         match found {
             Found::So(mut answer) | Found::All(mut answer) => {
-                speaker.desk.language.translate(|say| worker_api::spoken::in_answer(&mut answer, say));
+                speaker.desk.language.translate(&mut answer);
                 asked.answer = Some(answer);
             }
             Found::Nothing(mut problem) => {
-                speaker.desk.language.translate(|say| worker_api::spoken::in_problem(&mut problem, say));
+                speaker.desk.language.translate(&mut problem);
                 asked.problem = Some(problem);
             }
         }

@@ -264,7 +264,7 @@ pub fn perform(driver: &Rc<Driver>, dispatch: &UseReducerDispatcher<State>, stat
             dispatch.dispatch(state::Change::Drawer(None));
             driver.play(false);
             let words = fill(state.words.hunt_branch, &[&find.seed]);
-            driver.open_instead(Source::Found { text: find.script.clone(), words });
+            driver.open_instead(Source::Found { text: find.script.clone(), words: words.into() });
         }
         Intent::Compare(left, right) => driver.ask(Request::Compare { left, right }),
         Intent::Beside => {
@@ -425,7 +425,7 @@ fn judge(driver: &Rc<Driver>, dispatch: UseReducerDispatcher<State>, state: &Sta
         }
     };
     driver.desk.judge.begin(file.clone(), terms.clone(), run, move |mut step| {
-        speaker.desk.language.translate(|say| step.speak(say));
+        step.translate(&speaker.desk.language);
         let exhibit = Exhibit { file: file.clone(), terms: terms.clone(), step, last: last.clone(), before };
         dispatch.dispatch(state::Change::Exhibit(Some(Rc::new(exhibit))));
     });

@@ -145,12 +145,12 @@ mod tests {
 
     #[test]
     fn what_ended_others_as_well_ends_them_when_it_did() {
-        let (one, other) = (bar(Some(20_000)), FaultBar { entry: 4, remedy: "mend n1 n2".into(), ..bar(Some(20_000)) });
+        let (one, other) = (bar(Some(20_000)), FaultBar { entry: 4, remedy: "heal n1 n2".into(), ..bar(Some(20_000)) });
         let all = [one.clone(), other.clone()];
         let carried = |by: i64| Shape::of(&one).carried(Grip::End, by, Time(90_000)).changes(&one, &all);
         let own = |at: u64| Change::Insert { at: Time(at), line: "restart n1".into() };
         assert_eq!(carried(-5_000), [own(15_000)], "before it, what ended both stays");
-        let others = Change::Insert { at: Time(20_000), line: "mend n1 n2".into() };
+        let others = Change::Insert { at: Time(20_000), line: "heal n1 n2".into() };
         assert_eq!(carried(5_000), [Change::Remove { entry: 5 }, others, own(25_000)]);
         let beyond = Shape::of(&one).carried(Grip::Whole, 30_000, Time(90_000)).changes(&one, &all);
         assert_eq!(beyond, [Change::Move { entry: 3, to: Time(40_000) }, own(50_000)], "there it is long over");

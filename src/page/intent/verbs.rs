@@ -1,6 +1,7 @@
 //! What can be done with a selection, and which key and icon a verb has: by the command that it stands for.
 
 use itertools::Itertools;
+use text::Text;
 use worker_api::frame::{Flight, Frame, Health, LinkFrame, Verb};
 
 use crate::stage::hand::severance;
@@ -25,7 +26,7 @@ pub fn of(frame: &Frame, selection: Selection, words: &Words) -> Vec<Verb> {
 }
 
 fn verb(word: &str, line: String, primary: bool) -> Verb {
-    Verb { word: word.to_owned(), line, refused: None, primary }
+    Verb { word: Text::verbatim(word), line, refused: None, primary }
 }
 
 pub fn of_link(frame: &Frame, link: &LinkFrame, words: &Words) -> Vec<Verb> {
@@ -34,7 +35,7 @@ pub fn of_link(frame: &Frame, link: &LinkFrame, words: &Words) -> Vec<Verb> {
     let both =
         |(word, command): (&str, &str), rest: &str, primary| verb(word, format!("{command} {a} {b}{rest}"), primary);
     vec![
-        both(if out.cut && back.cut { (words.mend, "mend") } else { (words.cut, "cut") }, "", true),
+        both(if out.cut && back.cut { (words.mend, "heal") } else { (words.cut, "cut") }, "", true),
         of_way(a, b, out.cut, words),
         of_way(b, a, back.cut, words),
         if out.extra_delay.0 > 0 {
@@ -54,7 +55,7 @@ pub fn of_link(frame: &Frame, link: &LinkFrame, words: &Words) -> Vec<Verb> {
 
 /// Cuts one direction of a link, or mends it.
 pub fn of_way(from: &str, to: &str, cut: bool, words: &Words) -> Verb {
-    let (template, command) = if cut { (words.mend_way, "mend") } else { (words.cut_way, "cut") };
+    let (template, command) = if cut { (words.mend_way, "heal") } else { (words.cut_way, "cut") };
     verb(&fill(template, &[&from, &to]), format!("{command} {from} -> {to}"), true)
 }
 
@@ -77,7 +78,7 @@ fn of_group(frame: &Frame, group: Group, words: &Words) -> Vec<Verb> {
         fitting.map(|id| format!("{command} {}", name(frame, id))).collect::<Vec<_>>().join("\n")
     };
     let verb = |word: &str, line: String, why: &str| {
-        let refused = line.is_empty().then(|| why.to_owned());
+        let refused = line.is_empty().then(|| Text::verbatim(why));
         Verb { refused, ..verb(word, line, true) }
     };
     let is_down = |health: Health| health.is_down();
@@ -112,7 +113,7 @@ fn keys(verb: &Verb) -> &'static [&'static str] {
         "crash" | "restart" if words == 2 => &["K"],
         "pause" | "resume" if words == 2 => &["Z"],
         "isolate" | "rejoin" if words == 2 => &["I"],
-        "cut" | "mend" if words == 3 => &["X"],
+        "cut" | "heal" if words == 3 => &["X"],
         // What isolating is for one.
         "partition" => &["X", "I"],
         _ => &[],
@@ -131,7 +132,7 @@ pub fn icon(verb: &Verb) -> &'static str {
         "isolate" => "target",
         "cut" => "scissors",
         "partition" => "separate",
-        "mend" | "heal" | "rejoin" => "mend",
+        "heal" | "rejoin" => "mend",
         "drop" => "cross",
         "deliver" => "forward",
         _ => "dot",
@@ -160,8 +161,8 @@ mod tests {
     use super::*;
 
     fn verb(line: &str, refused: bool) -> Verb {
-        let refused = refused.then(|| "not now".to_string());
-        Verb { word: line.into(), line: line.into(), refused, primary: true }
+        let refused = refused.then(|| "not now".into());
+        Verb { word: Text::verbatim(line), line: line.into(), refused, primary: true }
     }
 
     #[test]

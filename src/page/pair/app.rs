@@ -6,7 +6,6 @@ use gloo::events::EventListener;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::{File, KeyboardEvent};
 use worker_api::frame::Position;
-use worker_api::spoken::in_difference;
 use worker_api::{Source, beside};
 use yew::{Callback, ContextProvider, Html, component, html, use_effect_with, use_memo, use_mut_ref, use_state_eq};
 
@@ -171,7 +170,7 @@ pub fn Pair() -> Html {
     use_keys((*on_key).clone(), on_leave);
     let mut found = use_difference(&halves);
     if let Some(found) = &mut found {
-        desk.language.translate(|say| in_difference(found, say));
+        desk.language.translate(found);
     }
     let table = use_partition(&desk, common, *is_table);
     let names = {

@@ -57,7 +57,7 @@ fn partings(own: &Own, found: &Difference, on: &Callback<Intent>) -> Vec<Column>
         html! { <>{ outcome(end.outcome) }<b>{ said }</b>{ go(end.at, fill(own.after, &[&digits::span_text(end.took)])) }</> }
     };
     let happened = |one: &Option<Happened>| match one {
-        Some(one) => html! { <><b>{ &one.words }</b>{ go(one.at, format!("{} s", digits::stamp(one.at))) }</> },
+        Some(one) => html! { <><b>{ one.words.as_str() }</b>{ go(one.at, format!("{} s", digits::stamp(one.at))) }</> },
         None => html! { <b>{ own.nothing_more }</b> },
     };
     let columns = [

@@ -52,7 +52,7 @@ fn own_settings(run: &RunCard, other: &RunCard) -> Vec<String> {
     let options = run.options.iter().zip(&other.options).filter(|(one, other)| one.value != other.value);
     let flaws = run.flaws.iter().zip(&other.flaws).filter(|(one, other)| one.on && !other.on);
     let options = options.map(|(option, _)| format!("{} {}", option.name, option.value));
-    options.chain(flaws.map(|(flaw, _)| flaw.title.clone())).collect()
+    options.chain(flaws.map(|(flaw, _)| flaw.title.to_string())).collect()
 }
 
 pub struct Place<'a> {
@@ -68,7 +68,7 @@ impl Half {
     pub fn label(&self, own: &Own, side: usize, other: &State) -> AttrValue {
         let (Some(seen), Some(other)) = (&self.state.seen, &other.seen) else { return own.sides[side].into() };
         if seen.run.system != other.run.system {
-            return seen.run.title.clone().into();
+            return seen.run.title.to_string().into();
         }
         own_settings(&seen.run, &other.run).into_iter().next().unwrap_or_else(|| own.sides[side].to_owned()).into()
     }
@@ -89,7 +89,7 @@ impl Half {
             html! {
                 <header class="half-head">
                     <button class="plain" onclick={Intent::Open(Panel::Menu).on_click(on)} title={words.scenarios}>
-                        { icon("menu") }<b>{ &seen.run.title }</b><span class="dim">{ &seen.run.caption }</span>
+                        { icon("menu") }<b>{ seen.run.title.as_str() }</b><span class="dim">{ seen.run.caption.as_str() }</span>
                     </button>
                     { for settings.into_iter().map(|setting| html! { <code>{ setting }</code> }) }
                     <span class="spread"></span>

@@ -7,7 +7,6 @@ use wasm_bindgen_futures::spawn_local;
 use worker_api::beside::{Finding, Measured, Moments, Question};
 use worker_api::encode;
 use worker_api::frame::Position;
-use worker_api::spoken::in_measured;
 use yew::{Callback, Html, MouseEvent, hook, html, use_effect_with, use_force_update, use_mut_ref};
 
 use super::address::packed;
@@ -99,7 +98,7 @@ pub fn use_partition(desk: &Rc<Desk>, words: &'static Words, wanted: bool) -> Rc
 pub fn partition(desk: &Desk, words: &'static Words, own: &'static Own, table: &Table) -> Html {
     let told = |row: &Row| {
         let mut measured = row.measured.clone();
-        desk.language.translate(|say| in_measured(&mut measured, say));
+        desk.language.translate(&mut measured);
         measured
     };
     let rows: Vec<Measured> = table.rows.iter().map(told).collect();
@@ -113,7 +112,7 @@ pub fn partition(desk: &Desk, words: &'static Words, own: &'static Own, table: &
         let against = measured.judged.against.clone();
         html! {
             <tr>
-                <th scope="row">{ &measured.title }<small>{ &measured.manner }</small></th>
+                <th scope="row">{ &measured.title }<small>{ measured.manner.as_str() }</small></th>
                 { for at_sides.iter().zip(served).map(|(link, served)| cell(link, share(served), false)) }
                 <td title={against.clone()}><a href={at_judged.clone()}>{ ruling(own, measured.judged.ruling) }if let Some(against) = against { <small>{ against }</small> }</a></td>
                 { cell(at_lost, format!("{lost} / {all}"), lost > 0) }
@@ -127,7 +126,7 @@ pub fn partition(desk: &Desk, words: &'static Words, own: &'static Own, table: &
     let picture = table.is_over.then(|| slide(&rows, own));
     let save = picture
         .clone()
-        .map(|picture| Callback::from(move |_: MouseEvent| fragment::download("one-partition.svg", &picture)));
+        .map(|picture| Callback::from(move |_: MouseEvent| fragment::download("cap-comparison.svg", &picture)));
     let described = rows.iter().map(|row| name(row, words.comma)).collect::<Vec<_>>().join("; ");
     html! {
         <main class="partition" tabindex="0">

@@ -55,7 +55,7 @@ pub fn ruling(own: &Own, ruling: Ruling) -> &'static str {
 
 pub fn name(measured: &Measured, between: &str) -> String {
     if measured.manner.is_empty() {
-        measured.title.clone()
+        measured.title.to_string()
     } else {
         format!("{}{between}{}", measured.title, measured.manner)
     }
@@ -110,7 +110,7 @@ mod tests {
     #[test]
     fn what_was_answered_is_as_long_as_its_share_and_text_stays_text() {
         let side = Served { writes: (3, 6), reads: (0, 0) };
-        let row = Measured { title: "A <b>".to_owned(), sides: [side; 2], lost: (2, 9), ..Measured::default() };
+        let row = Measured { title: "A <b>".into(), sides: [side; 2], lost: (2, 9), ..Measured::default() };
         let svg = slide(&[row], words(&EN));
         assert!(svg.contains("A &lt;b&gt;") && !svg.contains("<b>"));
         assert!(svg.contains("width=\"115\" height=\"15\" fill=\"#15171a\""));

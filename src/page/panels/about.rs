@@ -7,6 +7,7 @@ use worker_api::SystemCard;
 use yew::{AttrValue, Callback, Html, Properties, component, html, use_effect_with, use_state_eq};
 
 use super::icon;
+use crate::manual;
 use crate::state::card_of;
 use crate::state::seen::Seen;
 use crate::words::Words;
@@ -15,7 +16,7 @@ use crate::words::terms::Terms;
 /// The text of the scenario that a run is, or was made from.
 pub fn introduction(catalog: Option<&Rc<Vec<SystemCard>>>, seen: Option<&Seen>) -> Option<AttrValue> {
     let (_, scenario) = card_of(catalog?, seen?)?;
-    scenario.map(|scenario| scenario.caption.clone()).filter(|text| !text.is_empty()).map(AttrValue::from)
+    scenario.map(|scenario| scenario.caption.to_string()).filter(|text| !text.is_empty()).map(AttrValue::from)
 }
 
 /// Behind the title.
@@ -25,11 +26,17 @@ pub fn about(words: &'static Words, catalog: Option<&Rc<Vec<SystemCard>>>, seen:
     };
     html! {
         <>
-            if let Some(scenario) = scenario { <p class="about"><Terms text={scenario.caption.clone()} /></p> }
-            <h3>{ &system.title }</h3>
-            <p class="dim"><Terms text={system.summary.clone()} /></p>
+            if let Some(scenario) = scenario { <p class="about"><Terms text={scenario.caption.to_string()} /></p> }
+            <h3>{ system.title.as_str() }</h3>
+            <p class="dim"><Terms text={system.summary.to_string()} /></p>
+            { system_manual(words, system) }
         </>
     }
+}
+
+/// A link to the system's page of the manual.
+pub fn system_manual(words: &Words, system: &SystemCard) -> Html {
+    html! { <a class="system-manual" href={manual::system_address(&system.name)} target="_blank">{ words.system_manual }</a> }
 }
 
 #[derive(Properties, PartialEq)]

@@ -15,7 +15,7 @@ pub fn bar(words: &'static Words, seen: Option<&Seen>, tool: Tool, narrow: bool,
     let run = seen.as_ref().map(|seen| &seen.run);
     let titles = run.map(|run| [run.caption.as_str(), &run.scenario, words.untitled]);
     let caption = titles.and_then(|titles| titles.into_iter().find(|title| !title.is_empty()).map(str::to_owned));
-    let system = run.map(|run| run.title.clone());
+    let system = run.map(|run| run.title.as_str());
     let share = Intent::Share.on_click(on);
     let title = html! {
         <h2 class="title"><button class="plain" title={words.about} aria-description={words.about} onclick={open(Panel::About)}>{ caption }</button></h2>

@@ -105,7 +105,7 @@ pub fn lost(frame: &Frame) -> Vec<LedgerEntry> {
 pub fn cell_box(words: &'static Words, cell: &Cell, lost: &[LedgerEntry]) -> Html {
     let is_lost = lost.iter().any(|entry| entry.label == cell.label && entry.epoch == cell.epoch);
     let class = format!("{}{}", cell_class(cell), if is_lost { " lost" } else { "" });
-    let title = if is_lost { format!("{} · {}", cell.title, words.lost_write) } else { cell.title.clone() };
+    let title = if is_lost { format!("{} · {}", cell.title, words.lost_write) } else { cell.title.to_string() };
     html! { <span {class} {title}>{ &cell.label }if is_lost { <b aria-hidden="true">{ "✕" }</b><span class="unseen">{ words.lost_write }</span> }</span> }
 }
 
@@ -129,7 +129,7 @@ mod tests {
     fn lane(before: u64, labels: &[&str]) -> Lane {
         let cell = |label: &&str| Cell {
             label: (*label).to_string(),
-            title: String::new(),
+            title: "".into(),
             epoch: Some(Epoch { of: Reign::Epoch, number: 1 }),
             state: CellState::Durable,
         };

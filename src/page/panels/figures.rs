@@ -10,7 +10,7 @@ use crate::words::digits;
 fn parts(value: &FigureValue) -> (String, String) {
     match value {
         FigureValue::Count(count) => (count.to_string(), String::new()),
-        FigureValue::Words(words) => (words.clone(), String::new()),
+        FigureValue::Words(words) => (words.to_string(), String::new()),
         FigureValue::Time { passed, .. } if passed.0 == 0 => ("0".to_string(), "s".to_string()),
         FigureValue::Time { passed, .. } => {
             let (number, unit) = digits::span(*passed);
@@ -37,7 +37,7 @@ pub fn figures(seen: &Seen) -> Html {
         let class = if matches!(figure.value, FigureValue::Words(_)) { "figure said" } else { "figure" };
         html! {
             <div {class}>
-                <dt class="caption">{ &figure.label }</dt>
+                <dt class="caption">{ figure.label.as_str() }</dt>
                 <dd class="big">{ number }if !unit.is_empty() { <small>{ format!(" {unit}") }</small> }</dd>
             </div>
         }
@@ -45,7 +45,7 @@ pub fn figures(seen: &Seen) -> Html {
     let small = |figure: &&FigureFrame| {
         let (number, unit) = parts(&figure.value);
         let class = if is_violation(figure) { "bad-text" } else { "" };
-        html! { <div><dt>{ &figure.label }</dt><dd {class}>{ number }{ " " }{ unit }</dd></div> }
+        html! { <div><dt>{ figure.label.as_str() }</dt><dd {class}>{ number }{ " " }{ unit }</dd></div> }
     };
     html! {
         <>
@@ -61,7 +61,7 @@ pub fn figures_in_a_row(seen: &Seen, class: &'static str) -> Html {
     let row = |figure: &FigureFrame| {
         let (number, unit) = parts(&figure.value);
         let said = matches!(figure.value, FigureValue::Words(_)).then_some("said");
-        html! { <div {class}><span class="who">{ &figure.label }</span><b class={said}>{ number }{ " " }{ unit }</b></div> }
+        html! { <div {class}><span class="who">{ figure.label.as_str() }</span><b class={said}>{ number }{ " " }{ unit }</b></div> }
     };
     html! { <>{ for main.map(row) }</> }
 }

@@ -34,7 +34,7 @@ pub fn narration(words: &'static Words, seen: &Seen, narrow: bool, on: &Callback
                         html! {
                             <li {class} key={format!("{}-{}-{nth}", at.0, sentence.words)}>
                                 <button onclick={Intent::Seek(Position::at(at)).on_click(on)}>{ format!("{} s", digits::stamp(at)) }</button>
-                                <span>{ (sentence.kind == SentenceKind::Violated).then(|| icon("warning")) }<Terms text={sentence.words.clone()} stops={i == last} /></span>
+                                <span>{ (sentence.kind == SentenceKind::Violated).then(|| icon("warning")) }<Terms text={sentence.words.to_string()} stops={i == last} /></span>
                             </li>
                         }
                     }) }

@@ -28,7 +28,11 @@ pub fn Speaker(props: &SpeakerProps) -> Html {
     let last = use_mut_ref(|| f64::MIN);
     let pending = use_mut_ref(|| None::<Timeout>);
     let newest = seen.as_ref().and_then(|seen| {
-        if *playing { seen.narration.last().map(|sentence| sentence.words.clone()) } else { Some(summary(words, seen)) }
+        if *playing {
+            seen.narration.last().map(|sentence| sentence.words.to_string())
+        } else {
+            Some(summary(words, seen))
+        }
     });
     {
         let spoken = spoken.setter();
@@ -54,7 +58,7 @@ fn summary(words: &Words, seen: &Seen) -> String {
         .leader
         .filter(|id| frame.readout.leaderless.is_some() && up(id))
         .map(|id| fill(words.leads, &[&name(frame, id)]));
-    let newest = seen.narration.last().map(|sentence| sentence.words.clone());
+    let newest = seen.narration.last().map(|sentence| sentence.words.to_string());
     let paused = fill(words.paused_at, &[&digits::stamp(frame.at.time)]);
     [Some(paused), leader, Some(claims(words, frame)), newest]
         .into_iter()

@@ -55,10 +55,10 @@ pub fn levels(timeline: &TimelineView) -> Vec<Row<'_>> {
 fn rows_of(timeline: &TimelineView, view: Viewpoint) -> Vec<Row<'_>> {
     let mut rows: Vec<Row> = Vec::new();
     for bar in timeline.tenures.iter().filter(|bar| bar.tenure.view == view) {
-        let name = if bar.tenure.row.is_empty() { &bar.tenure.subject } else { &bar.tenure.row };
+        let name = if bar.tenure.row.is_empty() { bar.tenure.subject.as_str() } else { &bar.tenure.row };
         match rows.iter_mut().find(|(known, _)| known == name) {
             Some((_, bars)) => bars.push(bar),
-            None => rows.push((name.clone(), vec![bar])),
+            None => rows.push((name.to_owned(), vec![bar])),
         }
     }
     rows
@@ -72,7 +72,7 @@ pub fn row(bars: &[&TenureBar], end: Time, place: impl Fn(Time, Time) -> String)
             format!("{} · {} s, {}", bar.tenure.words, digits::stamp(bar.from), digits::span_text(to.since(bar.from)));
         html! {
             <div class={classes!("tenure", class(bar), bar.to.is_none().then_some("lasting"))} style={place(bar.from, to)} {title}>
-                <span>{ &bar.tenure.words }</span>
+                <span>{ bar.tenure.words.as_str() }</span>
             </div>
         }
     };
@@ -160,7 +160,7 @@ mod tests {
     fn bar(row: &str, from: u64, to: Option<u64>) -> TenureBar {
         let tenure = Tenure {
             subject: "printer".into(),
-            row: row.into(),
+            row: row.to_owned().into(),
             words: "#1".into(),
             certainty: Certainty::Settled,
             view: if row.is_empty() { Viewpoint::Truth } else { Viewpoint::Belief },
@@ -184,7 +184,7 @@ mod tests {
     #[test]
     fn the_dock_has_the_rows_around_the_playhead() {
         let tenures = (0..9).map(|i| TenureBar {
-            tenure: Tenure { row: format!("T{i}"), view: Viewpoint::Truth, ..bar("", 0, None).tenure },
+            tenure: Tenure { row: format!("T{i}").into(), view: Viewpoint::Truth, ..bar("", 0, None).tenure },
             ..bar("", i * 10, (i != 1).then_some(i * 10 + 15))
         });
         let timeline =

@@ -93,7 +93,7 @@ pub fn RunUntil(props: &RunUntilProps) -> Html {
         <select class="until" aria-label={words.run_until} onchange={choose} onkeydown={on_key} onpointerdown={on_press}>
             <option value="" disabled=true selected=true>{ words.run_until }</option>
             <option value="violation">{ words.until_violation }</option>
-            { for seen.run.milestones.iter().map(|(name, words)| html! { <option value={name.clone()}>{ words }</option> }) }
+            { for seen.run.milestones.iter().map(|(name, words)| html! { <option value={name.clone()}>{ words.as_str() }</option> }) }
         </select>
     }
 }

@@ -10,8 +10,8 @@ pub fn trouble(words: &'static Words, problem: &Problem) -> Html {
     html! {
         <div class="problem" role="alert">
             if problem.line > 0 || problem.column > 0 { <b>{ fill(words.line_column, &[&problem.line.max(1), &problem.column]) }</b> }
-            <span>{ &problem.message }</span>
-            if !problem.hint.is_empty() { <em>{ &problem.hint }</em> }
+            <span>{ problem.message.as_str() }</span>
+            if !problem.hint.is_empty() { <em>{ problem.hint.as_str() }</em> }
         </div>
     }
 }

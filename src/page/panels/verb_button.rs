@@ -23,11 +23,12 @@ pub fn verb_button(place: usize, verb: &Verb, on: &Callback<Intent>) -> Html {
     // A process is paused here, and not the clock, whose button has the same word.
     let label = (verbs::command(verb) == "pause" && !verb.line.contains('\n'))
         .then(|| verb.line.replacen("pause", &verb.word, 1));
+    let refused = refused.as_ref().map(ToString::to_string);
     let title = refused.clone().unwrap_or_else(|| verb.line.clone());
     html! {
         <button key={place} class="verb" onclick={act} {title} aria-label={label} aria-disabled={refused.is_some().then_some("true")}
             aria-description={refused} data-line={verb.line.clone()}>
-            { icon(verbs::icon(verb)) }<span>{ &verb.word }</span>
+            { icon(verbs::icon(verb)) }<span>{ verb.word.as_str() }</span>
             if let Some(key) = verbs::key(verb) { <kbd aria-hidden="true" data-key={key}></kbd> }
         </button>
     }

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use describe::Time;
+use text::Text;
 use worker_api::frame::{Outcome, Position};
 use worker_api::hearing::Hearing;
 use worker_api::{Stretch, View};
@@ -42,7 +43,7 @@ pub fn unanswered(hearing: &Hearing, now: Position) -> Hearing {
     let mut hearing = hearing.clone();
     for told in hearing.operations.iter_mut().filter(|told| told.ended.is_some_and(|ended| ended > now)) {
         (told.outcome, told.ended) = (Outcome::Pending, None);
-        told.answered.clear();
+        told.answered = Text::default();
     }
     hearing
 }
@@ -70,10 +71,10 @@ mod tests {
 
     #[test]
     fn what_is_to_come_is_not_told() {
-        let mark = |time: u64| Mark { at: Position::at(Time(time)), words: String::new(), kind: MarkKind::Milestone };
+        let mark = |time: u64| Mark { at: Position::at(Time(time)), words: "".into(), kind: MarkKind::Milestone };
         let leader = LeaderBar { node: NodeId(0), epoch: None, from: Time(3), to: Some(Time(9)), believed: false };
         let at = |time: u64| Position::at(Time(time));
-        let violation = |time: u64| (String::new(), Violation { at: at(time), says: String::new(), nodes: Vec::new() });
+        let violation = |time: u64| (String::new(), Violation { at: at(time), says: "".into(), nodes: Vec::new() });
         let stretch = |until, screen_ms| Stretch { until: Time(until), screen_ms, silence: false, beat: true };
         let view = View {
             frame: Frame { at: Position::at(Time(5)), ..Frame::default() },

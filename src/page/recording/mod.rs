@@ -103,7 +103,7 @@ pub fn opened(dispatch: &UseReducerDispatcher<State>, words: &Words, fragment: &
         }
         Err(problem) => {
             let head = format!("{}: {}", words.broken_link, problem.message);
-            let notice = Notice { hint: problem.hint, lasting: true, ..Notice::brief(head) };
+            let notice = Notice { hint: problem.hint.to_string(), lasting: true, ..Notice::brief(head) };
             dispatch.dispatch(Change::Notice(Some(notice)));
             fragment::clear();
             None

@@ -99,6 +99,6 @@ pub fn last_said(seen: &Seen) -> Option<&Sentence> {
 }
 
 pub fn said(seen: &Seen) -> Html {
-    let pill = |sentence: &Sentence| html! { <p class="said-pill" key={sentence.at.0}>{ &sentence.words }</p> };
+    let pill = |sentence: &Sentence| html! { <p class="said-pill" key={sentence.at.0}>{ sentence.words.as_str() }</p> };
     last_said(seen).map(pill).unwrap_or_default()
 }

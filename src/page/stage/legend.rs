@@ -64,7 +64,7 @@ pub fn Legend(props: &LegendProps) -> Html {
     let row = |line: Line| match line {
         Line::Message(i) => {
             let line = &frame.legend[i];
-            html! { <li key={line.words.clone()}>{ glyph(line.shape, line.fill) }<span><Terms text={line.words.clone()} /></span></li> }
+            html! { <li key={line.words.to_string()}>{ glyph(line.shape, line.fill) }<span><Terms text={line.words.to_string()} /></span></li> }
         }
         Line::Own(name) => {
             html! { <li key={name}>{ sign(name) }<span><Terms text={own_words(name, words)} /></span></li> }

@@ -290,7 +290,7 @@ pub fn card_of<'a>(catalog: &'a [SystemCard], seen: &Seen) -> Option<(&'a System
     let run = &seen.run;
     let system = catalog.iter().find(|card| card.name == run.system)?;
     let named = system.scenarios.iter().find(|scenario| scenario.name == run.scenario);
-    let titled = system.scenarios.iter().filter(|scenario| run.caption.contains(&scenario.title));
+    let titled = system.scenarios.iter().filter(|scenario| run.caption.contains(scenario.title.as_str()));
     Some((system, named.or_else(|| titled.max_by_key(|scenario| scenario.title.len()))))
 }
 
@@ -400,7 +400,7 @@ impl Reducible for State {
             }
             Change::LineProblem(problem) => {
                 let words = format!("{}{}{}", next.words.refused, next.words.colon, problem.message);
-                next.notice = Some(Notice { hint: problem.hint, ..Notice::brief(words) });
+                next.notice = Some(Notice { hint: problem.hint.to_string(), ..Notice::brief(words) });
             }
             Change::Words(words) => next.words = words,
         }

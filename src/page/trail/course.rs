@@ -2,6 +2,7 @@
 //! was written for it. Pure.
 
 use describe::{NodeId, OperationId, Time};
+use text::Text;
 use worker_api::frame::{Flight, Frame, OperationFrame, Outcome, Position};
 use worker_api::{Code, Pace, TraceLine};
 
@@ -120,7 +121,7 @@ impl Course {
         let outcome = answered.map_or(Outcome::Pending, TraceLine::outcome);
         let answer = answered
             .and_then(|entry| entry.words.split_once(": ").or_else(|| entry.words.split_once('：')))
-            .map(|(_, answer)| answer.to_owned());
+            .map(|(_, answer)| Text::verbatim(answer));
         (self.asked.at <= now).then(|| OperationFrame {
             id: self.id,
             process: None,
@@ -171,7 +172,7 @@ mod tests {
             let number = self.0.len() as u32 + 1;
             let (kind, bytes, routine, words) = (0, 10, false, String::new());
             let at = Position { time: Time(time), k: number };
-            self.0.push(TraceLine { number, cause, at, node, code, kind, detail, bytes, routine, words });
+            self.0.push(TraceLine { number, cause, at, node, code, kind, detail, bytes, routine, words: words.into() });
             number
         }
 

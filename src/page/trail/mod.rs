@@ -346,7 +346,7 @@ mod tests {
             detail: 0,
             bytes: 10,
             routine: false,
-            words: String::new(),
+            words: "".into(),
         }
     }
 

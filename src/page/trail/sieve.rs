@@ -103,7 +103,7 @@ mod tests {
             detail: 0,
             bytes: 0,
             routine,
-            words: words.into(),
+            words: words.to_owned().into(),
         };
         let mut trail = Trail::default();
         trail.follow(&TimelineView { revision: 1, ..TimelineView::default() }, Position::default());

@@ -66,7 +66,7 @@ mod tests {
             detail: u64::from(number),
             bytes: 0,
             routine: number == 4,
-            words: String::new(),
+            words: "".into(),
         };
         let mut trail = Trail::default();
         trail.follow(&TimelineView { revision: 1, ..TimelineView::default() }, Position::default());

@@ -14,11 +14,11 @@ pub fn thousandths(at: Time) -> String {
     format!("{}.{:03}", at.0 / 1_000_000, at.0 / 1_000 % 1_000)
 }
 
-/// `25.501 1`, or `25.501` where nothing follows the thousandth.
+/// `25.5011`, or `25.501` where nothing follows the thousandth.
 pub fn stamp(at: Time) -> String {
     match at.0 / 100 % 10 {
         0 => thousandths(at),
-        tenth => format!("{} {tenth}", thousandths(at)),
+        tenth => format!("{}{tenth}", thousandths(at)),
     }
 }
 
@@ -115,9 +115,9 @@ mod tests {
     use crate::words::EN;
 
     #[test]
-    fn a_clock_groups_thousandths() {
+    fn a_clock_shows_tenths_of_a_millisecond() {
         assert_eq!(clock(Time(25_501_100)), ("25.501".into(), "1".into()));
-        assert_eq!(stamp(Time(25_501_100)), "25.501 1");
+        assert_eq!(stamp(Time(25_501_100)), "25.5011");
         assert_eq!(stamp(Time(2_000_000)), "2.000");
     }
 

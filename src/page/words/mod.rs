@@ -79,7 +79,10 @@ pub struct Words {
     pub command_hint: &'static str,
     pub send: &'static str,
     pub claims_hold: &'static str,
+    pub claims_checked: &'static str,
+    pub claims_unexercised: &'static str,
     pub claims_over: &'static str,
+    pub parenthesized: &'static str,
     pub blocked_count: &'static str,
     pub claims_broken: &'static str,
     pub no_claims: &'static str,
@@ -90,6 +93,8 @@ pub struct Words {
     pub lost_write: &'static str,
     pub leader_now: &'static str,
     pub leads: &'static str,
+    pub no_leader: &'static str,
+    pub last_no_leader: &'static str,
     pub nobody_leads: &'static str,
     pub operations: &'static str,
     pub operations_since: &'static str,
@@ -220,6 +225,7 @@ pub struct Words {
     pub key_help: &'static str,
     pub keys_note: &'static str,
     pub manual: &'static str,
+    pub system_manual: &'static str,
     pub tools: &'static str,
     pub tool_select: &'static str,
     pub tool_knife: &'static str,
@@ -378,7 +384,7 @@ pub struct Words {
     pub what_decides: &'static str,
     pub nothing_decides: &'static str,
     pub does_not_matter: &'static str,
-    pub without_it: &'static str,
+    pub quoted_at: &'static str,
     pub opens_a_branch: &'static str,
     pub told_at_leisure: &'static str,
     pub does_in: &'static str,
@@ -553,6 +559,11 @@ impl Words {
         if self.is_translated() { chinese::code(code) } else { code.word() }
     }
 
+    /// The translation of a fault's script verb; `None` in English, where the verb is shown alone.
+    pub fn fault(&self, verb: &str) -> Option<&'static str> {
+        chinese::fault(verb).filter(|_| self.is_translated())
+    }
+
     pub fn other(&self) -> &'static Words {
         if self == &EN { &ZH } else { &EN }
     }
@@ -565,10 +576,21 @@ pub fn fill(template: &str, values: &[&dyn std::fmt::Display]) -> String {
     let mut values = values.iter();
     for part in parts {
         let value = values.next().map(ToString::to_string).unwrap_or_default();
-        text.push_str(&value);
-        text.push_str(&part.replace("{s}", if value == "1" { "" } else { "s" }));
+        push(&mut text, &value);
+        push(&mut text, &part.replace("{s}", if value == "1" { "" } else { "s" }));
     }
     text
+}
+
+/// Appends `next`. A Chinese template has spaces around its values, which are dropped if the value is Chinese too.
+fn push(text: &mut String, next: &str) {
+    let is_wide = |char: char| char >= '\u{3000}';
+    if text.trim_end().ends_with(is_wide) && next.trim_start().starts_with(is_wide) {
+        text.truncate(text.trim_end().len());
+        text.push_str(next.trim_start());
+    } else {
+        text.push_str(next);
+    }
 }
 
 #[cfg(test)]
@@ -579,6 +601,7 @@ mod tests {
     fn templates_are_filled_in_turn() {
         assert_eq!(fill("{} of {}", &[&2, &"5"]), "2 of 5");
         assert_eq!(fill("plain", &[]), "plain");
+        assert_eq!(fill("等待 {} 和 {}", &[&"多数派", &"n1"]), "等待多数派和 n1");
         assert_eq!(fill("{} node{s}, {} link{s}", &[&1, &2]), "1 node, 2 links");
     }
 
@@ -595,6 +618,9 @@ mod tests {
         entries
     }
 
+    /// Terms that Chinese engineers write in English.
+    const KEPT_IN_ENGLISH: [&str; 5] = ["observing", "leader_now", "track_leader", "epoch", "term"];
+
     /// Names of keys and signs are the same everywhere; everything else that is not Chinese is missing.
     #[test]
     fn every_word_is_translated() {
@@ -606,7 +632,7 @@ mod tests {
         let missing: Vec<&String> = english
             .iter()
             .filter(|(name, value)| !wordless(value) && !is_chinese(&chinese[*name]) && *name != "language_tag")
-            .filter(|(name, _)| *name != "other_language" && *name != "speed_short")
+            .filter(|(name, _)| *name != "other_language" && !KEPT_IN_ENGLISH.contains(&name.as_str()))
             .map(|(name, _)| name)
             .collect();
         assert!(missing.is_empty(), "without a translation: {missing:?}");

@@ -36,7 +36,7 @@ pub fn of_node(frame: &Frame, node: &NodeFrame, words: &Words) -> String {
         row(&gauge.label, digits::span_text(gauge.ends.since(frame.at.time)));
     }
     for own in &view.rows {
-        row(&own.label, own.value.clone());
+        row(&own.label, own.value.to_string());
     }
     lines.join("\n") + "\n"
 }
@@ -69,7 +69,7 @@ mod tests {
 
     #[test]
     fn what_the_inspector_shows_is_there() {
-        let cell = |label: &str, state| Cell { label: label.into(), title: String::new(), epoch: None, state };
+        let cell = |label: &str, state| Cell { label: label.into(), title: "".into(), epoch: None, state };
         let cells = vec![cell("1", CellState::Applied), cell("2", CellState::Volatile)];
         let view = NodeView {
             label: "following".into(),

@@ -2,13 +2,14 @@
 
 use std::rc::Rc;
 
+use text::Text;
 use yew::{AttrValue, Html, Properties, component, html, use_context};
 
 use crate::state::State;
 
 /// The names of the system that runs, for every component below the app.
 #[derive(Clone, Debug, Default)]
-pub struct Names(Rc<Vec<(String, String)>>);
+pub struct Names(Rc<Vec<(Text, Text)>>);
 
 /// There is one list of each system and language.
 impl PartialEq for Names {
@@ -125,7 +126,7 @@ mod tests {
     fn names() -> Names {
         let terms =
             [("epoch", "a reign"), ("current epoch", "the newest"), ("vote", "for whom"), ("SNAP", "the state")];
-        Names(Rc::new(terms.map(|(term, says)| (term.to_string(), says.to_string())).to_vec()))
+        Names(Rc::new(terms.map(|(term, says)| (term.into(), says.into())).to_vec()))
     }
 
     #[test]
@@ -149,7 +150,7 @@ mod tests {
 
     #[test]
     fn terms_of_a_script_without_blanks_are_found() {
-        let names = Names(Rc::new(vec![("纪元".to_string(), "任期".to_string())]));
+        let names = Names(Rc::new(vec![("纪元".into(), "任期".into())]));
         assert_eq!(names.pieces("新纪元是 2"), [("新", None), ("纪元", Some("任期")), ("是 2", None)]);
     }
 

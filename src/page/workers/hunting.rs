@@ -2,19 +2,19 @@
 //! they have come.
 
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 use std::ops::Range;
 use std::rc::{Rc, Weak};
 
+use text::Text;
 use worker_api::hunting::{Find, Quarry};
 use worker_api::seeds::Seeds;
-use worker_api::spoken::{Say, fault, in_find, in_problem};
 use worker_api::tally::Tally;
 use worker_api::{Problem, Reply, Request};
 
 use super::engine::Engine;
 use crate::animation::performance_now;
 use crate::browser::site::FULL_WORKER;
+use crate::browser::translation::Language;
 
 /// Seeds after which a hunt ends by itself.
 const SEEDS: u64 = 100_000;
@@ -34,8 +34,6 @@ pub struct Hunted {
     pub hunters: usize,
     pub seconds: f64,
     pub tally: Tally,
-    /// What faults are called in the page's language, where it is not that of scripts.
-    pub faults: BTreeMap<String, String>,
     pub stand: Stand,
 }
 
@@ -57,22 +55,18 @@ pub enum Stand {
 }
 
 impl Hunted {
-    /// Texts for people.
-    pub fn speak(&mut self, say: Say) {
+    pub fn translate(&mut self, language: &Language) {
         match &mut self.stand {
-            Stand::Found(find) | Stand::Shrinking { find: Some(find), .. } => {
-                in_find(Rc::make_mut(find), say);
-            }
-            Stand::Refused(problem) => in_problem(problem, say),
+            Stand::Found(find) | Stand::Shrinking { find: Some(find), .. } => language.translate(Rc::make_mut(find)),
+            Stand::Refused(problem) => language.translate(problem),
             _ => {}
         }
-        let milestones = std::mem::take(&mut self.tally.milestones).into_iter().map(|(mut name, runs)| {
-            say(&mut name);
-            (name, runs)
+        let milestones = std::mem::take(&mut self.tally.milestones).into_iter().map(|(name, runs)| {
+            let mut name = Text::key(name);
+            language.translate(&mut name);
+            (name.to_string(), runs)
         });
         self.tally.milestones = milestones.collect();
-        let faults = self.tally.faults.keys();
-        self.faults = faults.filter_map(|name| Some((name.clone(), fault(name, say)?))).collect();
     }
 }
 
@@ -217,7 +211,6 @@ impl Hunt {
             hunters: self.hunters,
             seconds: (self.sought.unwrap_or(now) - self.began) / 1_000.0,
             tally: self.seeds.tally().clone(),
-            faults: BTreeMap::new(),
             stand: self.stand.clone(),
         }
     }

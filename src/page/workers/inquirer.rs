@@ -44,7 +44,7 @@ impl Inquirer {
             Engine::start(FULL_WORKER, move |bytes| me.upgrade().into_iter().for_each(|inquirer| inquirer.take(&bytes)))
         });
         let Some(mut engine) = engine else {
-            return hear(Found::Nothing(Problem::new("the engine did not start", "reload the page")));
+            return hear(Found::Nothing(Problem::new("the simulator did not start", "reload the page")));
         };
         engine.ask(Request::Why { inquiry });
         *self.work.borrow_mut() = Some(Work { engine, hear });
@@ -59,7 +59,7 @@ impl Inquirer {
     pub fn look_after(&self, milliseconds: f64) {
         let is_dead = self.work.borrow_mut().as_mut().is_some_and(|work| work.engine.is_dead(milliseconds));
         if is_dead && let Some(work) = self.work.take().filter(|work| !work.engine.is_free()) {
-            (work.hear)(Found::Nothing(Problem::new("the engine stopped", "ask about an earlier instant")));
+            (work.hear)(Found::Nothing(Problem::new("the simulator crashed", "ask about an earlier moment")));
         }
     }
 

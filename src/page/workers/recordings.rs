@@ -7,13 +7,15 @@ use std::string::FromUtf8Error;
 
 use configurations::configured;
 use js_sys::Uint8Array;
+use text::Text;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::File;
 use worker_api::decode_utf16;
 use worker_api::hearing::{Hearing, Judged, Recording, Terms};
-use worker_api::{Problem, Reply, Request, spoken};
+use worker_api::{Problem, Reply, Request};
 
 use super::engine::Engine;
+use crate::browser::translation::Language;
 use crate::state::DrawerView;
 
 /// Larger files are refused, and said to be: they would not fit into a tab many times over.
@@ -43,8 +45,8 @@ impl Exhibit {
     /// The same, judged no further.
     pub fn stopped(&self) -> Exhibit {
         let step = Step::Wrong(Problem::new(
-            "stopped before it was known",
-            "choose a model to judge it again, or a part of it with `netsplit judge`",
+            "stopped before a verdict was reached",
+            "choose a model to check it again, or check a part of it with `netsplit check`",
         ));
         Exhibit { step, ..self.clone() }
     }
@@ -57,7 +59,7 @@ pub struct Verdict {
     /// What there is at the start if nobody says so.
     pub initial: String,
     /// What is to be said beside it.
-    pub notes: Vec<String>,
+    pub notes: Vec<Text>,
     pub micros: u64,
 }
 
@@ -70,18 +72,12 @@ pub enum Step {
 }
 
 impl Step {
-    /// Texts for people.
-    pub fn speak(&mut self, say: spoken::Say) {
+    pub fn translate(&mut self, language: &Language) {
         match self {
-            Step::Wrong(problem) => spoken::in_problem(problem, say),
+            Step::Wrong(problem) => language.translate(problem),
             Step::Judged(verdict) => {
-                verdict.notes.iter_mut().for_each(&mut *say);
-                let Some(judgement) = &mut Rc::make_mut(&mut verdict.hearing).judgement else { return };
-                judgement.conflict.iter_mut().flat_map(|conflict| &mut conflict.says).for_each(&mut *say);
-                if let Some(anomaly) = &mut judgement.anomaly {
-                    say(&mut anomaly.name);
-                    anomaly.steps.iter_mut().for_each(|step| say(&mut step.says));
-                }
+                language.translate(&mut verdict.notes);
+                language.translate(Rc::make_mut(&mut verdict.hearing));
             }
             Step::Reading | Step::Judging { .. } => {}
         }
@@ -145,7 +141,7 @@ impl Judge {
     pub fn look_after(&self, milliseconds: f64) {
         let is_dead = self.work.borrow_mut().as_mut().is_some_and(|(engine, _)| engine.is_dead(milliseconds));
         if is_dead && let Some((_, say)) = self.work.take() {
-            say(Step::Wrong(Problem::new("the judge stopped", "perhaps the history is too large for a browser")));
+            say(Step::Wrong(Problem::new("the checker crashed", "the history may be too large for a browser")));
         }
     }
 
@@ -161,8 +157,8 @@ impl Judge {
         let (me, turn, say) = (self.clone(), self.turn.get(), Rc::new(say));
         if file.size() > BYTES_AT_MOST {
             say(Step::Wrong(Problem::new(
-                "the file is larger than can be judged here",
-                "judge a part of it, or `netsplit judge`",
+                "the file is too large to check in a browser",
+                "check a part of it, or use `netsplit check`",
             )));
             return;
         }
@@ -177,7 +173,7 @@ impl Judge {
                     Ok(text) => run(text),
                     Err(bytes) => me.ask(Recording { bytes, terms }, say),
                 },
-                None => say(Step::Wrong(Problem::new("the file cannot be read", "is it still there?"))),
+                None => say(Step::Wrong(Problem::new("the file cannot be read", "it may have been moved or deleted"))),
             }
         });
     }
@@ -212,7 +208,7 @@ impl Judge {
                 engine.ask(Request::Judge { recording });
                 *self.work.borrow_mut() = Some((engine, say));
             }
-            None => say(Step::Wrong(Problem::new("the judge did not start", "reload the page"))),
+            None => say(Step::Wrong(Problem::new("the checker did not start", "reload the page"))),
         }
     }
 }

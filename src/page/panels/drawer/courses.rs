@@ -1,6 +1,7 @@
 //! What a system counts by itself: over time, on the timeline's own axis, and in tables.
 
 use describe::{Course, Table, Time};
+use text::Text;
 use worker_api::frame::Frame;
 use yew::{Html, html};
 
@@ -33,7 +34,7 @@ pub fn course(course: &Course, axis: &Axis, playhead: f64) -> Html {
     });
     html! {
         <figure>
-            <figcaption class="line-head">{ title }</figcaption>
+            <figcaption class="line-head">{ title.as_str() }</figcaption>
             { chart(title, format!("{most} / {}", digits::span_text(*width)), html! { <>{ for drawn }{ line_at(playhead) }</> }) }
             <ul class="key">{ for key }</ul>
         </figure>
@@ -51,12 +52,12 @@ pub fn tables(frame: &Frame, is_beside: bool) -> Html {
 
 /// It scrolls by itself, which the keyboard must be able to do as well.
 fn table(table: &Table) -> Html {
-    let row = |cells: &Vec<String>| {
+    let row = |cells: &Vec<Text>| {
         let cells = cells.iter().enumerate().map(|(column, cell)| {
             if column == 0 {
-                html! { <th scope="row">{ cell }</th> }
+                html! { <th scope="row">{ cell.as_str() }</th> }
             } else {
-                html! { <td>{ cell }</td> }
+                html! { <td>{ cell.as_str() }</td> }
             }
         });
         html! { <tr>{ for cells }</tr> }
@@ -64,8 +65,8 @@ fn table(table: &Table) -> Html {
     html! {
         <div class="counted" tabindex="0">
             <table>
-                <caption>{ &table.title }</caption>
-                <thead><tr>{ for table.columns.iter().map(|column| html! { <th scope="col">{ column }</th> }) }</tr></thead>
+                <caption>{ table.title.as_str() }</caption>
+                <thead><tr>{ for table.columns.iter().map(|column| html! { <th scope="col">{ column.as_str() }</th> }) }</tr></thead>
                 <tbody>{ for table.rows.iter().map(row) }</tbody>
             </table>
         </div>

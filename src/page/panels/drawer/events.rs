@@ -106,9 +106,9 @@ pub fn Events(props: &EventsProps) -> Html {
                         html! {
                             <div {class} key={entry.number} id={option_id(entry.number)} role="option" aria-selected={if *event == Some(entry.number) { "true" } else { "false" }}
                                 aria-setsize={kept.len().to_string()} aria-posinset={(i + 1).to_string()} style={format!("top:{}px", i as f64 * ROW)}
-                                title={entry.words.clone()} onclick={Callback::from(move |_| go(&line))}>
+                                title={entry.words.to_string()} onclick={Callback::from(move |_| go(&line))}>
                                 <span class="when">{ digits::stamp(entry.at.time) }</span><b>{ name(&seen.frame, entry.node) }</b>
-                                <span class="what">{ what(words, &trail, entry) }</span><span class="dim">{ &entry.words }</span>
+                                <span class="what">{ what(words, &trail, entry) }</span><span class="dim">{ entry.words.as_str() }</span>
                             </div>
                         }
                     }) }
@@ -202,7 +202,7 @@ pub fn why(words: &'static Words, trail: &Trail, seen: &Seen, number: u32, on: &
                     });
                     html! {
                         <li key={number}><button onclick={go}><span class="when">{ digits::stamp(to.time) }</span><b>{ name(&seen.frame, entry.node) }</b>
-                            <span class="what">{ what(words, trail, entry) }</span><span class="dim">{ &entry.words }</span></button></li>
+                            <span class="what">{ what(words, trail, entry) }</span><span class="dim">{ entry.words.as_str() }</span></button></li>
                     }
                 }) }
                 if more { <li class="dim">{ "…" }</li> }

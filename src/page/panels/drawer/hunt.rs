@@ -66,14 +66,14 @@ pub fn Hunt(props: &HuntProps) -> Html {
             <label class="option"><span>{ words.hunt_system }</span>
                 <select onchange={choose_system} disabled={busy}>
                     { for systems.iter().map(|card| html! {
-                        <option value={card.name.clone()} selected={card.name == quarry.system}>{ &card.title }</option>
+                        <option value={card.name.clone()} selected={card.name == quarry.system}>{ card.title.as_str() }</option>
                     }) }
                 </select></label>
             <label class="option"><span>{ words.hunt_flaw }</span>
                 <select onchange={choose_flaw} disabled={busy}>
                     <option value="" selected={quarry.flaws.is_empty()}>{ words.hunt_no_flaw }</option>
                     { for flaws.iter().map(|(name, title)| html! {
-                        <option value={name.clone()} selected={quarry.flaws.contains(name)}>{ title }</option>
+                        <option value={name.clone()} selected={quarry.flaws.contains(name)}>{ title.as_str() }</option>
                     }) }
                 </select></label>
             if !kept.is_empty() {
@@ -156,7 +156,7 @@ fn progress(words: &'static Words, hunted: &Hunted, on: &Callback<Intent>) -> Ht
             <p {class} role="status">{ stand }</p>
             { match &hunted.stand {
                 Stand::Shrinking { attempts, find: Some(find), .. } => html! {
-                    <><p>{ &find.says }</p><p class="dim mono">{ fill(words.hunt_size, &[&find.entries, attempts]) }</p></>
+                    <><p>{ find.says.as_str() }</p><p class="dim mono">{ fill(words.hunt_size, &[&find.entries, attempts]) }</p></>
                 },
                 Stand::Found(find) => found(words, find, on),
                 Stand::Refused(problem) => trouble(words, problem),
@@ -194,7 +194,7 @@ fn figures(words: &Words, hunted: &Hunted) -> Html {
             <dd>{ counted }<span class="note said">{ words.hunt_counted_note }</span></dd>
             if !faults.is_empty() {
                 <dt>{ words.hunt_faults }</dt>
-                <dd><ul class="drawn">{ for by_number.into_iter().map(|(name, times)| match hunted.faults.get(name) {
+                <dd><ul class="drawn">{ for by_number.into_iter().map(|(name, times)| match words.fault(name) {
                     Some(says) => html! { <li>{ says }{ " " }<small>{ name }</small><b>{ times }</b></li> },
                     None => html! { <li>{ name }<b>{ times }</b></li> },
                 }) }</ul></dd>

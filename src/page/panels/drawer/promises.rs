@@ -40,9 +40,9 @@ fn row(claim: &ClaimFrame, ahead: Option<&Violation>, words: &'static Words, on:
         <li {class} key={claim.name.clone()}>
             <i aria-hidden="true"></i>
             <div>
-                <p><Terms text={claim.says.clone()} /></p>
+                <p><Terms text={claim.says.to_string()} /></p>
                 <p class="dim"><code>{ &claim.name }</code>{ format!(" · {kind} · {premises}") }</p>
-                if let Some(over) = &claim.over { <p>{ over }</p> }
+                if let Some(over) = &claim.over { <p>{ over.as_str() }</p> }
                 if let Some(violation) = claim.violation.as_ref().or(ahead) {
                     <p class={claim.violation.is_some().then_some("bad-text")}>
                         { fill(if ahead.is_some() { words.broken_ahead } else { words.broken_behind }, &[&digits::stamp(violation.at.time)]) }

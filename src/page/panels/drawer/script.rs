@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use text::Text;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlTextAreaElement};
 use worker_api::{Problem, SystemCard, Vocabulary};
@@ -95,13 +96,14 @@ fn rows_of(text: Element) -> i32 {
     text.unchecked_into::<HtmlTextAreaElement>().rows() as i32
 }
 
-/// What can be said of this system beside commands, each as a line has it.
+/// The client commands, milestones, invariants and options of a system, each as an example line.
 fn vocabulary(words: &Words, system: &str, catalog: &[SystemCard]) -> Html {
     let Some(card) = catalog.iter().find(|card| card.name == system) else { return Html::default() };
-    let Vocabulary { asks, milestones, claims, options } = &card.vocabulary;
-    let said = [("", asks, ""), ("until ", milestones, ""), ("expect ", claims, " holds"), ("option ", options, "")];
-    let row = |before: &str, (word, means): &(String, String), after: &str| {
-        html! { <li><code>{ format!("{before}{word}{after}") }</code><span>{ means }</span></li> }
+    let Vocabulary { commands, milestones, claims, options, .. } = &card.vocabulary;
+    let said =
+        [("", commands, ""), ("until ", milestones, ""), ("expect ", claims, " holds"), ("option ", options, "")];
+    let row = |before: &str, (word, means): &(String, Text), after: &str| {
+        html! { <li><code>{ format!("{before}{word}{after}") }</code><span>{ means.as_str() }</span></li> }
     };
     let rows = said.into_iter().flat_map(|(before, all, after)| all.iter().map(move |one| row(before, one, after)));
     html! { <details class="vocabulary"><summary>{ words.vocabulary }</summary><ul>{ for rows }</ul></details> }
@@ -117,7 +119,7 @@ fn without_effect(seen: Option<&Seen>) -> Html {
     html! {
         <ul class="no-effect">
             { for entries.iter().rev().take(4).map(|entry| html! {
-                <li><code>{ format!("{}  {}", digits::stamp(entry.at.time), entry.line) }</code><span>{ entry.no_effect.clone() }</span></li>
+                <li><code>{ format!("{}  {}", digits::stamp(entry.at.time), entry.line) }</code><span>{ entry.no_effect.as_deref() }</span></li>
             }) }
         </ul>
     }

@@ -41,7 +41,7 @@ pub fn Incidents(props: &IncidentsProps) -> Html {
         Callback::from(move |event: InputEvent| note.set(event.target_unchecked_into::<HtmlInputElement>().value()))
     };
     let name = on.reform(Intent::NameIncident);
-    let called = if title.is_empty() { seen.run.caption.clone() } else { title.to_string() };
+    let called = if title.is_empty() { seen.run.caption.to_string() } else { title.to_string() };
     let noted = seen.timeline.marks.iter().filter(|mark| mark.kind == MarkKind::Say);
     html! {
         <>

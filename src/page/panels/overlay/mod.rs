@@ -89,7 +89,7 @@ pub fn Overlay(props: &OverlayProps) -> Html {
             },
         ),
         Panel::About => {
-            let title = seen.as_ref().map(|seen| seen.run.caption.clone()).filter(|title| !title.is_empty());
+            let title = seen.as_ref().map(|seen| seen.run.caption.to_string()).filter(|title| !title.is_empty());
             (
                 "about-panel",
                 title.unwrap_or_else(|| words.about.to_owned()),

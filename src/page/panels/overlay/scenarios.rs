@@ -1,12 +1,14 @@
-//! All scenarios by system, and those that say what is looked for.
+//! The scenario menu: all scenarios by system, with a search field.
 
 use std::rc::Rc;
 
 use web_sys::{HtmlInputElement, KeyboardEvent};
+use worker_api::search::search;
 use worker_api::{ScenarioCard, SystemCard};
 use yew::{AttrValue, Callback, Html, InputEvent, Properties, TargetCast, component, html, use_state_eq};
 
 use crate::intent::Intent;
+use crate::panels::about::system_manual;
 use crate::words::Words;
 
 #[derive(Properties, PartialEq)]
@@ -26,23 +28,13 @@ pub fn Scenarios(props: &ScenariosProps) -> Html {
     let sought = use_state_eq(String::new);
     let seek = {
         let sought = sought.clone();
-        move |event: InputEvent| sought.set(event.target_unchecked_into::<HtmlInputElement>().value().to_lowercase())
+        move |event: InputEvent| sought.set(event.target_unchecked_into::<HtmlInputElement>().value())
     };
     let is_sought = !sought.trim().is_empty();
     let present = present.as_ref().map(|(system, scenario)| (system.as_str(), scenario.as_str()));
-    let found = |fits: &dyn Fn(&SystemCard, &ScenarioCard) -> bool| -> Vec<(&SystemCard, Vec<&ScenarioCard>)> {
-        let fitting =
-            catalog.iter().map(|system| (system, system.scenarios.iter().filter(|one| fits(system, one)).collect()));
-        fitting.filter(|(_, scenarios): &(_, Vec<_>)| !scenarios.is_empty()).collect()
-    };
-    // Who complains in a scenario's own words means that one.
-    let complained = found(&|_, scenario| is_sought && complains(scenario, &sought));
-    let found = if complained.is_empty() { found(&|system, one| says(system, one, &sought)) } else { complained };
-    // The first whose title says it, or else the first that says it at all.
-    let all = || found.iter().flat_map(|(system, scenarios)| scenarios.iter().map(move |one| (*system, *one)));
-    let is_titled = |(_, scenario): &(&SystemCard, &ScenarioCard)| has_all(&scenario.title.to_lowercase(), &sought);
-    let first = all().find(is_titled).or_else(|| all().next()).filter(|_| is_sought);
-    let first = first.map(|(system, scenario)| opens(system, scenario));
+    let ranked = search(catalog, &sought);
+    let first = ranked.first().filter(|_| is_sought).map(|(system, scenario)| opens(system, scenario));
+    let found = by_system(ranked);
     let on_key = {
         let on = on.clone();
         Callback::from(move |press: KeyboardEvent| {
@@ -62,15 +54,16 @@ pub fn Scenarios(props: &ScenariosProps) -> Html {
                 <details key={system.name.clone()} open={is_sought || !closed && present.is_some_and(|(name, _)| name == system.name)}>
                     <summary>
                         <h3>{ &system.title }<span class="dim">{ scenarios.len() }</span></h3>
-                        <p class="dim">{ &system.summary }</p>
+                        <p class="dim">{ system.summary.as_str() }</p>
                     </summary>
+                    { system_manual(words, system) }
                     <ul>
                         { for scenarios.into_iter().map(|scenario| {
                             let here = present == Some((system.name.as_str(), scenario.name.as_str()));
                             html! {
                                 <li><button aria-current={here.then_some("true")} onclick={opens(system, scenario).on_click(on)}>
-                                    <b>{ &scenario.title }</b>
-                                    if !scenario.caption.is_empty() { <small>{ &scenario.caption }</small> }</button></li>
+                                    <b>{ scenario.title.as_str() }</b>
+                                    if !scenario.caption.is_empty() { <small>{ scenario.caption.as_str() }</small> }</button></li>
                             }
                         }) }
                     </ul>
@@ -85,41 +78,14 @@ fn opens(system: &SystemCard, scenario: &ScenarioCard) -> Intent {
     Intent::Scenario { system: system.name.clone(), name: scenario.name.clone() }
 }
 
-/// It is a symptom, or the beginning of one, and more than a word of it.
-fn complains(scenario: &ScenarioCard, sought: &str) -> bool {
-    let sought = sought.trim();
-    let is_phrase = sought.contains(' ') || !sought.is_ascii();
-    is_phrase && scenario.symptoms.iter().any(|symptom| symptom.to_lowercase().contains(sought))
-}
-
-/// All of its words, in whatever order.
-fn says(system: &SystemCard, scenario: &ScenarioCard, sought: &str) -> bool {
-    let symptoms = scenario.symptoms.join(" ");
-    let own = format!("{} {} {} {}", scenario.title, scenario.caption, scenario.name, symptoms);
-    has_all(&format!("{} {own}", system.title).to_lowercase(), sought)
-}
-
-fn has_all(text: &str, sought: &str) -> bool {
-    sought.split_whitespace().all(|word| text.contains(word))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn each_word_narrows() {
-        let scenario = ScenarioCard {
-            name: "paused_leader".into(),
-            title: "A paused leader".into(),
-            caption: "It still believes that it leads.".into(),
-            symptoms: vec!["two leaders".into()],
-        };
-        let system = SystemCard { title: "Elections".into(), ..SystemCard::default() };
-        for (sought, found) in
-            [("", true), ("elect leads", true), ("paused_", true), ("two leaders", true), ("leads observer", false)]
-        {
-            assert_eq!(says(&system, &scenario, sought), found, "{sought}");
+/// Groups ranked scenarios by system. The systems are in the order of their best match.
+fn by_system<'c>(ranked: Vec<(&'c SystemCard, &'c ScenarioCard)>) -> Vec<(&'c SystemCard, Vec<&'c ScenarioCard>)> {
+    let mut groups: Vec<(&SystemCard, Vec<&ScenarioCard>)> = Vec::new();
+    for (system, scenario) in ranked {
+        match groups.iter_mut().find(|(known, _)| known.name == system.name) {
+            Some((_, scenarios)) => scenarios.push(scenario),
+            None => groups.push((system, vec![scenario])),
         }
     }
+    groups
 }

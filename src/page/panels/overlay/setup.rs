@@ -54,7 +54,7 @@ fn latencies(options: &[OptionView], words: &Words, on: &Callback<Intent>) -> Ht
 fn option_row(option: &OptionView, words: &Words, on: &Callback<Intent>) -> Html {
     let name = option.name.clone();
     let set = on.reform(move |value: String| Intent::Set(format!("option {name} {value}")));
-    let range = option.choices.is_empty().then(|| option.range.clone());
+    let range = option.choices.is_empty().then(|| option.range.to_string());
     let set_here = option.value != option.default;
     let default = set_here.then(|| fill(words.default_value, &[&option.default]));
     let field = if option.choices.is_empty() {
@@ -71,7 +71,7 @@ fn option_row(option: &OptionView, words: &Words, on: &Callback<Intent>) -> Html
     };
     // Where the page speaks another language than scripts do, what it means comes before its name.
     let called = option.name.replace('_', " ");
-    let title = option.title.clone();
+    let title = option.title.to_string();
     let (head, beside) = if words.is_translated() { (title, called) } else { (called, title) };
     let notes = [Some(beside), range, default].into_iter().flatten().collect::<Vec<_>>().join(" · ");
     html! {

@@ -48,7 +48,7 @@ pub fn Workload(props: &WorkloadProps) -> Html {
     html! {
         <>
             <h3>{ words.workload }</h3>
-            <label class="option"><span>{ words.workload_kind }<small>{ about }</small></span>
+            <label class="option"><span>{ words.workload_kind }<small>{ about.as_deref() }</small></span>
                 <select onchange={choose}>
                     <option value="" selected={kind.is_empty()}>{ words.workload_none }</option>
                     { for seen.run.workloads.iter().map(|(name, _)| html! { <option value={name.clone()} selected={*name == *kind}>{ name }</option> }) }
@@ -72,7 +72,7 @@ fn present(schedule: &[EntryView], now: Position) -> Option<(String, String)> {
         let words: Vec<&str> = entry.line.split(' ').collect();
         match words.as_slice() {
             ["workload", _, kind, "every", every, ..] => present = Some(((*kind).to_string(), (*every).to_string())),
-            ["rest", _] => present = None,
+            ["workload", _, "off"] => present = None,
             _ => {}
         }
     }
@@ -82,7 +82,7 @@ fn present(schedule: &[EntryView], now: Position) -> Option<(String, String)> {
 /// A line for each client.
 fn lines(clients: &[String], kind: &str, every: &str) -> String {
     let line = |client: &String| match kind {
-        "" => format!("rest {client}"),
+        "" => format!("workload {client} off"),
         kind => format!("workload {client} {kind} every {every}"),
     };
     clients.iter().map(line).collect::<Vec<_>>().join("\n")
@@ -98,7 +98,7 @@ mod tests {
     fn the_schedule_says_what_clients_do() {
         let at = |time: u64| Position::at(Time(time));
         let entry = |time: u64, line: &str| EntryView { at: at(time), line: line.into(), no_effect: None };
-        let schedule = [entry(1, "workload c1 writes every 2s"), entry(5, "crash n1"), entry(9, "rest c1")];
+        let schedule = [entry(1, "workload c1 writes every 2s"), entry(5, "crash n1"), entry(9, "workload c1 off")];
         assert_eq!(present(&schedule, at(0)), None);
         assert_eq!(present(&schedule, at(5)), Some(("writes".into(), "2s".into())));
         assert_eq!(present(&schedule, at(9)), None);
@@ -107,7 +107,7 @@ mod tests {
     #[test]
     fn every_client_gets_its_lines() {
         let clients = ["c1".to_string(), "c2".to_string()];
-        assert_eq!(lines(&clients, "", "1s"), "rest c1\nrest c2");
+        assert_eq!(lines(&clients, "", "1s"), "workload c1 off\nworkload c2 off");
         assert_eq!(lines(&clients, "reads", "1s"), "workload c1 reads every 1s\nworkload c2 reads every 1s");
     }
 }

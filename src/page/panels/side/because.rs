@@ -44,7 +44,7 @@ fn body(words: &'static Words, answer: &Answer, is_over: bool, run: &RunCard, on
     let proof = |proof: &&Proof| {
         html! {
             <li><button onclick={Intent::Without(proof.without.clone()).on_click(on)} title={words.opens_a_branch}>
-                { icon("branch") }<span>{ fill(words.without_it, &[&names(proof)]) }<b>{ &proof.comes_to }</b></span>
+                { icon("branch") }<span>{ proof.says.as_str() }</span>
             </button></li>
         }
     };
@@ -66,7 +66,7 @@ fn body(words: &'static Words, answer: &Answer, is_over: bool, run: &RunCard, on
             if !answer.story.is_empty() {
                 <h3 class="caption">{ words.what_happened }</h3>
                 <ol class="story">{ for answer.story.iter().map(|told| html! {
-                    <li><button onclick={Intent::Seek(Position::at(told.at)).on_click(on)}>{ stamp(told.at) }</button><span><Terms text={told.words.clone()} /></span></li>
+                    <li><button onclick={Intent::Seek(Position::at(told.at)).on_click(on)}>{ stamp(told.at) }</button><span><Terms text={told.words.to_string()} /></span></li>
                 }) }</ol>
             }
             <p class="drawer-row">
@@ -92,10 +92,10 @@ fn cause(words: &Words, answer: &Answer) -> String {
     }
 }
 
-/// `the link of n1 and n2 is cut, at 6.000 s`
+/// `“The link between n1 and n2 is cut” at 6.000 s`
 fn named(cause: &Cause, words: &Words) -> String {
     match cause.at {
-        Some(at) => format!("{}{}{}", clause(&cause.words), words.comma, fill(words.at, &[&stamp(at)])),
+        Some(at) => fill(words.quoted_at, &[&cause.words, &stamp(at)]),
         None => format!("“{}”", cause.words),
     }
 }

@@ -224,7 +224,7 @@ fn world_rows(node: &NodeFrame, words: &Words) -> Vec<Row> {
 }
 
 pub fn rows(rows: impl Iterator<Item = Row>) -> Html {
-    html! { <dl class="rows">{ for rows.map(|row| html! { <><dt><Terms text={row.label} /></dt><dd>{ row.value }</dd></> }) }</dl> }
+    html! { <dl class="rows">{ for rows.map(|row| html! { <><dt><Terms text={row.label.to_string()} /></dt><dd>{ row.value.as_str() }</dd></> }) }</dl> }
 }
 
 /// Who has given what is counted, first, and a notch where they are enough.
@@ -234,7 +234,7 @@ fn tally_row(frame: &Frame, tally: &Tally, words: &Words) -> Html {
     let notch = fill(words.enough, &[&tally.needed]);
     html! {
         <div class="tally">
-            <div class="line-head"><span><Terms text={tally.title.clone()} /></span><span class="right">{ fill(words.of, &[&given, &votes.len()]) }</span></div>
+            <div class="line-head"><span><Terms text={tally.title.to_string()} /></span><span class="right">{ fill(words.of, &[&given, &votes.len()]) }</span></div>
             <ul>{ for votes.iter().enumerate().map(|(i, (id, vote))| {
                 let class = match vote { Vote::Given => "given", Vote::Awaited => "awaited", Vote::Refused => "refused" };
                 html! {
@@ -258,7 +258,7 @@ fn gauge_row(gauge: &Gauge, now: Time, words: &Words) -> Html {
                 <circle class="ghost" cx="8" cy="8" r="6" />
                 <circle class="arc" cx="8" cy="8" r="6" transform="rotate(-90 8 8)" stroke-dasharray={format!("{:.2} {round}", share * round)} />
             </svg>
-            <span><Terms text={gauge.label.clone()} /></span><span class="value">{ fill(words.in_span, &[&span_text(left)]) }</span>
+            <span><Terms text={gauge.label.to_string()} /></span><span class="value">{ fill(words.in_span, &[&span_text(left)]) }</span>
         </li>
     }
 }

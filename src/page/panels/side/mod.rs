@@ -95,7 +95,7 @@ pub fn Side(props: &SideProps) -> Html {
         };
         return html! {
             <aside class={sheet.class()}>
-                if let Some(outage) = missed { <p class="verdict out">{ &outage.says }</p> } else { { verdict(words, seen, on) } }
+                if let Some(outage) = missed { <p class="verdict out">{ outage.says.as_str() }</p> } else { { verdict(words, seen, on) } }
                 if let Some(hint) = hint { { hint_pill(seen, *hint, words, on) } } else { { newest(seen) } }
                 if selection.is_none() { { intro } }
                 <div class="sheet">
@@ -139,17 +139,24 @@ fn newest(seen: &Seen) -> Html {
     html! { <p class="newest-sentence"><span><Terms text={caption(seen).to_owned()} stops=false /></span></p> }
 }
 
-/// How many claims hold, or how many are broken.
+/// The verdict as a sentence: how many invariants are violated, or else how many were checked.
 pub fn claims(words: &Words, frame: &Frame) -> String {
-    let all = frame.claims.len();
     match frame.claims.iter().filter(|claim| claim.violation.is_some()).count() {
-        _ if all == 0 => words.no_claims.into(),
-        0 => match frame.claims.iter().filter(|claim| claim.over.is_some()).count() {
-            0 => fill(words.claims_hold, &[&all]),
-            over => fill(words.claims_over, &[&over, &all]),
-        },
-        broken => fill(words.claims_broken, &[&broken, &all]),
+        _ if frame.claims.is_empty() => words.no_claims.into(),
+        0 => format!("{}{}", words.claims_hold, coverage(words, frame)),
+        broken => fill(words.claims_broken, &[&broken, &frame.claims.len()]),
     }
+}
+
+/// ` (1 checked, 21 not yet exercised)`. An invariant whose premise never held has not been tested by this run.
+fn coverage(words: &Words, frame: &Frame) -> String {
+    let over = frame.claims.iter().filter(|claim| claim.over.is_some()).count();
+    let checked = frame.claims.iter().filter(|claim| claim.over.is_none() && claim.premises > 0).count();
+    let others = [(words.claims_unexercised, frame.claims.len() - over - checked), (words.claims_over, over)];
+    let counts =
+        [(words.claims_checked, checked)].into_iter().chain(others.into_iter().filter(|(_, count)| *count > 0));
+    let parts: Vec<String> = counts.map(|(template, count)| fill(template, &[&count])).collect();
+    fill(words.parenthesized, &[&parts.join(words.comma)])
 }
 
 /// One line: all claims hold, or which broke first. A click goes there.
@@ -161,7 +168,7 @@ pub fn verdict(words: &'static Words, seen: &Seen, on: &Callback<Intent>) -> Htm
         return html! {
             <div class="verdict bad">
                 { icon("warning") }
-                <button onclick={Intent::Seek(to).on_click(on)} title={first.says.clone()}><span class="says">{ &first.says }</span></button>
+                <button onclick={Intent::Seek(to).on_click(on)} title={first.says.to_string()}><span class="says">{ first.says.as_str() }</span></button>
                 <span class="when">{ claims(words, frame) }</span>
                 <button class="outlined" onclick={Intent::Ask(Some(Question::Claim(name.clone()))).on_click(on)}>{ words.why }</button>
             </div>
@@ -174,11 +181,12 @@ pub fn verdict(words: &'static Words, seen: &Seen, on: &Callback<Intent>) -> Htm
     html! {
         <button class="verdict" onclick={Intent::ToggleDrawer(DrawerView::Promises).on_click(on)}>
             <svg width="18" height="18" viewBox="0 0 18 18" aria-hidden="true"><circle cx="9" cy="9" r="8.4" /><path d={sign} /></svg>
-            <span class="says">{ claims(words, frame) }</span>
+            if frame.claims.is_empty() { <span class="says">{ words.no_claims }</span> }
+            else { <span class="says">{ words.claims_hold }<span class="coverage">{ coverage(words, frame) }</span></span> }
             if blocked > 0 { <span class="when stands">{ fill(words.blocked_count, &[&blocked]) }</span> }
             else { <span class="when">{ fill(words.at, &[&digits::stamp(frame.at.time)]) }</span> }
             if frame.readout.leaderless.is_some() && frame.readout.figures.is_empty() {
-                <span class="when on-phone">{ without_leader(seen, words).to_lowercase() }{ " " }<b>{ digits::span_text(frame.readout.outage) }</b></span>
+                <span class="when on-phone">{ if frame.readout.leader.is_some() { words.last_no_leader } else { words.no_leader } }{ " " }<b>{ digits::span_text(frame.readout.outage) }</b></span>
             }
         </button>
     }

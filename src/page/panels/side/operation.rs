@@ -112,7 +112,7 @@ pub fn operation_row(operation: &OperationFrame, on: &Callback<Intent>) -> Html 
     let here = Selection::Operation(operation.id);
     html! {
         <li><button onclick={Intent::Select(Some(here)).on_click(on)}>{ outcome(operation.outcome) }<code>{ &operation.words }</code>
-            <span class="dim">{ operation.answer.clone() }</span><span class="value">{ format!("{} s", stamp(operation.invoked)) }</span></button></li>
+            <span class="dim">{ operation.answer.as_deref() }</span><span class="value">{ format!("{} s", stamp(operation.invoked)) }</span></button></li>
     }
 }
 

@@ -24,7 +24,7 @@ pub fn outages(words: &'static Words, frame: &Frame, prospects: &[Prospect], on:
     html! {
         <section class="blocked" role="status">
             { for told.iter().enumerate().map(|(place, outage)| html! {
-                <p class={if place == 0 { "first" } else { "" }}>{ &outage.says }</p>
+                <p class={if place == 0 { "first" } else { "" }}>{ outage.says.as_str() }</p>
             }) }
             if !prospects.is_empty() { <ul class="mends">{ for prospects.iter().map(|prospect| mend(words, frame, prospect, on)) }</ul> }
             <button class="outlined" onclick={Intent::Ask(Some(Question::Service)).on_click(on)}>{ icon("why") }{ words.why }</button>
@@ -42,7 +42,7 @@ fn mend(words: &'static Words, frame: &Frame, prospect: &Prospect, on: &Callback
     };
     html! {
         <li class={if is_good { "good" } else { "" }}>
-            <span class="broken">{ &prospect.fault }</span>
+            <span class="broken">{ prospect.fault.as_str() }</span>
             <button class="outlined" title={prospect.line.clone()} onclick={Intent::Act(prospect.line.clone()).on_click(on)}>{ own.unwrap_or(words.mend) }</button>
             <span class="brings">{ brings }</span>
         </li>

@@ -27,7 +27,7 @@ fn program(program: &Program) -> Html {
     };
     html! {
         <div class="program" role="group" aria-label={program.title.clone()}>
-            <div class="line-head"><strong>{ &program.title }</strong><span class="right">{ &program.state }</span></div>
+            <div class="line-head"><strong>{ &program.title }</strong><span class="right">{ program.state.as_str() }</span></div>
             if !program.lines.is_empty() { <ol>{ for program.lines.iter().enumerate().map(line) }</ol> }
         </div>
     }

@@ -30,7 +30,7 @@ pub fn readout(words: &'static Words, seen: &Seen, narrow: bool) -> Html {
             </section>
         };
     }
-    let line = readout.since.as_ref().map(|(_, line)| line.clone());
+    let line = readout.since.as_ref().map(|(_, line)| line.to_string());
     html! {
         <section class="readout">
             if !readout.figures.is_empty() {

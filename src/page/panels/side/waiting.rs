@@ -9,7 +9,7 @@ use crate::words::{Words, fill};
 
 pub fn party_name(frame: &Frame, party: &Party) -> String {
     let own = || party.node.map(|id| name(frame, id).to_string()).unwrap_or_default();
-    if party.name.is_empty() { own() } else { party.name.clone() }
+    if party.name.is_empty() { own() } else { party.name.to_string() }
 }
 
 /// "Blocked: …", each reason once.
@@ -309,7 +309,7 @@ pub fn unblocking(frame: &Frame, id: NodeId, process: Option<&str>, words: &'sta
             <h3 class="caption">{ words.what_would_unblock }</h3>
             <ul>
                 { for waits.iter().map(answer) }
-                if let Some(reason) = blocked { <li>{ reason }</li> }
+                if let Some(reason) = blocked { <li>{ reason.as_str() }</li> }
             </ul>
         </section>
     }
@@ -319,9 +319,9 @@ pub fn unblocking(frame: &Frame, id: NodeId, process: Option<&str>, words: &'sta
 mod tests {
     use super::*;
 
-    fn wait(who: &str, from: &[&str]) -> WaitsFor {
+    fn wait(who: &'static str, from: &[&'static str]) -> WaitsFor {
         let from = from.iter().map(|name| Party::new(*name, "", None)).collect();
-        WaitsFor { who: Party::new(who, "", None), what: String::new(), from, needs: 1, blocked: None }
+        WaitsFor { who: Party::new(who, "", None), what: "".into(), from, needs: 1, blocked: None }
     }
 
     #[test]

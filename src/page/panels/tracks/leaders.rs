@@ -58,8 +58,8 @@ fn gap(axis: &Axis, from: Time, to: Time, width: f64, words: &Words) -> Html {
     }
     let length = digits::span_text(to.since(from));
     html! {
-        <div class="leaderless" style={axis.bar(from, to)} title={format!("{} {length}", words.none)}>
-            if pixels > 110.0 { <span>{ format!("{} {length}", words.none) }</span> }
+        <div class="leaderless" style={axis.bar(from, to)} title={format!("{} {length}", words.no_leader)}>
+            if pixels > 130.0 { <span>{ format!("{} {length}", words.no_leader) }</span> }
         </div>
     }
 }

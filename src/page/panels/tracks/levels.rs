@@ -27,7 +27,7 @@ pub fn steps(bars: &[&TenureBar], end: Time, axis: &Axis, width: f64) -> Html {
         }
         path.push_str(&format!("H{left:.1}V{y:.1}H{right:.1}"));
         if right - left > text_width(&bar.tenure.words) + 4.0 {
-            numbers.push(html! { <text x={format!("{:.1}", left + 3.0)} y={format!("{:.1}", y + 9.5)}>{ &bar.tenure.words }</text> });
+            numbers.push(html! { <text x={format!("{:.1}", left + 3.0)} y={format!("{:.1}", y + 9.5)}>{ bar.tenure.words.as_str() }</text> });
         }
         before = to;
     }

@@ -298,8 +298,8 @@ pub fn role_words(node: &NodeFrame, words: &Words) -> String {
     match node.health {
         Health::Crashed => words.crashed.into(),
         Health::PowerLost => words.power_lost.into(),
-        Health::Paused => format!("{}, {}", node.view.label, words.paused),
-        Health::Up => node.view.label.clone(),
+        Health::Paused => format!("{}{}{}", node.view.label, words.comma, words.paused),
+        Health::Up => node.view.label.to_string(),
     }
 }
 

@@ -67,7 +67,7 @@ pub fn share(territory: &Territory, words: &Words) -> Option<String> {
 /// `3 of 5: quorum`
 pub fn in_words(territory: &Territory, words: &Words) -> String {
     let share = share(territory, words);
-    share.into_iter().chain([territory.says.clone()]).collect::<Vec<_>>().join(words.colon)
+    share.into_iter().chain([territory.says.to_string()]).collect::<Vec<_>>().join(words.colon)
 }
 
 /// What stands at the outline of each of a side's clients: `3 of 5`, or with whom it stands where two sides have as many.
@@ -115,7 +115,7 @@ pub fn draw_words(
     let (bold, plain) = (palette.sans(600, size), palette.sans(400, size));
     let (head, tail) = match share {
         Some(share) => (format!("{share}{}", words.colon), territory.says.as_str()),
-        None => (territory.says.clone(), ""),
+        None => (territory.says.to_string(), ""),
     };
     let tail_font = if territory.able { bold } else { plain };
     let (head_width, tail_width) = (brush.measure(&head, bold), brush.measure(tail, tail_font));
@@ -214,7 +214,7 @@ mod tests {
         let side = |members: &[u16], words: &str| Territory {
             members: members.iter().copied().map(NodeId).collect(),
             share: None,
-            says: words.into(),
+            says: words.to_owned().into(),
             able: false,
         };
         // Its home is 2, whether it reaches that or not.

@@ -208,10 +208,10 @@ pub fn node_name(node: &NodeFrame, words: &Words) -> String {
     let mut parts = vec![node.name.clone()];
     // Where the role is to be down, it is said once, at the end.
     if !node.view.label.is_empty() && node.view.label != words.down {
-        parts.push(node.view.label.clone());
+        parts.push(node.view.label.to_string());
     }
     if !node.view.detail.is_empty() && node.health == Health::Up {
-        parts.push(node.view.detail.clone());
+        parts.push(node.view.detail.to_string());
     }
     if let Some(epoch) = node.view.epoch {
         parts.push(epoch_words(epoch, words));

@@ -133,7 +133,7 @@ mod tests {
             detail: (1 << 32) | 7,
             bytes: 0,
             routine: false,
-            words: String::new(),
+            words: "".into(),
         }
     }
 

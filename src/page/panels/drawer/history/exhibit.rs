@@ -52,7 +52,7 @@ pub fn exhibit(driver: &Rc<Driver>, state: &State, exhibit: &Exhibit, on: &Callb
             { terms(words, exhibit, on) }
             { step }
             if let Some(Verdict { notes, .. }) = verdict.filter(|verdict| !verdict.notes.is_empty()) {
-                <div class="pad" role="status">{ for notes.iter().map(|note| html! { <p>{ note }</p> }) }</div>
+                <div class="pad" role="status">{ for notes.iter().map(|note| html! { <p>{ note.as_str() }</p> }) }</div>
             }
             if let (Some(verdict), Some(seen)) = (verdict, &state.seen) {
                 <History {words} driver={driver.clone()} seen={seen.clone()} hearing={verdict.hearing.clone()} is_run=false

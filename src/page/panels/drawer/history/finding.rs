@@ -97,7 +97,7 @@ fn linked(words: &'static Words, hearing: &Hearing, says: &str, operations: &[u3
 pub fn anomaly(words: &'static Words, hearing: &Hearing, anomaly: &Anomaly) -> Html {
     html! {
         <div class="pad">
-            <p><b>{ &anomaly.name }</b></p>
+            <p><b>{ anomaly.name.as_str() }</b></p>
             <ol>
                 { for anomaly.steps.iter().filter_map(|step| {
                     let told = hearing.operations.get(step.operation as usize)?;

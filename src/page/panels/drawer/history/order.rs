@@ -129,7 +129,7 @@ pub(super) mod tests {
     }
 
     pub fn told(row: u32, called: u64, ended: Option<u64>, outcome: Outcome) -> Told {
-        let (asked, answered) = ("get x".to_owned(), "1".to_owned());
+        let (asked, answered) = ("get x".to_owned(), "1".into());
         Told { row, asked, answered, outcome, called: at(called), ended: ended.map(at), entry: 7 }
     }
 

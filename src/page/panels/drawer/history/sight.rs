@@ -217,7 +217,7 @@ mod tests {
 
     fn bar(from: u64, to: Option<u64>) -> FaultBar {
         FaultBar {
-            says: String::new(),
+            says: "".into(),
             words: "cut".to_owned(),
             line: "cut".to_owned(),
             entry: 0,
