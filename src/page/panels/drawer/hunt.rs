@@ -185,7 +185,7 @@ fn figures(words: &Words, hunted: &Hunted) -> Html {
     let Tally { runs, counted, faults, milestones, messages, .. } = &hunted.tally;
     let rate = *runs as f64 / hunted.seconds.max(0.001);
     let rate = if rate < 10.0 { format!("{rate:.1}") } else { format!("{rate:.0}") };
-    let by_number = faults.into_iter().sorted_by_key(|(_, times)| Reverse(**times)).collect_vec();
+    let by_number = faults.iter().sorted_by_key(|(_, times)| Reverse(**times)).collect_vec();
     html! {
         <dl class="rows">
             <dt>{ words.hunt_tried }</dt>
