@@ -197,7 +197,11 @@ impl<M: Machine> Server<M> {
         let Some(learner) = self.learner() else { return };
         match learner.stage {
             Stage::Saving | Stage::Entered if learner.packets.is_empty() && learner.has_logged_all => {
-                self.look("a COMMIT arrived during synchronization for a proposal that it had already logged (ZOOKEEPER-4394)", ctx);
+                self.look(
+                    "a COMMIT arrived during synchronization for a proposal that it had already \
+                     logged (ZOOKEEPER-4394)",
+                    ctx,
+                );
             }
             Stage::Syncing | Stage::Saving | Stage::Entered => learner.committed = zxid,
             Stage::Serving => {

@@ -47,7 +47,8 @@ impl Refusal {
 
 fn usage() -> Text {
     text!(
-        "expected `reconfig add n4`, `reconfig observe n4` or `reconfig remove n2`; changes can be combined, and `-v 1:3` makes them conditional on the config version"
+        "expected `reconfig add n4`, `reconfig observe n4` or `reconfig remove n2`; changes can be \
+         combined, and `-v 1:3` makes them conditional on the config version"
     )
 }
 

@@ -34,13 +34,15 @@ pub const OPTIONS: &[OptionSpec] = &[
     ),
     OptionSpec {
         name: "release",
-        title: "ZooKeeper release whose learner synchronization is modelled; older ones have known bugs (ZOOKEEPER-4643, 4646, 4394)",
+        title: "ZooKeeper release whose learner synchronization is modelled; older ones have known bugs \
+                (ZOOKEEPER-4643, 4646, 4394)",
         default: "3.9.3",
         range: Range::Choice(&["3.9.3", "3.9.2", "3.9.0"]),
     },
     OptionSpec {
         name: "election",
-        title: "Election algorithm: FastLeaderElection, or an oracle that may name any leader at any time (for model checking)",
+        title: "Election algorithm: FastLeaderElection, or an oracle that may name any leader at any time \
+                (for model checking)",
         default: "fast",
         range: Range::Choice(&["fast", "oracle"]),
     },
@@ -83,7 +85,8 @@ pub const OPTIONS: &[OptionSpec] = &[
         "33",
         0,
         1_000,
-        "snapshotSizeFactor: most on-disk log to send instead of a snapshot, in percent of the snapshot size (0: no limit)",
+        "snapshotSizeFactor: most on-disk log to send instead of a snapshot, in percent of the \
+         snapshot size (0: no limit)",
     ),
     OptionSpec::number("snapshot_chunk", "1024", 4, 65_536, "Snapshot bytes per message"),
     OptionSpec::number(
@@ -109,7 +112,8 @@ pub const OPTIONS: &[OptionSpec] = &[
 pub const FLAWS: &[Flaw] = &[
     Flaw {
         name: "ack_before_flush",
-        title: "A follower acknowledges NEWLEADER before the synchronized transactions are on disk (ZOOKEEPER-3911, and 4646 up to 3.9.1)",
+        title: "A follower acknowledges NEWLEADER before the synchronized transactions are on disk \
+                (ZOOKEEPER-3911, and 4646 up to 3.9.1)",
         violates: "committed_on_a_quorum",
         scenario: "zookeeper_3911",
     },
@@ -127,7 +131,8 @@ pub const FLAWS: &[Flaw] = &[
     },
     Flaw {
         name: "trunc_behind_snapshot",
-        title: "After TRUNC a learner reloads a snapshot that is newer than the truncation point (ZKDatabase.truncateLog)",
+        title: "After TRUNC a learner reloads a snapshot that is newer than the truncation point \
+                (ZKDatabase.truncateLog)",
         violates: "prefix_consistency",
         scenario: "trunc_behind_snapshot",
     },

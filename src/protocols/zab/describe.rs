@@ -82,7 +82,8 @@ impl Describe for Zab {
         ("finalizeWait", "How long a server waits for a better vote once a quorum agrees"),
         (
             "quorum",
-            "More than half of the voters. An even number of voters works, but tolerates no more failures than one fewer",
+            "More than half of the voters. An even number of voters works, but tolerates no more \
+             failures than one fewer",
         ),
         ("leader", "The server that orders all writes in an epoch"),
         ("established", "A quorum has the leader's history on disk, so the leader can serve clients"),
@@ -92,12 +93,14 @@ impl Describe for Zab {
         ("learner", "A follower or an observer"),
         (
             "discovery",
-            "The phase in which the leader and a quorum agree on a new epoch and check that the leader's history is the most recent",
+            "The phase in which the leader and a quorum agree on a new epoch and check that the leader's \
+             history is the most recent",
         ),
         ("synchronization", "The phase in which the leader brings each learner up to date, by DIFF, TRUNC or SNAP"),
         (
             "broadcast",
-            "Normal operation: the leader proposes writes and commits them in order once a quorum has acknowledged them",
+            "Normal operation: the leader proposes writes and commits them in order once a quorum \
+             has acknowledged them",
         ),
         ("acceptedEpoch", "The highest epoch that a server has accepted; it rejects leaders of lower epochs"),
         ("currentEpoch", "The epoch of the last leader that a server synchronized with"),

@@ -269,8 +269,12 @@ impl Ghost {
         let Some(own) = own else { return };
         self.judge("elects_the_most_recent", (vote.epoch, vote.zxid) >= (own.epoch, own.zxid), &[node], || {
             text!(
-                "elected a leader with zxid {zxid} (epoch {epoch}), although it has zxid {own_zxid} (epoch {own_epoch}) itself",
-                zxid = vote.zxid, epoch = vote.epoch, own_zxid = own.zxid, own_epoch = own.epoch
+                "elected a leader with zxid {zxid} (epoch {epoch}), although it has zxid {own_zxid} (epoch \
+                 {own_epoch}) itself",
+                zxid = vote.zxid,
+                epoch = vote.epoch,
+                own_zxid = own.zxid,
+                own_epoch = own.epoch
             )
         });
     }

@@ -87,7 +87,8 @@ pub const CLAIMS: &[Claim<Zab>] = &[
     },
     Claim {
         name: "everyone_catches_up",
-        says: "Once faults have healed, every server catches up with the leader, unless its acceptedEpoch is higher than the leader's epoch",
+        says: "Once faults have healed, every server catches up with the leader, unless its acceptedEpoch is \
+               higher than the leader's epoch",
         expectation: Expectation::Eventually,
         check: everyone_catches_up,
     },

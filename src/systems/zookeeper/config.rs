@@ -55,7 +55,8 @@ const OWN_OPTIONS: [OptionSpec; 14] = [
     OptionSpec::choice(
         "read_only",
         "off",
-        "Read-only mode: a server without a quorum serves reads, and clients accept that (readonlymode.enabled, canBeReadOnly)",
+        "Read-only mode: a server without a quorum serves reads, and clients accept that \
+         (readonlymode.enabled, canBeReadOnly)",
         &["off", "on"],
     ),
 ];
@@ -90,7 +91,8 @@ const OWN_FLAWS: [Flaw; 8] = [
     },
     Flaw {
         name: "counts_children",
-        title: "Sequence numbers come from the current number of children, not from a counter of all creations (ZOOKEEPER-1046)",
+        title: "Sequence numbers come from the current number of children, not from a counter of all \
+                creations (ZOOKEEPER-1046)",
         violates: "numbers_are_given_once",
         scenario: "number_given_twice",
     },
@@ -102,13 +104,15 @@ const OWN_FLAWS: [Flaw; 8] = [
     },
     Flaw {
         name: "watches_kept_blindly",
-        title: "On reconnect, watches are restored without firing for the changes that the client missed (ZOOKEEPER-1667)",
+        title: "On reconnect, watches are restored without firing for the changes that the client \
+                missed (ZOOKEEPER-1667)",
         violates: "no_news_before_its_event",
         scenario: "missed_while_away",
     },
     Flaw {
         name: "closes_quietly",
-        title: "Deleting a session's ephemeral znodes does not update the parent's pzxid, so a reconnecting watcher misses it (ZOOKEEPER-3145)",
+        title: "Deleting a session's ephemeral znodes does not update the parent's pzxid, so a reconnecting \
+                watcher misses it (ZOOKEEPER-3145)",
         violates: "no_news_before_its_event",
         scenario: "closed_quietly",
     },

@@ -69,11 +69,13 @@ const NAMES: [(&str, &str); 10] = [
     ("znode", "A node in ZooKeeper's data tree: it has a path, a small value and a version"),
     (
         "fencing token",
-        "A number that grows with each lock holder, here the zxid that created its znode. The resource rejects lower ones",
+        "A number that grows with each lock holder, here the zxid that created its znode. The \
+         resource rejects lower ones",
     ),
     (
         "session",
-        "A client's identity across the ensemble. It survives reconnects, and expires when no heartbeat arrives within its timeout",
+        "A client's identity across the ensemble. It survives reconnects, and expires when no heartbeat \
+         arrives within its timeout",
     ),
     ("ephemeral", "A znode that is deleted when the session that created it ends"),
     ("sequential", "A znode whose name ends in a counter that its parent increments"),

@@ -85,7 +85,11 @@ impl Ghost {
                 }
                 if let Body::Aborted { place, .. } = answer {
                     self.judge(Judged::Halves, *changes == 0, node, || {
-                        text!("the multi at zxid {zxid} failed at operation {operation}, but its earlier operations were applied", operation = place + 1)
+                        text!(
+                            "the multi at zxid {zxid} failed at operation {operation}, but its earlier \
+                             operations were applied",
+                            operation = place + 1
+                        )
                     });
                 }
             }

@@ -70,7 +70,8 @@ impl fmt::Display for Txn {
 
 fn usage() -> Text {
     text!(
-        "expected `create /x 1`, `create -e -s /x/n-`, `set /x 2`, `get -w /x`, `ls /x`, `stat /x`, `delete /x` or `multi create /x 1, delete /y`"
+        "expected `create /x 1`, `create -e -s /x/n-`, `set /x 2`, `get -w /x`, `ls /x`, `stat /x`, \
+         `delete /x` or `multi create /x 1, delete /y`"
     )
 }
 
