@@ -36,6 +36,57 @@ fn list_tells_systems_options_flaws_and_scenarios() {
     assert!(system["scenarios"].as_array().is_some_and(|scenarios| scenarios.len() >= 8));
 }
 
+fn stdout(args: &[&str]) -> String {
+    String::from_utf8(netsplit(args).stdout).expect("text")
+}
+
+#[test]
+fn list_is_an_overview_and_list_of_a_system_has_every_command() {
+    let overview = stdout(&["list"]);
+    assert!(overview.lines().count() < 20 && overview.contains("etcd"), "{overview}");
+    for (system, words) in [("etcd", &["member add", "defrag", "etcd/opening", "latency"][..]), ("consul", &["leave"])] {
+        let details = stdout(&["list", system]);
+        assert!(words.iter().all(|word| details.contains(word)), "{details}");
+    }
+    assert_eq!(json(&["list", "etcd", "--json"]).0[0]["system"], "etcd");
+    assert_eq!(netsplit(&["list", "nowhere"]).status.code(), Some(2));
+}
+
+#[test]
+fn the_released_names_of_commands_and_flags_still_work() {
+    let history = "tests/data/histories/porcupine/c01-bad.txt";
+    let why = |flag| vec!["why", "replication/two_primaries", flag, "acknowledged_writes_survive"];
+    let explore = |flag| vec!["explore", "replication", "--states", "300", flag, "1"];
+    for (released, current) in [
+        (vec!["hunt", "mutex", "--flaw", "no_lock"], vec!["fuzz", "mutex", "--flaw", "no_lock"]),
+        (vec!["judge", history], vec!["check", history]),
+        (why("--claim"), why("--invariant")),
+        (explore("--orders"), explore("--admin-commands")),
+    ] {
+        let [released, current] = [released, current].map(|args| {
+            let (mut report, code) = json(&[&args[..], &["--json"]].concat());
+            // With several threads, the runs that were under way when one failed are counted too.
+            for varying in ["seconds", "runs", "counted"] {
+                report[varying] = Value::Null;
+            }
+            (report, code)
+        });
+        assert_eq!(released, current);
+    }
+}
+
+#[test]
+fn verdicts_are_coloured_only_when_colour_is_wanted() {
+    let is_coloured = |variables: &[(&str, &str)]| {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_netsplit"));
+        command.args(["fuzz", "mutex", "--seeds", "1..3"]).env_clear().envs(variables.iter().copied());
+        command.output().expect("it starts").stdout.contains(&0x1b)
+    };
+    assert!(!is_coloured(&[]), "a pipe gets no colour");
+    assert!(is_coloured(&[("CLICOLOR_FORCE", "1")]));
+    assert!(!is_coloured(&[("CLICOLOR_FORCE", "1"), ("NO_COLOR", "1")]));
+}
+
 #[test]
 fn play_reports_and_exits_by_its_expectations() {
     let (list, _) = json(&["list", "--json"]);
@@ -60,7 +111,8 @@ fn bad_input_exits_2_with_file_line_column_and_hint() {
     let output = netsplit(&["play", &bad]);
     let said = String::from_utf8_lossy(&output.stderr).into_owned();
     assert_eq!(output.status.code(), Some(2), "{said}");
-    assert!(said.starts_with(&format!("{bad}:3:3: ")) && said.contains("did you mean crash?"), "{said}");
+    assert!(said.starts_with(&format!("{bad}:3:3: ")) && said.contains("did you mean `crash`?"), "{said}");
+    assert!(said.contains("3 |   crsh n1\n  |   ^^^^\n"), "{said}");
     for args in [
         vec!["play", "nowhere/nothing"],
         vec!["play", "no-such-file.txt"],
@@ -80,9 +132,9 @@ fn bad_input_exits_2_with_file_line_column_and_hint() {
 fn what_cannot_be_read_or_written_is_said() {
     let folder = std::env::temp_dir().to_string_lossy().into_owned();
     for (args, says) in [
-        (&["play", &folder][..], "cannot be read"),
-        (&["hunt", "replication", "--seeds", "1..3", "--resume", &folder], "cannot be read"),
-        (&["hunt", "replication", "--seeds", "1..3", "--resume", "/no/such/folder/state.json"], "cannot be written"),
+        (&["play", &folder][..], "cannot read"),
+        (&["hunt", "replication", "--seeds", "1..3", "--resume", &folder], "cannot read"),
+        (&["hunt", "replication", "--seeds", "1..3", "--resume", "/no/such/folder/state.json"], "cannot write"),
         (&["scorecard", "--starts", "0"], "--starts"),
         (&["scorecard", "--runs", "18446744073709551615"], "--runs"),
         (&["scorecard", "--clean", "18446744073709551615"], "--clean"),
@@ -249,5 +301,5 @@ fn rafts_steps_are_told_as_etcds_specification_reads_them() {
     }
     let other = netsplit(&["trace", "zab/opening", "--format", "etcd-raft"]);
     assert_eq!(other.status.code(), Some(2));
-    assert!(String::from_utf8_lossy(&other.stderr).contains("for Raft alone"));
+    assert!(String::from_utf8_lossy(&other.stderr).contains("only for Raft runs"));
 }

@@ -84,8 +84,8 @@ fn it_opens_on_what_is_named() {
 #[test]
 fn what_cannot_be_opened_is_said_with_a_hint() {
     for (args, says) in [
-        (&["open", "no-such-file.txt", "--site", "static"][..], "there is no page in this folder"),
-        (&["open", "--site", "no-such-folder"], "cannot be read"),
+        (&["open", "no-such-file.txt", "--site", "static"][..], "the folder has no index.html"),
+        (&["open", "--site", "no-such-folder"], "cannot read"),
         (&["open"], "built without the page"),
     ] {
         let output = netsplit(args);

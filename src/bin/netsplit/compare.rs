@@ -8,24 +8,31 @@ use catalogue::SYSTEMS;
 use clap::Args;
 use serde_json::{Value, json};
 use sim::Time;
-use worker_api::Problem;
 use worker_api::beside::{self, Account, CallsParted, Difference, End, Happened, Measured, Reads, SideAccount};
 use worker_api::frame::Outcome;
 use worker_api::hearing::Ruling;
 
-use super::{BadInput, cannot_be, millis, print, progress, read, span};
+use crate::error::BadInput;
+use crate::millis;
+use crate::run::{duration, find_system, read_script};
+use crate::terminal::{BAD, GOOD, UNDECIDED, columns, print, progress_bar, styled};
 
-const THEOREM: &str = "\n\nWhile a partition lasts, a system cannot both answer everybody and be linearizable. Nobody chooses partitions away:\n\
-                       the choice is made for each operation while one lasts, and without one the price is latency.\n";
+const THEOREM: &str = "\n\nCAP: during a partition, a system cannot be both available on every side and linearizable.\n\
+                       Each row is one run with one seed: it shows observed behaviour, not a guarantee.\n";
+
+/// The JSON keys of the outcomes of calls, in their order. They are released, so they do not follow the labels.
+const CALL_KEYS: [&str; 5] = ["answered", "too late", "refused", "failed", "sent to the dead"];
 
 #[derive(Args)]
 pub struct CompareArgs {
-    /// Two runs, each a script file or SYSTEM/SCENARIO, or both in one file as the page saves them; or systems, whose stores go through the same partition. Without any,
-    /// all that keep data do.
+    /// Two runs (script files or SYSTEM/SCENARIO), one file with two runs saved from the page, or systems for the CAP comparison
+    /// [default: all systems that store data]
+    #[arg(value_name = "RUN|SYSTEM")]
     what: Vec<String>,
-    /// Up to when two runs are compared, as `20s`; without this, to the later end.
+    /// Compare two runs up to this time, such as `20s` [default: the end of the longer run]
     #[arg(long, value_name = "TIME")]
     until: Option<String>,
+    /// Print a JSON report
     #[arg(long)]
     json: bool,
 }
@@ -34,13 +41,13 @@ pub fn compare(args: &CompareArgs) -> Result<ExitCode, BadInput> {
     let is_run = |name: &String| name.contains('/') || Path::new(name).exists();
     match &args.what[..] {
         [left, right] if is_run(left) && is_run(right) => {
-            let scripts = [read(left)?.0.source, read(right)?.0.source];
+            let scripts = [read_script(left)?.source, read_script(right)?.source];
             differ([left, right], &scripts, args)
         }
         [both] if Path::new(both).exists() => {
-            let text = std::fs::read_to_string(both).map_err(|error| cannot_be("read", both, &error))?;
-            let hint = "a file with two runs has the word beside on a line between them; or name two files";
-            let one = || BadInput { source: both.clone(), problem: Problem::new("it has one run", hint) };
+            let text = std::fs::read_to_string(both).map_err(|error| BadInput::io("read", both, &error))?;
+            let hint = "separate the two runs by a line `beside`, or give two files";
+            let one = || BadInput::new(both, "the file contains only one run", hint);
             let scripts = beside::two(&text).ok_or_else(one)?.map(str::to_owned);
             differ([&"left".to_owned(), &"right".to_owned()], &scripts, args)
         }
@@ -49,10 +56,10 @@ pub fn compare(args: &CompareArgs) -> Result<ExitCode, BadInput> {
 }
 
 fn differ(runs: [&String; 2], scripts: &[String; 2], args: &CompareArgs) -> Result<ExitCode, BadInput> {
-    let until = args.until.as_deref().map(|text| span("until", text)).transpose()?;
+    let until = args.until.as_deref().map(|text| duration("until", text)).transpose()?;
     let until = until.map_or(Time::MAX, |until| Time::ZERO + until);
     let found = compare::differ(SYSTEMS, scripts, until);
-    let found = found.map_err(|problem| BadInput { source: runs.map(String::as_str).join(" "), problem })?;
+    let found = found.map_err(|problem| BadInput::of(runs.map(String::as_str).join(" "), problem))?;
     print(&if args.json { format!("{}\n", as_json(&found)) } else { as_text(&found, runs) });
     Ok(ExitCode::SUCCESS)
 }
@@ -62,14 +69,14 @@ fn as_text(found: &Difference, runs: [&String; 2]) -> String {
     let mut row = |label: String, cell: &dyn Fn(&Account) -> String| {
         lines.push((label, [cell(&found.accounts[0]), cell(&found.accounts[1])]));
     };
-    row("without a leader".into(), &|account| {
-        account.leaderless.map_or_else(|| "nobody leads".to_owned(), |span| span.to_string())
+    row("time without a leader".into(), &|account| {
+        account.leaderless.map_or_else(|| "no leader role".to_owned(), |span| span.to_string())
     });
     let counted = |operations: [u32; 3]| operations.map(|count| count.to_string()).join(", ");
-    row("answered, refused, unknown".into(), &|account| counted(account.operations));
+    row("ok, failed, indeterminate".into(), &|account| counted(account.operations));
     let sides = found.accounts.iter().map(|account| account.sides.len()).max().unwrap_or_default();
     for side in 0..sides {
-        row("  in the partition".into(), &|account| {
+        row("  during the partition".into(), &|account| {
             let side = account.sides.get(side);
             side.map_or_else(String::new, |side| format!("{} at {}", counted(side.operations), side.members.join(" ")))
         });
@@ -77,54 +84,47 @@ fn as_text(found: &Difference, runs: [&String; 2]) -> String {
     row("writes lost".into(), &|account| {
         account.lost.map_or_else(String::new, |(lost, all)| format!("{lost} of {all}"))
     });
-    row("old reads".into(), &|account| old(account.reads));
+    row("stale reads".into(), &|account| old(account.reads));
     for (place, (part, _)) in found.accounts[0].calls.iter().enumerate() {
         row(format!("calls {part}"), &|account| {
             account.calls.get(place).map_or_else(String::new, |(_, count)| count.to_string())
         });
     }
-    row("broken promises".into(), &|account| account.violated.join("; "));
-    let width =
-        |texts: &mut dyn Iterator<Item = &String>| texts.map(|text| text.chars().count()).max().unwrap_or_default();
-    let (first, second) =
-        (width(&mut lines.iter().map(|(label, _)| label)), width(&mut lines.iter().map(|(_, [left, _])| left)));
+    row("violated invariants".into(), &|account| account.violated.iter().map(ToString::to_string).collect::<Vec<_>>().join("; "));
     let mut text = match &found.parted {
         Some(parted) => {
             let end = |end: &Option<End>| {
                 end.as_ref().map_or_else(
-                    || "never asked".to_owned(),
+                    || "never sent".to_owned(),
                     |end| format!("{}, after {} ({} s)", said(end), end.took, end.at),
                 )
             };
             let [left, right] = [end(&parted.ends[0]), end(&parted.ends[1])];
-            format!("First to differ: {} {}\n  {left}\n  {right}\n\n", parted.client, parted.asked)
+            format!("First operation that differs: {} {}\n  {left}\n  {right}\n\n", parted.client, parted.asked)
         }
         None if found.calls.is_some() => String::new(),
-        None => format!("Clients saw the same up to {} s\n\n", found.until),
+        None => format!("Clients saw the same results up to {} s\n\n", found.until),
     };
     if let Some(CallsParted { at, answered: [left, right] }) = found.calls {
-        text.push_str(&format!("Calls differ from {at} s on:\n  {left} % answered\n  {right} % answered\n\n"));
+        text.push_str(&format!("Calls differ from {at} s:\n  {left} % ok\n  {right} % ok\n\n"));
     }
     if let Some(happened) = &found.happened {
         let told = |happened: &Option<Happened>| {
-            happened.as_ref().map_or_else(|| "nothing more".to_owned(), |one| format!("{} ({} s)", one.words, one.at))
+            happened.as_ref().map_or_else(|| "no further event".to_owned(), |one| format!("{} ({} s)", one.words, one.at))
         };
         let [left, right] = happened.each_ref().map(told);
-        text.push_str(&format!("What happened next:\n  {left}\n  {right}\n\n"));
+        text.push_str(&format!("First event that differs:\n  {left}\n  {right}\n\n"));
     }
-    for (label, [left, right]) in lines.iter().filter(|(_, cells)| !cells.concat().is_empty()) {
-        text.push_str(format!("{label:first$}  {left:second$}  {right}").trim_end());
-        text.push('\n');
-    }
-    text
+    let rows = lines.into_iter().filter(|(_, cells)| !cells.concat().is_empty());
+    text + &columns("", &rows.map(|(label, [left, right])| vec![label, left, right]).collect::<Vec<_>>())
 }
 
 fn said(end: &End) -> String {
     match end.outcome {
-        Outcome::Pending => "no answer yet".to_owned(),
-        Outcome::Done => end.answered.clone(),
-        Outcome::Refused => format!("refused: {}", end.answered),
-        Outcome::Unknown => format!("unknown: {}", end.answered),
+        Outcome::Pending => "pending".to_owned(),
+        Outcome::Done => end.answered.to_string(),
+        Outcome::Refused => format!("failed: {}", end.answered),
+        Outcome::Unknown => format!("indeterminate: {}", end.answered),
     }
 }
 
@@ -153,7 +153,7 @@ fn as_json(found: &Difference) -> Value {
             "lost": account.lost.map(|(lost, _)| lost),
             "acknowledged": account.lost.map(|(_, all)| all),
             "reads": reads(account.reads),
-            "calls": account.calls.iter().cloned().collect::<BTreeMap<_, _>>(),
+            "calls": CALL_KEYS.iter().zip(account.calls.iter().map(|(_, count)| count)).collect::<BTreeMap<_, _>>(),
             "violated": account.violated,
         })
     };
@@ -176,26 +176,21 @@ fn as_json(found: &Difference) -> Value {
 }
 
 fn partition(systems: &[String], as_json: bool) -> Result<ExitCode, BadInput> {
-    let bad = |source: &str| {
-        let source = source.to_owned();
-        move |problem| BadInput { source, problem }
-    };
     for name in systems {
-        let system = catalogue::find(name).map_err(bad(name))?;
-        if system.stores().is_empty() {
-            let keepers = SYSTEMS.iter().filter(|system| !system.stores().is_empty());
-            let names = keepers.map(|system| system.name()).collect::<Vec<_>>().join(", ");
-            return Err(bad(name)(Problem::new("it keeps no data for clients", format!("those that do: {names}"))));
+        if find_system(name)?.stores().is_empty() {
+            let with_data = SYSTEMS.iter().filter(|system| !system.stores().is_empty());
+            let names = with_data.map(|system| system.name()).collect::<Vec<_>>().join(", ");
+            return Err(BadInput::new(name, "this system stores no client data", format!("choose from: {names}")));
         }
     }
+    let is_chosen = |name: &str| systems.is_empty() || systems.iter().any(|chosen| chosen == name);
+    let stores: Vec<_> = compare::stores(SYSTEMS).filter(|(system, _)| is_chosen(system.name())).collect();
+    let progress = progress_bar(stores.len() as u64, "stores");
     let mut found = Vec::new();
-    for (system, store) in compare::stores(SYSTEMS) {
-        if systems.is_empty() || systems.iter().any(|name| name == system.name()) {
-            progress::say(&format!("{} {}", system.name(), store.manner));
-            found.push(compare::measure(system, store).map_err(bad(system.name()))?);
-        }
+    for (system, store) in progress.wrap_iter(stores.into_iter()) {
+        found.push(compare::measure(system, store).map_err(|problem| BadInput::of(system.name(), problem))?);
     }
-    progress::end();
+    drop(progress);
     if as_json {
         let found: Vec<Value> = found.iter().map(measured).collect();
         print(&format!("{}\n", json!(found)));
@@ -209,50 +204,38 @@ fn share((answered, all): (u32, u32)) -> String {
     (answered * 100).checked_div(all).map_or_else(|| "-".to_owned(), |share| format!("{share} %"))
 }
 
-fn ruling(measured: &Measured) -> &'static str {
-    match measured.judged.ruling {
-        Ruling::Holds => "yes",
-        Ruling::Violated => "no",
-        Ruling::Unknown => "unknown",
-    }
-}
-
 fn table(found: &[Measured]) -> String {
-    let mut text = format!(
-        "Five servers, cut into three and two with two clients on each side\n\n{:<38} {:^15} {:^15}\n{:<38} {:>7} {:>7} {:>7} {:>7}  {:<12} {:>8} {:>10} {:>10}  write, read before\n",
-        "",
-        "writes answered",
-        "reads answered",
-        "",
-        "of 3",
-        "of 2",
-        "of 3",
-        "of 2",
-        "linearizable",
-        "lost",
-        "old reads",
-        "one again",
-    );
+    let name = |measured: &Measured| match measured.manner.is_empty() {
+        true => measured.title.to_string(),
+        false => format!("{}, {}", measured.title, measured.manner),
+    };
+    let header = |cells: [&str; 8]| cells.map(str::to_owned).to_vec();
+    let mut rows = vec![
+        header(["", "writes ok", "reads ok", "writes", "stale", "time to", "latency", "history"]),
+        header(["", "major/minor", "major/minor", "lost", "reads", "converge", "write, read", "linearizable"]),
+    ];
     for measured in found {
-        let Measured { title, manner, sides: [larger, smaller], lost, reads, agreed, .. } = measured;
-        let name = if manner.is_empty() { title.clone() } else { format!("{title}, {manner}") };
-        let latency =
-            measured.latency.map(|took| took.map_or_else(|| "-".to_owned(), |took| took.to_string())).join(", ");
-        let again = agreed.map_or_else(|| "not yet".to_owned(), |span| span.to_string());
-        text.push_str(&format!(
-            "{name:<38} {:>7} {:>7} {:>7} {:>7}  {:<12} {:>8} {:>10} {again:>10}  {latency}\n",
-            share(larger.writes),
-            share(smaller.writes),
-            share(larger.reads),
-            share(smaller.reads),
-            ruling(measured),
+        let Measured { sides: [majority, minority], lost, reads, agreed, latency, .. } = measured;
+        rows.push(vec![
+            name(measured),
+            format!("{} / {}", share(majority.writes), share(minority.writes)),
+            format!("{} / {}", share(majority.reads), share(minority.reads)),
             format!("{} of {}", lost.0, lost.1),
             format!("{} of {}", reads.old, reads.all),
-        ));
+            agreed.map_or_else(|| "not yet".to_owned(), |span| span.to_string()),
+            latency.map(|took| took.map_or_else(|| "-".to_owned(), |took| took.to_string())).join(", "),
+            match measured.judged.ruling {
+                Ruling::Holds => styled(GOOD, "yes"),
+                Ruling::Violated => styled(BAD, "no"),
+                Ruling::Unknown => styled(UNDECIDED, "unknown"),
+            },
+        ]);
     }
+    let setup = "Five servers, partitioned into a majority of three and a minority of two, with two clients on each side";
+    let mut text = format!("{setup}\n\n{}", columns("", &rows));
     for measured in found {
         if let Some(against) = &measured.judged.against {
-            text.push_str(&format!("\n{}, {}: no order explains {against}", measured.title, measured.manner));
+            text.push_str(&format!("\n{}: cannot linearize {against}", name(measured)));
         }
     }
     text + THEOREM

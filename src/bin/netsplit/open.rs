@@ -8,24 +8,26 @@ use clap::Args;
 use engine::system;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use site_server::Site;
-use worker_api::{Problem, recorded, share};
+use worker_api::{recorded, share};
 
-use super::{BadInput, cannot_be, print};
+use crate::error::BadInput;
+use crate::terminal::print;
 
 #[derive(Args)]
 pub struct OpenArgs {
-    /// What it opens on: a script, a recorded history, SYSTEM/SCENARIO, or a shared link.
+    /// A script file, a recorded history, SYSTEM/SCENARIO, or a shared link
+    #[arg(value_name = "FILE|SCENARIO|LINK")]
     what: Option<String>,
-    /// Without this, 8080, or a free one where that is taken.
+    /// The port to listen on; 0 picks a free one [default: 8080, or a free one if that is taken]
     #[arg(long)]
     port: Option<u16>,
-    /// Who can reach it: without this, programs of this machine alone.
+    /// The address to listen on
     #[arg(long, value_name = "IP", default_value_t = IpAddr::V4(Ipv4Addr::LOCALHOST))]
     address: IpAddr,
-    /// Says the address, and starts no browser.
+    /// Only print the address
     #[arg(long)]
     no_browser: bool,
-    /// Serves a site that `cargo xtask build` has built, instead of the one in this program.
+    /// Serve a site from `cargo xtask build` instead of the embedded one
     #[arg(long, value_name = "FOLDER")]
     site: Option<PathBuf>,
 }
@@ -39,44 +41,43 @@ pub fn open(args: &OpenArgs) -> Result<ExitCode, BadInput> {
     let mut site = site(args.site.as_deref())?;
     let rest = args.what.as_deref().map_or(Ok(String::new()), |what| begin(what, &mut site))?;
     let listener = listen(args)?;
-    let local = listener.local_addr().map_err(|error| cannot_be("served", "the page", &error))?;
+    let local = listener.local_addr().map_err(|error| BadInput::io("serve", "the page", &error))?;
     let host = if local.ip().is_unspecified() { SocketAddr::from((Ipv4Addr::LOCALHOST, local.port())) } else { local };
     let page = format!("http://{host}/{rest}");
-    print(&format!("Netsplit is at {page} (Ctrl-C ends it)\n"));
+    print(&format!("Netsplit is at {page} (Ctrl-C to stop)\n"));
     if !args.no_browser
         && let Err(error) = open::that_detached(&page)
     {
-        eprintln!("no browser could be started: {error}");
+        eprintln!("could not start a browser: {error}");
     }
-    site.serve(listener, "/").map_err(|error| cannot_be("served", "the page", &error))?;
+    site.serve(listener, "/").map_err(|error| BadInput::io("serve", "the page", &error))?;
     Ok(ExitCode::SUCCESS)
 }
 
 fn site(folder: Option<&Path>) -> Result<Site, BadInput> {
-    let bad = |source: String, message: &str, hint: &str| BadInput { source, problem: Problem::new(message, hint) };
     let Some(folder) = folder else {
         if INSIDE.is_empty() {
-            let hint = "`cargo xtask serve` shows it, `cargo xtask package` makes a program that has it, and --site names a built one";
-            return Err(bad("netsplit open".to_owned(), "this program was built without the page", hint));
+            let hint = "run `cargo xtask serve`, build a release with `cargo xtask package`, or pass --site FOLDER";
+            return Err(BadInput::new("netsplit open", "this program was built without the page", hint));
         }
         return Ok(Site::packed(INSIDE));
     };
     let name = folder.display().to_string();
-    let site = Site::of(folder).map_err(|error| cannot_be("read", &name, &error))?;
+    let site = Site::of(folder).map_err(|error| BadInput::io("read", &name, &error))?;
     if site.has_page() {
         Ok(site)
     } else {
-        Err(bad(name, "there is no page in this folder", "`cargo xtask build` leaves one in dist/"))
+        Err(BadInput::new(name, "the folder has no index.html", "`cargo xtask build` builds the site in dist/"))
     }
 }
 
 /// What follows the page's address, so that it opens on that.
 fn begin(what: &str, site: &mut Site) -> Result<String, BadInput> {
-    let bad = |problem| BadInput { source: what.to_owned(), problem };
+    let bad = |problem| BadInput::of(what.to_owned(), problem);
     if Path::new(what).is_file() {
-        let bytes = std::fs::read(what).map_err(|error| cannot_be("read", what, &error))?;
+        let bytes = std::fs::read(what).map_err(|error| BadInput::io("read", what, &error))?;
         let name = Path::new(what).file_name().unwrap_or_default().to_string_lossy().into_owned();
-        site.add(format!("given/{name}"), &bytes).map_err(|error| cannot_be("read", what, &error))?;
+        site.add(format!("given/{name}"), &bytes).map_err(|error| BadInput::io("read", what, &error))?;
         return Ok(format!("?given={}", utf8_percent_encode(&name, NON_ALPHANUMERIC)));
     }
     let fragment = what.rsplit_once('#').map_or(what, |(_, fragment)| fragment);
@@ -87,8 +88,8 @@ fn begin(what: &str, site: &mut Site) -> Result<String, BadInput> {
     } else if recorded::is_recorded(fragment) {
         recorded::unpack(fragment).map_err(bad)?;
     } else {
-        let hint = "name a script, a recorded history, SYSTEM/SCENARIO as `netsplit list` shows them, or a link";
-        return Err(bad(Problem::new("there is no such file", hint)));
+        let hint = "give a script, a recorded history, a link, or SYSTEM/SCENARIO as shown by `netsplit list SYSTEM`";
+        return Err(BadInput::new(what, "no such file", hint));
     }
     Ok(format!("#{fragment}"))
 }
@@ -100,5 +101,5 @@ fn listen(args: &OpenArgs) -> Result<TcpListener, BadInput> {
         None => at(USUAL).or_else(|_| at(0)),
     };
     let place = format!("{}:{}", args.address, args.port.unwrap_or(USUAL));
-    listener.map_err(|error| cannot_be("listened at", &place, &error))
+    listener.map_err(|error| BadInput::io("listen", &place, &error))
 }

@@ -6,9 +6,11 @@ use std::process::ExitCode;
 use clap::ValueEnum;
 use engine::system::Keep;
 use serde_json::{Map, Value, json};
-use worker_api::{Code, Problem, TraceLine};
+use worker_api::{Code, TraceLine};
 
-use super::{BadInput, RunArgs, millis, played};
+use crate::error::BadInput;
+use crate::millis;
+use crate::run::RunArgs;
 
 /// Added to the numbers of lines, so that all are as long.
 const FIRST: u64 = 1_000_000_000;
@@ -16,13 +18,13 @@ const TLA: &str = "tla=on";
 
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum Format {
-    /// A line for people.
+    /// One line per event
     Text,
-    /// A JSON object a line.
+    /// One JSON object per event
     Json,
-    /// Host, vector clock and text, for ShiViz: `(?<host>\S*) (?<clock>{.*?}) (?<event>.*)`.
+    /// With vector clocks, for ShiViz: `(?<host>\S*) (?<clock>{.*?}) (?<event>.*)`
     Shiviz,
-    /// What the trace validation of etcd's Raft library reads.
+    /// For the TLA+ trace validation of etcd-io/raft
     EtcdRaft,
 }
 
@@ -30,13 +32,11 @@ pub fn trace(run: &RunArgs, format: Format) -> Result<ExitCode, BadInput> {
     let mut run = run.clone();
     if format == Format::EtcdRaft {
         // The specification knows neither preliminary votes nor what a leader is told that was deposed meanwhile.
-        run.changes.options.extend([TLA, "pre_vote=off", "check_quorum=off"].map(str::to_owned));
+        run.overrides.options.extend([TLA, "pre_vote=off", "check_quorum=off"].map(str::to_owned));
     }
-    let (played, _, _) = played(&run, Keep { trace: true, ..Keep::default() }).map_err(|bad| {
+    let (played, _) = run.play(Keep { trace: true, ..Keep::default() }).map_err(|bad| {
         if bad.source.ends_with(TLA) {
-            let message = "etcd's specification is for Raft alone".to_owned();
-            let hint = "name a run of Raft, as `raft/opening`".to_owned();
-            return BadInput { source: run.script.clone(), problem: Problem { message, hint, ..Problem::default() } };
+            return BadInput::new(&run.script, "the etcd-raft format is only for Raft runs", "try `raft/opening`");
         }
         bad
     })?;

@@ -1,4 +1,4 @@
-//! `netsplit why`: the cause of what a script comes to, and the runs that prove it.
+//! `netsplit why`: the cause of a run's outcome, and the re-runs that test it.
 
 use std::process::ExitCode;
 
@@ -9,46 +9,52 @@ use serde_json::json;
 use sim::{OperationId, Span, Time};
 use worker_api::frame::{Frame, Position};
 use worker_api::why::{Answer, Cause, Question};
-use worker_api::{Problem, nearest};
+use worker_api::nearest;
 
-use super::{BadInput, RunArgs, millis, played, print, progress, span};
+use crate::error::BadInput;
+use crate::millis;
+use crate::run::{RunArgs, duration};
+use crate::terminal::{HEADING, print, progress_bar, styled};
 
 #[derive(Args)]
 pub struct WhyArgs {
     #[command(flatten)]
     run: RunArgs,
-    /// When it is asked, as `2.5s`; without this, at the script's end.
+    /// The instant to explain, such as `2.5s` [default: the end of the script]
     #[arg(long, value_name = "TIME")]
     at: Option<String>,
-    /// Why a node stands as it does: `n2`.
+    /// Explain the state of a node, such as `n2`
     #[arg(long, value_name = "NAME", group = "question")]
     node: Option<String>,
-    /// What became of a client's last operation: `c1`, or of its third: `c1@3`.
+    /// Explain a client's last operation (`c1`) or its third (`c1@3`)
     #[arg(long, value_name = "CLIENT", group = "question")]
     operation: Option<String>,
-    /// Why a promise is broken, by its name.
-    #[arg(long, value_name = "NAME", group = "question")]
-    claim: Option<String>,
-    /// Why something happened, by its number in `netsplit trace`.
+    /// Explain the violation of this invariant
+    #[arg(long, value_name = "NAME", group = "question", alias = "claim")]
+    invariant: Option<String>,
+    /// Explain an event, by its number in `netsplit trace`
     #[arg(long, value_name = "NUMBER", group = "question")]
     event: Option<u32>,
+    /// Print a JSON report
     #[arg(long)]
     json: bool,
 }
 
 pub fn why(args: &WhyArgs) -> Result<ExitCode, BadInput> {
-    let (played, script, _) = played(&args.run, Keep::default())?;
+    let (played, script) = args.run.play(Keep::default())?;
     let at = match &args.at {
-        Some(text) => Some(Position { time: Time::ZERO + span("at", text)?, k: u32::MAX }),
+        Some(text) => Some(Position { time: Time::ZERO + duration("at", text)?, k: u32::MAX }),
         None => script.playhead,
     };
     let question = question(args, &played.engine.frame())?;
+    let progress = progress_bar(0, "re-runs");
     let answer = why::inquire(played, at, &question, &mut |answer| {
-        progress::say(&format!("{} of {} runs", answer.runs, answer.of));
+        progress.set_length(answer.of.into());
+progress.set_position(answer.runs.into());
         true
     });
-    progress::end();
-    let answer = answer.map_err(|problem| BadInput { source: args.run.script.clone(), problem })?;
+    drop(progress);
+    let answer = answer.map_err(|problem| BadInput::of(args.run.script.clone(), problem))?;
     print(&if args.json { as_json(&answer) } else { as_text(&answer) });
     Ok(ExitCode::SUCCESS)
 }
@@ -57,8 +63,7 @@ fn question(args: &WhyArgs, frame: &Frame) -> Result<Question, BadInput> {
     let find = |flag: &str, name: &str| {
         let node = frame.nodes.iter().find(|node| node.name == name);
         let hint = || nearest(name, frame.nodes.iter().map(|node| node.name.as_str()));
-        let problem = || Problem { message: format!("there is no {name} here"), hint: hint(), ..Problem::default() };
-        node.map(|node| node.id).ok_or_else(|| BadInput { source: format!("--{flag} {name}"), problem: problem() })
+        node.map(|node| node.id).ok_or_else(|| BadInput::new(format!("--{flag} {name}"), "unknown node", hint()))
     };
     if let Some(name) = &args.node {
         return Ok(Question::Node(find("node", name)?));
@@ -69,12 +74,11 @@ fn question(args: &WhyArgs, frame: &Frame) -> Result<Question, BadInput> {
         if number.is_empty() {
             return Ok(Question::Last(client));
         }
-        let problem = || Problem::new("that is no number", "write c1 for its last operation, c1@3 for its third");
-        let number =
-            number.parse().map_err(|_| BadInput { source: format!("--operation {text}"), problem: problem() })?;
+        let hint = "write c1 for its last operation, or c1@3 for its third";
+        let number = number.parse().map_err(|_| BadInput::new(format!("--operation {text}"), "invalid number", hint))?;
         return Ok(Question::Operation(OperationId { client, number }));
     }
-    Ok(match (&args.claim, args.event) {
+    Ok(match (&args.invariant, args.event) {
         (Some(name), _) => Question::Claim(name.clone()),
         (None, Some(number)) => Question::Event(number),
         (None, None) => Question::Anything,
@@ -91,21 +95,21 @@ fn as_text(answer: &Answer) -> String {
     let mut text = format!("{}\n", answer.cause());
     let mut part = |title: &str, lines: Vec<String>| {
         if !lines.is_empty() {
-            text.push_str(&format!("\n{title}\n"));
+            text.push_str(&format!("\n{}\n", styled(HEADING, title)));
             lines.into_iter().for_each(|line| text.push_str(&format!("  {line}\n")));
         }
     };
-    part("Since when", lacks.iter().map(|lack| format!("{}, since {}", lack.says, Span(lack.since.0))).collect());
-    part("What happened", story.iter().map(|told| format!("{:<10} {}", told.at.to_string(), told.words)).collect());
+    part("Unmet requirements", lacks.iter().map(|lack| format!("{}, since {}", lack.says, Span(lack.since.0))).collect());
+    part("Timeline", story.iter().map(|told| format!("{:<10} {}", told.at.to_string(), told.words)).collect());
     let names = |causes: &[Cause]| causes.iter().map(named).collect::<Vec<_>>().join(" and ");
     let decisive = proofs.iter().filter(|proof| proof.decides);
     part(
-        "What decides",
-        decisive.map(|proof| format!("without {}: {}", names(&proof.without), proof.comes_to)).collect(),
+        "Changed the outcome when removed (same seed)",
+        decisive.map(|proof| proof.says.to_string()).collect(),
     );
     let others = proofs.iter().filter(|proof| !proof.decides);
-    part("What does not matter", others.map(|proof| names(&proof.without)).collect());
-    part("At leisure", told_by.iter().map(|(name, title)| format!("{name}: {title}")).collect());
+    part("Did not change the outcome when removed", others.map(|proof| names(&proof.without)).collect());
+    part("Related scenario", told_by.iter().map(|(name, title)| format!("{name}: {title}")).collect());
     text
 }
 
@@ -117,7 +121,7 @@ fn as_json(answer: &Answer) -> String {
         "missing": answer.lacks.iter().map(|lack| json!({"says": lack.says, "since_ms": millis(lack.since.0)})).collect::<Vec<_>>(),
         "story": answer.story.iter().map(|told| json!({"at_ms": millis(told.at.0), "says": told.words})).collect::<Vec<_>>(),
         "proofs": answer.proofs.iter().map(|proof| json!({
-            "without": proof.without.iter().map(cause).collect::<Vec<_>>(), "comes_to": proof.comes_to, "decides": proof.decides,
+            "without": proof.without.iter().map(cause).collect::<Vec<_>>(), "comes_to": proof.comes_to, "says": proof.says, "decides": proof.decides,
         })).collect::<Vec<_>>(),
         "scenario": answer.told_by.as_ref().map(|(name, _)| name),
     });

@@ -1,4 +1,4 @@
-//! `netsplit hunt`: seeds on all cores, until one violates something.
+//! `netsplit fuzz`: runs seeds on all cores until one violates a property.
 
 use std::io::ErrorKind;
 use std::process::ExitCode;
@@ -10,40 +10,43 @@ use engine::system::Settings;
 use lab::hunt::{Found, Hunt};
 use lab::shrink;
 use serde_json::json;
-use worker_api::Problem;
 use worker_api::seeds::{Seeds, Sound};
 use worker_api::tally::Tally;
 
-use super::{BadInput, Changes, cannot_be, change, jobs, print, progress};
+use crate::error::BadInput;
+use crate::jobs;
+use crate::run::{Overrides, find_system};
+use crate::terminal::{BAD, GOOD, print, progress_bar, styled};
 
 #[derive(Args)]
-pub struct HuntArgs {
+pub struct FuzzArgs {
+    /// The system, as shown by `netsplit list`
     system: String,
     #[command(flatten)]
-    changes: Changes,
-    /// From A up to and without B.
+    overrides: Overrides,
+    /// The seeds to run; B is excluded
     #[arg(long, value_name = "A..B", default_value = "1..100001")]
     seeds: String,
-    /// How many at once; without this, one for each core.
+    /// Number of threads [default: one per core]
     #[arg(long, value_name = "N")]
     jobs: Option<u64>,
-    /// Only a part of the seeds: the I-th of N equal ranges, counted from 0 or from 1 (N is then what 0 is).
+    /// Run only shard I of N equal shards of the seeds; number them 0 to N-1, or 1 to N
     #[arg(long, value_name = "I/N")]
     shard: Option<String>,
-    /// Where to go on: written while it runs, and read if it exists.
+    /// Save progress to this file, and continue from it if it exists
     #[arg(long, value_name = "FILE")]
     resume: Option<String>,
+    /// Print a JSON report
     #[arg(long)]
     json: bool,
 }
 
-pub fn hunt(args: &HuntArgs) -> Result<ExitCode, BadInput> {
-    let bad = |problem| BadInput { source: args.system.clone(), problem };
-    let system = catalogue::find(&args.system).map_err(bad)?;
+pub fn fuzz(args: &FuzzArgs) -> Result<ExitCode, BadInput> {
+    let system = find_system(&args.system)?;
     let mut settings = Settings::defaults(system.options());
-    change(system, &mut settings, &args.changes)?;
+    args.overrides.apply(system, &mut settings)?;
     let fixed =
-        args.changes.options.iter().filter_map(|option| option.split_once('=')).map(|(name, _)| name.to_owned());
+        args.overrides.options.iter().filter_map(|option| option.split_once('=')).map(|(name, _)| name.to_owned());
     let hunt = Hunt { system, settings, fixed: fixed.collect() };
     let (from, to) = shard(args.shard.as_deref(), seeds(&args.seeds)?)?;
     let began = Instant::now();
@@ -54,21 +57,21 @@ pub fn hunt(args: &HuntArgs) -> Result<ExitCode, BadInput> {
     let seconds = || before.seconds + began.elapsed().as_secs_f64();
     let keep = |path: &str, next: u64, runs: u64, counted: u64| {
         let state = json!({"hunt": key(args), "next": next, "runs": runs, "counted": counted, "seconds": seconds()});
-        std::fs::write(path, format!("{state}\n")).map_err(|error| cannot_be("written", path, &error))
+        std::fs::write(path, format!("{state}\n")).map_err(|error| BadInput::io("write", path, &error))
     };
     // What cannot be written is said before it is missed.
     args.resume.as_deref().map_or(Ok(()), |path| keep(path, from, before.runs, before.counted))?;
     let mut kept = Ok(());
+    let progress = progress_bar(to.saturating_sub(from), "seeds");
     let sought = seek(&hunt, from, to, jobs(args.jobs), &mut |Sound { runs, counted, next }| {
-        let rate = runs as f64 / began.elapsed().as_secs_f64();
+        progress.set_position(runs);
         let (runs, counted) = (before.runs + runs, before.counted + counted);
-        progress::say(&format!("{runs} runs, {counted} counted, {rate:.0} a second"));
         kept = args.resume.as_deref().map_or(Ok(()), |path| keep(path, next, runs, counted));
     });
-    progress::end();
+    drop(progress);
     let (runs, counted) = (before.runs + sought.tally.runs, before.counted + sought.tally.counted);
     let seconds = seconds();
-    let found = sought.seed.and_then(|seed| small(&hunt, seed));
+    let found = sought.seed.and_then(|seed| shrink_seed(&hunt, seed));
     if args.json {
         let violation = found.as_ref().map(|found| {
             json!({
@@ -84,10 +87,11 @@ pub fn hunt(args: &HuntArgs) -> Result<ExitCode, BadInput> {
         });
         print(&format!("{report}\n"));
     } else {
-        print(&format!(
-            "# {runs} runs, of which {counted} count, in {seconds:.1} s; {}\n",
-            if found.is_some() { "one breaks a promise" } else { "nothing is violated" }
-        ));
+        let verdict = match &found {
+            Some(found) => styled(BAD, format!("seed {} violates {}", found.seed, found.violated.property)),
+            None => styled(GOOD, "no property violated"),
+        };
+        print(&format!("# {runs} runs ({counted} non-trivial) in {seconds:.1} s: {verdict}\n"));
         if let Some(found) = &found {
             print(&format!("\n{}", found.script(&hunt)));
         }
@@ -130,21 +134,17 @@ pub fn seek(hunt: &Hunt, from: u64, to: u64, jobs: u64, progress: &mut dyn FnMut
     Sought { tally: seeds.tally().clone(), seed: seeds.answer() }
 }
 
-/// The run of a seed, made small.
-pub fn small(hunt: &Hunt, seed: u64) -> Option<Found> {
+/// Shrinks the run of a seed to a minimal counterexample.
+pub fn shrink_seed(hunt: &Hunt, seed: u64) -> Option<Found> {
     let plan = hunt.plan(seed);
     let tried = plan.run(hunt.system);
     shrink::shrink(hunt.system, seed, plan, tried, &mut |_| true)
 }
 
-fn told(source: String, message: String, hint: &str) -> BadInput {
-    BadInput { source, problem: Problem { message, hint: hint.to_owned(), ..Problem::default() } }
-}
-
 fn seeds(text: &str) -> Result<(u64, u64), BadInput> {
     let range = text.split_once("..").and_then(|(from, to)| Some((from.parse::<u64>().ok()?, to.parse::<u64>().ok()?)));
     range.filter(|(from, to)| from < to).ok_or_else(|| {
-        told(format!("--seeds {text}"), "that is no range of seeds".to_owned(), "write --seeds 1..1001 for a thousand")
+        BadInput::new(format!("--seeds {text}"), "invalid range of seeds", "write --seeds 1..1001 for a thousand seeds")
     })
 }
 
@@ -152,8 +152,8 @@ fn shard(text: Option<&str>, (from, to): (u64, u64)) -> Result<(u64, u64), BadIn
     let Some(text) = text else { return Ok((from, to)) };
     let parts = text.split_once('/').and_then(|(i, n)| Some((i.parse::<u64>().ok()?, n.parse::<u64>().ok()?)));
     let (index, count) = parts.filter(|(index, count)| *count > 0 && index <= count).ok_or_else(|| {
-        let hint = "write --shard 0/4, 1/4, 2/4 and 3/4 for four parts";
-        told(format!("--shard {text}"), "that is no part of a whole".to_owned(), hint)
+        let hint = "write --shard 0/4, 1/4, 2/4 and 3/4 for four shards";
+        BadInput::new(format!("--shard {text}"), "invalid shard", hint)
     })?;
     let place = |index: u64| from + ((u128::from(to - from) * u128::from(index)) / u128::from(count)) as u64;
     let index = index % count;
@@ -161,8 +161,8 @@ fn shard(text: Option<&str>, (from, to): (u64, u64)) -> Result<(u64, u64), BadIn
 }
 
 /// What a file of `--resume` belongs to.
-fn key(args: &HuntArgs) -> String {
-    let (options, flaws) = (args.changes.options.join(" "), args.changes.flaws.join(" "));
+fn key(args: &FuzzArgs) -> String {
+    let (options, flaws) = (args.overrides.options.join(" "), args.overrides.flaws.join(" "));
     let shard = args.shard.as_deref().unwrap_or("0/1");
     format!("{} {options} {flaws} {} {shard}", args.system, args.seeds)
 }
@@ -179,14 +179,14 @@ struct Before {
 fn resumed(path: &str, key: &str, from: u64) -> Result<(u64, Before), BadInput> {
     let text = match std::fs::read_to_string(path) {
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok((from, Before::default())),
-        read => read.map_err(|error| cannot_be("read", path, &error))?,
+        read => read.map_err(|error| BadInput::io("read", path, &error))?,
     };
-    let wrong = |message: &str| told(path.to_owned(), message.to_owned(), "give another file, or remove this one");
-    let state: serde_json::Value = serde_json::from_str(&text).map_err(|_| wrong("this is not the state of a hunt"))?;
+    let wrong = |message: &'static str| BadInput::new(path, message, "give another file, or remove this one");
+    let state: serde_json::Value = serde_json::from_str(&text).map_err(|_| wrong("not a fuzzer resume file"))?;
     if state["hunt"].as_str() != Some(key) {
-        return Err(wrong("this is the state of another hunt"));
+        return Err(wrong("this resume file is for another system, settings or seeds"));
     }
-    let number = |name: &str| state[name].as_u64().ok_or_else(|| wrong("this is not the state of a hunt"));
+    let number = |name: &str| state[name].as_u64().ok_or_else(|| wrong("not a fuzzer resume file"));
     let seconds = state["seconds"].as_f64().unwrap_or_default();
     Ok((number("next")?.max(from), Before { runs: number("runs")?, counted: number("counted")?, seconds }))
 }

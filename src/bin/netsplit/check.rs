@@ -1,4 +1,4 @@
-//! `netsplit judge`: whether a recorded history is linearizable.
+//! `netsplit check`: whether a recorded history is linearizable.
 
 use std::fs::File;
 use std::io::Read;
@@ -9,55 +9,62 @@ use clap::Args;
 use recordings::judging::Examined;
 use recordings::{Account, Conflict, Fault, History, Illegal, Ruling};
 use serde_json::{Value as Json, json};
-use worker_api::Problem;
 use worker_api::hearing::Terms;
 
-use super::{BadInput, cannot_be, print, progress};
+use crate::error::BadInput;
+use crate::terminal::{BAD, GOOD, UNDECIDED, print, styled, time_limit_bar};
 
 /// Larger files are refused, and said to be: they would not fit into memory many times over.
 const BYTES_AT_MOST: u64 = 1 << 30;
 const UNKNOWN: u8 = 3;
 
 #[derive(Args)]
-pub struct JudgeArgs {
-    /// The recorded history, packed by gzip or not; `-` is the standard input.
+pub struct CheckArgs {
+    /// The recorded history, optionally gzipped; `-` reads standard input
     file: String,
-    /// What the system promises to be: register, cas-register, multi-register, key-value, queue, mutex, fenced-lock, bank, set or
-    /// list-append; told from the functions if not given.
+    /// The data type: register, cas-register, multi-register, key-value, queue, mutex, fenced-lock, bank, set or list-append
+    /// [default: inferred from the operations]
     #[arg(long)]
     model: Option<String>,
-    /// How it was recorded: jepsen-edn, jepsen-log, porcupine-kv or jsonl; told from the content if not given.
+    /// The file format: jepsen-edn, jepsen-log, porcupine-kv or jsonl [default: inferred from the content]
     #[arg(long)]
     format: Option<String>,
-    /// What there is at the start: `0`, `nil`, `"text"`, `{x 1, y 2}`.
-    #[arg(long, allow_hyphen_values = true)]
+    /// The initial state, such as `0`, `nil`, `"text"` or `{x 1, y 2}`
+    #[arg(long, value_name = "VALUE", allow_hyphen_values = true)]
     initial: Option<String>,
-    /// After so many seconds the verdict is "unknown".
+    /// Give up after this long, with the verdict "unknown" and exit code 3
     #[arg(long, value_name = "SECONDS", default_value_t = 60)]
     limit: u64,
+    /// Print a JSON report
     #[arg(long)]
     json: bool,
 }
 
-pub fn judge(args: &JudgeArgs) -> Result<ExitCode, BadInput> {
-    let bad = |problem| BadInput { source: args.file.clone(), problem };
+pub fn check(args: &CheckArgs) -> Result<ExitCode, BadInput> {
+    let bad = |problem| BadInput::of(args.file.clone(), problem);
     let terms = Terms { model: args.model.clone(), format: args.format.clone(), initial: args.initial.clone() };
     if let (Some(kind), Some(text)) = (recordings::named(&terms).map_err(bad)?.0, &terms.initial) {
         // What is wrong there has no place in the file.
-        recordings::initial(text, kind).map_err(|problem| BadInput { source: format!("--initial {text}"), problem })?;
+        recordings::initial(text, kind).map_err(|problem| BadInput::of(format!("--initial {text}"), problem))?;
     }
     let text = recordings::decoded(bytes(&args.file)?).map_err(bad)?;
 
     let start = Instant::now();
-    let mut progress = Progress { start, limit: Duration::from_secs(args.limit), shown: None };
-    let examined = recordings::judging::examine(&text, &terms, &mut |_, tried| progress.goes_on(tried)).map_err(bad)?;
-    progress.end();
+    let limit = Duration::from_secs(args.limit);
+    let progress = time_limit_bar(limit);
+    let mut keep_going = |_, _| {
+        progress.set_position(start.elapsed().as_millis() as u64);
+        start.elapsed() < limit
+    };
+    let examined = recordings::judging::examine(&text, &terms, &mut keep_going);
+    drop(progress);
+    let examined = examined.map_err(|problem| BadInput::in_file(&args.file, &text, problem))?;
     let Examined { account: Account { history, faults, format }, kind, verdict, conflict, notes } = examined;
     let seconds = start.elapsed().as_secs_f64();
-    let words = match verdict.ruling {
-        Ruling::Holds => "linearizable",
-        Ruling::Violated => "not linearizable",
-        Ruling::Unknown => "unknown",
+    let (words, style) = match verdict.ruling {
+        Ruling::Holds => ("linearizable", GOOD),
+        Ruling::Violated => ("not linearizable", BAD),
+        Ruling::Unknown => ("unknown", UNDECIDED),
     };
     if args.json {
         let first = verdict.illegal.as_ref().map(|illegal| first_illegal(&history, illegal));
@@ -70,7 +77,8 @@ pub fn judge(args: &JudgeArgs) -> Result<ExitCode, BadInput> {
         print(&format!("{report}\n"));
     } else {
         print(&format!(
-            "{words}: {} operations as {} of {}, {} configurations in {seconds:.3} s\n",
+            "{}: {} operations, model {}, format {}; {} states searched in {seconds:.3} s\n",
+styled(style, words),
             history.operations.len(),
             kind.name(),
             format.name(),
@@ -89,7 +97,7 @@ pub fn judge(args: &JudgeArgs) -> Result<ExitCode, BadInput> {
 }
 
 fn bytes(file: &str) -> Result<Vec<u8>, BadInput> {
-    let unreadable = |error: std::io::Error| cannot_be("read", file, &error);
+    let unreadable = |error: std::io::Error| BadInput::io("read", file, &error);
     let mut bytes = Vec::new();
     let read = |from: &mut dyn Read, bytes: &mut Vec<u8>| from.take(BYTES_AT_MOST + 1).read_to_end(bytes);
     if file == "-" {
@@ -98,9 +106,8 @@ fn bytes(file: &str) -> Result<Vec<u8>, BadInput> {
         read(&mut File::open(file).map_err(unreadable)?, &mut bytes).map_err(unreadable)?;
     }
     if bytes.len() as u64 > BYTES_AT_MOST {
-        let message = format!("more than {BYTES_AT_MOST} bytes cannot be judged at once");
-        let problem = Problem::new(message, "judge a part of it: the beginning, or one key");
-        return Err(BadInput { source: file.to_owned(), problem });
+        let message = format!("the history is larger than the limit of {BYTES_AT_MOST} bytes");
+        return Err(BadInput::new(file, message, "check a part of it: a prefix, or one key"));
     }
     Ok(bytes)
 }
@@ -132,16 +139,16 @@ fn explained(history: &History, illegal: &Illegal, conflict: Option<&Conflict>, 
         let operation = &history.operations[index as usize];
         format!("{}, {operation}\n", operation.place)
     };
-    let mut text = format!("no order explains {}", say(illegal.operation));
+    let mut text = format!("cannot linearize {}", say(illegal.operation));
     if let Some(conflict) = conflict {
         conflict.says.iter().for_each(|says| text += &format!("{says}\n"));
     }
-    let fewer = if illegal.is_shortest { ", and fewer are not" } else { "" };
-    text += &format!("the first {} calls and returns are illegal{fewer}\n", illegal.prefix);
+    let fewer = if illegal.is_shortest { " (the shortest such prefix)" } else { "" };
+    text += &format!("the first {} calls and returns are not linearizable{fewer}\n", illegal.prefix);
     let called = history.operations[illegal.operation as usize].called;
     let meanwhile = |fault: &&Fault| fault.from < illegal.prefix && fault.to.is_none_or(|to| to > called);
     for fault in faults.iter().filter(meanwhile) {
-        text += &format!("meanwhile, since line {}: {}\n", fault.line, fault.words);
+        text += &format!("concurrent fault, from line {}: {}\n", fault.line, fault.words);
     }
     if let Some(anomaly) = &illegal.anomaly {
         text += &format!("{}:\n", anomaly.name);
@@ -151,37 +158,11 @@ fn explained(history: &History, illegal: &Illegal, conflict: Option<&Conflict>, 
     }
     if let Some(longest) = illegal.partial.first() {
         let hidden = longest.len().saturating_sub(SHOWN);
-        text += &format!("the longest order without it has {} operations", longest.len());
-        text += if hidden > 0 { ", and ends\n" } else { "\n" };
+        text += &format!("the longest linearization without it has {} operations", longest.len());
+        text += if hidden > 0 { ", ending with\n" } else { "\n" };
         for &index in &longest[hidden..] {
             text += &format!("  {}", say(index));
         }
     }
     text
-}
-
-/// Says how far it is once that takes longer than half a second, and when to give up.
-struct Progress {
-    start: Instant,
-    limit: Duration,
-    shown: Option<Duration>,
-}
-
-impl Progress {
-    fn goes_on(&mut self, tried: u64) -> bool {
-        let now = self.start.elapsed();
-        let since = now - self.shown.unwrap_or_default();
-        if since > Duration::from_millis(500) {
-            let rate = tried as f64 / now.as_secs_f64();
-            progress::say(&format!("{tried} configurations, {rate:.0} a second"));
-            self.shown = Some(now);
-        }
-        now < self.limit
-    }
-
-    fn end(&self) {
-        if self.shown.is_some() {
-            progress::end();
-        }
-    }
 }

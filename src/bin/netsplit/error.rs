@@ -1,0 +1,64 @@
+//! Errors in the user's input, reported with their place, the source line and a hint.
+
+use std::io;
+use std::ops::Range;
+use std::process::ExitCode;
+
+use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
+use text::Text;
+use worker_api::Problem;
+
+const EXIT_BAD_INPUT: u8 = 2;
+
+pub struct BadInput {
+    /// The file or argument that is wrong.
+    pub source: String,
+    problem: Box<Problem>,
+    /// The line of the file that the problem is on.
+    line: Option<String>,
+}
+
+impl BadInput {
+    pub fn new(source: impl Into<String>, message: impl Into<Text>, hint: impl Into<Text>) -> BadInput {
+        BadInput::of(source, Problem::new(message, hint))
+    }
+
+    pub fn of(source: impl Into<String>, problem: Problem) -> BadInput {
+        BadInput { source: source.into(), problem: Box::new(problem), line: None }
+    }
+
+    /// A problem whose line and column refer to `content`.
+    pub fn in_file(source: impl Into<String>, content: &str, problem: Problem) -> BadInput {
+        let lines = || content.trim_start_matches('\u{feff}').lines();
+        let line = problem.line.checked_sub(1).and_then(|index| lines().nth(index as usize));
+        BadInput { line: line.map(str::to_owned), ..BadInput::of(source, problem) }
+    }
+
+    /// `action` completes "cannot …".
+    pub fn io(action: &str, path: &str, error: &io::Error) -> BadInput {
+        BadInput::new(path, format!("cannot {action}: {error}"), "")
+    }
+
+    /// Prints the error to standard error. Its first line is `FILE:LINE:COLUMN: error: …`, as editors expect.
+    pub fn report(&self) -> ExitCode {
+        let Problem { line, column, message, hint } = &*self.problem;
+        let place = if *line > 0 { format!("{}:{line}:{column}", self.source) } else { self.source.clone() };
+        let level = Level::ERROR.with_name(format!("{place}: error"));
+        let mut group = Group::with_title(level.primary_title(message.as_str()));
+        if let Some(source) = &self.line {
+            let caret = AnnotationKind::Primary.span(word_at(source, *column));
+            group = group.element(Snippet::source(source).line_start(*line as usize).annotation(caret));
+        }
+        if !hint.is_empty() {
+            group = group.element(Level::HELP.message(hint.as_str()));
+        }
+        anstream::eprintln!("{}", Renderer::styled().render(&[group]));
+        ExitCode::from(EXIT_BAD_INPUT)
+    }
+}
+
+/// The bytes of the word that starts at `column`, which counts characters from 1.
+fn word_at(line: &str, column: u32) -> Range<usize> {
+    let start = line.char_indices().nth(column.saturating_sub(1) as usize).map_or(line.len(), |(at, _)| at);
+    start..line[start..].find(char::is_whitespace).map_or(line.len(), |length| start + length)
+}
