@@ -73,7 +73,7 @@ fn a_cancelled_wait_leaves_the_write_in_place_and_shows_it() {
         run.run(Span::millis(100));
         run.saw("wait cancelled");
         run.saw("#3 Done(Ok)");
-        run.saw("is warned");
+        run.saw("gets a warning");
         reads(&mut run, "Value(\"1\")");
         run.say(1, "promote");
         run.run(SECOND);
