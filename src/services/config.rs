@@ -82,7 +82,7 @@ pub const FLAWS: [Flaw; 5] = [
 
 pub const UP: &str = "instance ready";
 pub const LEFT: &str = "instance stopped";
-pub const FORGOTTEN: &str = "instance removed";
+pub const FORGOTTEN: &str = "instance delisted";
 pub const SCALED: &str = "scaled";
 
 pub const MILESTONES: [Milestone; 4] = [

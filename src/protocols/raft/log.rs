@@ -5,16 +5,22 @@ use std::fmt;
 use collections::ChunkedLog;
 use sim::NodeId;
 use sim::fingerprint::hash_of;
-use text::Inspect;
+use text::{Inspect, Inspected};
 
 use super::machine::{KeyValue, Machine};
 use super::members::{Change, Members};
 
 /// Where a log ends. Of two logs the one whose last entry is of the later term is more recent, and of the same term the longer.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Inspect)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Place {
     pub term: u32,
     pub index: u64,
+}
+
+impl Inspect for Place {
+    fn inspect(&self) -> Inspected {
+        Inspected::record("Entry", &[("term", &self.term), ("index", &self.index)])
+    }
 }
 
 impl fmt::Display for Place {
