@@ -198,8 +198,8 @@ impl<M: Machine> Kinds for Zab<M> {
 impl Protocol for Zab {
     const NAME: &'static str = "zab";
     const TITLE: &'static str = "ZooKeeper 3.9 · Zab";
-    const SUMMARY: &'static str = "ZooKeeper's atomic broadcast: servers elect a leader, synchronize their logs, and commit \
-         writes in zxid order.";
+    const SUMMARY: &'static str =
+        "ZooKeeper's atomic broadcast: servers elect a leader, synchronize their logs, and commit writes in order.";
     const SAMPLE_INPUT: &'static str = "put x 1";
 
     type Role = Role;

@@ -269,8 +269,8 @@ fn zab_event(event: Event<ZooKeeper>) -> Option<Event<Log>> {
 impl Protocol for ZooKeeper {
     const NAME: &'static str = "zookeeper";
     const TITLE: &'static str = "ZooKeeper";
-    const SUMMARY: &'static str = "A replicated tree of znodes with sessions and watches, and the locks, leader latches and \
-         registries built on it.";
+    const SUMMARY: &'static str =
+        "A replicated tree of znodes with sessions and watches, and the locks, elections and registries built on it.";
     const SAMPLE_INPUT: &'static str = "put x 1";
 
     type Role = Role;

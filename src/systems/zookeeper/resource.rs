@@ -27,9 +27,9 @@ impl Resource {
                     ctx.output(Output::Accepted { token });
                 }
                 let (milestone, template) = if is_accepted {
-                    (config::ACCEPTED, "write accepted from {0} (fencing token {1})")
+                    (config::ACCEPTED, "write from {0} accepted (fencing token {1})")
                 } else {
-                    (config::REFUSED, "write rejected from {0} (stale fencing token {1})")
+                    (config::REFUSED, "write from {0} rejected (stale fencing token {1})")
                 };
                 ctx.mark_as(milestone, template, [from.into(), format!("#{}", Zxid::of_number(token)).into()]);
                 ctx.send(from, Message::Written { number, is_accepted });
