@@ -12,7 +12,7 @@ fn compared(name: &str, left: &str, right: &str) -> Value {
 fn two_runs_are_told_apart() {
     let (found, _) = json(&["compare", "etcd/deposed_by_a_guest", "etcd/guest_asks_first", "--json"]);
     assert_eq!((&found["parted"], &found["happened"][1]), (&Value::Null, &Value::Null));
-    assert_eq!(found["happened"][0]["says"], "n3 campaigns");
+    assert_eq!(found["happened"][0]["says"], "n3: campaigns");
 
     let run = |harm: &str| format!("system etcd\nuntil elected\nrun 1s\n{harm}c1 put x 1\nrun 2s\n");
     let file = script("two runs", &format!("{}\r\n Beside \r\n{}", run(""), run("isolate c1\n")));
@@ -51,7 +51,7 @@ fn one_workload_drives_every_pair() {
 fn a_lookup_that_finds_others_differs() {
     let asked = "at 15s\nc1 register web\nrun 200ms\nc2 lookup web\nrun 1s\n";
     let found = compared("lookup", &format!("system etcd\n{asked}"), &format!("system nacos\n{asked}"));
-    assert_eq!([0, 1].map(|side| found["parted"]["ends"][side]["says"].clone()), ["c1", "nobody"]);
+    assert_eq!([0, 1].map(|side| found["parted"]["ends"][side]["says"].clone()), ["c1", "no instances"]);
 }
 
 #[test]
@@ -110,7 +110,7 @@ fn healthy_hosts_flap_in_the_catalog_and_lifeguard_damps_it() {
         let trace = String::from_utf8(netsplit(&["trace", scenario, "--format", "text"]).stdout).expect("text");
         trace
             .lines()
-            .filter(|line| line.contains("has failed, and has the catalog") && !line.contains("that c7 "))
+            .filter(|line| line.contains("'s serfHealth check critical") && !line.contains("marks c7's"))
             .count()
     };
     assert_eq!(["consul/flapping", "consul/flapping_with_lifeguard"].map(wronged), [10, 1]);

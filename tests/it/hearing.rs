@@ -52,7 +52,7 @@ fn is_sound(hearing: &Hearing, judgement: &Judgement) {
 fn a_lost_write_makes_a_read_that_cannot_be_placed() {
     let mut session = open("replication", "ack_before_sync");
     let hearing = hear(&mut session);
-    assert_eq!(words(&hearing), ["c1 put x 1 Done ok", "c2 get x Done nothing"]);
+    assert_eq!(words(&hearing), ["c1 put x 1 Done ok", "c2 get x Done not found"]);
     let judgement = hearing.judgement.as_ref().expect("clients are promised something");
     is_sound(&hearing, judgement);
     assert_eq!((judgement.ruling, &*judgement.model), (Ruling::Violated, "key-value"));
@@ -119,7 +119,7 @@ fn the_threads_of_a_machine_have_rows_of_their_own() {
 #[test]
 fn what_threads_are_promised_outlives_their_death_and_not_the_memory() {
     let told = words(&hear(&mut open("mutex", "the_process_dies")));
-    assert!(told.contains(&"n1 t3 lock a Unknown its client went down".to_owned()), "{told:?}");
+    assert!(told.contains(&"n1 t3 lock a Unknown the client crashed".to_owned()), "{told:?}");
     let text =
         "system mutex\noption processes each\nn1 t1 lock a; work 1s\nn1 t2 lock a\nrun 5ms\nn1 t2 kill\nrun 1ms\n";
     let mut session = Session::new(SYSTEMS);
@@ -210,9 +210,9 @@ fn format_and_initial_value_can_be_said() {
     assert_eq!(judge(None, Some(" 3 ")).map(ruling), Ok(Some(Ruling::Holds)));
     assert_eq!(judge(None, Some("nil")).map(ruling), Ok(Some(Ruling::Violated)));
     for (format, initial, line, column, says) in [
-        (None, Some("[1 2x]"), 1, 4, "initial value: this is no number"),
-        (Some("jsonl"), None, 1, 2, "no JSON"),
-        (Some("xml"), None, 0, 0, "no format `xml`"),
+        (None, Some("[1 2x]"), 1, 4, "invalid initial value: invalid number"),
+        (Some("jsonl"), None, 1, 2, "invalid JSON"),
+        (Some("xml"), None, 0, 0, "unknown format `xml`"),
     ] {
         let problem = judge(format, initial).expect_err(says);
         assert!(problem.message.contains(says) && !problem.hint.is_empty(), "{problem:?}");

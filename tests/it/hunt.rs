@@ -84,7 +84,8 @@ fn flaws_are_found_and_what_is_found_plays() {
     for system in SYSTEMS {
         for flaw in system.flaws() {
             let hunt = hunt(*system, Some(flaw.name));
-            let Some(found) = first(&hunt, 1..150) else {
+            let seeds = if RARE.contains(&flaw.name) { 1..crate::search_size(6, 150) } else { 1..150 };
+            let Some(found) = first(&hunt, seeds) else {
                 assert!(RARE.contains(&flaw.name), "{} is not found within 150 runs", flaw.name);
                 continue;
             };
@@ -113,7 +114,7 @@ fn what_is_violated_without_the_flaw_as_well_is_no_find() {
 
 #[test]
 fn the_command_line_reports_what_it_finds() {
-    let args = ["hunt", "zab", "--flaw", "vote_by_id", "--seeds", "1..1000", "--json"];
+    let args = ["fuzz", "zab", "--flaw", "vote_by_id", "--seeds", "1..1000", "--json"];
     let (report, code) = json(&args);
     assert_eq!(code, Some(1));
     let keys: Vec<&str> = report.as_object().expect("an object").keys().map(String::as_str).collect();
@@ -139,11 +140,11 @@ fn the_command_line_reports_what_it_finds() {
 
 #[test]
 fn shards_and_resumption_run_every_seed_once() {
-    let whole = json(&["hunt", "replication", "--seeds", "1..41", "--json"]).0;
+    let whole = json(&["fuzz", "replication", "--seeds", "1..41", "--json"]).0;
     assert_eq!((whole["runs"].as_u64(), whole["violation"].is_null(), whole["flaw"].is_null()), (Some(40), true, true));
     let mut sums: BTreeMap<&str, u64> = BTreeMap::new();
     for shard in ["1/3", "2/3", "3/3"] {
-        let (part, code) = json(&["hunt", "replication", "--seeds", "1..41", "--shard", shard, "--json"]);
+        let (part, code) = json(&["fuzz", "replication", "--seeds", "1..41", "--shard", shard, "--json"]);
         assert_eq!(code, Some(0));
         for key in ["runs", "counted"] {
             *sums.entry(key).or_default() += part[key].as_u64().expect("a number");
@@ -154,22 +155,22 @@ fn shards_and_resumption_run_every_seed_once() {
     let _absent = std::fs::remove_file(&state);
     let state = state.to_string_lossy().into_owned();
     for _ in 0..2 {
-        let again = json(&["hunt", "replication", "--seeds", "1..41", "--resume", &state, "--json"]).0;
+        let again = json(&["fuzz", "replication", "--seeds", "1..41", "--resume", &state, "--json"]).0;
         assert_eq!(again["runs"], whole["runs"], "what was run is not run again");
     }
-    assert_eq!(netsplit(&["hunt", "replication", "--seeds", "1..99", "--resume", &state]).status.code(), Some(2));
+    assert_eq!(netsplit(&["fuzz", "replication", "--seeds", "1..99", "--resume", &state]).status.code(), Some(2));
 }
 
 #[test]
 fn what_a_hunt_is_told_wrongly_exits_2() {
     for args in [
-        &["hunt", "nowhere"][..],
-        &["hunt", "zab", "--flaw", "nothing"],
-        &["hunt", "zab", "--option", "voters=none"],
-        &["hunt", "zab", "--seeds", "7"],
-        &["hunt", "zab", "--seeds", "7..7"],
-        &["hunt", "zab", "--shard", "5/4"],
-        &["hunt", "zab", "--shard", "0/0"],
+        &["fuzz", "nowhere"][..],
+        &["fuzz", "zab", "--flaw", "nothing"],
+        &["fuzz", "zab", "--option", "voters=none"],
+        &["fuzz", "zab", "--seeds", "7"],
+        &["fuzz", "zab", "--seeds", "7..7"],
+        &["fuzz", "zab", "--shard", "5/4"],
+        &["fuzz", "zab", "--shard", "0/0"],
     ] {
         let output = netsplit(args);
         assert_eq!(output.status.code(), Some(2), "{args:?}");

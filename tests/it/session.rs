@@ -110,7 +110,7 @@ fn a_gesture_lands_at_the_instant_that_was_seen() {
     }
     let view = page.view(Request::Act { at: seen, line: "crash n1".to_owned() });
     assert_eq!((view.frame.at, health(&view, "n1")), (seen, Health::Crashed));
-    assert_eq!(view.notice.as_deref(), Some("n1 crashes. New branch; the old one is kept"));
+    assert_eq!(view.notice.as_deref(), Some("n1 crashes. Created a new branch; the previous one is kept"));
     assert_eq!(view.timeline.branches.len(), 2);
 }
 
@@ -230,7 +230,7 @@ fn a_link_of_a_run_that_differs_says_from_when_on() {
     let forged = worker_api::share::pack(&format!("{head}digest {}\n", words.join(" ")));
     let view = page.view(Request::Open { source: Source::Link { fragment: forged } });
     let notice = view.notice.expect("a notice");
-    assert!(notice.contains("another revision") && notice.contains("3.7"), "{notice}");
+    assert!(notice.contains("another version") && notice.contains("3.7"), "{notice}");
 }
 
 #[test]
@@ -293,7 +293,7 @@ fn what_is_set_in_one_visit_is_one_branch() {
     let branch = view.timeline.branches.last().expect("there are two");
     assert_eq!((view.timeline.branches.len(), branch.words.as_str()), (2, "latency 2ms, voters 3"));
     assert_eq!(view.run.caption, format!("Based on “{}”", opened.run.caption), "its title speaks of five servers");
-    assert_eq!(view.undo.as_deref(), Some("Other conditions"));
+    assert_eq!(view.undo.as_deref(), Some("Change settings"));
     assert_eq!(set("seed 7", false).timeline.branches.len(), 3, "another visit");
     let back = page.view(Request::Undo);
     assert_eq!(back.timeline.branch, 1);
@@ -309,7 +309,7 @@ fn what_was_done_is_named_and_can_be_taken_back() {
     assert_eq!(acted.notice.as_deref(), Some("n5 crashes"));
     assert_eq!(acted.undo.as_deref(), Some("n5 crashes"));
     let knife = page.view(Request::Act { at: here, line: "cut n1 n2\ncut n1 n3\ncut n1 n4".to_owned() });
-    assert_eq!(knife.undo.as_deref(), Some("The link of n1 and n2 is cut, and 2 more"));
+    assert_eq!(knife.undo.as_deref(), Some("The link between n1 and n2 is cut, and 2 more"));
     assert_eq!(page.view(Request::Undo).undo.as_deref(), Some("n5 crashes"));
 }
 
@@ -421,7 +421,7 @@ fn a_fault_is_one_bar_named_by_its_line_and_can_be_dragged() {
     let bar = view.timeline.faults.iter().find(|bar| bar.words.starts_with("partition")).expect("a bar").clone();
     assert_eq!(view.timeline.faults.len(), 1, "one bar for all the links that it cut");
     let (healed, heal) = bar.ended_by.clone().expect("it ends");
-    assert_eq!((healed.as_str(), bar.remedy.as_str()), ("heal", "mend n1 c1 | n2 n3 c2"));
+    assert_eq!((healed.as_str(), bar.remedy.as_str()), ("heal", "heal n1 c1 | n2 n3 c2"));
     let end = bar.to.expect("it ends");
     page.view(Request::Seek { to: Position { time: Time(bar.from.0 / 2), k: 0 } });
     let later = Span::millis(200);
@@ -432,7 +432,7 @@ fn a_fault_is_one_bar_named_by_its_line_and_can_be_dragged() {
     assert_eq!((there.from, there.to, &there.words), (bar.from + later, Some(end + later), &bar.words));
     assert_eq!(moved.timeline.branches.len(), 2);
     let notice = moved.notice.expect("it says what changed");
-    assert!(notice.contains("partition") && notice.contains("New branch"), "{notice}");
+    assert!(notice.contains("partition") && notice.contains("new branch"), "{notice}");
     // Removed altogether, and taken back.
     let without = page.view(Request::Edit { changes: vec![Change::Remove { entry: there.entry }] });
     assert!(without.timeline.faults.iter().all(|bar| !bar.words.starts_with("partition")));
@@ -465,9 +465,9 @@ fn looking_for_something_stops_where_it_is_so() {
     let led = until("established");
     assert!(led.frame.readout.leader.is_some() && led.notice.is_none());
     let again = until("no leader");
-    assert_eq!(again.notice.as_deref(), Some("`no leader` does not come about within 600s from here"));
+    assert_eq!(again.notice.as_deref(), Some("`no leader` is not reached in the next 600s"));
     assert_eq!(again.frame, led.frame, "back where it was");
-    assert_eq!(until("violation").notice.as_deref(), Some("No promise is broken within 600s from here"));
+    assert_eq!(until("violation").notice.as_deref(), Some("No property is violated in the next 600s"));
     let problem = page.refused(Request::Until { condition: "establishd".to_owned() });
     assert!(problem.hint.contains("established"), "{problem:?}");
 }
@@ -503,7 +503,7 @@ fn what_differs_is_found_between_two_branches() {
         panic!("{compared:?}")
     };
     assert!(left.at.time >= here.time && right.at.time == here.time);
-    assert_eq!((right.code, right.words.as_str()), (Code::Fault, "Crash: node n5, how Process"));
+    assert_eq!((right.code, right.words.as_str()), (Code::Fault, "n5 crashes"));
     assert_eq!(balances[0].leader.as_deref(), Some("n5"));
     assert_ne!(balances[1].leader.as_deref(), Some("n5"));
     let Reply::Comparison(same) = page.ask(Request::Compare { left: 1, right: 1 }) else { panic!("a comparison") };
@@ -520,7 +520,7 @@ fn what_differs_is_told_in_the_systems_own_figures() {
     assert!(left.figures.iter().zip(&right.figures).all(|(a, b)| a.label == b.label));
     assert_ne!(left.figures, right.figures);
     let Some([Some(healed), _]) = &compared.parted else { panic!("{:?}", compared.parted) };
-    assert!(healed.words.starts_with("Mend: "), "{}", healed.words);
+    assert!(healed.words == "The link from t1 to n1 is healed", "{}", healed.words);
     // Other conditions differ from the first entry on.
     page.view(Request::Set { line: "option participants 5".to_owned(), again: false });
     let Reply::Comparison(compared) = page.ask(Request::Compare { left: 0, right: 2 }) else { panic!("a comparison") };
@@ -707,7 +707,7 @@ fn what_should_be_so_eventually_is_marked_where_its_script_ends() {
     // A link keeps it, also where it is read beside another run.
     let fragment = packed(page.ask(Request::Link { at: view.frame.at, selection: None }));
     let text = worker_api::share::unpack(&fragment).expect("unpacks");
-    let view = page.view(Request::Open { source: Source::Found { text, words: "found".to_owned() } });
+    let view = page.view(Request::Open { source: Source::Found { text, words: "found".into() } });
     assert!(is_marked(&view) && broken(&view));
     // Another past may end otherwise; and where something is broken to the end, nothing was promised yet.
     let view = page.view(Request::Seek { to: Position::default() });
@@ -724,7 +724,7 @@ fn told_at_the_end(system: &str, name: &str) -> (View, Vec<String>) {
         page.view(Request::Open { source: Source::Scenario { system: system.to_owned(), name: name.to_owned() } });
     let end = Position { time: opened.timeline.end, k: u32::MAX };
     let view = page.view(Request::Seek { to: end });
-    let told = view.narration.iter().map(|sentence| sentence.words.clone()).collect();
+    let told = view.narration.iter().map(|sentence| sentence.words.to_string()).collect();
     (view, told)
 }
 
@@ -763,14 +763,14 @@ fn what_happens_at_one_instant_is_told_in_its_order() {
     assert_eq!(
         told,
         [
-            "t2 releases the lock a, which goes to t1",
-            "t1 of n1 goes on",
-            "t1 wakes up and has the lock a",
-            "t1 of n1 goes on",
-            "t1 of n1 goes on",
-            "t1 of n1 goes on",
-            "t1 releases the lock a",
-            "whatever the order, each has added one",
+            "t2 releases lock a and hands it over to t1",
+            "t1 on n1 runs one step",
+            "t1 wakes up holding lock a",
+            "t1 on n1 runs one step",
+            "t1 on n1 runs one step",
+            "t1 on n1 runs one step",
+            "t1 releases lock a",
+            "Both increments took effect, as they would in any order",
         ]
     );
     let text =
@@ -782,11 +782,11 @@ fn what_happens_at_one_instant_is_told_in_its_order() {
     assert_eq!(
         told,
         [
-            "t1 has decided: the commit of tx1 is on its disk",
+            "t1 has flushed the commit record of tx1: this is the commit point",
             "t1 crashes",
             "down",
-            "t1 starts again",
-            "t1 finds its commit of tx1 in the log and tells it again",
+            "t1 restarts",
+            "t1 recovers the commit record of tx1 and resends the decision",
         ]
     );
 }
@@ -794,7 +794,7 @@ fn what_happens_at_one_instant_is_told_in_its_order() {
 #[test]
 fn a_process_that_is_killed_is_a_fault() {
     let (view, told) = told_at_the_end("mutex", "owner_dies_not_robust");
-    assert_eq!(told.last().map(String::as_str), Some("t1 dies with the lock a, which nobody else may release"));
+    assert_eq!(told.last().map(String::as_str), Some("t1 dies holding lock a, which no other thread can release"));
     let [bar] = &view.timeline.faults[..] else { panic!("one bar: {:?}", view.timeline.faults) };
     assert_eq!((bar.words.as_str(), bar.to), ("n1 t1 kill", None));
     let entry = &view.schedule[bar.entry as usize];

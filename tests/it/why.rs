@@ -22,7 +22,7 @@ fn answer(question: &str) -> String {
     assert!(output.status.success(), "{question}: {}", String::from_utf8_lossy(&output.stderr));
     let text = String::from_utf8(output.stdout).expect("text");
     let cause = text.lines().next().unwrap_or_default();
-    let decides = text.lines().skip_while(|line| *line != "What decides").skip(1).take_while(|line| !line.is_empty());
+    let decides = text.lines().skip_while(|line| !line.starts_with("  If ")).take_while(|line| !line.is_empty());
     decides.fold(format!("{cause}\n"), |answer, line| format!("{answer}{line}\n"))
 }
 
@@ -55,7 +55,7 @@ fn what_stands_in_the_way_is_named_with_what_each_mend_would_bring() {
     fs::write(&path, text).expect("a temporary file can be written");
     let (report, code) = json(&["why", &path.to_string_lossy(), "--json"]);
     assert_eq!(code, Some(0));
-    assert_eq!(report["cause"], "No leader: n1 and n2 are enough, but cannot talk; n3 is down.");
+    assert_eq!(report["cause"], "No leader: n1 and n2 would be a quorum but cannot reach each other; n3 is down.");
     let proofs = report["proofs"].as_array().expect("a list");
     let decides = |line: &str| {
         let is_it = |proof: &&serde_json::Value| proof["without"][0]["line"] == line;

@@ -37,9 +37,12 @@ fn setting(line: &str) -> Text {
     }
 }
 
-/// Negates the common commands. Returns `None` for the others, and where a node is picked by role.
+/// Negates the common commands. Returns `None` for the others, and where a node is picked by a role other than leader.
 fn negated(command: &Command) -> Option<Text> {
-    let name = |pick: &Pick| Pick::looks_like_node(&pick.0).then(|| pick.0.clone());
+    let name = |pick: &Pick| match pick.0.as_str() {
+        "leader" => Some(text!("the leader")),
+        name => Pick::looks_like_node(name).then(|| Text::data(name)),
+    };
     Some(match command {
         Command::Crash { node, how: Crash::Process } => text!("{node} had not crashed", node = name(node)?),
         Command::Crash { node, .. } => text!("{node} had not lost power", node = name(node)?),
@@ -53,6 +56,9 @@ fn negated(command: &Command) -> Option<Text> {
         }
         Command::Cut(LinkPick { a, b, .. }) => {
             text!("the link from {a} to {b} had not been cut", a = name(a)?, b = name(b)?)
+        }
+        Command::SlowDisk { node, by } if *by > Span::ZERO => {
+            text!("the disk of {node} had not slowed down", node = name(node)?)
         }
         Command::Partition(_) => text!("the network had not been partitioned"),
         Command::Heal => text!("the faults had not been healed"),

@@ -98,7 +98,7 @@ impl Fact {
             Fact::Service => service(engine, since),
             Fact::Node(id) => node(engine, *id),
             Fact::Operation { client, asked, nth } => {
-                told(engine, *client, asked, *nth).as_ref().map_or_else(Finding::default, operation)
+                told(engine, *client, asked, *nth).as_ref().map_or_else(|| not_invoked(asked), operation)
             }
             Fact::Claim(name) => claim(engine, name),
             Fact::Lost if engine.frame().readout.lost > 0 => Finding::new(
@@ -139,7 +139,9 @@ pub fn all_told(engine: &dyn Engine, client: NodeId) -> Vec<Told> {
 /// What it waits for tells more than the part that it plays.
 fn node(engine: &dyn Engine, id: NodeId) -> Finding {
     let frame = engine.frame();
-    let Some(node) = frame.nodes.get(usize::from(id.0)) else { return Finding::default() };
+    let Some(node) = frame.nodes.get(usize::from(id.0)) else {
+        return Finding::new("", text!("the node does not exist"), text!("the node would not exist"));
+    };
     let name = &node.name;
     if node.health.is_down() {
         return Finding::new("down", text!("{name} is down"), text!("{name} would be down"));
@@ -179,6 +181,11 @@ fn service(engine: &dyn Engine, since: Option<Time>) -> Finding {
     }
 }
 
+fn not_invoked(asked: &str) -> Finding {
+    let asked = Text::verbatim(asked);
+    Finding::new("", text!("`{asked}` was not invoked"), text!("`{asked}` would not have been invoked"))
+}
+
 fn operation(told: &Told) -> Finding {
     use worker_api::frame::Outcome;
     let Told { asked, answered, outcome, called, ended, .. } = told;
@@ -187,10 +194,12 @@ fn operation(told: &Told) -> Finding {
     let (says, would) = match (outcome, lasted.filter(|lasted| *lasted >= NOTICEABLE)) {
         (Outcome::Pending, _) => (text!("`{asked}` has no response yet"), text!("`{asked}` would get no response")),
         (Outcome::Done, Some(lasted)) => (
-            text!("`{asked}` returned {answered} after {lasted}"),
-            text!("`{asked}` would return {answered} after {lasted}"),
+            text!("`{asked}` returned “{answered}” after {lasted}"),
+            text!("`{asked}` would return “{answered}” after {lasted}"),
         ),
-        (Outcome::Done, None) => (text!("`{asked}` returned {answered}"), text!("`{asked}` would return {answered}")),
+        (Outcome::Done, None) => {
+            (text!("`{asked}` returned “{answered}”"), text!("`{asked}` would return “{answered}”"))
+        }
         (Outcome::Refused, _) => (text!("`{asked}` failed ({answered})"), text!("`{asked}` would fail ({answered})")),
         (Outcome::Unknown, _) => {
             (text!("`{asked}` is indeterminate ({answered})"), text!("`{asked}` would be indeterminate ({answered})"))
@@ -216,8 +225,8 @@ fn claim(engine: &dyn Engine, name: &str) -> Finding {
             let other = Text::from(*says);
             Finding::new(
                 "kept",
-                text!("a different property is violated: {other}"),
-                text!("a different property would be violated: {other}"),
+                text!("a different property is violated: “{other}”"),
+                text!("a different property would be violated: “{other}”"),
             )
         }
         None => Finding::new("kept", text!("no property is violated"), text!("no property would be violated")),

@@ -94,10 +94,9 @@ fn named(command: &Command, line: &str, is_client: &dyn Fn(&str) -> bool) -> Opt
         Command::Input { node, text } if is_client(&node.0) => {
             (Kind::Request, text!("{node} sends `{request}`", node = node.0, request = Text::verbatim(text)))
         }
-        Command::Input { node, text } => (
-            Kind::Deed,
-            text!("the operator runs `{command}` on {node}", node = node.0, command = Text::verbatim(text)),
-        ),
+        Command::Input { node, text } => {
+            (Kind::Deed, text!("{node} runs `{command}`", node = node.0, command = Text::verbatim(text)))
+        }
         Command::Workload { .. } | Command::Rest { .. } => {
             (Kind::Request, text!("the script runs `{line}`", line = Text::verbatim(line)))
         }

@@ -46,7 +46,7 @@ fn anomaly(text: &str) -> Option<(String, Vec<u32>)> {
     let mut operations: Vec<u32> =
         anomaly.iter().flat_map(|anomaly| &anomaly.steps).map(|step| step.operation).collect();
     operations.sort_unstable();
-    anomaly.map(|anomaly| (anomaly.name, operations))
+    anomaly.map(|anomaly| (anomaly.name.to_string(), operations))
 }
 
 #[test]

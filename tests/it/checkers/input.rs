@@ -29,7 +29,7 @@ fn an_answer_is_about_the_key_that_was_asked_for() {
 fn numbers_that_would_be_rounded_are_refused() {
     let line = r#"{"process":0,"type":"invoke","f":"write","value":99999999999999999999}"#;
     let refused = judge(line, ModelKind::Register).expect_err("it is no 64-bit number");
-    assert!((refused.line, refused.hint.contains("as text")) == (1, true), "{refused:?}");
+    assert!((refused.line, refused.hint.contains("quote numbers")) == (1, true), "{refused:?}");
     let list = format!("[{}]", line.replace("99999999999999999999", "1"));
     assert_eq!(judge(&list, ModelKind::Register), Ok((Ruling::Holds, Format::JsonLines)), "a list will do as well");
 }
@@ -199,28 +199,28 @@ fn mistakes_have_places() {
     let log = "INFO jepsen.util - 0 :invoke :read nil\n";
     let json = "{\"process\":0,\"type\":\"invoke\",\"f\":\"read\",\"time\":5}\n";
     for (text, line, column, says) in [
-        (String::new(), 1, 1, "no history"),
-        ("\n\nhello".to_owned(), 3, 1, "no history"),
-        ("[]".to_owned(), 1, 1, "no operation"),
-        (format!("{edn}{edn}"), 2, 1, "before its read of line 1 returned"),
-        (format!("[{edn}"), 2, 1, "ends inside the `[` of line 1"),
-        (format!("{edn}{{:process 0 :type"), 2, 18, "ends inside"),
-        (format!("{edn} {{:process 1 :type :ok :f :read}}"), 2, 2, "without a call"),
-        (format!("{edn}{{:process 0 :type :okay :f :read}}"), 2, 1, "no type :okay"),
-        (format!("{edn}{{:process 0 :type :ok :f :write}}"), 2, 1, "returns from write"),
-        (format!("{edn}{{:type :ok :f :write}}"), 2, 1, "no :process"),
-        (format!("{edn}7"), 2, 1, "no operation"),
+        (String::new(), 1, 1, "unrecognised file format"),
+        ("\n\nhello".to_owned(), 3, 1, "unrecognised file format"),
+        ("[]".to_owned(), 1, 1, "no operations found"),
+        (format!("{edn}{edn}"), 2, 1, "before its read (line 1) has completed"),
+        (format!("[{edn}"), 2, 1, "the `[` on line 1 is not closed"),
+        (format!("{edn}{{:process 0 :type"), 2, 18, "unexpected end of input"),
+        (format!("{edn} {{:process 1 :type :ok :f :read}}"), 2, 2, "without invoking it"),
+        (format!("{edn}{{:process 0 :type :okay :f :read}}"), 2, 1, "unknown type :okay"),
+        (format!("{edn}{{:process 0 :type :ok :f :write}}"), 2, 1, "completes write"),
+        (format!("{edn}{{:type :ok :f :write}}"), 2, 1, "missing field :process"),
+        (format!("{edn}7"), 2, 1, "expected an operation"),
         (format!("{edn}{{:process 0 :type :ok :f :read :value \"a\\q\"}}"), 2, 42, "escape"),
-        (format!("{edn}}}"), 2, 1, "closes what is not open"),
-        (format!("{edn}{{:process 0\n :type : :f :read}}"), 3, 8, "no keyword"),
-        (format!("{edn}{{:process 0\r\n :type :ok :f \\reads}}"), 3, 15, "no character"),
-        (format!("{edn}{{:process 0 :type :ok\n :f #{{1 1}}}}"), 3, 10, "the same value twice"),
-        (format!("{edn}{{:process 0 :type :ok :value # 1}}"), 2, 31, "no tag"),
+        (format!("{edn}}}"), 2, 1, "unmatched `}`"),
+        (format!("{edn}{{:process 0\n :type : :f :read}}"), 3, 8, "invalid keyword"),
+        (format!("{edn}{{:process 0\r\n :type :ok :f \\reads}}"), 3, 15, "invalid character"),
+        (format!("{edn}{{:process 0 :type :ok\n :f #{{1 1}}}}"), 3, 10, "duplicate element"),
+        (format!("{edn}{{:process 0 :type :ok :value # 1}}"), 2, 31, "invalid tag"),
         (
             "{:process 0 :index 4 :type :invoke :f :read}\n{:process 0 :index 3 :type :ok :f :read}".to_owned(),
             2,
             1,
-            "time goes backwards",
+            "out of order",
         ),
         (
             "{:process 0 :time 4 :type :invoke :f :read}\n{:process 0 :time 3 :type :ok :f :read}".to_owned(),
@@ -230,12 +230,12 @@ fn mistakes_have_places() {
         ),
         ("{:process 0 :type :invoke :f :dance}".to_owned(), 1, 1, "no function `dance`"),
         ("{:process 0 :type :invoke :f :cas :value 3}".to_owned(), 1, 1, "[from to]"),
-        (format!("{log}INFO jepsen.util - 0 :ok"), 2, 25, "ends before its function"),
-        (format!("{log}INFO jepsen.util - 0 :ok :read"), 2, 31, "ends before its value"),
-        (format!("{log}INFO jepsen.util - 0 :ok :read [1"), 2, 34, "ends inside"),
-        (format!("{log}INFO jepsen.util - 0"), 2, 21, "before it says what happened"),
-        (format!("{json}{{\"process\":0,"), 2, 13, "ends inside"),
-        (format!("{json}{{\"process\":0}}"), 2, 1, "no \"type\""),
+        (format!("{log}INFO jepsen.util - 0 :ok"), 2, 25, "missing function"),
+        (format!("{log}INFO jepsen.util - 0 :ok :read"), 2, 31, "missing value"),
+        (format!("{log}INFO jepsen.util - 0 :ok :read [1"), 2, 34, "unexpected end of input"),
+        (format!("{log}INFO jepsen.util - 0"), 2, 21, "missing type"),
+        (format!("{json}{{\"process\":0,"), 2, 13, "unexpected end of input"),
+        (format!("{json}{{\"process\":0}}"), 2, 1, "missing field `type`"),
         (format!("{json}{{\"process\":0,\"type\":\"ok\",\"f\":\"read\",\"time\":4}}"), 2, 1, "time goes backwards"),
     ] {
         let problem = judge(&text, ModelKind::CasRegister).expect_err(&text);

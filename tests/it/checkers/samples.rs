@@ -89,9 +89,9 @@ fn what_the_nemesis_did() {
 fn who_has_the_lock_is_told_at_the_command_line() {
     let file = format!("{}/tests/data/histories/knossos/mutex-bad-etcd.edn", env!("CARGO_MANIFEST_DIR"));
     let says = "process 3 has held the lock since line 1095";
-    let text = String::from_utf8(netsplit(&["judge", &file]).stdout).expect("text");
+    let text = String::from_utf8(netsplit(&["check", &file]).stdout).expect("text");
     assert!(text.lines().any(|line| line == says), "{text}");
-    let (report, code) = json(&["judge", &file, "--json"]);
+    let (report, code) = json(&["check", &file, "--json"]);
     assert_eq!((&report["conflict"]["says"][0], code), (&says.into(), Some(1)));
     assert_eq!(report["conflict"]["operations"].as_array().map(Vec::len), Some(1));
 }

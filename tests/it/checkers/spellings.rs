@@ -126,9 +126,13 @@ fn what_registers_held_at_the_start_is_said() {
         )
     };
     let zero = check(&log(["0", "nil"]), "register", Ruling::Holds, 3);
-    assert!(zero.notes[0].contains("0 was there") && zero.notes[0].contains("learned nothing"), "{:?}", zero.notes);
+    assert!(
+        zero.notes[0].contains("initial value is 0") && zero.notes[0].contains("value is unknown"),
+        "{:?}",
+        zero.notes
+    );
     let empty = check(&log(["nil", "nil"]), "register", Ruling::Violated, 3);
-    assert!(empty.notes[0].contains("nil was there"), "{:?}", empty.notes);
+    assert!(empty.notes[0].contains("initial value is nil"), "{:?}", empty.notes);
 }
 
 #[test]
@@ -193,7 +197,7 @@ fn an_answer_repeats_nothing() {
 {:process 0 :type :invoke :f :txn :value [[:r 1 nil]]} {:process 0 :type :ok :value [[:r 1 5]]}";
     check(edn, "multi-register", Ruling::Holds, 2);
     let alone = judge(r#"{"process":1,"type":"ok"}"#, "register").err().expect("of what?");
-    assert!(alone.message.contains("names a function"), "{alone:?}");
+    assert!(alone.message.contains("missing function"), "{alone:?}");
 }
 
 #[test]
@@ -215,9 +219,9 @@ fn what_was_there_before_can_be_said_by_key() {
 fn where_nothing_was_answered_the_verdict_says_nothing() {
     let call = "{:process 0 :type :invoke :f :write :value 1}\n{:process 0 :type :info :f :write :value 1}\n";
     let silent = check(call, "register", Ruling::Holds, 1);
-    assert!(silent.notes.iter().any(|note| note.contains("nothing was answered")), "{:?}", silent.notes);
+    assert!(silent.notes.iter().any(|note| note.contains("no operation succeeded")), "{:?}", silent.notes);
     let blind = check(&call.replace(":info", ":ok"), "register", Ruling::Holds, 1);
-    assert!(blind.notes.iter().any(|note| note.contains("no read was answered")), "{:?}", blind.notes);
+    assert!(blind.notes.iter().any(|note| note.contains("no read succeeded")), "{:?}", blind.notes);
 }
 
 #[test]
@@ -241,6 +245,6 @@ fn what_is_no_history_is_called_by_its_name() {
     }
     let dance = r#"{"process":0,"type":"invoke","f":"dance"}"#;
     let problem = examine(dance, &Terms::default(), &mut |_, _| true).err().expect("no model");
-    assert_eq!(problem.message, "no model judges `dance`");
+    assert_eq!(problem.message, "no model supports the function `dance`");
     assert!(problem.hint.contains("list-append") && problem.hint.contains("set"), "{problem:?}");
 }

@@ -19,7 +19,7 @@ pub(super) fn insight(
     tasks: &[Task<Vec<Part<Value>>>],
     keep_going: &mut dyn FnMut() -> bool,
 ) -> Option<Insight> {
-    let tasks = tasks.into_iter().sorted_by_key(|task| task.call).collect_vec();
+    let tasks = tasks.iter().sorted_by_key(|task| task.call).collect_vec();
     let (mut cells, mut contents) = (Numbers::default(), Numbers::default());
     let mut start = Vec::new();
     let transactions: Vec<Transaction> = tasks

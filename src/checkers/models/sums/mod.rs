@@ -27,7 +27,7 @@ pub(super) fn insight(model: &Accounts, tasks: &[Task<Op>], keep_going: &mut dyn
     accounts.sort();
     accounts.dedup();
     let place = |account: &Value| accounts.binary_search(&account).expect("it is one of them");
-    let tasks = tasks.into_iter().sorted_by_key(|task| task.call).collect_vec();
+    let tasks = tasks.iter().sorted_by_key(|task| task.call).collect_vec();
     let (mut transfers, mut reads) = (Vec::new(), Vec::new());
     // The tasks of both.
     let (mut moving, mut reading) = (Vec::new(), Vec::new());
