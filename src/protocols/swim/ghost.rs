@@ -199,14 +199,19 @@ impl Ghost {
         if let Some(fall) = self.fall.as_mut().filter(|fall| fall.who == about && is.health.is_gone()) {
             fall.heard = Some(now);
         }
+        let member = || format!("n{}", about.0 + 1);
         let is_own = is.incarnation <= own.incarnation;
         self.judge(Judged::Incarnations, is_own && is.incarnation >= was.incarnation, &[node, about], || {
             let (from, to) = (was.incarnation, is.incarnation);
-            text!("the first node changed its record of the second's incarnation from {from} to {to}; the real incarnation is {actual}", actual = own.incarnation)
+            text!(
+                "the recorded incarnation of {member} changed from {from} to {to}; its real incarnation is {actual}",
+                member = member(),
+                actual = own.incarnation
+            )
         });
         if was.incarnation == is.incarnation && was.health != Health::Unknown {
             self.judge(Judged::Worsens, is.health > was.health, &[node, about], || {
-                text!("the first node revived the second without a newer incarnation")
+                text!("{member} was revived without a newer incarnation", member = member())
             });
         }
     }

@@ -184,7 +184,11 @@ impl Describe for Consul {
                 let holder = clients(world).find(|(_, other)| {
                     other.locks.iter().any(|held| held.name == lock.name && held.phase == Phase::Held)
                 });
-                waits.push(WaitsFor::new(id, text!("lock \"{name}\"", name = lock.name), holder.map(|(id, _)| id)));
+                waits.push(WaitsFor::new(
+                    id,
+                    text!("lock \"{name}\"", name = Text::verbatim(&lock.name)),
+                    holder.map(|(id, _)| id),
+                ));
             }
         }
         waits.extend(sides::servers_wait(world));

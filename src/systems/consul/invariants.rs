@@ -49,7 +49,10 @@ fn agents_are_right(world: &World<Consul>) -> Verdict {
         let missing = offered.clone().find(|offer| known.is_none_or(|known| !known.values().any(|one| one == *offer)));
         if let Some(missing) = missing {
             return violated(
-                text!("service {service} on {name} is missing or outdated in the catalog", service = missing.service),
+                text!(
+                    "service {service} on {name} is missing or outdated in the catalog",
+                    service = Text::verbatim(&missing.service)
+                ),
                 id,
             );
         }

@@ -3,6 +3,7 @@
 
 use machines::key_value::Word;
 use sim::{Completion, OperationId, Span};
+use text::Text;
 
 use super::{Client, Purpose, WAIT, What};
 use crate::message::{Message, Query};
@@ -81,8 +82,8 @@ impl Client {
         match (lock.phase, answer.body) {
             (Phase::Acquiring, Body::Acquired(locked)) => {
                 (lock.since, lock.locked) = (answer.index, locked);
-                ctx.note("{0} acquires lock \"{1}\"", [ctx.me().into(), lock.name.to_string().into()]);
-                ctx.mark_as(config::GRANTED, "lock \"{0}\" acquired", [lock.name.to_string().into()]);
+                ctx.note("{0} acquires lock \"{1}\"", [ctx.me().into(), Text::verbatim(&lock.name).into()]);
+                ctx.mark_as(config::GRANTED, "lock \"{0}\" acquired", [Text::verbatim(&lock.name).into()]);
                 if let Some(operation) = lock.operation.take() {
                     ctx.complete(operation, Completion::Done(Outcome::Locked(answer.index)));
                 }
@@ -104,8 +105,8 @@ impl Client {
     fn lose(&mut self, id: u64, ctx: &mut Ctx<'_>) {
         if let Some(place) = self.locks.iter().position(|lock| lock.id == id) {
             let lock = self.locks.remove(place);
-            ctx.note("{0} learns that it has lost lock \"{1}\"", [ctx.me().into(), lock.name.to_string().into()]);
-            ctx.mark_as(config::LOST, "lock \"{0}\" lost", [lock.name.to_string().into()]);
+            ctx.note("{0} learns that it has lost lock \"{1}\"", [ctx.me().into(), Text::verbatim(&lock.name).into()]);
+            ctx.mark_as(config::LOST, "lock \"{0}\" lost", [Text::verbatim(&lock.name).into()]);
         }
     }
 
@@ -121,7 +122,7 @@ impl Client {
         if let Some(waiting) = lock.operation {
             ctx.complete(waiting, Completion::Refused("cancelled"));
         }
-        ctx.mark_as(config::GIVEN_BACK, "lock \"{0}\" released", [lock.name.to_string().into()]);
+        ctx.mark_as(config::GIVEN_BACK, "lock \"{0}\" released", [Text::verbatim(&lock.name).into()]);
         let request = Request::Release { key: lock.name, session };
         self.ask(What::Log(request), Purpose::Person(operation), ctx);
     }

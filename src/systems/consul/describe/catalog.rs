@@ -17,7 +17,7 @@ pub fn tables(world: &World<Consul>) -> Vec<Table> {
     let row = |(name, host): (&machines::key_value::Word, &crate::store::Host)| {
         let offers = host.offers.values().map(|offer| {
             let health = if offer.is_passing && host.is_alive { text!("passing") } else { text!("critical") };
-            text!("{service}: {health}", service = offer.service)
+            text!("{service}: {health}", service = Text::verbatim(&offer.service))
         });
         let offers = if host.offers.is_empty() { Text::data("–") } else { Text::list(offers) };
         let health = if host.is_alive { text!("passing") } else { text!("✕ critical") };

@@ -78,7 +78,7 @@ fn client_view(world: &World<Consul>, id: NodeId, client: &Client) -> NodeView {
             (_, _, true) => "passing",
             (_, _, false) => "critical",
         };
-        rows.push(Row::new(local.offer.service.clone(), state));
+        rows.push(Row::new(Text::verbatim(&local.offer.service), state));
     }
     for follower in &client.followers {
         rows.push(Row::new(

@@ -154,7 +154,7 @@ impl Answer {
             Body::Found(Some(entry)) => Text::data(&entry.value),
             Body::Instances(instances) if instances.is_empty() => text!("no instances"),
             Body::Instances(instances) => Text::data(instances.iter().map(|one| &one.address).join(" ")),
-            Body::NodeServices(offers) => Text::data(offers.iter().map(|one| &one.service).join(" ")),
+            Body::NodeServices(offers) => Text::verbatim(offers.iter().map(|one| &one.service).join(" ")),
         }
     }
 }
