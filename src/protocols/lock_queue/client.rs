@@ -1,11 +1,10 @@
 //! The client: it asks, waits, believes by its own clock, writes while it believes, and gives back.
 
-use std::sync::Arc;
-
 use litemap::LiteMap;
 use machines::key_value::Word;
 use machines::lock_table::{News, RequestId};
 use sim::{Completion, Event, NodeId, OperationId, Span, Time};
+use text::Text;
 
 use super::acquisition::Acquisition;
 pub use super::acquisition::Stage;
@@ -143,12 +142,15 @@ impl Client {
         if self.config.resource(&resource).is_none() {
             ctx.note(
                 "Resource {0} does not exist in this cluster; raise the option `resources`",
-                [(&*resource).into()],
+                [Text::verbatim(&resource).into()],
             );
             return;
         }
         if self.acquisitions.contains_key(&resource) {
-            ctx.note("{0} already holds or has requested lock \"{1}\"", [self.me.into(), (&*resource).into()]);
+            ctx.note(
+                "{0} already holds or has requested lock \"{1}\"",
+                [self.me.into(), Text::verbatim(&resource).into()],
+            );
             return;
         }
         let request = self.next_request();
@@ -189,7 +191,11 @@ impl Client {
         });
         let Some((resource, acquisition)) = found else { return };
         acquisition.is_stored = true;
-        ctx.mark_as(config::CONFIRMED, "publisher confirm received for lock \"{0}\"", [Arc::clone(resource).into()]);
+        ctx.mark_as(
+            config::CONFIRMED,
+            "publisher confirm received for lock \"{0}\"",
+            [Text::verbatim(resource).into()],
+        );
         ctx.cancel_timer(Timer::Publish(resource.clone()));
     }
 
@@ -216,7 +222,10 @@ impl Client {
             self.acquisitions.get_mut(resource).filter(|acquisition| acquisition.request == request)
         else {
             if let News::Granted { token, .. } = news {
-                ctx.note("{0} no longer needs lock \"{1}\" and releases it", [self.me.into(), (&**resource).into()]);
+                ctx.note(
+                    "{0} no longer needs lock \"{1}\" and releases it",
+                    [self.me.into(), Text::verbatim(resource).into()],
+                );
                 let order = Order::Release { request, resource: resource.clone(), token };
                 ctx.send(self.desk, Message::Order(order));
             }
@@ -225,7 +234,7 @@ impl Client {
         match (news, &acquisition.stage) {
             (News::Queued { place }, Stage::Asking { operation } | Stage::Waiting { operation, .. }) => {
                 if matches!(acquisition.stage, Stage::Asking { .. }) {
-                    let what = Arc::clone(resource).into();
+                    let what = Text::verbatim(resource).into();
                     ctx.note(
                         "{0} is waiting for lock \"{1}\" at queue position {2}",
                         [self.me.into(), what, place.into()],
@@ -245,7 +254,7 @@ impl Client {
             (News::Renewed { token }, Stage::Holding { .. }) => self.on_renewed(resource, token, sent, ctx),
             (News::Lost { .. }, Stage::Holding { .. }) if acquisition.ignores_lease => {}
             (News::Lost { .. }, Stage::Holding { .. }) => {
-                ctx.note("{0} learns that it has lost lock \"{1}\"", [self.me.into(), (&**resource).into()]);
+                ctx.note("{0} learns that it has lost lock \"{1}\"", [self.me.into(), Text::verbatim(resource).into()]);
                 self.give_up(resource, ctx);
             }
             (News::Released { .. }, Stage::Releasing { operation, .. }) => {
@@ -272,7 +281,10 @@ impl Client {
     /// The offer never came and went on to the next: this request is over, and its place in line with it. The client still
     /// wants the lock, and asks anew.
     fn on_passed_over(&mut self, operation: OperationId, resource: &Word, ctx: &mut Ctx<'_>) {
-        ctx.note("{1} missed the offer of lock \"{0}\" and requests it again", [(&**resource).into(), self.me.into()]);
+        ctx.note(
+            "{1} missed the offer of lock \"{0}\" and requests it again",
+            [Text::verbatim(resource).into(), self.me.into()],
+        );
         let request = self.next_request();
         let Some(acquisition) = self.acquisitions.get_mut(resource) else { return };
         acquisition.request = request;
@@ -289,7 +301,7 @@ impl Client {
         acquisition.stage = Stage::Holding { token, until: ctx.monotonic() + belief, is_confirmed: false };
         acquisition.is_stored = false;
         let work = acquisition.work;
-        let what = Arc::clone(resource).into();
+        let what = Text::verbatim(resource).into();
         ctx.note("{0} acquires lock \"{1}\" with fencing token {2}", [self.me.into(), what, token.into()]);
         ctx.cancel_timer(Timer::Patience(resource.clone()));
         ctx.set_timer(Timer::Belief(resource.clone()), belief);
@@ -343,12 +355,15 @@ impl Client {
             ctx.set_timer(Timer::Belief(resource), left);
             return;
         }
-        ctx.note("The lease on lock \"{1}\" has run out on the clock of {0}", [self.me.into(), (&*resource).into()]);
+        ctx.note(
+            "The lease on lock \"{1}\" has run out on the clock of {0}",
+            [self.me.into(), Text::verbatim(&resource).into()],
+        );
         self.give_up(&resource, ctx);
     }
 
     fn give_up(&mut self, resource: &Word, ctx: &mut Ctx<'_>) {
-        ctx.mark_as(config::GAVE_UP, "gave up lock \"{0}\"", [Arc::clone(resource).into()]);
+        ctx.mark_as(config::GAVE_UP, "gave up lock \"{0}\"", [Text::verbatim(resource).into()]);
         self.finish(resource, ctx);
     }
 
@@ -356,7 +371,7 @@ impl Client {
         let held = match self.acquisitions.get(resource) {
             Some(Acquisition { stage: Stage::Holding { token, .. }, .. }) => *token,
             _ => {
-                ctx.note("{0} does not hold lock \"{1}\"", [self.me.into(), (&**resource).into()]);
+                ctx.note("{0} does not hold lock \"{1}\"", [self.me.into(), Text::verbatim(resource).into()]);
                 return;
             }
         };
@@ -366,7 +381,7 @@ impl Client {
 
     fn on_cancel(&mut self, resource: &Word, ctx: &mut Ctx<'_>) {
         let Some(operation) = self.acquisitions.get(resource).and_then(Acquisition::asks) else {
-            ctx.note("{0} is not waiting for lock \"{1}\"", [self.me.into(), (&**resource).into()]);
+            ctx.note("{0} is not waiting for lock \"{1}\"", [self.me.into(), Text::verbatim(resource).into()]);
             return;
         };
         ctx.complete(operation, Completion::Refused("cancelled"));
@@ -409,7 +424,7 @@ impl Client {
         let Some(at) = self.config.resource(&resource) else {
             ctx.note(
                 "Resource {0} does not exist in this cluster; raise the option `resources`",
-                [(&*resource).into()],
+                [Text::verbatim(&resource).into()],
             );
             return;
         };
@@ -422,7 +437,7 @@ impl Client {
             return;
         };
         if overdue > Span::ZERO {
-            let what = Arc::clone(&resource).into();
+            let what = Text::verbatim(&resource).into();
             ctx.note("{0} writes to {1} without checking its lease, which has expired", [self.me.into(), what]);
         }
         ctx.output(Output::Writes { token, overdue });

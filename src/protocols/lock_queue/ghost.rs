@@ -134,8 +134,7 @@ impl Ghost {
             Output::LeaseOver { token, lasted, term } => {
                 self.leases_over += 1;
                 if lasted < term && self.lease_cut_short.is_none() {
-                    self.lease_cut_short =
-                        Some(text!("the {term} lease of token {token} was expired after only {lasted}"));
+                    self.lease_cut_short = Some(text!("the {term} lease of token {token} expired after only {lasted}"));
                 }
             }
             Output::ToldOver { request } => {
@@ -222,12 +221,16 @@ impl Ghost {
             && self.two_grants.is_none()
         {
             self.two_grants = Some(text!(
-                "lock \"{resource}\" was granted to request {request} (token {token}) while request {holder} held it (token {live})"
+                "lock \"{resource}\" was granted to request {request} (token {token}) while request {holder} held it (token {live})",
+                resource = Text::verbatim(resource)
             ));
         }
         let newest = self.newest.entry(resource.clone()).or_default();
         if token <= *newest && self.token_fell.is_none() {
-            self.token_fell = Some(text!("lock \"{resource}\" was granted with token {token} after token {newest}"));
+            self.token_fell = Some(text!(
+                "lock \"{resource}\" was granted with token {token} after token {newest}",
+                resource = Text::verbatim(resource)
+            ));
         }
         *newest = token.max(*newest);
     }
@@ -241,8 +244,10 @@ impl Ghost {
         }
         self.releases += 1;
         if said != token && self.stale_release.is_none() {
-            self.stale_release =
-                Some(text!("a release with token {said} freed lock \"{resource}\", which was held with token {token}"));
+            self.stale_release = Some(text!(
+                "a release with token {said} freed lock \"{resource}\", which was held with token {token}",
+                resource = Text::verbatim(resource)
+            ));
         }
     }
 

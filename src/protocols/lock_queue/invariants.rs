@@ -1,7 +1,7 @@
 //! The claims: what is promised, and nothing more. Each says when it has nothing to judge.
 
 use sim::{Claim, Expectation, NodeId, Span, Verdict, World};
-use text::text;
+use text::{Text, text};
 
 use super::leased::armed;
 use super::node::Node;
@@ -33,6 +33,7 @@ fn offers_are_passed_on(world: &World<LockQueue>) -> Verdict {
         if now.since(term.since) > term.span + ROUNDING && !will_ring {
             let says = text!(
                 "the offer of lock \"{resource}\" (token {token}) is still pending after the grant timeout of {timeout}",
+                resource = Text::verbatim(resource),
                 token = term.token,
                 timeout = term.span
             );

@@ -2,8 +2,6 @@
 //! came to. It changes no table: that a time is over is an operation like any other, which its keeper performs, on its own
 //! disk or by a log that several share.
 
-use std::sync::Arc;
-
 use machines::key_value::Word;
 use machines::lock_table::{End, Lock, LockTable, News, Op, Outcome, RequestId};
 use sim::{NodeId, Span, Time};
@@ -185,7 +183,7 @@ impl Lessor {
                 ctx.mark_as(
                     config::QUEUED,
                     "{0} queued for lock \"{1}\"",
-                    [NodeId(request.client).into(), Arc::clone(&resource).into()],
+                    [NodeId(request.client).into(), Text::verbatim(&resource).into()],
                 );
                 ctx.output(Output::Enqueued { request, resource });
                 await_turn(request, wait, ctx);
@@ -200,11 +198,11 @@ impl Lessor {
                 ctx.mark_as(
                     config::OFFERED,
                     "lock \"{1}\" offered to {0} (token {2})",
-                    [client.into(), Arc::clone(&resource).into(), token.into()],
+                    [client.into(), Text::verbatim(&resource).into(), token.into()],
                 );
                 ctx.note(
                     "{0} offers lock \"{1}\" to {2} with fencing token {3}",
-                    [ctx.me().into(), Arc::clone(&resource).into(), client.into(), token.into()],
+                    [ctx.me().into(), Text::verbatim(&resource).into(), client.into(), token.into()],
                 );
                 self.terms.offer(&resource, request, token, &self.config, ctx);
                 let in_order = !self.config.rules.wakes_all;
@@ -214,7 +212,7 @@ impl Lessor {
                 ctx.mark_as(
                     config::HELD,
                     "lock \"{1}\" held by {0} (token {2})",
-                    [NodeId(request.client).into(), Arc::clone(&resource).into(), token.into()],
+                    [NodeId(request.client).into(), Text::verbatim(&resource).into(), token.into()],
                 );
                 self.terms.lease(&resource, request, token, Span(lease), &self.config, ctx);
                 ctx.output(Output::Held { resource, token });
@@ -228,14 +226,14 @@ impl Lessor {
                     End::Passed => "{0} did not acknowledge the offer of lock \"{1}\" in time and loses its turn",
                 };
                 let client = NodeId(request.client);
-                ctx.note(template, [client.into(), Arc::clone(&resource).into(), token.into()]);
+                ctx.note(template, [client.into(), Text::verbatim(&resource).into(), token.into()]);
                 let (milestone, template) = match how {
-                    End::Released => (config::RELEASED, "lock \"{1}\" released (held by {0})"),
+                    End::Released => (config::RELEASED, "lock \"{1}\" released (the holder was {0})"),
                     End::Cancelled => (config::CANCELLED, "request of {0} for lock \"{1}\" cancelled"),
                     End::Expired => (config::EXPIRED, "lease of {0} on lock \"{1}\" expired"),
                     End::Passed => (config::PASSED, "offer of lock \"{1}\" to {0} expired"),
                 };
-                ctx.mark_as(milestone, template, [client.into(), Arc::clone(&resource).into()]);
+                ctx.mark_as(milestone, template, [client.into(), Text::verbatim(&resource).into()]);
                 ctx.output(Output::Ended { resource, token, how, said });
             }
             Outcome::Forgotten { upto } => {
@@ -248,7 +246,11 @@ impl Lessor {
     pub fn look_for_circle(table: &LockTable, client: u16, ctx: &mut Ctx<'_>) {
         let Some(circle) = table.circle(client) else { return };
         let wait = |(client, resource): &(u16, Word)| {
-            text!("{client} waits for lock \"{resource}\"", client = format!("c{}", client + 1))
+            text!(
+                "{client} waits for lock \"{resource}\"",
+                resource = Text::verbatim(resource),
+                client = format!("c{}", client + 1)
+            )
         };
         let waits = Text::clauses(circle.iter().map(wait));
         ctx.mark_as(config::DEADLOCK, "deadlock: {0}", [waits.clone().into()]);
@@ -257,7 +259,7 @@ impl Lessor {
 }
 
 fn tell(request: RequestId, resource: &Word, news: News, sent: Option<Time>, again: bool, ctx: &mut Ctx<'_>) {
-    let about = || [NodeId(request.client).into(), Arc::clone(resource).into()];
+    let about = || [NodeId(request.client).into(), Text::verbatim(resource).into()];
     match news {
         News::NotHolder { .. } => {
             ctx.mark_as(config::STALE_RELEASE, "stale release of lock \"{1}\" by {0} refused", about());

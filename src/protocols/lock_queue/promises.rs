@@ -157,6 +157,7 @@ fn every_waiter_is_served<S: Leased>(world: &World<S>) -> Verdict {
         Some((id, resource)) => {
             let says = text!(
                 "{client} is waiting for lock \"{resource}\", which no client holds",
+                resource = Text::verbatim(resource),
                 client = world.roster().name(id)
             );
             let accused = [id].into_iter().chain(world.roster().of_kind(Kind::Server));

@@ -88,7 +88,7 @@ pub const FLAWS: &[Flaw] = &[
     Flaw { name: "no_lock", title: "Lock and unlock do nothing", violates: "no_update_is_lost", scenario: "lock_off" },
     Flaw {
         name: "test_then_set",
-        title: "Test-and-set is not atomic: the lock is checked and set in two instructions",
+        title: "The lock is tested and set in two instructions instead of atomically",
         violates: "one_holder",
         scenario: "test_then_set",
     },
@@ -100,13 +100,13 @@ pub const FLAWS: &[Flaw] = &[
     },
     Flaw {
         name: "last_come_first_served",
-        title: "The wait queue is LIFO: a released lock goes to the newest waiter",
+        title: "The wait queue is LIFO, so a released lock goes to the newest waiter",
         violates: "first_come_first_served",
         scenario: "last_come_first_served",
     },
     Flaw {
         name: "wakeup_lost",
-        title: "Lost wakeup: a woken waiter that gives up does not wake the next one",
+        title: "A woken waiter that gives up does not wake the next one (lost wakeup)",
         violates: "no_wakeup_is_lost",
         scenario: "wakeup_lost",
     },

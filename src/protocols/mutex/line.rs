@@ -110,7 +110,8 @@ pub fn parse_program(text: &str) -> Result<Vec<Line>, Text> {
             ["work", span] => lines.push(Line::Work(parse_span(span)?)),
             _ => {
                 return Err(text!(
-                    "unknown statement `{statement}`; expected `lock a`, `lock a for 50ms`, `try a`, `unlock a`, `add`, `work 10ms` or `consistent a`, separated by semicolons",
+                    "unknown statement `{statement}`; expected `lock a`, `lock a for 50ms`, `try a`, `unlock a`, `add`, \
+                     `work 10ms` or `consistent a`, separated by semicolons",
                     statement = statement.trim()
                 ));
             }

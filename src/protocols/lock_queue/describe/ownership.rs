@@ -42,9 +42,9 @@ pub fn queues<S: Leased>(world: &World<S>) -> Vec<Queue> {
     let kept = |timer, label| gauge(world, S::keeper(world)?, timer, label);
     let holder = |resource: &str, grant: Grant| {
         let (timer, label) = if grant.is_held {
-            (Timer::Lease(resource.into()), text!("lease on {resource}"))
+            (Timer::Lease(resource.into()), text!("lease on {resource}", resource = Text::verbatim(resource)))
         } else {
-            (Timer::Offer(resource.into()), text!("offer of {resource}"))
+            (Timer::Offer(resource.into()), text!("offer of {resource}", resource = Text::verbatim(resource)))
         };
         Holder {
             name: name(grant.request.client),
@@ -135,7 +135,11 @@ fn stamp<S: Leased>(world: &World<S>, write: &resource::Stamp) -> Stamp {
     };
     Stamp {
         label: token(write.token),
-        title: text!("{value} from {client}", value = &write.value, client = world.roster().name(write.client)),
+        title: text!(
+            "{value} from {client}",
+            value = Text::verbatim(&write.value),
+            client = world.roster().name(write.client)
+        ),
         admission,
         says,
     }
@@ -167,7 +171,7 @@ pub fn tenures<S: Leased>(world: &World<S>) -> Vec<Tenure> {
         if waiting > 0 {
             tenures.push(Tenure {
                 subject: resource.to_owned(),
-                row: text!("{resource} waiters"),
+                row: text!("{resource} waiters", resource = Text::verbatim(resource)),
                 words: Text::data(waiting),
                 certainty: Certainty::Settled,
                 view: Viewpoint::Level,

@@ -42,14 +42,15 @@ fn standing_words<S: Leased>(
 ) -> (&'static str, Text) {
     // The label names the lock only if there are several.
     let has_several = S::locks(world.config()).resources > 1;
+    let resource = Text::verbatim(resource);
     let (role, short, long) = match acquisition.stage {
         Stage::Asking { .. } => ("waiter", text!("requesting"), text!("requesting {resource}")),
         Stage::Waiting { place, .. } => {
             let place = ordinal(place);
-            ("waiter", text!("waiting, {place}", place = place.clone()), text!("waiting for {resource}, {place}"))
+            ("waiter", text!("waiting, {place}"), text!("waiting for {resource}, {place}"))
         }
         Stage::Holding { .. } => match acquisition.believes(now) {
-            Some(token) if is_true(world, resource, token) => {
+            Some(token) if is_true(world, &resource, token) => {
                 ("holder", text!("holding #{token}"), text!("holding {resource} #{token}"))
             }
             Some(token) => ("believer", text!("stale lock #{token}"), text!("stale {resource} lock #{token}")),
@@ -76,6 +77,7 @@ pub fn client_view<S: Leased>(world: &World<S>, id: NodeId, client: &Client) -> 
         Row::new("incarnation", client.life),
     ];
     for (resource, acquisition) in client.acquisitions() {
+        let resource = Text::verbatim(resource);
         rows.push(Row::new(text!("request for {resource}"), Text::data(acquisition.request)));
         rows.push(Row::new(text!("lease on {resource}"), Text::data(acquisition.lease)));
         if let Stage::Holding { is_confirmed, .. } = acquisition.stage {
@@ -105,9 +107,10 @@ pub fn client_view<S: Leased>(world: &World<S>, id: NodeId, client: &Client) -> 
 /// The server that keeps the table: what it adds to its own view.
 pub fn keeper_gauges<S: Leased>(world: &World<S>, id: NodeId) -> Vec<Gauge> {
     let Some(table) = S::table(world) else { return Vec::new() };
-    let gauges = table.locks().flat_map(|(resource, _)| {
-        let lease = gauge(world, id, Timer::Lease(resource.clone()), text!("lease on {resource}"));
-        let offer = gauge(world, id, Timer::Offer(resource.clone()), text!("offer of {resource}"));
+    let gauges = table.locks().flat_map(|(name, _)| {
+        let resource = Text::verbatim(name);
+        let lease = gauge(world, id, Timer::Lease(name.clone()), text!("lease on {resource}"));
+        let offer = gauge(world, id, Timer::Offer(name.clone()), text!("offer of {resource}"));
         lease.into_iter().chain(offer)
     });
     gauges.take(2).collect()
@@ -138,11 +141,11 @@ pub fn table_rows<S: Leased>(world: &World<S>, table: &LockTable) -> Vec<Row> {
 
 pub fn resource_view<S: Leased>(world: &World<S>, id: NodeId, resource: &Resource) -> NodeView {
     let mut rows = vec![Row::new("highest token", format!("#{}", resource.highest))];
-    rows.extend(resource.value.iter().map(|value| Row::new("value", Text::data(value))));
+    rows.extend(resource.value.iter().map(|value| Row::new("value", Text::verbatim(value))));
     for stamp in resource.strip.iter().rev().take(8) {
         let (token, client) = (stamp.token, world.roster().name(stamp.client));
         let outcome = if stamp.is_accepted { text!("#{token} accepted") } else { text!("#{token} rejected") };
-        rows.push(Row::new(outcome, text!("{value} from {client}", value = &stamp.value)));
+        rows.push(Row::new(outcome, text!("{value} from {client}", value = Text::verbatim(&stamp.value))));
     }
     NodeView {
         label: text!(
@@ -161,8 +164,11 @@ pub fn resource_view<S: Leased>(world: &World<S>, id: NodeId, resource: &Resourc
 pub fn limit(timer: &Timer) -> Option<Limit> {
     Some(match timer {
         Timer::Redial => Limit::fixed("the lock server reconnects to the broker"),
-        Timer::Offer(resource) => Limit::new(text!("the offer of lock \"{resource}\" expires"), "grant_timeout")
-            .freeing(text!("lock \"{resource}\"")),
+        Timer::Offer(resource) => Limit::new(
+            text!("the offer of lock \"{resource}\" expires", resource = Text::verbatim(resource)),
+            "grant_timeout",
+        )
+        .freeing(text!("lock \"{resource}\"", resource = Text::verbatim(resource))),
         Timer::Retry(_) => Limit::new("the client retries", "retry"),
         Timer::Patience(_) => Limit::new("the lock request times out", "wait"),
         Timer::Write(_) => Limit::new("the write times out", "write_timeout"),
@@ -179,7 +185,7 @@ pub fn waits<S: Leased>(world: &World<S>) -> Vec<WaitsFor> {
     for (resource, lock) in table.locks() {
         let Some(grant) = lock.grant else { continue };
         let holder = NodeId(grant.request.client);
-        let token = grant.token;
+        let (resource, token) = (Text::verbatim(resource), grant.token);
         let holds = if grant.is_held {
             text!("holds lock \"{resource}\", #{token}")
         } else {
@@ -224,9 +230,9 @@ fn circle_words<S: Leased>(world: &World<S>, circle: &[(u16, Word)]) -> Text {
     // Each who waits begins the circle with itself; the sentence is the same for all.
     let first = circle.iter().enumerate().min_by_key(|(_, (client, _))| *client).map_or(0, |(place, _)| place);
     let round: Vec<&(u16, Word)> = circle.iter().cycle().skip(first).take(circle.len()).collect();
-    let waits = Text::clauses(
-        round.iter().map(|(client, resource)| text!("{client} waits for lock \"{resource}\"", client = name(client))),
-    );
+    let waits = Text::clauses(round.iter().map(|(client, resource)| {
+        text!("{client} waits for lock \"{resource}\"", resource = Text::verbatim(resource), client = name(client))
+    }));
     text!("deadlock ({waits}), which only a lease expiry or a wait timeout can break")
 }
 

@@ -63,7 +63,9 @@ fn rows(body: &Message) -> Vec<Row> {
         Message::News { request, resource, .. } => {
             vec![Row::new("request", Text::data(request)), Row::new("resource", Text::verbatim(resource))]
         }
-        Message::Write { token, value, .. } => vec![Row::new("token", *token), Row::new("value", Text::data(value))],
+        Message::Write { token, value, .. } => {
+            vec![Row::new("token", *token), Row::new("value", Text::verbatim(value))]
+        }
         Message::Written { token, .. } => vec![Row::new("token", *token)],
         Message::Refused { token, highest, .. } => vec![Row::new("token", *token), Row::new("highest token", *highest)],
         Message::Consume { .. } | Message::Alive => Vec::new(),
