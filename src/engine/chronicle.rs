@@ -33,7 +33,7 @@ pub struct Chronicle {
     names: Arc<Names>,
     /// See [`Describe::TELLS_OPERATIONS`].
     tells_operations: bool,
-    pub marks: ChunkedLog<Mark>,
+    pub marks: ChunkedLog<StoredMark>,
     /// When each acknowledged operation was.
     pub writes: ChunkedLog<Time>,
     pub faults: Faults,
@@ -94,6 +94,13 @@ pub struct Chronicle {
     pub(super) is_moved: bool,
     /// How many events of this microsecond have happened.
     pub(super) k: u32,
+}
+
+/// A mark of the timeline. A long run has many milestones, so they are stored compactly and worded on demand.
+#[derive(Clone, Debug)]
+pub enum StoredMark {
+    Milestone { at: Position, node: NodeId, template: &'static str, args: Box<[Arg]> },
+    Other(Box<Mark>),
 }
 
 /// Promises have ended, and the clients' history until then broke theirs, or did not.
@@ -207,11 +214,22 @@ impl Chronicle {
         }
     }
 
+    /// Records a fault, a violation or a caption.
     pub fn mark(&mut self, time: Time, words: Text, kind: MarkKind) {
-        if kind != MarkKind::Milestone {
-            self.story.news(time);
+        self.story.news(time);
+        self.marks.push(StoredMark::Other(Box::new(Mark { at: Position { time, k: self.k }, words, kind })));
+    }
+
+    /// Puts a stored mark into words.
+    pub fn worded(&self, mark: &StoredMark) -> Mark {
+        match mark {
+            StoredMark::Milestone { at, node, template, args } => Mark {
+                at: *at,
+                words: self.attributed(*node, self.sentence(template, args)),
+                kind: MarkKind::Milestone,
+            },
+            StoredMark::Other(mark) => Mark::clone(mark),
         }
-        self.marks.push(Mark { at: Position { time, k: self.k }, words, kind });
     }
 
     fn note(&mut self, at: Time, template: &'static str, args: Vec<Arg>) {
@@ -264,7 +282,7 @@ impl Chronicle {
 
     fn say(&mut self, time: Time, line: impl FnOnce(&Self) -> String) {
         if self.tap.is_some() {
-            let line = requote(line(self));
+            let line = line(self);
             if let Some(tap) = &mut self.tap {
                 tap.lines.push((time, line));
             }
@@ -298,7 +316,7 @@ impl Chronicle {
         ended.outcome = outcome;
         ended.answer = Some(answer);
         ended.ended = Some(time);
-        self.say(time, |this| operation_line(this.name(operation.client), &ended).to_string());
+        self.say(time, |this| requote(operation_line(this.name(operation.client), &ended).to_string()));
         match outcome {
             Outcome::Done => {
                 self.writes.push(time);
@@ -406,11 +424,11 @@ impl Chronicle {
             Plain::Marked { milestone, sentence } => {
                 *self.reached.entry(*milestone).or_default() += 1;
                 self.unsettled = true;
-                let words =
-                    sentence.map_or_else(|| Text::from(*milestone), |(template, args)| self.sentence(template, args));
-                let words = self.attributed(entry.node, words);
-                self.say(time, |_| words.to_string());
-                self.mark(time, words, MarkKind::Milestone);
+                let (template, args) = sentence.unwrap_or((milestone, &[]));
+                let at = Position { time, k: self.k };
+                let mark = StoredMark::Milestone { at, node: entry.node, template, args: args.into() };
+                self.say(time, |this| this.worded(&mark).words.to_string());
+                self.marks.push(mark);
             }
             Plain::Noted { template, args, is_report } => {
                 self.note(time, template, args.to_vec());

@@ -5,8 +5,9 @@ use std::collections::VecDeque;
 use collections::ChunkedLog;
 use sim::{Arg, Span, Time};
 use text::{Text, text};
-use worker_api::{Mark, MarkKind, Sentence, SentenceKind};
+use worker_api::{MarkKind, Sentence, SentenceKind};
 
+use crate::chronicle::StoredMark;
 use crate::deed::deed;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -30,14 +31,21 @@ const MARKS: u64 = 64;
 
 impl Notes {
     /// One after the other of what is `routine` is told by the last alone.
-    pub fn put_routine(&mut self, at: Time, template: &'static str, args: Vec<Arg>, marks: &ChunkedLog<Mark>) {
+    pub fn put_routine(&mut self, at: Time, template: &'static str, args: Vec<Arg>, marks: &ChunkedLog<StoredMark>) {
         if self.0.back().is_some_and(|last| last.template == template) {
             self.0.pop_back();
         }
         self.put(at, template, args, marks, false);
     }
 
-    pub fn put(&mut self, at: Time, template: &'static str, args: Vec<Arg>, marks: &ChunkedLog<Mark>, by_line: bool) {
+    pub fn put(
+        &mut self,
+        at: Time,
+        template: &'static str,
+        args: Vec<Arg>,
+        marks: &ChunkedLog<StoredMark>,
+        by_line: bool,
+    ) {
         if self.0.len() == NOTES {
             self.0.pop_front();
         }
@@ -52,12 +60,13 @@ impl Notes {
     /// The newest sentences; `say` fills a template.
     pub fn narration(
         &self,
-        marks: &ChunkedLog<Mark>,
+        marks: &ChunkedLog<StoredMark>,
         newest: usize,
         say: &dyn Fn(&'static str, &[Arg]) -> Text,
     ) -> Vec<Sentence> {
         let mut all: Vec<((u64, u8), Topic)> = Vec::new();
         for (place, mark) in marks.iter_from(marks.next_index().saturating_sub(MARKS)) {
+            let StoredMark::Other(mark) = mark else { continue };
             let kind = match mark.kind {
                 MarkKind::Say => SentenceKind::Said,
                 MarkKind::Fault => SentenceKind::Done,
@@ -70,7 +79,11 @@ impl Notes {
         for note in &self.0 {
             // What follows from a line stands behind it.
             let mut behind = marks.iter_from(note.after);
-            let line = if note.by_line { behind.find(|(_, mark)| mark.kind == MarkKind::Fault) } else { None };
+            let line = if note.by_line {
+                behind.find(|(_, mark)| matches!(mark, StoredMark::Other(mark) if mark.kind == MarkKind::Fault))
+            } else {
+                None
+            };
             all.push((line.map_or((note.after, 0), |(line, _)| (line, 2)), Topic::Noted(vec![note])));
         }
         all.sort_by_key(|(place, _)| *place);
@@ -133,6 +146,7 @@ fn differing(one: &Note, other: &Note) -> Option<usize> {
 #[cfg(test)]
 mod tests {
     use sim::NodeId;
+    use worker_api::Mark;
     use worker_api::frame::Position;
 
     use super::*;
@@ -143,15 +157,16 @@ mod tests {
         let follows = |at, who: u16, whom: u16| {
             (Time(at), "{0} follows {1}", vec![Arg::Node(NodeId(who)), Arg::Node(NodeId(whom))])
         };
-        let mut put =
-            |(at, template, args), marks: &ChunkedLog<Mark>| notes.put(Time::clone(&at), template, args, marks, false);
+        let mut put = |(at, template, args), marks: &ChunkedLog<StoredMark>| {
+            notes.put(Time::clone(&at), template, args, marks, false)
+        };
         put(follows(100, 1, 5), &marks);
         put(follows(101, 2, 5), &marks);
         put(follows(102, 2, 5), &marks);
         put(follows(103, 3, 5), &marks);
         put(follows(104, 3, 4), &marks);
         let at = Position::at(Time(105));
-        marks.push(Mark { at, words: "look".into(), kind: MarkKind::Say });
+        marks.push(StoredMark::Other(Box::new(Mark { at, words: "look".into(), kind: MarkKind::Say })));
         put(follows(106, 1, 4), &marks);
         put(follows(107, 2, 4), &marks);
         put(follows(108, 3, 4), &marks);

@@ -142,7 +142,9 @@ impl Player {
                 Item::Run(_) | Item::At(_) | Item::Settle { .. } | Item::Show { .. } => Ok(()),
             };
             checked.map_err(|(message, hint)| {
-                let wrong = alone(text(script, *line), Wrong { column: column(script, *line), message, hint });
+                let raw = text(script, *line);
+                let column = quoted_column(raw, &message).unwrap_or_else(|| column(script, *line));
+                let wrong = alone(raw, Wrong { column, message, hint });
                 wrong.at_line(*line)
             })?;
         }
@@ -372,4 +374,11 @@ fn text(script: &Script, line: u32) -> &str {
 fn column(script: &Script, line: u32) -> u32 {
     let raw = text(script, line);
     (raw.len() - raw.trim_start().len()) as u32 + 1
+}
+
+/// The column of the words that an error message quotes in backticks, if they are among the line's arguments.
+fn quoted_column(line: &str, message: &str) -> Option<u32> {
+    let quoted = message.split('`').nth(1)?.to_ascii_lowercase();
+    let at = line.to_ascii_lowercase().find(&format!(" {quoted}"))?;
+    Some(line[..at].chars().count() as u32 + 2)
 }

@@ -4,10 +4,10 @@ use crate::{Mark, MarkKind};
 
 /// One for each mark, in their order.
 pub fn news(marks: &[Mark]) -> Vec<bool> {
-    let mut known: Vec<&str> = Vec::new();
+    let mut known: Vec<String> = Vec::new();
     let mut news = Vec::with_capacity(marks.len());
     for mark in marks {
-        let words = mark.words.as_str();
+        let words = without_numbers(&mark.words);
         let again = mark.kind == MarkKind::Milestone && known.contains(&words);
         match mark.kind {
             MarkKind::Milestone if !again => known.push(words),
@@ -17,6 +17,12 @@ pub fn news(marks: &[Mark]) -> Vec<bool> {
         news.push(!again);
     }
     news
+}
+
+/// Removes the digits after the node's name, so that `n1: committed 2` counts as a repeat of `n1: committed 1`.
+fn without_numbers(words: &str) -> String {
+    let (node, rest) = words.split_at(words.find(|char: char| !char.is_ascii_alphanumeric()).unwrap_or(words.len()));
+    node.chars().chain(rest.chars().filter(|char| !char.is_ascii_digit())).collect()
 }
 
 #[cfg(test)]
@@ -39,5 +45,7 @@ mod tests {
             reached("n1 commits"),
         ];
         assert_eq!(news(&marks), [true, true, false, true, false, true, true, true]);
+        let numbered = ["n1: committed 1:9", "n1: committed 1:10", "n2: committed 1:10"].map(reached);
+        assert_eq!(news(&numbered), [true, false, true]);
     }
 }

@@ -58,7 +58,7 @@ fn an_edit_without_effect_says_so() {
     let edited =
         view(&mut session, Request::Edit { changes: vec![Change::Insert { at, line: "restart n2".to_owned() }] });
     let notice = edited.notice.expect("it says what changed");
-    assert!(notice.contains("No effect: n2 is not down") && notice.contains("New branch"), "{notice}");
+    assert!(notice.contains("No effect: n2 is not down") && notice.contains("new branch"), "{notice}");
     assert_eq!(edited.frame.at, Position::default());
     assert!(edited.schedule.iter().any(|entry| entry.no_effect.is_some()), "ahead of what is shown");
 }

@@ -65,7 +65,7 @@ fn a_paused_holder_believes_while_the_next_one_holds() {
     let strip = node(&view, "r1").view.strip.as_ref().expect("a strip");
     let last = strip.stamps.last().expect("a stamp");
     assert_eq!((last.label.as_str(), last.admission), ("#1", Admission::Refused));
-    assert_eq!(last.says.as_deref(), Some("stale #1 < #2: refused"));
+    assert_eq!(last.says.as_deref(), Some("stale #1 < #2: rejected"));
     // At the instant of the pause c1 holds and c2 stands in line.
     let view = ask(&mut session, Request::Seek { to: marked(&view, "c1 is set to pause before `WRITE`") });
     let queue = &node(&view, "n1").view.queues[0];
@@ -81,7 +81,7 @@ fn without_fencing_the_stale_write_is_marked_where_it_got_in() {
     let (_, view) = played("lock_queue", "paused_holder_no_fencing");
     let strip = node(&view, "r1").view.strip.as_ref().expect("a strip");
     let bad = strip.stamps.iter().find(|stamp| stamp.admission == Admission::Violation).expect("it got in");
-    assert_eq!(bad.says.as_deref(), Some("stale #1 < #2: taken all the same"));
+    assert_eq!(bad.says.as_deref(), Some("stale #1 < #2: accepted anyway"));
     assert_eq!(*figure(&view, "Stale writes accepted"), FigureValue::Count(1));
 }
 
@@ -117,11 +117,16 @@ fn a_table_that_nobody_agreed_on_holds_nothing() {
 #[test]
 fn clients_in_a_circle_are_blocked_and_nobody_else_is() {
     let (mut session, view) = played("lock_queue", "deadlock");
-    let view = ask(&mut session, Request::Seek { to: marked(&view, "n1: deadlock") });
+    let view = ask(
+        &mut session,
+        Request::Seek {
+            to: marked(&view, r#"n1: deadlock: c2 waits for lock "printer", c1 waits for lock "scanner""#),
+        },
+    );
     let waits = &view.frame.waits;
     assert_eq!(waits.len(), 2, "{waits:?}");
     let says = waits[0].blocked.as_deref().expect("a circle");
-    assert!(says.starts_with("c1 and c2 wait for one another: c1 for the "), "{says}");
+    assert!(says.starts_with("deadlock (c1 waits for lock "), "{says}");
     assert_eq!(waits[1].blocked.as_deref(), Some(says));
     let (_, view) = played("lock_queue", "contention");
     assert!(view.frame.waits.iter().all(|wait| wait.blocked.is_none()));
@@ -161,23 +166,23 @@ fn a_blocked_transaction_shows_who_could_free_it() {
     let view = ask(&mut session, Request::Seek { to: before });
     let emblem = node(&view, "n1").view.emblem.as_ref().expect("in doubt");
     assert_eq!((emblem.certainty, emblem.words.as_str()), (Certainty::Uncertain, "tx1 in doubt"));
-    assert_eq!(emblem.detail, "holds 1, blocks 1");
+    assert_eq!(emblem.detail, "locks 1, blocks 1");
     assert!(emblem.since.is_some_and(|since| since > Time::ZERO && since < healed.time));
     assert_eq!(node(&view, "n3").view.emblem.as_ref().expect("it knows").certainty, Certainty::Settled);
-    let says = "n1 and n2 voted yes on tx1 and may not decide alone. t1, which decided, is down. \
-                n3, which knows the outcome, is cut off.";
+    let says = "n1 and n2 voted yes on tx1 and cannot decide unilaterally; coordinator t1 has decided but is down, \
+                n3 knows the outcome but is unreachable";
     let waits = &view.frame.waits;
     assert_eq!(waits.iter().filter(|wait| wait.blocked.as_deref() == Some(says)).count(), 2, "{waits:#?}");
     let behind = waits.iter().find(|wait| wait.who.name == "tx2").expect("tx2 waits as well");
-    assert_eq!((behind.who.words.as_str(), behind.from[0].name.as_str()), ("wants a", "tx1 at n1"));
+    assert_eq!((behind.who.words.as_str(), behind.from[0].name.as_str()), ("needs a", "tx1 at n1"));
     let stuck = waits.iter().find(|wait| wait.who.name == "tx1 at n1").expect("as that one does");
     let from: Vec<&str> = stuck.from.iter().map(|party| party.words.as_str()).collect();
-    assert_eq!(from, ["down", "cut off"]);
+    assert_eq!(from, ["down", "unreachable"]);
     assert_eq!(*figure(&view, "Locks held in doubt"), FigureValue::Count(2));
     let row: Vec<(&str, Certainty)> =
         end.timeline.tenures.iter().map(|bar| (bar.tenure.words.as_str(), bar.tenure.certainty)).collect();
     assert!(row.contains(&("n1 n2 in doubt", Certainty::Uncertain)), "{row:?}");
-    assert!(row.contains(&("waits for a, held by tx1 at n1", Certainty::Waiting)), "{row:?}");
+    assert!(row.contains(&("waiting for a, locked by tx1 on n1", Certainty::Waiting)), "{row:?}");
     assert_eq!(row.last(), Some(&("committed", Certainty::Settled)));
 }
 
@@ -193,7 +198,7 @@ fn rows_are_bounded_however_long_a_run() {
     }
     let lasting = view.timeline.tenures.iter().filter(|bar| bar.to.is_none()).count();
     assert!(view.timeline.tenures.len() <= 400 && lasting <= 8, "{lasting} last");
-    assert!(matches!(figure(&view, "Decided to commit"), FigureValue::Count(count) if *count > 100));
+    assert!(matches!(figure(&view, "Commit decisions"), FigureValue::Count(count) if *count > 100));
 }
 
 #[test]
@@ -214,5 +219,5 @@ fn a_thread_that_was_taken_for_dead_believes_on() {
     let believed: Vec<_> = bars.filter(|bar| bar.view == Viewpoint::Belief).collect();
     let uncertain = |row: &str| believed.iter().any(|bar| bar.row == row && bar.certainty == Certainty::Uncertain);
     assert!(uncertain("n2's t1") && !uncertain("t1"), "{believed:?}");
-    assert_eq!(*figure(&view, "Updates lost"), FigureValue::Count(1));
+    assert_eq!(*figure(&view, "Lost updates"), FigureValue::Count(1));
 }

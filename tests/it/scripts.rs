@@ -62,6 +62,15 @@ fn a_mistake_stands_where_its_word_does() {
     }
 }
 
+#[test]
+fn an_unknown_name_is_reported_at_its_column() {
+    for (line, column) in [("crash n9", 7), ("  cut n1 N9", 10), ("until promotd", 7), ("c1 push x", 4)] {
+        let script = Script::parse(&format!("system replication\n{line}\n")).expect("parses");
+        let problem = catalogue::play(&script, Keep::default()).map(|_| ()).expect_err(line);
+        assert_eq!(problem.column, column, "{line}: {problem:?}");
+    }
+}
+
 fn problem(text: &str) -> (u32, String) {
     let refused = Script::parse(text).and_then(|script| catalogue::play(&script, Keep::default()).map(|_| ()));
     let problem = refused.expect_err(text);
@@ -149,7 +158,7 @@ fn a_quoted_value_may_contain_spaces() {
 
 #[test]
 fn a_quoted_value_survives_a_link() {
-    let text = format!("{READY}c1 put x \"a  b\"\nuntil c1 ok\n");
+    let text = format!("{READY}c1 put x \"a  b\"\nrun 1s\n");
     let mut session = Session::new(catalogue::SYSTEMS);
     session.answer(Request::Open { source: Source::Script { text } });
     let reply = session.answer(Request::Link { at: Position::at(Time(1_000_000)), selection: None });

@@ -126,8 +126,13 @@ fn nothing_takes_too_long_to_watch() {
     }
     let opening = played("zab", "opening");
     let record = opening.engine.record();
-    let followed =
-        record.marks.iter().find(|mark| mark.words == "n5: epoch accepted").expect("a quorum promises").at.time;
+    let followed = record
+        .marks
+        .iter()
+        .find(|mark| mark.words == "n5: epoch 1 accepted by a quorum")
+        .expect("a quorum promises")
+        .at
+        .time;
     let screen: u64 = record.story.stretches(followed).iter().map(|one| u64::from(one.screen_ms)).sum();
     assert!(Span::millis(screen) <= Span::seconds(12), "a quorum follows after {screen} ms of screen");
 }

@@ -276,7 +276,7 @@ impl<P: Describe> Engine for Run<P> {
     fn record(&self) -> Record {
         let chronicle = &self.chronicle;
         Record {
-            marks: newest(&chronicle.marks).cloned().collect(),
+            marks: newest(&chronicle.marks).map(|mark| chronicle.worded(mark)).collect(),
             faults: newest(&chronicle.faults.ended).chain(chronicle.faults.lasting()).cloned().collect(),
             leaders: newest(&chronicle.leaders)
                 .chain(&chronicle.leading)
