@@ -61,7 +61,7 @@ fn a_leader_is_cut_off_and_comes_back_as_a_follower() {
     let second = leader(&page).expect("a leader");
     page.screenshot("election-5-two-sides");
     page.click("button", &format!("{first}, …"));
-    page.click("button", "Rejoin");
+    page.click("button", "Reconnect");
     page.press("Escape");
     page.wait_until("the first one follows", |page| is_said(page, &first, &format!("following {second}, epoch 2")));
     assert!(page.text().contains("0 lost"), "no acknowledged write was lost");

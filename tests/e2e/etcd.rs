@@ -31,9 +31,10 @@ fn a_guest_deposes_the_leader_unless_it_asks_first() {
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn a_lease_outlives_its_leader_and_a_watch_is_compacted_away() {
-    for (scenario, words) in
-        [("#etcd/lease_lives_on", "nobody has renewed lease 1"), ("#etcd/watch_compacted", "is compacted away")]
-    {
+    for (scenario, words) in [
+        ("#etcd/lease_lives_on", "revokes lease 1, which was not renewed in time"),
+        ("#etcd/watch_compacted", "is compacted"),
+    ] {
         let page = Page::open_at(View::DESKTOP, scenario).patient(60);
         page.wait_until("the run is open", |page| page.has("button", "r1, …"));
         page.press("End");

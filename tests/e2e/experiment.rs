@@ -118,7 +118,7 @@ fn a_mistake_has_a_place_and_a_hint_and_the_run_is_kept() {
     page.fill("textbox", "Script of this branch", "system replication\ncrsh n1\n");
     page.click("button", "Run");
     page.wait_for_text("Line 2, column 1");
-    page.wait_for_text("did you mean crash?");
+    page.wait_for_text("did you mean `crash`?");
     assert!(page.has("button", "n1, primary…"), "the run at hand is kept");
     page.screenshot("6-a-mistake-has-a-place");
 }

@@ -22,7 +22,7 @@ fn acting_keeps_the_focus() {
     page.find("button", "link n1 n2, cut");
     is_at(&page, "n2,");
     page.press("Enter");
-    for (verb, after) in [("Crash", "Restart"), ("Rejoin", "Isolate"), ("Restart", "Crash")] {
+    for (verb, after) in [("Crash", "Restart"), ("Reconnect", "Isolate"), ("Restart", "Crash")] {
         page.find("button", verb).focus();
         page.press("Enter");
         is_at(&page, after);
@@ -32,9 +32,9 @@ fn acting_keeps_the_focus() {
     is_at(&page, "More");
     page.press("Tab");
     assert!(!["", "Crash", "Select"].contains(&focused(&page).as_str()), "what is more comes after it");
-    page.find("button", "Make its clock fast").focus();
+    page.find("button", "Clock drift +10%").focus();
     page.press("Enter");
-    is_at(&page, "Mend its clock");
+    is_at(&page, "Stop clock drift");
     page.press("Escape");
     is_at(&page, "n2,");
 }

@@ -23,7 +23,7 @@ fn three_hints_wait_for_their_events() {
     page.wait_for_text("n4 has no quorum, so it cannot commit conflicting writes. Press “Heal all”.");
     page.screenshot("hint-3-heal");
     page.click("button", "Heal all");
-    page.wait_for_text("All faults are mended");
+    page.wait_for_text("All network and disk faults are healed");
     page.click("button", "Close");
     page.wait_for_text("End of the tour.");
     page.screenshot("hint-4-over");
@@ -55,7 +55,9 @@ fn a_hint_goes_with_its_story() {
     page.press("6");
     page.fill("textbox", "Script of this branch", "system zab\nuntil synced x4\nc1 put x 1\nuntil c1 done\nrun 1s");
     page.click("button", "Run");
-    page.wait_until("another story is open", |page| !page.text().contains("Five servers elect a leader"));
+    page.wait_until("another story is open", |page| {
+        !page.text().contains("Leader election in a five-server ZooKeeper ensemble")
+    });
     page.click("button", "Play");
     page.wait_for_text("1 kept");
     assert!(!page.has("button", "Skip"));

@@ -199,8 +199,8 @@ fn format_and_initial_value_are_chosen() {
     // What is wrong is told, with its place, and the last verdict stays.
     initial(&page, "[1 2x]");
     page.wait_for_text("Line 1, column 4");
-    page.wait_for_text("initial value: this is no number");
-    page.wait_for_text("write it in plain digits");
+    page.wait_for_text("invalid initial value: invalid number");
+    page.wait_for_text("use plain digits");
     page.wait_for_text("Linearizable: one order explains all");
     page.screenshot("history-9-initial-value");
     page.look(View::PHONE);
@@ -210,9 +210,9 @@ fn format_and_initial_value_are_chosen() {
     initial(&page, "0");
     page.wait_for_text("Not linearizable: ");
     page.choose("Format", "jsonl");
-    page.wait_for_text("this is no JSON");
+    page.wait_for_text("invalid JSON");
     page.choose("Format", "jepsen-edn");
-    page.wait_until("it is read", |page| !page.text().contains("this is no JSON"));
+    page.wait_until("it is read", |page| !page.text().contains("invalid JSON"));
     page.wait_for_text("Not linearizable: ");
 }
 
@@ -276,7 +276,7 @@ fn a_damaged_file_says_where() {
     let page = broken(View::DESKTOP);
     let text = sample("knossos/cas-register-bad-rethink-fail-minimal.edn");
     hand(&page, "half.edn", &text[..text.len() / 2], false);
-    page.wait_for_text("this is no keyword");
+    page.wait_for_text("invalid keyword");
     page.wait_for_text("Line 7, column 24");
     page.screenshot("history-5-damaged");
 }
@@ -292,10 +292,10 @@ fn a_verdict_names_what_stands_against_it() {
     page.wait_for_text("in the order shown");
     page.screenshot("history-10-conflict");
     hand(&page, "many.txt", &sample("porcupine/c10-bad.txt"), true);
-    page.wait_for_text("which process 4 had written in line 2");
+    page.wait_for_text("written by process 4 (line 2");
     page.click("button", "中文");
     page.choose("模型", "key-value");
-    page.wait_for_text("由进程 4 在第 2 行写入");
+    page.wait_for_text("由进程 4 写入（第 2 行");
 }
 
 #[test]
@@ -338,18 +338,18 @@ fn a_recording_travels_as_a_link() {
     page.wait_until("it plays", |page| page.has("button", "Pause"));
     let text = "{:process 0 :type :invoke :f :read}\n{:process 0 :type :ok :f :read :value 3}\n";
     hand(&page, "one.edn", text, true);
-    page.wait_for_text("nobody had written 3 yet");
+    page.wait_for_text("no process had written 3 yet");
     page.find("textbox", "Initial value").focus();
     page.type_text("4");
     page.press("Enter");
-    page.wait_until("it is judged again", |page| !page.text().contains("taken from the history"));
+    page.wait_until("it is judged again", |page| !page.text().contains("inferred from the history"));
     page.run("navigator.clipboard.writeText = () => Promise.reject(new Error('refused'))");
     page.click("button", "Share");
     let link = page.find("textbox", "Link to this history").value();
     let (_, fragment) = link.split_once('#').expect("it has a fragment");
     assert!(fragment.starts_with("h1."), "{link}");
     let other = Page::open_at(View::DESKTOP, &format!("#{fragment}")).patient(40);
-    other.wait_for_text("nobody had written 3 yet");
+    other.wait_for_text("no process had written 3 yet");
     other.wait_for_text("one.edn");
     assert_eq!(other.find("textbox", "Initial value").value(), "4");
     other.click("button", "Back to the simulation");

@@ -29,7 +29,7 @@ fn each_run_is_an_entry_of_the_browsers_history() {
     page.wait_until("one's own run is back", |page| title(page) == mine && is_down(page, "n3"));
     assert_eq!(page.clock(), instant);
     page.run("history.forward()");
-    page.wait_until("and the other", |page| title(page) == "Two primaries");
+    page.wait_until("and the other", |page| title(page) == "Split brain: two primaries accept writes");
     page.back();
     page.wait_until("as often as one likes", |page| is_down(page, "n3"));
     page.reload();
@@ -49,7 +49,7 @@ fn undo_leads_back_to_ones_own_run() {
     page.find("searchbox", "Search scenarios").focus();
     page.type_text("two primaries");
     page.press("Enter");
-    page.wait_until("another run is open", |page| title(page) == "Two primaries");
+    page.wait_until("another run is open", |page| title(page) == "Split brain: two primaries accept writes");
     page.press("Control+z");
     page.wait_until("one's own is back", |page| is_down(page, "n2"));
 }

@@ -45,7 +45,7 @@ fn an_election_is_told_in_chinese() {
     page.click("button", "Pause");
     to_chinese(&page);
     no_english(&page, "the stage");
-    page.click("button", "n5，领导者…");
+    page.click("button", "n5，Leader…");
     no_english(&page, "the inspector");
     page.screenshot("chinese-inspector");
     page.click("button", "崩溃");
@@ -57,17 +57,17 @@ fn an_election_is_told_in_chinese() {
         no_english(&page, &format!("view {key}"));
     }
     page.press("4");
-    page.wait_for_text("一个纪元中至多确立过一个领导者");
+    page.wait_for_text("每个 epoch 至多产生一个正式的 Leader");
     page.screenshot("chinese-promises");
     page.press("Escape");
     page.click("button", "选项");
-    page.wait_for_text("所有时限的单位（tickTime");
+    page.wait_for_text("tickTime：各项超时的基本单位");
     no_english(&page, "the options");
     page.press("Escape");
     page.click("button", "场景");
-    page.wait_for_text("消息队列背后的锁服务器");
+    page.wait_for_text("基于消息队列的分布式锁");
     page.run("document.querySelectorAll('.menu details').forEach((system) => system.open = true)");
-    page.wait_for_text("五台服务器选出领导者");
+    page.wait_for_text("ZooKeeper 五节点集群的 Leader 选举");
     no_english(&page, "the menu");
     page.press("Escape");
 
@@ -76,16 +76,16 @@ fn an_election_is_told_in_chinese() {
         page.has("button", "n5, leading, …") || page.has("button", "n5, epoch 1, down")
     });
     assert!(page.text().contains("Crash") || page.text().contains("1 kept"));
-    assert!(!page.text().contains("领导者"), "{}", page.text());
+    assert!(!page.text().contains("时长"), "{}", page.text());
 }
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn a_lock_is_told_in_chinese() {
     let page = Page::open_at(View::DESKTOP, &link(commands(PAUSED), 4_000_000)).patient(30);
-    page.wait_for_text("Two believe they hold it");
+    page.wait_for_text("Two clients claim the lock");
     to_chinese(&page);
-    page.wait_for_text("两者自认持有");
+    page.wait_for_text("两个客户端都自认持锁");
     no_english(&page, "the stage");
     page.click("button", "c1，…");
     no_english(&page, "the inspector");

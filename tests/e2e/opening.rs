@@ -36,7 +36,7 @@ fn the_page_opens_and_its_worker_answers() {
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn a_file_from_the_command_line_is_opened() {
     let page = Page::open_at(View::DESKTOP, "?given=an%20incident.txt");
-    page.wait_for_text("n1 write refused");
+    page.wait_for_text("n1: write rejected");
 }
 
 #[test]

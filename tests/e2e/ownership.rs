@@ -31,25 +31,25 @@ fn opened(view: View, script: &str, micros: u64) -> Page {
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn a_stale_write_is_refused_and_without_fencing_it_gets_in() {
     let page = opened(View::DESKTOP, commands(PAUSED), 4_000_000);
-    page.wait_for_text("Two believe they hold it");
+    page.wait_for_text("Two clients claim the lock");
     page.screenshot("lock-1-c1-is-paused");
     page.press("End");
     page.wait_for_text("No invariant violated");
-    assert_eq!(figure(&page, "Stale writes refused"), "1");
+    assert_eq!(figure(&page, "Stale writes rejected"), "1");
     assert_eq!(figure(&page, "Stale writes accepted"), "0");
     let tracks = page.text();
-    assert!(tracks.contains("Writes to r1") && tracks.contains("line for printer"), "{tracks}");
+    assert!(tracks.contains("Writes to r1") && tracks.contains("printer waiters"), "{tracks}");
     assert_eq!(page.run("return document.querySelectorAll('.arrivals .refused path').length"), 1);
     page.screenshot("lock-2-the-stale-write-is-refused");
 
     // The same run with a resource that looks at no token.
     page.click("button", "Options");
-    page.click("checkbox", "The resource takes every write and looks at no token…");
+    page.click("checkbox", "The resource does not check fencing tokens…");
     page.wait_for_text("invariants violated");
     page.press("Escape");
-    page.wait_for_text("a write with token 1 was taken after one with token 2");
+    page.wait_for_text("a write with token 1 was accepted after one with token 2");
     assert_eq!(figure(&page, "Stale writes accepted"), "1");
-    assert!(page.text().contains("the old one is kept"), "the run with fencing is a branch of its own");
+    assert!(page.text().contains("the previous run is kept"), "the run with fencing is a branch of its own");
     page.screenshot("lock-3-without-fencing-it-got-in");
 }
 
@@ -64,12 +64,12 @@ fn figure(page: &Page, label: &str) -> String {
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn a_blocked_transaction_says_who_could_free_it() {
     let page = opened(View::DESKTOP.dark(), commands(BLOCKED), 8_000_000);
-    page.wait_for_text("n1 and n2 voted yes on tx1 and may not decide alone. t1, which decided, is down. n3, which knows the outcome, is cut off.");
+    page.wait_for_text("n1 and n2 voted yes on tx1 and cannot decide unilaterally; coordinator t1 has decided but is down; n3 knows the outcome but is unreachable");
     assert!(page.has("image", "tx2 → tx1 at n1, tx1 at n1 → t1, tx1 at n1 → n3, tx1 at n2 → t1, tx1 at n2 → n3"));
     page.screenshot("commit-1-blocked");
     page.click("button", "n1, tx1 in doubt…");
     page.wait_for_text("How to unblock");
-    page.wait_for_text("tx1 at n1 waits for the outcome of tx1 from t1 (down) or n3 (cut off)");
+    page.wait_for_text("tx1 at n1 is waiting for the outcome of tx1 from t1 (down) or n3 (unreachable)");
     page.screenshot("commit-2-what-would-unblock-this");
 
     // Its return is what is missing.
@@ -77,7 +77,7 @@ fn a_blocked_transaction_says_who_could_free_it() {
     page.click("button", "Restart");
     page.press("Escape");
     page.press("Space");
-    page.wait_until("nobody is blocked", |page| !page.text().contains("may not decide alone"));
+    page.wait_until("nobody is blocked", |page| !page.text().contains("cannot decide unilaterally"));
 }
 
 #[test]
@@ -85,10 +85,10 @@ fn a_blocked_transaction_says_who_could_free_it() {
 fn a_majority_is_not_everybody() {
     let page = opened(View::DESKTOP, commands(MAJORITY), 0);
     page.press("End");
-    page.wait_for_text("tx1 was committed without the yes of n3");
+    page.wait_for_text("tx1 was committed without a yes vote from n3");
     page.wait_for_text("invariants violated");
-    assert!(page.has("button", "n3, tx1 aborted, holds nothing"), "and n1 has committed:\n{}", page.text());
-    assert!(page.has("button", "n1, tx1 committed, holds nothing"));
+    assert!(page.has("button", "n3, tx1 aborted, no locks"), "and n1 has committed:\n{}", page.text());
+    assert!(page.has("button", "n1, tx1 committed, no locks"));
     page.screenshot("commit-3-a-majority");
 }
 
@@ -98,13 +98,13 @@ fn a_coordinator_can_be_told_at_which_step_to_die() {
     let page = opened(View::DESKTOP, "system two_phase_commit\nseed 1\nrun 1s\n", 100_000);
     page.click("button", "t1, …");
     page.click("button", "More");
-    page.click("button", "Die before its decision is on disk");
+    page.click("button", "Crash before logging the decision");
     page.press("Escape");
     page.click("button", "c1, …");
     page.click("button", "Transfer");
     page.press("Escape");
     page.press("Space");
-    page.wait_for_text("may not decide alone");
+    page.wait_for_text("cannot decide unilaterally");
 }
 
 #[test]

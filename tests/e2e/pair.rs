@@ -26,7 +26,7 @@ fn two_settings_are_told_apart() {
     let page = at_their_ends(View::DESKTOP, PRE_VOTE);
     page.find("region", "left run: etcd");
     page.find("region", "right run: etcd");
-    page.wait_for_text("n3 campaigns");
+    page.wait_for_text("n3: campaigns");
     for words in [
         "pre_vote off",
         "pre_vote on",
@@ -129,7 +129,7 @@ fn two_runs_on_a_phone_and_in_chinese() {
     let page = at_their_ends(View::DESKTOP.dark(), LOCKS);
     page.click("button", "中文");
     page.find("region", "左侧运行：etcd");
-    page.wait_for_text("持有者停顿，它的锁归了别人");
+    page.wait_for_text("GC 停顿导致丢锁，fencing token 拦住迟到的写入");
     page.screenshot("pair-6-chinese-dark");
 }
 

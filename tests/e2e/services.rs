@@ -12,7 +12,7 @@ fn calls_are_told_by_instance() {
         let page = Page::open_script(view, SERVICE).patient(40);
         page.find("button", "i3, …");
         page.press("5");
-        let table = page.find("table", "Calls by instance");
+        let table = page.find("table", "Requests per instance");
         let rows = table.text();
         assert!(["i1", "i2", "i3"].iter().all(|instance| rows.contains(instance)), "{rows}");
         page.fits();
@@ -25,7 +25,7 @@ fn calls_are_told_by_instance() {
 fn servers_that_differ_are_marked_and_a_judge_says_what_a_client_missed() {
     let script = "system nacos\noption judged on\nrun 1s\nc1 register a\nrun 3s\nc1 register b\nrun 100ms\nc2 instance b c1\nrun 100ms\n";
     let page = Page::open_script(View::DESKTOP, script).patient(40);
-    page.wait_for_text("no order of all operations explains");
+    page.wait_for_text("no valid order of the operations explains");
     assert_eq!(page.run(FIRST_ROW), "≠ b c1|✓|–|–|n1");
 }
 

@@ -9,7 +9,7 @@ fn a_distance_is_a_branch_that_can_be_undone() {
     page.click("button", "Options");
     page.screenshot("setup");
     page.click("button", "Three continents…");
-    page.wait_for_text("The same run under other conditions; the old one is kept");
+    page.wait_for_text("Re-ran with the new settings; the previous run is kept as a branch");
     page.press("Escape");
     page.click("button", "Undo");
     page.wait_for_text("Undone");
@@ -41,7 +41,7 @@ fn what_is_typed_while_the_run_plays_stays_until_it_is_given() {
     }
     assert_eq!(seed().value(), "42");
     page.press("Enter");
-    page.wait_for_text("The same run under other conditions; the old one is kept");
+    page.wait_for_text("Re-ran with the new settings; the previous run is kept as a branch");
     assert_eq!(seed().value(), "42");
 }
 
@@ -52,7 +52,7 @@ fn another_system_is_two_clicks_away_and_so_is_another_language() {
     page.click("button", "Scenarios");
     page.run("[...document.querySelectorAll('.menu summary')].find((s) => s.innerText.includes('Zab')).click()");
     page.screenshot("menu");
-    page.click("button", "Five servers elect a leader…");
+    page.click("button", "Leader election in a five-server ZooKeeper ensemble…");
     page.wait_until("five servers are there", |page| page.has("button", "n5, …"));
     page.click("button", "中文");
     page.wait_for_text("场景");
@@ -74,14 +74,18 @@ fn a_scenario_is_found_by_words() {
         )
     };
     page.type_text("observer ");
-    page.wait_until("others are gone", |page| !shown(page).to_string().contains("Two primaries"));
+    page.wait_until("others are gone", |page| !shown(page).to_string().contains("two primaries"));
     page.type_text("knows no such words");
     page.wait_for_text("No matching scenarios.");
     page.run("document.activeElement.value = ''");
     page.type_text("two primaries");
-    page.wait_until("one is left", |page| shown(page) == "Two primaries");
-    page.press("Tab");
-    page.press("Tab");
+    page.wait_until("the best match is first", |page| {
+        shown(page).as_str().is_some_and(|all| all.starts_with("Split brain: two"))
+    });
+    // Past the system's heading and its link to the manual.
+    for _ in 0..3 {
+        page.press("Tab");
+    }
     page.press("Enter");
     page.wait_until("it runs", |page| page.address().ends_with("#replication/two_primaries"));
 }

@@ -59,7 +59,7 @@ fn an_incident_is_a_page_with_pictures_notes_and_links() {
     page.fill("textbox", "Title", "The night of <the> split");
     page.fill("textbox", "Note for this moment", "Here it was still well");
     page.press("Enter");
-    page.wait_for_text("Noted at this instant");
+    page.wait_for_text("Note added at this time");
     page.screenshot("incident");
     page.click("button", "Save report");
     page.wait_until("it is saved", |page| page.run("return !!window.saved") == true);
@@ -88,8 +88,5 @@ fn a_dropped_zoo_cfg_is_a_cluster() {
     page.wait_until("three servers elect", |page| page.has("button", "n3, …") && !page.has("button", "n4, …"));
     page.wait_for_text("ZooKeeper as configured, 3 servers");
     let script = page.find("textbox", "Script of this branch").value();
-    assert!(
-        script.contains("option tick_time 2000ms") && script.contains("Without a counterpart here: dataDir"),
-        "{script}"
-    );
+    assert!(script.contains("option tick_time 2000ms") && script.contains("Ignored settings: dataDir"), "{script}");
 }

@@ -27,7 +27,7 @@ fn a_fault_is_dragged_by_the_mouse_and_taken_back() {
     let (before, [left, top, width, height]) = bar(&page);
     let middle = ((left + width / 2.0) as i32, (top + height / 2.0) as i32);
     page.drag(middle, (middle.0 + 60, middle.1));
-    page.wait_for_text("New branch; the old one is kept");
+    page.wait_for_text("Created a new branch; the previous one is kept");
     page.wait_until("the bar begins later", |page| bar(page).0 != before);
     page.screenshot("timeline-1-a-fault-was-dragged");
     page.click("button", "Undo");
@@ -135,7 +135,7 @@ fn a_branch_is_named_by_keyboard() {
     page.screenshot("branches-1-naming");
     page.press("Enter");
     page.wait_until("its name", |page| page.has("button", "A two sides"));
-    assert!(!page.text().contains("the old one is kept"), "no branch was made");
+    assert!(!page.text().contains("the previous one is kept"), "no branch was made");
     page.press("Enter");
     page.wait_until("the field again", |page| page.has("textbox", "Branch name"));
     page.press("Escape");
@@ -152,7 +152,7 @@ fn what_was_typed_over_a_script_is_kept() {
     let script = page.find("textbox", "Script of this branch").value();
     page.fill("textbox", "Script of this branch", &format!("{script}crsh n1\n"));
     page.click("button", "Run");
-    page.wait_for_text("`crsh` is no command");
+    page.wait_for_text("unknown command `crsh`");
     page.find("textbox", "Script of this branch").focus();
     page.press("Escape");
     assert!(page.has("textbox", "Script of this branch"), "Escape leaves the field first");
@@ -163,7 +163,7 @@ fn what_was_typed_over_a_script_is_kept() {
         page.find("textbox", "Script of this branch").value().ends_with("crsh n1\n")
     });
     page.fill("textbox", "Script of this branch", &format!("{script}crash n1\n"));
-    page.wait_until("the mistake is gone", |page| !page.text().contains("is no command"));
+    page.wait_until("the mistake is gone", |page| !page.text().contains("unknown command"));
 }
 
 #[test]

@@ -11,8 +11,8 @@ const OUTAGE: &str =
 fn what_is_missing_is_said_first_and_mended_by_a_button() {
     for (view, picture) in [(View::DESKTOP, "why-1-missing"), (View::PHONE, "why-1-missing-phone")] {
         let page = Page::open_script(view, OUTAGE).patient(40);
-        page.wait_for_text("No leader: n1 and n2 are enough, but cannot talk; n3 is down");
-        page.wait_for_text("The link of n1 and n2 is cut");
+        page.wait_for_text("No leader: n1 and n2 would be a quorum but cannot reach each other; n3 is down");
+        page.wait_for_text("The link between n1 and n2 is cut");
         page.wait_until("it is known what a mend brings", |page| page.text().contains("leader after"));
         assert!(page.has("button", "Restart"), "who is down can be started");
         page.screenshot(picture);
@@ -32,8 +32,8 @@ fn a_cause_is_proven_and_each_proof_opens_as_a_branch() {
     page.wait_for_text("Causes (tested by re-running");
     page.wait_for_text("n3 crashes");
     page.screenshot("why-2-proven");
-    page.click("button", "Without the link of n1 and n2 is cut…");
-    page.wait_for_text("New branch; the old one is kept");
+    page.click("button", "If the link between n1 and n2 had not been cut…");
+    page.wait_for_text("Created a new branch; the previous one is kept");
     page.wait_until("nothing is to be mended there", |page| !page.has("button", "Heal"));
     page.press("Escape");
     page.wait_until("the answer is put away", |page| !page.has("region", "Why?"));

@@ -44,9 +44,9 @@ fn a_word_says_what_it_means_wherever_it_stands() {
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn a_title_opens_its_text_which_also_stands_there_at_first() {
     let page = Page::open_at(View::DESKTOP, "#replication/two_primaries");
-    page.wait_for_text("Split brain: n1 is not dead, only cut off");
+    page.wait_for_text("n1 is partitioned but still running");
     page.click("button", "Close");
-    page.wait_until("it can be closed", |page| !page.text().contains("Split brain"));
-    page.click("button", "Two primaries");
-    page.wait_for_text("Split brain: n1 is not dead, only cut off");
+    page.wait_until("it can be closed", |page| !page.text().contains("n1 is partitioned but still running"));
+    page.click("button", "Split brain: two primaries accept writes");
+    page.wait_for_text("n1 is partitioned but still running");
 }

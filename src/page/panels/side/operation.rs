@@ -56,13 +56,15 @@ pub fn operation_body(
     }
 }
 
-/// What became of a write of which its client was not told, as far as logs are seen: `1:4 at n4 n5, not committed`.
+/// What became of a write of which its client was not told, as far as logs are seen: `1:4 on n4 n5, not committed`.
 fn standing_in_logs(frame: &Frame, operation: &OperationFrame, words: &Words) -> Option<String> {
     let lanes = || frame.nodes.iter().filter_map(|node| Some((node, node.view.lane.as_ref()?)));
     if operation.outcome != Outcome::Unknown || lanes().next().is_none() {
         return None;
     }
-    let is_it = |cell: &&Cell| cell.title.strip_suffix(&operation.words).is_some_and(|before| before.ends_with(' '));
+    let is_it = |cell: &&Cell| {
+        cell.title.strip_suffix(&operation.words).is_some_and(|before| before.is_empty() || before.ends_with(' '))
+    };
     let found: Vec<(&str, &Cell)> =
         lanes().filter_map(|(node, lane)| Some((node.name.as_str(), lane.cells.iter().rev().find(is_it)?))).collect();
     let Some((_, first)) = found.first() else {
@@ -138,13 +140,17 @@ mod tests {
         let says = |frame: &Frame| standing_in_logs(frame, &operation, &EN);
         assert_eq!(says(&frame), None, "nobody has a log");
         frame.nodes.iter_mut().take(2).for_each(|node| node.view.lane = Some(Lane::default()));
-        assert_eq!(says(&frame).as_deref(), Some("in none"));
+        assert_eq!(says(&frame).as_deref(), Some("none"));
         let cell = |state| Cell { label: "1:4".into(), title: "1:4 put z 9".into(), epoch: None, state };
         let mut put = |node: usize, state| {
             frame.nodes[node].view.lane = Some(Lane { cells: vec![cell(state)], ..Lane::default() });
             says(&frame)
         };
-        assert_eq!(put(1, CellState::Durable).as_deref(), Some("1:4 at n2, not committed"));
-        assert_eq!(put(0, CellState::Applied).as_deref(), Some("1:4 at n1 n2, committed"));
+        assert_eq!(put(1, CellState::Durable).as_deref(), Some("1:4 on n2, not committed"));
+        assert_eq!(put(0, CellState::Applied).as_deref(), Some("1:4 on n1 n2, committed"));
+        // Raft's cells have the request alone as their title.
+        let cells = vec![Cell { title: "put z 9".into(), ..cell(CellState::Durable) }];
+        frame.nodes[0].view.lane = Some(Lane { cells, ..Lane::default() });
+        assert_eq!(says(&frame).as_deref(), Some("1:4 on n1 n2, not committed"));
     }
 }
