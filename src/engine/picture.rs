@@ -52,7 +52,11 @@ fn deadlines<P: Describe>(world: &World<P>, nodes: &[NodeFrame], waits: &[WaitsF
             });
             Some(Deadline {
                 node: node.id,
-                does: text!("{holder}'s {timer} expires", holder = holder.name, timer = gauge.label),
+                does: if gauge.label.contains(&holder.name) {
+                    text!("{timer} expires", timer = gauge.label)
+                } else {
+                    text!("{holder}'s {timer} expires", holder = holder.name, timer = gauge.label)
+                },
                 ends: gauge.ends,
                 option: Some(P::HOLDS_FOR.to_owned()).filter(|option| !option.is_empty()),
                 frees: Some(frees?.clone()),

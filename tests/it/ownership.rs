@@ -169,7 +169,7 @@ fn a_blocked_transaction_shows_who_could_free_it() {
     assert_eq!(emblem.detail, "locks 1, blocks 1");
     assert!(emblem.since.is_some_and(|since| since > Time::ZERO && since < healed.time));
     assert_eq!(node(&view, "n3").view.emblem.as_ref().expect("it knows").certainty, Certainty::Settled);
-    let says = "n1 and n2 voted yes on tx1 and cannot decide unilaterally; coordinator t1 has decided but is down, \
+    let says = "n1, n2 voted yes on tx1 and cannot decide unilaterally; coordinator t1 has decided but is down, \
                 n3 knows the outcome but is unreachable";
     let waits = &view.frame.waits;
     assert_eq!(waits.iter().filter(|wait| wait.blocked.as_deref() == Some(says)).count(), 2, "{waits:#?}");
@@ -181,7 +181,7 @@ fn a_blocked_transaction_shows_who_could_free_it() {
     assert_eq!(*figure(&view, "Locks held in doubt"), FigureValue::Count(2));
     let row: Vec<(&str, Certainty)> =
         end.timeline.tenures.iter().map(|bar| (bar.tenure.words.as_str(), bar.tenure.certainty)).collect();
-    assert!(row.contains(&("n1 n2 in doubt", Certainty::Uncertain)), "{row:?}");
+    assert!(row.contains(&("n1, n2 in doubt", Certainty::Uncertain)), "{row:?}");
     assert!(row.contains(&("waiting for a, locked by tx1 on n1", Certainty::Waiting)), "{row:?}");
     assert_eq!(row.last(), Some(&("committed", Certainty::Settled)));
 }
