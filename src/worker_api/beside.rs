@@ -1,9 +1,9 @@
 //! Runs beside each other: what is asked about two of them, or about all stores under one partition, and what comes of it.
 
-use text::Text;
 use checker_types::Ruling;
 use describe::{Span, Time};
 use serde::{Deserialize, Serialize};
+use text::Text;
 
 use crate::Problem;
 use crate::frame::{Outcome, Position};

@@ -1,9 +1,9 @@
 //! What is seen: one instant of a run as plain data, whole each time.
 
-use text::Text;
 use describe::{Course, Deadline, LedgerEntry, LegendLine, NodeView, Opinions, Table, Tag, Territory, WaitsFor};
 use serde::{Deserialize, Serialize};
 use sim::{Kind, NodeId, OperationId, Span, Time};
+use text::Text;
 
 use crate::why::Outage;
 

@@ -1,7 +1,6 @@
 //! A history and what a judge makes of it, as plain data to be drawn: who asked what and when, what came back, and in
 //! which orders that makes sense.
 
-use text::Text;
 use checker_types::EventNumber;
 use checker_types::ModelKind;
 pub use checker_types::Property;
@@ -10,6 +9,7 @@ use checker_types::Verdict;
 pub use checker_types::{Anomaly, Conflict, Step};
 use serde::{Deserialize, Serialize};
 use sim::NodeId;
+use text::Text;
 
 use crate::FaultBar;
 use crate::frame::{Outcome, Position};

@@ -2,8 +2,8 @@
 
 use std::ops::Range;
 
-use text::Text;
 use serde::{Deserialize, Serialize};
+use text::Text;
 
 use crate::tally::Tally;
 

@@ -29,11 +29,11 @@ pub mod why;
 use std::ops::Range;
 use std::rc::Rc;
 
-use text::{Catalog, Text};
 use describe::{Stamp, Tenure};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use sim::{NodeId, Span, Time};
+use text::{Catalog, Text};
 
 use crate::frame::{FigureFrame, Frame, Position, Violation};
 use crate::hearing::{Hearing, Judged, Recording};

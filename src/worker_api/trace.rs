@@ -1,8 +1,8 @@
 //! Entries of the trace in words.
 
-use text::Text;
 use serde::{Deserialize, Serialize};
 use sim::NodeId;
+use text::Text;
 
 use crate::frame::{Outcome, Position};
 

@@ -1,8 +1,8 @@
 //! Why something is as it is: what stands in the way now, and what each mend would bring.
 
-use text::Text;
 use serde::{Deserialize, Serialize};
 use sim::{NodeId, OperationId, Span, Time};
+use text::Text;
 
 use crate::Sentence;
 use crate::frame::Position;

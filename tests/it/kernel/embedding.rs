@@ -190,7 +190,7 @@ impl Protocol for House {
         stable.push(*record);
     }
     fn parse_input(text: &str) -> Result<Number, Text> {
-        text.parse().map(Number).map_err(|_| "a number".to_owned())
+        text.parse().map(Number).map_err(|_| "a number".into())
     }
     fn workload(_: &str, _: NodeId, _: u64, _: u64) -> Option<Number> {
         None
