@@ -2,6 +2,7 @@
 //! is *unknown*: it may have happened, or may yet.
 
 use sim::{Completion, Event, NodeId, OperationId, Span};
+use text::Text;
 
 use super::config::Config;
 use super::ghost::Output;
@@ -66,7 +67,10 @@ impl<M: Machine> Client<M> {
 
     fn on_call(&mut self, call: Call<M>, ctx: &mut Ctx<'_, M>) {
         if self.requests.len() >= MOST {
-            ctx.note("{0} has too many pending requests and drops `{1}`", [self.me.into(), call.to_string().into()]);
+            ctx.note(
+                "{0} has too many pending requests and drops `{1}`",
+                [self.me.into(), Text::verbatim(&call).into()],
+            );
             return;
         }
         if !self.config.knows_servers(&call) {

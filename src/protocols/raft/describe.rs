@@ -140,11 +140,13 @@ impl Describe for Raft {
         for id in world.roster().ids() {
             if let Some(Node::Client(client)) = world.node(id) {
                 let asked = client.requests.first();
-                waits.extend(
-                    asked.map(|asked| {
-                        WaitsFor::new(id, text!("a response to `{call}`", call = asked.call), [client.home])
-                    }),
-                );
+                waits.extend(asked.map(|asked| {
+                    WaitsFor::new(
+                        id,
+                        text!("a response to `{call}`", call = Text::verbatim(&asked.call)),
+                        [client.home],
+                    )
+                }));
             }
         }
         waits.extend(sides::servers_wait(world));

@@ -2,6 +2,7 @@
 
 use litemap::LiteMap;
 use sim::NodeId;
+use text::Text;
 
 use super::ghost::Output;
 use super::log::{Command, Entry, Place, Request};
@@ -68,11 +69,17 @@ impl<M: Machine> Server<M> {
         };
         let change = leader.change;
         if leader.successor.is_some() {
-            ctx.note("{0} is transferring leadership and drops `{1}`", [self.me.into(), request.words().into()]);
+            ctx.note(
+                "{0} is transferring leadership and drops `{1}`",
+                [self.me.into(), Text::verbatim(request.words()).into()],
+            );
             return;
         }
         if self.is_removed() {
-            ctx.note("{0} was removed from the cluster and drops `{1}`", [self.me.into(), request.words().into()]);
+            ctx.note(
+                "{0} was removed from the cluster and drops `{1}`",
+                [self.me.into(), Text::verbatim(request.words()).into()],
+            );
             return;
         }
         match &request.command {

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use litemap::LiteMap;
 use sim::{Context, Event, NodeId, Span, Time};
+use text::Text;
 
 use super::client::Client;
 use super::config::{self, Config};
@@ -138,7 +139,7 @@ impl<M: Machine> Server<M> {
             Event::Message { from, body } => self.on_message(from, body, ctx),
             Event::Timer(timer) => self.on_timer(timer, ctx),
             Event::Input(input) => {
-                ctx.note("{0} is a server; `{1}` is a client command", [self.me.into(), input.to_string().into()]);
+                ctx.note("{0} is a server; `{1}` is a client command", [self.me.into(), Text::verbatim(&input).into()]);
             }
             Event::Durable { file, upto } => self.on_durable(file, upto, ctx),
             Event::Connected { peer, channel: SNAPSHOT } => self.on_snapshot_connected(peer, ctx),
@@ -197,7 +198,10 @@ impl<M: Machine> Server<M> {
             Message::TimeoutNow { .. } => self.on_asked_to_take_over(ctx),
             Message::Prop(request) if self.is_leader() => self.propose(request, ctx),
             Message::Prop(request) => {
-                ctx.note("{0} is not the leader and drops `{1}`", [self.me.into(), request.words().into()]);
+                ctx.note(
+                    "{0} is not the leader and drops `{1}`",
+                    [self.me.into(), Text::verbatim(request.words()).into()],
+                );
             }
             Message::ReadIndex { number } => self.on_read_index(from, number, ctx),
             Message::ReadIndexResp { number, index, .. } => self.on_read_confirmed(number, index, ctx),

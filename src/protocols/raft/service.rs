@@ -5,6 +5,7 @@ use std::collections::VecDeque;
 
 use litemap::LiteMap;
 use sim::{NodeId, Span};
+use text::Text;
 
 use super::log::{Command, Place, Request};
 use super::machine::{KeyValue, Machine};
@@ -82,7 +83,7 @@ impl<M: Machine> Server<M> {
         if self.lead.is_some() {
             self.propose(request, ctx);
         } else {
-            ctx.note("{0} has no leader and queues `{1}`", [self.me.into(), request.words().into()]);
+            ctx.note("{0} has no leader and queues `{1}`", [self.me.into(), Text::verbatim(request.words()).into()]);
             self.desk.waiting.push_back(request);
         }
     }

@@ -181,7 +181,8 @@ impl Describe for Etcd {
     fn waits(world: &World<Self>) -> Vec<WaitsFor> {
         let mut waits = Vec::new();
         for (id, client) in clients(world) {
-            let asked = client.asked.first().map(|asked| text!("a response to `{call}`", call = asked.call));
+            let asked =
+                client.asked.first().map(|asked| text!("a response to `{call}`", call = Text::verbatim(&asked.call)));
             waits.extend(asked.map(|what| WaitsFor::new(id, what, [client.home])));
             for lock in client.locks.iter().filter(|lock| lock.phase == Phase::Waiting) {
                 let holder = clients(world).find(|(_, other)| {

@@ -2,6 +2,7 @@
 
 use machines::fence::Fence;
 use sim::Event;
+use text::Text;
 
 use super::message::Message;
 use super::{Config, Ctx, Etcd, Output, config};
@@ -34,7 +35,10 @@ impl Resource {
                 ctx.send(from, Message::Written { number, refused: (!is_accepted).then_some(highest) });
             }
             Event::Input(input) => {
-                ctx.note("{0} is a resource; `{1}` is a client command", [ctx.me().into(), input.to_string().into()]);
+                ctx.note(
+                    "{0} is a resource; `{1}` is a client command",
+                    [ctx.me().into(), Text::verbatim(&input).into()],
+                );
             }
             _ => {}
         }

@@ -6,6 +6,7 @@ use std::collections::VecDeque;
 use raft::Raft;
 use raft::message::CLIENT;
 use sim::{Event, NodeId, Span, Time};
+use text::Text;
 
 use super::lessor::{self, Lessor};
 use super::message::Message;
@@ -64,7 +65,10 @@ impl Server {
             Event::Message { body: Message::Renew { .. }, .. } => {}
             Event::Timer(Timer::Look) => self.look(ctx),
             Event::Input(input) => {
-                ctx.note("{0} is a server; `{1}` is a client command", [ctx.me().into(), input.to_string().into()]);
+                ctx.note(
+                    "{0} is a server; `{1}` is a client command",
+                    [ctx.me().into(), Text::verbatim(&input).into()],
+                );
             }
             event => self.pass_on(event, ctx),
         }

@@ -10,6 +10,7 @@ use raft::Call;
 use raft::message::{CLIENT, Reply};
 use services::{Carrier, Part};
 use sim::{Completion, Event, NodeId, OperationId, Span};
+use text::Text;
 
 use self::following::Follower;
 use self::lock::{Lock, Phase};
@@ -106,7 +107,10 @@ impl Client {
 
     fn on_input(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         if self.asked.len() >= MOST {
-            ctx.note("{0} has too many pending requests and drops `{1}`", [ctx.me().into(), input.to_string().into()]);
+            ctx.note(
+                "{0} has too many pending requests and drops `{1}`",
+                [ctx.me().into(), Text::verbatim(&input).into()],
+            );
             return;
         }
         match input {
@@ -143,7 +147,7 @@ impl Client {
             Input::Service(input) => {
                 ctx.note(
                     "{0} is not a caller or an instance and ignores `{1}`",
-                    [ctx.me().into(), input.to_string().into()],
+                    [ctx.me().into(), Text::verbatim(&input).into()],
                 );
             }
         }

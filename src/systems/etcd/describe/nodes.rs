@@ -47,7 +47,7 @@ fn member_view(world: &World<Etcd>, server: &Server) -> NodeView {
         rows.push(Row::new("alarm", Text::verbatim("NOSPACE")));
     }
     let pairs: Vec<_> = store.pairs().take(KEYS).collect();
-    rows.extend(pairs.into_iter().map(|pair| Row::new(format!("{} =", pair.key), pair.value)));
+    rows.extend(pairs.into_iter().map(|pair| Row::new(format!("{} =", pair.key), Text::verbatim(pair.value))));
     rows.append(&mut view.rows);
     let leads = leader(world).is_some_and(|leader| leader.me == server.raft.me);
     NodeView {
