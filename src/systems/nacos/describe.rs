@@ -310,7 +310,7 @@ fn tag(body: &Message) -> Tag {
         Message::Renewed { token, .. } => (format!("Expired #{token}"), Shape::Decision, no),
     };
     let rows = match body {
-        Message::Push { service, listing, .. } => vec![Row::new(Text::data(service), listing.text())],
+        Message::Push { service, listing, .. } => vec![Row::new(Text::verbatim(service), listing.text())],
         _ => Vec::new(),
     };
     Tag { label, shape, fill, epoch: None, rows }

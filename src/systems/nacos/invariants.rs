@@ -2,7 +2,7 @@
 
 use raft::replicated::leader;
 use sim::{Claim, Expectation, Verdict, World};
-use text::text;
+use text::{Text, text};
 
 use super::client::publishing::Publication;
 use super::ghost::Judged;
@@ -34,7 +34,7 @@ fn registrations_last(world: &World<Nacos>) -> Verdict {
                 let (server_name, name) = (world.roster().name(server), world.roster().name(id));
                 let says = text!(
                     "{server_name} is missing instance {name} of service {service}",
-                    service = publication.service
+                    service = Text::verbatim(&publication.service)
                 );
                 return Verdict::Violated { says, nodes: vec![server, id] };
             }

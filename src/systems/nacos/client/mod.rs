@@ -135,7 +135,7 @@ impl Client {
             }
             Event::Message { from, body: Message::Push { service, listing, .. } } => {
                 if self.part.is_none() {
-                    let args = [ctx.me().into(), from.into(), service.clone().into(), listing.text().into()];
+                    let args = [ctx.me().into(), from.into(), Text::verbatim(&service).into(), listing.text().into()];
                     ctx.report("{0} receives a push from {1} for {2}: {3}", args);
                 }
                 self.learn(&service, listing, ctx);

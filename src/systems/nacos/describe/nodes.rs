@@ -31,7 +31,7 @@ fn server_with_clients(world: &World<Nacos>, server: &Server) -> NodeView {
     let mut view = server_view(world, &server.raft);
     let mut rows: Vec<Row> = Vec::new();
     for (service, instances) in &server.naming.views {
-        rows.push(Row::new(Text::data(service), instances.len()));
+        rows.push(Row::new(Text::verbatim(service), instances.len()));
     }
     for (key, value) in &server.configurations {
         rows.push(Row::new(format!("{key} ="), Text::data(value)));
@@ -53,11 +53,11 @@ fn client_view(world: &World<Nacos>, id: NodeId, client: &Client) -> NodeView {
             (true, true) => "registered",
             (false, _) => "deregistering",
         };
-        rows.push(Row::new(Text::data(&one.service), state));
+        rows.push(Row::new(Text::verbatim(&one.service), state));
     }
     for followed in &client.followed {
         let known = followed.listing.as_ref().map_or_else(|| text!("not received yet"), Listing::text);
-        rows.push(Row::new(format!("{} =", followed.service), known));
+        rows.push(Row::new(Text::verbatim(format!("{} =", followed.service)), known));
     }
     for listened in &client.listened {
         let value = listened.value.as_ref().map_or_else(|| text!("not found"), Text::data);

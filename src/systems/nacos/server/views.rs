@@ -4,6 +4,7 @@ use litemap::LiteMap;
 use machines::key_value::Word;
 use services::Address;
 use sim::{Span, Time};
+use text::Text;
 
 use super::Server;
 use crate::client::serving::SERVICE;
@@ -103,12 +104,16 @@ impl Server {
                     "{0} reports all instances as healthy: the protection threshold is reached",
                     [ctx.me().into()],
                 );
-                ctx.mark_as(config::PROTECTED, "protection threshold reached for {0}", [service.clone().into()]);
+                ctx.mark_as(
+                    config::PROTECTED,
+                    "protection threshold reached for {0}",
+                    [Text::verbatim(&service).into()],
+                );
             }
             let followers = self.connections.iter().filter(|connection| connection.follows.contains(&service));
             let followers: Vec<_> = followers.map(|connection| connection.id.client).collect();
             if !followers.is_empty() {
-                ctx.mark_as(config::PUSHED, "change of {0} pushed", [service.clone().into()]);
+                ctx.mark_as(config::PUSHED, "change of {0} pushed", [Text::verbatim(&service).into()]);
                 let by_datagram = !self.config.by_connection;
                 ctx.broadcast(followers, Message::Push { service, listing, by_datagram });
             }
