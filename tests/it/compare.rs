@@ -20,7 +20,7 @@ fn two_runs_are_told_apart() {
     assert_eq!(code, Some(0));
     assert_eq!(found["parted"]["asked"], "put x 1");
     let ends = [0, 1].map(|side| found["parted"]["ends"][side]["says"].clone());
-    assert_eq!(ends, ["ok", "no answer yet"]);
+    assert_eq!(ends, ["ok", "pending"]);
     assert_eq!(netsplit(&["compare", &script("one run", &run(""))]).status.code(), Some(2));
 }
 

@@ -127,7 +127,7 @@ fn what_threads_are_promised_outlives_their_death_and_not_the_memory() {
         session.answer(Request::Open { source: Source::Script { text: text.to_owned() } }),
         Reply::View(_)
     ));
-    assert_eq!(words(&hear(&mut session))[1], "n1 t2 lock a Unknown its process died");
+    assert_eq!(words(&hear(&mut session))[1], "n1 t2 lock a Unknown the process died");
 }
 
 #[test]

@@ -234,7 +234,7 @@ fn main() -> Result<(), Error> {
         let answer = if words.starts_with("watch") {
             server.watch(&words)?
         } else {
-            let request = Request::parse(&words).map_err(Error::other)?;
+            let request = Request::parse(&words).map_err(|error| Error::other(error.to_string()))?;
             let (now, body) = server.ask(&request)?;
             revision = now.unwrap_or(revision);
             format!("{revision}: {}", body.facts())

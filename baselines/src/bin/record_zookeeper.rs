@@ -189,7 +189,7 @@ async fn main() -> Result<(), Box<dyn Error>> {
     let mut from = None;
     for turn in 0..REQUESTS {
         let words = if turn == 0 { "create /t".to_owned() } else { draw(&mut dice) };
-        let request = Request::parse(&words)?;
+        let request = Request::parse(&words).map_err(|error| error.to_string())?;
         let answer = ask(&client, &request).await?;
         if from.is_none() {
             let first = client.check_stat("/t").await?.ok_or("its first node is gone")?;

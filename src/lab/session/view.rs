@@ -3,6 +3,7 @@
 use engine::deed::deed;
 use engine::schedule::Entry;
 use sim::{OptionSpec, PHYSICS, Range, Time};
+use text::{Text, text};
 use worker_api::{
     BranchView, EntryView, FaultBar, FlawView, MarkKind, OptionView, RunCard, Stretch, TimelineView, View,
 };
@@ -59,7 +60,7 @@ impl OpenRun {
             default: spec.default.to_owned(),
             choices: match spec.range {
                 Range::Choice(choices) => {
-                    choices.iter().map(|choice| ((*choice).to_owned(), (*choice).into())).collect()
+                    choices.iter().map(|choice| ((*choice).to_owned(), choice_label(choice))).collect()
                 }
                 _ => Vec::new(),
             },
@@ -154,6 +155,15 @@ impl OpenRun {
                 no_effect: self.timeline.ineffective(place as u32).cloned(),
             })
             .collect()
+    }
+}
+
+/// Option values are script words and are shown as such, except for a switch's two positions.
+fn choice_label(choice: &str) -> Text {
+    match choice {
+        "on" => text!("on"),
+        "off" => text!("off"),
+        _ => Text::verbatim(choice),
     }
 }
 
