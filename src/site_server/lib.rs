@@ -87,6 +87,13 @@ impl Site {
         let is_named = path.starts_with("built/") || path.starts_with("page-") || path.starts_with("style-");
         let keep = if is_named { "max-age=31536000, immutable" } else { "no-cache" };
         let answer = answer.header(header::CONTENT_TYPE, kind.essence_str()).header(header::CACHE_CONTROL, keep);
+        // A gzip stream ends with the checksum and the length of its content.
+        let trailer: String = packed.iter().rev().take(8).map(|byte| format!("{byte:02x}")).collect();
+        let tag = format!("W/\"{trailer}\"");
+        let answer = answer.header(header::ETAG, &tag);
+        if asked.get(header::IF_NONE_MATCH).is_some_and(|cached| cached == tag.as_str()) {
+            return answer.status(StatusCode::NOT_MODIFIED).body(Body::empty()).unwrap_or_default();
+        }
         let takes = asked.get(header::ACCEPT_ENCODING).and_then(|value| value.to_str().ok()).unwrap_or_default();
         let body = if takes.split(',').any(|way| way.trim().starts_with("gzip")) {
             answer.header(header::CONTENT_ENCODING, "gzip").body(Body::from(packed.to_vec()))

@@ -67,7 +67,8 @@ impl Inspected {
                     _ => Some(format!("{label} {}", value.render_in(Some(label), node_name))),
                 });
                 let shown = shown.collect::<Vec<_>>().join(", ");
-                let repeats = |field: &str| !field.is_empty() && name.to_lowercase().starts_with(&field.replace('_', ""));
+                let repeats =
+                    |field: &str| !field.is_empty() && name.to_lowercase().starts_with(&field.replace('_', ""));
                 match field {
                     _ if shown.is_empty() => (*name).to_owned(),
                     None => format!("{name}: {shown}"),
@@ -98,7 +99,22 @@ macro_rules! inspect_as_display {
     )*};
 }
 
-inspect_as_display!(u8, u16, u32, u64, u128, i8, i16, i32, i64, char, str, String, crate::Text, std::convert::Infallible);
+inspect_as_display!(
+    u8,
+    u16,
+    u32,
+    u64,
+    u128,
+    i8,
+    i16,
+    i32,
+    i64,
+    char,
+    str,
+    String,
+    crate::Text,
+    std::convert::Infallible
+);
 
 /// Implements [`Inspect`] for generic types, each by an expression of the value.
 macro_rules! inspect_by {
@@ -178,7 +194,12 @@ mod tests {
         let vote = || Vote { leader: Node(3), epoch: 0 };
         for (message, expected) in [
             (
-                Message::Notification { vote: Some(vote()), retry: true, to: vec![Node(0), Node(1)], value: "a\" }, b" },
+                Message::Notification {
+                    vote: Some(vote()),
+                    retry: true,
+                    to: vec![Node(0), Node(1)],
+                    value: "a\" }, b",
+                },
                 "Notification: vote (leader n4, epoch 0), retry, to [n1, n2], value a\" }, b",
             ),
             (Message::Notification { vote: None, retry: false, to: vec![], value: "none" }, "Notification: value none"),

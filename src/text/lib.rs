@@ -18,6 +18,3 @@ pub use inspect::{Inspect, Inspected};
 pub use message::{Part, Text};
 pub use serialize::{rewrite_while, translate_while};
 pub use text_macros::{Inspect, text};
-
-/// The translations of the patterns that join texts.
-pub const CHINESE: &str = include_str!("chinese.txt");

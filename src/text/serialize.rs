@@ -46,12 +46,12 @@ impl Serialize for Text {
         if serializer.is_human_readable() {
             return serializer.serialize_str(rewritten.as_deref().unwrap_or(self));
         }
-        let encoded = match (rewritten, &self.form) {
+        let encoded = match (rewritten, &self.0) {
             (Some(rewritten), _) => Encoded::Verbatim(rewritten.into()),
-            (None, Form::Data) => Encoded::Data(self.as_str().into()),
-            (None, Form::Verbatim) => Encoded::Verbatim(self.as_str().into()),
-            (None, Form::Key) => Encoded::Key(self.as_str().into()),
-            (None, Form::Composed(composed)) => Encoded::Composed(Cow::Borrowed(composed)),
+            (None, Form::Data(_)) => Encoded::Data(self.as_str().into()),
+            (None, Form::Verbatim(_)) => Encoded::Verbatim(self.as_str().into()),
+            (None, Form::Key(_) | Form::StaticKey(_)) => Encoded::Key(self.as_str().into()),
+            (None, Form::Composed(composed)) => Encoded::Composed(Cow::Borrowed(&composed.0)),
         };
         encoded.serialize(serializer)
     }

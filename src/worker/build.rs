@@ -9,13 +9,16 @@ use pulldown_cmark::{Event, Options, Parser, Tag, html};
 const DOCS: &str = "../../docs";
 
 /// The navigation above every page.
-const GUIDE: [(&str, &str); 6] = [
+const GUIDE: [(&str, &str); 9] = [
+    ("tutorial", "Tutorial"),
     ("using", "The page"),
     ("scripts", "Scripts"),
+    ("systems/README", "Systems"),
     ("why", "Why?"),
-    ("judging", "Judging"),
-    ("searching", "Hunts and searches"),
-    ("promises", "Releases"),
+    ("fuzzing", "Fuzzing"),
+    ("checking", "Checking histories"),
+    ("cli", "Command line"),
+    ("glossary", "Glossary"),
 ];
 
 fn main() -> io::Result<()> {

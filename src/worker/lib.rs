@@ -12,6 +12,7 @@ use engine::system::Entry;
 use lab::session::Session;
 use lab::worker::Worker;
 use recordings::judging::judge;
+use text::Text;
 use worker_api::beside::Finding;
 use worker_api::{Problem, Reply, Request, decode, encode};
 
@@ -50,5 +51,6 @@ fn compare_runs(question: &[u8]) -> Finding {
 }
 
 fn unsupported() -> Problem {
-    Problem::new("the question cannot be read", "load the page again")
+    // The page never sends such a request, so this stays untranslated.
+    Problem::new(Text::verbatim("unsupported request"), Text::verbatim("reload the page"))
 }

@@ -1,33 +1,96 @@
-//! All that is shown to people is in the Chinese tables: every scenario is played, and what is seen on the way is looked up.
+//! Every message has a Chinese translation.
+//!
+//! The templates in the sources are checked statically. Constants and scenario texts are found by playing every scenario,
+//! which also catches English that reaches the page as data. `NETSPLIT_SYSTEM=NAME` plays only one system.
 
+use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
-use std::fs;
-use std::path::Path;
+use std::rc::Rc;
 
-use catalogue::{SYSTEMS, chinese};
-use engine::command::Command;
+use catalogue::SYSTEMS;
 use engine::play::Played;
 use engine::script::Script;
-use engine::system::{self, Keep, Settings, System};
-use lab::hunt::{Hunt, Part};
+use engine::system::{self, Keep, System};
 use lab::session::Session;
 use lab::why;
+use proc_macro2::{TokenStream, TokenTree};
 use recordings::decoded;
 use recordings::judging::examine;
-use sim::NodeId;
-use worker_api::dictionary::{COMMON, Dictionary, fixed_parts, hole_numbers, pairs};
+use serde::Serialize;
+use text::template::{literals, placeholders};
+use text::{Catalog, Part, Text};
 use worker_api::frame::Position;
 use worker_api::hearing::Terms;
 use worker_api::why::Question;
-use worker_api::{Code, Problem, Reply, Request, Source, TraceLine, TracePart, spoken};
+use worker_api::{Reply, Request, Source};
 
-fn root() -> &'static Path {
-    Path::new(env!("CARGO_MANIFEST_DIR"))
+use crate::sources::sources;
+
+/// The tables that the page loads for these systems.
+fn catalog(systems: &[&str]) -> Catalog {
+    let table = |name: &&str| worker::files::read(&format!("chinese/{name}.txt")).expect("a table");
+    let tables: Vec<Vec<u8>> = ["common"].iter().chain(systems).map(table).collect();
+    Catalog::parse(&String::from_utf8(tables.join(&b'\n')).expect("tables are UTF-8"))
 }
 
-/// What the page has while a system runs.
-fn tables() -> impl Iterator<Item = (&'static dyn System, String)> {
-    SYSTEMS.iter().copied().zip(chinese().map(|(_, table)| format!("{COMMON}\n{table}")))
+/// Whether a template has words or punctuation that Chinese writes differently.
+fn needs_translation(template: &str) -> bool {
+    literals(template).any(|part| part.contains(char::is_alphabetic) || [", ", ": ", "; "].contains(&part))
+}
+
+/// Whether data has an English phrase, or an English word that the script did not introduce as a name or value.
+fn is_prose(data: &str, script_words: &BTreeSet<&str>) -> bool {
+    let mut words = data.split([' ', ',', ';', '(', ')']).map(|word| word.trim_end_matches([':', '.']));
+    let is_english = |word: &str| word.len() > 2 && word.bytes().all(|byte| byte.is_ascii_lowercase());
+    words.any(|word| is_english(word) && !script_words.contains(word) && !TERMS.contains(&word))
+}
+
+fn without_digits(text: &str) -> String {
+    text.replace(|char: char| char.is_ascii_digit(), "")
+}
+
+/// Lower-case words that may appear in data in every language: units, default names and untranslated terms.
+const TERMS: &[&str] = &["min", "nil", "ppm", "web", "zxid"];
+
+/// Collects the texts that the page would show in English to a Chinese reader, each with the place where it was first seen.
+struct Audit {
+    catalog: Catalog,
+    seen: BTreeSet<Text>,
+    untranslated: BTreeMap<String, String>,
+}
+
+impl Audit {
+    fn new(systems: &[&str]) -> Audit {
+        Audit { catalog: catalog(systems), seen: BTreeSet::new(), untranslated: BTreeMap::new() }
+    }
+
+    fn check(&mut self, value: &impl Serialize, place: &str, script_words: &BTreeSet<&str>) {
+        let texts = Rc::new(RefCell::new(Vec::new()));
+        let collected = Rc::clone(&texts);
+        let collect = move |text: &Text| {
+            collected.borrow_mut().push(text.clone());
+            String::new()
+        };
+        text::rewrite_while(collect, || worker_api::encode(value));
+        for text in texts.take().into_iter().filter(|text| self.seen.insert(text.clone())) {
+            text.visit(&mut |part| {
+                let finding = match part {
+                    Part::Key(key) if needs_translation(key) && self.catalog.get(key).is_none() => {
+                        format!("no entry: {key}")
+                    }
+                    Part::Data(data) if is_prose(data, script_words) => {
+                        format!("English as data: {}", without_digits(data))
+                    }
+                    _ => return,
+                };
+                self.untranslated.entry(finding).or_insert_with(|| format!("{place}: {text}"));
+            });
+        }
+    }
+
+    fn findings(self) -> Vec<String> {
+        self.untranslated.into_iter().map(|(finding, place)| format!("{finding}    ({place})")).collect()
+    }
 }
 
 /// What scenarios leave out.
@@ -57,360 +120,178 @@ fn played(place: &str, text: &str) -> Played {
     catalogue::play(&script, Keep::default()).unwrap_or_else(|problem| panic!("{place}: {problem:?}"))
 }
 
-/// Every text for people, with where it was met first.
-fn texts(system: &'static dyn System) -> BTreeMap<String, String> {
-    let mut texts: BTreeMap<String, String> = BTreeMap::new();
-    spoken::in_card(&mut system::card(system), &mut |text: &mut String| {
-        texts.entry(text.clone()).or_insert_with(|| "the menu".to_owned());
-    });
-    let mut collect = |reply: &mut Reply, place: &str| {
+/// Checks the replies that a user gets by stepping through a run and opening its views.
+///
+/// Forecasts and "Why?" re-run the simulation, so they are requested once per kind of outage and node state in `explained`.
+fn audit_run(audit: &mut Audit, explained: &mut BTreeSet<String>, place: &str, script: &str, source: Source) {
+    let mut is_new = |situation: &Text| explained.insert(without_digits(situation));
+    let commands =
+        script.lines().filter(|line| !["#", "say ", "expect ", "until "].iter().any(|it| line.starts_with(it)));
+    let script_words = commands.flat_map(|line| line.split(|char: char| !char.is_alphanumeric())).collect();
+    let mut check = |reply: &Reply| {
         assert!(!matches!(reply, Reply::Refused(_)), "{place}: {reply:?}");
-        spoken::in_reply(reply, &mut |text: &mut String| {
-            if !texts.contains_key(text) {
-                texts.insert(text.clone(), place.to_owned());
-            }
-        });
+        audit.check(reply, place, &script_words);
     };
-    let scenarios = system.scenarios().iter().map(|(name, _)| {
-        let source = Source::Scenario { system: system.name().to_owned(), name: (*name).to_owned() };
-        (format!("{}/{name}", system.name()), source)
-    });
-    let faults = (system.name() == "replication")
-        .then(|| ("every fault".to_owned(), Source::Script { text: EVERY_FAULT.to_owned() }));
-    for (place, source) in scenarios.chain(faults) {
-        let text = system.scenarios().iter().find(|(name, _)| place.ends_with(&format!("/{name}")));
-        let text = text.map_or(EVERY_FAULT, |(_, text)| *text);
-        let is_long = played(&place, text).engine.events() > MANY;
-        let mut session = Session::new(SYSTEMS);
-        let Reply::View(view) = session.answer(Request::Open { source }) else { panic!("{place}") };
-        let mut timeline = view.timeline;
-        if is_long {
-            let mut known = BTreeSet::new();
-            timeline.marks.retain(|mark| known.insert(mark.words.split(' ').skip(1).collect::<Vec<_>>().join(" ")));
-        }
-        let end = Position { time: timeline.end, k: u32::MAX };
-        let mut last = Position::default();
-        for at in [Position::default()].into_iter().chain(timeline.marks.iter().map(|mark| mark.at)).chain([end]) {
-            // Just before and just behind what is marked.
-            for to in [Position { k: at.k.saturating_sub(1), ..at }, at] {
-                if last != to {
-                    collect(&mut session.answer(Request::Seek { to }), &place);
-                    collect(&mut session.answer(Request::Prospects), &place);
+    let run = played(place, script).engine;
+    let is_long = run.events() > MANY;
+    let mut session = Session::new(SYSTEMS);
+    let Reply::View(view) = session.answer(Request::Open { source }) else { panic!("{place}") };
+    let mut timeline = view.timeline;
+    if is_long {
+        let mut known = BTreeSet::new();
+        timeline.marks.retain(|mark| known.insert(without_digits(&mark.words)));
+    }
+    let end = Position { time: timeline.end, k: u32::MAX };
+    let mut last = Position::default();
+    for at in [Position::default()].into_iter().chain(timeline.marks.iter().map(|mark| mark.at)).chain([end]) {
+        // Just before and just after each mark.
+        for to in [Position { k: at.k.saturating_sub(1), ..at }, at] {
+            if last != to {
+                let reply = session.answer(Request::Seek { to });
+                check(&reply);
+                if let Reply::View(view) = reply
+                    && view.frame.outages.first().is_some_and(|outage| is_new(&outage.says))
+                {
+                    check(&session.answer(Request::Prospects));
                 }
-                last = to;
             }
-        }
-        collect(&mut session.answer(Request::Hear), &place);
-        if !is_long && text != EVERY_FAULT {
-            reasons(&place, text).iter_mut().for_each(|reply| collect(reply, &place));
-        }
-        let mut after = 0;
-        loop {
-            let mut part = session.answer(Request::Trace { after });
-            collect(&mut part, &place);
-            let Reply::Trace(part) = part else { panic!("{place}") };
-            match part.entries.last() {
-                Some(last) if part.more && !is_long => after = last.number,
-                _ => break,
-            }
+            last = to;
         }
     }
-    texts
+    check(&session.answer(Request::Hear));
+    if !is_long && script != EVERY_FAULT {
+        let nodes = run.frame().nodes.into_iter().filter(|node| is_new(&node.view.label));
+        for question in [Question::Anything].into_iter().chain(nodes.map(|node| Question::Node(node.id))) {
+            let answer = why::inquire(played(place, script), None, &question, &mut |_| true);
+            check(&Reply::Because(Box::new(answer.unwrap_or_else(|problem| panic!("{place}: {problem:?}")))));
+        }
+    }
+    let mut after = 0;
+    loop {
+        let part = session.answer(Request::Trace { after });
+        check(&part);
+        let Reply::Trace(part) = part else { panic!("{place}") };
+        match part.entries.last() {
+            Some(last) if part.more && !is_long => after = last.number,
+            _ => break,
+        }
+    }
 }
 
-/// Why each scenario comes to what it does, and what stands at each node.
-fn reasons(place: &str, text: &str) -> Vec<Reply> {
-    let played = || played(place, text);
-    let nodes = played().engine.frame().nodes.into_iter();
-    let questions = [Question::Anything].into_iter().chain(nodes.map(|node| Question::Node(node.id)));
-    let answers = questions.map(|question| why::inquire(played(), None, &question, &mut |_| true));
-    answers
-        .map(|answer| Reply::Because(Box::new(answer.unwrap_or_else(|problem| panic!("{place}: {problem:?}")))))
-        .collect()
-}
-
-/// Words that stay: names that scripts give, what scripts say, and what programs are called.
-const KEPT: [&str; 106] = [
-    "accept",
-    "acquire",
-    "add",
-    "alarm",
-    "alpha",
-    "app",
-    "append",
-    "autopurge",
-    "beta",
-    "blue",
-    "boss",
-    "cache",
-    "campaign",
-    "catalog",
-    "compact",
-    "config",
-    "confirm",
-    "create",
-    "defrag",
-    "del",
-    "delete",
-    "delta",
-    "deregister",
-    "disarm",
-    "else",
-    "epsilon",
-    "etcd",
-    "expire",
-    "fresh",
-    "gamma",
-    "get",
-    "ghost",
-    "grant",
-    "green",
-    "health",
-    "held",
-    "hello",
-    "here",
-    "instance",
-    "instances",
-    "j",
-    "jobs",
-    "lan",
-    "late",
-    "learn",
-    "lease",
-    "ledger",
-    "letter",
-    "listen",
-    "local",
-    "lock",
-    "ls",
-    "member",
-    "memberlist",
-    "ms",
-    "multi",
-    "new",
-    "next",
-    "nil",
-    "nospace",
-    "offline",
-    "ok",
-    "old",
-    "order",
-    "orders",
-    "out",
-    "page",
-    "ping",
-    "ppm",
-    "printer",
-    "publish",
-    "put",
-    "read",
-    "reconfig",
-    "register",
-    "release",
-    "remove",
-    "report",
-    "resign",
-    "restore",
-    "revoke",
-    "save",
-    "scanner",
-    "serializable",
-    "set",
-    "snapshot",
-    "sync",
-    "then",
-    "tick",
-    "time",
-    "transfer",
-    "txn",
-    "unhealthy",
-    "unlock",
-    "use",
-    "users",
-    "version",
-    "wan",
-    "warm",
-    "watch",
-    "web",
-    "write",
-    "xid",
-    "zeta",
-    "zxid",
-    "zxids",
-];
-
-/// English words in a translation, apart from what stands in backquotes and from dotted names, as of options.
-fn english(text: &str) -> Vec<&str> {
-    let prose = text.split('`').step_by(2);
-    let words = prose.flat_map(|part| part.split(|char: char| !char.is_ascii_alphanumeric() && !"_-.".contains(char)));
-    let words = words.map(|word| word.trim_matches('.'));
-    let is_word = |word: &&str| word.len() > 1 && word.bytes().all(|byte| byte.is_ascii_lowercase());
-    words.filter(is_word).filter(|word| !KEPT.contains(word)).collect()
-}
-
-/// English signs between Chinese words, or a blank beside a Chinese sign, apart from what stands in backquotes, and
-/// from values such as `[1, 2]`.
-fn is_loose(text: &str) -> bool {
-    let is_wide = |char: char| char >= '\u{3000}';
-    let is_sign = |char: &char| "，。：；（）、".contains(*char);
-    let is_chinese = text.contains(is_wide);
-    text.split('`').step_by(2).any(|part| {
-        let mut depth = 0;
-        let is_outside = |char: &char| {
-            depth += i32::from("{[".contains(*char)) - i32::from("}]".contains(*char));
-            depth == 0
-        };
-        let letters: Vec<char> = part.chars().filter(is_outside).collect();
-        letters.windows(2).any(|pair| match *pair {
-            [before, ',' | ';' | ':'] => is_wide(before),
-            [',' | ';' | ':', ' '] => is_chinese,
-            [',' | ';' | ':', after] => is_wide(after),
-            [sign, ' '] | [' ', sign] => is_sign(&sign),
-            _ => false,
-        })
-    })
+fn audit_system(system: &'static dyn System) -> Vec<String> {
+    let mut audit = Audit::new(&[system.name()]);
+    audit.check(&system::card(system), system.name(), &BTreeSet::new());
+    let mut explained = BTreeSet::new();
+    for (name, script) in system.scenarios() {
+        let source = Source::Scenario { system: system.name().to_owned(), name: (*name).to_owned() };
+        audit_run(&mut audit, &mut explained, &format!("{}/{name}", system.name()), script, source);
+    }
+    if system.name() == "replication" {
+        audit_run(
+            &mut audit,
+            &mut explained,
+            "every fault",
+            EVERY_FAULT,
+            Source::Script { text: EVERY_FAULT.to_owned() },
+        );
+    }
+    audit.findings()
 }
 
 #[test]
-fn every_text_is_translated() {
-    let mut missing = Vec::new();
-    let (mut used, mut all) = (BTreeSet::new(), BTreeSet::new());
-    for (system, tables) in tables() {
-        let dictionary = Dictionary::new(&tables);
-        for (text, place) in texts(system) {
-            let translation = dictionary.translate(&text).unwrap_or_else(|| text.as_str().into());
-            if !english(&translation).is_empty() {
-                missing.push(format!("{place}: {text} => {translation}"));
-            }
-            if is_loose(&translation) {
-                missing.push(format!("{place}: signs in {text} => {translation}"));
-            }
-            if dictionary.rivals(&text) > 1 {
-                missing.push(format!("{place}: more than one sentence fits {text}"));
-            }
-        }
-        let sentences: Vec<String> = pairs(&tables).map(|(sentence, _)| sentence.to_owned()).collect();
-        used.extend(dictionary.used().into_iter().map(|at| sentences[at].clone()));
-        all.extend(sentences);
-    }
-    assert!(missing.is_empty(), "{} without a translation:\n{}", missing.len(), missing.join("\n"));
-
-    // What no scenario says is at least said somewhere in the sources.
-    let sources = sources();
-    // A field has its dot in the tables alone.
-    let is_said = |sentence: &&String| {
-        let sentence = sentence.strip_prefix('.').unwrap_or(sentence);
-        let stands = |part: &str| sources.contains(part) || sources.contains(&part.replace('"', "\\\""));
-        fixed_parts(sentence).iter().all(|part| stands(part.trim()))
-    };
-    let idle: Vec<&String> = all.difference(&used).filter(|sentence| !is_said(sentence)).collect();
-    assert!(idle.is_empty(), "nothing says this:\n{idle:#?}");
+fn every_text_of_every_scenario_is_translated() {
+    let only = std::env::var("NETSPLIT_SYSTEM").ok();
+    let systems = SYSTEMS.iter().filter(|system| only.as_deref().is_none_or(|only| only == system.name()));
+    let findings: Vec<String> = systems.flat_map(|system| audit_system(*system)).collect();
+    assert!(findings.is_empty(), "{} texts are not translated:\n{}", findings.len(), findings.join("\n"));
 }
 
-/// All sources, with texts that go over several lines as one.
-fn sources() -> String {
-    let mut sources = String::new();
-    let mut folders = vec![root().join("src")];
-    while let Some(folder) = folders.pop() {
-        for entry in fs::read_dir(folder).expect("a folder can be read").flatten() {
-            let path = entry.path();
-            if path.is_dir() {
-                folders.push(path);
-            } else if path.extension().is_some_and(|ending| ending == "rs") {
-                let source = fs::read_to_string(&path).expect("source is text");
-                let mut lines = source.split("\\\n");
-                sources.push_str(lines.next().unwrap_or_default());
-                lines.for_each(|line| sources.push_str(line.trim_start()));
+/// The macros, functions and variants whose first string literal is a message.
+const TAKES_A_MESSAGE: [&str; 7] = ["text!", "note", "report", "mark_as", "positional", "Refused", "Unknown"];
+
+/// Collects every string literal, and separately those that are messages.
+fn scan(tokens: TokenStream, strings: &mut BTreeSet<String>, messages: &mut BTreeSet<String>) {
+    let string = |token: TokenTree| Some(syn::parse2::<syn::LitStr>(token.into()).ok()?.value());
+    let mut callee = String::new();
+    for token in tokens {
+        match token {
+            TokenTree::Ident(name) => callee = name.to_string(),
+            TokenTree::Punct(sign) if sign.as_char() == '!' => callee.push('!'),
+            TokenTree::Group(group) => {
+                if TAKES_A_MESSAGE.contains(&std::mem::take(&mut callee).as_str()) {
+                    messages.extend(group.stream().into_iter().find_map(string));
+                }
+                scan(group.stream(), strings, messages);
+            }
+            other => {
+                callee.clear();
+                strings.extend(string(other));
             }
         }
-    }
-    sources
-}
-
-#[test]
-fn tables_are_in_order() {
-    for (system, tables) in tables() {
-        let mut sentences = BTreeSet::new();
-        for (sentence, translation) in pairs(&tables) {
-            let holes = hole_numbers(sentence);
-            assert_eq!(holes, (0..holes.len()).collect::<Vec<_>>(), "{sentence}");
-            let translated: BTreeSet<usize> = hole_numbers(translation).into_iter().collect();
-            assert_eq!(translated, holes.into_iter().collect(), "{sentence}: {translation}");
-            assert!(sentences.insert(sentence.to_owned()), "twice for {}: {sentence}", system.name());
-        }
-        assert!(sentences.len() > 300, "{}: {}", system.name(), sentences.len());
-    }
-}
-
-/// What a person reads of a message or an error.
-fn translated(dictionary: &Dictionary, text: &str) -> Result<(), String> {
-    let translation = dictionary.translate(text).unwrap_or_else(|| text.into());
-    let is_told = english(&translation).is_empty() && !is_loose(&translation);
-    if is_told { Ok(()) } else { Err(format!("{text} => {translation}")) }
-}
-
-#[test]
-fn the_trace_is_translated_in_its_parts() {
-    let line = |code, words: &str| TraceLine {
-        number: 1,
-        cause: 0,
-        at: Position::default(),
-        node: NodeId(0),
-        code,
-        kind: 0,
-        detail: 0,
-        bytes: 0,
-        routine: false,
-        words: words.to_owned(),
-    };
-    let (_, tables) = tables().find(|(system, _)| system.name() == "zab").expect("it is there");
-    let dictionary = Dictionary::new(&tables);
-    for (code, words, chinese) in [
-        (Code::Deliver, "from n5 #6 FollowerInfo: accepted 0", "来自 n5 #6 FollowerInfo：已承诺 0"),
-        (
-            Code::Send,
-            "to n1 #2 Notification: state Looking, vote (leader n4, zxid 0:2), round 1",
-            "发给 n1 #2 Notification：状态 Looking，选票（领导者 n4，zxid 0:2），轮次 1",
-        ),
-        (Code::Drop, "from n1 to n5 #29 Ping: nobody is there", "从 n1 到 n5 #29 Ping：对方不在"),
-        (Code::Unsent, "to n2: no connection: NewLeader: epoch 1", "发给 n2：没有连接：NewLeader：纪元 1"),
-        (
-            Code::Write,
-            "log: Txn: zxid 1:1, op Put (key epoch, value is, in)",
-            "log：Txn：zxid 1:1，操作 Put（键 epoch，值 is，in）",
-        ),
-        (Code::Durable, "acceptedEpoch up to 1", "acceptedEpoch 至 1"),
-        (Code::Output, "Promises: epoch 1", "Promises：纪元 1"),
-        (Code::Fault, "Crash: node n5, how Process", "n5 的进程崩溃"),
-        (Code::Invoke, "#1 put epoch 1", "#1 put epoch 1"),
-    ] {
-        let told = |say: spoken::Say| {
-            let entries = vec![line(code, words)];
-            let mut reply = Reply::Trace(TracePart { revision: 0, entries, more: false, messages: Vec::new() });
-            spoken::in_reply(&mut reply, say);
-            let Reply::Trace(part) = reply else { unreachable!("it is the same reply") };
-            part.entries[0].words.clone()
-        };
-        assert_eq!(told(&mut |_| ()), words, "nobody translates");
-        assert_eq!(told(&mut |text| dictionary.put(text)), chinese);
     }
 }
 
 #[test]
-fn faults_of_the_hunt_have_names() {
-    let dictionary = Dictionary::new(COMMON);
-    let mut names = BTreeSet::new();
-    for system in SYSTEMS {
-        let hunt = Hunt { system: *system, settings: Settings::defaults(system.options()), fixed: Vec::new() };
-        let cues = (1..400).flat_map(|seed| hunt.plan(seed).cues).filter(|cue| cue.part == Part::Harm);
-        // What clients and operators ask begins with their names.
-        let harms = cues.filter(|cue| !matches!(cue.command, Command::Input { .. }));
-        names.extend(harms.map(|cue| cue.command.to_string().split(' ').next().unwrap_or_default().to_owned()));
+fn each_crate_translates_exactly_its_own_messages() {
+    let code = sources(".rs");
+    let mut findings = Vec::new();
+    for manifest in sources("Cargo.toml") {
+        let folder = manifest.path.trim_end_matches("Cargo.toml");
+        let (mut strings, mut messages) = (BTreeSet::new(), BTreeSet::new());
+        for file in code.iter().filter(|file| file.path.starts_with(folder) && !file.path.contains("/tests")) {
+            let (product, _tests) = file.text.split_once("#[cfg(test)]\nmod tests {").unwrap_or((&file.text, ""));
+            scan(product.parse().expect("valid Rust"), &mut strings, &mut messages);
+        }
+        let name = folder.trim_end_matches('/').rsplit('/').next().unwrap_or_default();
+        if let Ok(system) = catalogue::find(name) {
+            for card in system::card(system).scenarios {
+                let texts = [card.title, card.caption].into_iter().chain(card.symptoms).chain(card.topics);
+                strings.extend(texts.map(|text| text.to_string()));
+            }
+            let lines = system.scenarios().iter().flat_map(|(_, script)| script.lines());
+            strings.extend(lines.filter_map(|line| Some(line.strip_prefix("say \"")?.strip_suffix('"')?.to_owned())));
+        }
+        let table = std::fs::read_to_string(crate::sources::src().join(folder).join("chinese.txt")).unwrap_or_default();
+        let table = Catalog::parse(&table);
+        // The benchmark's toy protocol never reaches the page.
+        let missing =
+            messages.iter().filter(|key| name != "bench" && needs_translation(key) && table.get(key).is_none());
+        findings.extend(missing.map(|key| format!("{folder}chinese.txt lacks: {key}")));
+        let unused = table.iter().filter(|(key, _)| !strings.contains(*key));
+        findings.extend(unused.map(|(key, _)| format!("{folder}chinese.txt has an unused entry: {key}")));
     }
-    assert!(names.len() > 10, "{names:?}");
-    let unnamed: Vec<&String> =
-        names.iter().filter(|name| spoken::fault(name, &mut |text| dictionary.put(text)).is_none()).collect();
-    assert!(unnamed.is_empty(), "{unnamed:?}");
+    assert!(findings.is_empty(), "{}", findings.join("\n"));
+}
+
+#[test]
+fn tables_are_well_formed_and_shipped() {
+    let shipped = catalog(&SYSTEMS.iter().map(|system| system.name()).collect::<Vec<_>>());
+    let names = |template| placeholders(template).into_iter().collect::<BTreeSet<_>>();
+    let tables = sources("chinese.txt");
+    let mut findings = Vec::new();
+    for table in &tables {
+        let mut keys = BTreeSet::new();
+        for (key, translation) in Catalog::pairs(&table.text) {
+            let faults = [
+                (key.contains(is_chinese), "the lines are out of step"),
+                (names(key) != names(translation), "the placeholders differ"),
+                (has_latin_punctuation(translation), "Latin punctuation after Chinese"),
+                (!keys.insert(key), "it is there twice"),
+                (shipped.get(key).is_none(), "the page does not load it"),
+            ];
+            let found = faults.into_iter().filter(|(is_so, _)| *is_so);
+            findings.extend(found.map(|(_, fault)| format!("{}: {fault}: {key} => {translation}", table.path)));
+        }
+    }
+    assert!(findings.is_empty(), "{}", findings.join("\n"));
+}
+
+fn is_chinese(char: char) -> bool {
+    ('\u{4e00}'..='\u{9fff}').contains(&char)
+}
+
+fn has_latin_punctuation(text: &str) -> bool {
+    text.chars().zip(text.chars().skip(1)).any(|(before, sign)| is_chinese(before) && ",;:".contains(sign))
 }
 
 /// Lines of a history by their functions and values, each answered with the second.
@@ -422,7 +303,7 @@ fn asked(operations: &[(&str, &str, &str)]) -> String {
 }
 
 #[test]
-fn what_is_wrong_with_a_recording_is_translated() {
+fn errors_in_recorded_histories_are_translated() {
     const READ: &str = "{:process 0, :type :invoke, :f :read, :value nil}\n";
     const JSON: &str = r#"{"process": 0, "type": "invoke", "f": "read"}"#;
     let bare = |text: &str| (text.as_bytes().to_vec(), "", "");
@@ -513,18 +394,16 @@ fn what_is_wrong_with_a_recording_is_translated() {
         from("bank", "3"),
         from("fenced-lock", "3"),
     ];
-    let dictionary = Dictionary::new(COMMON);
+    let mut audit = Audit::new(&[]);
     let some = |text: &str| Some(text.to_owned()).filter(|text| !text.is_empty());
-    let mut missing = BTreeSet::new();
     for (bytes, model, initial) in wrong {
         let terms = Terms { model: some(model), format: None, initial: some(initial) };
-        let shown = format!("{:?} {model} {initial}", String::from_utf8_lossy(&bytes));
-        let told = decoded(bytes).and_then(|text| examine(&text, &terms, &mut |_, _| true));
-        let Err(Problem { message, hint, .. }) = told else {
-            missing.insert(format!("nothing is wrong with {shown}"));
-            continue;
+        let input = format!("{} {model} {initial}", String::from_utf8_lossy(&bytes));
+        let Err(problem) = decoded(bytes).and_then(|text| examine(&text, &terms, &mut |_, _| true)) else {
+            panic!("no error for {input:?}");
         };
-        missing.extend([message, hint].iter().filter_map(|text| translated(&dictionary, text).err()));
+        audit.check(&problem, &format!("{input:?}"), &input.split(|char: char| !char.is_alphanumeric()).collect());
     }
-    assert!(missing.is_empty(), "{} without a translation:\n{missing:#?}", missing.len());
+    let findings = audit.findings();
+    assert!(findings.is_empty(), "{} texts are not translated:\n{}", findings.len(), findings.join("\n"));
 }

@@ -44,7 +44,8 @@ fn stdout(args: &[&str]) -> String {
 fn list_is_an_overview_and_list_of_a_system_has_every_command() {
     let overview = stdout(&["list"]);
     assert!(overview.lines().count() < 20 && overview.contains("etcd"), "{overview}");
-    for (system, words) in [("etcd", &["member add", "defrag", "etcd/opening", "latency"][..]), ("consul", &["leave"])] {
+    for (system, words) in [("etcd", &["member add", "defrag", "etcd/opening", "latency"][..]), ("consul", &["leave"])]
+    {
         let details = stdout(&["list", system]);
         assert!(words.iter().all(|word| details.contains(word)), "{details}");
     }

@@ -22,7 +22,7 @@ fn what_is_remembered_of_a_step_is_what_the_kernel_makes_of_it() {
             ("unordered", "handshake", 1),
         ] {
             let limits = Limits {
-                states: 1_500,
+                states: crate::search_size(400, 1_500),
                 operations: 2,
                 crashes: 1,
                 resets,
@@ -33,7 +33,7 @@ fn what_is_remembered_of_a_step_is_what_the_kernel_makes_of_it() {
             };
             let options = [("delivery", delivery), ("connections", connections)];
             let report = search(*system, &options, &limits);
-            assert!(report.states == 1_500 || report.complete, "{} {delivery}", system.name());
+            assert!(report.states == limits.states || report.complete, "{} {delivery}", system.name());
             assert!(report.violations.is_empty(), "{} {delivery}: {:?}", system.name(), report.violations);
         }
     }
@@ -46,7 +46,7 @@ fn the_report_is_the_same_for_any_number_of_threads() {
     for system in SYSTEMS {
         for (delivery, flaw) in [("fifo", None), ("unordered", None), ("fifo", system.flaws().first())] {
             let limits = Limits {
-                states: 1_000,
+                states: crate::search_size(300, 1_000),
                 operations: 2,
                 crashes: 1,
                 resets: 1,

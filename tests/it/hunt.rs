@@ -82,13 +82,18 @@ const RARE: [&str; 21] = [
 #[test]
 fn flaws_are_found_and_what_is_found_plays() {
     for system in SYSTEMS {
-        for flaw in system.flaws() {
+        for (flaw, place) in system.flaws().iter().zip(0..) {
             let hunt = hunt(*system, Some(flaw.name));
-            let seeds = if RARE.contains(&flaw.name) { 1..crate::search_size(6, 150) } else { 1..150 };
-            let Some(found) = first(&hunt, seeds) else {
+            let mut seeds = if RARE.contains(&flaw.name) { 1..crate::search_size(4, 150) } else { 1..150 };
+            let Some(seed) = seeds.find(|seed| hunt.run(*seed).violation.is_some()) else {
                 assert!(RARE.contains(&flaw.name), "{} is not found within 150 runs", flaw.name);
                 continue;
             };
+            // Shrinking takes hundreds of runs, so the short test does it for two bugs per system.
+            if place >= crate::search_size(2, u64::MAX) {
+                continue;
+            }
+            let found = first(&hunt, seed..seed + 1).expect("it violates a property");
             let text = found.script(&hunt);
             let script = Script::parse(&text).unwrap_or_else(|problem| panic!("{problem:?}\n{text}"));
             let played =

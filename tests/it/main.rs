@@ -27,3 +27,8 @@ mod sources;
 mod story;
 mod timeline;
 mod why;
+
+/// The size of a search: `long` under `cargo xtask test --all`, which sets the variable, and `short` otherwise.
+fn search_size(short: u64, long: u64) -> u64 {
+    if std::env::var_os("NETSPLIT_LONG_FUZZING").is_some() { long } else { short }
+}

@@ -29,8 +29,9 @@ fn every_word_of_the_language_has_an_example_that_reads() {
 
 #[test]
 fn its_scripts_play() {
-    let scripts: Vec<&str> =
-        SCRIPTS.split("```netsplit\n").skip(1).filter_map(|rest| rest.split("```").next()).collect();
+    let pages = [SCRIPTS, include_str!("../../docs/tutorial.md")];
+    let blocks = pages.iter().flat_map(|page| page.split("```netsplit\n").skip(1));
+    let scripts: Vec<&str> = blocks.filter_map(|rest| rest.split("```").next()).collect();
     assert!(!scripts.is_empty());
     for text in scripts {
         let played = catalogue::play(&Script::parse(text).expect("reads"), Keep::default()).expect("plays");

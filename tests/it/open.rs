@@ -60,6 +60,9 @@ fn the_page_comes_with_its_type_its_policy_and_how_long_it_lasts() {
     {
         assert!(page.contains(header), "{header} is missing in {page}");
     }
+    let tag = page.lines().find_map(|line| line.strip_prefix("etag: ")).expect("an ETag");
+    assert!(site.get("/", &format!("If-None-Match: {tag}\r\n")).starts_with("HTTP/1.1 304"));
+    assert!(site.get("/", "If-None-Match: W/\"0\"\r\n").starts_with("HTTP/1.1 200"));
     let program = site.get("/built/zab_bg.wasm", "Accept-Encoding: br, gzip\r\n");
     for header in ["content-type: application/wasm", "content-encoding: gzip", "immutable"] {
         assert!(program.contains(header), "{header} is missing in {program}");

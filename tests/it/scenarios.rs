@@ -18,8 +18,7 @@ fn folder(system: &dyn System) -> PathBuf {
 
 fn play_text(text: &str) -> (play::Played, Script) {
     let script = Script::parse(text).unwrap_or_else(|problem| panic!("{problem:?}"));
-    let played = catalogue::play(&script, Keep { hash: true, ..Keep::default() })
-        .unwrap_or_else(|problem| panic!("{problem:?}"));
+    let played = catalogue::play(&script, Keep::default()).unwrap_or_else(|problem| panic!("{problem:?}"));
     (played, script)
 }
 
@@ -66,18 +65,6 @@ fn every_scenario_file_is_in_the_catalogue() {
             .map(|entry| entry.expect("so can its entries").file_name().to_string_lossy().into_owned())
             .collect();
         assert_eq!(listed, found, "{}", system.name());
-    }
-}
-
-#[test]
-fn the_same_schedule_gives_the_same_trace_twice() {
-    for system in SYSTEMS {
-        for (name, text) in system.scenarios() {
-            let (first, second) = (play_text(text).0, play_text(text).0);
-            assert_eq!(first.engine.trace_hash(), second.engine.trace_hash(), "{name}");
-            assert_ne!(first.engine.trace_hash(), 0, "{name}");
-            assert_eq!(first.engine.fingerprint(), second.engine.fingerprint(), "{name}");
-        }
     }
 }
 
@@ -144,14 +131,16 @@ fn every_claim_is_judged_somewhere() {
     }
 }
 
+/// Determinism, and that recording for viewers does not change a run.
 #[test]
-fn a_run_that_nobody_looks_at_comes_to_the_same() {
+fn a_second_run_without_viewers_has_the_same_trace_and_state() {
     for system in SYSTEMS {
         for (name, text) in system.scenarios() {
             let come_to = |nothing: bool| {
                 let script = Script::parse(text).expect("reads");
                 let engine =
                     catalogue::play(&script, Keep { hash: true, nothing, ..Keep::default() }).expect("plays").engine;
+                assert_ne!(engine.trace_hash(), 0, "{name}");
                 let told = (engine.trace_hash(), engine.fingerprint(), engine.position(), engine.events());
                 (told, engine.claims(), engine.reached(), engine.answered(), engine.contradicted())
             };

@@ -22,7 +22,8 @@ pub fn bench() -> Outcome {
         &tools,
         "CHROMEDRIVER",
         &driver,
-        &["--release", "--", "--include-ignored", "--nocapture", "figures"],
+        "release",
+        &["--", "--include-ignored", "--nocapture", "figures"],
     )?;
 
     println!("\nthe built page");

@@ -2,6 +2,7 @@
 
 mod bench;
 mod browser;
+mod chromedriver;
 mod files;
 mod install;
 mod package;

@@ -10,7 +10,7 @@ use crate::{
     site, target, tools,
 };
 
-const PAPERS: [&str; 3] = ["LICENSE-APACHE", "LICENSE-MIT", "README.md"];
+const PAPERS: [&str; 4] = ["LICENSE-APACHE", "LICENSE-MIT", "README.md", "README.zh-CN.md"];
 
 pub fn package(args: Args) -> Outcome {
     args.none()?;

@@ -1,13 +1,16 @@
 //! `cargo xtask test`, `e2e` and `shots`. The checks that fail soonest run first.
 
 use std::{
+    ffi::OsStr,
     path::{Path, PathBuf},
     process::Command,
     time::Instant,
 };
 
 use crate::{
-    Args, browser, root,
+    Args, browser,
+    chromedriver::Chromedriver,
+    root,
     run::{Outcome, run},
     site, size, target,
     tools::{self, TARGET, Tools},
@@ -18,6 +21,9 @@ const BASELINES: &str = "baselines/Cargo.toml";
 
 /// The package selection of every native step. With another one, cargo would unify features differently and recompile.
 const TESTED: [&str; 3] = ["--workspace", "--exclude", "xtask"];
+
+/// Makes the fuzzing tests run all their seeds.
+const LONG_FUZZING: &str = "NETSPLIT_LONG_FUZZING";
 
 /// The prefix of the end-to-end "tests" that only take screenshots.
 const SHOTS: &str = "shots::pictures";
@@ -46,7 +52,8 @@ pub fn test(mut args: Args) -> Outcome {
     })?;
     steps.step("native tests", || {
         cargo(&["test", "--package", "xtask", "--profile", "tool"])?;
-        cargo(&[&["test"], &TESTED[..]].concat())
+        let mut tests = Command::new("cargo");
+        run(tests.arg("test").args(TESTED).current_dir(root()).envs(all.then_some((LONG_FUZZING, "1"))))
     })?;
     if fast {
         steps.end("; the browser tests were skipped");
@@ -55,12 +62,12 @@ pub fn test(mut args: Args) -> Outcome {
 
     let (tools, chromedriver) = steps.step("browser tools", || Ok((tools::for_trunk()?, browser::chromium()?)))?;
     steps.step("trunk build", || site::development(&tools, &development_site()))?;
-    steps.step("tests in Chromium", || in_browser(&tools, "CHROMEDRIVER", &chromedriver, &[]))?;
+    steps.step("tests in Chromium", || in_browser(&tools, "CHROMEDRIVER", &chromedriver, "dev", &[]))?;
     steps.step("end-to-end tests", || end_to_end(&chromedriver, &development_site(), &checks(false)))?;
     let mut ending = String::new();
     if all {
         match browser::firefox() {
-            Ok(driver) => steps.step("tests in Firefox", || in_browser(&tools, "GECKODRIVER", &driver, &[]))?,
+            Ok(driver) => steps.step("tests in Firefox", || in_browser(&tools, "GECKODRIVER", &driver, "dev", &[]))?,
             Err(reason) => ending = format!("; Firefox was skipped: {reason}"),
         }
         let dist = root().join("dist");
@@ -87,8 +94,7 @@ pub fn shots(mut args: Args) -> Outcome {
     let (site, _) = built_site(&mut args)?;
     let address = args.word().unwrap_or_default();
     args.none()?;
-    let mut tests = end_to_end_tests(&browser::chromium()?, &site, &["--ignored", "--exact", which]);
-    run(tests.env("NETSPLIT_SHOTS", address))?;
+    end_to_end_with(&browser::chromium()?, &site, &["--ignored", "--exact", which], ("NETSPLIT_SHOTS", address))?;
     println!("the screenshots are in target/e2e/");
     Ok(())
 }
@@ -127,10 +133,11 @@ fn cargo(args: &[&str]) -> Outcome {
 }
 
 /// wasm-bindgen's runner takes the driver that is named, and its settings from webdriver.json.
-pub fn in_browser(tools: &Tools, variable: &str, driver: &Path, which: &[&str]) -> Outcome {
+pub fn in_browser(tools: &Tools, variable: &str, driver: &Path, profile: &str, which: &[&str]) -> Outcome {
     let runner = tools.find("wasm-bindgen-test-runner").ok_or("wasm-bindgen came without its test runner")?;
     let mut tests = Command::new("cargo");
-    tests.args(["test", "--target", TARGET, "--package", "browser"]).args(which).current_dir(root());
+    tests.args(["test", "--target", TARGET, "--package", "browser", "--profile", profile]).args(which);
+    tests.current_dir(root());
     for other in ["CHROMEDRIVER", "GECKODRIVER", "SAFARIDRIVER"] {
         tests.env_remove(other);
     }
@@ -139,20 +146,14 @@ pub fn in_browser(tools: &Tools, variable: &str, driver: &Path, which: &[&str]) 
 }
 
 pub fn end_to_end(driver: &Path, site: &Path, args: &[&str]) -> Outcome {
-    run(end_to_end_tests(driver, site, args).env("NETSPLIT_AXE", tools::axe()?))
+    end_to_end_with(driver, site, args, ("NETSPLIT_AXE", tools::axe()?))
 }
 
-fn end_to_end_tests(driver: &Path, site: &Path, args: &[&str]) -> Command {
+fn end_to_end_with(driver: &Path, site: &Path, args: &[&str], (variable, value): (&str, impl AsRef<OsStr>)) -> Outcome {
+    let driver = Chromedriver::start(driver)?;
     let mut tests = Command::new("cargo");
-    tests
-        .arg("test")
-        .args(TESTED)
-        .args(["--test", "e2e", "--"])
-        .args(args)
-        .current_dir(root())
-        .env("NETSPLIT_DIST", site)
-        .env("CHROMEDRIVER", driver);
-    tests
+    tests.arg("test").args(TESTED).args(["--test", "e2e", "--"]).args(args).current_dir(root());
+    run(tests.env("NETSPLIT_DIST", site).env("NETSPLIT_WEBDRIVER_PORT", driver.port.to_string()).env(variable, value))
 }
 
 /// Says what is being done and how long it took.

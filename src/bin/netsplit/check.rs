@@ -78,7 +78,7 @@ pub fn check(args: &CheckArgs) -> Result<ExitCode, BadInput> {
     } else {
         print(&format!(
             "{}: {} operations, model {}, format {}; {} states searched in {seconds:.3} s\n",
-styled(style, words),
+            styled(style, words),
             history.operations.len(),
             kind.name(),
             format.name(),

@@ -90,7 +90,9 @@ fn as_text(found: &Difference, runs: [&String; 2]) -> String {
             account.calls.get(place).map_or_else(String::new, |(_, count)| count.to_string())
         });
     }
-    row("violated invariants".into(), &|account| account.violated.iter().map(ToString::to_string).collect::<Vec<_>>().join("; "));
+    row("violated invariants".into(), &|account| {
+        account.violated.iter().map(ToString::to_string).collect::<Vec<_>>().join("; ")
+    });
     let mut text = match &found.parted {
         Some(parted) => {
             let end = |end: &Option<End>| {
@@ -110,7 +112,9 @@ fn as_text(found: &Difference, runs: [&String; 2]) -> String {
     }
     if let Some(happened) = &found.happened {
         let told = |happened: &Option<Happened>| {
-            happened.as_ref().map_or_else(|| "no further event".to_owned(), |one| format!("{} ({} s)", one.words, one.at))
+            happened
+                .as_ref()
+                .map_or_else(|| "no further event".to_owned(), |one| format!("{} ({} s)", one.words, one.at))
         };
         let [left, right] = happened.each_ref().map(told);
         text.push_str(&format!("First event that differs:\n  {left}\n  {right}\n\n"));
@@ -231,7 +235,8 @@ fn table(found: &[Measured]) -> String {
             },
         ]);
     }
-    let setup = "Five servers, partitioned into a majority of three and a minority of two, with two clients on each side";
+    let setup =
+        "Five servers, partitioned into a majority of three and a minority of two, with two clients on each side";
     let mut text = format!("{setup}\n\n{}", columns("", &rows));
     for measured in found {
         if let Some(against) = &measured.judged.against {

@@ -39,12 +39,14 @@ fn overview() -> String {
         vec![system.name().to_owned(), system.title().to_owned(), format!("{} scenarios", system.scenarios().len())]
     };
     let rows: Vec<_> = SYSTEMS.iter().map(row).collect();
-    columns("", &rows) + "\n`netsplit list SYSTEM` shows its commands, options, invariants, seeded bugs and scenarios.\n"
+    columns("", &rows)
+        + "\n`netsplit list SYSTEM` shows its commands, options, invariants, seeded bugs and scenarios.\n"
 }
 
 fn details(system: &dyn System) -> String {
     let Vocabulary { commands, milestones, claims, .. } = system.vocabulary();
-    let pairs = |pairs: Vec<(String, Text)>| pairs.into_iter().map(|(name, about)| vec![name, about.to_string()]).collect();
+    let pairs =
+        |pairs: Vec<(String, Text)>| pairs.into_iter().map(|(name, about)| vec![name, about.to_string()]).collect();
     let options = |options: &[OptionSpec]| {
         let about = |option: &OptionSpec| format!("{} ({})", option.title, option.range.words());
         options.iter().map(|option| vec![option.name.to_owned(), option.default.to_owned(), about(option)]).collect()
@@ -88,7 +90,7 @@ fn as_json(systems: &[&dyn System]) -> String {
                 "options": system.options().iter().map(option).collect::<Vec<_>>(),
                 "shared_options": PHYSICS.iter().map(option).collect::<Vec<_>>(),
                 "asks": pairs(asks),
-"commands": pairs(commands),
+            "commands": pairs(commands),
                 "milestones": pairs(milestones),
                 "expects": pairs(claims),
                 "flaws": system.flaws().iter().map(|flaw| json!({

@@ -84,6 +84,7 @@ pub fn read_script(argument: &str) -> Result<Script, BadInput> {
 
 /// Parses the value of a flag that takes a duration.
 pub fn duration(flag: &str, text: &str) -> Result<Span, BadInput> {
-    let invalid = || BadInput::new(format!("--{flag} {text}"), "invalid time", "write a number and a unit: 400ms, 2.5s, 1h");
+    let invalid =
+        || BadInput::new(format!("--{flag} {text}"), "invalid time", "write a number and a unit: 400ms, 2.5s, 1h");
     Span::parse(text).ok_or_else(invalid)
 }

@@ -8,8 +8,8 @@ use lab::why;
 use serde_json::json;
 use sim::{OperationId, Span, Time};
 use worker_api::frame::{Frame, Position};
-use worker_api::why::{Answer, Cause, Question};
 use worker_api::nearest;
+use worker_api::why::{Answer, Cause, Question};
 
 use crate::error::BadInput;
 use crate::millis;
@@ -50,7 +50,7 @@ pub fn why(args: &WhyArgs) -> Result<ExitCode, BadInput> {
     let progress = progress_bar(0, "re-runs");
     let answer = why::inquire(played, at, &question, &mut |answer| {
         progress.set_length(answer.of.into());
-progress.set_position(answer.runs.into());
+        progress.set_position(answer.runs.into());
         true
     });
     drop(progress);
@@ -75,7 +75,8 @@ fn question(args: &WhyArgs, frame: &Frame) -> Result<Question, BadInput> {
             return Ok(Question::Last(client));
         }
         let hint = "write c1 for its last operation, or c1@3 for its third";
-        let number = number.parse().map_err(|_| BadInput::new(format!("--operation {text}"), "invalid number", hint))?;
+        let number =
+            number.parse().map_err(|_| BadInput::new(format!("--operation {text}"), "invalid number", hint))?;
         return Ok(Question::Operation(OperationId { client, number }));
     }
     Ok(match (&args.invariant, args.event) {
@@ -99,14 +100,14 @@ fn as_text(answer: &Answer) -> String {
             lines.into_iter().for_each(|line| text.push_str(&format!("  {line}\n")));
         }
     };
-    part("Unmet requirements", lacks.iter().map(|lack| format!("{}, since {}", lack.says, Span(lack.since.0))).collect());
+    part(
+        "Unmet requirements",
+        lacks.iter().map(|lack| format!("{}, since {}", lack.says, Span(lack.since.0))).collect(),
+    );
     part("Timeline", story.iter().map(|told| format!("{:<10} {}", told.at.to_string(), told.words)).collect());
     let names = |causes: &[Cause]| causes.iter().map(named).collect::<Vec<_>>().join(" and ");
     let decisive = proofs.iter().filter(|proof| proof.decides);
-    part(
-        "Changed the outcome when removed (same seed)",
-        decisive.map(|proof| proof.says.to_string()).collect(),
-    );
+    part("Changed the outcome when removed (same seed)", decisive.map(|proof| proof.says.to_string()).collect());
     let others = proofs.iter().filter(|proof| !proof.decides);
     part("Did not change the outcome when removed", others.map(|proof| names(&proof.without)).collect());
     part("Related scenario", told_by.iter().map(|(name, title)| format!("{name}: {title}")).collect());

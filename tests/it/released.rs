@@ -1,0 +1,43 @@
+//! The scenario files of each release, read unchanged from git history, still play and meet their expectations.
+
+use std::process::Command;
+
+use engine::script::Script;
+use engine::system::Keep;
+
+/// Commits that were released, each with the number of scenario files that it has.
+const RELEASES: [(&str, usize); 2] = [("9ddfa0c", 136), ("f25c2a7", 368)];
+
+/// Scenarios whose expectations described behaviour that the next release corrected. They must still parse and run.
+const CORRECTED: [&str; 3] = [
+    "9ddfa0c:src/protocols/lock_queue/scenarios/server_restarts.txt",
+    "9ddfa0c:src/protocols/two_phase_commit/scenarios/prepared_not_forced.txt",
+    "9ddfa0c:src/protocols/zab/scenarios/snapshot_ahead_of_an_empty_leader.txt",
+];
+
+fn git(args: &[&str]) -> String {
+    let output = Command::new("git").args(args).current_dir(env!("CARGO_MANIFEST_DIR")).output().expect("git starts");
+    let error = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "this test needs a full clone; git {args:?} failed: {error}");
+    String::from_utf8(output.stdout).expect("UTF-8")
+}
+
+#[test]
+fn the_scenarios_of_every_release_still_play() {
+    let only = std::env::var("NETSPLIT_SYSTEM").map_or(String::new(), |name| format!("/{name}/"));
+    let mut failures = Vec::new();
+    for (commit, count) in RELEASES {
+        let tree = git(&["ls-tree", "-r", "--name-only", commit, "src"]);
+        let files: Vec<&str> = tree.lines().filter(|path| path.contains("/scenarios/")).collect();
+        assert_eq!(files.len(), count, "{commit}");
+        for path in files.into_iter().filter(|path| path.contains(&only)) {
+            let file = format!("{commit}:{path}");
+            match Script::parse(&git(&["show", &file])).and_then(|script| catalogue::play(&script, Keep::default())) {
+                Ok(played) if played.ok() || CORRECTED.contains(&file.as_str()) => {}
+                Ok(played) => failures.push(format!("{file}: {:?}", played.failures)),
+                Err(problem) => failures.push(format!("{file}: {problem:?}")),
+            }
+        }
+    }
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
+}
