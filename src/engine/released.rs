@@ -31,11 +31,18 @@ impl Released {
 
     /// The current name of the milestone that a script calls `written`. A current name wins over a released one.
     pub fn milestone(&self, milestones: &[sim::Milestone], written: &str) -> Option<&'static str> {
-        let names = || milestones.iter().map(|milestone| milestone.name);
+        self.resolve(milestones.iter().map(|milestone| milestone.name), written)
+    }
+
+    /// The one of `names` that a script calls `written`, ignoring case. A current name wins over a released one.
+    pub fn resolve(
+        &self,
+        mut names: impl Iterator<Item = &'static str> + Clone,
+        written: &str,
+    ) -> Option<&'static str> {
         let is_written = |name: &str| name.eq_ignore_ascii_case(written);
-        names()
-            .find(|name| is_written(name))
-            .or_else(|| names().find(|name| self.catalog().get(name).is_some_and(is_written)))
+        let current = names.clone().find(|name| is_written(name));
+        current.or_else(|| names.find(|name| self.catalog().get(name).is_some_and(is_written)))
     }
 
     /// Whether the timer that is now called `name` was called `written`. Timer names are plain strings, so the fixed words of
@@ -51,6 +58,15 @@ impl Released {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn released_message_names_resolve_to_current_ones() {
+        let released = Released::new(&["Request\nAsk\n", "Ack\nPing\n"]);
+        let resolve = |written| released.resolve(["Request", "Ack", "Ping"].into_iter(), written);
+        assert_eq!([resolve("request"), resolve("Ask"), resolve("ASK")], [Some("Request"); 3]);
+        assert_eq!(resolve("ping"), Some("Ping"), "a current name wins");
+        assert_eq!(resolve("Pong"), None);
+    }
 
     #[test]
     fn released_timer_names_are_recognized() {

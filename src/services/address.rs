@@ -8,15 +8,15 @@ pub struct Address {
     /// Counted from 0: `i1` is the first.
     pub instance: u16,
     /// When it was started, in milliseconds of its own clock.
-    pub life: u64,
+    pub incarnation: u64,
 }
 
 impl Address {
     /// Reads what an instance is registered as: `i2`, or `i2.16400` in a later life.
     pub fn parse(text: &str) -> Option<Address> {
-        let (number, life) = text.strip_prefix('i')?.split_once('.').unwrap_or((&text[1..], "0"));
+        let (number, incarnation) = text.strip_prefix('i')?.split_once('.').unwrap_or((&text[1..], "0"));
         let instance = number.parse::<u16>().ok()?.checked_sub(1)?;
-        Some(Address { instance, life: life.parse().ok()? })
+        Some(Address { instance, incarnation: incarnation.parse().ok()? })
     }
 }
 
@@ -25,6 +25,6 @@ text::inspect_as_display!(Address);
 impl fmt::Display for Address {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "i{}", self.instance + 1)?;
-        if self.life > 0 { write!(f, ".{}", self.life) } else { Ok(()) }
+        if self.incarnation > 0 { write!(f, ".{}", self.incarnation) } else { Ok(()) }
     }
 }

@@ -8,7 +8,7 @@ use text::Text;
 
 use super::balancer::{Balancer, Seat};
 use super::instance::KEYS;
-use super::message::{CHANNEL, How};
+use super::message::{CHANNEL, Status};
 use super::{Address, Answer, Config, Ctx, Ending, Input, Message, Operation, Output, Services, Timer, config};
 
 /// Calls that are made again are a fifth of all at most, and a few more at once.
@@ -148,7 +148,9 @@ impl Caller {
                 ctx.set_timer(Timer::Refresh, REFRESH);
                 self.seat(ctx);
             }
-            Event::Message { body: Message::Reply { number, how, .. }, .. } => self.on_reply(number, how, ctx),
+            Event::Message { body: Message::CallResponse { number, status, .. }, .. } => {
+                self.on_reply(number, status, ctx)
+            }
             Event::Input(Input::Call) => {
                 let operation = ctx.invoke(Operation);
                 self.call(Some(operation), ctx);
@@ -196,8 +198,8 @@ impl Caller {
         for &address in &self.listed {
             let known = before.iter().position(|(target, _)| target.address == address);
             let (target, seat) = known.map(|place| before.swap_remove(place)).unwrap_or_else(|| {
-                let since = (address.life > 0).then_some(now);
-                let name = u64::from(address.instance) << 48 | address.life;
+                let since = (address.incarnation > 0).then_some(now);
+                let name = u64::from(address.instance) << 48 | address.incarnation;
                 let weight = self.config.weight(address.instance);
                 let target = Target {
                     address,
@@ -262,9 +264,9 @@ impl Caller {
             }
             let target = &mut self.targets[place as usize];
             target.taken += 1;
-            let (address, is_spared) = (target.address, target.taken * 1_000 <= target.share / 2 + 3_000);
+            let (address, respects_warm_up) = (target.address, target.taken * 1_000 <= target.share / 2 + 3_000);
             if self.newness(&self.targets[place as usize], now).is_some_and(|newness| newness < 500) {
-                ctx.output(Output::Given { address, is_spared });
+                ctx.output(Output::SentToNewInstance { address, respects_warm_up });
             }
         }
         self.seats[place as usize].outstanding += 1;
@@ -297,7 +299,7 @@ impl Caller {
         let open = &mut self.open[place as usize];
         open.is_sent = true;
         let is_traffic = self.rate > TRAFFIC && open.operation.is_none();
-        let call = Message::Call { number, life: open.address.life, key: open.key, is_traffic };
+        let call = Message::Call { number, incarnation: open.address.incarnation, key: open.key, is_traffic };
         ctx.send(self.config.node(open.address.instance), call);
     }
 
@@ -321,7 +323,7 @@ impl Caller {
     }
 
     /// One call is over, whatever comes of it later.
-    fn end(&mut self, number: u64, how: Ending, ctx: &mut Ctx<'_>) -> Option<Open> {
+    fn end(&mut self, number: u64, status: Ending, ctx: &mut Ctx<'_>) -> Option<Open> {
         let place = number.checked_sub(self.oldest())? as usize;
         let open = self.open.get_mut(place).filter(|open| !open.has_ended)?;
         open.has_ended = true;
@@ -332,34 +334,34 @@ impl Caller {
         if let Some(place) = self.targets.iter().position(|target| target.address == open.address) {
             let seat = &mut self.seats[place];
             seat.outstanding = seat.outstanding.saturating_sub(1);
-            if how != Ending::Answered {
+            if status != Ending::Succeeded {
                 self.targets[place].failing.count(ctx.monotonic());
             }
         }
-        let took = ctx.monotonic().since(open.made).0 as u32;
-        ctx.output(Output::Ended { address: open.address, how, took });
+        let latency_micros = ctx.monotonic().since(open.made).0 as u32;
+        ctx.output(Output::CallEnded { address: open.address, status, latency_micros });
         Some(open)
     }
 
-    fn on_reply(&mut self, number: u64, how: How, ctx: &mut Ctx<'_>) {
-        let ending = match how {
-            How::Done => Ending::Answered,
-            How::Busy => Ending::Refused,
-            How::Gone => Ending::Failed,
+    fn on_reply(&mut self, number: u64, status: Status, ctx: &mut Ctx<'_>) {
+        let ending = match status {
+            Status::Done => Ending::Succeeded,
+            Status::Overloaded => Ending::Rejected,
+            Status::NotFound => Ending::Failed,
         };
         let Some(open) = self.end(number, ending, ctx) else {
-            self.in_vain += u64::from(how == How::Done);
+            self.in_vain += u64::from(status == Status::Done);
             return;
         };
-        match how {
-            How::Done => {
+        match status {
+            Status::Done => {
                 self.answered += 1;
                 if let Some(operation) = open.operation {
                     ctx.complete(operation, Completion::Done(Answer(open.address)));
                 }
             }
-            How::Busy => self.try_again(open, Completion::Refused("overloaded"), ctx),
-            How::Gone => self.try_again(open, Completion::Refused("instance not found"), ctx),
+            Status::Overloaded => self.try_again(open, Completion::Refused("overloaded"), ctx),
+            Status::NotFound => self.try_again(open, Completion::Refused("instance not found"), ctx),
         }
     }
 
@@ -371,7 +373,7 @@ impl Caller {
         let oldest = self.oldest();
         let overdue = self.open.iter().zip(oldest..=newest).take_while(|(open, _)| open.made + limit <= now);
         for number in overdue.map(|(_, number)| number).collect::<Vec<u64>>() {
-            if let Some(open) = self.end(number, Ending::Late, ctx) {
+            if let Some(open) = self.end(number, Ending::TimedOut, ctx) {
                 self.try_again(open, Completion::Unknown("timed out"), ctx);
             }
         }
@@ -390,8 +392,8 @@ impl Caller {
         }
         self.budget = self.budget.saturating_sub(SHARE);
         self.again += 1;
-        let (again, calls) = (self.again, self.calls);
-        ctx.output(Output::Again { again, calls, is_within: again * SHARE <= calls + SAVED * SHARE });
+        let (retries, calls) = (self.again, self.calls);
+        ctx.output(Output::Retried { retries, calls, is_within_budget: retries * SHARE <= calls + SAVED * SHARE });
         self.make(open.key, open.times + 1, open.operation, ctx);
     }
 

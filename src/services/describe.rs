@@ -7,7 +7,7 @@ use text::{Text, text};
 use super::caller::{Caller, TRAFFIC};
 use super::course::{Bar, Course as Counted};
 use super::instance::{Instance, Phase};
-use super::message::How;
+use super::message::Status;
 use super::scaler::Scaler;
 use super::{Message, Part, Role, Served};
 
@@ -108,10 +108,10 @@ pub fn tag(message: &Message) -> Tag {
     let reply = |positive| (Shape::Decision, Fill::Reply { positive });
     let (label, (shape, fill)) = match message {
         Message::Call { .. } => ("Call", (Shape::Proposal, Fill::Request)),
-        Message::Reply { how: How::Done, .. } => ("Answer", reply(true)),
-        Message::Reply { how: How::Busy, .. } => ("Overloaded", reply(false)),
-        Message::Reply { how: How::Gone, .. } => ("NotFound", reply(false)),
-        Message::Ask | Message::Load(_) => ("Load", (Shape::Routine, Fill::Request)),
+        Message::CallResponse { status: Status::Done, .. } => ("OK", reply(true)),
+        Message::CallResponse { status: Status::Overloaded, .. } => ("Overloaded", reply(false)),
+        Message::CallResponse { status: Status::NotFound, .. } => ("NotFound", reply(false)),
+        Message::LoadRequest | Message::Load(_) => ("Load", (Shape::Routine, Fill::Request)),
         Message::Start => ("Start", (Shape::Proposal, Fill::Request)),
         Message::Drain => ("Drain", (Shape::Proposal, Fill::Request)),
     };

@@ -72,9 +72,9 @@ impl Ghost {
     pub fn witness<P: Served>(&mut self, seen: &Witness<'_, P>) {
         match seen.what {
             What::Sent { to, body, .. } => {
-                if let Some(Message::Call { life, .. }) = P::said(body) {
+                if let Some(Message::Call { incarnation, .. }) = P::said(body) {
                     let instance = self.first.and_then(|first| to.0.checked_sub(first));
-                    let address = instance.map(|instance| Address { instance, life: *life });
+                    let address = instance.map(|instance| Address { instance, incarnation: *incarnation });
                     address.into_iter().for_each(|address| self.on_called(seen.node, address, seen.now));
                 }
             }
@@ -132,13 +132,13 @@ impl Ghost {
                     text!("stopped with requests in flight: {unfinished}")
                 });
             }
-            Output::Given { address, is_spared } => {
-                self.judgements.judge(Judged::Newcomers as u8, *is_spared, &[node], || {
+            Output::SentToNewInstance { address, respects_warm_up } => {
+                self.judgements.judge(Judged::Newcomers as u8, *respects_warm_up, &[node], || {
                     text!("sent a full share of traffic to {address}, which has just started")
                 });
             }
-            Output::Again { again, calls, is_within } => {
-                self.judgements.judge(Judged::Retries as u8, *is_within, &[node], || {
+            Output::Retried { retries: again, calls, is_within_budget } => {
+                self.judgements.judge(Judged::Retries as u8, *is_within_budget, &[node], || {
                     text!("sent {again} retries for {calls} requests")
                 });
             }
@@ -153,14 +153,14 @@ impl Ghost {
                 self.lists.retain(|(caller, _)| *caller != node);
                 self.lists.push((node, list.clone()));
             }
-            Output::Ended { address, how, took } => {
+            Output::CallEnded { address, status, latency_micros } => {
                 let is_dead = !self.alive.contains(address);
                 let mut bar = Bar::default();
-                match how {
-                    Ending::Answered => (bar.answered, bar.took) = (1, took / 1_000),
-                    Ending::Refused => bar.refused = 1,
-                    Ending::Late | Ending::Failed if is_dead => bar.dead = 1,
-                    Ending::Late => bar.late = 1,
+                match status {
+                    Ending::Succeeded => (bar.answered, bar.took) = (1, latency_micros / 1_000),
+                    Ending::Rejected => bar.refused = 1,
+                    Ending::TimedOut | Ending::Failed if is_dead => bar.dead = 1,
+                    Ending::TimedOut => bar.late = 1,
                     Ending::Failed => bar.failed = 1,
                 }
                 let place = usize::from(address.instance);

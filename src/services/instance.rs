@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 
 use sim::{Event, NodeId, Span, Time};
 
-use super::message::{CHANNEL, How, Load};
+use super::message::{CHANNEL, Load, Status};
 use super::{Address, Config, Ctx, Input, Message, Output, Services, Timer, config};
 
 /// From its start until it can be called.
@@ -73,7 +73,7 @@ impl Instance {
         let instance = config.instance(ctx.me()).unwrap_or_default();
         let mut this = Instance {
             phase: Phase::Off,
-            address: Address { instance, life: 0 },
+            address: Address { instance, incarnation: 0 },
             is_database: false,
             ..Instance::database(config)
         };
@@ -88,7 +88,7 @@ impl Instance {
             config,
             phase: Phase::Serving,
             is_database: true,
-            address: Address { instance: config.instances(), life: 0 },
+            address: Address { instance: config.instances(), incarnation: 0 },
             since: Time::ZERO,
             working: Vec::new(),
             waiting: VecDeque::new(),
@@ -114,7 +114,7 @@ impl Instance {
     /// How long it is still slower than later. Those that were there from the beginning have run for long.
     pub fn cold(&self, now: Time) -> Span {
         let passed = now.since(self.since);
-        if self.address.life == 0 { Span::ZERO } else { Span(self.config.warm_up.0.saturating_sub(passed.0)) }
+        if self.address.incarnation == 0 { Span::ZERO } else { Span(self.config.warm_up.0.saturating_sub(passed.0)) }
     }
 
     pub fn step(&mut self, event: Event<Services>, ctx: &mut Ctx<'_>) {
@@ -141,21 +141,21 @@ impl Instance {
 
     fn on_message(&mut self, from: NodeId, body: Message, ctx: &mut Ctx<'_>) {
         match body {
-            Message::Call { number, life, key, is_traffic } => {
+            Message::Call { number, incarnation, key, is_traffic } => {
                 let asked = Asked { from, number, key, is_traffic };
-                if life != self.address.life || !self.listens() {
-                    Self::reply(&asked, How::Gone, ctx);
+                if incarnation != self.address.incarnation || !self.listens() {
+                    Self::reply(&asked, Status::NotFound, ctx);
                 } else if self.working.len() < self.capacity() as usize {
                     self.begin(asked, ctx);
                     self.await_next(ctx);
                 } else if self.waiting.len() < self.config.backlog as usize {
                     self.waiting.push_back(asked);
                 } else {
-                    Self::reply(&asked, How::Busy, ctx);
+                    Self::reply(&asked, Status::Overloaded, ctx);
                 }
             }
-            Message::Reply { number, how, .. } => self.on_database_answered(number, how, ctx),
-            Message::Ask => ctx.send(
+            Message::CallResponse { number, status, .. } => self.on_database_answered(number, status, ctx),
+            Message::LoadRequest => ctx.send(
                 from,
                 Message::Load(Load {
                     is_on: self.phase == Phase::Serving,
@@ -170,8 +170,8 @@ impl Instance {
         }
     }
 
-    fn reply(asked: &Asked, how: How, ctx: &mut Ctx<'_>) {
-        ctx.send(asked.from, Message::Reply { number: asked.number, how, is_traffic: asked.is_traffic });
+    fn reply(asked: &Asked, status: Status, ctx: &mut Ctx<'_>) {
+        ctx.send(asked.from, Message::CallResponse { number: asked.number, status, is_traffic: asked.is_traffic });
     }
 
     fn start(&mut self, ctx: &mut Ctx<'_>) {
@@ -179,7 +179,7 @@ impl Instance {
             return;
         }
         self.phase = Phase::Starting;
-        self.address.life = ctx.monotonic().0 / 1_000;
+        self.address.incarnation = ctx.monotonic().0 / 1_000;
         self.known = [0; 16];
         ctx.set_timer(Timer::Ready, START);
     }
@@ -189,7 +189,7 @@ impl Instance {
             self.phase = Phase::Serving;
             self.since = ctx.monotonic();
             ctx.note("{0} is ready for requests", [ctx.me().into()]);
-            if self.address.life > 0 {
+            if self.address.incarnation > 0 {
                 ctx.mark(config::UP);
             }
             ctx.output(Output::Up(self.address));
@@ -277,7 +277,7 @@ impl Instance {
             !is_done || has_database
         });
         for asked in done {
-            Self::reply(&asked, How::Done, ctx);
+            Self::reply(&asked, Status::Done, ctx);
         }
         self.ask_database(ctx);
         self.go_on(ctx);
@@ -305,14 +305,14 @@ impl Instance {
             }
             work.stage = Stage::Database { is_asked: true };
             let Asked { key, is_traffic, .. } = work.asked;
-            ctx.send(database, Message::Call { number: work.number, life: 0, key, is_traffic });
+            ctx.send(database, Message::Call { number: work.number, incarnation: 0, key, is_traffic });
         }
     }
 
-    fn on_database_answered(&mut self, number: u64, how: How, ctx: &mut Ctx<'_>) {
+    fn on_database_answered(&mut self, number: u64, status: Status, ctx: &mut Ctx<'_>) {
         if let Some(place) = self.working.iter().position(|work| work.number == number) {
             let work = self.working.remove(place);
-            Self::reply(&work.asked, if how == How::Done { How::Done } else { How::Busy }, ctx);
+            Self::reply(&work.asked, if status == Status::Done { Status::Done } else { Status::Overloaded }, ctx);
             self.go_on(ctx);
         }
     }
@@ -324,7 +324,7 @@ impl Instance {
         self.working = rest;
         let lost: Vec<Work> = lost;
         for work in lost {
-            Self::reply(&work.asked, How::Busy, ctx);
+            Self::reply(&work.asked, Status::Overloaded, ctx);
         }
         self.go_on(ctx);
     }

@@ -96,21 +96,21 @@ pub enum Output {
     /// A caller knows these, and no others.
     Listed(Vec<Address>),
     /// A caller has given a call to an instance that is new.
-    Given { address: Address, is_spared: bool },
+    SentToNewInstance { address: Address, respects_warm_up: bool },
     /// A caller makes a call again.
-    Again { again: u64, calls: u64, is_within: bool },
+    Retried { retries: u64, calls: u64, is_within_budget: bool },
     /// A caller is done with a call, one way or another.
-    Ended { address: Address, how: Ending, took: u32 },
+    CallEnded { address: Address, status: Ending, latency_micros: u32 },
 }
 
 /// How a call ended for its caller.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Ending {
-    Answered,
+    Succeeded,
     /// No answer in time.
-    Late,
+    TimedOut,
     /// The instance had too much to do.
-    Refused,
+    Rejected,
     /// Nobody was there.
     Failed,
 }
@@ -153,7 +153,7 @@ impl Kinds for Services {
     /// The scaler speaks to the machines and not to what runs on them.
     fn route(message: &Message) -> Route {
         match message {
-            Message::Call { .. } | Message::Reply { .. } => Route::Stream(message::CHANNEL),
+            Message::Call { .. } | Message::CallResponse { .. } => Route::Stream(message::CHANNEL),
             _ => Route::Datagram,
         }
     }

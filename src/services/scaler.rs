@@ -33,7 +33,7 @@ impl Scaler {
 
     fn look_again(&self, ctx: &mut Ctx<'_>) {
         ctx.set_timer(Timer::Look, if self.config.scaling == Scaling::Hasty { HASTY } else { CALM });
-        ctx.broadcast((0..self.config.instances()).map(|instance| self.config.node(instance)), Message::Ask);
+        ctx.broadcast((0..self.config.instances()).map(|instance| self.config.node(instance)), Message::LoadRequest);
     }
 
     pub fn step(&mut self, event: Event<Services>, ctx: &mut Ctx<'_>) {

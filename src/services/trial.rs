@@ -55,7 +55,7 @@ pub fn the_drained_lose_nothing<P: Served>() {
     run.say(drained, "start");
     run.run(Span::seconds(10));
     let (_, back) = instances(&run.world).nth(1).expect("it is there");
-    assert!(back.address.life > 0 && P::remembered(run.world.ghost()).courses[1].total().answered > 0);
+    assert!(back.address.incarnation > 0 && P::remembered(run.world.ghost()).courses[1].total().answered > 0);
     let after = total(&run);
     assert_eq!((after.failed, after.late, after.dead), (before.failed, before.late, before.dead), "{run}");
     run.holds();

@@ -69,13 +69,27 @@ impl<P: Describe> Run<P> {
         Ok(lanes)
     }
 
+    /// The current name of the message that a script calls `written`, or `written` itself if there is no such message.
+    fn message_name<'a>(&self, written: &'a str) -> &'a str {
+        self.released.resolve(P::MESSAGES.iter().chain(&CONTROL).copied(), written).unwrap_or(written)
+    }
+
+    /// The message or step that `before` names. An exact match wins: the step `write` is not the message `WRITE`.
+    fn effect(&self, written: &str) -> Option<&'static str> {
+        effects::<P>()
+            .find(|name| *name == written)
+            .or_else(|| self.released.resolve(P::MESSAGES.iter().copied(), written))
+            .or_else(|| effects::<P>().find(|name| name.eq_ignore_ascii_case(written)))
+    }
+
     fn flight(&self, message: &MessagePick) -> Result<FlightId, NoEffect> {
         let (from, to) = (self.find(&message.from)?, self.find(&message.to)?);
         let network = self.world.network();
+        let wanted = self.message_name(&message.name);
         let named = network
             .in_flight(from, to)
-            .filter(|flight| P::MESSAGES[usize::from(P::kind(flight.body))].eq_ignore_ascii_case(&message.name));
-        let control = network.control(from, to).filter(|(_, name)| name.eq_ignore_ascii_case(&message.name));
+            .filter(|flight| P::MESSAGES[usize::from(P::kind(flight.body))].eq_ignore_ascii_case(wanted));
+        let control = network.control(from, to).filter(|(_, name)| name.eq_ignore_ascii_case(wanted));
         let mut numbers: Vec<u32> =
             named.map(|flight| flight.id.number).chain(control.map(|(id, _)| id.number)).collect();
         numbers.sort();
@@ -263,10 +277,7 @@ impl<P: Describe> Run<P> {
             Command::Wipe { node, file } => self.wipe(node, file.as_deref()),
             Command::Arm { node, pause, how, before, nth } => {
                 let interrupt = if *pause { Interrupt::Pause } else { Interrupt::Crash(*how) };
-                // What a node writes to its disk is no message WRITE.
-                let exact = effects::<P>().find(|known| known == before);
-                let known = exact.or_else(|| effects::<P>().find(|known| known.eq_ignore_ascii_case(before)));
-                let before = known.ok_or_else(|| NoEffect(unknown("message or step", before)))?;
+                let before = self.effect(before).ok_or_else(|| NoEffect(unknown("message or step", before)))?;
                 self.fault_at(node, |node| Fault::Arm { node, before, nth: *nth, interrupt })
             }
             Command::Input { node, text } => {
@@ -341,12 +352,14 @@ impl<P: Describe> Run<P> {
         command.clone().nodes().into_iter().filter(|node| !is_each(node)).try_for_each(|node| self.check_pick(node))?;
         match command {
             Command::Drop(message) | Command::Duplicate(message) | Command::Deliver(message) => {
-                known("message", &message.name, P::MESSAGES.iter().chain(&CONTROL).copied())
+                known("message", self.message_name(&message.name), P::MESSAGES.iter().chain(&CONTROL).copied())
             }
             Command::Persist { file, .. } | Command::Wipe { file: Some(file), .. } => {
                 known("file", file, P::FILES.iter().copied())
             }
-            Command::Arm { before, .. } => known("message or step", before, effects::<P>()),
+            Command::Arm { before, .. } => {
+                known("message or step", self.effect(before).unwrap_or(before), effects::<P>())
+            }
             Command::Input { text, .. } => {
                 Self::parse_input(text).map(|_| ()).map_err(|why| (why, input_hint::<P>(text)))
             }

@@ -27,14 +27,16 @@ pub fn tag<D: Datum>(message: &Message<D>) -> Tag {
     let (label, shape, fill) = match message {
         Message::Change { copy, .. } => (format!("Change {}", copy.revision % 1_000), Shape::Proposal, Fill::Agreed),
         Message::Delete { .. } => ("Delete".to_owned(), Shape::Proposal, Fill::Agreed),
-        Message::Taken { .. } => ("Taken".to_owned(), Shape::Routine, reply(true)),
+        Message::Ack { .. } => ("Ack".to_owned(), Shape::Routine, reply(true)),
         Message::Verify { revisions } => (format!("Verify {}", revisions.len()), Shape::Routine, Fill::Request),
-        Message::Verified { wrong } if wrong.is_empty() => ("Verified".to_owned(), Shape::Routine, reply(true)),
-        Message::Verified { wrong } => (format!("Wrong {}", wrong.len()), Shape::Decision, reply(false)),
-        Message::AskAll => ("AskAll".to_owned(), Shape::Proposal, Fill::Request),
-        Message::All { copies } => (format!("All {}", copies.len()), Shape::Bulk, Fill::Agreed),
+        Message::Verified { mismatched } if mismatched.is_empty() => {
+            ("Verified".to_owned(), Shape::Routine, reply(true))
+        }
+        Message::Verified { mismatched } => (format!("Mismatch {}", mismatched.len()), Shape::Decision, reply(false)),
+        Message::SnapshotRequest => ("SnapshotRequest".to_owned(), Shape::Proposal, Fill::Request),
+        Message::Snapshot { copies } => (format!("Snapshot {}", copies.len()), Shape::Bulk, Fill::Agreed),
         Message::Report => ("Report".to_owned(), Shape::Routine, Fill::Request),
-        Message::Reported => ("Reported".to_owned(), Shape::Routine, reply(true)),
+        Message::ReportAck => ("ReportAck".to_owned(), Shape::Routine, reply(true)),
     };
     Tag { label, shape, fill, epoch: None, rows: Vec::new() }
 }

@@ -21,7 +21,7 @@ impl Ghost {
         let What::Output { output } = seen.what else { return };
         let is_right = match P::told(output) {
             Some(Output::Published(_)) => true,
-            Some(Output::Overruled(_)) => false,
+            Some(Output::Overwritten(_)) => false,
             Some(Output::Changed(_)) | None => return,
         };
         self.judgements.judge(Judged::Writer as u8, is_right, &[seen.node], || {

@@ -95,7 +95,7 @@ pub enum Output {
     /// What a client has published is something else now, or nothing.
     Changed(Id),
     /// This server answers for the client, and has taken over what another said of it.
-    Overruled(Id),
+    Overwritten(Id),
     /// The client itself has changed what it publishes.
     Published(Id),
 }

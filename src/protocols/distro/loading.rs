@@ -23,7 +23,7 @@ impl<D: Datum> Replica<D> {
         self.loading.asked = self.members.others().find(|other| before.is_none_or(|before| *other > before));
         match self.loading.asked {
             Some(next) => {
-                ctx.send(next, Message::AskAll);
+                ctx.send(next, Message::SnapshotRequest);
                 ctx.set_timer(Timer::Load, PATIENCE);
             }
             None if self.config.servers == 1 => self.loading.is_done = true,
@@ -56,7 +56,7 @@ impl<D: Datum> Replica<D> {
                         "{0} overwrites the data of its own client with the snapshot from {1}",
                         [self.me.into(), from.into()],
                     );
-                    ctx.output(Output::Overruled(id));
+                    ctx.output(Output::Overwritten(id));
                     self.spread(id, ctx);
                 }
             }

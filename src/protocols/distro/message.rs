@@ -24,7 +24,7 @@ pub enum Message<D> {
         call: u64,
         id: Id,
     },
-    Taken {
+    Ack {
         call: u64,
     },
     /// So I have my clients.
@@ -33,40 +33,40 @@ pub enum Message<D> {
     },
     /// These I have otherwise, or not at all; or all is well.
     Verified {
-        wrong: Vec<Id>,
+        mismatched: Vec<Id>,
     },
     /// What do you know?
-    AskAll,
-    All {
+    SnapshotRequest,
+    Snapshot {
         copies: Vec<Copy<D>>,
     },
     /// I am there.
     Report,
-    Reported,
+    ReportAck,
 }
 
 pub const MESSAGES: [&str; 9] =
-    ["Change", "Delete", "Taken", "Verify", "Verified", "AskAll", "All", "Report", "Reported"];
+    ["Change", "Delete", "Ack", "Verify", "Verified", "SnapshotRequest", "Snapshot", "Report", "ReportAck"];
 
 impl<D: Datum> Message<D> {
     pub fn kind(&self) -> u8 {
         match self {
             Message::Change { .. } => 0,
             Message::Delete { .. } => 1,
-            Message::Taken { .. } => 2,
+            Message::Ack { .. } => 2,
             Message::Verify { .. } => 3,
             Message::Verified { .. } => 4,
-            Message::AskAll => 5,
-            Message::All { .. } => 6,
+            Message::SnapshotRequest => 5,
+            Message::Snapshot { .. } => 6,
             Message::Report => 7,
-            Message::Reported => 8,
+            Message::ReportAck => 8,
         }
     }
 
     pub fn size(&self) -> u32 {
         64 + match self {
             Message::Verify { revisions } => 32 * revisions.len() as u32,
-            Message::All { copies } => 128 * copies.len() as u32,
+            Message::Snapshot { copies } => 128 * copies.len() as u32,
             _ => 0,
         }
     }
@@ -74,8 +74,8 @@ impl<D: Datum> Message<D> {
     /// What is said all the time, and changes nothing as long as all is well.
     pub fn is_routine(&self) -> bool {
         match self {
-            Message::Verify { .. } | Message::Report | Message::Reported => true,
-            Message::Verified { wrong } => wrong.is_empty(),
+            Message::Verify { .. } | Message::Report | Message::ReportAck => true,
+            Message::Verified { mismatched } => mismatched.is_empty(),
             _ => false,
         }
     }

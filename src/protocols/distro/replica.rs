@@ -89,27 +89,27 @@ impl<D: Datum> Replica<D> {
             // Whatever arrives last counts, however old it is.
             Message::Change { call, copy } => {
                 self.take(copy, ctx);
-                ctx.send(from, Message::Taken { call });
+                ctx.send(from, Message::Ack { call });
             }
             Message::Delete { call, id } => {
                 if self.clients.remove(&id).is_some() {
                     ctx.output(Output::Changed(id));
                 }
-                ctx.send(from, Message::Taken { call });
+                ctx.send(from, Message::Ack { call });
             }
-            Message::Taken { call } => self.tasks.confirm(call),
+            Message::Ack { call } => self.tasks.confirm(call),
             Message::Verify { revisions } => {
-                let mut wrong = Vec::new();
+                let mut mismatched = Vec::new();
                 for (id, revision) in revisions {
                     match self.clients.get_mut(&id) {
                         Some(client) if client.revision == revision => client.heard = ctx.monotonic(),
-                        _ => wrong.push(id),
+                        _ => mismatched.push(id),
                     }
                 }
-                ctx.send(from, Message::Verified { wrong });
+                ctx.send(from, Message::Verified { mismatched });
             }
-            Message::Verified { wrong } => {
-                for id in wrong {
+            Message::Verified { mismatched } => {
+                for id in mismatched {
                     ctx.note(
                         "Verification fails: {0} has a stale or missing replica of client {2}, so {1} syncs it again",
                         [from.into(), self.me.into(), id.client.into()],
@@ -119,13 +119,13 @@ impl<D: Datum> Replica<D> {
                 }
                 self.send_copies(ctx);
             }
-            Message::AskAll => ctx.send(from, Message::All { copies: self.copies() }),
-            Message::All { copies } => self.on_loaded(from, copies, ctx),
+            Message::SnapshotRequest => ctx.send(from, Message::Snapshot { copies: self.copies() }),
+            Message::Snapshot { copies } => self.on_loaded(from, copies, ctx),
             Message::Report => {
                 self.members.hear(from);
-                ctx.send(from, Message::Reported);
+                ctx.send(from, Message::ReportAck);
             }
-            Message::Reported => self.members.hear(from),
+            Message::ReportAck => self.members.hear(from),
         }
     }
 

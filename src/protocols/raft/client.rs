@@ -44,7 +44,7 @@ impl<M: Machine> Client<M> {
         match event {
             Event::Input(Input::Ask(call)) => self.on_call(call, ctx),
             Event::Input(Input::Use(server)) => self.on_use(server, ctx),
-            Event::Message { from, body: Message::Reply { xid, reply } } if from == self.home => {
+            Event::Message { from, body: Message::ClientResponse { xid, reply } } if from == self.home => {
                 self.on_reply(xid, reply, ctx);
             }
             Event::Connected { peer, .. } if peer == self.home => {
@@ -108,7 +108,7 @@ impl<M: Machine> Client<M> {
         }
         for asked in self.requests.iter_mut().filter(|asked| !asked.is_sent) {
             asked.is_sent = true;
-            ctx.send(self.home, Message::Ask { xid: asked.operation.number, call: asked.call.clone() });
+            ctx.send(self.home, Message::ClientRequest { xid: asked.operation.number, call: asked.call.clone() });
         }
     }
 
@@ -121,7 +121,7 @@ impl<M: Machine> Client<M> {
     fn on_reply(&mut self, xid: u64, reply: Reply<M>, ctx: &mut Ctx<'_, M>) {
         let Some(Asked { operation, call, .. }) = self.take(xid, ctx) else { return };
         let Reply::Done { answer, at } = reply;
-        if matches!(call, Call::Do(_) | Call::Change(_)) {
+        if matches!(call, Call::Execute(_) | Call::Change(_)) {
             let is_foreign = self.config.is_foreign(self.home);
             ctx.output(Output::Saw { at, operation, is_write: call.is_write(), is_foreign });
         }

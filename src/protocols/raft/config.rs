@@ -284,7 +284,7 @@ impl Config {
         match call {
             Call::Change(change) => change.0.iter().all(|step| self.is_server(step.who())),
             Call::Transfer(to) => self.is_server(*to),
-            Call::Do(_) | Call::Local(_) => true,
+            Call::Execute(_) | Call::Local(_) => true,
         }
     }
 

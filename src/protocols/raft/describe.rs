@@ -164,7 +164,7 @@ impl Describe for Raft {
 
     /// Local reads may be old, and are not held to be new.
     fn said(call: &Call, answer: Option<&<KeyValue as super::Machine>::Answer>) -> Option<Said> {
-        let Call::Do(op) = call else { return None };
+        let Call::Execute(op) = call else { return None };
         let (function, value) = key_value_operation(op, answer);
         Some(Said { function, value })
     }

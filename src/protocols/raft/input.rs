@@ -36,7 +36,7 @@ impl Input {
                 }
                 Input::Ask(Call::Local(op))
             }
-            _ => Op::parse(text).map(|op| Input::Ask(Call::Do(op))).map_err(|why| {
+            _ => Op::parse(text).map(|op| Input::Ask(Call::Execute(op))).map_err(|why| {
                 text!("{why}; other commands: `local get x`, `member add n4`, `transfer n2`, `use n2`")
             })?,
         })
@@ -87,10 +87,10 @@ pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<I
         "local" => Call::Local(offer("reads")?),
         "members" if ordinal.is_multiple_of(4) => {
             let id = NodeId(below(bits, 5) as u16);
-            Call::Change(Change(vec![if bits & 1 == 0 { Step::Vote(id) } else { Step::Leave(id) }]))
+            Call::Change(Change(vec![if bits & 1 == 0 { Step::AddVoter(id) } else { Step::Remove(id) }]))
         }
-        "members" => Call::Do(offer("writes")?),
-        _ => Call::Do(offer(kind)?),
+        "members" => Call::Execute(offer("writes")?),
+        _ => Call::Execute(offer(kind)?),
     };
     Some(Input::Ask(call))
 }

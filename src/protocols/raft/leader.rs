@@ -83,7 +83,7 @@ impl<M: Machine> Server<M> {
             return;
         }
         match &request.command {
-            Command::Do(_) => {}
+            Command::Execute(_) => {}
             Command::Change(wanted) if self.may_change(change, wanted) => {
                 let Phase::Leader(leader) = &mut self.phase else { return };
                 leader.change = self.log.last().index + 1;

@@ -69,7 +69,7 @@ pub enum Role {
 /// What a client asks of its server.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Call<M: Machine = KeyValue> {
-    Do(M::Op),
+    Execute(M::Op),
     /// A read that the server answers from what it has, however old.
     Local(M::Op),
     Change(Change),
@@ -80,7 +80,7 @@ pub enum Call<M: Machine = KeyValue> {
 impl<M: Machine> Call<M> {
     pub fn is_write(&self) -> bool {
         match self {
-            Call::Do(op) => !M::is_read(op),
+            Call::Execute(op) => !M::is_read(op),
             Call::Change(_) => true,
             Call::Local(_) | Call::Transfer(_) => false,
         }
@@ -90,7 +90,7 @@ impl<M: Machine> Call<M> {
 impl<M: Machine> fmt::Display for Call<M> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Call::Do(op) => op.fmt(f),
+            Call::Execute(op) => op.fmt(f),
             Call::Local(op) => write!(f, "local {op}"),
             Call::Change(change) => write!(f, "member {change}"),
             Call::Transfer(to) => write!(f, "transfer n{}", to.0 + 1),

@@ -39,7 +39,7 @@ pub struct Request<M: Machine = KeyValue> {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Command<M: Machine = KeyValue> {
-    Do(M::Op),
+    Execute(M::Op),
     Change(Change),
 }
 

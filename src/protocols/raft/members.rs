@@ -22,14 +22,14 @@ pub struct Members {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Step {
-    Vote(NodeId),
-    Learn(NodeId),
-    Leave(NodeId),
+    AddVoter(NodeId),
+    AddLearner(NodeId),
+    Remove(NodeId),
 }
 
 impl Step {
     pub fn who(self) -> NodeId {
-        let (Step::Vote(id) | Step::Learn(id) | Step::Leave(id)) = self;
+        let (Step::AddVoter(id) | Step::AddLearner(id) | Step::Remove(id)) = self;
         id
     }
 }
@@ -127,10 +127,10 @@ impl Members {
                 list.retain(|other| *other != id);
             }
             match step {
-                Step::Vote(_) => next.voters.push(id),
-                Step::Learn(_) if next.outgoing.contains(&id) => next.demoted.push(id),
-                Step::Learn(_) => next.learners.push(id),
-                Step::Leave(_) => {}
+                Step::AddVoter(_) => next.voters.push(id),
+                Step::AddLearner(_) if next.outgoing.contains(&id) => next.demoted.push(id),
+                Step::AddLearner(_) => next.learners.push(id),
+                Step::Remove(_) => {}
             }
         }
         next.voters.sort();
@@ -155,9 +155,9 @@ impl Change {
         let step = |pair: &[&str]| {
             let id = server(pair.get(1).copied().unwrap_or_default())?;
             match pair[0] {
-                "add" => Ok(Step::Vote(id)),
-                "learn" => Ok(Step::Learn(id)),
-                "remove" => Ok(Step::Leave(id)),
+                "add" => Ok(Step::AddVoter(id)),
+                "learn" => Ok(Step::AddLearner(id)),
+                "remove" => Ok(Step::Remove(id)),
                 other => {
                     Err(text!("unknown membership change `{other}`; expected `add n4`, `learn n4` or `remove n2`"))
                 }
@@ -189,9 +189,9 @@ impl fmt::Display for Change {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for (place, step) in self.0.iter().enumerate() {
             let (word, id) = match step {
-                Step::Vote(id) => ("add", id),
-                Step::Learn(id) => ("learn", id),
-                Step::Leave(id) => ("remove", id),
+                Step::AddVoter(id) => ("add", id),
+                Step::AddLearner(id) => ("learn", id),
+                Step::Remove(id) => ("remove", id),
             };
             write!(f, "{}{word} n{}", if place == 0 { "" } else { " " }, id.0 + 1)?;
         }

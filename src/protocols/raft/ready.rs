@@ -150,7 +150,7 @@ impl<M: Machine> Server<M> {
     fn write(&mut self, state: HardState, last: u64, ctx: &mut Ctx<'_, M>) -> u64 {
         let mut record = 0;
         if let Some((snapshot, true)) = &self.disk.installing {
-            record = ctx.write(Record::Mark { place: snapshot.place, prefix: snapshot.prefix });
+            record = ctx.write(Record::SnapshotMarker { place: snapshot.place, prefix: snapshot.prefix });
         }
         for (index, entry) in self.log.iter_from(self.disk.unwritten) {
             record = ctx.write(Record::Entry { index, entry: entry.clone() });
@@ -223,7 +223,7 @@ impl<M: Machine> Server<M> {
     fn on_saved(&mut self, ctx: &mut Ctx<'_, M>) {
         let Some(Saving { snapshot, file, .. }) = self.disk.saving.take() else { return };
         if file == SNAP {
-            let record = ctx.write(Record::Mark { place: snapshot.place, prefix: snapshot.prefix });
+            let record = ctx.write(Record::SnapshotMarker { place: snapshot.place, prefix: snapshot.prefix });
             ctx.sync(WAL);
             self.disk.saving = Some(Saving { snapshot, file: WAL, record });
             return;

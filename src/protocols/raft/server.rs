@@ -206,8 +206,8 @@ impl<M: Machine> Server<M> {
             Message::ReadIndex { number } => self.on_read_index(from, number, ctx),
             Message::ReadIndexResp { number, index, .. } => self.on_read_confirmed(number, index, ctx),
             Message::TransferLeader { to } => self.hand_over(to, ctx),
-            Message::Ask { xid, call } => self.on_ask(from, xid, call, ctx),
-            Message::Reply { .. } => ctx.expect(false, "a server received a message meant for clients"),
+            Message::ClientRequest { xid, call } => self.on_ask(from, xid, call, ctx),
+            Message::ClientResponse { .. } => ctx.expect(false, "a server received a message meant for clients"),
         }
     }
 
@@ -334,10 +334,10 @@ impl<M: Machine> Server<M> {
             let at = Place { term: entry.term, index };
             let answer = match &entry.request {
                 None => None,
-                Some(Request { command: Command::Do(_), .. }) if self.skipped == Some(index) => {
+                Some(Request { command: Command::Execute(_), .. }) if self.skipped == Some(index) => {
                     Some(M::Answer::default())
                 }
-                Some(Request { command: Command::Do(op), .. }) => Some(self.machine.apply(op)),
+                Some(Request { command: Command::Execute(op), .. }) => Some(self.machine.apply(op)),
                 Some(Request { command: Command::Change(change), .. }) => {
                     self.change_members(change, ctx);
                     Some(M::Answer::default())

@@ -59,10 +59,10 @@ impl<M: Machine> Server<M> {
         let command = match call {
             Call::Local(op) => {
                 let (answer, at) = (self.machine.read(&op), self.place());
-                ctx.send(client, Message::Reply { xid, reply: Reply::Done { answer, at } });
+                ctx.send(client, Message::ClientResponse { xid, reply: Reply::Done { answer, at } });
                 return;
             }
-            Call::Do(op) if M::is_read(&op) => {
+            Call::Execute(op) if M::is_read(&op) => {
                 session.push(xid);
                 self.desk.next_reads.push(Read { client, xid, op });
                 self.ask_leader(ctx);
@@ -75,7 +75,7 @@ impl<M: Machine> Server<M> {
                 self.on_leader_known(ctx);
                 return;
             }
-            Call::Do(op) => Command::Do(op),
+            Call::Execute(op) => Command::Execute(op),
             Call::Change(change) => Command::Change(change),
         };
         session.push(xid);
@@ -90,7 +90,7 @@ impl<M: Machine> Server<M> {
 
     /// Has something done of this server's own accord, for whoever composes it with something else. Nobody waits for the answer.
     pub fn submit(&mut self, op: M::Op, ctx: &mut Ctx<'_, M>) {
-        self.propose(Request { client: self.me, xid: 0, command: Command::Do(op) }, ctx);
+        self.propose(Request { client: self.me, xid: 0, command: Command::Execute(op) }, ctx);
         self.flush(ctx);
         self.speak(ctx);
     }
@@ -149,7 +149,7 @@ impl<M: Machine> Server<M> {
         let Some(session) = self.desk.sessions.get_mut(&client) else { return };
         let Some(place) = session.iter().position(|open| *open == xid) else { return };
         session.remove(place);
-        ctx.send(client, Message::Reply { xid, reply: Reply::Done { answer, at } });
+        ctx.send(client, Message::ClientResponse { xid, reply: Reply::Done { answer, at } });
     }
 
     /// One question to the leader is for all reads that have come meanwhile.

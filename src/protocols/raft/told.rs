@@ -29,15 +29,15 @@ pub struct Told {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 enum About {
-    Itself,
-    Letter(Letter),
-    Wanted(Change),
-    Changed,
+    State,
+    Message(TracedMessage),
+    ChangeProposed(Change),
+    ChangeApplied,
 }
 
 /// A message, with the fields that the specification looks at.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
-struct Letter {
+struct TracedMessage {
     kind: &'static str,
     from: NodeId,
     to: NodeId,
@@ -49,22 +49,22 @@ struct Letter {
     reject: bool,
 }
 
-impl Letter {
-    fn new(kind: &'static str, from: NodeId, to: NodeId, term: u32) -> Letter {
-        Letter { kind, from, to, term, entries: 0, log_term: 0, index: 0, commit: 0, reject: false }
+impl TracedMessage {
+    fn new(kind: &'static str, from: NodeId, to: NodeId, term: u32) -> TracedMessage {
+        TracedMessage { kind, from, to, term, entries: 0, log_term: 0, index: 0, commit: 0, reject: false }
     }
 
     /// None for what the specification does not know.
-    fn of<M: Machine>(from: NodeId, to: NodeId, body: &Message<M>) -> Option<Letter> {
-        let letter = |kind, term| Letter::new(kind, from, to, term);
+    fn of<M: Machine>(from: NodeId, to: NodeId, body: &Message<M>) -> Option<TracedMessage> {
+        let letter = |kind, term| TracedMessage::new(kind, from, to, term);
         Some(match body {
             Message::Vote { term, last, is_pre: false, .. } => {
-                Letter { log_term: last.term, index: last.index, ..letter("MsgVote", *term) }
+                TracedMessage { log_term: last.term, index: last.index, ..letter("MsgVote", *term) }
             }
             Message::VoteResp { term, is_pre: false, granted } => {
-                Letter { reject: !granted, ..letter("MsgVoteResp", *term) }
+                TracedMessage { reject: !granted, ..letter("MsgVoteResp", *term) }
             }
-            Message::App { term, prev, entries, commit } => Letter {
+            Message::App { term, prev, entries, commit } => TracedMessage {
                 entries: entries.len() as u64,
                 log_term: prev.term,
                 index: prev.index,
@@ -72,9 +72,11 @@ impl Letter {
                 ..letter("MsgApp", *term)
             },
             Message::AppResp { term, index, hint } => {
-                Letter { index: *index, reject: hint.is_some(), ..letter("MsgAppResp", *term) }
+                TracedMessage { index: *index, reject: hint.is_some(), ..letter("MsgAppResp", *term) }
             }
-            Message::Heartbeat { term, commit, .. } => Letter { commit: *commit, ..letter("MsgHeartbeat", *term) },
+            Message::Heartbeat { term, commit, .. } => {
+                TracedMessage { commit: *commit, ..letter("MsgHeartbeat", *term) }
+            }
             Message::HeartbeatResp { term, .. } => letter("MsgHeartbeatResp", *term),
             _ => return None,
         })
@@ -118,45 +120,45 @@ impl<M: Machine> Server<M> {
 
     pub fn tell(&mut self, name: &'static str) {
         if self.config.tla {
-            self.note_down(name, About::Itself);
+            self.note_down(name, About::State);
         }
     }
 
     pub fn tell_wanted(&mut self, change: &Change) {
         if self.config.tla {
-            self.note_down("ChangeConf", About::Wanted(change.clone()));
+            self.note_down("ChangeConf", About::ChangeProposed(change.clone()));
         }
     }
 
     pub fn tell_changed(&mut self) {
         if self.config.tla {
-            self.note_down("ApplyConfChange", About::Changed);
+            self.note_down("ApplyConfChange", About::ChangeApplied);
         }
     }
 
     pub fn tell_sent(&mut self, to: NodeId, body: &Message<M>) {
         if self.config.tla {
-            self.note_letter(Letter::of(self.me, to, body), false);
+            self.note_letter(TracedMessage::of(self.me, to, body), false);
         }
     }
 
     pub fn tell_received(&mut self, from: NodeId, body: &Message<M>) {
         if self.config.tla {
-            self.note_letter(Letter::of(from, self.me, body), true);
+            self.note_letter(TracedMessage::of(from, self.me, body), true);
         }
     }
 
     /// A state counts as a message with all entries up to a place.
     pub fn tell_snapshot(&mut self, from: NodeId, to: NodeId, entries: u64) {
         if self.config.tla {
-            let letter = Letter { entries, ..Letter::new("MsgSnap", from, to, self.term) };
+            let letter = TracedMessage { entries, ..TracedMessage::new("MsgSnap", from, to, self.term) };
             self.note_letter(Some(letter), to == self.me);
         }
     }
 
-    fn note_letter(&mut self, letter: Option<Letter>, is_received: bool) {
+    fn note_letter(&mut self, letter: Option<TracedMessage>, is_received: bool) {
         if let Some(letter) = letter {
-            self.note_down(letter.step(is_received), About::Letter(letter));
+            self.note_down(letter.step(is_received), About::Message(letter));
         }
     }
 
@@ -187,29 +189,29 @@ impl fmt::Display for Told {
         write!(f, "\"role\":\"{role}\",\"log\":{last},")?;
         write!(f, "\"conf\":[{},{}]", list(&self.voters), list(&self.outgoing))?;
         match &self.about {
-            About::Itself => {}
-            About::Letter(letter) => write!(f, ",\"msg\":{letter}")?,
-            About::Wanted(change) => {
+            About::State => {}
+            About::Message(letter) => write!(f, ",\"msg\":{letter}")?,
+            About::ChangeProposed(change) => {
                 let steps = change.0.iter().map(|step| {
                     let (action, id) = match step {
-                        Step::Vote(id) => ("AddNewServer", id),
-                        Step::Learn(id) => ("AddLearner", id),
-                        Step::Leave(id) => ("RemoveServer", id),
+                        Step::AddVoter(id) => ("AddNewServer", id),
+                        Step::AddLearner(id) => ("AddLearner", id),
+                        Step::Remove(id) => ("RemoveServer", id),
                     };
                     format!("{{\"nid\":\"{}\",\"action\":\"{action}\"}}", number(Some(*id)))
                 });
                 let steps: Vec<String> = steps.collect();
                 write!(f, ",\"prop\":{{\"cc\":{{\"changes\":[{}]}}}}", steps.join(","))?;
             }
-            About::Changed => write!(f, ",\"prop\":{{\"cc\":{{\"newconf\":{}}}}}", list(&self.voters))?,
+            About::ChangeApplied => write!(f, ",\"prop\":{{\"cc\":{{\"newconf\":{}}}}}", list(&self.voters))?,
         }
         f.write_str("}")
     }
 }
 
-impl fmt::Display for Letter {
+impl fmt::Display for TracedMessage {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Letter { kind, term, entries, log_term, index, commit, reject, .. } = self;
+        let TracedMessage { kind, term, entries, log_term, index, commit, reject, .. } = self;
         let (from, to) = (number(Some(self.from)), number(Some(self.to)));
         write!(f, "{{\"type\":\"{kind}\",\"term\":{term},\"from\":\"{from}\",\"to\":\"{to}\",\"entries\":{entries},")?;
         write!(f, "\"logTerm\":{log_term},\"index\":{index},\"commit\":{commit},")?;

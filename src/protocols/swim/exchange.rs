@@ -87,7 +87,7 @@ impl Agent {
         }
     }
 
-    fn state(&self, channel: u8, is_answer: bool) -> State {
+    fn state(&self, channel: u8, is_response: bool) -> State {
         let known =
             self.peers.iter().zip(0..).filter(|(peer, _)| peer.belief.health != Health::Unknown || peer.is_listed());
         let entry = |(peer, id): (&super::peer::Peer, u16)| Entry {
@@ -98,7 +98,7 @@ impl Agent {
         };
         State {
             channel,
-            is_answer,
+            is_response,
             members: known.map(entry).collect(),
             clock: self.clock,
             event_clock: self.event_clock,
@@ -107,7 +107,7 @@ impl Agent {
     }
 
     pub(super) fn on_state(&mut self, from: NodeId, state: State, ctx: &mut Context<'_, Swim>) {
-        if !state.is_answer {
+        if !state.is_response {
             let own = self.state(state.channel, true);
             ctx.send(from, Message { body: Body::PushPull(Box::new(own)), rumours: Vec::new() });
             return self.merge(&state, ctx);

@@ -24,14 +24,14 @@ pub enum Output {
     ProbeFailed {
         about: NodeId,
         /// It was not suspected before.
-        accuses: bool,
+        raises_suspicion: bool,
         waited: Span,
         /// As long as it would have waited if it had no doubt in itself.
         usual: Span,
         /// There is somebody else who could be asked.
         has_others: bool,
         /// Not even those whom it asked were heard.
-        is_deaf: bool,
+        missed_all_nacks: bool,
     },
     /// Others heard one that did not answer the agent itself.
     IndirectAck {
@@ -90,7 +90,7 @@ struct Known {
     incarnation: u32,
     is_down: bool,
     /// It has heard no answer since its last probe failed.
-    is_deaf: bool,
+    missed_all_nacks: bool,
     /// The incarnation in which it was last taken for dead while it ran.
     wronged: u32,
 }
@@ -125,7 +125,7 @@ impl Ghost {
             What::Output { output } => self.on_output(now, node, output),
             What::Delivered { body, .. } => {
                 if matches!(body.body, Body::Ack { .. } | Body::Nack { .. } | Body::TcpAck { .. }) {
-                    self.known(node).is_deaf = false;
+                    self.known(node).missed_all_nacks = false;
                 }
             }
             What::Offered { input: Input::Members | Input::Event(_) } => {}
@@ -133,7 +133,7 @@ impl Ghost {
             What::Booted | What::Resumed => {
                 self.disturbed = now;
                 let known = self.known(node);
-                (known.is_down, known.is_deaf) = (false, false);
+                (known.is_down, known.missed_all_nacks) = (false, false);
             }
             What::Crashed { .. } | What::Paused => {
                 self.disturbed = now;
@@ -156,19 +156,19 @@ impl Ghost {
                 known.incarnation = known.incarnation.max(*incarnation);
             }
             Output::StateChanged { about, was, is } => self.on_belief(now, node, *about, *was, *is),
-            Output::ProbeFailed { about, accuses, waited, usual, has_others, is_deaf } => {
-                let was_deaf = std::mem::replace(&mut self.known(node).is_deaf, *is_deaf);
-                if *is_deaf && was_deaf {
+            Output::ProbeFailed { about, raises_suspicion, waited, usual, has_others, missed_all_nacks } => {
+                let missed_before = std::mem::replace(&mut self.known(node).missed_all_nacks, *missed_all_nacks);
+                if *missed_all_nacks && missed_before {
                     self.judge(Judged::Deaf, waited > usual, &[node], || {
                         text!("receives neither acks nor nacks, but does not slow down its probes")
                     });
                 }
-                self.accused += u64::from(*accuses);
+                self.accused += u64::from(*raises_suspicion);
                 if let Some(fall) = self.fall.as_mut().filter(|fall| fall.who == *about) {
                     fall.accused.get_or_insert(now);
                 }
                 let is_calm = now.since(self.disturbed) > *waited;
-                if *accuses && *has_others && is_calm {
+                if *raises_suspicion && *has_others && is_calm {
                     self.accusation = Some(Accusation { at: now, by: node, about: *about, waited: *waited });
                 }
             }

@@ -70,7 +70,7 @@ impl Agent {
             peer.time = time;
             match peer.status {
                 Status::Leaving => peer.status = Status::Alive,
-                Status::Forewarned => peer.status = Status::Unknown,
+                Status::LeaveIntentBuffered => peer.status = Status::Unknown,
                 _ => {}
             }
         }
@@ -91,7 +91,7 @@ impl Agent {
         peer.time = time;
         let was = peer.status;
         peer.status = match was {
-            Status::Unknown | Status::Forewarned => Status::Forewarned,
+            Status::Unknown | Status::LeaveIntentBuffered => Status::LeaveIntentBuffered,
             Status::Alive | Status::Leaving => Status::Leaving,
             Status::Failed | Status::Left => Status::Left,
         };
@@ -115,7 +115,7 @@ impl Agent {
     /// Gossip has it that a member is there.
     pub(super) fn on_join(&mut self, about: NodeId, ctx: &mut Context<'_, Swim>) {
         let peer = self.peer_mut(about);
-        peer.status = if peer.status == Status::Forewarned { Status::Leaving } else { Status::Alive };
+        peer.status = if peer.status == Status::LeaveIntentBuffered { Status::Leaving } else { Status::Alive };
         ctx.output(Output::Member { about, is: Status::Alive });
     }
 

@@ -53,7 +53,7 @@ pub enum Body {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct State {
     pub channel: u8,
-    pub is_answer: bool,
+    pub is_response: bool,
     pub members: Vec<Entry>,
     pub clock: u32,
     pub event_clock: u32,

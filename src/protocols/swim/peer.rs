@@ -34,7 +34,7 @@ pub enum Status {
     #[default]
     Unknown,
     /// Its farewell came before anything else.
-    Forewarned,
+    LeaveIntentBuffered,
     Alive,
     Leaving,
     Left,

@@ -164,11 +164,11 @@ impl Agent {
         self.doubt(if asked > 0 { asked.saturating_sub(nacks) as i8 } else { 1 });
         ctx.output(Output::ProbeFailed {
             about,
-            accuses: self.peer(about).belief.health == Health::Alive,
+            raises_suspicion: self.peer(about).belief.health == Health::Alive,
             waited: ctx.monotonic().since(probe.began),
             usual: self.config.probe_interval,
             has_others: self.count(|peer| peer.belief.health == Health::Alive) > 2,
-            is_deaf: asked > 0 && nacks == 0,
+            missed_all_nacks: asked > 0 && nacks == 0,
         });
         if self.peer(about).belief.health == Health::Alive {
             ctx.mark_as("suspects", "suspects {0}", [about.into()]);

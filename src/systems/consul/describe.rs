@@ -174,7 +174,7 @@ impl Describe for Consul {
             let asked = client.asked.iter().find(|asked| asked.is_for_a_person())?;
             let what = match &asked.what {
                 What::Log(request) => request.to_string(),
-                What::Query(query) => query.question.to_string(),
+                What::Query(query) => query.request.to_string(),
             };
             Some(WaitsFor::new(id, text!("a response to `{request}`", request = Text::verbatim(what)), [client.home]))
         };
@@ -258,27 +258,27 @@ fn tag(world: &World<Consul>, body: &Message) -> Tag {
         Message::Raft(body) => return raft_tags::tag(body),
         Message::Gossip(body) => return swim::describe::tags::tag(world, body),
         Message::Service(body) => return services::describe::tag(body),
-        Message::Query { query, .. } => (query.question.to_string(), Shape::Proposal, Fill::Request),
-        Message::Found { answer, .. } => (answer.to_string(), Shape::Decision, yes),
+        Message::Query { query, .. } => (query.request.to_string(), Shape::Proposal, Fill::Request),
+        Message::QueryResp { answer, .. } => (answer.to_string(), Shape::Decision, yes),
         Message::NoLeader { .. } => ("NoLeader".to_owned(), Shape::Decision, no),
-        Message::Relay { query, .. } => (query.question.to_string(), Shape::Proposal, Fill::Request),
-        Message::Relayed { answer: Some(answer), .. } => (answer.to_string(), Shape::Decision, yes),
-        Message::Relayed { answer: None, .. } => ("NoLeader".to_owned(), Shape::Decision, no),
-        Message::Where { .. } => ("Where".to_owned(), Shape::Proposal, Fill::Request),
-        Message::Here { applied, .. } => (format!("Here {applied}"), Shape::Proposal, yes),
+        Message::Relay { query, .. } => (query.request.to_string(), Shape::Proposal, Fill::Request),
+        Message::RelayResp { answer: Some(answer), .. } => (answer.to_string(), Shape::Decision, yes),
+        Message::RelayResp { answer: None, .. } => ("NoLeader".to_owned(), Shape::Decision, no),
+        Message::AppliedIndex { .. } => ("AppliedIndex".to_owned(), Shape::Proposal, Fill::Request),
+        Message::AppliedIndexResp { applied, .. } => (format!("AppliedIndexResp {applied}"), Shape::Proposal, yes),
         Message::Renew { session, .. } => (format!("Renew {session}"), Shape::Routine, Fill::Request),
-        Message::Renewed { session, is_there: true, .. } => (format!("Renewed {session}"), Shape::Routine, yes),
+        Message::Renewed { session, exists: true, .. } => (format!("Renewed {session}"), Shape::Routine, yes),
         Message::Renewed { session, .. } => (format!("Invalid {session}"), Shape::Decision, no),
         Message::Write { token, .. } => (format!("Write #{token}"), Shape::Proposal, Fill::Request),
         Message::Written { is_accepted: true, .. } => ("Written".to_owned(), Shape::Decision, yes),
         Message::Written { .. } => ("Rejected".to_owned(), Shape::Decision, no),
         Message::Ping => ("KeepAlive".to_owned(), Shape::Routine, Fill::Request),
-        Message::Pong => ("KeptAlive".to_owned(), Shape::Routine, yes),
+        Message::Pong => ("KeepAliveResp".to_owned(), Shape::Routine, yes),
     };
     let shape = if body.is_routine() { Shape::Routine } else { shape };
     let rows = match body {
         Message::Query { query, .. } if query.index > 0 => vec![Row::new("blocks until index exceeds", query.index)],
-        Message::Found { answer, .. } => vec![Row::new("index", answer.index)],
+        Message::QueryResp { answer, .. } => vec![Row::new("index", answer.index)],
         _ => Vec::new(),
     };
     Tag { label, shape, fill, epoch: None, rows }

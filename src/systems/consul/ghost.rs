@@ -20,7 +20,7 @@ pub enum Output {
     LockChanged {
         turn: Turn,
         at: Time,
-        leads_in: Option<u32>,
+        leader_term: Option<u32>,
     },
     /// The resource took a write of somebody who has had the lock since this index, or refused it.
     Written {
@@ -69,8 +69,8 @@ impl Ghost {
         match output {
             Output::Raft(_) | Output::Service(_) => {}
             Output::Dropped(address) => self.services.on_dropped(*address, seen.now),
-            Output::LockChanged { turn, at, leads_in } => {
-                if let Some(term) = leads_in {
+            Output::LockChanged { turn, at, leader_term } => {
+                if let Some(term) = leader_term {
                     self.on_leaders_turn(node, *term, turn, *at);
                 }
                 self.on_turn(node, turn);

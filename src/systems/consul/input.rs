@@ -119,8 +119,8 @@ fn request(words: &[&str]) -> Option<Request> {
         ["health" | "lookup", service] => Request::Instances { service: service.into(), is_healthy: true },
         ["catalog", service] => Request::Instances { service: service.into(), is_healthy: false },
         ["catalog", "register", service, host] => {
-            let offer = Registration { service: service.into(), address: host.into(), is_passing: true };
-            Request::Register { host: host.into(), offer }
+            let registration = Registration { service: service.into(), address: host.into(), is_passing: true };
+            Request::Register { host: host.into(), registration }
         }
         ["catalog", "deregister", service, host] => Request::Deregister { host: host.into(), service: service.into() },
         _ => return None,
@@ -235,7 +235,7 @@ impl fmt::Display for Input {
                 write!(f, "check {service} {}", if *is_passing { "passing" } else { "critical" })
             }
             Input::Watch(Request::Get(key)) => write!(f, "watch {key}"),
-            Input::Watch(question) => write!(f, "watch {question}"),
+            Input::Watch(request) => write!(f, "watch {request}"),
             Input::Lock(name) => write!(f, "lock {name}"),
             Input::Unlock(name) => write!(f, "unlock {name}"),
             Input::Write { lock, value } => write!(f, "write {lock} {value}"),

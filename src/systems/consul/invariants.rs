@@ -44,9 +44,11 @@ fn agents_are_right(world: &World<Consul>) -> Verdict {
     let mut verdict = Verdict::Vacuous;
     for (id, client) in clients(world) {
         let name = world.roster().name(id);
-        let known = leader.machine.catalog.hosts.get(name).map(|host| &host.offers);
-        let offered = client.offers.iter().filter(|local| local.is_wanted).map(|local| &local.offer);
-        let missing = offered.clone().find(|offer| known.is_none_or(|known| !known.values().any(|one| one == *offer)));
+        let known = leader.machine.catalog.hosts.get(name).map(|host| &host.registrations);
+        let offered = client.registrations.iter().filter(|local| local.is_wanted).map(|local| &local.registration);
+        let missing = offered
+            .clone()
+            .find(|registration| known.is_none_or(|known| !known.values().any(|one| one == *registration)));
         if let Some(missing) = missing {
             return violated(
                 text!(
@@ -73,12 +75,12 @@ fn watches_come_right(world: &World<Consul>) -> Verdict {
     for (id, client) in clients(world) {
         for follower in &client.followers {
             verdict = Verdict::Holds;
-            if follower.body.as_ref() != Some(&leader.machine.read(&follower.question).body) {
+            if follower.body.as_ref() != Some(&leader.machine.read(&follower.request).body) {
                 let name = world.roster().name(id);
                 return violated(
                     text!(
                         "{name} has an outdated result for its watch on `{query}`",
-                        query = Text::verbatim(follower.question.to_string())
+                        query = Text::verbatim(follower.request.to_string())
                     ),
                     id,
                 );

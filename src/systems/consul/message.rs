@@ -18,7 +18,7 @@ pub enum Message {
         number: u64,
         query: Query,
     },
-    Found {
+    QueryResp {
         number: u64,
         answer: Answer,
     },
@@ -32,16 +32,16 @@ pub enum Message {
         query: Query,
     },
     /// None where nobody leads.
-    Relayed {
+    RelayResp {
         number: u64,
         answer: Option<Answer>,
     },
     /// Server to leader: how far are you?
-    Where {
+    AppliedIndex {
         number: u64,
     },
     /// So far, as far as I know; whether I still lead I do not ask.
-    Here {
+    AppliedIndexResp {
         number: u64,
         applied: u64,
     },
@@ -54,7 +54,7 @@ pub enum Message {
     Renewed {
         session: u64,
         agent: NodeId,
-        is_there: bool,
+        exists: bool,
     },
     /// To the resource, by right of a lock.
     Write {
@@ -75,32 +75,32 @@ pub enum Message {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Query {
-    pub question: Request,
+    pub request: Request,
     /// Answered by the server that is asked, from what it has, however old (`stale`).
     pub is_stale: bool,
     /// Blocking: answered once the index is above this, or so much time is over.
     pub index: u64,
     pub wait: Span,
     /// Whether the second datacenter is to answer, or the first; none if that of the agent.
-    pub is_far: Option<bool>,
+    pub in_dc2: Option<bool>,
 }
 
 const RAFTS: &[&str] = <Log as sim::Kinds>::MESSAGES;
 const GOSSIPS: &[&str] = <swim::Swim as sim::Kinds>::MESSAGES;
 const OWN: [&str; 13] = [
     "Query",
-    "Found",
+    "QueryResp",
     "NoLeader",
-    "Where",
-    "Here",
+    "AppliedIndex",
+    "AppliedIndexResp",
     "KeepAlive",
-    "KeptAlive",
+    "KeepAliveResp",
     "Renew",
     "Renewed",
     "Write",
     "Written",
     "Relay",
-    "Relayed",
+    "RelayResp",
 ];
 
 const WITH_GOSSIP: [&str; RAFTS.len() + GOSSIPS.len()] = joined(RAFTS, GOSSIPS);
@@ -116,10 +116,10 @@ impl Message {
             Message::Gossip(message) => return RAFTS.len() as u8 + message.body.kind(),
             Message::Service(message) => return WITHOUT_SERVICES.len() as u8 + message.kind(),
             Message::Query { .. } => 0,
-            Message::Found { .. } => 1,
+            Message::QueryResp { .. } => 1,
             Message::NoLeader { .. } => 2,
-            Message::Where { .. } => 3,
-            Message::Here { .. } => 4,
+            Message::AppliedIndex { .. } => 3,
+            Message::AppliedIndexResp { .. } => 4,
             Message::Ping => 5,
             Message::Pong => 6,
             Message::Renew { .. } => 7,
@@ -127,7 +127,7 @@ impl Message {
             Message::Write { .. } => 9,
             Message::Written { .. } => 10,
             Message::Relay { .. } => 11,
-            Message::Relayed { .. } => 12,
+            Message::RelayResp { .. } => 12,
         };
         WITH_GOSSIP.len() as u8 + own
     }
@@ -141,14 +141,14 @@ impl Message {
                 Route::Datagram => Route::Datagram,
             },
             Message::Service(message) => <services::Services as sim::Kinds>::route(message),
-            Message::Where { .. }
-            | Message::Here { .. }
+            Message::AppliedIndex { .. }
+            | Message::AppliedIndexResp { .. }
             | Message::Renew { .. }
             | Message::Renewed { .. }
             | Message::Write { .. }
             | Message::Written { .. }
             | Message::Relay { .. }
-            | Message::Relayed { .. } => Route::Datagram,
+            | Message::RelayResp { .. } => Route::Datagram,
             _ => Route::Stream(raft::message::CLIENT),
         }
     }
@@ -159,10 +159,10 @@ impl Message {
             Message::Raft(message) => message.is_routine(),
             Message::Gossip(message) => <swim::Swim as sim::Kinds>::routine(message),
             Message::Service(message) => message.is_traffic(),
-            Message::Query { query, .. } => query.index > 0 || matches!(query.question, Request::NodeServices(_)),
-            Message::Found { answer, .. } => matches!(answer.body, Body::NodeServices(_)),
+            Message::Query { query, .. } => query.index > 0 || matches!(query.request, Request::NodeServices(_)),
+            Message::QueryResp { answer, .. } => matches!(answer.body, Body::NodeServices(_)),
             Message::Ping | Message::Pong | Message::Renew { .. } => true,
-            Message::Renewed { is_there, .. } => *is_there,
+            Message::Renewed { exists, .. } => *exists,
             _ => false,
         }
     }

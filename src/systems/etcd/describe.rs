@@ -260,10 +260,10 @@ fn tag(body: &Message) -> Tag {
         Message::Cancelled { .. } => ("Cancelled".to_owned(), Shape::Decision, no),
         Message::KeepAlive { lease } => (format!("KeepAlive {lease}"), Shape::Routine, Fill::Request),
         Message::Renew { lease, .. } => (format!("Renew {lease}"), Shape::Routine, Fill::Request),
-        Message::KeptAlive { lease, ttl: 0 } | Message::Renewed { lease, ttl: 0, .. } => {
+        Message::KeepAliveResp { lease, ttl: 0 } | Message::Renewed { lease, ttl: 0, .. } => {
             (format!("Expired {lease}"), Shape::Decision, no)
         }
-        Message::KeptAlive { lease, .. } => (format!("KeptAlive {lease}"), Shape::Routine, yes),
+        Message::KeepAliveResp { lease, .. } => (format!("KeepAliveResp {lease}"), Shape::Routine, yes),
         Message::Renewed { lease, .. } => (format!("Renewed {lease}"), Shape::Routine, yes),
         Message::Write { token, .. } => (format!("Write #{token}"), Shape::Proposal, Fill::Request),
         Message::Written { refused: None, .. } => ("Written".to_owned(), Shape::Decision, yes),

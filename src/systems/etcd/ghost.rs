@@ -18,14 +18,14 @@ pub enum Output {
     /// A member's store has changed.
     Changed(Vec<Change>),
     /// A watcher was told what happened from a revision up to another.
-    Heard {
+    EventsReceived {
         keys: Keys,
         from: u64,
         upto: u64,
         changes: Vec<Change>,
     },
     /// A client takes itself to have a lock, by an answer of this revision.
-    Holds {
+    LockAcquired {
         key: Word,
         revision: u64,
     },
@@ -82,8 +82,8 @@ impl Ghost {
                     address.into_iter().for_each(|address| self.services.on_dropped(address, seen.now));
                 }
             }
-            Output::Heard { keys, from, upto, changes } => self.on_heard(node, keys, *from, *upto, changes),
-            Output::Holds { key, revision } => {
+            Output::EventsReceived { keys, from, upto, changes } => self.on_heard(node, keys, *from, *upto, changes),
+            Output::LockAcquired { key, revision } => {
                 let first = self.first_in_line(key, *revision);
                 self.judge(Judged::Holders, first.as_ref() == Some(key), node, || match first {
                     Some(first) => text!("acquired a lock at revision {revision} while {first} was ahead in the queue"),

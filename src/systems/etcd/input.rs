@@ -122,7 +122,7 @@ impl Input {
 
 fn asked(request: Request) -> Input {
     let is_local = matches!(&request, Request::Range(Range { is_local: true, .. }) | Request::Defragment);
-    Input::Ask(if is_local { Call::Local(request) } else { Call::Do(request) })
+    Input::Ask(if is_local { Call::Local(request) } else { Call::Execute(request) })
 }
 
 impl fmt::Display for Input {
@@ -182,7 +182,7 @@ pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<I
             match ordinal % 4 {
                 2 => put("x".into(), value),
                 3 => asked(Request::Delete(Keys::one("x"))),
-                0 => asked(Request::Compact { revision, is_rash: false }),
+                0 => asked(Request::Compact { revision, drops_tombstone: false }),
                 _ => Input::Watch { keys: Keys::one("x"), from: revision - 2, needs_leader: false },
             }
         }

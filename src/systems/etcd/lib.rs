@@ -176,7 +176,7 @@ impl Kinds for Etcd {
             Message::Raft(message) => message.is_routine(),
             Message::Service(message) => message.is_traffic(),
             Message::KeepAlive { .. } | Message::Renew { .. } => true,
-            Message::KeptAlive { ttl, .. } | Message::Renewed { ttl, .. } => *ttl > 0,
+            Message::KeepAliveResp { ttl, .. } | Message::Renewed { ttl, .. } => *ttl > 0,
             _ => false,
         }
     }

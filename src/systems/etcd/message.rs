@@ -38,7 +38,7 @@ pub enum Message {
         lease: u64,
     },
     /// It lasts so many seconds from now; none if it is over.
-    KeptAlive {
+    KeepAliveResp {
         lease: u64,
         ttl: u64,
     },
@@ -68,7 +68,7 @@ pub enum Message {
 const RAFTS: &[&str] = <Log as sim::Kinds>::MESSAGES;
 
 const OWN: [&str; 10] =
-    ["Watch", "Unwatch", "Events", "Cancelled", "KeepAlive", "KeptAlive", "Renew", "Renewed", "Write", "Written"];
+    ["Watch", "Unwatch", "Events", "Cancelled", "KeepAlive", "KeepAliveResp", "Renew", "Renewed", "Write", "Written"];
 
 const WITHOUT_SERVICES: [&str; RAFTS.len() + OWN.len()] = joined(RAFTS, &OWN);
 
@@ -85,7 +85,7 @@ impl Message {
             Message::Events { .. } => 2,
             Message::Cancelled { .. } => 3,
             Message::KeepAlive { .. } => 4,
-            Message::KeptAlive { .. } => 5,
+            Message::KeepAliveResp { .. } => 5,
             Message::Renew { .. } => 6,
             Message::Renewed { .. } => 7,
             Message::Write { .. } => 8,

@@ -21,7 +21,7 @@ pub struct Server {
     config: Config,
     pub raft: Replica,
     /// In whose term the leases are timed here, where this member leads.
-    leads_in: Option<u32>,
+    leader_term: Option<u32>,
     pub lessor: Lessor,
     pub watches: Watches,
     /// How often its store was restored.
@@ -43,7 +43,7 @@ impl Server {
         raft.machine.news.clear();
         ctx.set_timer(Timer::Look, lessor::EVERY);
         let (lessor, watches, restored) = (Lessor::default(), Watches::default(), raft.machine.restored);
-        Server { config, file: 0, raft, leads_in: None, lessor, watches, restored, ending: Vec::new() }
+        Server { config, file: 0, raft, leader_term: None, lessor, watches, restored, ending: Vec::new() }
     }
 
     pub fn step(&mut self, event: Event<Etcd>, ctx: &mut Ctx<'_>) {
@@ -54,12 +54,12 @@ impl Server {
             }
             Event::Message { from, body: Message::Unwatch { id } } => self.watches.remove(from, Some(id)),
             Event::Message { from, body: Message::KeepAlive { lease } } => self.on_keep_alive(from, lease, ctx),
-            Event::Message { from, body: Message::Renew { lease, client } } if self.leads_in.is_some() => {
+            Event::Message { from, body: Message::Renew { lease, client } } if self.leader_term.is_some() => {
                 let ttl = self.renew(lease, ctx.monotonic());
                 ctx.send(from, Message::Renewed { lease, client, ttl });
             }
             Event::Message { body: Message::Renewed { lease, client, ttl }, .. } => {
-                ctx.send(client, Message::KeptAlive { lease, ttl });
+                ctx.send(client, Message::KeepAliveResp { lease, ttl });
             }
             // It does not lead any more, and the client asks again.
             Event::Message { body: Message::Renew { .. }, .. } => {}
@@ -83,7 +83,7 @@ impl Server {
             ctx.expect(false, "a member received a message meant for another role");
             return;
         };
-        if let Event::Message { body: raft::Message::Ask { call, .. }, .. } = &mut event {
+        if let Event::Message { body: raft::Message::ClientRequest { call, .. }, .. } = &mut event {
             self.look_at(call, ctx);
         }
         self.run(ctx, |raft, ctx| raft.step(event, ctx));
@@ -91,10 +91,10 @@ impl Server {
 
     /// What a member does to a request before it is proposed.
     fn look_at(&mut self, call: &mut raft::Call<Store>, ctx: &mut Ctx<'_>) {
-        let (raft::Call::Do(request) | raft::Call::Local(request)) = call else { return };
+        let (raft::Call::Execute(request) | raft::Call::Local(request)) = call else { return };
         match request {
             Request::Defragment => self.file = self.raft.machine.bytes,
-            Request::Compact { is_rash, .. } => *is_rash = self.config.flaws.tombstone_lost,
+            Request::Compact { drops_tombstone, .. } => *drops_tombstone = self.config.flaws.tombstone_lost,
             request if request.needs_space() && !self.raft.machine.alarm && self.file >= self.config.quota => {
                 ctx.note("the DB of {0} has reached its quota", [ctx.me().into()]);
                 ctx.mark(config::NO_SPACE);
@@ -134,17 +134,17 @@ impl Server {
     fn follow(&mut self, ctx: &mut Ctx<'_>) {
         let store = &self.raft.machine;
         self.file = self.file.max(store.bytes);
-        let leads_in = self.raft.is_leader().then_some(self.raft.term);
+        let leader_term = self.raft.is_leader().then_some(self.raft.term);
         let now = ctx.monotonic();
-        if leads_in != self.leads_in {
-            self.leads_in = leads_in;
+        if leader_term != self.leader_term {
+            self.leader_term = leader_term;
             self.lessor = Lessor::default();
             self.ending.clear();
-            if leads_in.is_some() && !store.leases.is_empty() {
+            if leader_term.is_some() && !store.leases.is_empty() {
                 ctx.mark(config::LEASES_ANEW);
                 self.lessor.follow(store, now, self.config.raft.election_timeout);
             }
-        } else if leads_in.is_some() {
+        } else if leader_term.is_some() {
             self.lessor.follow(store, now, Span::ZERO);
         }
         if self.restored != self.raft.machine.restored {
@@ -166,10 +166,10 @@ impl Server {
     fn on_keep_alive(&mut self, client: NodeId, lease: u64, ctx: &mut Ctx<'_>) {
         match self.raft.lead {
             // Only to see whether this member is there.
-            _ if lease == 0 => ctx.send(client, Message::KeptAlive { lease, ttl: 1 }),
-            _ if self.leads_in.is_some() => {
+            _ if lease == 0 => ctx.send(client, Message::KeepAliveResp { lease, ttl: 1 }),
+            _ if self.leader_term.is_some() => {
                 let ttl = self.renew(lease, ctx.monotonic());
-                ctx.send(client, Message::KeptAlive { lease, ttl });
+                ctx.send(client, Message::KeepAliveResp { lease, ttl });
             }
             Some(leader) if leader != ctx.me() => ctx.send(leader, Message::Renew { lease, client }),
             _ => {}

@@ -228,8 +228,8 @@ const OWN_NAMES: [(&str, &str); 12] = [
     ("configuration", "A named value (dataId); listeners are notified when it changes"),
     ("long polling", "The server holds a request until there is a change or a timeout"),
     ("push", "A server sends the new instance list to subscribers when a service changes"),
-    ("Beaten", "The response to a heartbeat (Beat) of a 1.x client"),
-    ("Given", "Notifies a waiting client that it has acquired the lock"),
+    ("BeatAck", "The response to a heartbeat (Beat) of a 1.x client"),
+    ("LockGranted", "Notifies a waiting client that it has acquired the lock"),
     ("leader", "The server that appends to the Raft log in its term"),
     ("majority", "More than half of the servers"),
     ("term", "A numbered election period, such as t4, with at most one leader"),
@@ -259,8 +259,8 @@ fn words(what: &What) -> Option<String> {
         What::Query(service) => format!("instances {service}"),
         What::Configure { key, value } => format!("publish {key} {value}"),
         What::Find { service, address } => format!("instance {service} {address}"),
-        What::Switch { service, address, is_on } => {
-            format!("{} {service} {address}", if *is_on { "online" } else { "offline" })
+        What::Switch { service, address, is_enabled } => {
+            format!("{} {service} {address}", if *is_enabled { "online" } else { "offline" })
         }
         What::Read(key) => format!("config {key}"),
         What::Compare => return None,
@@ -276,37 +276,37 @@ fn tag(body: &Message) -> Tag {
         Message::Raft(body) => return raft_tags::tag(body),
         Message::Distro(body) => return distro::describe::tag(body),
         Message::Service(body) => return services::describe::tag(body),
-        Message::Ask { request, .. } => match request {
+        Message::Request { request, .. } => match request {
             Request::Register { service, .. } => (format!("Register {service}"), Shape::Proposal, Fill::Request),
             Request::Deregister { service, .. } => (format!("Deregister {service}"), Shape::Proposal, Fill::Request),
             Request::Subscribe { service } => (format!("Subscribe {service}"), Shape::Proposal, Fill::Request),
             Request::Query { service } => (format!("Query {service}"), Shape::Routine, Fill::Request),
             Request::Read { key } => (format!("Read {key}"), Shape::Proposal, Fill::Request),
-            Request::Compare { known, .. } => (format!("Compare {}", known.len()), Shape::Routine, Fill::Request),
+            Request::Listen { known, .. } => (format!("Listen {}", known.len()), Shape::Routine, Fill::Request),
         },
-        Message::Reply { reply: Reply::Refused(_), .. } => ("Rejected".to_owned(), Shape::Decision, no),
-        Message::Reply { reply: Reply::Instances { listing, .. }, .. } => {
+        Message::Response { reply: Reply::Refused(_), .. } => ("Rejected".to_owned(), Shape::Decision, no),
+        Message::Response { reply: Reply::Instances { listing, .. }, .. } => {
             (format!("Instances {}", listing.healthy().count()), Shape::Decision, yes)
         }
-        Message::Reply { reply: Reply::Differ(keys), .. } if keys.is_empty() => {
+        Message::Response { reply: Reply::Modified(keys), .. } if keys.is_empty() => {
             ("Unchanged".to_owned(), Shape::Routine, yes)
         }
-        Message::Reply { reply: Reply::Differ(keys), .. } => {
+        Message::Response { reply: Reply::Modified(keys), .. } => {
             (format!("Modified {}", keys.join(" ")), Shape::Decision, yes)
         }
-        Message::Reply { .. } => ("OK".to_owned(), Shape::Decision, yes),
+        Message::Response { .. } => ("OK".to_owned(), Shape::Decision, yes),
         Message::Push { listing, .. } => (format!("Push {}", listing.healthy().count()), Shape::Decision, yes),
         Message::Ping => ("Ping".to_owned(), Shape::Routine, Fill::Request),
         Message::Pong => ("Pong".to_owned(), Shape::Routine, yes),
         Message::Beat { .. } => ("Beat".to_owned(), Shape::Routine, Fill::Request),
-        Message::Beaten { .. } => ("Beaten".to_owned(), Shape::Routine, yes),
+        Message::BeatAck { .. } => ("BeatAck".to_owned(), Shape::Routine, yes),
         Message::Probe { .. } => ("Probe".to_owned(), Shape::Routine, Fill::Request),
-        Message::Alive { .. } => ("Alive".to_owned(), Shape::Routine, yes),
-        Message::Changed { key } => (format!("Changed {key}"), Shape::Decision, yes),
+        Message::ProbeAck { .. } => ("ProbeAck".to_owned(), Shape::Routine, yes),
+        Message::ConfigChanged { key } => (format!("ConfigChanged {key}"), Shape::Decision, yes),
         Message::Dump { key } => (format!("Dump {key}"), Shape::Proposal, Fill::Request),
-        Message::Given { token, .. } => (format!("Given #{token}"), Shape::Decision, yes),
+        Message::LockGranted { token, .. } => (format!("LockGranted #{token}"), Shape::Decision, yes),
         Message::Renew { token, .. } => (format!("Renew #{token}"), Shape::Routine, Fill::Request),
-        Message::Renewed { token, is_there: true, .. } => (format!("Renewed #{token}"), Shape::Routine, yes),
+        Message::Renewed { token, is_held: true, .. } => (format!("Renewed #{token}"), Shape::Routine, yes),
         Message::Renewed { token, .. } => (format!("Expired #{token}"), Shape::Decision, no),
     };
     let rows = match body {

@@ -19,7 +19,7 @@ pub enum Output {
     /// A server has applied what became of a lock.
     Lock(News),
     /// A server was asked about ephemeral instances, and has answered by itself or turned the client away.
-    Asked {
+    EphemeralRequest {
         is_answered: bool,
     },
 }
@@ -51,13 +51,13 @@ impl Ghost {
         self.services.witness(seen);
         match seen.what {
             What::Output { output: Output::Dropped(address) } => self.services.on_dropped(*address, seen.now),
-            What::Output { output: Output::Asked { is_answered } } => {
+            What::Output { output: Output::EphemeralRequest { is_answered } } => {
                 self.judgements.judge(Judged::Answers as u8, *is_answered, &[seen.node], || {
                     text!("rejected a request about ephemeral instances")
                 });
             }
             // The first server to apply it tells what it was.
-            What::Output { output: Output::Lock(News::Given { to, token }) }
+            What::Output { output: Output::Lock(News::Granted { to, token }) }
                 if !self.given.iter().any(|(known, _)| known >= token) =>
             {
                 let many = self.given.len().saturating_sub(LOCKS);

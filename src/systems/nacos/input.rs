@@ -30,7 +30,7 @@ pub enum Input {
     Switch {
         service: Word,
         address: Word,
-        is_on: bool,
+        is_enabled: bool,
     },
     /// A configuration says this from now on.
     Publish {
@@ -89,7 +89,7 @@ impl Input {
             ["instances" | "lookup", service] => Ok(Input::Instances(service.into())),
             ["instance", service, address] => Ok(Input::Instance { service: service.into(), address: address.into() }),
             [switch @ ("offline" | "online"), service, address] => {
-                Ok(Input::Switch { service: service.into(), address: address.into(), is_on: switch == "online" })
+                Ok(Input::Switch { service: service.into(), address: address.into(), is_enabled: switch == "online" })
             }
             ["subscribe", service] => Ok(Input::Subscribe(service.into())),
             ["publish" | "put", key, value] => Ok(Input::Publish { key: key.into(), value: value.into() }),
@@ -117,8 +117,8 @@ impl fmt::Display for Input {
             Input::Deregister { service, is_persistent } => write!(f, "deregister {service}{}", kind(*is_persistent)),
             Input::Instances(service) => write!(f, "instances {service}"),
             Input::Instance { service, address } => write!(f, "instance {service} {address}"),
-            Input::Switch { service, address, is_on } => {
-                write!(f, "{} {service} {address}", if *is_on { "online" } else { "offline" })
+            Input::Switch { service, address, is_enabled } => {
+                write!(f, "{} {service} {address}", if *is_enabled { "online" } else { "offline" })
             }
             Input::Subscribe(service) => write!(f, "subscribe {service}"),
             Input::Publish { key, value } => write!(f, "publish {key} {value}"),

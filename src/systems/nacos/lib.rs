@@ -182,7 +182,7 @@ impl Kinds for Nacos {
             Message::Raft(message) => message.route(),
             Message::Distro(message) => <Clients as Kinds>::route(message),
             Message::Service(message) => <Services as Kinds>::route(message),
-            Message::Beat { .. } | Message::Beaten { .. } | Message::Probe { .. } | Message::Alive { .. } => {
+            Message::Beat { .. } | Message::BeatAck { .. } | Message::Probe { .. } | Message::ProbeAck { .. } => {
                 Route::Datagram
             }
             Message::Push { by_datagram: true, .. } | Message::Dump { .. } => Route::Datagram,

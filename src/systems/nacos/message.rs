@@ -16,11 +16,11 @@ pub enum Message {
     Distro(distro::Message<Published>),
     Service(services::Message),
     /// Client to its server, over their connection.
-    Ask {
+    Request {
         number: u64,
         request: Request,
     },
-    Reply {
+    Response {
         number: u64,
         reply: Reply,
     },
@@ -42,18 +42,18 @@ pub enum Message {
         instance: Option<Instance>,
         is_relayed: bool,
     },
-    Beaten {
+    BeatAck {
         number: u64,
     },
     /// Server to where a persistent instance should be: are you there?
     Probe {
         address: Word,
     },
-    Alive {
+    ProbeAck {
         address: Word,
     },
     /// Server to whoever listens: this configuration is another now.
-    Changed {
+    ConfigChanged {
         key: Word,
     },
     /// The flaw: server to all others, who look at no log by themselves.
@@ -61,7 +61,7 @@ pub enum Message {
         key: Word,
     },
     /// The lock that was waited for.
-    Given {
+    LockGranted {
         name: Word,
         token: u64,
     },
@@ -74,7 +74,7 @@ pub enum Message {
     Renewed {
         name: Word,
         token: u64,
-        is_there: bool,
+        is_held: bool,
     },
 }
 
@@ -100,7 +100,7 @@ pub enum Request {
         key: Word,
     },
     /// By these digests I know them: which say something else? Whoever waits is answered once one does, or after half a minute.
-    Compare {
+    Listen {
         known: Vec<(Word, u64)>,
         waits: bool,
     },
@@ -118,7 +118,7 @@ pub enum Reply {
         value: Option<Word>,
     },
     /// These configurations say something else.
-    Differ(Vec<Word>),
+    Modified(Vec<Word>),
     Locked(u64),
     Refused(Refusal),
 }
@@ -149,8 +149,20 @@ impl Refusal {
 const RAFTS: &[&str] = <Log as sim::Kinds>::MESSAGES;
 const DISTROS: &[&str] = <Clients as sim::Kinds>::MESSAGES;
 const OWN: [&str; 14] = [
-    "Request", "Response", "Push", "Ping", "Pong", "Beat", "Beaten", "Probe", "Alive", "Changed", "Dump", "Given",
-    "Renew", "Renewed",
+    "Request",
+    "Response",
+    "Push",
+    "Ping",
+    "Pong",
+    "Beat",
+    "BeatAck",
+    "Probe",
+    "ProbeAck",
+    "ConfigChanged",
+    "Dump",
+    "LockGranted",
+    "Renew",
+    "Renewed",
 ];
 
 const INNER: [&str; RAFTS.len() + DISTROS.len()] = joined(RAFTS, DISTROS);
@@ -165,18 +177,18 @@ impl Message {
             Message::Raft(message) => return message.kind(),
             Message::Distro(message) => return RAFTS.len() as u8 + message.kind(),
             Message::Service(message) => return WITHOUT_SERVICES.len() as u8 + message.kind(),
-            Message::Ask { .. } => 0,
-            Message::Reply { .. } => 1,
+            Message::Request { .. } => 0,
+            Message::Response { .. } => 1,
             Message::Push { .. } => 2,
             Message::Ping => 3,
             Message::Pong => 4,
             Message::Beat { .. } => 5,
-            Message::Beaten { .. } => 6,
+            Message::BeatAck { .. } => 6,
             Message::Probe { .. } => 7,
-            Message::Alive { .. } => 8,
-            Message::Changed { .. } => 9,
+            Message::ProbeAck { .. } => 8,
+            Message::ConfigChanged { .. } => 9,
             Message::Dump { .. } => 10,
-            Message::Given { .. } => 11,
+            Message::LockGranted { .. } => 11,
             Message::Renew { .. } => 12,
             Message::Renewed { .. } => 13,
         };
@@ -189,14 +201,14 @@ impl Message {
             Message::Raft(message) => message.is_routine(),
             Message::Distro(message) => message.is_routine(),
             Message::Service(message) => message.is_traffic(),
-            Message::Ask { request, .. } => matches!(request, Request::Query { .. } | Request::Compare { .. }),
-            Message::Reply { reply: Reply::Differ(keys), .. } => keys.is_empty(),
-            Message::Ping | Message::Pong | Message::Probe { .. } | Message::Alive { .. } => true,
-            Message::Beat { number, .. } | Message::Beaten { number } => *number == 0,
+            Message::Request { request, .. } => matches!(request, Request::Query { .. } | Request::Listen { .. }),
+            Message::Response { reply: Reply::Modified(keys), .. } => keys.is_empty(),
+            Message::Ping | Message::Pong | Message::Probe { .. } | Message::ProbeAck { .. } => true,
+            Message::Beat { number, .. } | Message::BeatAck { number } => *number == 0,
             Message::Renew { .. } => true,
-            Message::Renewed { is_there, .. } => *is_there,
-            Message::Reply { .. } | Message::Push { .. } => false,
-            Message::Changed { .. } | Message::Dump { .. } | Message::Given { .. } => false,
+            Message::Renewed { is_held, .. } => *is_held,
+            Message::Response { .. } | Message::Push { .. } => false,
+            Message::ConfigChanged { .. } | Message::Dump { .. } | Message::LockGranted { .. } => false,
         }
     }
 }

@@ -16,12 +16,12 @@ pub struct Instance {
     /// Servers ask whether it is there, where it has no other way to tell.
     pub is_checked: bool,
     /// Nobody has taken it offline.
-    pub is_on: bool,
+    pub is_enabled: bool,
 }
 
 impl Instance {
     pub fn new(address: impl Into<Word>, weight: u32) -> Instance {
-        Instance { address: address.into(), weight, is_healthy: true, is_checked: true, is_on: true }
+        Instance { address: address.into(), weight, is_healthy: true, is_checked: true, is_enabled: true }
     }
 }
 
@@ -39,7 +39,7 @@ pub struct Listing {
 impl Listing {
     /// With a threshold in hundredths. Where none is healthy all are told, however low it is; whoever is offline never is.
     pub fn of(view: &[Instance], threshold: u32) -> Listing {
-        let view: Vec<&Instance> = view.iter().filter(|instance| instance.is_on).collect();
+        let view: Vec<&Instance> = view.iter().filter(|instance| instance.is_enabled).collect();
         let healthy = view.iter().filter(|instance| instance.is_healthy).count() as u32;
         let all = view.len() as u32;
         let is_protected = healthy < all && healthy * 100 <= threshold * all;

@@ -52,8 +52,10 @@ fn words<M: Machine>(body: &Message<M>) -> (String, Shape, Fill) {
         Message::Prop(request) => (request.words(), Shape::Proposal, Fill::Request),
         Message::ReadIndex { .. } => (name.to_owned(), Shape::Proposal, Fill::Request),
         Message::ReadIndexResp { index, .. } => (format!("{name} {index}"), Shape::Proposal, YES),
-        Message::Ask { call, .. } => (call.to_string(), Shape::Proposal, Fill::Request),
-        Message::Reply { reply: Reply::Done { answer, .. }, .. } => (answer.to_string(), Shape::Decision, Fill::Agreed),
+        Message::ClientRequest { call, .. } => (call.to_string(), Shape::Proposal, Fill::Request),
+        Message::ClientResponse { reply: Reply::Done { answer, .. }, .. } => {
+            (answer.to_string(), Shape::Decision, Fill::Agreed)
+        }
     }
 }
 
@@ -76,7 +78,7 @@ fn rows<M: Machine>(body: &Message<M>) -> Vec<Row> {
         Message::Snap { bytes, digest, .. } => {
             vec![Row::new("bytes", *bytes), Row::new("checksum", format!("{digest:016x}"))]
         }
-        Message::Reply { reply: Reply::Done { at, .. }, .. } => vec![Row::new("applied index", at.index)],
+        Message::ClientResponse { reply: Reply::Done { at, .. }, .. } => vec![Row::new("applied index", at.index)],
         _ => Vec::new(),
     }
 }

@@ -12,25 +12,25 @@ use crate::store::{Answer, Body, Request};
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Follower {
     id: u64,
-    pub question: Request,
+    pub request: Request,
     /// Of the last answer; none if it begins anew.
     pub index: u64,
     pub body: Option<Body>,
 }
 
 impl Client {
-    pub(super) fn follow(&mut self, question: Request, ctx: &mut Ctx<'_>) {
-        if self.followers.iter().any(|follower| follower.question == question) {
+    pub(super) fn follow(&mut self, request: Request, ctx: &mut Ctx<'_>) {
+        if self.followers.iter().any(|follower| follower.request == request) {
             return;
         }
         self.newest += 1;
-        self.followers.push(Follower { id: self.newest, question, index: 0, body: None });
+        self.followers.push(Follower { id: self.newest, request, index: 0, body: None });
         self.ask_on(self.newest, ctx);
     }
 
     fn ask_on(&mut self, id: u64, ctx: &mut Ctx<'_>) {
-        let Some(Follower { question, index, .. }) = self.followers.iter().find(|one| one.id == id) else { return };
-        let query = Query { question: question.clone(), is_stale: false, index: *index, wait: WAIT, is_far: None };
+        let Some(Follower { request, index, .. }) = self.followers.iter().find(|one| one.id == id) else { return };
+        let query = Query { request: request.clone(), is_stale: false, index: *index, wait: WAIT, in_dc2: None };
         self.ask(What::Query(query), Purpose::Follower(id), ctx);
     }
 
@@ -42,7 +42,7 @@ impl Client {
         follower.index = if index < follower.index { 0 } else { index };
         let is_news = follower.body.as_ref() != Some(&body);
         follower.body = Some(body);
-        let query = follower.question.clone();
+        let query = follower.request.clone();
         if is_news && self.is_discovery(&query) {
             self.tell_caller_of(id, ctx);
         }
@@ -52,7 +52,7 @@ impl Client {
     /// Shows the result of a watch's blocking query in the transcript, except for a caller's own service discovery.
     fn report_result(&mut self, id: u64, answer: &Answer, ctx: &mut Ctx<'_>) {
         let Some(follower) = self.followers.iter().find(|one| one.id == id) else { return };
-        let (query, is_unchanged) = (follower.question.clone(), follower.body.as_ref() == Some(&answer.body));
+        let (query, is_unchanged) = (follower.request.clone(), follower.body.as_ref() == Some(&answer.body));
         if self.is_discovery(&query) {
             return;
         }

@@ -64,7 +64,7 @@ impl Client {
         let Some(lock) = self.locks.iter_mut().find(|lock| lock.id == id) else { return };
         lock.phase = Phase::Acquiring;
         let (key, value) = (lock.name.clone(), self.name.clone());
-        let request = Request::Acquire { key, value, session, is_early: false };
+        let request = Request::Acquire { key, value, session, is_in_lock_delay: false };
         self.ask(What::Log(request), Purpose::Lock(id), ctx);
     }
 
@@ -72,7 +72,7 @@ impl Client {
         let Some(lock) = self.locks.iter_mut().find(|lock| lock.id == id) else { return };
         lock.phase = phase;
         let query =
-            Query { question: Request::Get(lock.name.clone()), is_stale: false, index, wait: WAIT, is_far: None };
+            Query { request: Request::Get(lock.name.clone()), is_stale: false, index, wait: WAIT, in_dc2: None };
         self.ask(What::Query(query), Purpose::Lock(id), ctx);
     }
 

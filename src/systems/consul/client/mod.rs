@@ -45,7 +45,7 @@ pub struct Client {
     pub asked: Vec<Asked>,
     /// The newest number of a request. A later life begins above all that an earlier one may still be answered.
     newest: u64,
-    pub offers: Vec<Local>,
+    pub registrations: Vec<Local>,
     pub followers: Vec<Follower>,
     pub session: session::Own,
     pub locks: Vec<Lock>,
@@ -117,7 +117,7 @@ impl Client {
             is_awaited: false,
             asked: Vec::new(),
             newest: ctx.monotonic().0,
-            offers: Vec::new(),
+            registrations: Vec::new(),
             followers: Vec::new(),
             session: session::Own::default(),
             locks: Vec::new(),
@@ -184,12 +184,12 @@ impl Client {
             Input::Ask(ask) => {
                 let operation = ctx.invoke(Operation::Ask(ask.clone()));
                 let Ask { request, mode, index, wait, datacenter } = ask;
-                let is_far = datacenter.map(|datacenter| datacenter == Datacenter::Dc2);
+                let in_dc2 = datacenter.map(|datacenter| datacenter == Datacenter::Dc2);
                 let what = match mode {
                     _ if !<Store as machines::Machine>::is_read(&request) => What::Log(request),
                     Mode::Consistent => What::Log(request),
                     Mode::Default | Mode::Stale => {
-                        What::Query(Query { question: request, is_stale: mode == Mode::Stale, index, wait, is_far })
+                        What::Query(Query { request, is_stale: mode == Mode::Stale, index, wait, in_dc2 })
                     }
                 };
                 self.ask(what, Purpose::Person(operation), ctx);
@@ -202,7 +202,7 @@ impl Client {
             }
             Input::Deregister(service) => self.withdraw(&service, ctx),
             Input::Check { service, is_passing } => self.check(&service, is_passing, ctx),
-            Input::Watch(question) => self.follow(question, ctx),
+            Input::Watch(request) => self.follow(request, ctx),
             Input::Lock(name) => self.lock(name, ctx),
             Input::Unlock(name) => self.unlock(&name, ctx),
             Input::Write { lock, value } => self.write(lock, value, ctx),
@@ -245,7 +245,9 @@ impl Client {
             ctx.send(
                 self.home,
                 match what {
-                    What::Log(request) => Message::Raft(raft::Message::Ask { xid: number, call: Call::Do(request) }),
+                    What::Log(request) => {
+                        Message::Raft(raft::Message::ClientRequest { xid: number, call: Call::Execute(request) })
+                    }
                     What::Query(query) => Message::Query { number, query },
                 },
             );
@@ -297,7 +299,7 @@ impl Client {
 
     fn on_message(&mut self, body: Message, ctx: &mut Ctx<'_>) {
         match body {
-            Message::Raft(raft::Message::Reply { xid, reply: Reply::Done { answer, at } }) => {
+            Message::Raft(raft::Message::ClientResponse { xid, reply: Reply::Done { answer, at } }) => {
                 let asked = self.asked.iter().find(|asked| asked.number == xid);
                 if let Some(Asked { what, purpose: Purpose::Person(operation), .. }) = asked
                     && !self.config.is_far(self.home)
@@ -307,10 +309,10 @@ impl Client {
                 }
                 self.on_answer(xid, answer, ctx);
             }
-            Message::Found { number, answer } => self.on_answer(number, answer, ctx),
+            Message::QueryResp { number, answer } => self.on_answer(number, answer, ctx),
             Message::NoLeader { number } => self.on_no_leader(number, ctx),
             Message::Pong => self.is_awaited = false,
-            Message::Renewed { session, is_there, .. } => self.on_renewed(session, is_there, ctx),
+            Message::Renewed { session, exists, .. } => self.on_renewed(session, exists, ctx),
             _ => ctx.expect(false, "an agent received a message meant for a server"),
         }
     }

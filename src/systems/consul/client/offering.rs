@@ -10,7 +10,7 @@ use crate::{Ctx, Timer, config};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Local {
-    pub offer: Registration,
+    pub registration: Registration,
     /// Otherwise it is only there until the catalog has forgotten it.
     pub is_wanted: bool,
     /// The catalog has it so.
@@ -19,19 +19,19 @@ pub struct Local {
 
 impl Local {
     fn is_of(&self, service: &str) -> bool {
-        *self.offer.service == *service
+        *self.registration.service == *service
     }
 }
 
 impl Client {
     fn local(&mut self, service: &str) -> Option<&mut Local> {
-        self.offers.iter_mut().find(|local| local.is_of(service))
+        self.registrations.iter_mut().find(|local| local.is_of(service))
     }
 
     pub(super) fn offer(&mut self, service: Word, address: Word, ctx: &mut Ctx<'_>) {
-        self.offers.retain(|local| !local.is_of(&service));
-        let offer = Registration { service, address, is_passing: true };
-        self.offers.push(Local { offer, is_wanted: true, is_known: false });
+        self.registrations.retain(|local| !local.is_of(&service));
+        let registration = Registration { service, address, is_passing: true };
+        self.registrations.push(Local { registration, is_wanted: true, is_known: false });
         self.sync(ctx);
     }
 
@@ -46,8 +46,8 @@ impl Client {
     pub(super) fn check(&mut self, service: &str, is_passing: bool, ctx: &mut Ctx<'_>) {
         match self.local(service).filter(|local| local.is_wanted) {
             Some(local) => {
-                local.is_known &= local.offer.is_passing == is_passing;
-                local.offer.is_passing = is_passing;
+                local.is_known &= local.registration.is_passing == is_passing;
+                local.registration.is_passing = is_passing;
                 self.sync(ctx);
             }
             None => ctx.note("{0} has no local service {1}", [ctx.me().into(), service.into()]),
@@ -58,16 +58,16 @@ impl Client {
     pub(super) fn sync(&mut self, ctx: &mut Ctx<'_>) {
         let host = &self.name;
         let mut requests = Vec::new();
-        for Local { offer, is_wanted, .. } in self.offers.iter().filter(|local| !local.is_known) {
+        for Local { registration, is_wanted, .. } in self.registrations.iter().filter(|local| !local.is_known) {
             let is_open = self.asked.iter().any(|asked| match (&asked.purpose, &asked.what) {
-                (Purpose::Sync, What::Log(request)) => service_of(request) == Some(&offer.service),
+                (Purpose::Sync, What::Log(request)) => service_of(request) == Some(&registration.service),
                 _ => false,
             });
             if !is_open {
                 requests.push(if *is_wanted {
-                    Request::Register { host: host.clone(), offer: offer.clone() }
+                    Request::Register { host: host.clone(), registration: registration.clone() }
                 } else {
-                    Request::Deregister { host: host.clone(), service: offer.service.clone() }
+                    Request::Deregister { host: host.clone(), service: registration.service.clone() }
                 });
             }
         }
@@ -78,9 +78,9 @@ impl Client {
 
     /// It may offer something else by now.
     pub(super) fn on_synced(&mut self, request: &Request, ctx: &mut Ctx<'_>) {
-        self.offers.retain_mut(|local| match request {
-            Request::Register { offer, .. } if local.is_of(&offer.service) => {
-                local.is_known = local.is_wanted && local.offer == *offer;
+        self.registrations.retain_mut(|local| match request {
+            Request::Register { registration, .. } if local.is_of(&registration.service) => {
+                local.is_known = local.is_wanted && local.registration == *registration;
                 true
             }
             Request::Deregister { service, .. } => local.is_wanted || !local.is_of(service),
@@ -92,8 +92,8 @@ impl Client {
     pub(super) fn compare(&mut self, ctx: &mut Ctx<'_>) {
         ctx.set_timer(Timer::Compare, self.config.sync_interval);
         if !self.asked.iter().any(|asked| asked.purpose == Purpose::Comparison) {
-            let question = Request::NodeServices(self.name.clone());
-            let query = Query { question, is_stale: true, index: 0, wait: super::WAIT, is_far: None };
+            let request = Request::NodeServices(self.name.clone());
+            let query = Query { request, is_stale: true, index: 0, wait: super::WAIT, in_dc2: None };
             self.ask(What::Query(query), Purpose::Comparison, ctx);
         }
     }
@@ -101,17 +101,17 @@ impl Client {
     pub(super) fn on_compared(&mut self, answer: Answer, ctx: &mut Ctx<'_>) {
         let Body::NodeServices(known) = answer.body else { return };
         let mut is_off = false;
-        for local in &mut self.offers {
-            let is_there = known.iter().any(|offer| local.is_of(&offer.service));
-            let is_right = if local.is_wanted { known.contains(&local.offer) } else { !is_there };
+        for local in &mut self.registrations {
+            let exists = known.iter().any(|registration| local.is_of(&registration.service));
+            let is_right = if local.is_wanted { known.contains(&local.registration) } else { !exists };
             is_off |= local.is_known && !is_right;
             local.is_known = is_right;
         }
-        self.offers.retain(|local| local.is_wanted || !local.is_known);
-        for offer in known {
-            if self.local(&offer.service).is_none() {
+        self.registrations.retain(|local| local.is_wanted || !local.is_known);
+        for registration in known {
+            if self.local(&registration.service).is_none() {
                 is_off = true;
-                self.offers.push(Local { offer, is_wanted: false, is_known: false });
+                self.registrations.push(Local { registration, is_wanted: false, is_known: false });
             }
         }
         if is_off {
@@ -124,7 +124,7 @@ impl Client {
 
 fn service_of(request: &Request) -> Option<&Word> {
     match request {
-        Request::Register { offer, .. } => Some(&offer.service),
+        Request::Register { registration, .. } => Some(&registration.service),
         Request::Deregister { service, .. } => Some(service),
         _ => None,
     }

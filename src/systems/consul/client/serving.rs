@@ -20,8 +20,8 @@ impl Carrier for Client {
     fn register_instance(&mut self, address: Address, ctx: &mut Ctx<'_>) {
         let address: Word = address.to_string().into();
         if self.config.services.flaws.registers_for_good {
-            let offer = Registration { service: SERVICE.into(), address, is_passing: true };
-            self.ask(What::Log(Request::Register { host: self.stranger(), offer }), Purpose::Sync, ctx);
+            let registration = Registration { service: SERVICE.into(), address, is_passing: true };
+            self.ask(What::Log(Request::Register { host: self.stranger(), registration }), Purpose::Sync, ctx);
         } else {
             self.offer(SERVICE.into(), address, ctx);
         }

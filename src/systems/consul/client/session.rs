@@ -22,8 +22,8 @@ impl Client {
         if self.session.id.is_none() && !self.session.is_wanted {
             self.session.is_wanted = true;
             let hangs_on_nothing = self.config.flaws.session_without_checks;
-            let offered = self.offers.iter().find(|local| local.is_wanted && self.config.hangs_on_service);
-            let service = offered.filter(|_| !hangs_on_nothing).map(|local| local.offer.service.clone());
+            let offered = self.registrations.iter().find(|local| local.is_wanted && self.config.hangs_on_service);
+            let service = offered.filter(|_| !hangs_on_nothing).map(|local| local.registration.service.clone());
             let session = Session {
                 host: self.name.clone(),
                 needs_host: !hangs_on_nothing,
@@ -63,11 +63,11 @@ impl Client {
         ctx.send(self.home, Message::Renew { session, agent: ctx.me() });
     }
 
-    pub(super) fn on_renewed(&mut self, session: u64, is_there: bool, ctx: &mut Ctx<'_>) {
+    pub(super) fn on_renewed(&mut self, session: u64, exists: bool, ctx: &mut Ctx<'_>) {
         if self.session.id != Some(session) {
             return;
         }
-        if is_there {
+        if exists {
             self.session.until = ctx.monotonic() + self.ttl();
         } else {
             self.end_session(ctx);

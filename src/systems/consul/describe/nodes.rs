@@ -71,18 +71,18 @@ fn member_view(world: &World<Consul>, server: &Server) -> NodeView {
 fn client_view(world: &World<Consul>, id: NodeId, client: &Client) -> NodeView {
     let link = if client.is_connected { "connected to" } else { "server (not connected)" };
     let mut rows = vec![Row::new(link, Text::data(world.roster().name(client.home)))];
-    for local in &client.offers {
-        let state = match (local.is_wanted, local.is_known, local.offer.is_passing) {
+    for local in &client.registrations {
+        let state = match (local.is_wanted, local.is_known, local.registration.is_passing) {
             (false, ..) => "deregistering",
             (_, false, _) => "not yet synced to the catalog",
             (_, _, true) => "passing",
             (_, _, false) => "critical",
         };
-        rows.push(Row::new(Text::verbatim(&local.offer.service), state));
+        rows.push(Row::new(Text::verbatim(&local.registration.service), state));
     }
     for follower in &client.followers {
         rows.push(Row::new(
-            text!("watch on `{query}`", query = Text::verbatim(follower.question.to_string())),
+            text!("watch on `{query}`", query = Text::verbatim(follower.request.to_string())),
             text!("index {index}", index = follower.index),
         ));
     }

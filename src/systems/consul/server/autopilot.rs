@@ -47,13 +47,13 @@ impl Server {
         }
         let Some(step) = self.next_step(now) else { return };
         let (template, milestone, summary) = match step {
-            Step::Learn(_) => ("{0} adds {1} as a non-voter", config::SERVER_FOLLOWS, "{0} added as a non-voter"),
-            Step::Vote(_) => (
+            Step::AddLearner(_) => ("{0} adds {1} as a non-voter", config::SERVER_FOLLOWS, "{0} added as a non-voter"),
+            Step::AddVoter(_) => (
                 "{0} promotes {1} to voter after the stabilization time",
                 config::SERVER_VOTES,
                 "{0} promoted to voter",
             ),
-            Step::Leave(_) => {
+            Step::Remove(_) => {
                 ("{0} removes {1} from the Raft configuration", config::SERVER_REMOVED, "server {0} removed")
             }
         };
@@ -84,8 +84,8 @@ impl Server {
             let least = self.config.stabilization;
             self.raft.members.learners.contains(id) && self.health.is_stable(*id, now, least)
         };
-        let left = all().find(has_left).map(Step::Leave);
-        left.or_else(|| all().find(is_new).map(Step::Learn)).or_else(|| all().find(is_ready).map(Step::Vote))
+        let left = all().find(has_left).map(Step::Remove);
+        left.or_else(|| all().find(is_new).map(Step::AddLearner)).or_else(|| all().find(is_ready).map(Step::AddVoter))
     }
 
     /// Who failed will not be waited for, as long as most others are there. It is taken for somebody who has left.

@@ -63,10 +63,10 @@ impl Locks {
 
 /// Whether it may end a session.
 pub fn may_free(entry: &Entry<Store>) -> bool {
-    let Some(Command::Do(request)) = entry.request.as_ref().map(|request| &request.command) else { return false };
+    let Some(Command::Execute(request)) = entry.request.as_ref().map(|request| &request.command) else { return false };
     match request {
         Request::DestroySession(_) | Request::Deregister { .. } => true,
-        Request::Register { offer, .. } => !offer.is_passing,
+        Request::Register { registration, .. } => !registration.is_passing,
         Request::Reconcile(members) => members.iter().any(|(_, verdict)| *verdict != Verdict::Alive),
         _ => false,
     }

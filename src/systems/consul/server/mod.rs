@@ -36,7 +36,7 @@ pub struct Server {
     pub raft: Replica,
     pub member: swim::Agent,
     /// In whose term it writes what gossip knows, where it leads.
-    leads_in: Option<u32>,
+    leader_term: Option<u32>,
     pub queries: Queries,
     relays: Relays,
     pub locks: Locks,
@@ -82,7 +82,7 @@ impl Server {
             config,
             raft,
             member: gossip::boot(config.gossip, ctx),
-            leads_in: None,
+            leader_term: None,
             queries: Queries::default(),
             relays: Relays::default(),
             locks: Locks::default(),
@@ -106,7 +106,7 @@ impl Server {
                 news = gossip::step(&mut self.member, event, ctx);
                 self.go_when_left(ctx);
             }
-            Err(Event::Timer(Timer::Servers)) if self.leads_in.is_some() => {
+            Err(Event::Timer(Timer::Servers)) if self.leader_term.is_some() => {
                 news = self.bury(ctx);
                 self.look_after_servers(ctx);
             }
@@ -118,28 +118,30 @@ impl Server {
 
     fn on_event(&mut self, event: Event<Consul>, ctx: &mut Ctx<'_>) {
         match event {
-            Event::Message { from, body: Message::Query { number, query } } => match query.is_far {
-                Some(is_far) if is_far != self.is_far() => self.relay(from, number, query, ctx),
+            Event::Message { from, body: Message::Query { number, query } } => match query.in_dc2 {
+                Some(in_dc2) if in_dc2 != self.is_far() => self.relay(from, number, query, ctx),
                 _ => self.on_query(from, number, query, ctx),
             },
             Event::Message { from, body: Message::Relay { number, query } } => self.on_query(from, number, query, ctx),
-            Event::Message { body: Message::Relayed { number, answer }, .. } => self.on_relayed(number, answer, ctx),
-            Event::Message { from, body: Message::Where { number } } => {
+            Event::Message { body: Message::RelayResp { number, answer }, .. } => self.on_relayed(number, answer, ctx),
+            Event::Message { from, body: Message::AppliedIndex { number } } => {
                 if self.raft.is_leader() {
-                    ctx.send(from, Message::Here { number, applied: self.raft.applied });
+                    ctx.send(from, Message::AppliedIndexResp { number, applied: self.raft.applied });
                 }
             }
-            Event::Message { body: Message::Here { number, applied }, .. } => self.queries.on_here(number, applied),
+            Event::Message { body: Message::AppliedIndexResp { number, applied }, .. } => {
+                self.queries.on_here(number, applied)
+            }
             Event::Message { from, body: Message::Ping } => ctx.send(from, Message::Pong),
             Event::Message { from, body: Message::Renew { session, agent } } => self.renew(from, session, agent, ctx),
-            Event::Message { body: Message::Renewed { session, agent, is_there }, .. } => {
-                ctx.send(agent, Message::Renewed { session, agent, is_there });
+            Event::Message { body: Message::Renewed { session, agent, exists }, .. } => {
+                ctx.send(agent, Message::Renewed { session, agent, exists });
             }
             Event::Timer(Timer::Sessions) => self.end_sessions(ctx),
             Event::Timer(Timer::Servers) => {}
             Event::Timer(Timer::Look) => self.look(ctx),
             Event::Timer(Timer::Reconcile) => {
-                if self.leads_in.is_some() {
+                if self.leader_term.is_some() {
                     self.reconcile_all(ctx);
                 }
             }
@@ -175,11 +177,15 @@ impl Server {
     fn let_raft(&mut self, step: impl FnOnce(&mut Replica, &mut raft::server::Ctx<'_, Store>), ctx: &mut Ctx<'_>) {
         let (raft, config) = (&mut self.raft, &self.config);
         ctx.embed::<Log>(|ctx| step(raft, ctx), |output, ctx| tell(config, output, ctx));
-        let (at, is_far) = (ctx.monotonic(), self.is_far());
+        let (at, in_dc2) = (ctx.monotonic(), self.is_far());
         for turn in std::mem::take(&mut self.raft.machine.turns) {
             self.locks.on_turn(&turn, at);
-            if !is_far {
-                ctx.output(Output::LockChanged { turn, at, leads_in: self.raft.is_leader().then_some(self.raft.term) });
+            if !in_dc2 {
+                ctx.output(Output::LockChanged {
+                    turn,
+                    at,
+                    leader_term: self.raft.is_leader().then_some(self.raft.term),
+                });
             }
         }
     }
@@ -190,21 +196,23 @@ impl Server {
             return;
         }
         let asked = match event {
-            Event::Message { body: raft::Message::Ask { call: Call::Do(request), .. }, .. } => Some(request),
+            Event::Message { body: raft::Message::ClientRequest { call: Call::Execute(request), .. }, .. } => {
+                Some(request)
+            }
             Event::Message {
-                body: raft::Message::Prop(raft::log::Request { command: Command::Do(request), .. }),
+                body: raft::Message::Prop(raft::log::Request { command: Command::Execute(request), .. }),
                 ..
             } => Some(request),
             _ => None,
         };
         let waiting = self.raft.desk.waiting.iter_mut().filter_map(|request| match &mut request.command {
-            Command::Do(request) => Some(request),
+            Command::Execute(request) => Some(request),
             Command::Change(_) => None,
         });
         for request in waiting.chain(asked) {
-            if let Request::Acquire { key, is_early, .. } = request {
+            if let Request::Acquire { key, is_in_lock_delay, .. } = request {
                 let is_open = self.raft.log.iter_from(self.raft.applied + 1).any(|(_, entry)| locks::may_free(entry));
-                *is_early |= is_open || self.locks.has_to_wait(key, now);
+                *is_in_lock_delay |= is_open || self.locks.has_to_wait(key, now);
             }
         }
     }
@@ -213,8 +221,8 @@ impl Server {
     fn renew(&mut self, from: NodeId, session: u64, agent: NodeId, ctx: &mut Ctx<'_>) {
         match self.raft.lead {
             _ if self.raft.is_leader() => {
-                let is_there = self.locks.renew(session, &self.raft.machine, ctx.monotonic());
-                ctx.send(from, Message::Renewed { session, agent, is_there });
+                let exists = self.locks.renew(session, &self.raft.machine, ctx.monotonic());
+                ctx.send(from, Message::Renewed { session, agent, exists });
             }
             Some(leader) => ctx.send(leader, Message::Renew { session, agent }),
             None => {}
@@ -222,7 +230,7 @@ impl Server {
     }
 
     fn end_sessions(&mut self, ctx: &mut Ctx<'_>) {
-        if self.leads_in.is_none() {
+        if self.leader_term.is_none() {
             return;
         }
         ctx.set_timer(Timer::Sessions, SESSIONS);
@@ -238,7 +246,7 @@ impl Server {
         let Some(number) = self.queries.unsure() else { return };
         match self.raft.lead {
             _ if self.raft.is_leader() => self.queries.on_here(number, self.raft.applied),
-            Some(leader) => ctx.send(leader, Message::Where { number }),
+            Some(leader) => ctx.send(leader, Message::AppliedIndex { number }),
             None => {}
         }
     }
@@ -255,20 +263,20 @@ impl Server {
 
     /// After each step: what gossip has found is written by whoever leads, and who waits is answered.
     fn follow(&mut self, news: Vec<NodeId>, ctx: &mut Ctx<'_>) {
-        let leads_in = self.raft.is_leader().then_some(self.raft.term);
-        if leads_in != self.leads_in {
-            self.leads_in = leads_in;
+        let leader_term = self.raft.is_leader().then_some(self.raft.term);
+        if leader_term != self.leader_term {
+            self.leader_term = leader_term;
             self.locks.begin_anew();
             self.health = Health::default();
-            if leads_in.is_some() {
+            if leader_term.is_some() {
                 ctx.set_timer(Timer::Servers, autopilot::EVERY);
                 ctx.set_timer(Timer::Sessions, SESSIONS);
                 self.reconcile_all(ctx);
             }
-        } else if leads_in.is_some() && !news.is_empty() {
+        } else if leader_term.is_some() && !news.is_empty() {
             self.reconcile(news, ctx);
         }
-        if leads_in.is_some() {
+        if leader_term.is_some() {
             self.locks.follow(&self.raft.machine, ctx.monotonic());
         }
         for (client, body) in self.queries.answers(&self.raft.machine, self.raft.applied, ctx.monotonic()) {
@@ -283,8 +291,8 @@ impl Server {
         if self.told.0 == changed {
             return;
         }
-        let question = Request::Instances { service: SERVICE.into(), is_healthy: true };
-        let Body::Instances(listed) = self.raft.machine.read(&question).body else { return };
+        let request = Request::Instances { service: SERVICE.into(), is_healthy: true };
+        let Body::Instances(listed) = self.raft.machine.read(&request).body else { return };
         let listed: Vec<Word> = listed.into_iter().map(|one| one.address).collect();
         let (_, before) = std::mem::replace(&mut self.told, (changed, listed));
         for gone in before.iter().filter(|one| !self.told.1.contains(one)).filter_map(|one| Address::parse(one)) {

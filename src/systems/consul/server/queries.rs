@@ -77,10 +77,10 @@ impl Queries {
             if open.floor.is_none_or(|floor| applied < floor) {
                 return true;
             }
-            let answer = store.read(&open.query.question);
+            let answer = store.read(&open.query.request);
             let is_due = open.query.index == 0 || answer.index > open.query.index || now >= open.until || is_restored;
             if is_due {
-                letters.push((open.client, Message::Found { number: open.number, answer }));
+                letters.push((open.client, Message::QueryResp { number: open.number, answer }));
             }
             !is_due
         });

@@ -26,7 +26,7 @@ impl Server {
         let verdict = |id: NodeId| match self.member.peer(id).status {
             Status::Alive | Status::Leaving => Verdict::Alive,
             Status::Failed => Verdict::Failed,
-            Status::Left | Status::Unknown | Status::Forewarned => Verdict::Gone,
+            Status::Left | Status::Unknown | Status::LeaveIntentBuffered => Verdict::Gone,
         };
         let mut news: Vec<(Word, Verdict)> = Vec::new();
         for id in members {

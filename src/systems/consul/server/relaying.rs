@@ -44,7 +44,7 @@ impl Server {
         ctx.send(
             client,
             match answer {
-                Some(answer) => Message::Found { number: asked, answer },
+                Some(answer) => Message::QueryResp { number: asked, answer },
                 None => Message::NoLeader { number: asked },
             },
         );
@@ -53,10 +53,12 @@ impl Server {
     /// To an agent, or to the server that asks for one.
     pub(super) fn answer(&self, to: NodeId, body: Message, ctx: &mut Ctx<'_>) {
         let body = match body {
-            Message::Found { number, answer } if self.config.raft.is_server(to) => {
-                Message::Relayed { number, answer: Some(answer) }
+            Message::QueryResp { number, answer } if self.config.raft.is_server(to) => {
+                Message::RelayResp { number, answer: Some(answer) }
             }
-            Message::NoLeader { number } if self.config.raft.is_server(to) => Message::Relayed { number, answer: None },
+            Message::NoLeader { number } if self.config.raft.is_server(to) => {
+                Message::RelayResp { number, answer: None }
+            }
             body => body,
         };
         ctx.send(to, body);

@@ -21,12 +21,12 @@ pub struct Host {
     /// The check of gossip (`serfHealth`).
     pub is_alive: bool,
     /// By service.
-    pub offers: LiteMap<Word, Registration>,
+    pub registrations: LiteMap<Word, Registration>,
 }
 
 impl Default for Host {
     fn default() -> Host {
-        Host { is_alive: true, offers: LiteMap::new() }
+        Host { is_alive: true, registrations: LiteMap::new() }
     }
 }
 
@@ -54,15 +54,15 @@ impl Store {
         }
     }
 
-    pub(super) fn register(&mut self, host: &Word, offer: &Registration) {
-        let offers = &mut self.catalog.hosts.entry(host.clone()).or_default().offers;
-        if offers.insert(offer.service.clone(), offer.clone()).as_ref() != Some(offer) {
-            self.touch([offer.service.clone()]);
+    pub(super) fn register(&mut self, host: &Word, registration: &Registration) {
+        let registrations = &mut self.catalog.hosts.entry(host.clone()).or_default().registrations;
+        if registrations.insert(registration.service.clone(), registration.clone()).as_ref() != Some(registration) {
+            self.touch([registration.service.clone()]);
         }
     }
 
     pub(super) fn deregister(&mut self, host: &Word, service: &Word) {
-        let gone = self.catalog.hosts.get_mut(host).and_then(|host| host.offers.remove(service));
+        let gone = self.catalog.hosts.get_mut(host).and_then(|host| host.registrations.remove(service));
         if gone.is_some() {
             self.touch([service.clone()]);
         }
@@ -78,7 +78,7 @@ impl Store {
             _ => self.catalog.hosts.entry(host.clone()).or_default().is_alive = is_alive,
         }
         let services: Vec<Word> =
-            self.catalog.hosts.get(host).map(|host| host.offers.keys().cloned().collect()).unwrap_or_default();
+            self.catalog.hosts.get(host).map(|host| host.registrations.keys().cloned().collect()).unwrap_or_default();
         self.touch(services);
         if verdict == Verdict::Gone {
             self.catalog.hosts.remove(host);
@@ -89,10 +89,10 @@ impl Store {
     pub(super) fn instances(&self, service: &Word, only_healthy: bool) -> Answer {
         let mut listed = Vec::new();
         for host in self.catalog.hosts.values() {
-            let Some(offer) = host.offers.get(service) else { continue };
-            let is_healthy = host.is_alive && offer.is_passing;
+            let Some(registration) = host.registrations.get(service) else { continue };
+            let is_healthy = host.is_alive && registration.is_passing;
             if is_healthy || !only_healthy {
-                listed.push(Listed { address: offer.address.clone(), is_healthy });
+                listed.push(Listed { address: registration.address.clone(), is_healthy });
             }
         }
         let index = self.catalog.services.get(service).copied().unwrap_or(1);
@@ -100,7 +100,7 @@ impl Store {
     }
 
     pub(super) fn offers(&self, host: &Word) -> Answer {
-        let offers = self.catalog.hosts.get(host).map(|host| host.offers.values().cloned().collect());
-        Answer { index: self.catalog.changed, body: Body::NodeServices(offers.unwrap_or_default()) }
+        let registrations = self.catalog.hosts.get(host).map(|host| host.registrations.values().cloned().collect());
+        Answer { index: self.catalog.changed, body: Body::NodeServices(registrations.unwrap_or_default()) }
     }
 }

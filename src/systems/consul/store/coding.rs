@@ -23,7 +23,7 @@ pub fn encode(store: &Store) -> Vec<u8> {
     }
     for (name, host) in &store.catalog.hosts {
         text += &format!("host {name} {}\n", u8::from(host.is_alive));
-        for Registration { service, address, is_passing } in host.offers.values() {
+        for Registration { service, address, is_passing } in host.registrations.values() {
             text += &format!("offer {name} {service} {address} {}\n", u8::from(*is_passing));
         }
     }
@@ -87,8 +87,8 @@ fn read(line: &str, store: &mut Store) -> Option<()> {
             store.catalog.hosts.insert(word(1)?, Host { is_alive: number(2)? == 1, ..Host::default() });
         }
         "offer" => {
-            let offer = Registration { service: word(2)?, address: word(3)?, is_passing: number(4)? == 1 };
-            store.catalog.hosts.get_mut(words[1])?.offers.insert(word(2)?, offer);
+            let registration = Registration { service: word(2)?, address: word(3)?, is_passing: number(4)? == 1 };
+            store.catalog.hosts.get_mut(words[1])?.registrations.insert(word(2)?, registration);
         }
         "service" => {
             store.catalog.services.insert(word(1)?, number(2)?);

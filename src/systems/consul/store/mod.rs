@@ -119,7 +119,7 @@ impl Machine for Store {
                     self.tell_turn(key, None);
                 }
             }
-            Request::Register { host, offer } => self.register(host, offer),
+            Request::Register { host, registration } => self.register(host, registration),
             Request::Deregister { host, service } => self.deregister(host, service),
             Request::Reconcile(members) => members.iter().for_each(|(host, verdict)| self.judge(host, *verdict)),
             Request::CreateSession(session) => {
@@ -127,8 +127,8 @@ impl Machine for Store {
                 return Answer { index: self.index, body };
             }
             Request::DestroySession(session) => self.destroy_session(*session),
-            Request::Acquire { key, value, session, is_early } => {
-                let body = if *is_early { Body::Unchanged } else { self.acquire(key, value, *session) };
+            Request::Acquire { key, value, session, is_in_lock_delay } => {
+                let body = if *is_in_lock_delay { Body::Unchanged } else { self.acquire(key, value, *session) };
                 return Answer { index: self.index, body };
             }
             Request::Release { key, session } => {
@@ -194,13 +194,13 @@ mod tests {
     }
 
     fn acquire(key: &str, session: u64) -> Request {
-        Request::Acquire { key: key.into(), value: "c1".into(), session, is_early: false }
+        Request::Acquire { key: key.into(), value: "c1".into(), session, is_in_lock_delay: false }
     }
 
     /// With a host, a service, a session and a key that it has.
     fn held(behaviour: Behaviour) -> (Store, u64) {
         let mut store = Store::default();
-        store.apply(&Request::Register { host: "c1".into(), offer: offer("web", true) });
+        store.apply(&Request::Register { host: "c1".into(), registration: offer("web", true) });
         let Body::Session(id) = store.apply(&session("c1", behaviour)).body else { panic!("{store:?}") };
         assert_eq!(store.apply(&acquire("printer", id)).body, Body::Acquired(1));
         (store, id)
@@ -212,7 +212,7 @@ mod tests {
         for end in [
             gone(Verdict::Failed),
             gone(Verdict::Gone),
-            Request::Register { host: "c1".into(), offer: offer("web", false) },
+            Request::Register { host: "c1".into(), registration: offer("web", false) },
             Request::Deregister { host: "c1".into(), service: "web".into() },
         ] {
             let (mut store, id) = held(Behaviour::Release);
@@ -258,14 +258,14 @@ mod tests {
         store.apply(&put("1"));
         store.apply(&Request::Save);
         store.apply(&put("2"));
-        store.apply(&Request::Register { host: "c1".into(), offer: offer("web", true) });
+        store.apply(&Request::Register { host: "c1".into(), registration: offer("web", true) });
         let Body::Session(first) = store.apply(&session("c1", Behaviour::Release)).body else { panic!("{store:?}") };
         let before = store.index;
         assert_eq!(store.apply(&Request::Restore).index, before + 1);
         assert_eq!(store.get(&"x".into()).index, 2, "its own is the old one");
         assert_eq!(store.keys[&Word::from("x")].value, Word::from("1"));
         assert!(store.catalog.hosts.is_empty() && store.sessions.is_empty());
-        store.apply(&Request::Register { host: "c1".into(), offer: offer("web", true) });
+        store.apply(&Request::Register { host: "c1".into(), registration: offer("web", true) });
         assert_ne!(store.apply(&session("c1", Behaviour::Release)).body, Body::Session(first));
     }
 
@@ -279,8 +279,8 @@ mod tests {
             (put("1", None), 2),
             (put("2", Some(1)), 2),
             (put("2", Some(2)), 3),
-            (Request::Register { host: "c1".into(), offer: offer("web", true) }, 4),
-            (Request::Register { host: "c1".into(), offer: offer("web", true) }, 4),
+            (Request::Register { host: "c1".into(), registration: offer("web", true) }, 4),
+            (Request::Register { host: "c1".into(), registration: offer("web", true) }, 4),
             (Request::Reconcile(vec![("c1".into(), Verdict::Alive)]), 4),
             (Request::Reconcile(vec![("c1".into(), Verdict::Failed)]), 5),
         ] {

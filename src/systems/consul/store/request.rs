@@ -26,7 +26,7 @@ pub enum Request {
     /// This is offered at a host: it and its agent have one name.
     Register {
         host: Word,
-        offer: Registration,
+        registration: Registration,
     },
     Deregister {
         host: Word,
@@ -39,8 +39,8 @@ pub enum Request {
         key: Word,
         value: Word,
         session: u64,
-        /// A server on the way knows that the key is to be left alone yet.
-        is_early: bool,
+        /// Set by a server that knows that the key's lock-delay has not yet expired.
+        is_in_lock_delay: bool,
     },
     Release {
         key: Word,
@@ -119,8 +119,13 @@ impl fmt::Display for Request {
                 with_cas(f, *cas)
             }
             Request::Get(key) => write!(f, "get {key}"),
-            Request::Register { host, offer } => {
-                write!(f, "register {} {host}{}", offer.service, if offer.is_passing { "" } else { " critical" })
+            Request::Register { host, registration } => {
+                write!(
+                    f,
+                    "register {} {host}{}",
+                    registration.service,
+                    if registration.is_passing { "" } else { " critical" }
+                )
             }
             Request::Deregister { host, service } => write!(f, "deregister {service} {host}"),
             Request::CreateSession(Session { host, behaviour, .. }) => {
@@ -154,7 +159,7 @@ impl Answer {
             Body::Found(Some(entry)) => Text::data(&entry.value),
             Body::Instances(instances) if instances.is_empty() => text!("no instances"),
             Body::Instances(instances) => Text::data(instances.iter().map(|one| &one.address).join(" ")),
-            Body::NodeServices(offers) => Text::verbatim(offers.iter().map(|one| &one.service).join(" ")),
+            Body::NodeServices(registrations) => Text::verbatim(registrations.iter().map(|one| &one.service).join(" ")),
         }
     }
 }

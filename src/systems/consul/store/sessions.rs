@@ -45,7 +45,7 @@ impl Session {
     /// Whether all that it hangs on is well.
     fn is_well(&self, hosts: &LiteMap<Word, Host>) -> bool {
         let Some(host) = hosts.get(&self.host) else { return false };
-        let passes = |service| host.offers.get(service).is_some_and(|offer| offer.is_passing);
+        let passes = |service| host.registrations.get(service).is_some_and(|registration| registration.is_passing);
         (host.is_alive || !self.needs_host) && self.service.as_ref().is_none_or(passes)
     }
 }

@@ -131,7 +131,7 @@ impl Client {
         if !self.is_caller() {
             report_events(&changes, ctx);
         }
-        ctx.output(Output::Heard { keys, from, upto: revision, changes });
+        ctx.output(Output::EventsReceived { keys, from, upto: revision, changes });
         self.tell_of_cache(ctx);
         if let Some(lock) = ended {
             self.followers.retain(|follower| follower.id != id);

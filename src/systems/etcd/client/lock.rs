@@ -135,7 +135,7 @@ impl Client {
             [ctx.me().into(), lock.name.to_string().into(), token.into()],
         );
         ctx.mark_as(config::GRANTED, "lock \"{0}\" acquired", [Text::data(&lock.name).into()]);
-        ctx.output(Output::Holds { key, revision });
+        ctx.output(Output::LockAcquired { key, revision });
         if let Some(operation) = lock.operation.take() {
             ctx.complete(operation, Completion::Done(Outcome::Locked(token)));
         }

@@ -175,7 +175,10 @@ impl Client {
         }
         for asked in self.asked.iter_mut().filter(|asked| !asked.is_sent) {
             asked.is_sent = true;
-            ctx.send(self.home, Message::Raft(raft::Message::Ask { xid: asked.number, call: asked.call.clone() }));
+            ctx.send(
+                self.home,
+                Message::Raft(raft::Message::ClientRequest { xid: asked.number, call: asked.call.clone() }),
+            );
         }
     }
 
@@ -204,7 +207,7 @@ impl Client {
 
     fn on_message(&mut self, body: Message, ctx: &mut Ctx<'_>) {
         match body {
-            Message::Raft(raft::Message::Reply { xid, reply: Reply::Done { answer, at } }) => {
+            Message::Raft(raft::Message::ClientResponse { xid, reply: Reply::Done { answer, at } }) => {
                 let Some(place) = self.asked.iter().position(|asked| asked.number == xid) else { return };
                 ctx.cancel_timer(Timer::Request(xid));
                 let Asked { call, purpose, .. } = self.asked.remove(place);
@@ -224,7 +227,7 @@ impl Client {
                     purpose => self.on_answer(&purpose, answer, ctx),
                 }
             }
-            Message::KeptAlive { lease, ttl } => self.on_kept_alive(lease, ttl, ctx),
+            Message::KeepAliveResp { lease, ttl } => self.on_kept_alive(lease, ttl, ctx),
             Message::Events { id, revision, changes } => self.on_events(id, revision, changes, ctx),
             Message::Cancelled { id, compacted } => self.on_cancelled(id, compacted, ctx),
             _ => ctx.expect(false, "a client received a message meant for servers"),
@@ -306,6 +309,6 @@ impl Client {
 
     /// A request that names nobody's operation.
     fn ask_store(&mut self, request: Request, purpose: Purpose, ctx: &mut Ctx<'_>) {
-        self.ask(Call::Do(request), purpose, ctx);
+        self.ask(Call::Execute(request), purpose, ctx);
     }
 }

@@ -17,7 +17,7 @@ pub const STORES: &[Store] = &[store("", "get KEY"), store("serializable reads",
 
 /// Of one key, as it is now: all else is no register's.
 pub fn said(operation: &Operation, answer: Option<&Outcome>) -> Option<Said> {
-    let Operation::Ask(Call::Do(request) | Call::Local(request)) = operation else { return None };
+    let Operation::Ask(Call::Execute(request) | Call::Local(request)) = operation else { return None };
     let pair = |key: &str, value: Value| Value::list([Value::text(key), value]);
     let (function, value) = match request {
         Request::Put { key, value, lease: None } => ("put", pair(key, Value::text(value))),

@@ -32,7 +32,7 @@ pub enum Refusal {
     Duplicate,
     NoLease,
     NoSpace,
-    NoCopy,
+    NoSnapshot,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
@@ -69,7 +69,7 @@ impl Refusal {
             Refusal::Duplicate => "duplicate key given in txn request",
             Refusal::NoLease => "requested lease not found",
             Refusal::NoSpace => "database space exceeded",
-            Refusal::NoCopy => "no snapshot was saved",
+            Refusal::NoSnapshot => "no snapshot was saved",
         }
     }
 }

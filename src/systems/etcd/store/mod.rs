@@ -194,7 +194,7 @@ impl Store {
                 let answers = requests.iter().map(|request| self.perform(request, turn)).collect();
                 Body::Txn { succeeded, answers }
             }
-            Request::Compact { revision, is_rash } => self.compact(*revision, *is_rash),
+            Request::Compact { revision, drops_tombstone } => self.compact(*revision, *drops_tombstone),
             Request::Grant { ttl } => {
                 self.granted += 1;
                 let (lease, ttl) = (self.granted, (*ttl).max(SHORTEST));
@@ -217,16 +217,16 @@ impl Store {
                 self.saved = Some(Arc::new(Store { saved: None, news: Vec::new(), ..self.clone() }));
                 Body::Done
             }
-            Request::Restore { is_raised } => self.restore(*is_raised),
+            Request::Restore { bumps_revision } => self.restore(*bumps_revision),
         }
     }
 
     /// Leases are part of the copy, as the alarm is.
-    fn restore(&mut self, is_raised: bool) -> Body {
-        let Some(saved) = self.saved.clone() else { return Body::Refused(Refusal::NoCopy) };
+    fn restore(&mut self, bumps_revision: bool) -> Body {
+        let Some(saved) = self.saved.clone() else { return Body::Refused(Refusal::NoSnapshot) };
         let restored = self.restored + 1;
         *self = Store { saved: self.saved.take(), restored, ..(*saved).clone() };
-        if is_raised {
+        if bumps_revision {
             self.revision += RAISE;
             self.compacted = self.revision;
         }
@@ -235,7 +235,7 @@ impl Store {
 
     /// Forgets what was before a revision. What was there then stays readable, and so does a deletion at that very revision:
     /// a watcher may begin with it.
-    fn compact(&mut self, revision: u64, is_rash: bool) -> Body {
+    fn compact(&mut self, revision: u64, drops_tombstone: bool) -> Body {
         if revision <= self.compacted {
             return Body::Refused(Refusal::Compacted);
         }
@@ -246,7 +246,7 @@ impl Store {
         for (key, versions) in std::mem::take(&mut self.keys) {
             let newest = versions.iter().rposition(|version| version.revision <= revision);
             for (place, version) in versions.into_iter().enumerate() {
-                let is_over = version.value.is_none() && (version.revision < revision || is_rash);
+                let is_over = version.value.is_none() && (version.revision < revision || drops_tombstone);
                 let is_kept = version.revision > revision || (Some(place) == newest && !is_over);
                 if is_kept {
                     self.keys.entry(key.clone()).or_default().push(version);
@@ -404,12 +404,12 @@ mod tests {
         let lines = ["put x 1", "put x 2", "del x", "put x 3", "del x"];
         for (revision, kept) in [(3, vec![3, 4, 5, 6]), (5, vec![5, 6]), (6, vec![6])] {
             let mut store = after(&lines);
-            store.apply(&Request::Compact { revision, is_rash: false });
+            store.apply(&Request::Compact { revision, drops_tombstone: false });
             let changes = store.changes(&Keys::one("x"), 0);
             assert_eq!(changes.iter().map(|change| change.revision).collect::<Vec<_>>(), kept);
         }
         let mut store = after(&[&lines[..], &["put y 1"]].concat());
-        store.apply(&Request::Compact { revision: 7, is_rash: false });
+        store.apply(&Request::Compact { revision: 7, drops_tombstone: false });
         assert!(store.changes(&Keys::one("x"), 0).is_empty());
         assert_eq!(store.bytes, after(&["put y 1"]).bytes);
     }

@@ -86,7 +86,7 @@ pub enum Request {
     Compact {
         revision: u64,
         /// A deletion at this very revision is forgotten, too (etcd #18089).
-        is_rash: bool,
+        drops_tombstone: bool,
     },
     /// So many seconds.
     Grant {
@@ -106,7 +106,7 @@ pub enum Request {
     /// Everything is as it was when the copy was made. Raised, the revision is far above all that anybody has seen, and what was
     /// before is compacted away (`--bump-revision`, `--mark-compacted`).
     Restore {
-        is_raised: bool,
+        bumps_revision: bool,
     },
 }
 
@@ -160,7 +160,7 @@ impl Request {
                 Ok(Request::Delete(keys(key)))
             }
             ["compact" | "compaction", revision] => {
-                Ok(Request::Compact { revision: number(revision)?, is_rash: false })
+                Ok(Request::Compact { revision: number(revision)?, drops_tombstone: false })
             }
             ["lease", "grant", ttl] => Ok(Request::Grant { ttl: number(ttl)? }),
             ["lease", "revoke", lease] => Ok(Request::Revoke { lease: number(lease)? }),
@@ -169,7 +169,7 @@ impl Request {
             ["snapshot", "save"] => Ok(Request::Save),
             ["snapshot", "restore"] => {
                 known(&["--bump-revision"])?;
-                Ok(Request::Restore { is_raised: !flags.is_empty() })
+                Ok(Request::Restore { bumps_revision: !flags.is_empty() })
             }
             _ => Err(text!(
                 "unknown command or wrong arguments in `{text}`; try `put x 1`, `get x`, `watch x` or `lock printer`, or see `netsplit list etcd`"
@@ -272,8 +272,8 @@ impl fmt::Display for Request {
             Request::Alarm { is_on } => f.write_str(if *is_on { "alarm nospace" } else { "alarm disarm" }),
             Request::Defragment => f.write_str("defrag"),
             Request::Save => f.write_str("snapshot save"),
-            Request::Restore { is_raised } => {
-                write!(f, "snapshot restore{}", if *is_raised { " --bump-revision" } else { "" })
+            Request::Restore { bumps_revision } => {
+                write!(f, "snapshot restore{}", if *bumps_revision { " --bump-revision" } else { "" })
             }
         }
     }

@@ -50,7 +50,7 @@ impl Client {
 
     pub(super) fn comparison(&self) -> Request {
         let known = self.listened.iter().map(|one| (one.key.clone(), digest(one.value.as_ref()))).collect();
-        Request::Compare { known, waits: !self.config.by_connection }
+        Request::Listen { known, waits: !self.config.by_connection }
     }
 
     pub(super) fn on_compared(&mut self, differ: &[Word], ctx: &mut Ctx<'_>) {

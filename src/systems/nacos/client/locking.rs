@@ -111,12 +111,12 @@ impl Client {
         ctx.mark_as(config::LOST, "lock \"{0}\" lost", [name.clone().into()]);
     }
 
-    pub(super) fn on_renewed(&mut self, name: &Word, token: u64, is_there: bool, ctx: &mut Ctx<'_>) {
+    pub(super) fn on_renewed(&mut self, name: &Word, token: u64, is_held: bool, ctx: &mut Ctx<'_>) {
         let until = ctx.monotonic() + self.config.lock_ttl;
         let Some(place) = self.locks.iter().position(|lock| lock.name == *name && lock.token == Some(token)) else {
             return;
         };
-        if is_there {
+        if is_held {
             self.locks[place].until = until;
         } else {
             self.locks.remove(place);

@@ -79,7 +79,7 @@ pub enum What {
     Switch {
         service: Word,
         address: Word,
-        is_on: bool,
+        is_enabled: bool,
     },
     Configure {
         key: Word,
@@ -129,7 +129,7 @@ impl Client {
         let Some(event) = self.serve(event, ctx) else { return };
         match event {
             Event::Input(input) => self.on_input(input, ctx),
-            Event::Message { body: Message::Beaten { number }, .. } => {
+            Event::Message { body: Message::BeatAck { number }, .. } => {
                 self.is_awaited = false;
                 self.on_reply(number, Reply::Done, ctx);
             }
@@ -141,11 +141,11 @@ impl Client {
                 self.learn(&service, listing, ctx);
             }
             Event::Message { from, body: Message::Probe { address } } if self.is_at(&address) => {
-                ctx.send(from, Message::Alive { address });
+                ctx.send(from, Message::ProbeAck { address });
             }
             Event::Message { body: Message::Probe { .. }, .. } => {}
-            Event::Message { body: Message::Renewed { name, token, is_there }, .. } => {
-                self.on_renewed(&name, token, is_there, ctx);
+            Event::Message { body: Message::Renewed { name, token, is_held }, .. } => {
+                self.on_renewed(&name, token, is_held, ctx);
             }
             Event::Message { from, body } if from == self.home => self.on_message(body, ctx),
             Event::Connected { peer, .. } if peer == self.home => {
@@ -201,7 +201,7 @@ impl Client {
             }
             Input::Instances(service) => What::Query(service),
             Input::Instance { service, address } => What::Find { service, address },
-            Input::Switch { service, address, is_on } => What::Switch { service, address, is_on },
+            Input::Switch { service, address, is_enabled } => What::Switch { service, address, is_enabled },
             Input::Publish { key, value } => What::Configure { key, value },
             Input::Read(key) => What::Read(key),
         };
@@ -257,7 +257,8 @@ impl Client {
 
     /// Persistent instances are for Raft, and all others for the server itself.
     fn letter(&self, number: u64, what: &What, me: NodeId) -> Message {
-        let log = |request| Message::Raft(raft::Message::Ask { xid: number, call: raft::Call::Do(request) });
+        let log =
+            |request| Message::Raft(raft::Message::ClientRequest { xid: number, call: raft::Call::Execute(request) });
         let request = match what.clone() {
             What::Publish { service, instance, is_persistent: true, is_there } => {
                 let request = if is_there {
@@ -267,13 +268,13 @@ impl Client {
                 };
                 return log(request);
             }
-            What::Switch { service, address, is_on } => {
-                return log(directory::Request::Switch { service, address, is_on });
+            What::Switch { service, address, is_enabled } => {
+                return log(directory::Request::SetEnabled { service, address, is_enabled });
             }
             What::Configure { key, value } => return log(directory::Request::Publish { key, value }),
             What::Lock { name, number } => return log(directory::Request::Lock { name, client: me, number, ends: 0 }),
             What::Unlock { name, number } => {
-                return log(directory::Request::Unlock { name, client: me, number, asks_who: true });
+                return log(directory::Request::Unlock { name, client: me, number, checks_owner: true });
             }
             What::Publish { service, instance, is_there, .. } if !self.config.by_connection => {
                 return self.heartbeat(number, service, Some(instance).filter(|_| is_there), me);
@@ -285,7 +286,7 @@ impl Client {
             What::Read(key) => Request::Read { key },
             What::Compare => self.comparison(),
         };
-        Message::Ask { number, request }
+        Message::Request { number, request }
     }
 
     fn next_server(&self) -> NodeId {
@@ -329,17 +330,17 @@ impl Client {
     fn on_message(&mut self, body: Message, ctx: &mut Ctx<'_>) {
         match body {
             Message::Pong => self.is_awaited = false,
-            Message::Reply { number, reply } => self.on_reply(number, reply, ctx),
-            Message::Changed { .. } => self.compare(ctx),
-            Message::Given { name, token } => self.on_locked(&name, token, ctx),
-            Message::Raft(raft::Message::Reply { xid, reply: LogReply::Done { answer, at } }) => {
+            Message::Response { number, reply } => self.on_reply(number, reply, ctx),
+            Message::ConfigChanged { .. } => self.compare(ctx),
+            Message::LockGranted { name, token } => self.on_locked(&name, token, ctx),
+            Message::Raft(raft::Message::ClientResponse { xid, reply: LogReply::Done { answer, at } }) => {
                 let asked = self.asked.iter().find(|asked| asked.number == xid);
                 if let Some(operation) = asked.and_then(|asked| asked.operation) {
                     let saw = raft::Output::Saw { at, operation, is_write: true, is_foreign: false };
                     ctx.output(Output::Raft(saw));
                 }
                 let reply = match answer {
-                    directory::Answer::Done | directory::Answer::Waits => Reply::Done,
+                    directory::Answer::Done | directory::Answer::Queued => Reply::Done,
                     directory::Answer::Locked(token) => Reply::Locked(token),
                     directory::Answer::Absent => Reply::Refused(Refusal::Absent),
                 };
@@ -360,7 +361,7 @@ impl Client {
         if let Reply::Value { key, value } = &reply {
             self.on_read(key, value.as_ref(), ctx);
         }
-        if let Reply::Differ(keys) = &reply {
+        if let Reply::Modified(keys) = &reply {
             self.on_compared(keys, ctx);
         }
         match (&what, &reply) {
@@ -411,7 +412,7 @@ impl Client {
 fn completion(what: &What, reply: Reply) -> Completion<Outcome> {
     Completion::Done(match (what, reply) {
         (_, Reply::Refused(why)) => return Completion::Refused(why.words()),
-        (_, Reply::Done | Reply::Differ(_)) => Outcome::Done,
+        (_, Reply::Done | Reply::Modified(_)) => Outcome::Done,
         (What::Find { address, .. }, Reply::Instances { listing, .. }) => {
             Outcome::Value(listing.healthy().find(|known| *known == address).map(|_| THERE.into()))
         }

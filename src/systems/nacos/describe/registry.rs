@@ -75,7 +75,7 @@ fn value<'a>(server: &'a Server, key: &str) -> &'a str {
 fn word(server: &Server, service: &str, address: &str) -> &'static str {
     let view = server.naming.views.get(service).into_iter().flatten();
     match view.into_iter().find(|instance| &*instance.address == address) {
-        Some(instance) if !instance.is_on => "‖",
+        Some(instance) if !instance.is_enabled => "‖",
         Some(instance) if instance.is_healthy => "✓",
         Some(_) => "✕",
         None => "–",

@@ -33,7 +33,7 @@ pub struct Claimant {
 /// What became of a lock, for the claims.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum News {
-    Given {
+    Granted {
         to: NodeId,
         token: u64,
     },
@@ -65,7 +65,7 @@ impl Locks {
     fn give(&mut self, name: &Word, holder: Claimant, waiting: Vec<Claimant>, ends: i64, news: &mut Vec<News>) -> u64 {
         self.granted += 1;
         let token = self.granted;
-        news.push(News::Given { to: holder.client, token });
+        news.push(News::Granted { to: holder.client, token });
         self.held.insert(name.clone(), Lock { holder, token, waiting, ends });
         token
     }
@@ -76,12 +76,12 @@ impl Locks {
         name: &Word,
         client: NodeId,
         request: u64,
-        asks_who: bool,
+        checks_owner: bool,
         news: &mut Vec<News>,
     ) -> bool {
         let Some(lock) = self.held.get_mut(name) else { return false };
         let token = lock.token;
-        if !asks_who {
+        if !checks_owner {
             return self.release(name, token, Some(client), news);
         }
         let everyone = [&mut lock.holder].into_iter().chain(&mut lock.waiting);

@@ -26,16 +26,16 @@ pub enum Request {
         address: Word,
     },
     /// A server has found that it answers, or does not.
-    Mark {
+    SetHealth {
         service: Word,
         address: Word,
         is_healthy: bool,
     },
     /// Somebody takes an instance of either kind offline, or puts it back.
-    Switch {
+    SetEnabled {
         service: Word,
         address: Word,
-        is_on: bool,
+        is_enabled: bool,
     },
     Publish {
         key: Word,
@@ -51,7 +51,7 @@ pub enum Request {
         name: Word,
         client: NodeId,
         number: u64,
-        asks_who: bool,
+        checks_owner: bool,
     },
     /// Nobody has renewed it, or its client is gone.
     Expire {
@@ -68,7 +68,7 @@ pub enum Answer {
     Absent,
     Locked(u64),
     /// Others have it, or have asked before.
-    Waits,
+    Queued,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
@@ -92,11 +92,11 @@ impl fmt::Display for Request {
         match self {
             Request::Register { service, instance } => write!(f, "register {service} {}", instance.address),
             Request::Deregister { service, address } => write!(f, "deregister {service} {address}"),
-            Request::Mark { service, address, is_healthy } => {
+            Request::SetHealth { service, address, is_healthy } => {
                 write!(f, "{} {service} {address}", if *is_healthy { "healthy" } else { "unhealthy" })
             }
-            Request::Switch { service, address, is_on } => {
-                write!(f, "{} {service} {address}", if *is_on { "online" } else { "offline" })
+            Request::SetEnabled { service, address, is_enabled } => {
+                write!(f, "{} {service} {address}", if *is_enabled { "online" } else { "offline" })
             }
             Request::Publish { key, value } => write!(f, "publish {key} {value}"),
             Request::Lock { name, .. } => write!(f, "lock {name}"),
@@ -132,14 +132,14 @@ impl Machine for Directory {
             Request::Deregister { service, address } => {
                 self.instances.remove(&(service.clone(), address.clone())).is_some()
             }
-            Request::Mark { service, address, is_healthy } => {
+            Request::SetHealth { service, address, is_healthy } => {
                 let instance = self.instances.get_mut(&(service.clone(), address.clone()));
                 instance.map(|instance| instance.is_healthy = *is_healthy).is_some()
             }
-            Request::Switch { service, address, is_on: true } => {
+            Request::SetEnabled { service, address, is_enabled: true } => {
                 self.offline.remove(&(service.clone(), address.clone())).is_some()
             }
-            Request::Switch { service, address, .. } => {
+            Request::SetEnabled { service, address, .. } => {
                 self.offline.insert((service.clone(), address.clone()), ());
                 true
             }
@@ -153,11 +153,11 @@ impl Machine for Directory {
                 }
                 return match self.locks.take(name, *client, *number, *ends, &mut self.news) {
                     Some(token) => Answer::Locked(token),
-                    None => Answer::Waits,
+                    None => Answer::Queued,
                 };
             }
-            Request::Unlock { name, client, number, asks_who } => {
-                self.locks.give_back(name, *client, *number, *asks_who, &mut self.news)
+            Request::Unlock { name, client, number, checks_owner } => {
+                self.locks.give_back(name, *client, *number, *checks_owner, &mut self.news)
             }
             Request::Expire { name, token } => self.locks.release(name, *token, None, &mut self.news),
         };
@@ -169,7 +169,7 @@ impl Machine for Directory {
             Answer::Done => text!("ok"),
             Answer::Absent => text!("not found"),
             Answer::Locked(token) => Text::data(format!("#{token}")),
-            Answer::Waits => text!("queued"),
+            Answer::Queued => text!("queued"),
         }
     }
 
@@ -240,10 +240,10 @@ mod tests {
             assert_eq!(directory.apply(&Request::Register { service: service.into(), instance }), Answer::Done);
         }
         assert_eq!(directory.apply(&Request::Publish { key: "app.yaml".into(), value: "1".into() }), Answer::Done);
-        let off = Request::Switch { service: "orders".into(), address: "c2".into(), is_on: false };
+        let off = Request::SetEnabled { service: "orders".into(), address: "c2".into(), is_enabled: false };
         assert_eq!(directory.apply(&off), Answer::Done);
         let lock = |client| Request::Lock { name: "printer".into(), client: NodeId(client), number: 7, ends: -5 };
-        assert_eq!([3, 4].map(|client| directory.apply(&lock(client))), [Answer::Locked(1), Answer::Waits]);
+        assert_eq!([3, 4].map(|client| directory.apply(&lock(client))), [Answer::Locked(1), Answer::Queued]);
         directory.news.clear();
         directory.registered.clear();
         assert_eq!(Directory::decode(&directory.encode()), directory);

@@ -42,8 +42,8 @@ impl Server {
         ctx.mark_as(config::LOADED, "configuration {0} loaded", [key.clone().into()]);
         for connection in self.connections.iter_mut().filter(|connection| connection.listens.contains(key)) {
             let body = match connection.held.take() {
-                Some((number, _)) => Message::Reply { number, reply: Reply::Differ(vec![key.clone()]) },
-                None if self.config.by_connection => Message::Changed { key: key.clone() },
+                Some((number, _)) => Message::Response { number, reply: Reply::Modified(vec![key.clone()]) },
+                None if self.config.by_connection => Message::ConfigChanged { key: key.clone() },
                 // It asks again in a moment.
                 None => continue,
             };
@@ -73,7 +73,7 @@ impl Server {
         connection.listens = known.into_iter().map(|(key, _)| key).collect();
         connection.held = (waits && differ.is_empty()).then(|| (number, ctx.monotonic() + HELD));
         if connection.held.is_none() {
-            return Some(Reply::Differ(differ));
+            return Some(Reply::Modified(differ));
         }
         self.await_held(ctx);
         None
@@ -91,7 +91,7 @@ impl Server {
         let now = ctx.monotonic();
         for connection in &mut self.connections {
             if let Some((number, _)) = connection.held.take_if(|(_, until)| *until <= now) {
-                ctx.send(connection.id.client, Message::Reply { number, reply: Reply::Differ(Vec::new()) });
+                ctx.send(connection.id.client, Message::Response { number, reply: Reply::Modified(Vec::new()) });
             }
         }
         self.await_held(ctx);

@@ -80,7 +80,7 @@ impl Server {
             ctx.note("{0} marks {1} unhealthy after failed health probes", [ctx.me().into(), address.clone().into()]);
             ctx.mark_as(config::UNHEALTHY, "instance {0} unhealthy", [address.clone().into()]);
         }
-        let request = Request::Mark { service, address, is_healthy };
+        let request = Request::SetHealth { service, address, is_healthy };
         self.let_raft(|raft, ctx| raft.submit(request, ctx), ctx);
     }
 
@@ -136,6 +136,6 @@ impl Server {
         if self.distro.clients.get(&id).is_some_and(|client| client.data.is_empty()) {
             self.let_distro(|distro, ctx| distro.forget(id, ctx), ctx);
         }
-        ctx.send(id.client, Message::Beaten { number });
+        ctx.send(id.client, Message::BeatAck { number });
     }
 }

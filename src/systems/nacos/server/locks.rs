@@ -19,7 +19,7 @@ impl Server {
             let client = lock.holder.client;
             let is_here = self.connections.iter().any(|connection| connection.id.client == client);
             if is_here && self.given.get(name) != Some(&lock.token) {
-                ctx.send(client, Message::Given { name: name.clone(), token: lock.token });
+                ctx.send(client, Message::LockGranted { name: name.clone(), token: lock.token });
             }
         }
         self.given = self.raft.machine.locks.held.iter().map(|(name, lock)| (name.clone(), lock.token)).collect();
@@ -27,12 +27,12 @@ impl Server {
 
     /// Whoever leads times the locks.
     pub(super) fn time_locks(&mut self, now: Time) {
-        let leads_in = self.raft.is_leader().then_some(self.raft.term);
-        if leads_in != self.leads_in {
-            self.leads_in = leads_in;
+        let leader_term = self.raft.is_leader().then_some(self.raft.term);
+        if leader_term != self.leader_term {
+            self.leader_term = leader_term;
             self.deadlines.clear();
         }
-        if leads_in.is_some() {
+        if leader_term.is_some() {
             let held = &self.raft.machine.locks.held;
             self.deadlines.retain(|name, (token, _)| held.get(name).is_some_and(|lock| lock.token == *token));
             for (name, lock) in held {
@@ -65,8 +65,8 @@ impl Server {
             Some(_) if self.raft.is_leader() => {
                 let ends = ctx.monotonic() + self.config.lock_ttl;
                 let deadline = self.deadlines.get_mut(&name).filter(|(known, _)| *known == token);
-                let is_there = deadline.map(|(_, old)| *old = ends).is_some();
-                ctx.send(client, Message::Renewed { name, token, is_there });
+                let is_held = deadline.map(|(_, old)| *old = ends).is_some();
+                ctx.send(client, Message::Renewed { name, token, is_held });
             }
             _ => {}
         }

@@ -43,7 +43,7 @@ pub struct Server {
     /// Under which token each lock was given last, as far as this server has told.
     given: LiteMap<Word, u64>,
     /// In whose term locks are timed here, where this server leads, and when each ends.
-    leads_in: Option<u32>,
+    leader_term: Option<u32>,
     pub deadlines: LiteMap<Word, (u64, Time)>,
     /// Instances that were taken offline and are gone, since when.
     missed: LiteMap<(Word, Word), Time>,
@@ -98,7 +98,7 @@ impl Server {
             has_loaded: false,
             publishing: Vec::new(),
             given: LiteMap::new(),
-            leads_in: None,
+            leader_term: None,
             deadlines: LiteMap::new(),
             missed: LiteMap::new(),
         };
@@ -125,19 +125,21 @@ impl Server {
             Event::Timer(Timer::Distro(timer)) => {
                 self.let_distro(|distro, ctx| distro.step(Event::Timer(timer), ctx), ctx);
             }
-            Event::Message { from, body: Message::Ask { number, request } } => self.on_ask(from, number, request, ctx),
-            Event::Message { from, body: Message::Raft(raft::Message::Ask { xid, mut call }) } => {
+            Event::Message { from, body: Message::Request { number, request } } => {
+                self.on_ask(from, number, request, ctx)
+            }
+            Event::Message { from, body: Message::Raft(raft::Message::ClientRequest { xid, mut call }) } => {
                 self.look_at(&mut call, ctx);
                 match self.refuses(&call) {
-                    Some(why) => ctx.send(from, Message::Reply { number: xid, reply: Reply::Refused(why) }),
+                    Some(why) => ctx.send(from, Message::Response { number: xid, reply: Reply::Refused(why) }),
                     None => {
-                        let ask = Event::Message { from, body: raft::Message::Ask { xid, call } };
+                        let ask = Event::Message { from, body: raft::Message::ClientRequest { xid, call } };
                         self.let_raft(|raft, ctx| raft.step(ask, ctx), ctx);
                     }
                 }
             }
             Event::Message { from, body: Message::Ping } => ctx.send(from, Message::Pong),
-            Event::Message { body: Message::Alive { address }, .. } => self.on_alive(&address, ctx),
+            Event::Message { body: Message::ProbeAck { address }, .. } => self.on_alive(&address, ctx),
             Event::Message { body: Message::Beat { number, id, service, instance, is_relayed }, .. } => {
                 self.on_beat(number, id, service, instance, is_relayed, ctx);
             }
@@ -234,11 +236,11 @@ impl Server {
 
     /// What a server does to a request before it is proposed.
     fn look_at(&mut self, call: &mut raft::Call<Directory>, ctx: &Ctx<'_>) {
-        let raft::Call::Do(request) = call else { return };
+        let raft::Call::Execute(request) = call else { return };
         match request {
             directory::Request::Publish { key, .. } if self.config.flaws.told_once => self.publishing.push(key.clone()),
             directory::Request::Lock { ends, .. } => *ends = ctx.wall() + self.config.lock_ttl.0 as i64,
-            directory::Request::Unlock { asks_who, .. } => *asks_who = !self.config.flaws.anyone_unlocks,
+            directory::Request::Unlock { checks_owner, .. } => *checks_owner = !self.config.flaws.anyone_unlocks,
             _ => {}
         }
     }
@@ -246,7 +248,7 @@ impl Server {
     /// The kind is the service's, and without a leader nothing is written.
     fn refuses(&self, call: &raft::Call<Directory>) -> Option<Refusal> {
         let is_ephemeral = match call {
-            raft::Call::Do(directory::Request::Register { service, .. }) => {
+            raft::Call::Execute(directory::Request::Register { service, .. }) => {
                 self.distro.clients.values().any(|client| client.data.contains_key(service))
             }
             _ => false,
@@ -265,9 +267,9 @@ impl Server {
             self.answer(from, number, request, ctx)
         };
         let is_answered = reply != Some(Reply::Refused(Refusal::NotLoaded));
-        ctx.output(Output::Asked { is_answered });
+        ctx.output(Output::EphemeralRequest { is_answered });
         if let Some(reply) = reply {
-            ctx.send(from, Message::Reply { number, reply });
+            ctx.send(from, Message::Response { number, reply });
         }
     }
 
@@ -298,7 +300,7 @@ impl Server {
             }
             Request::Query { service } => self.tell_of(service),
             Request::Read { key } => Reply::Value { value: self.configurations.get(&key).cloned(), key },
-            Request::Compare { known, waits } => return self.compare(from, number, known, waits, ctx),
+            Request::Listen { known, waits } => return self.compare(from, number, known, waits, ctx),
         })
     }
 

@@ -26,7 +26,7 @@ impl Server {
         }
         let over = self.missed.iter().filter(|(_, since)| now.since(**since) > REMEMBERED);
         for (service, address) in over.map(|(one, _)| one.clone()).collect::<Vec<(Word, Word)>>() {
-            let request = Request::Switch { service, address, is_on: true };
+            let request = Request::SetEnabled { service, address, is_enabled: true };
             self.let_raft(|raft, ctx| raft.submit(request, ctx), ctx);
         }
     }

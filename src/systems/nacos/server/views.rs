@@ -66,13 +66,13 @@ impl Server {
         }
         for (service, address) in self.raft.machine.offline.keys() {
             let view = views.get_mut(service).into_iter().flatten();
-            view.filter(|instance| instance.address == *address).for_each(|instance| instance.is_on = false);
+            view.filter(|instance| instance.address == *address).for_each(|instance| instance.is_enabled = false);
         }
         views
     }
 
     fn tell_who_is_dropped(&self, before: Option<&Vec<Instance>>, ctx: &mut Ctx<'_>) {
-        let is_called = |instance: &&Instance| instance.is_healthy && instance.is_on;
+        let is_called = |instance: &&Instance| instance.is_healthy && instance.is_enabled;
         let now = self.naming.views.get(SERVICE);
         let is_told = |address: &Word| {
             now.is_some_and(|view| view.iter().filter(is_called).any(|instance| instance.address == *address))
