@@ -338,7 +338,7 @@ fn a_message_says_why_it_flies() {
     page.find("toolbar", "#…");
     page.click("button", "Why?");
     page.find("application", "Space-time diagram…");
-    page.wait_for_text("deliver HELD");
+    page.wait_for_text("deliver ACK");
     page.screenshot("message-why");
 }
 

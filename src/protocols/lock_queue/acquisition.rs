@@ -54,7 +54,7 @@ impl Acquisition {
                 resource,
                 wait: self.wait.map(|span| span.0),
                 lease: self.lease.0,
-                again: matches!(self.stage, Stage::Waiting { .. }),
+                retry: matches!(self.stage, Stage::Waiting { .. }),
             },
             Stage::Holding { token, .. } => Order::Accept { request, resource, token, sent: now },
             Stage::Releasing { token, .. } => Order::Release { request, resource, token },

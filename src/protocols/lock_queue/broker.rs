@@ -1,4 +1,4 @@
-//! The broker: a queue on disk, as RabbitMQ has it. What it has delivered it keeps until its consumer says `TAKEN`, and delivers
+//! The broker: a queue on disk, as RabbitMQ has it. What it has delivered it keeps until its consumer says `CONSUMER_ACK`, and delivers
 //! again when the connection to the consumer is gone: at once if somebody says so, else when heartbeats have been missed.
 //! Newer messages do not wait for that, and overtake.
 
@@ -85,9 +85,9 @@ impl Broker {
         }
         match event {
             Event::Message { from, body: Message::Order(order) } => self.on_order(from, order, ctx),
-            Event::Message { from, body: Message::Consume { again } } => self.on_consume(from, again, ctx),
-            Event::Message { body: Message::Taken { number }, .. } => self.on_taken(number, ctx),
-            Event::Message { body: Message::Alive, .. } => {}
+            Event::Message { from, body: Message::Consume { reconnect } } => self.on_consume(from, reconnect, ctx),
+            Event::Message { body: Message::ConsumerAck { number }, .. } => self.on_taken(number, ctx),
+            Event::Message { body: Message::Heartbeat, .. } => {}
             Event::Message { .. } => ctx.expect(false, "the broker received a message meant for another role"),
             Event::Durable { upto, .. } => self.on_durable(upto, ctx),
             Event::Lost { peer, why, .. } => self.on_lost(peer, why, ctx),
@@ -113,7 +113,7 @@ impl Broker {
     }
 
     fn on_order(&mut self, publisher: NodeId, order: Order, ctx: &mut Ctx<'_>) {
-        self.stored.push_back(Stored { record: ctx.write(Record::Stored(order.clone())), publisher });
+        self.stored.push_back(Stored { record: ctx.write(Record::Enqueued(order.clone())), publisher });
         ctx.sync(0);
         self.queue.push(order);
     }
@@ -121,21 +121,21 @@ impl Broker {
     fn on_durable(&mut self, upto: u64, ctx: &mut Ctx<'_>) {
         while let Some(Stored { publisher, .. }) = self.stored.pop_front_if(|stored| stored.record <= upto) {
             if let Some(order) = self.queue.get(self.durable).filter(|_| self.limits.confirms) {
-                ctx.send(publisher, Message::Stored { request: order.request(), kind: order.kind() });
+                ctx.send(publisher, Message::PublishAck { request: order.request(), kind: order.kind() });
             }
             self.durable += 1;
         }
         self.deliver(ctx);
     }
 
-    fn on_consume(&mut self, from: NodeId, again: bool, ctx: &mut Ctx<'_>) {
+    fn on_consume(&mut self, from: NodeId, reconnect: bool, ctx: &mut Ctx<'_>) {
         if self.consumer.is_some() {
             return;
         }
         self.consumer = Some(Consumer { node: from, heard: ctx.monotonic(), unacked: VecDeque::new() });
         ctx.set_timer(Timer::Heartbeat, self.limits.heartbeat);
         match self.reset.take() {
-            Some(reset) if again => self.take_back(reset.unacked, true, ctx),
+            Some(reset) if reconnect => self.take_back(reset.unacked, true, ctx),
             Some(reset) => self.await_silence(reset, ctx),
             None => {}
         }

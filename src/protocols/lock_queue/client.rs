@@ -45,7 +45,7 @@ pub struct Write {
 impl Client {
     pub fn boot(config: Config, desk: NodeId, lives: u32, ctx: &mut Ctx<'_>) -> Client {
         let life = lives + 1;
-        ctx.write(Record::Life(life));
+        ctx.write(Record::Incarnation(life));
         ctx.sync(0);
         Client {
             me: ctx.me(),
@@ -79,11 +79,11 @@ impl Client {
             Event::Message { body: Message::News { request, resource, news, sent, .. }, .. } => {
                 self.on_news(request, &resource, news, sent, ctx);
             }
-            Event::Message { body: Message::Stored { request, kind }, .. } => self.on_stored(request, kind, ctx),
-            Event::Message { body: Message::Written { id, token }, .. } if id.life == self.life => {
+            Event::Message { body: Message::PublishAck { request, kind }, .. } => self.on_stored(request, kind, ctx),
+            Event::Message { body: Message::Written { id, token }, .. } if id.incarnation == self.life => {
                 self.end_write(id.number, Completion::Done(Answer::Written(token)), ctx);
             }
-            Event::Message { body: Message::Refused { id, .. }, .. } if id.life == self.life => {
+            Event::Message { body: Message::Refused { id, .. }, .. } if id.incarnation == self.life => {
                 self.end_write(id.number, Completion::Refused("stale fencing token"), ctx);
             }
             Event::Message { body: Message::Written { .. } | Message::Refused { .. }, .. } => {
@@ -440,11 +440,11 @@ impl Client {
             let what = Text::verbatim(&resource).into();
             ctx.note("{0} writes to {1} without checking its lease, which has expired", [self.me.into(), what]);
         }
-        ctx.output(Output::Writes { token, overdue });
+        ctx.output(Output::WriteSent { token, overdue });
         self.last_write += 1;
         let number = self.last_write;
         self.writes.insert(number, Write { operation, resource, is_last });
-        ctx.send(at, Message::Write { id: WriteId { life: self.life, number }, token, value });
+        ctx.send(at, Message::Write { id: WriteId { incarnation: self.life, number }, token, value });
         ctx.set_timer(Timer::Write(number), self.config.write_timeout);
     }
 

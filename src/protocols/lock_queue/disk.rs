@@ -12,19 +12,19 @@ use super::message::Order;
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Record {
     /// Broker: one more message in the queue.
-    Stored(Order),
+    Enqueued(Order),
     /// Broker: this message is in the queue no more.
     Removed { number: u64 },
     /// Broker: this message was delivered over a connection that was lost.
     Failed { number: u64 },
     /// Server: an operation of the table.
-    Did(Op, Rules),
+    Applied(Op, Rules),
     /// Server: the token counter is at zero, as if it had never been on disk.
-    TokensForgotten,
+    TokensReset,
     /// Resource: a write.
-    Took { token: u64, value: Word },
+    Written { token: u64, value: Word },
     /// Client.
-    Life(u32),
+    Incarnation(u32),
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -85,20 +85,20 @@ impl Queue {
 impl Stable {
     pub fn replay(&mut self, record: &Record) {
         match record {
-            Record::Stored(order) => self.queue.push(order.clone()),
+            Record::Enqueued(order) => self.queue.push(order.clone()),
             Record::Removed { number } => self.queue.remove(*number),
             Record::Failed { number } => {
                 self.queue.fail(*number);
             }
-            Record::Did(op, rules) => {
+            Record::Applied(op, rules) => {
                 Arc::make_mut(&mut self.table).apply(op, *rules);
             }
-            Record::TokensForgotten => Arc::make_mut(&mut self.table).forget_tokens(),
-            Record::Took { token, value } => {
+            Record::TokensReset => Arc::make_mut(&mut self.table).forget_tokens(),
+            Record::Written { token, value } => {
                 self.highest = self.highest.max(*token);
                 self.value = Some(value.clone());
             }
-            Record::Life(life) => self.life = *life,
+            Record::Incarnation(life) => self.life = *life,
         }
     }
 }

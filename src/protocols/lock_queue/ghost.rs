@@ -25,7 +25,7 @@ pub enum Output {
         request: RequestId,
         resource: Word,
     },
-    Left {
+    Dequeued {
         request: RequestId,
     },
     /// After a restart the table is as the disk has it, which may be more than was said before.
@@ -46,19 +46,19 @@ pub enum Output {
         resource: Word,
         token: u64,
         how: End,
-        said: u64,
+        request_token: u64,
     },
-    LeaseOver {
+    LeaseExpired {
         token: u64,
         lasted: Span,
         term: Span,
     },
     /// The client was told that its request is over.
-    ToldOver {
+    EndReported {
         request: RequestId,
     },
     /// A client sends a write, for so long after its clock told it to believe in its lock no more.
-    Writes {
+    WriteSent {
         token: u64,
         overdue: Span,
     },
@@ -124,24 +124,26 @@ impl Ghost {
     pub fn on_output(&mut self, node: NodeId, output: &Output) {
         match output {
             Output::Enqueued { request, resource } => self.on_enqueued(*request, resource),
-            Output::Left { request } => self.leave(*request),
+            Output::Dequeued { request } => self.leave(*request),
             Output::Recovered { locks } => self.on_recovered(locks),
             Output::Offered { request, resource, token, in_order } => {
                 self.on_offered(*request, resource, *token, *in_order);
             }
             Output::Held { .. } => {}
-            Output::Ended { resource, token, how, said } => self.on_ended(resource, *token, *how, *said),
-            Output::LeaseOver { token, lasted, term } => {
+            Output::Ended { resource, token, how, request_token } => {
+                self.on_ended(resource, *token, *how, *request_token)
+            }
+            Output::LeaseExpired { token, lasted, term } => {
                 self.leases_over += 1;
                 if lasted < term && self.lease_cut_short.is_none() {
                     self.lease_cut_short = Some(text!("the {term} lease of token {token} expired after only {lasted}"));
                 }
             }
-            Output::ToldOver { request } => {
+            Output::EndReported { request } => {
                 self.overs += 1;
                 self.seen(*request).was_told_over = true;
             }
-            Output::Writes { token, overdue } => {
+            Output::WriteSent { token, overdue } => {
                 self.writes += 1;
                 if *overdue > Span::ZERO && self.wrote_past_lease.is_none() {
                     let says = text!(

@@ -121,7 +121,7 @@ impl Lessor {
         let Term { request, token, since, span, .. } = term;
         let lasted = ctx.monotonic().since(since);
         if table.grant(resource).is_some_and(|grant| (grant.request, grant.token) == (request, token)) {
-            ctx.output(Output::LeaseOver { token, lasted, term: span });
+            ctx.output(Output::LeaseExpired { token, lasted, term: span });
         }
         Op::Expire { request, resource: resource.clone(), token }
     }
@@ -190,7 +190,7 @@ impl Lessor {
             }
             Outcome::Left { request } => {
                 ctx.cancel_timer(Timer::Wait(request));
-                ctx.output(Output::Left { request });
+                ctx.output(Output::Dequeued { request });
             }
             Outcome::Offered { request, resource, token } => {
                 ctx.cancel_timer(Timer::Wait(request));
@@ -234,7 +234,7 @@ impl Lessor {
                     End::Passed => (config::PASSED, "offer of lock \"{1}\" to {0} expired"),
                 };
                 ctx.mark_as(milestone, template, [client.into(), Text::verbatim(&resource).into()]);
-                ctx.output(Output::Ended { resource, token, how, said });
+                ctx.output(Output::Ended { resource, token, how, request_token: said });
             }
             Outcome::Forgotten { upto } => {
                 ctx.mark_as(config::FORGOTTEN, "request of {0} completed", [NodeId(upto.client).into()]);
@@ -268,16 +268,16 @@ fn tell(request: RequestId, resource: &Word, news: News, sent: Option<Time>, aga
         News::TimedOut if !again => {
             ctx.mark_as(config::TIMED_OUT, "{0} timed out waiting for lock \"{1}\"", about());
             ctx.note("{0} times out waiting for lock \"{1}\" and leaves the queue", about());
-            ctx.output(Output::ToldOver { request });
+            ctx.output(Output::EndReported { request });
         }
         News::Cancelled if !again => {
             ctx.mark_as(config::CANCELLED, "request of {0} for lock \"{1}\" cancelled", about());
-            ctx.output(Output::ToldOver { request });
+            ctx.output(Output::EndReported { request });
         }
         _ => {}
     }
     let resource = resource.clone();
-    ctx.send(NodeId(request.client), Message::News { request, resource, news, sent, again });
+    ctx.send(NodeId(request.client), Message::News { request, resource, news, sent, duplicate: again });
 }
 
 fn await_turn(request: RequestId, wait: Option<u64>, ctx: &mut Ctx<'_>) {

@@ -5,7 +5,7 @@
 //!
 //! # The four steps
 //! 1. **Request.** A client publishes `ACQUIRE` (resource, how long it will wait, lease, its own id and number) at the
-//!    broker, which puts it on disk and delivers it to the server, again and again until the server says `TAKEN`.
+//!    broker, which puts it on disk and delivers it to the server, again and again until the server says `CONSUMER_ACK`.
 //! 2. **Grant, or a place in line.** The server performs the request on its [lock table](machines::lock_table),
 //!    puts it on disk, and answers `GRANT` with a fencing token, or `QUEUED` with a place; places are told anew whenever
 //!    they change, until the wait is over or the lock comes. A grant is an *offer* until the client says `ACCEPT`: an

@@ -9,13 +9,13 @@ use sim::{Route, Time};
 /// What a client wants of the lock server.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Order {
-    /// `again`: asked before and not answered, or not for long.
+    /// `retry`: the client has sent this request before.
     Acquire {
         request: RequestId,
         resource: Word,
         wait: Option<u64>,
         lease: u64,
-        again: bool,
+        retry: bool,
     },
     /// `sent` is the client's clock, and comes back with the answer.
     Accept {
@@ -44,10 +44,10 @@ pub enum Order {
     },
 }
 
-/// One write of one life of a client.
+/// One write of one incarnation of a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct WriteId {
-    pub life: u32,
+    pub incarnation: u32,
     pub number: u32,
 }
 
@@ -56,16 +56,16 @@ pub enum Message {
     /// Client to broker.
     Order(Order),
     /// Broker to client, if it confirms: the order of this kind is on my disk.
-    Stored {
+    PublishAck {
         request: RequestId,
         kind: u8,
     },
-    /// Server to broker: deliver to me. `again`: this process has consumed before.
+    /// Server to broker: deliver to me. `reconnect`: this process has consumed before.
     Consume {
-        again: bool,
+        reconnect: bool,
     },
     /// Server to broker: are you there? A connection is not missed until something is sent over it.
-    Alive,
+    Heartbeat,
     /// Broker to server.
     Deliver {
         number: u64,
@@ -73,16 +73,16 @@ pub enum Message {
         order: Order,
     },
     /// Server to broker: what this message came to is on my disk.
-    Taken {
+    ConsumerAck {
         number: u64,
     },
-    /// Server to client. `sent` is what the client wrote on what is answered; `again` answers a repetition.
+    /// Server to client. `sent` is what the client wrote on what is answered; `duplicate` marks the response to a duplicate request.
     News {
         request: RequestId,
         resource: Word,
         news: News,
         sent: Option<Time>,
-        again: bool,
+        duplicate: bool,
     },
     /// Client to resource.
     Write {
@@ -111,7 +111,7 @@ pub const MESSAGES: &[&str] = &[
     "CONFIRM",
     "CONSUME",
     "DELIVER",
-    "TAKEN",
+    "CONSUMER_ACK",
     "QUEUED",
     "GRANT",
     "RENEWED",
@@ -124,8 +124,8 @@ pub const MESSAGES: &[&str] = &[
     "WRITE",
     "WRITTEN",
     "REFUSED",
-    "ALIVE",
-    "STORED",
+    "HEARTBEAT",
+    "PUBLISH_ACK",
 ];
 
 impl Order {
@@ -163,7 +163,7 @@ impl Order {
     }
 
     fn is_routine(&self) -> bool {
-        matches!(self, Order::Renew { .. } | Order::Acquire { again: true, .. })
+        matches!(self, Order::Renew { .. } | Order::Acquire { retry: true, .. })
     }
 }
 
@@ -173,7 +173,7 @@ impl Message {
             Message::Order(order) => order.kind(),
             Message::Consume { .. } => 6,
             Message::Deliver { .. } => 7,
-            Message::Taken { .. } => 8,
+            Message::ConsumerAck { .. } => 8,
             Message::News { news, .. } => match news {
                 News::Queued { .. } => 9,
                 News::Granted { .. } => 10,
@@ -188,14 +188,14 @@ impl Message {
             Message::Write { .. } => 18,
             Message::Written { .. } => 19,
             Message::Refused { .. } => 20,
-            Message::Alive => 21,
-            Message::Stored { .. } => 22,
+            Message::Heartbeat => 21,
+            Message::PublishAck { .. } => 22,
         }
     }
 
     pub fn route(&self) -> Route {
         match self {
-            Message::Consume { .. } | Message::Alive | Message::Deliver { .. } | Message::Taken { .. } => {
+            Message::Consume { .. } | Message::Heartbeat | Message::Deliver { .. } | Message::ConsumerAck { .. } => {
                 Route::Stream(0)
             }
             _ => Route::Datagram,
@@ -212,10 +212,12 @@ impl Message {
     pub fn is_routine(&self) -> bool {
         match self {
             Message::Order(order) | Message::Deliver { order, .. } => order.is_routine(),
-            Message::Taken { .. } | Message::Consume { .. } | Message::Alive | Message::Stored { .. } => true,
-            Message::News { news, again, .. } => match news {
+            Message::ConsumerAck { .. } | Message::Consume { .. } | Message::Heartbeat | Message::PublishAck { .. } => {
+                true
+            }
+            Message::News { news, duplicate, .. } => match news {
                 News::Renewed { .. } => true,
-                News::Queued { .. } => *again,
+                News::Queued { .. } => *duplicate,
                 _ => false,
             },
             Message::Write { .. } | Message::Written { .. } | Message::Refused { .. } => false,

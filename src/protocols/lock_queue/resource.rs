@@ -96,7 +96,7 @@ impl Resource {
         }
         self.highest = self.highest.max(token);
         self.value = Some(value.clone());
-        self.outbox.wrote(ctx.write(Record::Took { token, value }));
+        self.outbox.wrote(ctx.write(Record::Written { token, value }));
         self.outbox.put((client, id, token));
         ctx.sync(0);
     }

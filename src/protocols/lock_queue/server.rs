@@ -64,7 +64,7 @@ impl Server {
     fn recover(&mut self, ctx: &mut Ctx<'_>) {
         ctx.mark(config::RECOVERED);
         if self.config.flaws.volatile_tokens {
-            self.outbox.wrote(ctx.write(Record::TokensForgotten));
+            self.outbox.wrote(ctx.write(Record::TokensReset));
             ctx.sync(0);
             Arc::make_mut(&mut self.table).forget_tokens();
         }
@@ -95,7 +95,7 @@ impl Server {
     fn on_connected(&mut self, peer: NodeId, ctx: &mut Ctx<'_>) {
         self.consumes = true;
         ctx.cancel_timer(Timer::Redial);
-        ctx.send(peer, Message::Consume { again: self.has_consumed });
+        ctx.send(peer, Message::Consume { reconnect: self.has_consumed });
         self.has_consumed = true;
         ctx.set_timer(Timer::Beat, self.beat());
     }
@@ -107,7 +107,7 @@ impl Server {
 
     fn on_beat(&mut self, ctx: &mut Ctx<'_>) {
         if self.consumes {
-            ctx.send(self.config.broker(), Message::Alive);
+            ctx.send(self.config.broker(), Message::Heartbeat);
             ctx.set_timer(Timer::Beat, self.beat());
         }
     }
@@ -136,7 +136,7 @@ impl Server {
             order => {
                 let Some(op) = order.op() else { return };
                 let (asks, again) = match order {
-                    Order::Acquire { again, .. } => (true, again),
+                    Order::Acquire { retry, .. } => (true, retry),
                     _ => (false, false),
                 };
                 let sent = match order {
@@ -170,7 +170,7 @@ impl Server {
         let rules = self.config.rules;
         let (outcomes, changed) = Arc::make_mut(&mut self.table).apply(&op, rules);
         if changed {
-            self.outbox.wrote(ctx.write(Record::Did(op, rules)));
+            self.outbox.wrote(ctx.write(Record::Applied(op, rules)));
             ctx.sync(0);
         }
         self.outbox.put(Speech::Outcomes { outcomes, sent, quiet });
@@ -185,7 +185,7 @@ impl Server {
         while let Some(speech) = self.outbox.next() {
             match speech {
                 Speech::Taken { number } if self.consumes => {
-                    ctx.send(self.config.broker(), Message::Taken { number });
+                    ctx.send(self.config.broker(), Message::ConsumerAck { number });
                 }
                 Speech::Taken { .. } => {}
                 Speech::Outcomes { outcomes, sent, quiet } => self.lessor.announce(outcomes, sent, quiet, ctx),

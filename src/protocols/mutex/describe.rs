@@ -177,10 +177,10 @@ impl Describe for Mutex {
             (Line::Unlock { lock }, _) => ("release", lock),
             _ => return None,
         };
-        let Operation { machine, life, .. } = operation;
+        let Operation { machine, boot_time, .. } = operation;
         let mut lock = lock.to_string();
-        if (*machine, *life) != (0, Time::ZERO) {
-            lock += &format!(" of n{} since {life}", machine + 1);
+        if (*machine, *boot_time) != (0, Time::ZERO) {
+            lock += &format!(" of n{} since {boot_time}", machine + 1);
         }
         let lock = Value::Word(lock.into());
         // Whoever asks names it; the answer has only to be seen.
@@ -307,11 +307,13 @@ fn program(machine: &Machine, place: u8, thread: &Thread) -> Program {
 fn tag(body: &Message) -> Tag {
     let name = MESSAGES[usize::from(body.kind())];
     let thread = match body {
-        Message::Ask { thread, .. } | Message::Leave { thread, .. } | Message::Answer { thread, .. } => thread + 1,
+        Message::Request { thread, .. } | Message::Cancel { thread, .. } | Message::Response { thread, .. } => {
+            thread + 1
+        }
     };
     let mut rows = vec![Row::new("thread", format!("t{thread}"))];
     let (label, shape, fill) = match body {
-        Message::Ask { line, register, .. } => {
+        Message::Request { line, register, .. } => {
             let is_data = matches!(line, Line::Load | Line::Store);
             rows.push(Row::new("instruction", Text::verbatim(line.to_string())));
             if *line == Line::Store {
@@ -319,8 +321,8 @@ fn tag(body: &Message) -> Tag {
             }
             (format!("{name} t{thread}"), if is_data { Shape::Bulk } else { Shape::Proposal }, Fill::Request)
         }
-        Message::Leave { .. } => (format!("{name} t{thread}"), Shape::Proposal, Fill::Request),
-        Message::Answer { reply, .. } => {
+        Message::Cancel { .. } => (format!("{name} t{thread}"), Shape::Proposal, Fill::Request),
+        Message::Response { reply, .. } => {
             let positive = !matches!(reply, Reply::Refused(_));
             match reply {
                 Reply::Value(value) => rows.push(Row::new(Text::verbatim("x"), *value)),

@@ -18,11 +18,11 @@ impl Machine {
         let at = self.thread(thread);
         at.state = State::Asks;
         let register = at.register;
-        if let Line::Lock { patience: Some(span), .. } = line {
+        if let Line::Lock { timeout: Some(span), .. } = line {
             ctx.set_timer(Timer::Patience(thread), span);
         }
         if self.is_connected {
-            ctx.send(FIRST, Message::Ask { thread, line, register });
+            ctx.send(FIRST, Message::Request { thread, line, register });
         } else {
             ctx.connect(FIRST, 0);
         }
@@ -32,7 +32,7 @@ impl Machine {
         self.is_connected = true;
         for (place, at) in self.threads.iter().enumerate() {
             if let (State::Asks, Some(line)) = (at.state, at.line()) {
-                ctx.send(FIRST, Message::Ask { thread: place as u8, line, register: at.register });
+                ctx.send(FIRST, Message::Request { thread: place as u8, line, register: at.register });
             }
         }
     }
@@ -42,7 +42,7 @@ impl Machine {
         self.hear(who.machine, ctx);
         let reply = match line {
             Line::Lock { .. } | Line::Try { .. } if self.config.flaws.no_lock => {
-                Reply::Locked { owner_died: false, life: self.life }
+                Reply::Locked { owner_died: false, boot_time: self.boot_time }
             }
             Line::Lock { lock, .. } => match self.memory.attempt(lock, who, self.config.rules) {
                 Attempt::Taken { owner_died } => return self.send_locked(who, lock, owner_died, ctx),
@@ -74,12 +74,12 @@ impl Machine {
             Line::Consistent { lock } if self.make_consistent(lock, who, ctx) => Reply::Released,
             Line::Consistent { .. } => Reply::Refused(Errno::AlreadyConsistent),
         };
-        ctx.send(NodeId(who.machine), Message::Answer { thread: who.thread, reply });
+        ctx.send(NodeId(who.machine), Message::Response { thread: who.thread, reply });
     }
 
     pub fn send_locked(&mut self, who: Owner, lock: Name, owner_died: bool, ctx: &mut Ctx<'_>) {
-        let reply = Reply::Locked { owner_died, life: self.life };
-        ctx.send(NodeId(who.machine), Message::Answer { thread: who.thread, reply });
+        let reply = Reply::Locked { owner_died, boot_time: self.boot_time };
+        ctx.send(NodeId(who.machine), Message::Response { thread: who.thread, reply });
         if self.config.flaws.silence_is_death {
             ctx.set_timer(Timer::Silence(lock), self.config.silence);
         }
@@ -94,7 +94,7 @@ impl Machine {
         ctx.mark_as(config::GAVE_UP, "{0} stopped waiting for lock {1}", [who.into(), lock.into()]);
         let passed = self.memory.leave(lock, who, self.config.rules);
         let reply = Reply::Refused(Errno::StoppedWaiting);
-        ctx.send(NodeId(who.machine), Message::Answer { thread: who.thread, reply });
+        ctx.send(NodeId(who.machine), Message::Response { thread: who.thread, reply });
         self.follow(lock, passed, ctx);
     }
 
@@ -132,9 +132,9 @@ impl Machine {
         };
         ctx.cancel_timer(Timer::Patience(thread));
         let answer = match (reply, line) {
-            (Reply::Locked { owner_died, life }, Line::Lock { lock, .. } | Line::Try { lock }) => {
+            (Reply::Locked { owner_died, boot_time }, Line::Lock { lock, .. } | Line::Try { lock }) => {
                 if !self.config.flaws.no_lock {
-                    self.thread(thread).hold(lock, life);
+                    self.thread(thread).hold(lock, boot_time);
                     ctx.mark_as(config::TAKEN, "{0} acquired lock {1}", [self.owner(thread).into(), lock.into()]);
                     tell_taken(self.owner(thread), lock, false, owner_died, ctx);
                 }

@@ -16,7 +16,7 @@ pub enum Output {
         owner: Option<Owner>,
     },
     /// Somebody of the line was given the lock, or woken for it.
-    Passed {
+    HandedOff {
         lock: Name,
         handed: Handed,
     },
@@ -51,7 +51,7 @@ impl Ghost {
                     });
                 }
             }
-            Output::Passed { lock, handed } => {
+            Output::HandedOff { lock, handed } => {
                 let Handed { to, first, .. } = handed;
                 if to != first && self.out_of_turn.is_none() {
                     self.out_of_turn = Some(text!(

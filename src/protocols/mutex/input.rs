@@ -24,7 +24,7 @@ pub struct Operation {
     pub line: Line,
     /// The thread's machine, and since when that has been up: its locks are of that life.
     pub machine: u16,
-    pub life: Time,
+    pub boot_time: Time,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -32,7 +32,7 @@ impl Machine {
             Line::Lock { .. } | Line::Try { .. } | Line::Unlock { .. } if self.config.flaws.no_lock => {
                 self.go_on(thread, Span::ZERO, ctx);
             }
-            Line::Lock { lock, patience } => self.on_lock(thread, lock, patience, ctx),
+            Line::Lock { lock, timeout } => self.on_lock(thread, lock, timeout, ctx),
             Line::Try { lock } => match self.attempt(thread, lock) {
                 Attempt::Taken { owner_died } => self.on_locked(thread, lock, owner_died, ctx),
                 Attempt::Busy => self.refuse(thread, Errno::Busy, ctx),
@@ -72,7 +72,7 @@ impl Machine {
         self.memory.attempt(lock, who, rules)
     }
 
-    fn on_lock(&mut self, thread: u8, lock: Name, patience: Option<Span>, ctx: &mut Ctx<'_>) {
+    fn on_lock(&mut self, thread: u8, lock: Name, timeout: Option<Span>, ctx: &mut Ctx<'_>) {
         let state = self.thread(thread).state;
         if self.config.flaws.test_then_set && state == State::Runs && self.memory.owner(lock).is_none() {
             self.thread(thread).state = State::Tested;
@@ -96,7 +96,7 @@ impl Machine {
                 }
                 self.thread(thread).state = State::Waits;
                 ctx.mark_as(config::WAITS, "{0} blocked on lock {1}", [self.owner(thread).into(), lock.into()]);
-                if let Some(span) = patience.filter(|_| state == State::Runs) {
+                if let Some(span) = timeout.filter(|_| state == State::Runs) {
                     ctx.set_timer(Timer::Patience(thread), span);
                 }
             }
@@ -124,9 +124,9 @@ impl Machine {
 
     /// The thread has the lock, and knows it from here on.
     pub fn on_locked(&mut self, thread: u8, lock: Name, owner_died: bool, ctx: &mut Ctx<'_>) {
-        let (life, who) = (self.life, self.owner(thread));
+        let (boot_time, who) = (self.boot_time, self.owner(thread));
         let was_given = matches!(self.thread(thread).state, State::Given { .. });
-        self.thread(thread).hold(lock, life);
+        self.thread(thread).hold(lock, boot_time);
         ctx.cancel_timer(Timer::Patience(thread));
         ctx.mark_as(config::TAKEN, "{0} acquired lock {1}", [who.into(), lock.into()]);
         if owner_died {
@@ -236,7 +236,7 @@ fn tell_released(who: Owner, lock: Name, passed: &Passed, ctx: &mut Ctx<'_>) {
             );
         }
         Passed::To(next) => {
-            let template = if next.is_given {
+            let template = if next.is_granted {
                 "{0} releases lock {1} and hands it over to {2}"
             } else {
                 "{0} releases lock {1} and wakes {2} to retry"

@@ -98,7 +98,7 @@ fn one_holder(world: &World<Mutex>) -> Verdict {
             let gives_back = |name: &Name| {
                 thread.state == State::Asks && thread.line() == Some(super::line::Line::Unlock { lock: *name })
             };
-            let held = thread.holds.iter().filter(|(name, hold)| hold.life == host.life && !gives_back(name));
+            let held = thread.holds.iter().filter(|(name, hold)| hold.boot_time == host.boot_time && !gives_back(name));
             for (name, _) in held {
                 holders.entry((home, *name)).or_default().push(machine.owner(place as u8));
             }

@@ -44,7 +44,7 @@ pub enum Line {
     /// Takes the lock, or waits for it: for ever, or for so long.
     Lock {
         lock: Name,
-        patience: Option<Span>,
+        timeout: Option<Span>,
     },
     /// Takes the lock if it is free; otherwise what it would have guarded is left out.
     Try {
@@ -78,8 +78,8 @@ impl Line {
 impl fmt::Display for Line {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Line::Lock { lock, patience: None } => write!(f, "lock {lock}"),
-            Line::Lock { lock, patience: Some(span) } => write!(f, "lock {lock} for {span}"),
+            Line::Lock { lock, timeout: None } => write!(f, "lock {lock}"),
+            Line::Lock { lock, timeout: Some(span) } => write!(f, "lock {lock} for {span}"),
             Line::Try { lock } => write!(f, "try {lock}"),
             Line::Unlock { lock } => write!(f, "unlock {lock}"),
             Line::Load => f.write_str("r = x"),
@@ -99,9 +99,9 @@ pub fn parse_program(text: &str) -> Result<Vec<Line>, Text> {
     for statement in text.split(';') {
         let words: Vec<&str> = statement.split_whitespace().collect();
         match words[..] {
-            ["lock", lock] => lines.push(Line::Lock { lock: Name::parse(lock)?, patience: None }),
+            ["lock", lock] => lines.push(Line::Lock { lock: Name::parse(lock)?, timeout: None }),
             ["lock", lock, "for", span] => {
-                lines.push(Line::Lock { lock: Name::parse(lock)?, patience: Some(parse_span(span)?) });
+                lines.push(Line::Lock { lock: Name::parse(lock)?, timeout: Some(parse_span(span)?) });
             }
             ["try", lock] => lines.push(Line::Try { lock: Name::parse(lock)? }),
             ["unlock", lock] => lines.push(Line::Unlock { lock: Name::parse(lock)? }),

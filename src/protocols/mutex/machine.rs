@@ -17,7 +17,7 @@ pub struct Machine {
     pub me: NodeId,
     pub config: Config,
     /// Since when it has been up, by its own clock: memory is of one life.
-    pub life: Time,
+    pub boot_time: Time,
     /// The highest number of an operation in its former lives.
     pub base: u64,
     pub memory: Memory,
@@ -35,7 +35,7 @@ impl Machine {
         let mut machine = Machine {
             me,
             config,
-            life: ctx.monotonic(),
+            boot_time: ctx.monotonic(),
             base: ctx.operations(),
             memory: Memory::of(me.0),
             threads: vec![Thread::default(); usize::from(config.threads)],
@@ -56,13 +56,13 @@ impl Machine {
             Event::Timer(Timer::Patience(thread)) => self.give_up(thread, Errno::TimedOut, ctx),
             Event::Timer(Timer::Silence(lock)) => self.on_silence(lock, ctx),
             Event::Input(input) => self.on_input(&input, ctx),
-            Event::Message { from, body: Message::Ask { thread, line, register } } => {
+            Event::Message { from, body: Message::Request { thread, line, register } } => {
                 self.on_ask(Owner { machine: from.0, thread }, line, register, ctx);
             }
-            Event::Message { from, body: Message::Leave { thread, lock } } => {
+            Event::Message { from, body: Message::Cancel { thread, lock } } => {
                 self.on_leave(Owner { machine: from.0, thread }, lock, ctx);
             }
-            Event::Message { body: Message::Answer { thread, reply }, .. } => self.on_answer(thread, reply, ctx),
+            Event::Message { body: Message::Response { thread, reply }, .. } => self.on_answer(thread, reply, ctx),
             Event::Connected { .. } => self.on_connected(ctx),
             Event::Lost { peer, .. } => self.on_lost(peer, ctx),
             Event::Durable { .. } => {}
@@ -147,7 +147,7 @@ impl Machine {
 
     /// The thread begins its present line: it stands in the history from here on.
     pub fn invoke(&self, thread: u8, line: Line, ctx: &mut Ctx<'_>) {
-        let body = Operation { thread, line, machine: self.me.0, life: self.life };
+        let body = Operation { thread, line, machine: self.me.0, boot_time: self.boot_time };
         ctx.invoke_as(self.operation(thread).number, body);
     }
 
@@ -183,7 +183,7 @@ impl Machine {
         };
         let is_elsewhere = at.state == State::Asks;
         if is_elsewhere && self.is_connected {
-            ctx.send(FIRST, Message::Leave { thread, lock });
+            ctx.send(FIRST, Message::Cancel { thread, lock });
             return;
         }
         ctx.cancel_timer(Timer::Patience(thread));
@@ -238,15 +238,15 @@ impl Machine {
             Passed::Nobody => {}
             Passed::To(handed) => {
                 let subjects = [handed.to.into(), lock.into()];
-                if handed.is_given {
+                if handed.is_granted {
                     ctx.mark_as(config::HANDED, "lock {1} handed over to {0}", subjects);
                 } else {
                     ctx.mark_as(config::WOKEN, "{0} woken to retry lock {1}", subjects);
                 }
-                ctx.output(Output::Passed { lock, handed });
+                ctx.output(Output::HandedOff { lock, handed });
                 let owner_died = self.memory.lock(lock).is_orphaned;
                 if handed.to.machine == self.me.0 {
-                    self.wake(handed.to.thread, lock, handed.is_given, owner_died, ctx);
+                    self.wake(handed.to.thread, lock, handed.is_granted, owner_died, ctx);
                 } else {
                     self.send_locked(handed.to, lock, owner_died, ctx);
                 }
@@ -263,7 +263,7 @@ impl Machine {
                         self.refuse(waiter.thread, Errno::NotRecoverable, ctx);
                     } else {
                         let answer =
-                            Message::Answer { thread: waiter.thread, reply: Reply::Refused(Errno::NotRecoverable) };
+                            Message::Response { thread: waiter.thread, reply: Reply::Refused(Errno::NotRecoverable) };
                         ctx.send(NodeId(waiter.machine), answer);
                     }
                 }
@@ -271,7 +271,7 @@ impl Machine {
         }
     }
 
-    fn wake(&mut self, thread: u8, lock: Name, is_given: bool, owner_died: bool, ctx: &mut Ctx<'_>) {
+    fn wake(&mut self, thread: u8, lock: Name, is_granted: bool, owner_died: bool, ctx: &mut Ctx<'_>) {
         let (wake, who) = (self.config.wake, self.owner(thread));
         let at = self.thread(thread);
         if at.awaits() != Some(lock) {
@@ -279,8 +279,8 @@ impl Machine {
             tell("Lock {1} goes to {0}, which has stopped waiting and will never know", who, lock, ctx);
             return;
         }
-        at.state = if is_given { State::Given { owner_died } } else { State::Woken };
-        if is_given {
+        at.state = if is_granted { State::Given { owner_died } } else { State::Woken };
+        if is_granted {
             ctx.cancel_timer(Timer::Patience(thread));
         }
         ctx.set_timer(Timer::Step(thread), wake);

@@ -106,7 +106,7 @@ pub enum Attempt {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Handed {
     pub to: Owner,
-    pub is_given: bool,
+    pub is_granted: bool,
     /// Who stood first in line.
     pub first: Owner,
 }
@@ -201,13 +201,13 @@ impl Memory {
         let Some(&first) = lock.line.front() else { return Passed::Nobody };
         let next = if rules.serves_the_last { lock.line.back().copied().unwrap_or(first) } else { first };
         let is_elsewhere = next.machine != home;
-        let is_given = rules.is_fair || is_elsewhere;
-        if is_given {
+        let is_granted = rules.is_fair || is_elsewhere;
+        if is_granted {
             self.take(name, next);
         } else {
             lock.woken = Some(next);
         }
-        Passed::To(Handed { to: next, is_given, first })
+        Passed::To(Handed { to: next, is_granted, first })
     }
 
     /// A waiter gives up. If it was to be the next, another one is.

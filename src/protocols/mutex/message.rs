@@ -9,17 +9,17 @@ use super::line::{Line, Name};
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Message {
     /// A thread's line, with what is in its register.
-    Ask {
+    Request {
         thread: u8,
         line: Line,
         register: u64,
     },
     /// A thread waits no longer.
-    Leave {
+    Cancel {
         thread: u8,
         lock: Name,
     },
-    Answer {
+    Response {
         thread: u8,
         reply: Reply,
     },
@@ -27,10 +27,10 @@ pub enum Message {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Reply {
-    /// `life`: since when the machine that the lock lies on has been up.
+    /// `boot_time`: since when the machine that the lock lies on has been up.
     Locked {
         owner_died: bool,
-        life: Time,
+        boot_time: Time,
     },
     Released,
     Value(u64),
@@ -84,12 +84,12 @@ impl Hash for Errno {
 }
 
 pub const MESSAGES: &[&str] =
-    &["LOCK", "TRY", "UNLOCK", "LOAD", "STORE", "CONSISTENT", "LEAVE", "LOCKED", "RELEASED", "VALUE", "REFUSED"];
+    &["LOCK", "TRY", "UNLOCK", "LOAD", "STORE", "CONSISTENT", "CANCEL", "LOCKED", "RELEASED", "VALUE", "REFUSED"];
 
 impl Message {
     pub fn kind(&self) -> u8 {
         match self {
-            Message::Ask { line, .. } => match line {
+            Message::Request { line, .. } => match line {
                 Line::Lock { .. } => 0,
                 Line::Try { .. } => 1,
                 Line::Unlock { .. } => 2,
@@ -97,8 +97,8 @@ impl Message {
                 Line::Store => 4,
                 Line::Consistent { .. } => 5,
             },
-            Message::Leave { .. } => 6,
-            Message::Answer { reply, .. } => match reply {
+            Message::Cancel { .. } => 6,
+            Message::Response { reply, .. } => match reply {
                 Reply::Locked { .. } => 7,
                 Reply::Released => 8,
                 Reply::Value(_) => 9,

@@ -31,7 +31,7 @@ pub enum State {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Hold {
     pub depth: u32,
-    pub life: Time,
+    pub boot_time: Time,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -87,8 +87,8 @@ impl Thread {
         self.next = (from + end + 1).min(self.program.len()) as u32;
     }
 
-    pub fn hold(&mut self, lock: Name, life: Time) {
-        self.holds.entry(lock).or_insert(Hold { depth: 0, life }).depth += 1;
+    pub fn hold(&mut self, lock: Name, boot_time: Time) {
+        self.holds.entry(lock).or_insert(Hold { depth: 0, boot_time }).depth += 1;
     }
 
     pub fn let_go(&mut self, lock: Name) {

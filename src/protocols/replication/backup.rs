@@ -204,7 +204,7 @@ impl Server {
         let (promotion, reach) = (self.promotion.number, self.reach());
         let Some(primary) = self.promotion.primary else { return };
         if self.adopting.is_none() && self.backup().is_some_and(|backup| backup.is_matched) {
-            ctx.send(primary, Message::Held { promotion, reach });
+            ctx.send(primary, Message::Ack { promotion, progress: reach });
         }
     }
 
@@ -217,7 +217,7 @@ impl Server {
             self.apply(ctx);
         }
         if self.adopting.is_none() {
-            ctx.send(from, Message::Alive { promotion, applied: self.applied });
+            ctx.send(from, Message::HeartbeatAck { promotion, applied: self.applied });
         }
     }
 

@@ -30,7 +30,7 @@ pub struct Client {
     /// Whom it takes for the primary.
     pub primary: NodeId,
     /// The newest position whose effect it knows; kept only in sessions.
-    pub seen: Position,
+    pub session_position: Position,
     pub current: Option<Current>,
     pub queue: VecDeque<Op>,
     linked: BTreeSet<NodeId>,
@@ -56,7 +56,7 @@ impl Client {
             config,
             home,
             primary: NodeId(0),
-            seen: Position::default(),
+            session_position: Position::default(),
             current: None,
             queue: VecDeque::new(),
             linked: BTreeSet::new(),
@@ -130,12 +130,12 @@ impl Client {
     }
 
     fn attempt(&mut self, ctx: &mut Ctx<'_>) {
-        let seen = self.seen;
+        let session_position = self.session_position;
         let Some(current) = self.current.as_mut().filter(|current| !current.is_sent) else { return };
         if self.linked.contains(&current.target) {
             current.is_sent = true;
             let (number, op) = (current.operation.number, current.op.clone());
-            ctx.send(current.target, Message::Request { number, op, seen });
+            ctx.send(current.target, Message::Request { number, op, session_position });
         } else {
             ctx.connect(current.target, 0);
         }
@@ -186,17 +186,17 @@ impl Client {
             ctx.note("{1} ignores a late response from {0}", [from.into(), self.me.into()]);
             return;
         };
-        if matches!(reply, Reply::Warned { .. }) {
+        if matches!(reply, Reply::DoneWithWarning { .. }) {
             ctx.note(
                 "{0} gets a warning: its write is committed on {1} but may not be replicated",
                 [self.me.into(), from.into()],
             );
         }
         match reply {
-            Reply::Done { answer, at } | Reply::Warned { answer, at } => {
+            Reply::Done { answer, at } | Reply::DoneWithWarning { answer, at } => {
                 if self.config.sessions {
-                    self.seen = at;
-                    ctx.output(Output::Saw { position: at });
+                    self.session_position = at;
+                    ctx.output(Output::ClientObserved { position: at });
                 }
                 self.finish(Completion::Done(answer), ctx);
             }
@@ -217,7 +217,7 @@ impl Client {
                 self.finish(Completion::Unknown(why.words()), ctx);
             }
             Reply::SessionLost => {
-                self.seen = Position::default();
+                self.session_position = Position::default();
                 ctx.output(Output::SessionEnded);
                 self.finish(Completion::Refused("session lost in a failover"), ctx);
             }

@@ -44,11 +44,11 @@ pub enum Record {
     /// The next entry of the log.
     Entry(Entry),
     /// The entries after this number are void.
-    Cut {
+    Truncate {
         after: u64,
     },
     /// A snapshot covers the entries up to this number.
-    Forget {
+    Compact {
         upto: u64,
     },
     /// The log begins anew behind a snapshot that came from elsewhere.
@@ -62,7 +62,7 @@ pub enum Record {
 impl Record {
     pub fn file(&self) -> u8 {
         match self {
-            Record::Entry(_) | Record::Cut { .. } | Record::Forget { .. } | Record::Reset { .. } => LOG,
+            Record::Entry(_) | Record::Truncate { .. } | Record::Compact { .. } | Record::Reset { .. } => LOG,
             Record::Promotion(_) => PROMOTION,
             Record::Snapshot(_) => SNAPSHOT,
         }
@@ -83,8 +83,8 @@ impl Stable {
             Record::Entry(entry) => {
                 self.log.push(entry.clone());
             }
-            Record::Cut { after } => self.log.truncate_after(*after),
-            Record::Forget { upto } => self.log.forget_upto(*upto),
+            Record::Truncate { after } => self.log.truncate_after(*after),
+            Record::Compact { upto } => self.log.forget_upto(*upto),
             Record::Reset { runs } => self.log = Log::after(runs.clone()),
             Record::Promotion(promotion) => self.promotion = *promotion,
             Record::Snapshot(snapshot) => self.snapshot = Arc::clone(snapshot),
@@ -150,13 +150,13 @@ impl Journal {
     }
 
     pub fn cut_after(&mut self, index: u64, ctx: &mut Context<'_, Replication>) {
-        ctx.write(Record::Cut { after: index });
+        ctx.write(Record::Truncate { after: index });
         self.log.truncate_after(index);
         self.lower(index);
     }
 
     pub fn forget_upto(&mut self, index: u64, ctx: &mut Context<'_, Replication>) {
-        ctx.write(Record::Forget { upto: index });
+        ctx.write(Record::Compact { upto: index });
         ctx.sync(LOG);
         self.log.forget_upto(index);
     }

@@ -15,15 +15,15 @@ use super::log::{Position, Run, holds};
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Output {
     /// This server acts as primary from now on; it was given this history.
-    Leads { promotion: u64, runs: Vec<Run> },
+    BecamePrimary { promotion: u64, runs: Vec<Run> },
     /// The primary answers that a write is done: once it was on as many disks as the mode asks for, or sooner.
     Acknowledged { position: Position, is_confirmed: bool },
     /// The primary performs what is not yet on as many disks as the mode asks for.
-    ShownEarly,
+    AppliedBeforeCommit,
     /// The machine stands at this position in this state.
     Applied { position: Position, digest: u64 },
     /// A client was given an answer from this position.
-    Saw { position: Position },
+    ClientObserved { position: Position },
     /// A client's session ended, and it was told so.
     SessionEnded,
 }
@@ -87,14 +87,14 @@ impl Ghost {
         }
         let What::Output { output } = witness.what else { return };
         match output {
-            Output::Leads { promotion, runs } => self.on_leads(node, *promotion, runs),
+            Output::BecamePrimary { promotion, runs } => self.on_leads(node, *promotion, runs),
             Output::Acknowledged { position, is_confirmed } => {
                 self.acknowledged.push(Acknowledged { position: *position, at: witness.now });
                 self.on_acknowledged(*position, *is_confirmed);
             }
-            Output::ShownEarly => self.was_shown_early = true,
+            Output::AppliedBeforeCommit => self.was_shown_early = true,
             Output::Applied { position, digest } => self.on_stands(node, *position, *digest),
-            Output::Saw { position } => self.on_saw(node, *position),
+            Output::ClientObserved { position } => self.on_saw(node, *position),
             Output::SessionEnded => {
                 self.seen.remove(&node);
             }

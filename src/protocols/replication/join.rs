@@ -133,7 +133,7 @@ impl Server {
         incoming.bytes.extend_from_slice(&part.bytes);
         let upto = incoming.bytes.len() as u32;
         let whole = if incoming.is_whole() { backup.incoming.take() } else { None };
-        ctx.send(from, Message::Got { promotion, upto });
+        ctx.send(from, Message::ChunkAck { promotion, upto });
         let Some(whole) = whole else { return };
         if hash_of(&Arc::<[u8]>::from(&whole.bytes[..])) != whole.checksum {
             ctx.mark(config::SNAPSHOT_DISCARDED);

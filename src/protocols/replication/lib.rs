@@ -7,7 +7,7 @@
 //! # A write, step by step
 //!
 //! The client sends a request. The primary writes an entry to its log and waits for its disk. Once the disk has it,
-//! the entry goes to the backups, which write it, wait for their disks, and say `HELD`. When as many disks have the
+//! the entry goes to the backups, which write it, wait for their disks, and say `ACK`. When as many disks have the
 //! entry as the mode asks for, it is *committed*: the primary performs it and answers. How far all is committed
 //! travels with the next entries and with the heartbeat, so a backup performs an entry a little later than the
 //! primary.
@@ -187,7 +187,7 @@ impl Kinds for Replication {
     }
 
     fn routine(message: &Message) -> bool {
-        matches!(message, Message::Beat { .. } | Message::Alive { .. })
+        matches!(message, Message::Heartbeat { .. } | Message::HeartbeatAck { .. })
     }
 
     fn file(record: &Record) -> u8 {

@@ -20,19 +20,19 @@ pub enum Message {
     /// also says where the logs part: what the backup has after `previous` is void.
     Append { promotion: u64, previous: Position, entries: Vec<Entry>, committed: u64 },
     /// Backup to primary: my disk holds more.
-    Held { promotion: u64, reach: Reach },
+    Ack { promotion: u64, progress: BackupProgress },
     /// Primary to backup: I am there.
-    Beat { promotion: u64, committed: u64 },
+    Heartbeat { promotion: u64, committed: u64 },
     /// Backup to primary: so am I, and I have performed all up to here.
-    Alive { promotion: u64, applied: u64 },
+    HeartbeatAck { promotion: u64, applied: u64 },
     /// To whoever acts under a lower promotion: another server has been made primary.
     Superseded { by: u64, primary: Option<NodeId> },
     /// Primary to backup: a part of a snapshot. The next is sent once this one is confirmed.
     Chunk { promotion: u64, part: Part },
     /// Backup to primary: I have the snapshot up to this byte.
-    Got { promotion: u64, upto: u32 },
-    /// Client to server. `seen` is the newest position whose effect the client knows; the beginning if it keeps none.
-    Request { number: u64, op: Op, seen: Position },
+    ChunkAck { promotion: u64, upto: u32 },
+    /// Client to server. `session_position` is the newest position whose effect the client knows; the beginning if it keeps none.
+    Request { number: u64, op: Op, session_position: Position },
     /// Client to server: do not wait any longer.
     Cancel { number: u64 },
     /// Server to client.
@@ -41,7 +41,7 @@ pub enum Message {
 
 /// How far a backup is with its primary's log.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Inspect)]
-pub struct Reach {
+pub struct BackupProgress {
     /// The last entry that it has received and written.
     pub written: u64,
     /// The last that its disk holds.
@@ -66,7 +66,7 @@ pub enum Reply {
     /// Performed; the server's machine then stood at this position.
     Done { answer: Answer, at: Position },
     /// The same, with a warning: its wait for backups was cancelled, and it may be on no other disk.
-    Warned { answer: Answer, at: Position },
+    DoneWithWarning { answer: Answer, at: Position },
     /// Ask that one.
     Redirect { primary: Option<NodeId> },
     /// It was not performed and will not be.
@@ -77,8 +77,20 @@ pub enum Reply {
     SessionLost,
 }
 
-pub const MESSAGES: &[&str] =
-    &["LEAD", "JOIN", "APPEND", "HELD", "BEAT", "ALIVE", "SUPERSEDED", "CHUNK", "GOT", "REQUEST", "REPLY", "CANCEL"];
+pub const MESSAGES: &[&str] = &[
+    "LEAD",
+    "JOIN",
+    "APPEND",
+    "ACK",
+    "HEARTBEAT",
+    "HEARTBEAT_ACK",
+    "SUPERSEDED",
+    "CHUNK",
+    "CHUNK_ACK",
+    "REQUEST",
+    "REPLY",
+    "CANCEL",
+];
 
 impl Message {
     pub fn kind(&self) -> u8 {
@@ -86,12 +98,12 @@ impl Message {
             Message::Lead { .. } => 0,
             Message::Join { .. } => 1,
             Message::Append { .. } => 2,
-            Message::Held { .. } => 3,
-            Message::Beat { .. } => 4,
-            Message::Alive { .. } => 5,
+            Message::Ack { .. } => 3,
+            Message::Heartbeat { .. } => 4,
+            Message::HeartbeatAck { .. } => 5,
             Message::Superseded { .. } => 6,
             Message::Chunk { .. } => 7,
-            Message::Got { .. } => 8,
+            Message::ChunkAck { .. } => 8,
             Message::Request { .. } => 9,
             Message::Reply { .. } => 10,
             Message::Cancel { .. } => 11,
@@ -116,12 +128,12 @@ impl Message {
             Message::Lead { promotion }
             | Message::Join { promotion, .. }
             | Message::Append { promotion, .. }
-            | Message::Held { promotion, .. }
-            | Message::Beat { promotion, .. }
-            | Message::Alive { promotion, .. }
+            | Message::Ack { promotion, .. }
+            | Message::Heartbeat { promotion, .. }
+            | Message::HeartbeatAck { promotion, .. }
             | Message::Superseded { by: promotion, .. }
             | Message::Chunk { promotion, .. }
-            | Message::Got { promotion, .. } => Some(*promotion),
+            | Message::ChunkAck { promotion, .. } => Some(*promotion),
             Message::Request { .. } | Message::Cancel { .. } | Message::Reply { .. } => None,
         }
     }

@@ -13,7 +13,7 @@ use super::config::{self, Config};
 use super::disk::{self, Journal, Promotion, Record, Snapshot, Stable};
 use super::ghost::Output;
 use super::log::Position;
-use super::message::{Message, Reach};
+use super::message::{BackupProgress, Message};
 use super::primary::Primary;
 use super::reason::Reason;
 use super::request::Request;
@@ -145,15 +145,15 @@ impl Server {
             Message::Append { promotion, previous, entries, committed } => {
                 self.on_append(from, promotion, previous, entries, committed, ctx);
             }
-            Message::Beat { promotion, committed } => self.on_beat(from, promotion, committed, ctx),
+            Message::Heartbeat { promotion, committed } => self.on_beat(from, promotion, committed, ctx),
             Message::Chunk { promotion, part } => self.on_chunk(from, promotion, part, ctx),
             Message::Join { promotion, runs, floor } => self.on_join(from, promotion, &runs, floor, ctx),
-            Message::Held { promotion, reach } => self.on_held(from, promotion, reach, ctx),
-            Message::Alive { promotion, applied } => self.on_alive(from, promotion, applied, ctx),
-            Message::Got { promotion, upto } => self.on_got(from, promotion, upto, ctx),
+            Message::Ack { promotion, progress: reach } => self.on_held(from, promotion, reach, ctx),
+            Message::HeartbeatAck { promotion, applied } => self.on_alive(from, promotion, applied, ctx),
+            Message::ChunkAck { promotion, upto } => self.on_got(from, promotion, upto, ctx),
             Message::Superseded { by, primary } => self.on_superseded(from, by, primary, ctx),
-            Message::Request { number, op, seen } => {
-                self.on_request(Request { client: from, number, op, seen }, ctx);
+            Message::Request { number, op, session_position } => {
+                self.on_request(Request { client: from, number, op, session_position }, ctx);
             }
             Message::Cancel { number } => self.on_cancel(from, number, ctx),
             Message::Reply { .. } => ctx.expect(false, "a server received a response meant for a client"),
@@ -247,9 +247,9 @@ impl Server {
         }
     }
 
-    pub fn reach(&self) -> Reach {
+    pub fn reach(&self) -> BackupProgress {
         let written = self.journal.log().last().index;
-        Reach { written, flushed: self.journal.durable(), applied: self.applied }
+        BackupProgress { written, flushed: self.journal.durable(), applied: self.applied }
     }
 
     pub fn applied_position(&self) -> Position {

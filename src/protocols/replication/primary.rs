@@ -9,7 +9,7 @@ use super::config;
 use super::ghost::Output;
 use super::join::Transfer;
 use super::log::{Entry, Run, agreement};
-use super::message::{Message, Reach, Reply};
+use super::message::{BackupProgress, Message, Reply};
 use super::node::{Ctx, Duty, Server};
 use super::reason::Reason;
 use super::waiting::Waiting;
@@ -88,7 +88,7 @@ impl Server {
         let log = self.journal.log();
         let followers = self.others().map(|peer| (peer, Follower::default())).collect();
         let inherited = log.last().index;
-        ctx.output(Output::Leads { promotion: self.promotion.number, runs: log.runs().to_vec() });
+        ctx.output(Output::BecamePrimary { promotion: self.promotion.number, runs: log.runs().to_vec() });
         let (confirmed, timed) = (self.committed, inherited);
         self.duty = Duty::Primary(Primary { followers, inherited, confirmed, timed, ..Primary::default() });
         self.begin_wait(inherited, ctx);
@@ -227,7 +227,7 @@ impl Server {
         ctx.send(peer, Message::Append { promotion, previous, entries, committed });
     }
 
-    pub fn on_held(&mut self, from: NodeId, promotion: u64, reach: Reach, ctx: &mut Ctx<'_>) {
+    pub fn on_held(&mut self, from: NodeId, promotion: u64, reach: BackupProgress, ctx: &mut Ctx<'_>) {
         let Some(follower) = self.hears(from, promotion, ctx) else { return };
         follower.held = follower.held.max(reach.flushed);
         (follower.written, follower.applied) = (reach.written, reach.applied);
@@ -264,7 +264,7 @@ impl Server {
             self.committed = point;
             ctx.mark(config::WRITE_COMMITTED);
             if point > confirmed {
-                ctx.output(Output::ShownEarly);
+                ctx.output(Output::AppliedBeforeCommit);
             }
         }
         self.apply(ctx);
@@ -289,7 +289,7 @@ impl Server {
             if follower.missed > patience { silent.push(*peer) } else { present.push(*peer) }
         }
         ctx.set_timer(Timer::Heartbeat, self.config.heartbeat);
-        ctx.broadcast(present, Message::Beat { promotion: self.promotion.number, committed: self.committed });
+        ctx.broadcast(present, Message::Heartbeat { promotion: self.promotion.number, committed: self.committed });
         for peer in silent {
             ctx.close(peer, 0);
             self.linked.remove(&peer);

@@ -16,7 +16,7 @@ pub struct Request {
     pub client: NodeId,
     pub number: u64,
     pub op: Op,
-    pub seen: Position,
+    pub session_position: Position,
 }
 
 /// Whether a server's history has what a client has seen.
@@ -28,11 +28,11 @@ enum Coverage {
 
 impl Server {
     pub fn on_request(&mut self, request: Request, ctx: &mut Ctx<'_>) {
-        match self.coverage(request.seen) {
+        match self.coverage(request.session_position) {
             Coverage::Never => {
                 ctx.note(
                     "{0} loses its session: it has seen position {1}, which {2} will never have",
-                    [request.client.into(), request.seen.to_string().into(), self.me.into()],
+                    [request.client.into(), request.session_position.to_string().into(), self.me.into()],
                 );
                 self.reply(&request, Reply::SessionLost, ctx);
             }
@@ -50,7 +50,9 @@ impl Server {
                 ctx.note("{0} rejects a read: its inherited log is not yet sufficiently replicated", [self.me.into()]);
                 self.reply(&request, Reply::Refused(Reason::NotReady), ctx);
             }
-            Duty::Primary(_) if request.seen.promotion > self.promotion.number => self.refuse_newer(&request, ctx),
+            Duty::Primary(_) if request.session_position.promotion > self.promotion.number => {
+                self.refuse_newer(&request, ctx)
+            }
             _ if has_seen => {
                 let answer = self.machine.read(request.op.key());
                 let at = self.applied_position();
@@ -62,7 +64,7 @@ impl Server {
                     [
                         self.me.into(),
                         request.client.into(),
-                        request.seen.to_string().into(),
+                        request.session_position.to_string().into(),
                         self.applied_position().to_string().into(),
                     ],
                 );
@@ -77,7 +79,7 @@ impl Server {
             self.redirect(&request, ctx);
             return;
         }
-        if request.seen.promotion > self.promotion.number {
+        if request.session_position.promotion > self.promotion.number {
             self.refuse_newer(&request, ctx);
             return;
         }
@@ -104,7 +106,7 @@ impl Server {
     fn refuse_newer(&mut self, request: &Request, ctx: &mut Ctx<'_>) {
         ctx.note(
             "{2} rejects the request: {0} has already seen the newer epoch {1}",
-            [request.client.into(), request.seen.promotion.into(), self.me.into()],
+            [request.client.into(), request.session_position.promotion.into(), self.me.into()],
         );
         self.reply(request, Reply::Refused(Reason::StalePrimary), ctx);
     }
@@ -119,15 +121,15 @@ impl Server {
         ctx.send(request.client, Message::Reply { number: request.number, reply });
     }
 
-    fn coverage(&self, seen: Position) -> Coverage {
+    fn coverage(&self, session_position: Position) -> Coverage {
         let log = self.journal.log();
         let newest = match self.duty {
             Duty::Primary(_) => self.promotion.number,
             Duty::Backup(_) => log.last().promotion,
         };
-        if log.holds(seen) {
-            if self.applied >= seen.index { Coverage::Has } else { Coverage::MayYet }
-        } else if newest > seen.promotion {
+        if log.holds(session_position) {
+            if self.applied >= session_position.index { Coverage::Has } else { Coverage::MayYet }
+        } else if newest > session_position.promotion {
             // The history under a later promotion began without it.
             Coverage::Never
         } else {

@@ -145,7 +145,7 @@ impl Server {
         self.end_wait(index, ctx);
         ctx.output(Output::Acknowledged { position: at, is_confirmed });
         let is_warned = is_cancelled && !is_confirmed;
-        let reply = if is_warned { Reply::Warned { answer, at } } else { Reply::Done { answer, at } };
+        let reply = if is_warned { Reply::DoneWithWarning { answer, at } } else { Reply::Done { answer, at } };
         self.reply(&request, reply, ctx);
     }
 }

@@ -65,7 +65,9 @@ impl Client {
                 ctx.note("{0} is a client; `{1}` is a server command", [self.me.into(), Text::verbatim(&input).into()]);
             }
             Event::Message { body: Message::Outcome { number, outcome }, .. } => self.on_outcome(number, outcome, ctx),
-            Event::Message { body: Message::Worked { number, readings }, .. } => self.on_worked(number, readings, ctx),
+            Event::Message { body: Message::WorkResult { number, readings }, .. } => {
+                self.on_worked(number, readings, ctx)
+            }
             Event::Message { .. } => ctx.expect(false, "a client received a message meant for servers"),
             Event::Connected { peer, .. } => {
                 self.linked.insert(peer);

@@ -14,7 +14,7 @@ const REMEMBERED: usize = 64;
 
 /// A participant's promise: it will commit if it is told so, whatever happens to it meanwhile.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
-pub struct Promise {
+pub struct PreparedState {
     pub coordinator: NodeId,
     /// Whom it may ask how it ended. Not those that only read: they remember nothing of it.
     pub writers: Arc<[NodeId]>,
@@ -31,7 +31,7 @@ pub struct Settled {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Record {
     /// Participant, forced before its yes.
-    Prepared { tx: Tx, promise: Promise },
+    Prepared { tx: Tx, state: PreparedState },
     /// Participant, forced before its acknowledgement.
     Committed { tx: Tx },
     /// Participant, never forced: without it, it asks and is told the same.
@@ -41,9 +41,9 @@ pub enum Record {
     /// Coordinator, never forced: without it, it says the same once more.
     Forgotten { tx: Tx },
     /// Participant, forced before it lets its locks go.
-    Settled { tx: Tx, settled: Settled },
+    HeuristicDecision { tx: Tx, decision: Settled },
     /// Participant that was settled: it knows the outcome. Forced before it answers a commit.
-    Told { tx: Tx },
+    OutcomeLearned { tx: Tx },
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -76,7 +76,7 @@ pub struct Outcomes {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     pub bank: Bank,
-    pub prepared: BTreeMap<Tx, Promise>,
+    pub prepared: BTreeMap<Tx, PreparedState>,
     pub outcomes: Outcomes,
     /// Commits that some participant may not know of.
     pub decided: BTreeMap<Tx, Arc<[NodeId]>>,
@@ -121,7 +121,7 @@ impl Outcomes {
 impl Stable {
     pub fn replay(&mut self, record: &Record) {
         match record {
-            Record::Prepared { tx, promise } => {
+            Record::Prepared { tx, state: promise } => {
                 self.prepared.insert(*tx, promise.clone());
             }
             Record::Committed { tx } => {
@@ -138,7 +138,7 @@ impl Stable {
             Record::Forgotten { tx } => {
                 self.decided.remove(tx);
             }
-            Record::Settled { tx, settled } => {
+            Record::HeuristicDecision { tx, decision: settled } => {
                 if settled.commit {
                     self.fulfil(*tx);
                 }
@@ -146,7 +146,7 @@ impl Stable {
                 self.settled.insert(*tx, *settled);
                 self.outcomes.insert(*tx, Outcome::Settled { commit: settled.commit });
             }
-            Record::Told { tx } => {
+            Record::OutcomeLearned { tx } => {
                 self.settled.remove(tx);
             }
         }

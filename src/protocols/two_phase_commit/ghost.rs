@@ -197,8 +197,8 @@ impl Ghost {
             Record::Committed { .. }
             | Record::Aborted { .. }
             | Record::Forgotten { .. }
-            | Record::Settled { .. }
-            | Record::Told { .. } => {}
+            | Record::HeuristicDecision { .. }
+            | Record::OutcomeLearned { .. } => {}
         }
     }
 

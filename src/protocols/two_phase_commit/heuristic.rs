@@ -41,7 +41,7 @@ impl Server {
         active.stage = Stage::Settling;
         let settled = Settled { coordinator: active.coordinator, commit };
         ctx.cancel_timer(Timer::Doubt(tx));
-        let record = ctx.write(Record::Settled { tx, settled });
+        let record = ctx.write(Record::HeuristicDecision { tx, decision: settled });
         ctx.sync(LOG);
         self.forcing.push((record, Forced::Settled(tx, settled)));
     }
@@ -83,7 +83,7 @@ impl Server {
             _ => self.note("{0} learns that its heuristic decision on {1} matches the outcome", tx, ctx),
         }
         ctx.cancel_timer(Timer::Doubt(tx));
-        let record = ctx.write(Record::Told { tx });
+        let record = ctx.write(Record::OutcomeLearned { tx });
         if commit {
             ctx.sync(LOG);
             self.forcing.push((record, Forced::Told(tx, settled)));

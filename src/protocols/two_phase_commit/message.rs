@@ -80,7 +80,7 @@ pub enum Message {
         tx: Tx,
     },
     /// Coordinator to client: the work is done, and the transaction open.
-    Worked {
+    WorkResult {
         number: u64,
         readings: Vec<Reading>,
     },
@@ -120,7 +120,7 @@ pub const MESSAGES: &[&str] = &[
     "UNKNOWN",
     "OUTCOME",
     "HEURISTIC",
-    "WORKED",
+    "RESULT",
     "PROCEED",
     "ROLLBACK",
 ];
@@ -139,7 +139,7 @@ impl Message {
             Message::Unknown { .. } => 8,
             Message::Outcome { .. } => 9,
             Message::Heuristic { .. } => 10,
-            Message::Worked { .. } => 11,
+            Message::WorkResult { .. } => 11,
             Message::Proceed { .. } => 12,
             Message::Rollback { .. } => 13,
         }
@@ -150,7 +150,7 @@ impl Message {
         let body = match self {
             Message::Work { steps, .. } => 12 * steps.len(),
             Message::Done { readings, .. }
-            | Message::Worked { readings, .. }
+            | Message::WorkResult { readings, .. }
             | Message::Outcome { outcome: Ok(readings), .. } => 16 * readings.len(),
             Message::Prepare { writers, .. } => 2 * writers.len(),
             Message::Begin { order, .. } => order.to_string().len(),

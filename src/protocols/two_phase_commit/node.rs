@@ -132,7 +132,7 @@ impl Server {
             Message::Unknown { tx } => self.on_unknown(from, tx, ctx),
             Message::Proceed { tx, goal } => self.on_proceed(tx, goal, ctx),
             Message::Rollback { tx } => self.on_rollback(tx, ctx),
-            Message::Outcome { .. } | Message::Worked { .. } => {
+            Message::Outcome { .. } | Message::WorkResult { .. } => {
                 ctx.expect(false, "a server received a response meant for a client");
             }
         }

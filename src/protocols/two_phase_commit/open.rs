@@ -17,7 +17,7 @@ impl Server {
         ctx.cancel_timer(Timer::Votes(tx));
         ctx.mark_as(OPEN, "tx{0} executed, still open", [tx.0.into()]);
         if let Some((client, number)) = coordinated.client {
-            ctx.send(client, Message::Worked { number, readings: coordinated.readings() });
+            ctx.send(client, Message::WorkResult { number, readings: coordinated.readings() });
         }
     }
 

@@ -9,7 +9,7 @@ use text::Text;
 
 use super::Timer;
 use super::config::{ABORTED, COMMITTED, IN_DOUBT, PREPARED, RESOLVED, WAITS};
-use super::disk::{LOG, Outcome, Promise, Record, Stable};
+use super::disk::{LOG, Outcome, PreparedState, Record, Stable};
 use super::ghost::Output;
 use super::message::{Ballot, Message, Reading, Tx};
 use super::node::{Ctx, Forced, Server};
@@ -163,7 +163,7 @@ impl Server {
                 active.writers = writers;
                 active.since = ctx.monotonic();
                 ctx.cancel_timer(Timer::Work(tx));
-                let record = ctx.write(Record::Prepared { tx, promise: active.promise() });
+                let record = ctx.write(Record::Prepared { tx, state: active.promise() });
                 ctx.sync(LOG);
                 if self.config.flaws.prepared_not_forced {
                     self.on_promise_durable(tx, ctx);
@@ -234,7 +234,7 @@ impl Server {
         let Some(active) = self.active.get_mut(&tx) else { return };
         if active.stage != Stage::Prepared {
             // Only a coordinator that does not wait for every yes says this; obeying takes the promise as given.
-            ctx.write(Record::Prepared { tx, promise: active.promise() });
+            ctx.write(Record::Prepared { tx, state: active.promise() });
             ctx.cancel_timer(Timer::Work(tx));
         }
         active.stage = Stage::Committing;
@@ -323,8 +323,8 @@ impl Server {
 }
 
 impl Active {
-    fn promise(&self) -> Promise {
-        Promise {
+    fn promise(&self) -> PreparedState {
+        PreparedState {
             coordinator: self.coordinator,
             writers: Arc::clone(&self.writers),
             changes: Arc::clone(&self.changes),

@@ -41,11 +41,11 @@ impl<M: Machine> Server<M> {
         leader.counter = counter;
         let zxid = Zxid::new(leader.epoch, counter);
         let command = match request.write {
-            Write::Do(op) => Command::Do(op),
+            Write::Op(op) => Command::Op(op),
             Write::Reconfig(change) => self.prepare(&change, zxid, ctx),
         };
         let txn = Txn { zxid, client: request.client, xid: request.xid, command };
-        ctx.output(Output::Proposes { zxid, txn: txn.digest() });
+        ctx.output(Output::Proposed { zxid, txn: txn.digest() });
         let index = self.journal.append(txn.clone(), ctx);
         ctx.sync(storage::LOG);
         let electorate = self.journal.electorate().clone();
@@ -123,7 +123,7 @@ impl<M: Machine> Server<M> {
             };
             ctx.broadcast(observers, inform);
         }
-        ctx.output(Output::Commits { zxid });
+        ctx.output(Output::Committed { zxid });
         ctx.mark_as(config::COMMITTED, "committed {0}", [zxid.to_string().into()]);
         self.deliver(index, ctx);
         for (learner, client, xid) in syncs {
@@ -141,7 +141,7 @@ impl<M: Machine> Server<M> {
         let refusal = if let Command::Error(why) = txn.command { Some(why) } else { None };
         let Some(answer) = self.perform(index) else { return };
         self.committed = zxid;
-        ctx.output(Output::Delivers { zxid, txn: digest, digest: self.machine.digest(), answer: answer.clone() });
+        ctx.output(Output::Delivered { zxid, txn: digest, digest: self.machine.digest(), answer: answer.clone() });
         let reply = match refusal {
             Some(why) => Reply::Refused { why, at: zxid },
             None => Reply::Done { answer, at: zxid },

@@ -27,7 +27,7 @@ pub struct Client<M: Machine = KeyValue> {
     pub home: NodeId,
     pub is_connected: bool,
     /// The newest zxid that this session knows.
-    pub seen: Zxid,
+    pub last_zxid_seen: Zxid,
     pub requests: VecDeque<Asked<M>>,
 }
 
@@ -42,7 +42,7 @@ impl<M: Machine> Client<M> {
     pub fn boot(config: Config, me: NodeId) -> Client<M> {
         let ordinal = me.0 - config.servers();
         let home = NodeId(ordinal % config.servers());
-        Client { me, config, home, is_connected: false, seen: Zxid::NONE, requests: VecDeque::new() }
+        Client { me, config, home, is_connected: false, last_zxid_seen: Zxid::NONE, requests: VecDeque::new() }
     }
 
     pub fn step(&mut self, event: Event<Zab<M>>, ctx: &mut Ctx<'_, M>) {
@@ -110,7 +110,7 @@ impl<M: Machine> Client<M> {
             if !asked.is_sent {
                 asked.is_sent = true;
                 let (xid, call) = (asked.operation.number, asked.call.clone());
-                ctx.send(self.home, Message::Ask { xid, call, seen: self.seen });
+                ctx.send(self.home, Message::ClientRequest { xid, call, last_zxid_seen: self.last_zxid_seen });
             }
         }
     }
@@ -122,7 +122,7 @@ impl<M: Machine> Client<M> {
         match reply {
             Reply::Done { answer, at } => self.on_answered(index, Completion::Done(answer), at, ctx),
             Reply::Refused { why, at } => self.on_answered(index, Completion::Refused(why.words()), at, ctx),
-            Reply::NotServing | Reply::Behind => {
+            Reply::NotServing | Reply::ServerBehind => {
                 // What was asked later must not be answered before this, as it might be if the server recovered now.
                 if let Some(asked) = self.requests.get_mut(index) {
                     asked.is_sent = false;
@@ -137,8 +137,8 @@ impl<M: Machine> Client<M> {
     fn on_answered(&mut self, index: usize, answer: Completion<M::Answer>, at: Zxid, ctx: &mut Ctx<'_, M>) {
         let Some(asked) = self.requests.remove(index) else { return };
         let is_write = asked.call.is_write();
-        ctx.output(Output::Saw { zxid: at, wrote: is_write.then_some(asked.operation) });
-        self.seen = self.seen.max(at);
+        ctx.output(Output::ClientObserved { zxid: at, wrote: is_write.then_some(asked.operation) });
+        self.last_zxid_seen = self.last_zxid_seen.max(at);
         ctx.complete(asked.operation, answer);
         if self.requests.is_empty() {
             ctx.cancel_timer(Timer::Request);

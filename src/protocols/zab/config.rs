@@ -322,7 +322,7 @@ impl Config {
     pub fn knows_servers<M: Machine>(&self, call: &Call<M>) -> bool {
         match call {
             Call::Reconfig(change) => change.servers().all(|id| self.is_server(id)),
-            Call::Do(_) | Call::Sync => true,
+            Call::Op(_) | Call::Sync => true,
         }
     }
 

@@ -173,7 +173,7 @@ impl Describe for Zab {
     }
 
     fn said(call: &Call, answer: Option<&Self::Answer>) -> Option<Said> {
-        let Call::Do(op) = call else { return None };
+        let Call::Op(op) = call else { return None };
         let (function, value) = key_value_operation(op, answer);
         Some(Said { function, value })
     }

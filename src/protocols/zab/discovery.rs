@@ -190,7 +190,7 @@ impl<M: Machine> Server<M> {
         learner.stage = Stage::Promised;
         let (leader, whole) = (learner.leader, learner.asks_whole);
         let last = if whole { Zxid::NONE } else { last };
-        ctx.output(super::ghost::Output::Promises { epoch: accepted });
+        ctx.output(super::ghost::Output::AcceptedEpoch { epoch: accepted });
         ctx.send(leader, Message::AckEpoch { current: counts.then_some(current), last });
     }
 }

@@ -334,7 +334,7 @@ impl<M: Machine> Server<M> {
         let vote = self.looking().filter(|looking| looking.is_finalizing).and_then(|looking| looking.proposal);
         if let Some(vote) = vote {
             let own = self.initial_vote();
-            ctx.output(Output::Elects { vote, own });
+            ctx.output(Output::Elected { vote, own });
             self.decide(vote, ctx);
         }
     }

@@ -19,16 +19,16 @@ use super::zxid::Zxid;
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Output<M: Machine = KeyValue> {
     /// A server decides by the votes of a round.
-    Elects {
+    Elected {
         vote: Vote,
         own: Option<Vote>,
     },
     /// A learner answers for an epoch: it will follow no older one.
-    Promises {
+    AcceptedEpoch {
         epoch: u32,
     },
     /// A learner answers NEWLEADER.
-    Enters {
+    AckedNewLeader {
         epoch: u32,
     },
     Established {
@@ -36,43 +36,43 @@ pub enum Output<M: Machine = KeyValue> {
         last: Zxid,
         log: Log<M>,
     },
-    StepsDown {
+    SteppedDown {
         epoch: u32,
     },
     /// A server no longer serves.
-    Leaves,
-    Proposes {
+    StoppedServing,
+    Proposed {
         zxid: Zxid,
         txn: u64,
     },
-    Commits {
+    Committed {
         zxid: Zxid,
     },
     /// A server begins to serve, with all up to here delivered.
-    Serves {
+    StartedServing {
         zxid: Zxid,
         digest: u64,
     },
     /// A server performs a committed transaction; the answer is for whoever composes this with something else.
-    Delivers {
+    Delivered {
         zxid: Zxid,
         txn: u64,
         digest: u64,
         answer: M::Answer,
     },
     /// A client's read is answered, from the state that this server has here.
-    Answers {
+    ReadServed {
         client: NodeId,
         xid: u64,
         answer: M::Answer,
     },
     /// A client is told that its write is done.
-    Acknowledges {
+    WriteAcknowledged {
         zxid: Zxid,
         client: NodeId,
     },
     /// A client was answered from this state.
-    Saw {
+    ClientObserved {
         zxid: Zxid,
         wrote: Option<OperationId>,
     },
@@ -202,25 +202,25 @@ impl Ghost {
 
     fn on_output(&mut self, node: NodeId, output: &Output, now: Time) {
         match output {
-            Output::Elects { vote, own } => self.on_elects(node, *vote, *own),
-            Output::Promises { epoch } => {
+            Output::Elected { vote, own } => self.on_elects(node, *vote, *own),
+            Output::AcceptedEpoch { epoch } => {
                 self.promised.insert(node, *epoch);
             }
-            Output::Enters { epoch } => {
+            Output::AckedNewLeader { epoch } => {
                 self.entered.insert(node, *epoch);
             }
             Output::Established { epoch, last, log } => self.on_established(node, *epoch, *last, log),
-            Output::Leaves => {
+            Output::StoppedServing => {
                 self.delivered.remove(&node);
             }
-            Output::Proposes { zxid, txn } => self.on_proposes(*zxid, *txn),
-            Output::Serves { zxid, digest } => self.on_serves(node, *zxid, *digest),
-            Output::Delivers { zxid, txn, digest, .. } => self.on_delivers(node, *zxid, *txn, *digest),
-            Output::Acknowledges { zxid, .. } => {
+            Output::Proposed { zxid, txn } => self.on_proposes(*zxid, *txn),
+            Output::StartedServing { zxid, digest } => self.on_serves(node, *zxid, *digest),
+            Output::Delivered { zxid, txn, digest, .. } => self.on_delivers(node, *zxid, *txn, *digest),
+            Output::WriteAcknowledged { zxid, .. } => {
                 self.acknowledged.push(Acknowledged { zxid: *zxid, at: now });
             }
-            Output::Saw { zxid, wrote } => self.on_saw(node, *zxid, *wrote),
-            Output::StepsDown { .. } | Output::Commits { .. } | Output::Answers { .. } => {}
+            Output::ClientObserved { zxid, wrote } => self.on_saw(node, *zxid, *wrote),
+            Output::SteppedDown { .. } | Output::Committed { .. } | Output::ReadServed { .. } => {}
         }
     }
 

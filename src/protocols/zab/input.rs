@@ -30,7 +30,7 @@ impl Input {
             "use" => Input::Use(server(rest.trim())?),
             "reconfig" => Input::Ask(Call::Reconfig(Change::parse(rest)?)),
             _ => Op::parse(text)
-                .map(|op| Input::Ask(Call::Do(op)))
+                .map(|op| Input::Ask(Call::Op(op)))
                 .map_err(|why| text!("{why}; other commands are `sync`, `reconfig add n4` and `use n2`"))?,
         })
     }
@@ -81,7 +81,7 @@ pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<I
         other => other,
     };
     let op = offer(kind, below(bits, 3) as usize, bits & 1 == 0, client.0, ordinal)?;
-    Some(Input::Ask(Call::Do(op)))
+    Some(Input::Ask(Call::Op(op)))
 }
 
 #[cfg(test)]

@@ -272,7 +272,7 @@ impl<M: Machine> Server<M> {
         self.vote.epoch = epoch;
         self.led = Some(epoch);
         ctx.output(Output::Established { epoch, last: last.zxid, log });
-        ctx.output(Output::Serves { zxid: applied, digest });
+        ctx.output(Output::StartedServing { zxid: applied, digest });
         ctx.mark_as(config::ESTABLISHED, "established as leader of epoch {0}", [u64::from(epoch).into()]);
         ctx.note(
             "{0} is now the established leader of epoch {1}: a quorum has synchronized up to zxid {2}",

@@ -99,7 +99,7 @@ pub enum Role {
 /// What a client asks of its server.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Call<M: Machine = KeyValue> {
-    Do(M::Op),
+    Op(M::Op),
     Reconfig(Change),
     /// Let all that is committed now arrive first.
     Sync,
@@ -108,7 +108,7 @@ pub enum Call<M: Machine = KeyValue> {
 impl<M: Machine> Call<M> {
     pub fn is_write(&self) -> bool {
         match self {
-            Call::Do(op) => !M::is_read(op),
+            Call::Op(op) => !M::is_read(op),
             Call::Reconfig(_) => true,
             Call::Sync => false,
         }
@@ -118,7 +118,7 @@ impl<M: Machine> Call<M> {
 impl<M: Machine> fmt::Display for Call<M> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Call::Do(op) => op.fmt(f),
+            Call::Op(op) => op.fmt(f),
             Call::Reconfig(change) => change.fmt(f),
             Call::Sync => f.write_str("sync"),
         }

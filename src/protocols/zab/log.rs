@@ -18,7 +18,7 @@ pub const TXN_BYTES: u64 = 64;
 /// What a transaction does.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Command<M: Machine = KeyValue> {
-    Do(M::Op),
+    Op(M::Op),
     /// These are the members from now on.
     Reconfig(Arc<Members>),
     /// Nothing: its leader refuses what was asked (`OpCode.error`).
@@ -28,7 +28,7 @@ pub enum Command<M: Machine = KeyValue> {
 impl<M: Machine> fmt::Display for Command<M> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Command::Do(op) => op.fmt(f),
+            Command::Op(op) => op.fmt(f),
             Command::Reconfig(members) => write!(f, "reconfig: {members}"),
             Command::Error(why) => f.write_str(why.words()),
         }
@@ -146,7 +146,7 @@ impl<M: Machine> Log<M> {
 pub fn log_of(zxids: &[(u32, u32)]) -> Log {
     let mut log = Log::default();
     for &(epoch, counter) in zxids {
-        let command = Command::Do(machines::key_value::Op::Get { key: "x".into() });
+        let command = Command::Op(machines::key_value::Op::Get { key: "x".into() });
         log.push(Txn { zxid: Zxid::new(epoch, counter), client: NodeId(9), xid: 1, command });
     }
     log

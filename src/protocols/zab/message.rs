@@ -21,14 +21,14 @@ pub const CLIENT: u8 = 2;
 /// What a client wants written.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Write<M: Machine = KeyValue> {
-    Do(M::Op),
+    Op(M::Op),
     Reconfig(Change),
 }
 
 impl<M: Machine> fmt::Display for Write<M> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Write::Do(op) => op.fmt(f),
+            Write::Op(op) => op.fmt(f),
             Write::Reconfig(change) => change.fmt(f),
         }
     }
@@ -114,11 +114,11 @@ pub enum Message<M: Machine = KeyValue> {
         client: NodeId,
         xid: u64,
     },
-    /// Client to server; `seen` is the newest zxid that this session knows.
-    Ask {
+    /// Client to server; `last_zxid_seen` is the newest zxid that this session knows.
+    ClientRequest {
         xid: u64,
         call: Call<M>,
-        seen: Zxid,
+        last_zxid_seen: Zxid,
     },
     Reply {
         xid: u64,
@@ -140,7 +140,7 @@ pub enum Reply<M: Machine = KeyValue> {
     /// This server follows no leader.
     NotServing,
     /// The client has seen more than this server has.
-    Behind,
+    ServerBehind,
 }
 
 pub const MESSAGES: &[&str] = &[
@@ -162,7 +162,7 @@ pub const MESSAGES: &[&str] = &[
     "PING",
     "REQUEST",
     "SYNC",
-    "ASK",
+    "CLIENT_REQUEST",
     "REPLY",
     "COMMITANDACTIVATE",
     "INFORMANDACTIVATE",
@@ -189,7 +189,7 @@ impl<M: Machine> Message<M> {
             Message::Ping => 15,
             Message::Request(_) => 16,
             Message::Sync { .. } => 17,
-            Message::Ask { .. } => 18,
+            Message::ClientRequest { .. } => 18,
             Message::Reply { .. } => 19,
             Message::CommitAndActivate { .. } => 20,
             Message::InformAndActivate { .. } => 21,
@@ -199,7 +199,7 @@ impl<M: Machine> Message<M> {
     pub fn channel(&self) -> u8 {
         match self {
             Message::Notification(_) => ELECTION,
-            Message::Ask { .. } | Message::Reply { .. } => CLIENT,
+            Message::ClientRequest { .. } | Message::Reply { .. } => CLIENT,
             _ => QUORUM,
         }
     }

@@ -168,7 +168,7 @@ impl<M: Machine> Server<M> {
     fn on_message(&mut self, from: NodeId, body: Message<M>, ctx: &mut Ctx<'_, M>) {
         match body {
             Message::Notification(note) => self.on_notification(from, note, ctx),
-            Message::Ask { xid, call, seen } => self.on_ask(from, xid, call, seen, ctx),
+            Message::ClientRequest { xid, call, last_zxid_seen } => self.on_ask(from, xid, call, last_zxid_seen, ctx),
             Message::Reply { .. } => ctx.expect(false, "a server received a message meant for a client"),
             body => match &self.phase {
                 Phase::Leading(leader) if leader.learners.contains_key(&from) => self.on_learner_says(from, body, ctx),
@@ -297,14 +297,14 @@ impl<M: Machine> Server<M> {
                     ctx.close(*peer, QUORUM);
                 }
                 if leader.is_established() {
-                    ctx.output(Output::StepsDown { epoch: leader.epoch });
+                    ctx.output(Output::SteppedDown { epoch: leader.epoch });
                 }
             }
         }
         for (client, _) in std::mem::take(&mut self.sessions) {
             ctx.close(client, CLIENT);
         }
-        ctx.output(Output::Leaves);
+        ctx.output(Output::StoppedServing);
         match followed {
             Some(leader) => ctx.mark_as(config::LEFT, "left leader {0}", [leader.into()]),
             None if was_leading => ctx.mark_as(config::LEFT, "left the leader role", []),
@@ -356,7 +356,7 @@ impl<M: Machine> Server<M> {
     pub fn perform(&mut self, index: u64) -> Option<M::Answer> {
         let txn = self.journal.log().get(index)?.clone();
         let answer = match &txn.command {
-            Command::Do(op) => self.machine.apply_at(txn.zxid.number(), op),
+            Command::Op(op) => self.machine.apply_at(txn.zxid.number(), op),
             Command::Reconfig(_) | Command::Error(_) => M::Answer::default(),
         };
         self.applied = Place { index, zxid: txn.zxid };

@@ -33,24 +33,29 @@ impl<M: Machine> Server<M> {
         self.sessions.insert(client, std::collections::VecDeque::new());
     }
 
-    pub fn on_ask(&mut self, client: NodeId, xid: u64, call: Call<M>, seen: Zxid, ctx: &mut Ctx<'_, M>) {
+    pub fn on_ask(&mut self, client: NodeId, xid: u64, call: Call<M>, last_zxid_seen: Zxid, ctx: &mut Ctx<'_, M>) {
         if !self.is_serving() {
             ctx.note("{0} is not serving requests, so {1} must try another server", [self.me.into(), client.into()]);
             ctx.send(client, Message::Reply { xid, reply: Reply::NotServing });
             return;
         }
-        if seen > self.applied.zxid {
+        if last_zxid_seen > self.applied.zxid {
             ctx.note(
                 "{2} rejects {0}: the client has seen zxid {1}, but the server is only at {3}",
-                [client.into(), seen.to_string().into(), self.me.into(), self.applied.zxid.to_string().into()],
+                [
+                    client.into(),
+                    last_zxid_seen.to_string().into(),
+                    self.me.into(),
+                    self.applied.zxid.to_string().into(),
+                ],
             );
-            ctx.send(client, Message::Reply { xid, reply: Reply::Behind });
+            ctx.send(client, Message::Reply { xid, reply: Reply::ServerBehind });
             return;
         }
         let (kind, write) = match call {
             Call::Sync => (Kind::Sync, None),
-            Call::Do(op) if M::is_read(&op) => (Kind::Read(op), None),
-            Call::Do(op) => (Kind::Write, Some(Write::Do(op))),
+            Call::Op(op) if M::is_read(&op) => (Kind::Read(op), None),
+            Call::Op(op) => (Kind::Write, Some(Write::Op(op))),
             Call::Reconfig(change) => (Kind::Write, Some(Write::Reconfig(change))),
         };
         let is_sync = kind == Kind::Sync;
@@ -67,7 +72,7 @@ impl<M: Machine> Server<M> {
     /// Proposes an operation for whoever composes this server with something else; only a leader that serves does.
     pub fn submit(&mut self, op: M::Op, ctx: &mut Ctx<'_, M>) {
         let client = self.me;
-        self.on_request(Request { client, xid: 0, write: Write::Do(op) }, ctx);
+        self.on_request(Request { client, xid: 0, write: Write::Op(op) }, ctx);
     }
 
     /// Who leads, as far as this server knows: itself, or whom it follows and has caught up with.
@@ -96,7 +101,7 @@ impl<M: Machine> Server<M> {
             |pending: &mut Pending<M>| matches!(pending.kind, Kind::Read(_)) || leads && pending.kind == Kind::Sync;
         while let Some(Pending { xid, kind }) = session.pop_front_if(is_ready) {
             let answer = if let Kind::Read(op) = &kind { self.machine.read(op) } else { M::Answer::default() };
-            ctx.output(Output::Answers { client, xid, answer: answer.clone() });
+            ctx.output(Output::ReadServed { client, xid, answer: answer.clone() });
             ctx.send(client, Message::Reply { xid, reply: Reply::Done { answer, at } });
         }
     }
@@ -115,7 +120,7 @@ impl<M: Machine> Server<M> {
     pub fn on_written(&mut self, client: NodeId, xid: u64, zxid: Zxid, reply: Reply<M>, ctx: &mut Ctx<'_, M>) {
         let is_done = matches!(reply, Reply::Done { .. });
         if self.complete(client, xid, &Kind::Write, reply, ctx) && is_done {
-            ctx.output(Output::Acknowledges { zxid, client });
+            ctx.output(Output::WriteAcknowledged { zxid, client });
         }
     }
 

@@ -32,7 +32,7 @@ pub enum Record<M: Machine = KeyValue> {
         upto: u64,
     },
     /// The log begins anew behind a snapshot that came from the leader.
-    Anew {
+    Reset {
         base: Place,
     },
     /// ZooKeeper has files of their own for the configurations, and writes them before it goes on. Here they stand in the log's
@@ -49,7 +49,7 @@ impl<M: Machine> Record<M> {
             Record::Txn(_)
             | Record::Truncate { .. }
             | Record::Purge { .. }
-            | Record::Anew { .. }
+            | Record::Reset { .. }
             | Record::Electorate(_) => LOG,
             Record::AcceptedEpoch(_) => ACCEPTED,
             Record::CurrentEpoch(_) => CURRENT,
@@ -77,7 +77,7 @@ impl<M: Machine> Stable<M> {
             }
             Record::Truncate { after } => self.log.truncate_after(*after),
             Record::Purge { upto } => self.log.forget_upto(*upto),
-            Record::Anew { base } => self.log = Log::after(*base),
+            Record::Reset { base } => self.log = Log::after(*base),
             Record::Electorate(electorate) => self.electorate = Some(electorate.clone()),
             Record::AcceptedEpoch(epoch) => self.accepted = *epoch,
             Record::CurrentEpoch(epoch) => self.current = *epoch,
@@ -314,7 +314,7 @@ impl<M: Machine> Journal<M> {
         let base = self.snapshot.place;
         self.log = Log::after(base);
         self.files = VecDeque::from([base.index + 1]);
-        self.write(Record::Anew { base }, ctx);
+        self.write(Record::Reset { base }, ctx);
         ctx.sync(LOG);
         self.pending.clear();
         self.durable = base.index;

@@ -361,7 +361,7 @@ impl<M: Machine> Server<M> {
             let (method, committed) = (learner.method, learner.committed);
             let Some(txn) = learner.packets.pop_front_if(|txn| txn.zxid <= committed) else { return };
             if method == Method::Snap {
-                if let Command::Do(op) = &txn.command {
+                if let Command::Op(op) = &txn.command {
                     self.machine.apply_at(txn.zxid.number(), op);
                 }
                 self.applied = Place { index: self.applied.index + 1, zxid: txn.zxid };
@@ -433,7 +433,7 @@ impl<M: Machine> Server<M> {
             learner.stage = Stage::Entered;
         }
         ctx.set_timer(Timer::Read, self.config.sync_time());
-        ctx.output(Output::Enters { epoch });
+        ctx.output(Output::AckedNewLeader { epoch });
         ctx.send(leader, Message::Ack { zxid: Zxid::new(epoch, 0) });
     }
 
@@ -474,7 +474,7 @@ impl<M: Machine> Server<M> {
         self.acknowledge(ctx);
         self.vote.epoch = epoch;
         self.committed = self.committed.max(self.applied.zxid);
-        ctx.output(Output::Serves { zxid: self.applied.zxid, digest: self.machine.digest() });
+        ctx.output(Output::StartedServing { zxid: self.applied.zxid, digest: self.machine.digest() });
         if self.led.take_if(|led| *led < epoch).is_some() {
             ctx.mark_as(config::SUPERSEDED, "superseded by {0}", [leader.into()]);
         }

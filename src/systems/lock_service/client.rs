@@ -28,7 +28,7 @@ impl Client {
 
     pub fn step(&mut self, event: Event<LockService>, ctx: &mut Ctx<'_>) {
         match &event {
-            Event::Message { from, body: Message::Elsewhere { leader } } => {
+            Event::Message { from, body: Message::Redirect { leader } } => {
                 return self.on_elsewhere(*from, *leader, ctx);
             }
             Event::Message { from, body: Message::Lock(lock_queue::Message::News { .. }) } => {

@@ -77,10 +77,10 @@ impl Describe for LockService {
         match body {
             Message::Zab(body) => zab_tags::tag(body, world.config().zab.first),
             Message::Lock(body) => lock_tags::tag(body),
-            Message::Elsewhere { leader } => {
+            Message::Redirect { leader } => {
                 let whom = leader.map_or("?", |leader| world.roster().name(leader));
                 Tag {
-                    label: format!("ELSEWHERE {whom}"),
+                    label: format!("REDIRECT {whom}"),
                     shape: Shape::Decision,
                     fill: Fill::Reply { positive: false },
                     epoch: None,

@@ -12,7 +12,7 @@ use super::LockService;
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Output {
     /// A leader keeps the table from here on, with all up to here performed.
-    Leads { epoch: u32, upto: Zxid },
+    BecameLeader { epoch: u32, upto: Zxid },
     /// A copy of the table has performed this.
     Applied { zxid: Zxid, digest: u64 },
     /// What the lock queue tells; with the operation of the log that it came of, if it came of one.
@@ -42,7 +42,7 @@ impl Ghost {
     pub fn witness(&mut self, witness: &Witness<'_, LockService>) {
         let What::Output { output } = witness.what else { return };
         match output {
-            Output::Leads { epoch, upto } => {
+            Output::BecameLeader { epoch, upto } => {
                 // One that learns late that it was elected finds the past, and changes nothing.
                 if self.leader.is_none_or(|(newest, _)| *epoch > newest) {
                     self.leader = Some((*epoch, witness.node));

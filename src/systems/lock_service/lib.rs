@@ -65,7 +65,7 @@ pub enum Message {
     Zab(zab::Message<LockTable>),
     Lock(lock_queue::Message),
     /// Server to client: I do not lead; this one does, as far as I know.
-    Elsewhere {
+    Redirect {
         leader: Option<NodeId>,
     },
 }
@@ -130,7 +130,7 @@ const COUNT: usize = ZAB_MESSAGES + LOCK_MESSAGES + 1;
 /// Zab's names, then the lock queue's, then this system's own.
 const MESSAGES: [&str; COUNT] = {
     let parts: [&str; COUNT - 1] = joined(<Log as Kinds>::MESSAGES, <LockQueue as Kinds>::MESSAGES);
-    joined(&parts, &["ELSEWHERE"])
+    joined(&parts, &["REDIRECT"])
 };
 
 impl Kinds for LockService {
@@ -149,7 +149,7 @@ impl Kinds for LockService {
         match message {
             Message::Zab(message) => <Log as Kinds>::kind(message),
             Message::Lock(message) => ZAB_MESSAGES as u8 + <LockQueue as Kinds>::kind(message),
-            Message::Elsewhere { .. } => COUNT as u8 - 1,
+            Message::Redirect { .. } => COUNT as u8 - 1,
         }
     }
 
@@ -157,7 +157,7 @@ impl Kinds for LockService {
     fn route(message: &Message) -> Route {
         match message {
             Message::Zab(message) => <Log as Kinds>::route(message),
-            Message::Lock(_) | Message::Elsewhere { .. } => Route::Datagram,
+            Message::Lock(_) | Message::Redirect { .. } => Route::Datagram,
         }
     }
 
@@ -165,7 +165,7 @@ impl Kinds for LockService {
         match message {
             Message::Zab(message) => <Log as Kinds>::size(message),
             Message::Lock(message) => <LockQueue as Kinds>::size(message),
-            Message::Elsewhere { .. } => 64,
+            Message::Redirect { .. } => 64,
         }
     }
 
@@ -173,7 +173,7 @@ impl Kinds for LockService {
         match message {
             Message::Zab(message) => <Log as Kinds>::routine(message),
             Message::Lock(message) => <LockQueue as Kinds>::routine(message),
-            Message::Elsewhere { .. } => false,
+            Message::Redirect { .. } => false,
         }
     }
 

@@ -78,9 +78,9 @@ impl Server {
             |ctx| step(zab, ctx),
             |output, ctx| match output {
                 zab::Output::Established { epoch, last, .. } => turn = Some(Turn::Leads { epoch, upto: last }),
-                zab::Output::Leaves => turn = Some(Turn::Follows),
-                zab::Output::Serves { zxid, digest } => ctx.output(Output::Applied { zxid, digest }),
-                zab::Output::Delivers { zxid, digest, answer, .. } => {
+                zab::Output::StoppedServing => turn = Some(Turn::Follows),
+                zab::Output::StartedServing { zxid, digest } => ctx.output(Output::Applied { zxid, digest }),
+                zab::Output::Delivered { zxid, digest, answer, .. } => {
                     ctx.output(Output::Applied { zxid, digest });
                     if *leads && !config.answers_early {
                         let from = proposed.pop_front();
@@ -120,7 +120,7 @@ impl Server {
         self.proposed.clear();
         self.early = self.zab.machine.clone();
         self.lessor = Lessor::new(self.config.locks);
-        ctx.output(Output::Leads { epoch, upto });
+        ctx.output(Output::BecameLeader { epoch, upto });
         ctx.mark(config::LEASES_ANEW);
         self.embed(ctx, None, |lessor, table, ctx| lessor.begin(table, ctx));
     }
@@ -136,7 +136,7 @@ impl Server {
         if !self.leads {
             let leader = self.zab.known_leader();
             ctx.note("{0} is not the leader and redirects {1}", [ctx.me().into(), from.into()]);
-            ctx.send(from, Message::Elsewhere { leader });
+            ctx.send(from, Message::Redirect { leader });
             return;
         }
         let Some(op) = order.op() else {
@@ -145,7 +145,7 @@ impl Server {
             }
             return;
         };
-        let again = matches!(order, Order::Acquire { again: true, .. });
+        let again = matches!(order, Order::Acquire { retry: true, .. });
         let sent = match order {
             Order::Accept { sent, .. } => Some(sent),
             _ => None,

@@ -274,8 +274,8 @@ fn tag(world: &World<ZooKeeper>, body: &Message) -> Tag {
         Message::Revalidated { timeout, .. } => {
             ("REVALIDATED".to_owned(), Shape::Decision, if timeout.is_some() { yes } else { no })
         }
-        Message::Moved { .. } => ("SESSION MOVED".to_owned(), Shape::Decision, no),
-        Message::AskMode => ("ISRO".to_owned(), Shape::Routine, Fill::Request),
+        Message::SessionMoved { .. } => ("SESSION MOVED".to_owned(), Shape::Decision, no),
+        Message::IsReadOnly => ("ISRO".to_owned(), Shape::Routine, Fill::Request),
         Message::Mode { writes } => {
             (if *writes { "RW" } else { "RO" }.to_owned(), Shape::Routine, Fill::Reply { positive: *writes })
         }
@@ -287,7 +287,7 @@ fn tag(world: &World<ZooKeeper>, body: &Message) -> Tag {
         }
     };
     let rows = match body {
-        Message::Event { zxid, what, .. } => {
+        Message::Event { zxid, event_type: what, .. } => {
             vec![Row::new("event type", Text::verbatim(what.event_type())), Row::new("as of zxid", *zxid)]
         }
         _ => Vec::new(),

@@ -15,22 +15,22 @@ use super::tree::{Body, Refusal};
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Output {
     /// A server has performed a transaction, which changed so much.
-    Performed {
+    Applied {
         zxid: Zxid,
         answer: Body,
         changes: u32,
     },
     /// A client was shown a node that it watches: whatever is new it must have been told of.
-    Compared {
+    WatchChecked {
         path: Word,
-        is_told: bool,
+        is_notified: bool,
     },
     /// A client was answered from this state.
-    Saw {
+    ClientObserved {
         at: Zxid,
     },
     /// A client was told that a person's write is this transaction.
-    Wrote {
+    WriteAcknowledged {
         zxid: Zxid,
     },
     /// The resource took a write.
@@ -77,7 +77,7 @@ impl Ghost {
         match output {
             Output::Service(_) => {}
             Output::Dropped(address) => self.services.on_dropped(*address, seen.now),
-            Output::Performed { zxid, answer, changes } => {
+            Output::Applied { zxid, answer, changes } => {
                 let is_taken = *answer == Body::Refused(Refusal::NumberTaken);
                 let is_numbered = is_taken || matches!(answer, Body::Created(_));
                 if is_numbered {
@@ -93,10 +93,10 @@ impl Ghost {
                     });
                 }
             }
-            Output::Compared { path, is_told } => self.judge(Judged::Watches, *is_told, node, || {
+            Output::WatchChecked { path, is_notified } => self.judge(Judged::Watches, *is_notified, node, || {
                 text!("saw a change to {path} without receiving its watch event")
             }),
-            Output::Saw { at } => {
+            Output::ClientObserved { at } => {
                 let before = self.seen.get(&node).copied().unwrap_or_default();
                 // A new session may begin at a server that is behind the last one's.
                 self.judge(Judged::Order, *at >= before || *at == Zxid::NONE, node, || {
@@ -104,7 +104,7 @@ impl Ghost {
                 });
                 self.seen.insert(node, *at);
             }
-            Output::Wrote { zxid } => {
+            Output::WriteAcknowledged { zxid } => {
                 self.acknowledged.push(Acknowledged { zxid: *zxid, at: seen.now });
             }
             Output::Accepted { token } => {

@@ -91,7 +91,7 @@ fn rooted(key: &str) -> String {
 }
 
 fn ask(request: Request) -> Input {
-    Input::Ask(Call::Do(request.into()))
+    Input::Ask(Call::Op(request.into()))
 }
 
 impl Input {

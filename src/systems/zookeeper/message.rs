@@ -17,7 +17,7 @@ pub enum Message {
     /// Client: I had this session, and have seen so much.
     Resume {
         session: u64,
-        seen: Zxid,
+        last_zxid_seen: Zxid,
     },
     /// It goes on; without a time-out it is over.
     Resumed {
@@ -25,7 +25,7 @@ pub enum Message {
     },
     /// The watches of a client that comes from elsewhere.
     SetWatches {
-        seen: Zxid,
+        last_zxid_seen: Zxid,
         watches: Vec<(Word, Mode)>,
     },
     AddWatch {
@@ -35,7 +35,7 @@ pub enum Message {
     /// What happened at a path that is watched.
     Event {
         path: Word,
-        what: What,
+        event_type: What,
         zxid: Zxid,
     },
     Ping,
@@ -54,11 +54,11 @@ pub enum Message {
         timeout: Option<Span>,
     },
     /// Leader to server: the session of a write has gone elsewhere (`KeeperException.SessionMovedException`).
-    Moved {
+    SessionMoved {
         client: NodeId,
     },
     /// Client to another server: do you also write (`isro`)?
-    AskMode,
+    IsReadOnly,
     Mode {
         writes: bool,
     },
@@ -117,9 +117,9 @@ impl Message {
             Message::Revalidated { .. } => 9,
             Message::Write { .. } => 10,
             Message::Written { .. } => 11,
-            Message::AskMode => 12,
+            Message::IsReadOnly => 12,
             Message::Mode { .. } => 13,
-            Message::Moved { .. } => 14,
+            Message::SessionMoved { .. } => 14,
         };
         ZABS.len() as u8 + own
     }
@@ -132,8 +132,8 @@ impl Message {
             Message::Touch { .. }
             | Message::Revalidate { .. }
             | Message::Revalidated { .. }
-            | Message::Moved { .. } => Route::Stream(zab::message::QUORUM),
-            Message::Write { .. } | Message::Written { .. } | Message::AskMode | Message::Mode { .. } => {
+            | Message::SessionMoved { .. } => Route::Stream(zab::message::QUORUM),
+            Message::Write { .. } | Message::Written { .. } | Message::IsReadOnly | Message::Mode { .. } => {
                 Route::Datagram
             }
             _ => Route::Stream(zab::message::CLIENT),

@@ -97,11 +97,13 @@ impl Server {
             *is_heard = true;
         }
         match body {
-            Message::Zab(zab::Message::Ask { xid, call, seen }) if self.read_only == ReadOnly::Serves => {
-                self.on_ask_read_only(from, xid, call, seen, ctx);
+            Message::Zab(zab::Message::ClientRequest { xid, call, last_zxid_seen })
+                if self.read_only == ReadOnly::Serves =>
+            {
+                self.on_ask_read_only(from, xid, call, last_zxid_seen, ctx);
             }
             Message::Zab(mut body) => {
-                if let zab::Message::Ask { xid, call: Call::Do(txn), .. } = &mut body {
+                if let zab::Message::ClientRequest { xid, call: Call::Op(txn), .. } = &mut body {
                     self.look_at(from, *xid, txn, ctx);
                 }
                 if let Some((session, client)) = self.moved_away(from, &body, ctx.me()) {
@@ -112,27 +114,27 @@ impl Server {
                     if client == from {
                         self.hang_up(client, ctx)
                     } else {
-                        ctx.send(from, Message::Moved { client })
+                        ctx.send(from, Message::SessionMoved { client })
                     }
                     return;
                 }
                 let event = Event::Message { from, body };
                 self.run(ctx, |zab, ctx| zab.step(event, ctx));
             }
-            Message::Resume { session, seen } => self.on_resume(from, session, seen, ctx),
-            Message::SetWatches { seen, watches } => {
+            Message::Resume { session, last_zxid_seen } => self.on_resume(from, session, last_zxid_seen, ctx),
+            Message::SetWatches { last_zxid_seen, watches } => {
                 for (path, mode) in watches {
-                    let (tree, seen) = (&self.zab.machine, seen.number());
+                    let (tree, last_zxid_seen) = (&self.zab.machine, last_zxid_seen.number());
                     if self.config.flaws.watches_kept_blindly {
                         self.watches.add(from, path, mode);
-                    } else if let Some(what) = self.watches.resume(from, &path, mode, seen, tree) {
-                        ctx.send(from, Message::Event { path, what, zxid: self.zab.applied.zxid });
+                    } else if let Some(what) = self.watches.resume(from, &path, mode, last_zxid_seen, tree) {
+                        ctx.send(from, Message::Event { path, event_type: what, zxid: self.zab.applied.zxid });
                     }
                 }
             }
             Message::AddWatch { path, mode } => self.watches.add(from, path, mode),
             Message::Ping => ctx.send(from, Message::Pong),
-            Message::AskMode => ctx.send(from, Message::Mode { writes: self.zab.is_serving() }),
+            Message::IsReadOnly => ctx.send(from, Message::Mode { writes: self.zab.is_serving() }),
             Message::Touch { sessions } if self.leads => {
                 for session in sessions {
                     self.touch(session, ctx);
@@ -144,8 +146,8 @@ impl Server {
                 ctx.send(from, Message::Revalidated { client, timeout });
             }
             // The leader may be wrong: word of an older connection may have come to it last. Then its client comes back.
-            Message::Moved { client } if self.clients.contains_key(&client) => self.hang_up(client, ctx),
-            Message::Moved { .. } => {}
+            Message::SessionMoved { client } if self.clients.contains_key(&client) => self.hang_up(client, ctx),
+            Message::SessionMoved { .. } => {}
             Message::Revalidated { client, timeout } => self.on_revalidated(client, timeout, ctx),
             // It does not lead any more, and the client tries another server.
             Message::Touch { .. } | Message::Revalidate { .. } => {}
@@ -157,10 +159,12 @@ impl Server {
     /// (`KeeperException.SessionMovedException`).
     fn moved_away(&mut self, from: NodeId, body: &zab::Message<Tree>, me: NodeId) -> Option<(u64, NodeId)> {
         let (session, client, server) = match body {
-            zab::Message::Request(zab::message::Request { client, write: Write::Do(txn), .. }) => {
+            zab::Message::Request(zab::message::Request { client, write: Write::Op(txn), .. }) => {
                 (txn.session, *client, from)
             }
-            zab::Message::Ask { call: Call::Do(txn), .. } if !txn.request.is_read() => (txn.session, from, me),
+            zab::Message::ClientRequest { call: Call::Op(txn), .. } if !txn.request.is_read() => {
+                (txn.session, from, me)
+            }
             _ => return None,
         };
         (self.leads && session != 0 && !self.tracker.is_with(session, server)).then_some((session, client))
@@ -185,14 +189,14 @@ impl Server {
         timeout.clamp(tick.times(2), tick.times(20))
     }
 
-    fn on_resume(&mut self, client: NodeId, session: u64, seen: Zxid, ctx: &mut Ctx<'_>) {
+    fn on_resume(&mut self, client: NodeId, session: u64, last_zxid_seen: Zxid, ctx: &mut Ctx<'_>) {
         let at = self.zab.applied.zxid;
         if !self.zab.is_serving() {
             self.hang_up(client, ctx);
-        } else if seen > at {
+        } else if last_zxid_seen > at {
             ctx.note(
                 "{2} rejects {0}: the client has seen zxid {1}, but the server is only at {3}",
-                [client.into(), seen.to_string().into(), ctx.me().into(), at.to_string().into()],
+                [client.into(), last_zxid_seen.to_string().into(), ctx.me().into(), at.to_string().into()],
             );
             ctx.mark_as(config::TOO_NEW, "rejected {0}, which has seen a higher zxid", [client.into()]);
             self.hang_up(client, ctx);
@@ -231,8 +235,8 @@ impl Server {
             },
             |output, ctx| {
                 let (zxid, answer) = match output {
-                    zab::Output::Delivers { zxid, answer, .. } => (zxid, answer),
-                    zab::Output::Answers { client, xid, answer } => {
+                    zab::Output::Delivered { zxid, answer, .. } => (zxid, answer),
+                    zab::Output::ReadServed { client, xid, answer } => {
                         // Its watch is there before anything else changes.
                         let place = wanted.iter().position(|(other, number, _)| (*other, *number) == (client, xid));
                         if let Some((_, _, request)) = place.map(|place| wanted.remove(place))
@@ -242,7 +246,7 @@ impl Server {
                         }
                         return;
                     }
-                    zab::Output::Acknowledges { client, .. } => {
+                    zab::Output::WriteAcknowledged { client, .. } => {
                         if let Some(session) = opened.take() {
                             clients.insert(client, (session, true));
                         }
@@ -261,10 +265,10 @@ impl Server {
                     }
                     for client in watches.fire(change) {
                         let Change { path, what, .. } = change.clone();
-                        ctx.send(client, Message::Event { path, what, zxid });
+                        ctx.send(client, Message::Event { path, event_type: what, zxid });
                     }
                 }
-                ctx.output(Output::Performed { zxid, answer, changes: changes.len() as u32 });
+                ctx.output(Output::Applied { zxid, answer, changes: changes.len() as u32 });
             },
         );
     }

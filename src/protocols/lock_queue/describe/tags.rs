@@ -23,9 +23,9 @@ fn words(body: &Message) -> (String, Shape, Fill) {
             (label, Shape::Proposal, Fill::Request)
         }
         Message::Consume { .. } => ("CONSUME".to_owned(), Shape::Routine, Fill::Request),
-        Message::Alive => ("ALIVE".to_owned(), Shape::Routine, Fill::Request),
-        Message::Taken { number } => (format!("TAKEN {number}"), Shape::Routine, YES),
-        Message::Stored { .. } => ("STORED".to_owned(), Shape::Routine, YES),
+        Message::Heartbeat => ("HEARTBEAT".to_owned(), Shape::Routine, Fill::Request),
+        Message::ConsumerAck { number } => (format!("CONSUMER_ACK {number}"), Shape::Routine, YES),
+        Message::PublishAck { .. } => ("PUBLISH_ACK".to_owned(), Shape::Routine, YES),
         Message::News { news, .. } => news_words(*news),
         Message::Write { token, .. } => (format!("WRITE #{token}"), Shape::Proposal, Fill::Request),
         Message::Written { token, .. } => (format!("WRITTEN #{token}"), Shape::Decision, Fill::Agreed),
@@ -58,8 +58,8 @@ fn rows(body: &Message) -> Vec<Row> {
             rows.extend(order_rows(order));
             rows
         }
-        Message::Taken { number } => vec![Row::new("delivery tag", *number)],
-        Message::Stored { request, .. } => vec![Row::new("request", Text::data(request))],
+        Message::ConsumerAck { number } => vec![Row::new("delivery tag", *number)],
+        Message::PublishAck { request, .. } => vec![Row::new("request", Text::data(request))],
         Message::News { request, resource, .. } => {
             vec![Row::new("request", Text::data(request)), Row::new("resource", Text::verbatim(resource))]
         }
@@ -68,7 +68,7 @@ fn rows(body: &Message) -> Vec<Row> {
         }
         Message::Written { token, .. } => vec![Row::new("token", *token)],
         Message::Refused { token, highest, .. } => vec![Row::new("token", *token), Row::new("highest token", *highest)],
-        Message::Consume { .. } | Message::Alive => Vec::new(),
+        Message::Consume { .. } | Message::Heartbeat => Vec::new(),
     }
 }
 

@@ -15,7 +15,7 @@ fn messages(notify: &str, line: u16) -> u64 {
         run.run(Span::millis(10));
     }
     let sent =
-        |run: &Run| run.seen.sent.iter().filter(|(kind, _)| **kind != "ALIVE").map(|(_, count)| count).sum::<u64>();
+        |run: &Run| run.seen.sent.iter().filter(|(kind, _)| **kind != "HEARTBEAT").map(|(_, count)| count).sum::<u64>();
     let before = sent(&run);
     run.say(0, "unlock printer");
     run.run(Span::seconds(30));

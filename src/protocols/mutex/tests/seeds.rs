@@ -76,7 +76,7 @@ fn history(run: &Run) -> (History, usize) {
                 let place = said.is_some().then_some(history.operations.len());
                 assert!(asked.insert(*operation, Some((body, place))).is_none(), "{operation:?} was asked already");
                 history.operations.extend(said.map(|said| Operation {
-                    process: Value::text(&format!("t{} of n{} since {}", body.thread, body.machine, body.life)),
+                    process: Value::text(&format!("t{} of n{} since {}", body.thread, body.machine, body.boot_time)),
                     function: said.function.into(),
                     asked: said.value,
                     called: at,

@@ -7,7 +7,7 @@ use text::{Text, text};
 use super::{is_primary, server};
 use crate::Replication;
 use crate::log::agreement;
-use crate::message::Reach;
+use crate::message::BackupProgress;
 use crate::node::{Duty, Server};
 
 /// The last entry that the primary of this backup has; none where that one is not there to compare with.
@@ -21,16 +21,20 @@ fn primary<'a>(world: &'a World<Replication>, backup: &Server) -> Option<&'a Ser
 }
 
 /// In positions of the primary's log: what a backup has beyond that is no part of it.
-fn reach(world: &World<Replication>, server: &Server) -> Reach {
+fn reach(world: &World<Replication>, server: &Server) -> BackupProgress {
     let reach = server.reach();
     let Some(primary) = primary(world, server) else { return reach };
     let shared = agreement(primary.journal.log().runs(), server.journal.log().runs());
-    Reach { written: reach.written.min(shared), flushed: reach.flushed.min(shared), applied: reach.applied.min(shared) }
+    BackupProgress {
+        written: reach.written.min(shared),
+        flushed: reach.flushed.min(shared),
+        applied: reach.applied.min(shared),
+    }
 }
 
 /// For the stage; nothing of a primary, and nothing before there is a log.
 pub fn words(world: &World<Replication>, server: &Server) -> Text {
-    let Reach { flushed, applied, written } = reach(world, server);
+    let BackupProgress { flushed, applied, written } = reach(world, server);
     match (&server.duty, goal(world, server)) {
         (Duty::Primary(_), _) | (_, Some(0)) => Text::default(),
         (_, None) if written == 0 => Text::default(),
@@ -41,7 +45,7 @@ pub fn words(world: &World<Replication>, server: &Server) -> Text {
 
 /// For scripts.
 pub fn progress(world: &World<Replication>, server: &Server) -> Vec<Progress> {
-    let Reach { written, flushed, applied } = reach(world, server);
+    let BackupProgress { written, flushed, applied } = reach(world, server);
     [("written", written), ("flushed", flushed), ("applied", applied)]
         .into_iter()
         .map(|(word, upto)| Progress { word: word.to_owned(), upto })

@@ -222,7 +222,7 @@ fn client_view(world: &World<Replication>, client: &Client) -> NodeView {
         rows.push(Row::new("reads from", name(world, Some(client.home))));
     }
     if world.config().sessions {
-        rows.push(Row::new("session position", Text::data(client.seen)));
+        rows.push(Row::new("session position", Text::data(client.session_position)));
     }
     if let Some(current) = &client.current {
         let (op, server) = (Text::verbatim(current.op.to_string()), world.roster().name(current.target));

@@ -28,19 +28,19 @@ fn words(body: &Message) -> (String, Shape, Fill) {
             };
             (label, Shape::Proposal, Fill::Request)
         }
-        Message::Held { reach, .. } => (format!("HELD {}", reach.flushed), Shape::Proposal, YES),
-        Message::Beat { .. } => ("BEAT".to_owned(), Shape::Routine, Fill::Request),
-        Message::Alive { .. } => ("ALIVE".to_owned(), Shape::Routine, YES),
+        Message::Ack { progress: reach, .. } => (format!("ACK {}", reach.flushed), Shape::Proposal, YES),
+        Message::Heartbeat { .. } => ("HEARTBEAT".to_owned(), Shape::Routine, Fill::Request),
+        Message::HeartbeatAck { .. } => ("HEARTBEAT_ACK".to_owned(), Shape::Routine, YES),
         Message::Chunk { part, .. } => {
             let upto = part.offset as usize + part.bytes.len();
             (format!("CHUNK {upto}/{}", part.length), Shape::Bulk, Fill::Request)
         }
-        Message::Got { upto, .. } => (format!("GOT {upto}"), Shape::Proposal, YES),
+        Message::ChunkAck { upto, .. } => (format!("CHUNK_ACK {upto}"), Shape::Proposal, YES),
         Message::Cancel { .. } => ("CANCEL".to_owned(), Shape::Proposal, NO),
         Message::Request { op, .. } => (op.to_string(), Shape::Proposal, Fill::Request),
         Message::Reply { reply, .. } => match reply {
             Reply::Done { answer, .. } => (answer.to_string(), Shape::Decision, Fill::Agreed),
-            Reply::Warned { answer, .. } => (format!("{answer}, warning"), Shape::Decision, Fill::Agreed),
+            Reply::DoneWithWarning { answer, .. } => (format!("{answer}, warning"), Shape::Decision, Fill::Agreed),
             Reply::Redirect { primary: Some(primary) } => (format!("redirect n{}", primary.0 + 1), Shape::Decision, NO),
             Reply::Redirect { primary: None } => ("redirect".to_owned(), Shape::Decision, NO),
             Reply::Refused(_) => ("rejected".to_owned(), Shape::Decision, NO),
@@ -70,17 +70,19 @@ fn rows(body: &Message) -> Vec<Row> {
             }));
             rows
         }
-        Message::Held { reach, .. } => vec![Row::new("written", reach.written), Row::new("applied", reach.applied)],
-        Message::Alive { applied, .. } => vec![Row::new("applied", *applied)],
-        Message::Beat { committed, .. } => vec![Row::new("committed", *committed)],
+        Message::Ack { progress: reach, .. } => {
+            vec![Row::new("written", reach.written), Row::new("applied", reach.applied)]
+        }
+        Message::HeartbeatAck { applied, .. } => vec![Row::new("applied", *applied)],
+        Message::Heartbeat { committed, .. } => vec![Row::new("committed", *committed)],
         Message::Chunk { part, .. } => {
             vec![
                 Row::new("byte offset", part.offset),
                 Row::new("snapshot checksum", Text::verbatim(format!("{:016x}", part.checksum))),
             ]
         }
-        Message::Request { seen, .. } => vec![Row::new("session position", Text::data(seen))],
-        Message::Reply { reply: Reply::Done { at, .. } | Reply::Warned { at, .. }, .. } => {
+        Message::Request { session_position, .. } => vec![Row::new("session position", Text::data(session_position))],
+        Message::Reply { reply: Reply::Done { at, .. } | Reply::DoneWithWarning { at, .. }, .. } => {
             vec![Row::new("at position", Text::data(at))]
         }
         Message::Reply { reply: Reply::Refused(why) | Reply::Indeterminate(why), .. } => {

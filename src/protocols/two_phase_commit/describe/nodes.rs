@@ -234,12 +234,12 @@ fn lane(world: &TheWorld, id: NodeId) -> Lane {
     for record in disk.pending(LOG) {
         let (label, title) = match record {
             Record::Prepared { tx, .. } => (format!("{tx} P"), text!("{tx} prepared")),
-            Record::Committed { tx } | Record::Settled { tx, settled: Settled { commit: true, .. } } => {
+            Record::Committed { tx } | Record::HeuristicDecision { tx, decision: Settled { commit: true, .. } } => {
                 (format!("{tx} ✓"), text!("{tx} committed"))
             }
-            Record::Aborted { tx } | Record::Settled { tx, .. } => (format!("{tx} ✗"), text!("{tx} aborted")),
+            Record::Aborted { tx } | Record::HeuristicDecision { tx, .. } => (format!("{tx} ✗"), text!("{tx} aborted")),
             Record::Decided { tx, .. } => (format!("{tx} ✓"), text!("{tx}: commit decided")),
-            Record::Forgotten { tx } | Record::Told { tx } => (format!("{tx} end"), text!("{tx} forgotten")),
+            Record::Forgotten { tx } | Record::OutcomeLearned { tx } => (format!("{tx} end"), text!("{tx} forgotten")),
         };
         add(label, title, CellState::Volatile);
     }

@@ -11,7 +11,7 @@ pub fn tag(body: &Message) -> Tag {
     let name = MESSAGES[usize::from(body.kind())];
     let label = match body {
         Message::Outcome { .. } => format!("{name} {words}"),
-        Message::Worked { .. } => name.to_owned(),
+        Message::WorkResult { .. } => name.to_owned(),
         Message::Begin { tx, .. }
         | Message::Work { tx, .. }
         | Message::Done { tx, .. }
@@ -35,7 +35,7 @@ fn look(body: &Message) -> (&'static str, Shape, Fill) {
     match body {
         Message::Begin { .. } => ("", Shape::Proposal, Fill::Request),
         Message::Work { .. } => ("", Shape::Proposal, Fill::Request),
-        Message::Done { .. } | Message::Worked { .. } => ("", Shape::Proposal, reply(true)),
+        Message::Done { .. } | Message::WorkResult { .. } => ("", Shape::Proposal, reply(true)),
         Message::Proceed { goal: Goal::Commit, .. } => ("commit", Shape::Decision, Fill::Request),
         Message::Proceed { .. } => ("prepare", Shape::Election, Fill::Request),
         Message::Rollback { .. } => ("", Shape::Decision, Fill::Request),

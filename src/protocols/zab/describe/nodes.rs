@@ -274,8 +274,10 @@ fn disk_view(world: &World<Zab>, id: NodeId) -> NodeView {
 
 fn client_view(world: &World<Zab>, client: &Client) -> NodeView {
     let link = if client.is_connected { "connected to" } else { "next server" };
-    let mut rows =
-        vec![Row::new(link, Text::data(world.roster().name(client.home))), Row::new("last zxid seen", client.seen)];
+    let mut rows = vec![
+        Row::new(link, Text::data(world.roster().name(client.home))),
+        Row::new("last zxid seen", client.last_zxid_seen),
+    ];
     if !client.requests.is_empty() {
         rows.push(Row::new("pending requests", client.requests.len()));
     }

@@ -47,12 +47,12 @@ fn words<M: Machine>(body: &Message<M>, first: u16) -> (String, Shape, Fill) {
         Message::Ping => ("PING".to_owned(), Shape::Routine, Fill::Request),
         Message::Request(request) => (request.write.to_string(), Shape::Proposal, Fill::Request),
         Message::Sync { .. } => ("SYNC".to_owned(), Shape::Proposal, Fill::Request),
-        Message::Ask { call, .. } => (call.to_string(), Shape::Proposal, Fill::Request),
+        Message::ClientRequest { call, .. } => (call.to_string(), Shape::Proposal, Fill::Request),
         Message::Reply { reply, .. } => match reply {
             Reply::Done { answer, .. } => (answer.to_string(), Shape::Decision, Fill::Agreed),
             Reply::Refused { why, .. } => (why.words().to_owned(), Shape::Decision, NO),
             Reply::NotServing => ("not serving".to_owned(), Shape::Decision, NO),
-            Reply::Behind => ("server behind".to_owned(), Shape::Decision, NO),
+            Reply::ServerBehind => ("server behind".to_owned(), Shape::Decision, NO),
         },
     }
 }
@@ -95,7 +95,7 @@ fn rows<M: Machine>(body: &Message<M>) -> Vec<Row> {
         Message::Proposal(txn) | Message::Inform(txn) | Message::InformAndActivate { txn, .. } => {
             vec![Row::new("transaction", Text::verbatim(&txn.command))]
         }
-        Message::Ask { seen, .. } => vec![Row::new("last zxid seen", *seen)],
+        Message::ClientRequest { last_zxid_seen, .. } => vec![Row::new("last zxid seen", *last_zxid_seen)],
         Message::Reply { reply: Reply::Done { at, .. }, .. } => vec![Row::new("as of zxid", *at)],
         _ => Vec::new(),
     }

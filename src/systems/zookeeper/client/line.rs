@@ -336,7 +336,7 @@ impl Client {
         }
         ctx.mark_as(config::GIVEN_BACK, template, [name.to_string().into()]);
         // Who else is there does not matter any more; whether its node is being created does.
-        let is_read = |call: &Call<Tree>| matches!(call, Call::Do(txn) if txn.request.is_read());
+        let is_read = |call: &Call<Tree>| matches!(call, Call::Op(txn) if txn.request.is_read());
         self.asked.retain(|asked| asked.purpose != Purpose::Line(id) || !is_read(&asked.call));
         if !self.is_asking(id) {
             self.delete_node(id, ctx);

@@ -39,7 +39,7 @@ pub struct Client {
     pub session: Session,
     search: Search,
     /// The newest transaction that it has seen.
-    pub seen: Zxid,
+    pub last_zxid_seen: Zxid,
     pub asked: Vec<Asked>,
     /// A later life begins above all that an earlier one may still be answered.
     newest: u64,
@@ -84,7 +84,7 @@ impl Client {
             link: Link::Idle,
             session: Session::default(),
             search: Search::from(home),
-            seen: Zxid::NONE,
+            last_zxid_seen: Zxid::NONE,
             asked: Vec::new(),
             newest: ctx.monotonic().0,
             watches: Vec::new(),
@@ -164,7 +164,7 @@ impl Client {
     }
 
     fn ask(&mut self, request: Request, purpose: Purpose, ctx: &mut Ctx<'_>) {
-        self.call(Call::Do(request.into()), purpose, ctx);
+        self.call(Call::Op(request.into()), purpose, ctx);
     }
 
     fn call(&mut self, call: Call<Tree>, purpose: Purpose, ctx: &mut Ctx<'_>) {
@@ -177,10 +177,11 @@ impl Client {
     fn go_on(&mut self, ctx: &mut Ctx<'_>) {
         match self.link {
             Link::Connected => {
-                let (home, seen) = (self.home, self.seen);
+                let (home, last_zxid_seen) = (self.home, self.last_zxid_seen);
                 for asked in self.asked.iter_mut().filter(|asked| !asked.is_sent) {
                     asked.is_sent = true;
-                    let ask = zab::Message::Ask { xid: asked.number, call: asked.call.clone(), seen };
+                    let ask =
+                        zab::Message::ClientRequest { xid: asked.number, call: asked.call.clone(), last_zxid_seen };
                     ctx.send(home, Message::Zab(ask));
                 }
             }
@@ -201,14 +202,14 @@ impl Client {
             Message::Zab(zab::Message::Reply { xid, reply: Reply::Done { answer, at } }) => {
                 let Some(place) = self.asked.iter().position(|asked| asked.number == xid) else { return };
                 let Asked { call, purpose, .. } = self.asked.remove(place);
-                ctx.output(Output::Saw { at });
-                self.seen = self.seen.max(at);
-                if let Call::Do(txn) = &call {
+                ctx.output(Output::ClientObserved { at });
+                self.last_zxid_seen = self.last_zxid_seen.max(at);
+                if let Call::Op(txn) = &call {
                     self.compare(&txn.request, &answer, ctx);
                 }
                 let is_done = !matches!(answer, Body::Refused(_) | Body::Aborted { .. });
                 if is_done && call.is_write() && matches!(purpose, Purpose::Person(_) | Purpose::Put(_)) {
-                    ctx.output(Output::Wrote { zxid: at });
+                    ctx.output(Output::WriteAcknowledged { zxid: at });
                 }
                 match purpose {
                     Purpose::Put(operation) => self.on_put(operation, call, answer, at, ctx),
@@ -219,8 +220,8 @@ impl Client {
             Message::Zab(zab::Message::Reply { xid, reply: Reply::Refused { why, at } }) => {
                 let Some(place) = self.asked.iter().position(|asked| asked.number == xid) else { return };
                 let Asked { purpose, .. } = self.asked.remove(place);
-                ctx.output(Output::Saw { at });
-                self.seen = self.seen.max(at);
+                ctx.output(Output::ClientObserved { at });
+                self.last_zxid_seen = self.last_zxid_seen.max(at);
                 if let Purpose::Person(operation) = purpose {
                     ctx.complete(operation, Completion::Refused(why.words()));
                 }
@@ -231,8 +232,8 @@ impl Client {
                 self.on_disconnected(ctx);
             }
             Message::Resumed { timeout } => self.on_resumed(timeout, ctx),
-            Message::Event { path, what, zxid } => {
-                self.seen = self.seen.max(zxid);
+            Message::Event { path, event_type: what, zxid } => {
+                self.last_zxid_seen = self.last_zxid_seen.max(zxid);
                 self.on_event(&path, what, ctx);
             }
             Message::Pong => {}

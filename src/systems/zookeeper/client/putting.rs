@@ -25,7 +25,7 @@ impl Client {
         ctx: &mut Ctx<'_>,
     ) {
         let request = match call {
-            Call::Do(txn) => Some(txn.request),
+            Call::Op(txn) => Some(txn.request),
             _ => None,
         };
         let other = match (request, &answer) {

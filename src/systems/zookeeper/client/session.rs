@@ -50,7 +50,7 @@ impl Client {
     pub(super) fn on_connected(&mut self, ctx: &mut Ctx<'_>) {
         self.link = Link::Asking;
         if let Some(session) = self.session.id {
-            ctx.send(self.home, Message::Resume { session, seen: self.seen });
+            ctx.send(self.home, Message::Resume { session, last_zxid_seen: self.last_zxid_seen });
         } else {
             self.open(ctx);
         }
@@ -58,8 +58,9 @@ impl Client {
 
     fn open(&mut self, ctx: &mut Ctx<'_>) {
         self.newest += 1;
-        let call = Call::Do(Request::Open { timeout: self.config.session_timeout }.into());
-        let ask = zab::Message::Ask { xid: self.newest, call: call.clone(), seen: self.seen };
+        let call = Call::Op(Request::Open { timeout: self.config.session_timeout }.into());
+        let ask =
+            zab::Message::ClientRequest { xid: self.newest, call: call.clone(), last_zxid_seen: self.last_zxid_seen };
         self.asked.push(Asked { number: self.newest, call, purpose: Purpose::Session, is_sent: true });
         ctx.send(self.home, Message::Zab(ask));
     }
@@ -91,7 +92,7 @@ impl Client {
             return;
         }
         ctx.mark_as(config::CONNECTED, "connected to {0}", [self.home.into()]);
-        self.set_watches(self.seen, ctx);
+        self.set_watches(self.last_zxid_seen, ctx);
         self.on_ready(ctx);
     }
 
@@ -130,7 +131,7 @@ impl Client {
     pub(super) fn on_disconnected(&mut self, ctx: &mut Ctx<'_>) {
         if self.session.is_read_only {
             // What it was shown may never have been committed: no server needs to have got as far.
-            self.seen = Zxid::NONE;
+            self.last_zxid_seen = Zxid::NONE;
         } else if self.link == Link::Connected {
             ctx.note("{0} is disconnected and does not know whether its session is still alive", [ctx.me().into()]);
             ctx.mark_as(config::SUSPENDED, "suspended (disconnected from {0})", [self.home.into()]);
@@ -155,7 +156,7 @@ impl Client {
 
     pub(super) fn end_session(&mut self, why: &'static str, ctx: &mut Ctx<'_>) {
         self.session = Session::default();
-        self.seen = Zxid::NONE;
+        self.last_zxid_seen = Zxid::NONE;
         self.watches.clear();
         self.link = Link::Idle;
         ctx.cancel_timer(Timer::Read);
@@ -187,8 +188,11 @@ impl Client {
             return;
         };
         self.newest += 1;
-        let call = Call::Do(Request::Close { session }.into());
-        ctx.send(self.home, Message::Zab(zab::Message::Ask { xid: self.newest, call, seen: self.seen }));
+        let call = Call::Op(Request::Close { session }.into());
+        ctx.send(
+            self.home,
+            Message::Zab(zab::Message::ClientRequest { xid: self.newest, call, last_zxid_seen: self.last_zxid_seen }),
+        );
         self.follows.clear();
         self.end_session("session closed", ctx);
         self.serve_on(ctx);

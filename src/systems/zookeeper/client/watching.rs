@@ -41,7 +41,7 @@ impl Client {
         let is_about =
             |watch: &&Watch| watch.path == *path && (watch.mode == Mode::Children) == (mode == Mode::Children);
         if let Some(watch) = self.watches.iter().find(|watch| watch.mode.is_once() && is_about(watch)) {
-            ctx.output(Output::Compared { path: path.clone(), is_told: watch.shown == now });
+            ctx.output(Output::WatchChecked { path: path.clone(), is_notified: watch.shown == now });
         } else if request.watched().is_some() {
             self.watches.push(Watch { path: path.clone(), mode, shown: now });
         }
@@ -58,10 +58,10 @@ impl Client {
     }
 
     /// All of them, at a server that does not know them: it tells at once what has changed since (`SendThread.primeConnection`).
-    pub(super) fn set_watches(&self, seen: Zxid, ctx: &mut Ctx<'_>) {
+    pub(super) fn set_watches(&self, last_zxid_seen: Zxid, ctx: &mut Ctx<'_>) {
         if !self.watches.is_empty() {
             let watches = self.watches.iter().map(|watch| (watch.path.clone(), watch.mode)).collect();
-            ctx.send(self.home, Message::SetWatches { seen, watches });
+            ctx.send(self.home, Message::SetWatches { last_zxid_seen, watches });
         }
     }
 

@@ -22,7 +22,7 @@ pub fn said(operation: &Operation, answer: Option<&Outcome>) -> Option<Said> {
         Operation::Put { path, data } => {
             return Some(Said { function: "put", value: pair(path, Value::text(data)) });
         }
-        Operation::Ask(Call::Do(txn)) => &txn.request,
+        Operation::Ask(Call::Op(txn)) => &txn.request,
         _ => return None,
     };
     let (function, value) = match request {

@@ -110,7 +110,7 @@ fn client_view(world: &World<ZooKeeper>, id: NodeId, client: &Client) -> NodeVie
         Text::data(world.roster().name(client.home)),
     )];
     rows.extend(session.id.map(|id| Row::new("session", id)));
-    rows.push(Row::new("last zxid seen", client.seen));
+    rows.push(Row::new("last zxid seen", client.last_zxid_seen));
     rows.extend(client.watches.iter().take(6).map(|watch| Row::new("watching", Text::verbatim(&watch.path))));
     for follow in &client.follows {
         let copy =

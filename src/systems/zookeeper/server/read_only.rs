@@ -53,17 +53,17 @@ impl Server {
         client: NodeId,
         xid: u64,
         call: Call<Tree>,
-        seen: Zxid,
+        last_zxid_seen: Zxid,
         ctx: &mut Ctx<'_>,
     ) {
         let at = self.zab.applied.zxid;
         let reply = match call {
-            _ if seen > at => Reply::Behind,
+            _ if last_zxid_seen > at => Reply::ServerBehind,
             // With it begins what the client sees.
-            Call::Do(txn) if let Request::Open { timeout } = txn.request => {
+            Call::Op(txn) if let Request::Open { timeout } = txn.request => {
                 Reply::Done { answer: Body::ReadOnly { timeout: self.granted(timeout) }, at: Zxid::NONE }
             }
-            Call::Do(txn) if txn.request.is_read() => {
+            Call::Op(txn) if txn.request.is_read() => {
                 let answer = self.zab.machine.read(&txn);
                 if let Some((path, mode)) = txn.request.watched().zip(Mode::left_by(&txn.request, &answer)) {
                     self.watches.add(client, path.clone(), mode);
