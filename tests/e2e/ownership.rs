@@ -64,7 +64,7 @@ fn figure(page: &Page, label: &str) -> String {
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn a_blocked_transaction_says_who_could_free_it() {
     let page = opened(View::DESKTOP.dark(), commands(BLOCKED), 8_000_000);
-    page.wait_for_text("n1 and n2 voted yes on tx1 and cannot decide unilaterally; coordinator t1 has decided but is down; n3 knows the outcome but is unreachable");
+    page.wait_for_text("n1, n2 voted yes on tx1 and cannot decide unilaterally; coordinator t1 has decided but is down, n3 knows the outcome but is unreachable");
     assert!(page.has("image", "tx2 → tx1 at n1, tx1 at n1 → t1, tx1 at n1 → n3, tx1 at n2 → t1, tx1 at n2 → n3"));
     page.screenshot("commit-1-blocked");
     page.click("button", "n1, tx1 in doubt…");

@@ -34,5 +34,5 @@ fn servers_that_differ_are_marked_and_a_judge_says_what_a_client_missed() {
 fn a_failed_host_stands_first_in_the_catalog() {
     let script = "system consul\nrun 12s\nc3 register web\nrun 1s\ncrash c3 power\nrun 30s\n";
     let page = Page::open_script(View::DESKTOP, script).patient(40);
-    page.wait_until("c3 is first", |page| page.run(FIRST_ROW) == "c3|✕ critical|web critical");
+    page.wait_until("c3 is first", |page| page.run(FIRST_ROW) == "c3|✕ critical|web: critical");
 }

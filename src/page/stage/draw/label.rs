@@ -275,7 +275,7 @@ fn timer_words(node: &NodeFrame, now: Time, look: &LabelLook) -> Option<String> 
     let share = if urgent { 10.0 } else { 1.0 };
     let legible = gauge.span.0 as f64 / share > look.rate * LEGIBLE;
     ((urgent || decided || look.selected) && legible)
-        .then(|| format!("{}, {}", gauge.label, fill(look.words.time_left, &[&span_text(left)])))
+        .then(|| format!("{}{}{}", gauge.label, look.words.comma, fill(look.words.time_left, &[&span_text(left)])))
 }
 
 /// How the work at a node stands and for how long.
