@@ -403,7 +403,7 @@ pub trait Describe: Protocol {
     const SCENARIOS: &'static [(&'static str, &'static str)];
     /// What it says, and its translation: its own table, and those of the protocols that it is composed of.
     const CHINESE: &'static [&'static str];
-    /// Spellings of the last release that scripts can still use, in the format of [`Describe::CHINESE`]: the current label,
+    /// Spellings of the last release that scripts can still use, in the format of [`Describe::CHINESE`]: the current message name, label,
     /// answer, failure reason, milestone name or timer name, then the released one.
     const RELEASED: &'static [&'static str] = &[];
     /// Every input that `parse_input` accepts, as an example script line and a description; one list per embedded part.

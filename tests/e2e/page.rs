@@ -16,15 +16,23 @@ use serde_json::{Value, json};
 use worker_api::share;
 
 use crate::{
-    site::Site,
+    site::{Site, is_published},
     webdriver::{Session, pictures},
 };
 
 /// How long a person would wait before doubting.
 const PATIENCE: Duration = Duration::from_secs(15);
-const LOOK_AGAIN: Duration = Duration::from_millis(40);
+/// Polling takes CPU time from the page, so its interval grows from the first value to the second.
+const POLL_INTERVAL: (Duration, Duration) = (Duration::from_millis(40), Duration::from_millis(200));
 /// The name under which WebDriver sends elements.
 const ELEMENT: &str = "element-6066-11e4-a52e-4f735466cecf";
+
+/// Limits animation to about 20 frames per second. Without a GPU, drawing takes most of the tests' CPU time; the page's clock
+/// does not depend on the frame rate. The published site is tested at the full rate.
+const SLOW_DISPLAY: &str = "{
+    const request = window.requestAnimationFrame.bind(window);
+    window.requestAnimationFrame = (draw) => setTimeout(() => request(draw), 36);
+}";
 
 /// What the page is looked at with.
 #[derive(Clone, Copy, Debug)]
@@ -100,9 +108,17 @@ impl Page {
     /// `address` is what follows the site's own: `?a=b`, `#run`, `index.html`.
     pub fn open_at(view: View, address: &str) -> Page {
         static SITE: OnceLock<Site> = OnceLock::new();
-        let site = SITE.get_or_init(Site::start).address.clone();
+        let Site { origin, address: site } = SITE.get_or_init(Site::start);
         let _ = fs::remove_file(failure_picture());
-        let page = Page { session: Session::start(), site, patience: PATIENCE, complaints_expected: false };
+        let page = Page {
+            session: Session::start(origin),
+            site: site.clone(),
+            patience: PATIENCE,
+            complaints_expected: false,
+        };
+        if !is_published() {
+            page.tool("Page.addScriptToEvaluateOnNewDocument", &json!({ "source": SLOW_DISPLAY }));
+        }
         page.look(view);
         page.go(address);
         page
@@ -380,7 +396,8 @@ impl Page {
     // Beneath the words.
 
     fn wait<T>(&self, mut look: impl FnMut() -> Option<T>) -> Option<T> {
-        let deadline = Instant::now() + self.patience;
+        let started = Instant::now();
+        let deadline = started + self.patience;
         loop {
             if let Some(found) = look() {
                 return Some(found);
@@ -388,7 +405,7 @@ impl Page {
             if Instant::now() > deadline {
                 return None;
             }
-            thread::sleep(LOOK_AGAIN);
+            thread::sleep((started.elapsed() / 4).clamp(POLL_INTERVAL.0, POLL_INTERVAL.1));
         }
     }
 

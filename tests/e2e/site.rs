@@ -1,4 +1,4 @@
-//! dist/ on a host of its own.
+//! The site under test, served on a free port.
 
 use std::{
     env,
@@ -22,7 +22,13 @@ pub fn dist() -> PathBuf {
     dist
 }
 
+/// Whether the site under test is the size-optimised one.
+pub fn is_published() -> bool {
+    dist().join("built").is_dir()
+}
+
 pub struct Site {
+    pub origin: String,
     pub address: String,
 }
 
@@ -34,6 +40,7 @@ impl Site {
         let listener = TcpListener::bind(("127.0.0.1", 0)).expect("a free port");
         let port = listener.local_addr().expect("a bound socket has an address").port();
         thread::spawn(move || site.serve(listener, BELOW));
-        Site { address: format!("http://127.0.0.1:{port}{BELOW}") }
+        let origin = format!("http://127.0.0.1:{port}");
+        Site { address: format!("{origin}{BELOW}"), origin }
     }
 }

@@ -1,26 +1,29 @@
-//! WebDriver as far as these tests need it: JSON over plain HTTP to a chromedriver of our own.
+//! A minimal WebDriver client: JSON over plain HTTP to the chromedriver that `cargo xtask` starts and stops.
 //!
-//! A client library would bring a hundred crates and an async runtime for this one exchange.
+//! Starting a browser costs more than most tests do, so browsers are pooled and each test gets a new tab.
 
 use std::{
     env, fs,
     io::{BufRead, BufReader, Read, Write},
     net::TcpStream,
     path::{Path, PathBuf},
-    process::{Child, Command, Stdio},
-    sync::atomic::{AtomicU32, Ordering},
+    sync::Mutex,
+    thread,
     time::Duration,
 };
 
 use serde_json::{Value, json};
 
-/// A browser with a fresh profile, gone when this is dropped.
+/// A browser for the exclusive use of one test, with one new tab and empty storage.
 pub struct Session {
-    driver: Child,
     port: u16,
     id: String,
-    profile: PathBuf,
+    /// The origin whose storage is cleared when the session is dropped.
+    origin: String,
 }
+
+/// The session ids of browsers that no test is using.
+static IDLE: Mutex<Vec<String>> = Mutex::new(Vec::new());
 
 const FLAGS: [&str; 15] = [
     "--headless",
@@ -41,27 +44,42 @@ const FLAGS: [&str; 15] = [
 ];
 
 impl Session {
-    pub fn start() -> Session {
-        static COUNT: AtomicU32 = AtomicU32::new(0);
-        let count = COUNT.fetch_add(1, Ordering::Relaxed);
-        let profile = env::temp_dir().join(format!("netsplit-e2e-{}-{count}", std::process::id()));
-        fs::create_dir_all(&profile).expect("a folder for the browser's profile");
-
-        // One that finds its free port taken by another in the next moment ends at once.
-        let (driver, port) = (0..STARTS).find_map(|_| driver()).expect("chromedriver says on which port it listens");
-        let mut session = Session { port, driver, id: String::new(), profile };
-
-        let mut flags: Vec<String> = FLAGS.map(String::from).to_vec();
-        flags.push(format!("--user-data-dir={}", session.profile.display()));
-        let wanted = json!({ "capabilities": { "alwaysMatch": {
-            "browserName": "chrome",
-            "goog:chromeOptions": { "args": flags },
-            "goog:loggingPrefs": { "browser": "ALL" },
-            "timeouts": { "script": 30_000, "pageLoad": 60_000, "implicit": 0 },
-        } } });
-        let started = session.call("POST", "/session", Some(&wanted)).expect("the browser starts");
-        session.id = started["sessionId"].as_str().expect("a session has an id").to_string();
+    pub fn start(origin: &str) -> Session {
+        let port = env::var("NETSPLIT_WEBDRIVER_PORT").ok().and_then(|port| port.parse().ok());
+        let port = port.expect("run these tests with `cargo xtask e2e`, which starts chromedriver");
+        let idle = IDLE.lock().expect("no test panics while holding it").pop();
+        let mut session = Session { port, id: idle.unwrap_or_default(), origin: origin.to_owned() };
+        if session.id.is_empty() {
+            let wanted = json!({ "capabilities": { "alwaysMatch": {
+                "browserName": "chrome",
+                "goog:chromeOptions": { "args": FLAGS },
+                "goog:loggingPrefs": { "browser": "ALL" },
+                "timeouts": { "script": 60_000, "pageLoad": 60_000, "implicit": 0 },
+            } } });
+            let started = session.call("POST", "/session", Some(&wanted)).expect("the browser starts");
+            session.id = started["sessionId"].as_str().expect("a session has an id").to_string();
+        }
         session
+    }
+
+    /// Replaces all tabs by a blank one, and clears the input state, the storage and the log. The HTTP cache is kept.
+    fn reset(&self) -> Result<(), String> {
+        self.delete("actions")?;
+        let old = self.get("window/handles")?;
+        let new = self.post("window/new", &json!({ "type": "tab" }))?;
+        for handle in old.as_array().into_iter().flatten() {
+            self.post("window", &json!({ "handle": handle }))?;
+            // Leaving the page first lets it save its state before the storage is cleared.
+            self.post("url", &json!({ "url": "about:blank" }))?;
+            self.delete("window")?;
+        }
+        self.post("window", &json!({ "handle": new["handle"] }))?;
+        self.tool("Storage.clearDataForOrigin", &json!({ "origin": self.origin, "storageTypes": "local_storage" }))?;
+        self.post("se/log", &json!({ "type": "browser" })).map(drop)
+    }
+
+    fn delete(&self, command: &str) -> Result<Value, String> {
+        self.call("DELETE", &format!("/session/{}/{command}", self.id), None)
     }
 
     pub fn post(&self, command: &str, body: &Value) -> Result<Value, String> {
@@ -119,43 +137,12 @@ impl Session {
 
 impl Drop for Session {
     fn drop(&mut self) {
-        if !self.id.is_empty() {
+        if !thread::panicking() && self.reset().is_ok() {
+            IDLE.lock().expect("no test panics while holding it").push(self.id.clone());
+        } else {
             let _ = self.call("DELETE", &format!("/session/{}", self.id), None);
         }
-        let _ = self.driver.kill();
-        let _ = self.driver.wait();
-        let _ = fs::remove_dir_all(&self.profile);
     }
-}
-
-const STARTS: u32 = 5;
-
-fn driver() -> Option<(Child, u16)> {
-    let program = env::var_os("CHROMEDRIVER").unwrap_or_else(|| "chromedriver".into());
-    let mut driver = Command::new(&program)
-        .args(["--port=0", "--log-level=SEVERE"])
-        .stdin(Stdio::null())
-        .stdout(Stdio::piped())
-        .stderr(Stdio::null())
-        .spawn()
-        .unwrap_or_else(|error| panic!("{} did not start ({error}): `cargo xtask e2e` finds one", program.display()));
-    let port = port_of(&mut driver);
-    if port.is_none() {
-        let _ended = driver.wait();
-    }
-    Some((driver, port?))
-}
-
-/// chromedriver takes a free port and says which.
-fn port_of(driver: &mut Child) -> Option<u16> {
-    let mut lines = BufReader::new(driver.stdout.take().expect("piped")).lines();
-    let port = lines.by_ref().map_while(Result::ok).find_map(|line| {
-        let (_, port) = line.split_once("started successfully on port ")?;
-        port.trim_end_matches('.').parse().ok()
-    });
-    // A closed pipe would end the driver at its next word.
-    std::thread::spawn(move || lines.for_each(drop));
-    port
 }
 
 /// Where pictures go, those of a failed test too.

@@ -1,8 +1,8 @@
 //! Why a transaction aborts.
 
-use text::Inspect;
-
 use std::hash::{Hash, Hasher};
+
+use text::Inspect;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Inspect)]
 pub enum Reason {
@@ -43,7 +43,7 @@ impl Hash for Reason {
     fn hash<H: Hasher>(&self, state: &mut H) {
         let key = match self {
             Reason::InsufficientFunds => "there is not enough money",
-            Reason::RolledBack => "rolled back",
+            Reason::RolledBack => "it was rolled back",
             Reason::ClientDisconnected => "its client was lost",
             Reason::VoteTimeout => "not every vote came in time",
             Reason::AbortedByOperator => "the coordinator gave up",
