@@ -6,10 +6,10 @@ use std::hash::Hash as _;
 use std::hash::Hasher as _;
 use std::sync::Arc;
 
-use collections::ChunkedLog;
 use describe::{Describe, Epoch, Guarantee, Said};
 use itertools::Itertools;
 use litemap::LiteMap;
+use sim::ChunkedLog;
 use sim::fingerprint::Stable;
 use sim::observer::{Arg, fill};
 use sim::{Completion, Fault, FlightId, Kind, NodeId, OperationId, Roster, Span, Time};

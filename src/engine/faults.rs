@@ -1,6 +1,6 @@
 //! Faults that last, as the timeline's bars: a line that cuts many links is one bar, which ends with the last of its parts.
 
-use collections::ChunkedLog;
+use sim::ChunkedLog;
 use sim::{Fault, NodeId, Span, Time};
 use text::{Text, text};
 use worker_api::FaultBar;

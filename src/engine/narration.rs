@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use collections::ChunkedLog;
+use sim::ChunkedLog;
 use sim::{Arg, Span, Time};
 use text::{Text, text};
 use worker_api::{MarkKind, Sentence, SentenceKind};

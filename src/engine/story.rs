@@ -1,7 +1,7 @@
 //! A run as a viewer should see it: beats, in which something of interest flies or is written, and the silences between
 //! them. It is recorded as the run goes and depends on the run alone, so that a recording, a link and a seek agree.
 
-use collections::ChunkedLog;
+use sim::ChunkedLog;
 use sim::{Span, Time};
 use worker_api::pace::{crossing_ms, flight_ms, flowing_ms};
 use worker_api::{Pace, Stretch};

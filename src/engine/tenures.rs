@@ -1,9 +1,9 @@
 //! Turns what a protocol says at each instant into bars and times: who held what from when to when, and for how long
 //! something was so.
 
-use collections::ChunkedLog;
 use describe::{Figure, Reading, Tenure};
 use litemap::LiteMap;
+use sim::ChunkedLog;
 use sim::{Span, Time};
 use worker_api::TenureBar;
 use worker_api::frame::{FigureFrame, FigureValue};

@@ -7,9 +7,9 @@ use checkers::history::{self, Entry, EventNumber, History, Operation, Phase, Pla
 use checkers::models::{self, Follow, Property};
 use checkers::value::Value;
 use checkers::verdict::{Ruling, Verdict};
-use collections::ChunkedLog;
 use describe::{Guarantee, Said};
 use litemap::LiteMap;
+use sim::ChunkedLog;
 use sim::{NodeId, OperationId};
 use text::{Text, text};
 use worker_api::frame::{Outcome, Position};

@@ -1,7 +1,7 @@
 //! The trace in short: 24 bytes an entry, each naming its cause. Kept since the last checkpoint and computed again for
 //! whatever lies before; "why?" is walked along the causes.
 
-use collections::ChunkedLog;
+use sim::ChunkedLog;
 use sim::{Completion, NodeId, Time};
 use worker_api::Code;
 

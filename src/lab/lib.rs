@@ -7,6 +7,7 @@
 
 mod branch;
 mod compare;
+pub mod comparison;
 pub mod hunt;
 mod hunting;
 pub mod pace;

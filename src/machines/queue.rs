@@ -1,6 +1,6 @@
 //! First in, first out.
 
-use collections::ChunkedLog;
+use sim::ChunkedLog;
 
 /// Copies share what waits in both.
 #[derive(Clone, Debug, Default)]

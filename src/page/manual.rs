@@ -37,4 +37,8 @@ pub async fn show(place: Element, name: String) {
     if let Some(title) = place.query_selector("h1").ok().flatten().and_then(|heading| heading.text_content()) {
         document().set_title(&format!("{title} · Netsplit"));
     }
+    // The browser looked for the anchor before the content was there.
+    if let Some(heading) = fragment::current().and_then(|id| document().get_element_by_id(&id)) {
+        heading.scroll_into_view();
+    }
 }

@@ -10,6 +10,7 @@
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
 pub mod action;
+pub mod chunked_log;
 pub mod clock;
 pub mod context;
 pub mod dice;
@@ -18,6 +19,7 @@ pub mod event;
 mod faults;
 pub mod fingerprint;
 pub mod id;
+mod joined;
 mod judgements;
 pub mod network;
 pub mod observer;
@@ -36,9 +38,11 @@ pub mod world;
 pub mod trial;
 
 pub use action::{Action, Crash, Due, Fault, Interrupt};
+pub use chunked_log::ChunkedLog;
 pub use context::{Completion, Context, Effect, Embeds, OperationId};
 pub use event::{Event, Loss};
 pub use id::{Kind, Member, NodeId, Roster};
+pub use joined::joined;
 pub use judgements::Judgements;
 pub use network::{CONTROL, End, FlightId, InFlight, LaneFaults};
 pub use observer::{Arg, Entry, Observer, What};

@@ -50,22 +50,33 @@ fn list_pages(folder: &str, names: &mut Vec<String>) -> io::Result<()> {
 }
 
 fn render(name: &str, markdown: &str) -> String {
-    let events = Parser::new_ext(markdown, Options::ENABLE_TABLES).map(|event| match event {
-        Event::Start(Tag::Link { link_type, dest_url, title, id }) => {
-            let dest_url = page_address(name, &dest_url).map_or(dest_url, Into::into);
-            Event::Start(Tag::Link { link_type, dest_url, title, id })
+    let mut events: Vec<Event> = Parser::new_ext(markdown, Options::ENABLE_TABLES).collect();
+    for index in 0..events.len() {
+        let next_text = match events.get(index + 1) {
+            Some(Event::Text(text)) => text.to_lowercase().replace(' ', "-"),
+            _ => String::new(),
+        };
+        match &mut events[index] {
+            Event::Start(Tag::Heading { id, .. }) => *id = Some(next_text.into()),
+            Event::Start(Tag::Link { dest_url, .. }) if !dest_url.contains("://") => {
+                // The site has no other files of the repository, so a link to one becomes plain text.
+                match page_address(name, dest_url) {
+                    Some(address) => *dest_url = address.into(),
+                    None => events[index] = Event::InlineHtml("<a>".into()),
+                }
+            }
+            _ => {}
         }
-        other => other,
-    });
+    }
     let mut body = String::new();
-    html::push_html(&mut body, events);
+    html::push_html(&mut body, events.into_iter());
     let guide = GUIDE.map(|(name, title)| format!("<a href=\"?manual={name}\">{title}</a>")).concat();
     format!("<nav>{guide}</nav><main>{body}</main>")
 }
 
 /// The address in the site for a relative link from page `from` to another Markdown page; `None` for any other link.
 fn page_address(from: &str, link: &str) -> Option<String> {
-    let (target, fragment) = link.split_once(".md").filter(|_| !link.contains("://"))?;
+    let (target, fragment) = link.split_once(".md")?;
     let mut path: Vec<&str> = from.split('/').collect();
     path.pop();
     for part in target.split('/') {

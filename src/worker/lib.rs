@@ -47,7 +47,8 @@ pub fn serve_recordings() {
 }
 
 fn compare_runs(question: &[u8]) -> Finding {
-    decode(question).map_or_else(|| Finding::Nothing(unsupported()), |question| compare::answer(SYSTEMS, &question))
+    decode(question)
+        .map_or_else(|| Finding::Nothing(unsupported()), |question| lab::comparison::answer(SYSTEMS, &question))
 }
 
 fn unsupported() -> Problem {

@@ -35,7 +35,7 @@ pub struct Site {
 impl Site {
     /// Serves until the process ends.
     pub fn start() -> Site {
-        let mut site = site_server::Site::of(&dist()).expect("dist/ can be read");
+        let mut site = netsplit::site_server::Site::of(&dist()).expect("dist/ can be read");
         site.add(GIVEN.0.to_owned(), GIVEN.1).expect("memory takes it");
         let listener = TcpListener::bind(("127.0.0.1", 0)).expect("a free port");
         let port = listener.local_addr().expect("a bound socket has an address").port();

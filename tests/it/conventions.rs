@@ -9,7 +9,7 @@ use syn::visit::{self, Visit};
 use crate::sources::{Source, sources, src};
 
 /// The folders of `src` whose code runs inside a simulation, and so must be deterministic.
-const SIMULATED: [&str; 6] = ["sim/", "collections/", "machines/", "services/", "protocols/", "systems/"];
+const SIMULATED: [&str; 5] = ["sim/", "machines/", "services/", "protocols/", "systems/"];
 
 const DETERMINISM_LINTS: &str = "#![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]";
 
@@ -217,8 +217,8 @@ fn each_rule_catches_its_violation_and_nothing_else() {
     for (path, text, expected) in [
         ("protocols/zab/node.rs", "struct N {\n  votes: Map<Id, (u8, usize)>,\n}", Some("node.rs:2: pointer-sized")),
         ("sim/id.rs", "pub struct Index(usize);", Some("pointer-sized")),
-        ("collections/log.rs", "enum Place<T> { Here(T), There { at: usize } }", Some("pointer-sized")),
-        ("collections/log.rs", "struct Log { len: u64 } fn len(log: &Log) -> usize { log.len as usize }", None),
+        ("sim/log.rs", "enum Place<T> { Here(T), There { at: usize } }", Some("pointer-sized")),
+        ("sim/log.rs", "struct Log { len: u64 } fn len(log: &Log) -> usize { log.len as usize }", None),
         ("lab/charts.rs", "struct Chart { width: usize } const HALF: f64 = 0.5;", None),
         ("protocols/zab/node.rs", "fn f() { let half = 0.5; }", Some("floating-point")),
         ("sim/clock.rs", "const BIG: T = 1e6;", Some("floating-point")),

@@ -58,7 +58,7 @@ pub fn compare(args: &CompareArgs) -> Result<ExitCode, BadInput> {
 fn differ(runs: [&String; 2], scripts: &[String; 2], args: &CompareArgs) -> Result<ExitCode, BadInput> {
     let until = args.until.as_deref().map(|text| duration("until", text)).transpose()?;
     let until = until.map_or(Time::MAX, |until| Time::ZERO + until);
-    let found = compare::differ(SYSTEMS, scripts, until);
+    let found = lab::comparison::differ(SYSTEMS, scripts, until);
     let found = found.map_err(|problem| BadInput::of(runs.map(String::as_str).join(" "), problem))?;
     print(&if args.json { format!("{}\n", as_json(&found)) } else { as_text(&found, runs) });
     Ok(ExitCode::SUCCESS)
@@ -188,11 +188,11 @@ fn partition(systems: &[String], as_json: bool) -> Result<ExitCode, BadInput> {
         }
     }
     let is_chosen = |name: &str| systems.is_empty() || systems.iter().any(|chosen| chosen == name);
-    let stores: Vec<_> = compare::stores(SYSTEMS).filter(|(system, _)| is_chosen(system.name())).collect();
+    let stores: Vec<_> = lab::comparison::stores(SYSTEMS).filter(|(system, _)| is_chosen(system.name())).collect();
     let progress = progress_bar(stores.len() as u64, "stores");
     let mut found = Vec::new();
     for (system, store) in progress.wrap_iter(stores.into_iter()) {
-        found.push(compare::measure(system, store).map_err(|problem| BadInput::of(system.name(), problem))?);
+        found.push(lab::comparison::measure(system, store).map_err(|problem| BadInput::of(system.name(), problem))?);
     }
     drop(progress);
     if as_json {

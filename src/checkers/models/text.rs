@@ -3,8 +3,8 @@
 
 use std::hash::{Hash, Hasher};
 
-use collections::ChunkedLog;
 use machines::key_value::Word;
+use sim::ChunkedLog;
 
 #[derive(Clone, Default)]
 pub(super) struct Text {

@@ -6,8 +6,8 @@ mod orders;
 use std::cell::RefCell;
 use std::sync::Arc;
 
-use collections::ChunkedLog;
 use describe::{Describe, Epoch, Standing};
+use sim::ChunkedLog;
 use sim::random;
 use sim::{Action, Kind, NoEffect, NodeId, Settings, Span, Time, World};
 use text::Text;

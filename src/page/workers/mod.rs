@@ -1,4 +1,4 @@
-//! The page's workers as it sees them: each is an engine, the program of one system.
+//! The page's workers as the page sees them.
 //!
 //! `thread` is a worker of the browser, `engine` the conversation with it, with its `queue`; `hunting` is what several do for a
 //! hunt, `recordings` what one does for a file, `inquirer` what one does to find a cause, `listener` when the one that runs is asked for a verdict again, `beside`

@@ -1,7 +1,7 @@
 //! What can be chosen before a run: options, flaws, and the milestones that scripts wait for.
 
-use collections::joined;
 use machines::lock_table::Rules;
+use sim::joined;
 use sim::{Flaw, Milestone, NodeId, OptionSpec, Range, Settings, Span};
 
 use super::delivery::{self, Delivery};

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use collections::ChunkedLog;
+use sim::ChunkedLog;
 use sim::NodeId;
 use sim::fingerprint::hash_of;
 use text::{Inspect, Inspected};

@@ -3,8 +3,8 @@
 
 use std::hash::{Hash, Hasher};
 
-use collections::ChunkedLog;
 use litemap::LiteMap;
+use sim::ChunkedLog;
 use sim::{NodeId, Time, What, Witness};
 use text::Inspect;
 

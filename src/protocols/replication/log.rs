@@ -2,8 +2,8 @@
 
 use std::fmt;
 
-use collections::ChunkedLog;
 use machines::key_value::Op;
+use sim::ChunkedLog;
 use text::Inspect;
 
 /// A place in the log: the promotion under which the entry was made, and its number.

@@ -3,8 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use collections::ChunkedLog;
 use litemap::LiteMap;
+use sim::ChunkedLog;
 use sim::{NodeId, OperationId, Time, What, Witness};
 use text::{Text, text};
 

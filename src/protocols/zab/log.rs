@@ -3,7 +3,7 @@
 use std::fmt;
 use std::sync::Arc;
 
-use collections::ChunkedLog;
+use sim::ChunkedLog;
 use sim::NodeId;
 use sim::fingerprint::hash_of;
 

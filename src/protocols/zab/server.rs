@@ -3,8 +3,8 @@
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 
-use collections::ChunkedLog;
 use litemap::LiteMap;
+use sim::ChunkedLog;
 use sim::{Context, Event, NodeId};
 use text::Text;
 

@@ -4,7 +4,7 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use collections::ChunkedLog;
+use sim::ChunkedLog;
 use sim::NodeId;
 
 use super::Timer;

@@ -1,8 +1,8 @@
 //! What can be chosen before a run, and the milestones that scripts wait for.
 
-use collections::joined;
 use machines::key_value::Word;
 use raft::Raft;
+use sim::joined;
 use sim::{Flaw, Milestone, NodeId, OptionSpec, Protocol, Range, Settings, Span};
 use swim::Swim;
 

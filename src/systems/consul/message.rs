@@ -1,7 +1,7 @@
 //! What servers and agents say beside Raft and gossip.
 
-use collections::joined;
 use machines::key_value::Word;
+use sim::joined;
 use sim::{NodeId, Route, Span};
 
 use super::Log;

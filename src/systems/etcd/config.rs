@@ -1,6 +1,6 @@
 //! What can be chosen before a run: etcd's flags, sessions, flaws, and the milestones that scripts wait for.
 
-use collections::joined;
+use sim::joined;
 use sim::{Flaw, Milestone, NodeId, OptionSpec, Protocol, Range, Settings};
 
 use raft::Raft;

@@ -4,13 +4,13 @@ mod beside;
 mod nodes;
 mod store;
 
-use collections::joined;
 use describe::{
     Course, Deadline, Describe, Epoch, Fill, Ledger, LegendLine, Limit, Need, NodeView, OwnVerb, Row, Said, Shape,
     Store, Table, Tag, Territory, Trap, WaitsFor, deadlines, scenario,
 };
 use raft::describe::{has_room, sides, tags as raft_tags, term};
 use raft::replicated::{copies, leader};
+use sim::joined;
 use sim::{NodeId, Settings, World};
 use text::{Text, text};
 

@@ -1,8 +1,8 @@
 //! What one state cannot tell, remembered for the claims: what Raft's claims need, every change of the store, and the latest
 //! revision by which the resource took a write.
 
-use collections::ChunkedLog;
 use machines::key_value::Word;
+use sim::ChunkedLog;
 use sim::{Judgements, NodeId, What, Witness};
 use text::{Inspect, Text, text};
 

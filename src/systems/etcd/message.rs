@@ -1,8 +1,8 @@
 //! What members, clients and the resource say beside Raft.
 
-use collections::joined;
 use machines::key_value::Word;
 use sim::NodeId;
+use sim::joined;
 use text::Inspect;
 
 use super::Log;

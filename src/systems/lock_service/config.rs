@@ -1,7 +1,7 @@
 //! What can be chosen before a run: the lock queue's options without its broker, and a few of Zab's.
 
-use collections::joined;
 use lock_queue::config::LOCKS;
+use sim::joined;
 use sim::{Flaw, Milestone, NodeId, OptionSpec, Protocol, Range, Settings, Span};
 use zab::{self, Zab};
 

@@ -32,9 +32,9 @@ mod tests;
 
 use std::fmt;
 
-use collections::joined;
 use lock_queue::{self, LockQueue};
 use machines::lock_table::LockTable;
+use sim::joined;
 use sim::{
     Claim, Context, Embeds, Event, Flaw, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Roster, Route, Settings,
     Setup, Witness,

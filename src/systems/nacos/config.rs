@@ -1,8 +1,8 @@
 //! What can be chosen before a run, flaws, and the milestones that scripts wait for.
 
-use collections::joined;
 use raft::Raft;
 use services::Address;
+use sim::joined;
 use sim::{Flaw, Milestone, NodeId, OptionSpec, Protocol, Range, Settings, Span};
 
 const OWN_OPTIONS: [OptionSpec; 16] = [

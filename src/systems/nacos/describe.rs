@@ -5,7 +5,6 @@ mod nodes;
 mod registry;
 
 use checker_types::ModelKind;
-use collections::joined;
 use describe::key_value_operation;
 use describe::{
     Course, Deadline, Describe, Epoch, Fill, Guarantee, Ledger, LegendLine, Limit, Need, NodeView, OwnVerb, Premises,
@@ -14,6 +13,7 @@ use describe::{
 use machines::key_value;
 use raft::describe::{has_room, sides, tags as raft_tags, term};
 use raft::replicated::leader;
+use sim::joined;
 use sim::{NodeId, Settings, Span, World};
 use text::{Text, text};
 

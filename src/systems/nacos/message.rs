@@ -1,9 +1,9 @@
 //! What servers and clients say beside Raft, Distro and services.
 
-use collections::joined;
 use distro::Id;
 use machines::key_value::Word;
 use sim::NodeId;
+use sim::joined;
 use text::Inspect;
 
 use super::directory::Directory;

@@ -1,6 +1,6 @@
 //! What can be chosen before a run: ZooKeeper's settings, what clients do, flaws, and the milestones that scripts wait for.
 
-use collections::joined;
+use sim::joined;
 use sim::{Flaw, Milestone, NodeId, OptionSpec, Protocol, Settings, Span};
 use zab::Zab;
 

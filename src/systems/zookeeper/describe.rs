@@ -4,12 +4,12 @@ mod beside;
 mod nodes;
 mod tree;
 
-use collections::joined;
 use describe::{
     Course, Deadline, Describe, Epoch, Fill, Ledger, LegendLine, Limit, Need, NodeView, OwnVerb, Row, Said, Shape,
     Store, Table, Tag, Territory, Trap, WaitsFor, deadlines, scenario,
 };
 use machines::Machine;
+use sim::joined;
 use sim::{NodeId, Settings, World};
 use text::{Text, text};
 use zab::describe::{epoch, ledger, needs, standing, tags as zab_tags};

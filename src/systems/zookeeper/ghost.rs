@@ -1,9 +1,9 @@
 //! What one state cannot tell, remembered for the claims.
 
-use collections::ChunkedLog;
 use litemap::LiteMap;
 use machines::key_value::Word;
 use services::Address;
+use sim::ChunkedLog;
 use sim::{Judgements, NodeId, What, Witness};
 use text::{Text, text};
 use zab::{Acknowledged, Zxid};

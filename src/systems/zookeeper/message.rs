@@ -1,8 +1,8 @@
 //! What servers, clients and the resource say beside Zab.
 
-use collections::joined;
 use machines::key_value::Word;
 use services::Services;
+use sim::joined;
 use sim::{Kinds, NodeId, Route, Span};
 use zab::Zxid;
 

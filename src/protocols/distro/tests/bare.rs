@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use collections::joined;
+use sim::joined;
 use sim::{
     Claim, Context, Embeds, Event, Flaw, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Roster, Route, Settings,
     Setup, Witness,

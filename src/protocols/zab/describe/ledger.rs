@@ -1,7 +1,7 @@
 //! Acknowledged writes, and how many disks hold each.
 
-use collections::ChunkedLog;
 use describe::{Ledger, LedgerEntry};
+use sim::ChunkedLog;
 use sim::World;
 
 use super::epoch;

@@ -3,9 +3,9 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use collections::ChunkedLog;
 use litemap::LiteMap;
 use machines::key_value::{KeyValue, Op};
+use sim::ChunkedLog;
 use sim::{NodeId, Settings};
 
 use crate::change::Change;

@@ -1,4 +1,4 @@
-//! What a real server answered to the same requests. `cargo run --bin record_etcd`, in `beside`, records the table anew.
+//! What a real server answered to the same requests. `cargo run --bin record_etcd`, in `baselines`, records the table anew.
 
 use machines::Machine;
 

@@ -1,4 +1,4 @@
-//! What a real server answered to the same requests, and what it told of them. `cargo run --bin record_zookeeper`, in `beside`,
+//! What a real server answered to the same requests, and what it told of them. `cargo run --bin record_zookeeper`, in `baselines`,
 //! records the table anew.
 
 use machines::Machine;

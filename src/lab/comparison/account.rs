@@ -7,8 +7,8 @@ use text::Text;
 use worker_api::beside::{Account, SideAccount};
 use worker_api::frame::Frame;
 
-use crate::ages::ages;
-use crate::run::{Run, stand_at};
+use crate::comparison::ages::ages;
+use crate::comparison::run::{Run, stand_at};
 
 /// How often each came, over the whole run.
 fn totals(course: &Course) -> Vec<(Text, u32)> {

@@ -1,11 +1,11 @@
 //! A script's run, up to an instant and standing there.
 
+use crate::timeline::{Ahead, Timeline};
 use engine::Engine;
 use engine::play;
 use engine::schedule::Schedule;
 use engine::script::Script;
 use engine::system::{self, Keep, Settings, System, Systems};
-use lab::timeline::{Ahead, Timeline};
 use sim::Time;
 use worker_api::Problem;
 

@@ -13,8 +13,8 @@ use worker_api::frame::{Frame, Outcome};
 use worker_api::hearing::Told;
 use worker_api::{MarkKind, Problem};
 
-use crate::account::account;
-use crate::run::Run;
+use crate::comparison::account::account;
+use crate::comparison::run::Run;
 
 /// No two systems answer at the same instant. Who waits so much longer has seen something else.
 const NOTICED: Span = Span::seconds(1);

@@ -14,9 +14,9 @@ use worker_api::Problem;
 use worker_api::beside::{Judged, Measured, Moments, Served};
 use worker_api::frame::Position;
 
-use crate::ages::ages;
-use crate::partition::{ASKED_FROM, CUT, END, HEALED, TIMED, is_own, partition};
-use crate::run::{Run, stand_at};
+use crate::comparison::ages::ages;
+use crate::comparison::partition::{ASKED_FROM, CUT, END, HEALED, TIMED, is_own, partition};
+use crate::comparison::run::{Run, stand_at};
 
 /// Copies are looked at so often.
 const LOOK: Span = Span::millis(10);
