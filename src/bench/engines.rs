@@ -10,7 +10,6 @@ use sim::random::{below, fold};
 use super::{Clock, Figure, Unit};
 
 const LEADER_BASED: &str = "zab";
-const COUNTED: &str = "two_phase_commit";
 
 pub(super) fn figures(clock: Clock<'_>) -> Vec<Figure> {
     let mut figures = Vec::new();
@@ -108,17 +107,19 @@ fn leaderless_by(crash: &str, seeds: u64, names: [&'static str; 5]) -> Vec<Figur
 fn searches(clock: Clock<'_>) -> Vec<Figure> {
     let counted = Limits { projection: Some("twophase"), ..Limits::default() };
     let led = Limits { timers: 3, ..Limits::default() };
+    // The catalogue has no model checkers in wasm, so these two are instantiated here.
+    let two_phase_commit: &'static dyn system::Search = const { &system::Entry::<catalogue::TwoPhaseCommit>::new() };
+    let zab: &'static dyn system::Search = const { &system::Entry::<catalogue::Zab>::new() };
     let searched = [
-        ("model checking 2PC: states", COUNTED, &[("participants", "4")][..], counted),
+        ("model checking 2PC: states", two_phase_commit, &[("participants", "4")][..], counted),
         (
             "model checking Zab, 3 voters: states",
-            LEADER_BASED,
+            zab,
             &[("voters", "3"), ("clients", "1"), ("election", "oracle")],
             led,
         ),
     ];
     let figures = searched.into_iter().filter_map(|(name, system, options, limits)| {
-        let system = catalogue::searched(system).ok()?;
         let settings = system::searching(system, options).ok()?;
         let began = clock();
         let report = system.explore(&settings, &limits, 1, &mut |_| {});
