@@ -32,15 +32,19 @@ pub fn Scenarios(props: &ScenariosProps) -> Html {
     };
     let is_sought = !sought.trim().is_empty();
     let present = present.as_ref().map(|(system, scenario)| (system.as_str(), scenario.as_str()));
-    let ranked = search(catalog, &sought);
-    let first = ranked.first().filter(|_| is_sought).map(|(system, scenario)| opens(system, scenario));
-    let found = by_system(ranked);
+    let found = by_system(search(catalog, &sought));
     let on_key = {
-        let on = on.clone();
+        let (on, catalog) = (on.clone(), catalog.clone());
         Callback::from(move |press: KeyboardEvent| {
-            if let ("Enter", Some(first)) = (press.key().as_str(), &first) {
+            // After fast typing the field is ahead of the last render, so its current value is searched.
+            let query = press.target_unchecked_into::<HtmlInputElement>().value();
+            if press.key() == "Enter"
+                && !press.is_composing()
+                && !query.trim().is_empty()
+                && let Some((system, scenario)) = search(&catalog, &query).first()
+            {
                 press.prevent_default();
-                on.emit(first.clone());
+                on.emit(opens(system, scenario));
             }
         })
     };
