@@ -108,15 +108,23 @@ pub fn Terms(props: &TermsProps) -> Html {
         }
         None => html! { { text } },
     };
-    // What is typed stands in backquotes.
-    let part = |(at, text): (usize, &str)| match at % 2 {
-        0 => html! { <>{ for names.pieces(text).into_iter().map(piece) }</> },
-        _ => html! { <code>{ text.to_owned() }</code> },
-    };
-    if props.text.matches('`').count() % 2 == 1 {
-        return part((0, &props.text));
+    split_code(&props.text, |prose| html! { <>{ for names.pieces(prose).into_iter().map(piece) }</> })
+}
+
+/// Renders a text with its backquoted parts as code.
+pub fn with_code(text: &str) -> Html {
+    split_code(text, |prose| html! { { prose } })
+}
+
+fn split_code<'t>(text: &'t str, render_prose: impl Fn(&'t str) -> Html) -> Html {
+    if text.matches('`').count() % 2 == 1 {
+        return render_prose(text);
     }
-    html! { <>{ for props.text.split('`').enumerate().map(part) }</> }
+    let part = |(at, part): (usize, &'t str)| match at % 2 {
+        0 => render_prose(part),
+        _ => html! { <code>{ part }</code> },
+    };
+    html! { <>{ for text.split('`').enumerate().map(part) }</> }
 }
 
 #[cfg(test)]

@@ -9,7 +9,7 @@ use crate::intent::Intent;
 use crate::panels::icon;
 use crate::state::asked::Asked;
 use crate::words::digits::stamp;
-use crate::words::terms::Terms;
+use crate::words::terms::{Terms, with_code};
 use crate::words::{Words, fill};
 
 pub fn because(words: &'static Words, asked: &Asked, run: &RunCard, on: &Callback<Intent>) -> Html {
@@ -44,7 +44,7 @@ fn body(words: &'static Words, answer: &Answer, is_over: bool, run: &RunCard, on
     let proof = |proof: &&Proof| {
         html! {
             <li><button onclick={Intent::Without(proof.without.clone()).on_click(on)} title={words.opens_a_branch}>
-                { icon("branch") }<span>{ proof.says.as_str() }</span>
+                { icon("branch") }<span>{ with_code(&proof.says) }</span>
             </button></li>
         }
     };

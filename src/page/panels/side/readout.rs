@@ -14,6 +14,7 @@ use crate::state::seen::Seen;
 use crate::state::selection::{name, names};
 use crate::tint::{chip, tint};
 use crate::words::digits;
+use crate::words::terms::with_code;
 use crate::words::{Words, fill};
 
 pub fn readout(words: &'static Words, seen: &Seen, narrow: bool) -> Html {
@@ -198,7 +199,7 @@ pub fn waits(words: &'static Words, frame: &Frame, waits: &[WaitsFor]) -> Html {
     html! {
         <section class="waits">
             <div class="line-head"><span>{ words.waiting }</span>if told.len() > MOST_WAITS { <span class="right">{ fill(words.of, &[&MOST_WAITS, &told.len()]) }</span> }</div>
-            { for told.iter().take(MOST_WAITS).map(|together| html! { <p>{ sentence(together) }</p> }) }
+            { for told.iter().take(MOST_WAITS).map(|together| html! { <p>{ with_code(&sentence(together)) }</p> }) }
             { deadlines(words, frame) }
         </section>
     }

@@ -5,6 +5,7 @@ use worker_api::frame::Frame;
 use yew::{Html, html};
 
 use crate::state::selection::name;
+use crate::words::terms::with_code;
 use crate::words::{Words, fill};
 
 pub fn party_name(frame: &Frame, party: &Party) -> String {
@@ -301,7 +302,7 @@ pub fn unblocking(frame: &Frame, id: NodeId, process: Option<&str>, words: &'sta
             })
             .collect();
         let from = if from.is_empty() { words.nobody_known.to_string() } else { choice(words, wait, &from) };
-        html! { <li>{ fill(words.waits_from, &[&who, &wait.what, &from]) }</li> }
+        html! { <li>{ with_code(&fill(words.waits_from, &[&who, &wait.what, &from])) }</li> }
     };
     let blocked = waits.iter().find_map(|wait| wait.blocked.as_ref());
     html! {
