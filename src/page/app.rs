@@ -18,6 +18,7 @@ use crate::browser::entries;
 use crate::browser::fragment;
 use crate::browser::memory;
 use crate::browser::menu;
+use crate::browser::site;
 use crate::browser::theme;
 use crate::desk::Desk;
 use crate::driver::Driver;
@@ -84,10 +85,13 @@ pub fn App(props: &AppProps) -> Html {
     }
     {
         let dispatch = state.dispatcher();
-        use_effect_with(words, move |words| {
+        // On a slow line, downloading the menu would delay the first scenario.
+        let is_starting = state.engine == EngineState::Starting && state.panel.is_none() && state.catalog.is_none();
+        let is_due = !is_starting || site::published().is_none();
+        use_effect_with((words, is_due), move |&(words, is_due)| {
             let language = words.language_tag;
             spawn_local(async move {
-                if let Some(cards) = menu::fetch(language).await {
+                if is_due && let Some(cards) = menu::fetch(language).await {
                     dispatch.dispatch(Change::Catalog(Rc::new(cards)));
                 }
             });

@@ -7,7 +7,7 @@ use catalogue::{OPENING, SYSTEMS};
 
 use crate::site::dist;
 
-/// The most that a visitor downloads, gzipped, until the first scenario plays, whichever system it is of.
+/// The most that a visitor downloads, gzipped, until the first scenario plays. The fonts have a budget of their own.
 const FIRST_LOAD: usize = 1_300_000;
 /// gzip is deflate with a header of ten bytes and a trailer of eight.
 const GZIP_FRAME: usize = 18;
@@ -27,19 +27,19 @@ fn within(folder: &Path) -> Vec<PathBuf> {
 fn the_first_scenario_plays_within_the_download_budget() {
     let built = within(&dist().join("built"));
     let [built] = &built[..] else { panic!("there is one build: {built:?}") };
-    // The page's HTML, scripts, styles and wasm, and the menu.
-    let mut common: Vec<PathBuf> = within(&dist()).into_iter().filter(|path| path.is_file()).collect();
-    common.extend(["start-worker.js", "menu/en.bin"].map(|file| built.join(file)));
-    let page: usize = common.iter().map(|file| gzipped(file)).sum();
+    let is_wasm = |path: &&PathBuf| path.extension().is_some_and(|kind| kind == "wasm");
+    let mut opening: Vec<PathBuf> = within(&dist()).into_iter().filter(|path| path.is_file()).collect();
+    let page = gzipped(opening.iter().find(is_wasm).expect("the page's wasm"));
     for system in SYSTEMS {
-        let files = [".js", "_bg.wasm"].map(|ending| built.join(format!("{}{ending}", system.name())));
-        let worker: usize = files.iter().map(|file| gzipped(file)).sum();
-        let all = page + worker;
-        assert!(all <= FIRST_LOAD, "the page and {} are {all} bytes gzipped, over {FIRST_LOAD}", system.name());
-        if system.name() == OPENING.0 {
-            println!("the opening plays after {all} bytes, {worker} of them the worker");
-        }
+        let wasm = page + gzipped(&built.join(format!("{}_bg.wasm", system.name())));
+        assert!(wasm <= FIRST_LOAD, "the wasm of the page and of {} is {wasm} bytes gzipped", system.name());
     }
+    let (system, _) = OPENING;
+    let worker = ["start-worker.js".to_owned(), format!("{system}.js"), format!("{system}_bg.wasm")];
+    opening.extend(worker.map(|file| built.join(file)));
+    let all: usize = opening.iter().map(|file| gzipped(file)).sum();
+    println!("the opening plays after {all} bytes");
+    assert!(all <= FIRST_LOAD);
 }
 
 /// Two families in all weights, and no more than the Latin letters.
