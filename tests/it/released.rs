@@ -8,12 +8,16 @@ use engine::system::Keep;
 /// Commits that were released, each with the number of scenario files that it has.
 const RELEASES: [(&str, usize); 2] = [("9ddfa0c", 136), ("f25c2a7", 368)];
 
-/// Scenarios whose expectations described behaviour that the next release corrected. They must still parse and run.
-const CORRECTED: [&str; 3] = [
-    "9ddfa0c:src/protocols/lock_queue/scenarios/server_restarts.txt",
-    "9ddfa0c:src/protocols/two_phase_commit/scenarios/prepared_not_forced.txt",
-    "9ddfa0c:src/protocols/zab/scenarios/snapshot_ahead_of_an_empty_leader.txt",
-];
+/// Whether a released scenario expects behaviour that was corrected later. It must still parse and run.
+///
+/// `tests/data/corrected/SYSTEM.txt` has one line for each: `COMMIT SCENARIO: what was wrong`.
+fn is_corrected(commit: &str, path: &str) -> bool {
+    let (folder, file) = path.split_once("/scenarios/").expect("a scenario's path");
+    let system = folder.rsplit('/').next().unwrap_or(folder);
+    let list = std::fs::read_to_string(format!("{}/tests/data/corrected/{system}.txt", env!("CARGO_MANIFEST_DIR")));
+    let start = format!("{commit} {}: ", file.trim_end_matches(".txt"));
+    list.is_ok_and(|list| list.lines().any(|line| line.starts_with(&start)))
+}
 
 fn git(args: &[&str]) -> String {
     let output = Command::new("git").args(args).current_dir(env!("CARGO_MANIFEST_DIR")).output().expect("git starts");
@@ -33,7 +37,7 @@ fn the_scenarios_of_every_release_still_play() {
         for path in files.into_iter().filter(|path| path.contains(&only)) {
             let file = format!("{commit}:{path}");
             match Script::parse(&git(&["show", &file])).and_then(|script| catalogue::play(&script, Keep::default())) {
-                Ok(played) if played.ok() || CORRECTED.contains(&file.as_str()) => {}
+                Ok(played) if played.ok() || is_corrected(commit, path) => {}
                 Ok(played) => failures.push(format!("{file}: {:?}", played.failures)),
                 Err(problem) => failures.push(format!("{file}: {problem:?}")),
             }
