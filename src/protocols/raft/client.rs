@@ -10,7 +10,7 @@ use super::input::Input;
 use super::machine::{KeyValue, Machine};
 use super::message::{CLIENT, Message, Reply};
 use super::server::Ctx;
-use super::{Call, Raft, Timer};
+use super::{Call, Raft, RequestError, Timer};
 
 /// Requests that are open at once; more are turned away.
 const MOST: usize = 64;
@@ -44,6 +44,10 @@ impl<M: Machine> Client<M> {
         match event {
             Event::Input(Input::Ask(call)) => self.on_call(call, ctx),
             Event::Input(Input::Use(server)) => self.on_use(server, ctx),
+            Event::Input(Input::Stop) => ctx.exit(),
+            Event::Input(Input::Recover(flags)) => {
+                ctx.report("{0} is a client and ignores `{1}`", [self.me.into(), Text::verbatim(flags).into()]);
+            }
             Event::Message { from, body: Message::ClientResponse { xid, reply } } if from == self.home => {
                 self.on_reply(xid, reply, ctx);
             }
@@ -119,8 +123,21 @@ impl<M: Machine> Client<M> {
     }
 
     fn on_reply(&mut self, xid: u64, reply: Reply<M>, ctx: &mut Ctx<'_, M>) {
+        // Like etcd's client, this one retries a read that a leader change has interrupted.
+        if let Reply::Failed { error: RequestError::LeaderChanged, .. } = reply {
+            for asked in self.requests.iter_mut().filter(|asked| asked.operation.number == xid) {
+                asked.is_sent = false;
+            }
+            return self.send_all(ctx);
+        }
         let Some(Asked { operation, call, .. }) = self.take(xid, ctx) else { return };
-        let Reply::Done { answer, at } = reply;
+        let (answer, at) = match reply {
+            Reply::Done { answer, at } => (answer, at),
+            Reply::Failed { error, may_apply } => {
+                let failure = if may_apply { Completion::Unknown } else { Completion::Refused };
+                return ctx.complete(operation, failure(error.as_str()));
+            }
+        };
         if matches!(call, Call::Execute(_) | Call::Change(_)) {
             let is_foreign = self.config.is_foreign(self.home);
             ctx.output(Output::Saw { at, operation, is_write: call.is_write(), is_foreign });

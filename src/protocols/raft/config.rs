@@ -10,6 +10,12 @@ pub const OPTIONS: &[OptionSpec] = &[
     OptionSpec::number("voters", "5", 1, 9, "Initial number of voters"),
     OptionSpec::number("spares", "0", 0, 4, "Number of spare servers that can be added"),
     OptionSpec::number("clients", "2", 1, 8, "Number of clients"),
+    OptionSpec::choice(
+        "rules",
+        "etcd",
+        "Rules for elections, the leader lease and forwarded requests: etcd-io/raft, hashicorp/raft (Consul) or SOFAJRaft (Nacos)",
+        &["etcd", "hashicorp", "jraft"],
+    ),
     OptionSpec::span("heartbeat", "100ms", "Heartbeat interval (heartbeat-interval)"),
     OptionSpec::span(
         "election_timeout",
@@ -57,22 +63,22 @@ pub const OPTIONS: &[OptionSpec] = &[
 
 /// Where Consul's Raft (hashicorp/raft, with a multiplier of 5) differs.
 pub const AS_CONSUL: &[(&str, &str)] = &[
+    ("rules", "hashicorp"),
     ("heartbeat", "500ms"),
     ("election_timeout", "5s"),
     ("lease", "2500ms"),
     ("members", "appended"),
-    ("reads", "lease"),
     ("snapshot_count", "8192"),
     ("catch_up", "10240"),
 ];
 
 /// Where that of Nacos (sofa-jraft) differs.
 pub const AS_NACOS: &[(&str, &str)] = &[
+    ("rules", "jraft"),
     ("heartbeat", "500ms"),
     ("election_timeout", "5s"),
     ("lease", "4500ms"),
     ("members", "appended"),
-    ("reads", "lease"),
 ];
 
 pub const FLAWS: &[Flaw] = &[
@@ -159,8 +165,9 @@ pub const SNAPSHOT_TAKEN: &str = "snapshot taken";
 pub const SNAPSHOT_SENT: &str = "snapshot sent";
 pub const SNAPSHOT_INSTALLED: &str = "snapshot installed";
 pub const MEMBERS_CHANGED: &str = "members changed";
-pub const HANDS_OVER: &str = "transfer started";
-pub const TURNED_AWAY: &str = "cluster ID mismatch";
+pub const TRANSFER_STARTED: &str = "transfer started";
+pub const CLUSTER_ID_MISMATCH: &str = "cluster ID mismatch";
+pub const RECOVERED: &str = "cluster recovered";
 
 pub const MILESTONES: &[Milestone] = &[
     Milestone { name: CAMPAIGNS, title: "A server starts an election in a new term" },
@@ -172,9 +179,32 @@ pub const MILESTONES: &[Milestone] = &[
     Milestone { name: SNAPSHOT_SENT, title: "The leader sends a snapshot to a follower" },
     Milestone { name: SNAPSHOT_INSTALLED, title: "A follower installs the leader's snapshot" },
     Milestone { name: MEMBERS_CHANGED, title: "A server applies a membership change" },
-    Milestone { name: HANDS_OVER, title: "The leader starts a leadership transfer" },
-    Milestone { name: TURNED_AWAY, title: "A server rejects a message from another cluster" },
+    Milestone { name: TRANSFER_STARTED, title: "The leader starts a leadership transfer" },
+    Milestone { name: CLUSTER_ID_MISMATCH, title: "A server rejects a message from another cluster" },
+    Milestone { name: RECOVERED, title: "A server forces a new configuration at start-up (unsafe recovery)" },
 ];
+
+/// The library whose rules for elections, the leader lease and client requests apply. Log replication is always etcd's.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Rules {
+    /// etcd-io/raft inside the etcd server.
+    Etcd,
+    /// hashicorp/raft inside Consul.
+    Hashicorp,
+    /// SOFAJRaft inside Nacos.
+    Jraft,
+}
+
+impl Rules {
+    /// etcd's `ReqTimeout`, Consul's `rpc_hold_timeout` or Nacos's `rpc_request_timeout_ms`.
+    fn server_timeout(self, election_timeout: Span) -> Span {
+        match self {
+            Rules::Etcd => Span::seconds(5) + election_timeout.times(2),
+            Rules::Hashicorp => Span::seconds(7),
+            Rules::Jraft => Span::seconds(5),
+        }
+    }
+}
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Flaws {
@@ -197,6 +227,7 @@ pub struct Config {
     pub voters: u16,
     pub spares: u16,
     pub clients: u16,
+    pub rules: Rules,
     pub heartbeat: Span,
     pub election_timeout: Span,
     pub lease: Span,
@@ -212,6 +243,12 @@ pub struct Config {
     pub inflight: u64,
     pub snapshot_chunk: u32,
     pub request_timeout: Span,
+    /// How long a server lets a request wait.
+    pub server_timeout: Span,
+    /// Members keep streams to one another and reject removed members, as the etcd server does.
+    pub peer_streams: bool,
+    /// The commit index is synced within a heartbeat interval, like the consistent index in etcd's backend.
+    pub syncs_commit: bool,
     pub tla: bool,
     /// The spares were started as a cluster of their own.
     pub has_two_clusters: bool,
@@ -221,7 +258,16 @@ pub struct Config {
 impl Config {
     pub fn new(settings: &Settings) -> Config {
         let flaw = |name| settings.has_flaw(name);
+        let rules = match settings.text("rules") {
+            "hashicorp" => Rules::Hashicorp,
+            "jraft" => Rules::Jraft,
+            _ => Rules::Etcd,
+        };
         Config {
+            rules,
+            server_timeout: rules.server_timeout(settings.span("election_timeout")),
+            peer_streams: false,
+            syncs_commit: false,
             voters: settings.number("voters") as u16,
             spares: settings.number("spares") as u16,
             clients: settings.number("clients") as u16,
@@ -255,6 +301,26 @@ impl Config {
                 read_without_quorum: flaw("read_without_quorum"),
             },
         }
+    }
+
+    /// Selects hashicorp/raft's rules and Consul's defaults, scaled by `raft_multiplier`.
+    pub fn use_hashicorp_rules(&mut self, multiplier: u64) {
+        self.rules = Rules::Hashicorp;
+        self.heartbeat = Span::millis(100 * multiplier);
+        self.election_timeout = Span::seconds(multiplier);
+        self.lease = Span::millis(500 * multiplier);
+        self.members_appended = true;
+        (self.snapshot_count, self.catch_up) = (8_192, 10_240);
+        self.server_timeout = self.rules.server_timeout(self.election_timeout);
+    }
+
+    /// Selects SOFAJRaft's rules and Nacos's defaults. The heartbeat interval and the lease follow from the election timeout.
+    pub fn use_jraft_rules(&mut self) {
+        self.rules = Rules::Jraft;
+        self.heartbeat = Span((self.election_timeout.0 / 10).max(1));
+        self.lease = Span(self.election_timeout.0 / 10 * 9);
+        (self.members_appended, self.pre_vote, self.reads_by_lease) = (true, true, false);
+        self.server_timeout = self.rules.server_timeout(self.election_timeout);
     }
 
     pub fn servers(&self) -> u16 {

@@ -171,7 +171,7 @@ impl Describe for Raft {
 
     fn says(output: &Output) -> Option<Text> {
         match output {
-            Output::Told(told) => Some(Text::verbatim(told)),
+            Output::Trace(told) => Some(Text::verbatim(told)),
             _ => None,
         }
     }

@@ -1,5 +1,4 @@
-//! Elections: who is silent for too long asks for votes, and a majority decides. A vote goes to the first who asks in a term,
-//! unless its log is older than one's own.
+//! Leader election (§5.2), the election restriction (§5.4.1) and PreVote (dissertation, §9.6).
 
 use litemap::LiteMap;
 use sim::NodeId;
@@ -7,51 +6,49 @@ use sim::NodeId;
 use super::ghost::Output;
 use super::log::{Command, Place};
 use super::machine::Machine;
-use super::members::Outcome;
+use super::members::VoteResult;
 use super::message::Message;
 use super::server::{Ctx, Phase, Server};
-use super::{Timer, config};
+use super::{Rules, config};
 
-/// What a candidate was answered.
+/// The responses that a candidate has received.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Ballot {
-    /// It only asks whether it could win.
+pub struct VoteTracker {
+    /// This is a PreVote round.
     pub is_pre: bool,
     pub votes: LiteMap<NodeId, bool>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Campaign {
-    Preliminary,
+enum CampaignType {
+    PreElection,
     Election,
-    /// The leader has asked for it: nobody is disturbed.
+    /// Requested by the leader, so voters do not protect the current leader against it.
     Transfer,
 }
 
 impl<M: Machine> Server<M> {
-    pub fn on_silence(&mut self, ctx: &mut Ctx<'_, M>) {
-        if !self.is_promotable() {
-            // It goes on counting the silence, so that it still listens to whoever may be elected.
-            ctx.set_timer(Timer::Election, self.patience);
-            return;
+    pub(crate) fn on_election_timeout(&mut self, ctx: &mut Ctx<'_, M>) {
+        self.rearm_election_timer(ctx);
+        if self.config.rules != Rules::Etcd {
+            self.lead = None;
         }
-        self.wait(ctx);
-        let campaign = if self.config.pre_vote { Campaign::Preliminary } else { Campaign::Election };
-        self.try_to_win(campaign, ctx);
+        self.hup(if self.config.pre_vote { CampaignType::PreElection } else { CampaignType::Election }, ctx);
     }
 
-    pub fn on_asked_to_take_over(&mut self, ctx: &mut Ctx<'_, M>) {
+    pub(crate) fn on_timeout_now(&mut self, ctx: &mut Ctx<'_, M>) {
         if matches!(self.phase, Phase::Follower) {
-            self.try_to_win(Campaign::Transfer, ctx);
+            self.hup(CampaignType::Transfer, ctx);
         }
     }
 
-    /// Whether this server may be elected: it has a vote, and all of its state.
+    /// Whether this server may become leader: it is a voter and is not installing a snapshot.
     pub fn is_promotable(&self) -> bool {
         self.members.is_voter(self.me) && !self.is_installing()
     }
 
-    fn try_to_win(&mut self, campaign: Campaign, ctx: &mut Ctx<'_, M>) {
+    /// Campaigns, unless a committed membership change is still to be applied (`raft.hup`).
+    fn hup(&mut self, campaign: CampaignType, ctx: &mut Ctx<'_, M>) {
         let is_change = |index| {
             let request = self.log.get(index).and_then(|entry| entry.request.as_ref());
             request.is_some_and(|request| matches!(request.command, Command::Change(_)))
@@ -61,72 +58,107 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    fn campaign(&mut self, campaign: Campaign, ctx: &mut Ctx<'_, M>) {
-        let is_pre = campaign == Campaign::Preliminary;
+    fn campaign(&mut self, campaign: CampaignType, ctx: &mut Ctx<'_, M>) {
+        let is_pre = campaign == CampaignType::PreElection;
         let term = self.term + 1;
         if is_pre {
             self.lead = None;
             ctx.note("{0} reaches its election timeout and starts a PreVote round", [self.me.into()]);
         } else {
-            self.begin_anew(term, ctx);
+            self.reset(term, ctx);
             self.vote = Some(self.me);
             ctx.note("{0} starts an election for term {1}", [self.me.into(), term.into()]);
             ctx.mark(config::CAMPAIGNS);
         }
-        self.phase = Phase::Candidate(Ballot { is_pre, votes: LiteMap::new() });
+        self.phase = Phase::Candidate(VoteTracker { is_pre, votes: LiteMap::new() });
         if !is_pre {
-            self.tell("BecomeCandidate");
+            self.trace_state("BecomeCandidate");
         }
-        let (last, is_transfer) = (self.log.last(), campaign == Campaign::Transfer);
+        let (last, is_transfer) = (self.log.last(), campaign == CampaignType::Transfer);
         for id in self.members.electorate() {
             if id == self.me {
-                self.promise(id, Message::VoteResp { term, is_pre, granted: true });
+                self.send_after_sync(id, Message::VoteResp { term, is_pre, granted: true });
             } else {
                 self.send(id, Message::Vote { term, last, is_pre, is_transfer });
             }
         }
     }
 
-    /// A learner votes too: it may have become a voter and not know it.
-    pub fn on_vote_asked(&mut self, from: NodeId, term: u32, last: Place, is_pre: bool, ctx: &mut Ctx<'_, M>) {
+    /// Turns down a vote request without adopting its term, and returns whether it did (dissertation, §4.2.3).
+    ///
+    /// - etcd ignores it within the minimum election timeout of hearing from the leader, if CheckQuorum is on.
+    /// - hashicorp/raft rejects it for as long as it names a leader, which is until its own timer expires
+    ///   (`requestVote`, `requestPreVote`). So a majority must have timed out before a candidate can win.
+    /// - SOFAJRaft rejects only a PreVote, within the minimum election timeout (`handlePreVoteRequest`).
+    pub(crate) fn refuses_candidate(&mut self, from: NodeId, body: &Message<M>, ctx: &mut Ctx<'_, M>) -> bool {
+        let Message::Vote { term, is_pre, is_transfer, .. } = *body else { return false };
+        let has_live_leader = self.has_live_leader(ctx.monotonic());
+        // A server with an empty log does not know the configuration yet.
+        let is_stranger = !self.members.contains(from) && self.log.last().index > 0;
+        let (has_leader, is_stranger) = match self.config.rules {
+            Rules::Etcd => (has_live_leader && self.config.check_quorum && term > self.term, false),
+            Rules::Hashicorp => (self.lead.is_some_and(|leader| leader != from), is_stranger),
+            Rules::Jraft => (is_pre && has_live_leader, is_pre && is_stranger),
+        };
+        let args = [self.me.into(), from.into()];
+        if is_stranger {
+            ctx.note("{0} rejects the vote request from {1}, which is not in its configuration", args);
+        } else if !has_leader || is_transfer {
+            return false;
+        } else if self.config.rules == Rules::Etcd {
+            ctx.note("{0} ignores the vote request from {1}: its leader is still active", args);
+            return true;
+        } else {
+            ctx.note("{0} rejects the vote request from {1}: it still has a leader", args);
+        }
+        self.send_after_sync(from, Message::VoteResp { term: self.term, is_pre, granted: false });
+        true
+    }
+
+    /// RequestVote (Figure 2). A learner votes too: it may have been promoted without knowing it.
+    pub(crate) fn on_vote(&mut self, from: NodeId, term: u32, last: Place, is_pre: bool, ctx: &mut Ctx<'_, M>) {
+        let rules = self.config.rules;
         let is_free = self.vote.is_none() && self.lead.is_none();
-        let may = self.vote == Some(from) || is_free || (is_pre && term > self.term);
-        let is_recent = last >= self.log.last() || self.config.flaws.vote_without_log_check;
-        if !may || !is_recent {
-            if may {
+        let is_non_voter = rules == Rules::Hashicorp && self.members.learners.contains(&from);
+        let can_pre_vote = is_pre && (term > self.term || rules != Rules::Etcd);
+        let can_vote = (self.vote == Some(from) || is_free || can_pre_vote) && !is_non_voter;
+        let is_up_to_date = last >= self.log.last() || self.config.flaws.vote_without_log_check;
+        if !can_vote || !is_up_to_date {
+            if can_vote {
                 ctx.note(
                     "{0} rejects the vote request from {1}: its own log is more up to date",
                     [self.me.into(), from.into()],
                 );
             }
-            self.promise(from, Message::VoteResp { term: self.term, is_pre, granted: false });
+            self.send_after_sync(from, Message::VoteResp { term: self.term, is_pre, granted: false });
             return;
         }
         if !is_pre {
-            self.wait(ctx);
+            self.reset_election_timer(ctx);
             self.vote = Some(from);
             ctx.note("{0} votes for {1} in term {2}", [self.me.into(), from.into(), term.into()]);
         }
-        self.promise(from, Message::VoteResp { term, is_pre, granted: true });
+        self.send_after_sync(from, Message::VoteResp { term, is_pre, granted: true });
     }
 
-    pub fn on_vote(&mut self, from: NodeId, is_pre: bool, granted: bool, ctx: &mut Ctx<'_, M>) {
+    pub(crate) fn on_vote_resp(&mut self, from: NodeId, is_pre: bool, granted: bool, ctx: &mut Ctx<'_, M>) {
         if from == self.me && !is_pre {
             ctx.output(Output::Votes { term: self.term, candidate: self.me });
         }
-        let Phase::Candidate(ballot) = &mut self.phase else { return };
-        if ballot.is_pre != is_pre {
+        let Phase::Candidate(tracker) = &mut self.phase else { return };
+        if tracker.is_pre != is_pre {
             return;
         }
-        ballot.votes.entry(from).or_insert(granted);
-        match self.members.outcome(&|id| ballot.votes.get(&id).copied()) {
-            Outcome::Won if is_pre => self.campaign(Campaign::Election, ctx),
-            Outcome::Won => self.lead(ctx),
-            Outcome::Lost => {
+        tracker.votes.entry(from).or_insert(granted);
+        match self.members.vote_result(&|id| tracker.votes.get(&id).copied()) {
+            VoteResult::Won if is_pre => self.campaign(CampaignType::Election, ctx),
+            VoteResult::Won => self.become_leader(ctx),
+            // Under the other rules a rejected candidate waits for its timer.
+            VoteResult::Lost if self.config.rules == Rules::Etcd => {
                 ctx.note("{0} loses the election and becomes a follower", [self.me.into()]);
                 self.become_follower(self.term, None, ctx);
             }
-            Outcome::Open => {}
+            VoteResult::Lost | VoteResult::Pending => {}
         }
     }
 }

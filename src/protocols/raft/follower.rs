@@ -1,6 +1,6 @@
 //! What a follower does with the leader's entries.
 
-use sim::NodeId;
+use sim::{NodeId, Time};
 
 use super::config;
 use super::ghost::Output;
@@ -21,21 +21,22 @@ impl<M: Machine> Server<M> {
     ) {
         let term = self.term;
         if prev.index < self.committed {
-            self.promise(leader, Message::AppResp { term, index: self.committed, hint: None });
+            self.send_after_sync(leader, Message::AppResp { term, index: self.committed, hint: None });
             return;
         }
         let last = self.log.last().index;
         let is_blind = self.config.flaws.append_without_check && prev.index <= last;
         if !self.log.has(prev) && !is_blind {
-            let hint = self.log.agreement(prev.index.min(last), prev.term);
-            self.promise(leader, Message::AppResp { term, index: prev.index, hint: Some(hint) });
+            let hint = self.log.find_conflict_by_term(prev.index.min(last), prev.term);
+            self.send_after_sync(leader, Message::AppResp { term, index: prev.index, hint: Some(hint) });
             return;
         }
         let end = prev.index + entries.len() as u64;
+        self.is_catching_up = commit > end;
         self.extend(prev.index, entries, ctx);
         let known = if self.config.flaws.commit_beyond_match { self.log.last().index } else { end };
-        self.commit(commit.min(known), ctx);
-        self.promise(leader, Message::AppResp { term, index: end, hint: None });
+        self.commit_to(commit.min(known), ctx);
+        self.send_after_sync(leader, Message::AppResp { term, index: end, hint: None });
     }
 
     /// Messages overtake one another: only what conflicts is cut off.
@@ -59,9 +60,9 @@ impl<M: Machine> Server<M> {
             return;
         }
         self.log.truncate_after(after);
-        self.disk.on_cut(after);
+        self.disk.on_truncate(after);
         if self.config.members_appended {
-            self.members = self.members_upto(after);
+            self.members = self.members_at(after);
         }
         ctx.note(
             "{0} truncates its log to match the leader's (entries removed: {1})",
@@ -83,14 +84,15 @@ impl<M: Machine> Server<M> {
         ctx.output(Output::Appends { place: Place { term, index }, prefix });
         if let Some(change) = change {
             self.members = self.members.after(&change);
-            self.on_members_changed(ctx);
+            self.switch_to_config(ctx);
         }
         index
     }
 
     /// The leader says how much is committed of what this log is known to have.
-    pub fn on_heartbeat(&mut self, leader: NodeId, commit: u64, reads: u64) {
+    pub fn on_heartbeat(&mut self, leader: NodeId, commit: u64, reads: u64, sent: Time, ctx: &mut Ctx<'_, M>) {
         self.committed = self.committed.max(commit.min(self.log.last().index));
-        self.send(leader, Message::HeartbeatResp { term: self.term, reads });
+        self.send(leader, Message::HeartbeatResp { term: self.term, reads, sent });
+        self.sync_commit_index(ctx);
     }
 }

@@ -13,7 +13,7 @@ use super::machine::{KeyValue, Machine};
 use super::members::Members;
 use super::message::Message;
 use super::replicated::Replicated;
-use super::told::Told;
+use super::trace::TraceEvent;
 
 /// What nodes tell the ghost.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -52,7 +52,15 @@ pub enum Output<M: Machine = KeyValue> {
         /// By a server of another cluster than the first.
         is_foreign: bool,
     },
-    Told(Box<Told>),
+    /// A server forces a configuration with these voters at start-up.
+    Recovering {
+        voters: Vec<NodeId>,
+    },
+    /// A leader is elected under a forced configuration. The history continues from `last`; later entries are lost.
+    Recovered {
+        last: Place,
+    },
+    Trace(Box<TraceEvent>),
 }
 
 impl<M: Machine> Inspect for Output<M> {
@@ -71,7 +79,9 @@ impl<M: Machine> Inspect for Output<M> {
                 "Response",
                 &[("entry", at), ("operation", &operation.number), ("is_write", is_write), ("is_foreign", is_foreign)],
             ),
-            Output::Told(told) => told.inspect(),
+            Output::Recovering { voters } => Inspected::record("Recovering", &[("voters", voters)]),
+            Output::Recovered { last } => Inspected::record("Recovered", &[("last", last)]),
+            Output::Trace(told) => told.inspect(),
         }
     }
 }
@@ -100,6 +110,8 @@ struct Applied {
 pub struct Acknowledged {
     pub place: Place,
     pub at: Time,
+    /// An unsafe recovery has discarded it.
+    pub is_lost: bool,
 }
 
 /// The claims that are judged here, as things happen.
@@ -130,6 +142,10 @@ pub struct Ghost {
     /// The newest state that any client was answered from, and what it was when each open operation began.
     seen: u64,
     floors: BTreeMap<OperationId, u64>,
+    /// The voters of the latest forced configuration.
+    forced_voters: Vec<NodeId>,
+    /// After an unsafe recovery: the servers of the new cluster. The invariants say nothing about the others.
+    survivors: Option<Vec<NodeId>>,
     pub judgements: Judgements,
 }
 
@@ -142,7 +158,10 @@ impl Ghost {
                     self.on_output(node, output, seen.now);
                 }
             }
-            What::Sent { to, body, .. } => match P::message(body) {
+            What::Sent { to, body, .. } if self.is_in_cluster(node) => match P::message(body) {
+                Some(Message::App { .. } | Message::Snap { .. }) if !self.is_in_cluster(*to) => {
+                    self.survivors.get_or_insert_default().push(*to);
+                }
                 Some(Message::VoteResp { term, is_pre: false, granted: true }) => self.on_vote(node, *term, *to),
                 Some(Message::AppResp { term, index, hint: None }) if *index > 0 => {
                     self.acks.push((node, Place { term: *term, index: *index }));
@@ -178,6 +197,17 @@ impl Ghost {
 
     fn on_output<M: Machine>(&mut self, node: NodeId, output: &Output<M>, now: Time) {
         match output {
+            Output::Recovering { voters } => {
+                self.forced_voters.clone_from(voters);
+                self.committed = None;
+            }
+            Output::Recovered { last } => self.on_recovered(node, *last),
+            Output::Votes { .. }
+            | Output::Leads { .. }
+            | Output::Appends { .. }
+            | Output::Commits { .. }
+            | Output::Applies { .. }
+                if !self.is_in_cluster(node) => {}
             Output::Votes { term, candidate } => self.on_vote(node, *term, *candidate),
             Output::Leads { term, log } => self.on_leads(node, *term, log),
             Output::Appends { place, prefix } => self.on_appends(node, *place, *prefix),
@@ -190,7 +220,7 @@ impl Ghost {
                 }
             }
             Output::Applies { at, prefix, digest, .. } => self.on_applies(node, *at, *prefix, *digest),
-            Output::Told(_) => {}
+            Output::Trace(_) => {}
             Output::Saw { is_foreign: true, .. } => {
                 let is_fresh = self.seen == 0;
                 self.judge(Judged::Linearizable, is_fresh, &[node], || {
@@ -208,9 +238,36 @@ impl Ghost {
                 });
                 self.seen = self.seen.max(at.index);
                 if *is_write {
-                    self.acknowledged.push(Acknowledged { place: *at, at: now });
+                    self.acknowledged.push(Acknowledged { place: *at, at: now, is_lost: false });
                 }
             }
+        }
+    }
+
+    /// False for a server that an unsafe recovery has left behind, until the new cluster replicates to it.
+    pub fn is_in_cluster(&self, id: NodeId) -> bool {
+        self.survivors.as_ref().is_none_or(|survivors| survivors.contains(&id))
+    }
+
+    /// Starts a new history after `last`, and reports the acknowledged writes that it does not include.
+    fn on_recovered(&mut self, leader: NodeId, last: Place) {
+        let mut count = 0_u64;
+        for (_, write) in std::mem::take(&mut self.acknowledged).iter() {
+            // By log matching and leader completeness, the log has every committed entry that is not beyond `last`.
+            let is_beyond = write.place.index > last.index || write.place.term > last.term;
+            count += u64::from(is_beyond && !write.is_lost);
+            self.acknowledged.push(Acknowledged { is_lost: is_beyond || write.is_lost, ..*write });
+        }
+        self.judge(Judged::Linearizable, count == 0, &[leader], || {
+            text!("recovered the cluster at index {index}; acknowledged writes lost: {count}", index = last.index)
+        });
+        self.survivors = Some(self.forced_voters.clone());
+        self.reigns.clear();
+        self.committed = None;
+        self.order = ChunkedLog::starting_at(last.index + 1);
+        self.seen = self.seen.min(last.index);
+        for floor in self.floors.values_mut() {
+            *floor = last.index.min(*floor);
         }
     }
 

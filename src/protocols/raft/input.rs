@@ -7,15 +7,19 @@ use sim::NodeId;
 use sim::random::below;
 use text::{Text, text};
 
-use super::Call;
 use super::machine::{KeyValue, Machine};
 use super::members::{Change, Step, server};
+use super::{Call, Recovery};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Input<M: Machine = KeyValue> {
     Ask(Call<M>),
     /// Speak to this server from now on.
     Use(NodeId),
+    /// Orderly shutdown (SIGTERM).
+    Stop,
+    /// The flags that a server was restarted with.
+    Recover(Recovery),
 }
 
 impl Input {
@@ -48,6 +52,8 @@ impl<M: Machine> fmt::Display for Input<M> {
         match self {
             Input::Ask(call) => call.fmt(f),
             Input::Use(server) => write!(f, "use n{}", server.0 + 1),
+            Input::Stop => f.write_str("stop"),
+            Input::Recover(recovery) => recovery.fmt(f),
         }
     }
 }

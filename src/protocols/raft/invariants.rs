@@ -125,8 +125,10 @@ fn committed_on_a_quorum<P: Replicated>(world: &World<P>) -> Verdict {
 
 fn recent_logs_have_all_committed<P: Replicated>(world: &World<P>) -> Verdict {
     let mut verdict = Verdict::Vacuous;
-    for one in servers(world).filter(|one| !one.is_installing()) {
-        for other in servers(world).filter(|other| other.me != one.me && !other.is_installing()) {
+    // A recovered server counts once a leader has been elected under its configuration.
+    let is_settled = |server: &&Server<P::Machine>| !server.is_installing() && !server.members.is_forced();
+    for one in servers(world).filter(is_settled) {
+        for other in servers(world).filter(|other| other.me != one.me).filter(is_settled) {
             let (Some(committed), Some(own)) = (other.log.prefix(other.committed), one.log.prefix(other.committed))
             else {
                 continue;

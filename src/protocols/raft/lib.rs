@@ -12,10 +12,12 @@
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
+mod apply;
 pub mod client;
 pub mod config;
 pub mod describe;
 mod election;
+mod error;
 mod follower;
 mod ghost;
 mod input;
@@ -25,17 +27,21 @@ pub mod log;
 mod machine;
 pub mod members;
 pub mod message;
+mod peers;
 pub mod progress;
 mod reads;
 mod ready;
+mod recovery;
 pub mod replicated;
+mod requests;
 pub mod server;
-mod service;
 mod snapshots;
 mod storage;
 #[cfg(test)]
 mod tests;
-mod told;
+mod timeouts;
+mod trace;
+mod transfer;
 
 use std::fmt;
 use std::marker::PhantomData;
@@ -46,13 +52,16 @@ use sim::{
 };
 use text::{Inspect, Text};
 
-pub use config::{AS_CONSUL, AS_NACOS, Config};
+pub use config::{AS_CONSUL, AS_NACOS, Config, Rules};
+pub use error::RequestError;
 pub use ghost::{Ghost, Output};
 pub use input::{CLUSTER_COMMANDS, Input};
 use machine::KeyValue;
 pub use machine::Machine;
 pub use members::{Change, Members};
-pub use message::Message;
+pub use message::{Message, Reply};
+pub use progress::Progress;
+pub use recovery::Recovery;
 pub use server::Node;
 pub use storage::{Record, Stable};
 
@@ -112,6 +121,14 @@ pub enum Timer {
     Request(u64),
     /// Client: time to try another server.
     Retry,
+    /// The earliest deadline of the server's pending requests.
+    Deadline,
+    /// Link heartbeats and the read timeout of peer streams.
+    Link,
+    /// Leader: the leadership transfer is aborted.
+    Transfer,
+    /// An orderly shutdown stops waiting for a successor.
+    Stop,
 }
 
 impl<M: Machine> Kinds for Raft<M> {
@@ -154,6 +171,10 @@ impl<M: Machine> Kinds for Raft<M> {
             Timer::Read => "read".to_owned(),
             Timer::Request(number) => format!("request {number}"),
             Timer::Retry => "retry".to_owned(),
+            Timer::Deadline => "deadline".to_owned(),
+            Timer::Link => "link".to_owned(),
+            Timer::Transfer => "transfer".to_owned(),
+            Timer::Stop => "stop".to_owned(),
         }
     }
 }

@@ -129,7 +129,7 @@ impl<M: Machine> Log<M> {
 
     /// The last place up to `index` whose term is not after `term`: where a log with such an end may agree with this one
     /// (`findConflictByTerm`). Without a term it is not known any more.
-    pub fn agreement(&self, index: u64, term: u32) -> Place {
+    pub fn find_conflict_by_term(&self, index: u64, term: u32) -> Place {
         for index in (1..=index).rev() {
             match self.term_at(index) {
                 None => return Place { term: 0, index },
@@ -156,9 +156,9 @@ mod tests {
     #[test]
     fn a_conflict_is_skipped_term_by_term() {
         // The examples in the comments of `stepLeader`.
-        assert_eq!(log_of(&[1, 3, 3, 3, 5, 5, 5, 5, 5]).agreement(6, 2), Place { term: 1, index: 1 });
-        assert_eq!(log_of(&[1, 3, 3, 4, 4, 5, 5, 5, 6]).agreement(8, 3), Place { term: 3, index: 3 });
-        assert_eq!(log_of(&[2, 2]).agreement(2, 1), Place::default());
+        assert_eq!(log_of(&[1, 3, 3, 3, 5, 5, 5, 5, 5]).find_conflict_by_term(6, 2), Place { term: 1, index: 1 });
+        assert_eq!(log_of(&[1, 3, 3, 4, 4, 5, 5, 5, 6]).find_conflict_by_term(8, 3), Place { term: 3, index: 3 });
+        assert_eq!(log_of(&[2, 2]).find_conflict_by_term(2, 1), Place::default());
     }
 
     #[test]

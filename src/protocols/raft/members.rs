@@ -18,6 +18,10 @@ pub struct Members {
     pub learners: Vec<NodeId>,
     /// Outgoing voters that will be learners.
     demoted: Vec<NodeId>,
+    /// Former members that have not been added again.
+    pub removed: Vec<NodeId>,
+    /// After an unsafe recovery: the changes from the old configuration that are not in the log yet.
+    pub(crate) forced: Vec<Step>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
@@ -40,10 +44,10 @@ pub struct Change(pub Vec<Step>);
 
 /// What a vote has come to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Outcome {
+pub enum VoteResult {
     Won,
     Lost,
-    Open,
+    Pending,
 }
 
 fn is_majority(ids: &[NodeId], has: &dyn Fn(NodeId) -> bool) -> bool {
@@ -78,13 +82,13 @@ impl Members {
         reached(&self.voters, position).min(reached(&self.outgoing, position))
     }
 
-    pub fn outcome(&self, vote: &dyn Fn(NodeId) -> Option<bool>) -> Outcome {
+    pub fn vote_result(&self, vote: &dyn Fn(NodeId) -> Option<bool>) -> VoteResult {
         if self.has_quorum(&|id| vote(id) == Some(true)) {
-            Outcome::Won
+            VoteResult::Won
         } else if self.has_quorum(&|id| vote(id) != Some(false)) {
-            Outcome::Open
+            VoteResult::Pending
         } else {
-            Outcome::Lost
+            VoteResult::Lost
         }
     }
 
@@ -110,13 +114,44 @@ impl Members {
         united(&self.electorate(), &self.learners)
     }
 
+    pub fn contains(&self, id: NodeId) -> bool {
+        self.is_voter(id) || self.learners.contains(&id)
+    }
+
+    /// Whether this configuration comes from an unsafe recovery that no leader has replicated yet.
+    pub fn is_forced(&self) -> bool {
+        !self.forced.is_empty()
+    }
+
+    /// The configuration in which exactly `voters` are members, as set by an unsafe recovery.
+    pub(crate) fn force(&self, voters: &[NodeId]) -> Members {
+        let added = voters.iter().filter(|id| !self.voters.contains(id)).map(|id| Step::AddVoter(*id));
+        let dropped = self.everyone().into_iter().filter(|id| !voters.contains(id)).map(Step::Remove);
+        let mut forced: Vec<Step> = self.forced.iter().copied().chain(added).chain(dropped).collect();
+        if forced.is_empty() {
+            forced.extend(voters.first().copied().map(Step::AddVoter));
+        }
+        self.succeeded_by(Members { voters: voters.to_vec(), forced, ..Members::default() })
+    }
+
+    /// Records in `next` the members that it no longer has.
+    fn succeeded_by(&self, mut next: Members) -> Members {
+        next.removed = united(&self.removed, &self.everyone()).into_iter().filter(|id| !next.contains(*id)).collect();
+        next
+    }
+
     pub fn after(&self, Change(steps): &Change) -> Members {
         let mut next = self.clone();
+        // A forced configuration already includes its own steps.
+        if self.is_forced() && self.forced[..1] == **steps {
+            next.forced.remove(0);
+            return next;
+        }
         if steps.is_empty() {
             next.outgoing.clear();
             next.learners.append(&mut next.demoted);
             next.learners.sort();
-            return next;
+            return self.succeeded_by(next);
         }
         if steps.len() > 1 {
             next.outgoing.clone_from(&self.voters);
@@ -135,7 +170,7 @@ impl Members {
         }
         next.voters.sort();
         next.learners.sort();
-        next
+        self.succeeded_by(next)
     }
 }
 
@@ -212,12 +247,12 @@ mod tests {
         for (count, needed) in [(1, 1), (2, 2), (3, 2), (4, 3), (5, 3)] {
             let all = members(&(0..count).collect::<Vec<u16>>());
             for granted in 0..=count {
-                let outcome = all.outcome(&|id| (id.0 < granted).then_some(true));
-                assert_eq!(outcome == Outcome::Won, granted >= needed, "{granted} of {count}");
+                let outcome = all.vote_result(&|id| (id.0 < granted).then_some(true));
+                assert_eq!(outcome == VoteResult::Won, granted >= needed, "{granted} of {count}");
             }
         }
         let four = members(&[0, 1, 2, 3]);
-        assert_eq!(four.outcome(&|id| Some(id.0 < 2)), Outcome::Lost, "a tie is lost");
+        assert_eq!(four.vote_result(&|id| Some(id.0 < 2)), VoteResult::Lost, "a tie is lost");
         assert_eq!(four.reached(&|id| u64::from(id.0) + 5), 6, "three of four are there");
     }
 

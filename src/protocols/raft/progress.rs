@@ -2,8 +2,10 @@
 
 use std::collections::VecDeque;
 
+use sim::Time;
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Flow {
+pub enum ProgressState {
     /// One message at a time, to find where the logs agree.
     Probe,
     /// One after the other, without waiting for answers.
@@ -18,74 +20,77 @@ pub struct Progress {
     pub matched: u64,
     /// The next entry to send.
     pub next: u64,
-    pub flow: Flow,
+    pub state: ProgressState,
     /// It was heard from since the quorum was last checked.
-    pub is_active: bool,
+    pub recent_active: bool,
     /// Nothing more until it answers.
-    pub is_paused: bool,
+    pub flow_paused: bool,
     /// The last entry of each message under way.
     pub inflight: VecDeque<u64>,
     /// The highest commit index that it was told.
-    pub told: u64,
+    pub sent_commit: u64,
+    /// When the follower last responded, or when the leader began to replicate to it.
+    pub last_contact: Time,
 }
 
 impl Progress {
-    pub fn new(next: u64, is_active: bool) -> Progress {
+    pub fn new(next: u64, recent_active: bool, now: Time) -> Progress {
         Progress {
             matched: 0,
             next,
-            flow: Flow::Probe,
-            is_active,
-            is_paused: false,
+            state: ProgressState::Probe,
+            recent_active,
+            flow_paused: false,
             inflight: VecDeque::new(),
-            told: 0,
+            sent_commit: 0,
+            last_contact: now,
         }
     }
 
-    pub fn waits(&self) -> bool {
-        self.is_paused || matches!(self.flow, Flow::Snapshot(_))
+    pub fn is_paused(&self) -> bool {
+        self.flow_paused || matches!(self.state, ProgressState::Snapshot(_))
     }
 
-    fn enter(&mut self, flow: Flow, next: u64) {
-        self.flow = flow;
+    fn enter(&mut self, flow: ProgressState, next: u64) {
+        self.state = flow;
         self.next = next;
-        self.is_paused = false;
+        self.flow_paused = false;
         self.inflight.clear();
-        self.told = self.told.min(next - 1);
+        self.sent_commit = self.sent_commit.min(next - 1);
     }
 
-    pub fn probe(&mut self) {
-        let next = match self.flow {
-            Flow::Snapshot(upto) => upto.max(self.matched) + 1,
+    pub fn become_probe(&mut self) {
+        let next = match self.state {
+            ProgressState::Snapshot(upto) => upto.max(self.matched) + 1,
             _ => self.matched + 1,
         };
-        self.enter(Flow::Probe, next);
+        self.enter(ProgressState::Probe, next);
     }
 
-    pub fn replicate(&mut self) {
-        self.enter(Flow::Replicate, self.matched + 1);
+    pub fn become_replicate(&mut self) {
+        self.enter(ProgressState::Replicate, self.matched + 1);
     }
 
-    pub fn snapshot(&mut self, upto: u64) {
-        self.enter(Flow::Snapshot(upto), upto + 1);
-        self.told = upto;
+    pub fn become_snapshot(&mut self, upto: u64) {
+        self.enter(ProgressState::Snapshot(upto), upto + 1);
+        self.sent_commit = upto;
     }
 
     /// The snapshot did not arrive: the next attempt begins where the logs are known to agree.
     pub fn abandon_snapshot(&mut self) {
-        self.enter(Flow::Probe, self.matched + 1);
+        self.enter(ProgressState::Probe, self.matched + 1);
     }
 
-    pub fn on_sent(&mut self, entries: u64, window: u64) {
-        match self.flow {
-            Flow::Replicate => {
+    pub fn sent_entries(&mut self, entries: u64, window: u64) {
+        match self.state {
+            ProgressState::Replicate => {
                 if entries > 0 {
                     self.next += entries;
                     self.inflight.push_back(self.next - 1);
                 }
-                self.is_paused = self.is_full(window);
+                self.flow_paused = self.is_full(window);
             }
-            _ => self.is_paused |= entries > 0,
+            _ => self.flow_paused |= entries > 0,
         }
     }
 
@@ -94,39 +99,39 @@ impl Progress {
     }
 
     /// The follower's log agrees up to `index`; false if that is nothing new.
-    pub fn on_matched(&mut self, index: u64) -> bool {
+    pub fn maybe_update(&mut self, index: u64) -> bool {
         if index <= self.matched {
             return false;
         }
         self.matched = index;
         self.next = self.next.max(index + 1);
-        self.is_paused = false;
+        self.flow_paused = false;
         true
     }
 
-    pub fn free(&mut self, index: u64) {
+    pub fn free_inflight(&mut self, index: u64) {
         while self.inflight.pop_front_if(|last| *last <= index).is_some() {}
     }
 
     /// The follower's log does not agree at `rejected`, and may at `hint`; false if that is old news.
-    pub fn on_rejected(&mut self, rejected: u64, hint: u64) -> bool {
-        let next = match self.flow {
-            Flow::Replicate if rejected <= self.matched => return false,
-            Flow::Replicate => self.matched + 1,
+    pub fn maybe_decrease_to(&mut self, rejected: u64, hint: u64) -> bool {
+        let next = match self.state {
+            ProgressState::Replicate if rejected <= self.matched => return false,
+            ProgressState::Replicate => self.matched + 1,
             _ if self.next != rejected + 1 => return false,
             _ => rejected.min(hint + 1).max(self.matched + 1),
         };
         self.next = next;
-        self.told = self.told.min(next - 1);
-        if self.flow != Flow::Replicate {
-            self.is_paused = false;
+        self.sent_commit = self.sent_commit.min(next - 1);
+        if self.state != ProgressState::Replicate {
+            self.flow_paused = false;
         }
         true
     }
 
     /// Whether word of this commit index could let the follower go on.
-    pub fn could_commit(&self, index: u64) -> bool {
-        index > self.told && self.told + 1 < self.next
+    pub fn can_bump_commit(&self, index: u64) -> bool {
+        index > self.sent_commit && self.sent_commit + 1 < self.next
     }
 }
 
@@ -136,30 +141,30 @@ mod tests {
 
     #[test]
     fn a_probe_finds_the_agreement_and_then_the_rest_flows() {
-        let mut progress = Progress::new(10, true);
-        progress.on_sent(1, 2);
-        assert!(progress.waits(), "one message at a time");
-        assert!(!progress.on_rejected(5, 3), "it answers another message");
-        assert!(progress.on_rejected(9, 3));
-        assert_eq!((progress.next, progress.waits()), (4, false));
-        assert!(progress.on_matched(4));
-        progress.replicate();
-        progress.on_sent(3, 2);
-        progress.on_sent(2, 2);
-        assert_eq!((progress.next, progress.waits()), (10, true), "the window is full");
-        assert!(progress.on_matched(7));
-        progress.free(7);
-        assert!(!progress.waits() && !progress.is_full(2));
-        assert!(!progress.on_rejected(6, 0), "it had agreed to that");
+        let mut progress = Progress::new(10, true, Time::ZERO);
+        progress.sent_entries(1, 2);
+        assert!(progress.is_paused(), "one message at a time");
+        assert!(!progress.maybe_decrease_to(5, 3), "it answers another message");
+        assert!(progress.maybe_decrease_to(9, 3));
+        assert_eq!((progress.next, progress.is_paused()), (4, false));
+        assert!(progress.maybe_update(4));
+        progress.become_replicate();
+        progress.sent_entries(3, 2);
+        progress.sent_entries(2, 2);
+        assert_eq!((progress.next, progress.is_paused()), (10, true), "the window is full");
+        assert!(progress.maybe_update(7));
+        progress.free_inflight(7);
+        assert!(!progress.is_paused() && !progress.is_full(2));
+        assert!(!progress.maybe_decrease_to(6, 0), "it had agreed to that");
     }
 
     #[test]
     fn behind_a_snapshot_only_the_rest_is_missing() {
-        let mut progress = Progress::new(1, true);
-        progress.snapshot(20);
-        assert!(progress.waits());
+        let mut progress = Progress::new(1, true, Time::ZERO);
+        progress.become_snapshot(20);
+        assert!(progress.is_paused());
         let mut failed = progress.clone();
-        progress.probe();
+        progress.become_probe();
         failed.abandon_snapshot();
         assert_eq!((progress.next, failed.next), (21, 1));
     }

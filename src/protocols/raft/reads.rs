@@ -1,87 +1,214 @@
-//! Reads that are sure to be fresh (`ReadIndex`): the leader notes how much is committed, has a quorum confirm that it still
-//! leads, and the server that was asked answers from its own state once that is as far.
+//! Linearizable reads without a log entry (§8; dissertation, §6.4).
+//!
+//! The leader records its commit index as the read index and confirms its leadership with a round of heartbeats. The
+//! server that has the request serves it once it has applied that index. A lease read skips the heartbeats (§6.4.1).
 
 use std::collections::VecDeque;
 
 use litemap::LiteMap;
-use sim::NodeId;
+use sim::{NodeId, Span, Time};
 
 use super::machine::Machine;
-use super::message::Message;
+use super::message::{Message, Reply};
+use super::requests::Stage;
 use super::server::{Ctx, Phase, Server};
+use super::{RequestError, Rules, Timer};
 
-/// A server wants to know up to where it must be: who, and the number it gave this.
-type Question = (NodeId, u64);
+/// etcd's `readIndexRetryTime`.
+const READ_INDEX_RETRY: Span = Span::millis(500);
 
+/// The requesting server, and its number for the request.
+type ReadIndexRequest = (NodeId, u64);
+
+/// The leader's unconfirmed ReadIndex requests (`readOnly`).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Reads {
-    /// Asked before the leader had committed anything in its term: it does not know yet how much is.
-    postponed: Vec<Question>,
-    /// With the commit index of that moment.
-    open: VecDeque<(Question, u64)>,
+pub(crate) struct ReadOnly {
+    /// Received before the first commit of the term, when the leader does not know the commit index yet.
+    postponed: Vec<ReadIndexRequest>,
+    /// Each with its read index.
+    unconfirmed: VecDeque<(ReadIndexRequest, u64)>,
+    /// The number of requests confirmed in this term.
     confirmed: u64,
-    /// How many each follower has confirmed.
+    /// The highest heartbeat context that each follower has echoed.
     acks: LiteMap<NodeId, u64>,
 }
 
-impl Reads {
-    /// How many questions there were in all: whoever answers a heartbeat with this number confirms them.
-    pub fn asked(&self) -> u64 {
-        if self.open.is_empty() { 0 } else { self.confirmed + self.open.len() as u64 }
+impl ReadOnly {
+    /// The number of requests in this term, all of which a heartbeat sent now confirms. Zero if none is unconfirmed.
+    pub fn heartbeat_context(&self) -> u64 {
+        if self.unconfirmed.is_empty() { 0 } else { self.confirmed + self.unconfirmed.len() as u64 }
     }
 }
 
+/// A server's reads. One batch at a time shares a ReadIndex request (etcd's `LinearizableReadLoop`).
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub(crate) struct ReadBatch<M: Machine> {
+    current: Vec<Read<M>>,
+    next: Vec<Read<M>>,
+    /// The number of the current batch's ReadIndex request.
+    number: u64,
+    /// When the current batch fails if it has no read index yet.
+    deadline: Time,
+    read_index: Option<u64>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+struct Read<M: Machine> {
+    client: NodeId,
+    xid: u64,
+    op: M::Op,
+}
+
+impl<M: Machine> ReadBatch<M> {
+    fn awaits_read_index(&self) -> bool {
+        !self.current.is_empty() && self.read_index.is_none()
+    }
+
+    pub fn clear(&mut self) {
+        *self = ReadBatch { number: self.number, ..ReadBatch::default() };
+    }
+}
+
+/// The leader's side.
 impl<M: Machine> Server<M> {
-    pub fn on_read_index(&mut self, from: NodeId, number: u64, ctx: &mut Ctx<'_, M>) {
-        let has_committed = self.log.term_at(self.committed) == Some(self.term);
-        let trusts_itself = self.config.reads_by_lease || self.config.flaws.read_without_quorum;
+    pub(crate) fn on_read_index(&mut self, from: NodeId, number: u64, ctx: &mut Ctx<'_, M>) {
+        let has_committed = self.has_committed_in_term();
+        let skips_quorum = self.has_read_lease(ctx.monotonic())
+            || self.members.is_alone(self.me)
+            || self.config.flaws.read_without_quorum;
         let Phase::Leader(leader) = &mut self.phase else { return };
-        if has_committed && (trusts_itself || self.members.is_alone(self.me)) {
-            self.tell_index((from, number), self.committed, ctx);
-        } else if has_committed {
-            leader.reads.open.push_back(((from, number), self.committed));
-            self.send_heartbeats();
+        if !has_committed {
+            leader.read_only.postponed.push((from, number));
+        } else if skips_quorum {
+            self.send_read_index_resp((from, number), self.committed, ctx);
         } else {
-            leader.reads.postponed.push((from, number));
+            leader.read_only.unconfirmed.push_back(((from, number), self.committed));
+            self.broadcast_heartbeat(ctx.monotonic());
         }
     }
 
-    /// The first commit of the term tells how much is committed.
-    pub fn take_up_reads(&mut self, ctx: &mut Ctx<'_, M>) {
+    /// SOFAJRaft checks the lease on each read and falls back to a quorum (`NodeImpl.readLeader`). The other two trust
+    /// it until the leader steps down (`ReadOnlyLeaseBased`; Consul's default consistency mode).
+    fn has_read_lease(&self, now: Time) -> bool {
+        let is_valid = || self.lease_remaining(now) > Span::ZERO && !self.is_transferring();
+        self.config.reads_by_lease && (self.config.rules != Rules::Jraft || is_valid())
+    }
+
+    /// Called after each commit (`releasePendingReadIndexMessages`).
+    pub(crate) fn release_pending_read_index(&mut self, ctx: &mut Ctx<'_, M>) {
         let Phase::Leader(leader) = &mut self.phase else { return };
-        for (from, number) in std::mem::take(&mut leader.reads.postponed) {
+        for (from, number) in std::mem::take(&mut leader.read_only.postponed) {
             self.on_read_index(from, number, ctx);
         }
     }
 
-    pub fn on_reads_confirmed(&mut self, from: NodeId, count: u64, ctx: &mut Ctx<'_, M>) {
+    pub(crate) fn on_read_ack(&mut self, from: NodeId, context: u64, ctx: &mut Ctx<'_, M>) {
         let Phase::Leader(leader) = &mut self.phase else { return };
-        let reads = &mut leader.reads;
-        if count == 0 || self.config.reads_by_lease {
+        let read_only = &mut leader.read_only;
+        if context == 0 {
             return;
         }
-        let known = reads.acks.entry(from).or_insert(0);
-        *known = (*known).max(count);
-        let asked = reads.asked();
-        let acked = |id| if id == self.me { asked } else { reads.acks.get(&id).copied().unwrap_or(0) };
+        let acked = read_only.acks.entry(from).or_insert(0);
+        *acked = (*acked).max(context);
+        let own = read_only.heartbeat_context();
+        let acked = |id| if id == self.me { own } else { read_only.acks.get(&id).copied().unwrap_or(0) };
         let confirmed = self.members.reached(&acked);
-        let mut answers = Vec::new();
-        while reads.confirmed < confirmed
-            && let Some(answer) = reads.open.pop_front()
+        let mut responses = Vec::new();
+        while read_only.confirmed < confirmed
+            && let Some(response) = read_only.unconfirmed.pop_front()
         {
-            reads.confirmed += 1;
-            answers.push(answer);
+            read_only.confirmed += 1;
+            responses.push(response);
         }
-        for (question, index) in answers {
-            self.tell_index(question, index, ctx);
+        for (request, index) in responses {
+            self.send_read_index_resp(request, index, ctx);
         }
     }
 
-    fn tell_index(&mut self, (to, number): Question, index: u64, ctx: &mut Ctx<'_, M>) {
+    fn send_read_index_resp(&mut self, (to, number): ReadIndexRequest, index: u64, ctx: &mut Ctx<'_, M>) {
         if to == self.me {
-            self.on_read_confirmed(number, index, ctx);
+            self.on_read_index_resp(number, index, ctx);
         } else {
             self.send(to, Message::ReadIndexResp { term: self.term, number, index });
         }
+    }
+}
+
+/// The side of the server that has the client's request.
+impl<M: Machine> Server<M> {
+    pub(crate) fn enqueue_read(&mut self, client: NodeId, xid: u64, op: M::Op, ctx: &mut Ctx<'_, M>) {
+        self.desk.reads.next.push(Read { client, xid, op });
+        self.start_read_batch(ctx);
+    }
+
+    fn start_read_batch(&mut self, ctx: &mut Ctx<'_, M>) {
+        let reads = &mut self.desk.reads;
+        if reads.current.is_empty() && !reads.next.is_empty() {
+            reads.current = std::mem::take(&mut reads.next);
+            reads.number += 1;
+            reads.deadline = ctx.monotonic() + self.config.server_timeout;
+            self.send_read_index(ctx);
+        }
+    }
+
+    fn send_read_index(&mut self, ctx: &mut Ctx<'_, M>) {
+        let ReadBatch { number, deadline, .. } = self.desk.reads;
+        ctx.set_timer(Timer::Read, READ_INDEX_RETRY.min(deadline.since(ctx.monotonic())));
+        match self.lead {
+            Some(leader) if leader == self.me => self.on_read_index(self.me, number, ctx),
+            Some(leader) => self.send(leader, Message::ReadIndex { number }),
+            None => {}
+        }
+    }
+
+    pub(crate) fn on_read_timer(&mut self, ctx: &mut Ctx<'_, M>) {
+        if !self.desk.reads.awaits_read_index() {
+            return;
+        }
+        if ctx.monotonic() < self.desk.reads.deadline {
+            self.send_read_index(ctx);
+        } else {
+            self.finish_read_batch(Some(RequestError::Timeout), ctx);
+        }
+    }
+
+    /// etcd fails the batch, and its client retries (`requestCurrentIndex`).
+    pub(crate) fn on_leader_changed_during_read(&mut self, ctx: &mut Ctx<'_, M>) {
+        if !self.desk.reads.awaits_read_index() {
+            return;
+        }
+        if self.config.rules == Rules::Etcd {
+            ctx.cancel_timer(Timer::Read);
+            self.finish_read_batch(Some(RequestError::LeaderChanged), ctx);
+        } else {
+            self.send_read_index(ctx);
+        }
+    }
+
+    pub(crate) fn on_read_index_resp(&mut self, number: u64, index: u64, ctx: &mut Ctx<'_, M>) {
+        if number == self.desk.reads.number && self.desk.reads.awaits_read_index() {
+            ctx.cancel_timer(Timer::Read);
+            self.desk.reads.read_index = Some(index);
+            self.serve_reads(ctx);
+        }
+    }
+
+    /// Serves the current batch if its read index is applied.
+    pub(crate) fn serve_reads(&mut self, ctx: &mut Ctx<'_, M>) {
+        if self.desk.reads.read_index.is_some_and(|index| index <= self.applied) && !self.is_installing() {
+            self.finish_read_batch(None, ctx);
+        }
+    }
+
+    fn finish_read_batch(&mut self, error: Option<RequestError>, ctx: &mut Ctx<'_, M>) {
+        self.desk.reads.read_index = None;
+        for Read { client, xid, op } in std::mem::take(&mut self.desk.reads.current) {
+            let reply = match error {
+                Some(error) => Reply::Failed { error, may_apply: false },
+                None => Reply::Done { answer: self.machine.read(&op), at: self.last_applied() },
+            };
+            self.complete(client, xid, Stage::Reading, reply, ctx);
+        }
+        self.start_read_batch(ctx);
     }
 }

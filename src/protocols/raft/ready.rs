@@ -1,39 +1,53 @@
-//! What is on disk before what leaves (`Ready`, `Advance`): votes and acknowledgements promise something, so they wait until
-//! that is durable. One batch is written at a time, and what happens meanwhile is the next: a slow disk holds up a server's
-//! heartbeats as well, as it does in etcd, whose loop waits for the write. A leader sends entries while it writes them.
+//! Persist-before-send ordering (Figure 2; etcd-io/raft's `Ready` and `Advance`).
+//!
+//! Votes and acknowledgements are sent only after the state that they describe is on disk. One batch is written at a
+//! time and later messages wait for it, so a slow disk also delays heartbeats, as in etcd's `raftNode` loop. The leader
+//! sends entries in parallel with its own write (dissertation, §10.2.1).
 
 use std::sync::Arc;
 
 use sim::NodeId;
 
 use super::config;
-use super::log::{Place, Snapshot};
+use super::log::Snapshot;
 use super::machine::{KeyValue, Machine};
 use super::message::Message;
 use super::server::{Ctx, Server};
 use super::storage::{HardState, Record, SNAP, WAL};
 
-type Letter<M> = (NodeId, Message<M>);
+type Envelope<M> = (NodeId, Message<M>);
 
+/// The state of a server's disk writes, and the messages that wait for them.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Disk<M: Machine = KeyValue> {
-    /// As it was last written.
+    /// The hard state that was last written.
     state: HardState,
-    /// The first entry that is not written yet.
+    /// The index of the first entry that is not written yet.
     unwritten: u64,
-    /// The last entry that the disk holds.
+    /// The index of the last entry that is synced.
     pub durable: u64,
-    /// To be sent with the next batch, and once that is on disk.
-    letters: Vec<Letter<M>>,
-    promises: Vec<Letter<M>>,
+    /// With `Config::syncs_commit`: a commit index has been written since the last sync.
+    has_unsynced_commit: bool,
+    /// Sent with the next batch (`raft.msgs`).
+    messages: Vec<Envelope<M>>,
+    /// Sent once the next batch is on disk (`raft.msgsAfterAppend`).
+    messages_after_append: Vec<Envelope<M>>,
     batch: Option<Batch<M>>,
-    /// A state from the leader that the disk does not have yet, and whether its file is there.
-    installing: Option<(Arc<Snapshot<M>>, bool)>,
-    /// A snapshot of its own.
+    installing: Option<Installing<M>>,
     saving: Option<Saving<M>>,
 }
 
-/// First its file is written, then the mark for it.
+/// A snapshot that has replaced the log in memory and is not on disk yet.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+struct Installing<M: Machine> {
+    snapshot: Arc<Snapshot<M>>,
+    /// The snapshot file is synced; the WAL marker comes next.
+    has_file: bool,
+    /// It comes from an unsafe recovery, not from the leader.
+    is_recovery: bool,
+}
+
+/// A local snapshot that is being written: first its file, then its WAL marker.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Saving<M: Machine> {
     snapshot: Arc<Snapshot<M>>,
@@ -41,32 +55,33 @@ struct Saving<M: Machine> {
     record: u64,
 }
 
-/// Written, and not yet durable.
+/// Records that are written and not yet synced.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Batch<M: Machine> {
     file: u8,
     /// The number of its last record.
     record: u64,
-    last: u64,
-    letters: Vec<Letter<M>>,
+    last_index: u64,
+    messages: Vec<Envelope<M>>,
 }
 
 impl<M: Machine> Disk<M> {
-    pub fn recovered(state: HardState, last: u64) -> Disk<M> {
+    pub(crate) fn recovered(state: HardState, last_index: u64) -> Disk<M> {
         Disk {
             state,
-            unwritten: last + 1,
-            durable: last,
-            letters: Vec::new(),
-            promises: Vec::new(),
+            unwritten: last_index + 1,
+            durable: last_index,
+            has_unsynced_commit: false,
+            messages: Vec::new(),
+            messages_after_append: Vec::new(),
             batch: None,
             installing: None,
             saving: None,
         }
     }
 
-    /// The log was cut off after this entry.
-    pub fn on_cut(&mut self, index: u64) {
+    /// The entries after `index` were removed from the log.
+    pub(crate) fn on_truncate(&mut self, index: u64) {
         self.unwritten = self.unwritten.min(index + 1);
         self.durable = self.durable.min(index);
     }
@@ -77,22 +92,23 @@ impl<M: Machine> Disk<M> {
 }
 
 impl<M: Machine> Server<M> {
-    pub fn send(&mut self, to: NodeId, body: Message<M>) {
-        self.tell_sent(to, &body);
-        self.disk.letters.push((to, body));
+    pub(crate) fn send(&mut self, to: NodeId, body: Message<M>) {
+        self.trace_sent(to, &body);
+        self.disk.messages.push((to, body));
     }
 
-    /// Sent once all that this server holds now is on disk. To itself: counted then.
-    pub fn promise(&mut self, to: NodeId, body: Message<M>) {
-        self.tell_sent(to, &body);
-        self.disk.promises.push((to, body));
+    /// Sends a message once the server's current state is on disk. A message to the server itself is handled then.
+    pub(crate) fn send_after_sync(&mut self, to: NodeId, body: Message<M>) {
+        self.trace_sent(to, &body);
+        self.disk.messages_after_append.push((to, body));
     }
 
-    pub fn install(&mut self, snapshot: Arc<Snapshot<M>>) {
-        self.disk.on_cut(snapshot.place.index);
+    /// Persists a snapshot that has replaced the log. The state machine switches to it once it is on disk.
+    pub(crate) fn install(&mut self, snapshot: Arc<Snapshot<M>>, is_recovery: bool) {
+        self.disk.on_truncate(snapshot.place.index);
         self.disk.unwritten = snapshot.place.index + 1;
         self.disk.saving = None;
-        self.disk.installing = Some((snapshot, false));
+        self.disk.installing = Some(Installing { snapshot, has_file: false, is_recovery });
     }
 
     pub fn is_installing(&self) -> bool {
@@ -104,58 +120,73 @@ impl<M: Machine> Server<M> {
         HardState { term: self.term, vote, commit: self.committed }
     }
 
-    /// Performs what is committed, writes what is new, and sends what may be sent, until there is nothing left to do or the
-    /// disk has to be waited for.
+    /// Applies committed entries, writes new state and sends messages, until nothing is left or an fsync is pending.
     pub fn flush(&mut self, ctx: &mut Ctx<'_, M>) {
-        while self.disk.batch.is_none() {
-            self.apply(ctx);
-            self.save_when_due(ctx);
-            if let Some((snapshot, false)) = &self.disk.installing {
-                let record = ctx.write(Record::Snapshot(Arc::clone(snapshot)));
-                ctx.sync(SNAP);
-                self.disk.batch = Some(Batch { file: SNAP, record, last: 0, letters: Vec::new() });
-                return;
+        while self.disk.batch.is_none() && self.process_ready(ctx) {}
+        self.speak(ctx);
+    }
+
+    /// Handles one `Ready`. Returns false if there was none.
+    fn process_ready(&mut self, ctx: &mut Ctx<'_, M>) -> bool {
+        self.apply(ctx);
+        self.maybe_save_snapshot(ctx);
+        if let Some(Installing { snapshot, has_file: false, .. }) = &self.disk.installing {
+            let record = ctx.write(Record::Snapshot(Arc::clone(snapshot)));
+            ctx.sync(SNAP);
+            self.disk.batch = Some(Batch { file: SNAP, record, last_index: 0, messages: Vec::new() });
+            return true;
+        }
+        let (state, old, last_index) = (self.hard_state(), self.disk.state, self.log.last().index);
+        // `raft.MustSync`. The TLA+ specification also treats the commit index as durable.
+        let must_sync = self.disk.unwritten <= last_index
+            || (state.term, state.vote) != (old.term, old.vote)
+            || self.is_installing()
+            || (self.config.tla && state != old);
+        let mut messages = std::mem::take(&mut self.disk.messages);
+        let after_append = std::mem::take(&mut self.disk.messages_after_append);
+        if !must_sync && state == old && messages.is_empty() && after_append.is_empty() {
+            return false;
+        }
+        self.trace_state("Ready");
+        if self.is_leader() {
+            for (to, body) in messages.drain(..) {
+                ctx.send(to, body);
             }
-            let (state, last) = (self.hard_state(), self.log.last().index);
-            let (old, has_entries) = (self.disk.state, self.disk.unwritten <= last);
-            let has_promised = (state.term, state.vote) != (old.term, old.vote);
-            // The specification that steps are told to takes the commit index to be as durable as the rest.
-            let must_wait =
-                has_entries || has_promised || self.disk.installing.is_some() || (self.config.tla && state != old);
-            let mut letters = std::mem::take(&mut self.disk.letters);
-            let promises = std::mem::take(&mut self.disk.promises);
-            if !must_wait && state == old && letters.is_empty() && promises.is_empty() {
-                return;
+        }
+        messages.extend(after_append);
+        let record = self.write(state, last_index, ctx);
+        if must_sync {
+            ctx.sync(WAL);
+            self.disk.has_unsynced_commit = false;
+            if !self.config.flaws.ack_before_disk || self.is_installing() {
+                self.disk.batch = Some(Batch { file: WAL, record, last_index, messages });
+                return true;
             }
-            self.tell("Ready");
-            if self.is_leader() {
-                for (to, body) in letters.drain(..) {
-                    ctx.send(to, body);
-                }
-            }
-            letters.extend(promises);
-            let record = self.write(state, last, ctx);
-            if must_wait {
-                ctx.sync(WAL);
-                if !self.config.flaws.ack_before_disk || self.disk.installing.is_some() {
-                    self.disk.batch = Some(Batch { file: WAL, record, last, letters });
-                    return;
-                }
-                self.disk.durable = last;
-            }
-            self.deliver(letters, ctx);
+            self.disk.durable = last_index;
+        } else if state != old {
+            self.disk.has_unsynced_commit = self.config.syncs_commit;
+        }
+        self.deliver(messages, ctx);
+        true
+    }
+
+    /// Syncs the commit index in the background. Called once per heartbeat.
+    pub(crate) fn sync_commit_index(&mut self, ctx: &mut Ctx<'_, M>) {
+        if std::mem::take(&mut self.disk.has_unsynced_commit) {
+            ctx.sync(WAL);
         }
     }
 
-    fn write(&mut self, state: HardState, last: u64, ctx: &mut Ctx<'_, M>) -> u64 {
+    /// Writes the batch to the WAL and returns the number of its last record.
+    fn write(&mut self, state: HardState, last_index: u64, ctx: &mut Ctx<'_, M>) -> u64 {
         let mut record = 0;
-        if let Some((snapshot, true)) = &self.disk.installing {
+        if let Some(Installing { snapshot, .. }) = &self.disk.installing {
             record = ctx.write(Record::SnapshotMarker { place: snapshot.place, prefix: snapshot.prefix });
         }
         for (index, entry) in self.log.iter_from(self.disk.unwritten) {
             record = ctx.write(Record::Entry { index, entry: entry.clone() });
         }
-        self.disk.unwritten = last + 1;
+        self.disk.unwritten = last_index + 1;
         if state != self.disk.state {
             record = ctx.write(Record::State(state));
             self.disk.state = state;
@@ -163,8 +194,8 @@ impl<M: Machine> Server<M> {
         record
     }
 
-    fn deliver(&mut self, letters: Vec<Letter<M>>, ctx: &mut Ctx<'_, M>) {
-        for (to, body) in letters {
+    fn deliver(&mut self, messages: Vec<Envelope<M>>, ctx: &mut Ctx<'_, M>) {
+        for (to, body) in messages {
             if to == self.me {
                 self.on_message(to, body, ctx);
             } else {
@@ -173,54 +204,54 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    pub fn on_durable(&mut self, file: u8, upto: u64, ctx: &mut Ctx<'_, M>) {
+    pub(crate) fn on_durable(&mut self, file: u8, upto: u64, ctx: &mut Ctx<'_, M>) {
         if self.disk.saving.as_ref().is_some_and(|saving| saving.file == file && saving.record <= upto) {
-            self.on_saved(ctx);
+            self.on_snapshot_synced(ctx);
         }
         let Some(batch) = self.disk.batch.take_if(|batch| batch.file == file && batch.record <= upto) else { return };
         if file == SNAP {
-            if let Some((_, has_file)) = &mut self.disk.installing {
-                *has_file = true;
+            if let Some(installing) = &mut self.disk.installing {
+                installing.has_file = true;
             }
             return;
         }
-        // What was cut off meanwhile is not written yet.
-        self.disk.durable = batch.last.min(self.disk.unwritten - 1);
-        if let Some((snapshot, _)) = self.disk.installing.take_if(|(_, has_file)| *has_file) {
+        // Entries that were truncated during the write are not durable in their new form.
+        self.disk.durable = batch.last_index.min(self.disk.unwritten - 1);
+        if let Some(Installing { snapshot, is_recovery, .. }) = self.disk.installing.take_if(|one| one.has_file) {
             self.machine = snapshot.state.clone();
             self.applied = snapshot.place.index;
             self.snapshot = snapshot;
-            ctx.note("{0} installs the leader's snapshot", [self.me.into()]);
-            ctx.mark(config::SNAPSHOT_INSTALLED);
+            if !is_recovery {
+                ctx.note("{0} installs the leader's snapshot", [self.me.into()]);
+                ctx.mark(config::SNAPSHOT_INSTALLED);
+            }
         }
-        self.deliver(batch.letters, ctx);
+        self.deliver(batch.messages, ctx);
     }
 
-    /// A snapshot of one's own is taken every so many entries, beside the rest.
-    fn save_when_due(&mut self, ctx: &mut Ctx<'_, M>) {
+    /// Starts writing a snapshot in the background every `snapshot_count` entries (§7).
+    fn maybe_save_snapshot(&mut self, ctx: &mut Ctx<'_, M>) {
         let is_due = self.applied >= self.snapshot.place.index + self.config.snapshot_count;
         if !is_due || self.applied > self.disk.durable || self.disk.saving.is_some() || self.is_installing() {
             return;
         }
-        let snapshot = Arc::new(self.state_now());
+        let snapshot = Arc::new(self.create_snapshot());
         let record = ctx.write(Record::Snapshot(Arc::clone(&snapshot)));
         ctx.sync(SNAP);
         self.disk.saving = Some(Saving { snapshot, file: SNAP, record });
     }
 
-    pub fn state_now(&self) -> Snapshot<M> {
-        let index = self.applied;
+    pub(crate) fn create_snapshot(&self) -> Snapshot<M> {
         Snapshot {
-            place: Place { term: self.log.term_at(index).unwrap_or_default(), index },
-            prefix: self.log.prefix(index).unwrap_or_default(),
-            members: if self.config.members_appended { self.members_upto(index) } else { self.members.clone() },
+            place: self.last_applied(),
+            prefix: self.log.prefix(self.applied).unwrap_or_default(),
+            members: if self.config.members_appended { self.members_at(self.applied) } else { self.members.clone() },
             state: self.machine.clone(),
         }
     }
 
-    /// The file is there, so the log may say so. Once it does, of what stands before some entries stay for followers that are
-    /// late.
-    fn on_saved(&mut self, ctx: &mut Ctx<'_, M>) {
+    /// Writes the WAL marker after the snapshot file. After the marker, compacts the log except for `catch_up` entries.
+    fn on_snapshot_synced(&mut self, ctx: &mut Ctx<'_, M>) {
         let Some(Saving { snapshot, file, .. }) = self.disk.saving.take() else { return };
         if file == SNAP {
             let record = ctx.write(Record::SnapshotMarker { place: snapshot.place, prefix: snapshot.prefix });

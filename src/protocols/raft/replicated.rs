@@ -69,7 +69,11 @@ pub fn server<P: Replicated>(world: &World<P>, id: NodeId) -> Option<&Server<P::
 /// Those of the first cluster.
 pub fn servers<P: Replicated>(world: &World<P>) -> impl Iterator<Item = &Server<P::Machine>> {
     let config = P::raft(world.config());
-    config.server_ids().filter(|id| !config.is_foreign(*id)).filter_map(|id| server(world, id))
+    let ghost = P::remembered(world.ghost());
+    config
+        .server_ids()
+        .filter(|id| !config.is_foreign(*id) && ghost.is_in_cluster(*id))
+        .filter_map(|id| server(world, id))
 }
 
 /// What each has performed, as a fingerprint.

@@ -1,26 +1,27 @@
-//! A server: what it holds, and to which part of the protocol each event goes.
+//! A server's state, and the dispatch of events and messages (`raft.Step`).
 
 use std::sync::Arc;
 
 use litemap::LiteMap;
-use sim::{Context, Event, NodeId, Span, Time};
+use sim::{Context, Event, NodeId};
 use text::Text;
 
 use super::client::Client;
 use super::config::{self, Config};
-use super::election::Ballot;
-use super::ghost::Output;
+use super::election::VoteTracker;
 use super::leader::Leader;
-use super::log::{Command, Log, Place, Request, Snapshot};
+use super::log::{Log, Place, Snapshot};
 use super::machine::{KeyValue, Machine};
-use super::members::{Change, Members};
+use super::members::Members;
 use super::message::{CLIENT, LEADER, Message, SNAPSHOT};
+use super::peers::Peers;
 use super::ready::Disk;
-use super::service::Desk;
+use super::requests::Desk;
 use super::snapshots::{Incoming, Outgoing};
 use super::storage::Stable;
-use super::told::Told;
-use super::{Raft, Role, Timer};
+use super::timeouts::ElectionTimer;
+use super::trace::TraceEvent;
+use super::{Input, Raft, Role, Rules, Timer};
 
 pub type Ctx<'a, M = KeyValue> = Context<'a, Raft<M>>;
 
@@ -31,10 +32,11 @@ pub enum Node<M: Machine = KeyValue> {
     Client(Client<M>),
 }
 
+/// The server states of the paper's Figure 4.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Phase {
     Follower,
-    Candidate(Ballot),
+    Candidate(VoteTracker),
     Leader(Leader),
 }
 
@@ -42,30 +44,38 @@ pub enum Phase {
 pub struct Server<M: Machine = KeyValue> {
     pub me: NodeId,
     pub config: Config,
+    /// `currentTerm` (Figure 2).
     pub term: u32,
+    /// `votedFor`.
     pub vote: Option<NodeId>,
-    /// Who leads in this term, once it was heard from.
+    /// The leader of the current term, if it is known.
     pub lead: Option<NodeId>,
     pub phase: Phase,
-    /// When a leader was last heard from, or a vote given.
-    pub heard: Time,
-    /// How long this server bears silence; drawn anew with each change of role.
-    pub patience: Span,
     pub log: Log<M>,
+    /// `commitIndex`.
     pub committed: u64,
+    /// `lastApplied`.
     pub applied: u64,
     pub machine: M,
+    /// The configuration in effect (§6).
     pub members: Members,
-    /// The newest snapshot on disk.
+    /// The latest snapshot on disk (§7).
     pub snapshot: Arc<Snapshot<M>>,
     pub disk: Disk<M>,
     pub desk: Desk<M>,
-    pub incoming: Option<Incoming>,
-    pub outgoing: LiteMap<NodeId, Outgoing<M>>,
-    /// The flaw: an entry that is not performed again after a crash, and was not before.
-    skipped: Option<u64>,
-    /// The steps of this event, for a specification.
-    pub told: Vec<Told>,
+    pub(crate) election_timer: ElectionTimer,
+    pub(crate) peers: Peers<M>,
+    pub(crate) incoming: Option<Incoming>,
+    pub(crate) outgoing: LiteMap<NodeId, Outgoing<M>>,
+    /// The leader's commit index was beyond the entries of its latest append.
+    pub(crate) is_catching_up: bool,
+    pub(crate) was_removed: bool,
+    /// An orderly shutdown is waiting for the leadership transfer.
+    pub(crate) is_stopping: bool,
+    /// The seeded bug `applied_ahead`: the index of the entry that is skipped after a restart.
+    pub(crate) skipped: Option<u64>,
+    /// Trace events of the current step that are not output yet.
+    pub(crate) trace: Vec<TraceEvent>,
 }
 
 impl<M: Machine> Node<M> {
@@ -85,14 +95,15 @@ impl<M: Machine> Node<M> {
 }
 
 impl<M: Machine> Server<M> {
+    /// Starts as a follower from the latest snapshot, and applies the entries that the disk records as committed.
     pub fn boot(config: Config, stable: &Stable<M>, ctx: &mut Ctx<'_, M>) -> Server<M> {
-        let first = || Snapshot {
+        let initial = || Snapshot {
             place: Place::default(),
             prefix: 0,
             members: Members::of(config.founders(ctx.me())),
             state: M::default(),
         };
-        let snapshot = stable.snapshot().cloned().unwrap_or_else(|| Arc::new(first()));
+        let snapshot = stable.snapshot().cloned().unwrap_or_else(|| Arc::new(initial()));
         let log = stable.log.clone();
         let state = stable.state;
         let mut server = Server {
@@ -102,8 +113,6 @@ impl<M: Machine> Server<M> {
             vote: state.vote,
             lead: None,
             phase: Phase::Follower,
-            heard: Time::default(),
-            patience: config.election_timeout,
             committed: state.commit.clamp(snapshot.place.index, log.last().index.max(snapshot.place.index)),
             applied: snapshot.place.index,
             machine: snapshot.state.clone(),
@@ -112,18 +121,25 @@ impl<M: Machine> Server<M> {
             disk: Disk::recovered(state, log.last().index),
             log,
             desk: Desk::default(),
+            election_timer: ElectionTimer::new(&config, ctx),
+            peers: Peers::default(),
             incoming: None,
             outgoing: LiteMap::new(),
+            is_catching_up: false,
+            was_removed: false,
+            is_stopping: false,
             skipped: Some(state.commit).filter(|_| config.flaws.applied_ahead),
-            told: Vec::new(),
+            trace: Vec::new(),
         };
         if config.members_appended {
-            server.members = server.members_upto(u64::MAX);
+            server.members = server.members_at(u64::MAX);
         }
-        server.begin_anew(state.term, ctx);
-        server.tell("InitState");
+        server.reset(state.term, ctx);
+        server.trace_state("InitState");
         server.flush(ctx);
-        server.speak(ctx);
+        if config.peer_streams {
+            server.on_link_timer(ctx);
+        }
         server
     }
 
@@ -132,99 +148,95 @@ impl<M: Machine> Server<M> {
             Event::Message { from, body } if self.is_of_another_cluster(from) => {
                 if !body.is_routine() {
                     ctx.note("{0} rejects a message from {1}: cluster ID mismatch", [self.me.into(), from.into()]);
-                    ctx.mark(config::TURNED_AWAY);
+                    ctx.mark(config::CLUSTER_ID_MISMATCH);
                 }
             }
             Event::Connected { peer, channel } if self.is_of_another_cluster(peer) => ctx.close(peer, channel),
-            Event::Message { from, body } => self.on_message(from, body, ctx),
+            Event::Message { from, body } if self.rejects_as_removed(from) => {
+                if !matches!(body, Message::MemberRemoved { .. }) {
+                    ctx.send(from, Message::MemberRemoved { term: self.term });
+                }
+            }
+            Event::Message { from, body } => {
+                self.record_contact(from, ctx.monotonic());
+                self.on_message(from, body, ctx);
+            }
             Event::Timer(timer) => self.on_timer(timer, ctx),
+            Event::Input(Input::Stop) => self.on_stop(ctx),
+            Event::Input(Input::Recover(recovery)) => self.recover(&recovery, ctx),
             Event::Input(input) => {
                 ctx.note("{0} is a server; `{1}` is a client command", [self.me.into(), Text::verbatim(&input).into()]);
             }
             Event::Durable { file, upto } => self.on_durable(file, upto, ctx),
             Event::Connected { peer, channel: SNAPSHOT } => self.on_snapshot_connected(peer, ctx),
-            Event::Connected { peer, channel: LEADER } => self.on_leader_connected(peer, ctx),
+            Event::Connected { peer, channel: LEADER } => self.on_link_connected(peer, ctx),
             Event::Connected { peer, .. } if self.config.is_server(peer) => ctx.close(peer, CLIENT),
-            Event::Connected { peer, .. } => self.desk.welcome(peer),
+            Event::Connected { peer, .. } => self.desk.add_client(peer),
             Event::Lost { peer, channel: SNAPSHOT, why } => self.on_snapshot_lost(peer, why),
-            Event::Lost { peer, channel: LEADER, .. } => {
-                self.desk.link.take_if(|leader| *leader == peer);
-            }
+            Event::Lost { peer, channel: LEADER, .. } => self.on_link_lost(peer, ctx),
+            Event::Lost { peer, .. } if self.config.is_server(peer) => {}
             Event::Lost { peer, .. } => self.desk.forget(peer),
         }
         self.flush(ctx);
-        self.speak(ctx);
+        if self.is_stopping && self.lead.is_some_and(|leader| leader != self.me) {
+            ctx.exit();
+        }
     }
 
-    /// Servers say with each message of which cluster they are (`X-Etcd-Cluster-ID`).
+    /// Every peer message carries a cluster ID (etcd's `X-Etcd-Cluster-ID`).
     fn is_of_another_cluster(&self, peer: NodeId) -> bool {
         self.config.is_server(peer) && self.config.is_foreign(peer) != self.config.is_foreign(self.me)
     }
 
-    /// A message of another server, or one to itself whose time has come.
-    pub fn on_message(&mut self, from: NodeId, body: Message<M>, ctx: &mut Ctx<'_, M>) {
+    /// Handles a message from another node, or one from this server to itself that was waiting for fsync.
+    pub(crate) fn on_message(&mut self, from: NodeId, body: Message<M>, ctx: &mut Ctx<'_, M>) {
         if let Some(term) = body.term() {
-            if term > self.term && self.ignores(from, &body, ctx) {
+            if self.refuses_candidate(from, &body, ctx) {
                 return;
             }
-            self.tell_received(from, &body);
+            self.trace_received(from, &body);
             if term > self.term {
-                self.on_later_term(from, term, &body, ctx);
+                self.on_higher_term(from, term, &body, ctx);
             }
             if term < self.term {
-                self.on_earlier_term(from, &body);
+                self.on_lower_term(from, &body);
                 return;
             }
         }
         match body {
-            Message::Vote { term, last, is_pre, .. } => self.on_vote_asked(from, term, last, is_pre, ctx),
-            Message::VoteResp { is_pre, granted, .. } => self.on_vote(from, is_pre, granted, ctx),
+            Message::Vote { term, last, is_pre, .. } => self.on_vote(from, term, last, is_pre, ctx),
+            Message::VoteResp { is_pre, granted, .. } => self.on_vote_resp(from, is_pre, granted, ctx),
             Message::App { prev, entries, commit, .. } => {
-                self.hear(from, ctx);
+                self.on_leader_message(from, ctx);
                 self.on_append(from, prev, entries, commit, ctx);
             }
-            Message::Heartbeat { commit, reads, .. } => {
-                self.hear(from, ctx);
-                self.on_heartbeat(from, commit, reads);
+            Message::Heartbeat { commit, reads, sent, .. } => {
+                self.on_leader_message(from, ctx);
+                self.on_heartbeat(from, commit, reads, sent, ctx);
             }
             Message::Snap { term, place, prefix, members, bytes, digest } => {
-                self.hear(from, ctx);
+                self.on_leader_message(from, ctx);
                 self.incoming = Some(Incoming::new(from, term, place, prefix, members, bytes, digest));
                 self.on_chunk(from, &[], ctx);
             }
             Message::Chunk { bytes } => self.on_chunk(from, &bytes, ctx),
-            Message::AppResp { index, hint, .. } => self.on_append_answered(from, index, hint, ctx),
-            Message::HeartbeatResp { reads, .. } => self.on_heartbeat_answered(from, reads, ctx),
-            Message::TimeoutNow { .. } => self.on_asked_to_take_over(ctx),
-            Message::Prop(request) if self.is_leader() => self.propose(request, ctx),
-            Message::Prop(request) => {
-                ctx.note(
-                    "{0} is not the leader and drops `{1}`",
-                    [self.me.into(), Text::verbatim(request.words()).into()],
-                );
-            }
+            Message::AppResp { index, hint, .. } => self.on_append_resp(from, index, hint, ctx),
+            Message::HeartbeatResp { reads, sent, .. } => self.on_heartbeat_resp(from, reads, sent, ctx),
+            Message::TimeoutNow { .. } => self.on_timeout_now(ctx),
+            Message::Prop(request) => self.on_prop(from, request, ctx),
+            Message::PropResp { client, xid, reply } => self.on_prop_resp(from, client, xid, reply, ctx),
             Message::ReadIndex { number } => self.on_read_index(from, number, ctx),
-            Message::ReadIndexResp { number, index, .. } => self.on_read_confirmed(number, index, ctx),
+            Message::ReadIndexResp { number, index, .. } => self.on_read_index_resp(number, index, ctx),
             Message::TransferLeader { to } => self.hand_over(to, ctx),
-            Message::ClientRequest { xid, call } => self.on_ask(from, xid, call, ctx),
+            Message::LinkHeartbeat => self.on_link_heartbeat(from, ctx.monotonic()),
+            Message::MemberRemoved { term } => self.on_member_removed(term, ctx),
+            Message::ClientRequest { xid, call } => self.on_client_request(from, xid, call, ctx),
             Message::ClientResponse { .. } => ctx.expect(false, "a server received a message meant for clients"),
         }
     }
 
-    /// While a leader is alive nobody listens to candidates.
-    fn ignores(&self, from: NodeId, body: &Message<M>, ctx: &mut Ctx<'_, M>) -> bool {
-        let ignores = matches!(body, Message::Vote { is_transfer: false, .. }) && self.has_live_leader(ctx);
-        if ignores {
-            ctx.note(
-                "{0} ignores the vote request from {1}: its leader is still active",
-                [self.me.into(), from.into()],
-            );
-        }
-        ignores
-    }
-
-    /// A later term ends whatever this server was; but a preliminary vote begins none.
-    fn on_later_term(&mut self, from: NodeId, term: u32, body: &Message<M>, ctx: &mut Ctx<'_, M>) {
+    /// A higher term makes this server a follower (§5.1). PreVote messages carry a term that has not started.
+    fn on_higher_term(&mut self, from: NodeId, term: u32, body: &Message<M>, ctx: &mut Ctx<'_, M>) {
         match body {
             Message::Vote { is_pre: true, .. } | Message::VoteResp { is_pre: true, granted: true, .. } => {}
             Message::App { .. } | Message::Heartbeat { .. } | Message::Snap { .. } => {
@@ -234,15 +246,16 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    /// Whoever is behind is told of the newer term where it could not find out otherwise.
-    fn on_earlier_term(&mut self, from: NodeId, body: &Message<M>) {
+    /// Drops a stale message. The sender is told the current term if a vote request would not tell it.
+    fn on_lower_term(&mut self, from: NodeId, body: &Message<M>) {
+        let Config { rules, check_quorum, pre_vote, .. } = self.config;
         let term = self.term;
         match body {
-            Message::Heartbeat { .. } | Message::App { .. } if self.config.check_quorum || self.config.pre_vote => {
-                self.promise(from, Message::AppResp { term, index: 0, hint: None });
+            Message::Heartbeat { .. } | Message::App { .. } if check_quorum || pre_vote || rules != Rules::Etcd => {
+                self.send_after_sync(from, Message::AppResp { term, index: 0, hint: None });
             }
-            Message::Vote { is_pre: true, .. } => {
-                self.promise(from, Message::VoteResp { term, is_pre: true, granted: false });
+            Message::Vote { is_pre, .. } if *is_pre || rules != Rules::Etcd => {
+                self.send_after_sync(from, Message::VoteResp { term, is_pre: *is_pre, granted: false });
             }
             _ => {}
         }
@@ -250,10 +263,14 @@ impl<M: Machine> Server<M> {
 
     fn on_timer(&mut self, timer: Timer, ctx: &mut Ctx<'_, M>) {
         match timer {
-            Timer::Election => self.on_silence(ctx),
-            Timer::Heartbeat => self.on_heartbeat_due(ctx),
-            Timer::Quorum => self.on_quorum_due(ctx),
-            Timer::Read => self.on_read_overdue(ctx),
+            Timer::Election => self.on_election_timeout(ctx),
+            Timer::Heartbeat => self.on_heartbeat_timer(ctx),
+            Timer::Quorum => self.on_check_quorum(ctx),
+            Timer::Read => self.on_read_timer(ctx),
+            Timer::Deadline => self.on_deadline(ctx),
+            Timer::Link => self.on_link_timer(ctx),
+            Timer::Transfer => self.abort_leader_transfer(),
+            Timer::Stop => ctx.exit(),
             Timer::Request(_) | Timer::Retry => {}
         }
     }
@@ -262,118 +279,65 @@ impl<M: Machine> Server<M> {
         matches!(self.phase, Phase::Leader(_))
     }
 
-    fn has_live_leader(&self, ctx: &Ctx<'_, M>) -> bool {
-        let hears = || ctx.monotonic().since(self.heard) < self.config.election_timeout;
-        self.config.check_quorum && self.lead.is_some() && (self.is_leader() || hears())
-    }
-
-    /// A leader of this term speaks.
-    fn hear(&mut self, leader: NodeId, ctx: &mut Ctx<'_, M>) {
-        if matches!(self.phase, Phase::Follower) {
-            self.wait(ctx);
-            if self.lead != Some(leader) {
-                self.lead = Some(leader);
-                ctx.note("{0} follows {1} in term {2}", [self.me.into(), leader.into(), self.term.into()]);
-                self.on_leader_known(ctx);
-            }
-        } else {
+    /// Follows the sender of an append, heartbeat or snapshot of the current term.
+    fn on_leader_message(&mut self, leader: NodeId, ctx: &mut Ctx<'_, M>) {
+        if !matches!(self.phase, Phase::Follower) {
             self.become_follower(self.term, Some(leader), ctx);
+        }
+        self.reset_election_timer(ctx);
+        if self.lead != Some(leader) {
+            self.follow(leader, ctx);
         }
     }
 
-    /// The silence that this server bears begins anew.
-    pub fn wait(&mut self, ctx: &mut Ctx<'_, M>) {
-        self.heard = ctx.monotonic();
-        ctx.set_timer(Timer::Election, self.patience);
+    fn follow(&mut self, leader: NodeId, ctx: &mut Ctx<'_, M>) {
+        self.lead = Some(leader);
+        ctx.note("{0} follows {1} in term {2}", [self.me.into(), leader.into(), self.term.into()]);
+        self.on_new_leader(leader, ctx);
     }
 
-    /// What every change of role begins with (`reset`).
-    pub fn begin_anew(&mut self, term: u32, ctx: &mut Ctx<'_, M>) {
+    /// Enters a term without a leader, and draws a new election timeout (`raft.reset`).
+    pub(crate) fn reset(&mut self, term: u32, ctx: &mut Ctx<'_, M>) {
+        self.enter_term(term);
+        self.restart_election_timer(ctx);
+    }
+
+    fn enter_term(&mut self, term: u32) {
         if self.term != term || self.config.flaws.vote_reset {
             self.term = term;
             self.vote = None;
         }
         self.lead = None;
-        let ticks = self.config.election_ticks();
-        self.patience = self.config.election_timeout + self.config.heartbeat.times(ctx.random("election", ticks));
-        self.wait(ctx);
     }
 
-    pub fn become_follower(&mut self, term: u32, lead: Option<NodeId>, ctx: &mut Ctx<'_, M>) {
-        if self.is_leader() {
-            ctx.cancel_timer(Timer::Heartbeat);
-            ctx.cancel_timer(Timer::Quorum);
-            for peer in self.outgoing.keys() {
-                ctx.close(*peer, SNAPSHOT);
-            }
-            self.outgoing.clear();
-            ctx.note("{0} becomes a follower", [self.me.into()]);
-            ctx.mark(config::STEPPED_DOWN);
+    pub(crate) fn become_follower(&mut self, term: u32, lead: Option<NodeId>, ctx: &mut Ctx<'_, M>) {
+        let previous = std::mem::replace(&mut self.phase, Phase::Follower);
+        // hashicorp/raft stays in `runFollower` when a follower's term changes, so its timer keeps running.
+        if self.config.rules == Rules::Hashicorp && previous == Phase::Follower {
+            self.enter_term(term);
+        } else {
+            self.reset(term, ctx);
         }
-        self.begin_anew(term, ctx);
-        self.phase = Phase::Follower;
-        self.lead = lead;
-        self.tell("BecomeFollower");
+        if matches!(previous, Phase::Leader(_)) {
+            self.on_step_down(ctx);
+        }
+        self.trace_state("BecomeFollower");
         if let Some(leader) = lead {
-            ctx.note("{0} follows {1} in term {2}", [self.me.into(), leader.into(), term.into()]);
-            self.on_leader_known(ctx);
+            self.follow(leader, ctx);
         }
     }
 
-    pub fn commit(&mut self, index: u64, ctx: &mut Ctx<'_, M>) {
-        ctx.expect(index <= self.log.last().index, "the commit index is beyond the end of the log");
-        self.committed = self.committed.max(index);
-    }
-
-    /// Performs what is committed, and answers whoever asked here.
-    pub fn apply(&mut self, ctx: &mut Ctx<'_, M>) {
-        while self.applied < self.committed {
-            let index = self.applied + 1;
-            let (Some(entry), Some(prefix)) = (self.log.get(index).cloned(), self.log.prefix(index)) else { break };
-            self.applied = index;
-            let at = Place { term: entry.term, index };
-            let answer = match &entry.request {
-                None => None,
-                Some(Request { command: Command::Execute(_), .. }) if self.skipped == Some(index) => {
-                    Some(M::Answer::default())
-                }
-                Some(Request { command: Command::Execute(op), .. }) => Some(self.machine.apply(op)),
-                Some(Request { command: Command::Change(change), .. }) => {
-                    self.change_members(change, ctx);
-                    Some(M::Answer::default())
-                }
-            };
-            let digest = self.machine.digest();
-            ctx.output(Output::Applies { at, prefix, digest, answer: answer.clone() });
-            if let (Some(request), Some(answer)) = (entry.request, answer) {
-                self.on_done(request.client, request.xid, answer, at, ctx);
-            }
+    fn on_step_down(&mut self, ctx: &mut Ctx<'_, M>) {
+        for timer in [Timer::Heartbeat, Timer::Quorum, Timer::Transfer] {
+            ctx.cancel_timer(timer);
         }
-        self.answer_reads(ctx);
-    }
-
-    /// A change of members is committed, and counts from now on unless it did already.
-    fn change_members(&mut self, change: &Change, ctx: &mut Ctx<'_, M>) {
-        if !self.config.members_appended {
-            self.members = self.members.after(change);
+        for peer in self.outgoing.keys() {
+            ctx.close(*peer, SNAPSHOT);
         }
-        self.tell_changed();
-        ctx.mark(config::MEMBERS_CHANGED);
-        self.leave_when_removed(ctx);
-        if !self.config.members_appended {
-            self.on_members_changed(ctx);
-        }
-    }
-
-    /// The members by the log up to an entry.
-    pub fn members_upto(&self, index: u64) -> Members {
-        let mut members = self.snapshot.members.clone();
-        let entries = self.log.iter_from(self.snapshot.place.index + 1).take_while(|(at, _)| *at <= index);
-        for request in entries.filter_map(|(_, entry)| entry.request.as_ref()) {
-            if let Command::Change(change) = &request.command {
-                members = members.after(change);
-            }
-        }
-        members
+        self.outgoing.clear();
+        ctx.note("{0} becomes a follower", [self.me.into()]);
+        ctx.mark(config::STEPPED_DOWN);
+        self.reset_election_timer(ctx);
+        self.fail_in_flight(ctx);
     }
 }

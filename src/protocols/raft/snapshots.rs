@@ -9,7 +9,7 @@ use super::log::{Log, Place, Snapshot};
 use super::machine::Machine;
 use super::members::Members;
 use super::message::{Message, SNAPSHOT};
-use super::progress::Flow;
+use super::progress::ProgressState;
 use super::server::{Ctx, Phase, Server};
 
 /// On its way to a follower.
@@ -53,12 +53,14 @@ impl Incoming {
 
 impl<M: Machine> Server<M> {
     /// Nothing is sent to one that has not been heard from. Returns whether a snapshot was begun.
-    pub fn begin_snapshot(&mut self, to: NodeId, ctx: &mut Ctx<'_, M>) -> bool {
-        let snapshot = Arc::new(self.state_now());
+    pub fn maybe_send_snapshot(&mut self, to: NodeId, ctx: &mut Ctx<'_, M>) -> bool {
+        let snapshot = Arc::new(self.create_snapshot());
         let Phase::Leader(leader) = &mut self.phase else { return false };
-        let Some(progress) = leader.followers.get_mut(&to).filter(|progress| progress.is_active) else { return false };
-        progress.snapshot(snapshot.place.index);
-        self.tell_snapshot(self.me, to, snapshot.place.index);
+        let Some(progress) = leader.followers.get_mut(&to).filter(|progress| progress.recent_active) else {
+            return false;
+        };
+        progress.become_snapshot(snapshot.place.index);
+        self.trace_snapshot(self.me, to, snapshot.place.index);
         ctx.note(
             "{0} has compacted the entries that {1} needs and sends a snapshot at index {2}",
             [self.me.into(), to.into(), snapshot.place.index.into()],
@@ -96,13 +98,13 @@ impl<M: Machine> Server<M> {
         let Some(outgoing) = self.outgoing.remove(&peer) else { return };
         let Phase::Leader(leader) = &mut self.phase else { return };
         let Some(progress) = leader.followers.get_mut(&peer) else { return };
-        if matches!(progress.flow, Flow::Snapshot(_)) {
+        if matches!(progress.state, ProgressState::Snapshot(_)) {
             if outgoing.is_sent && why == Loss::Closed {
-                progress.probe()
+                progress.become_probe()
             } else {
                 progress.abandon_snapshot()
             }
-            progress.is_paused = true;
+            progress.flow_paused = true;
         }
     }
 
@@ -124,15 +126,15 @@ impl<M: Machine> Server<M> {
     /// The state replaces the log, unless the log has that place already.
     fn restore(&mut self, leader: NodeId, snapshot: Snapshot<M>) {
         let (term, place) = (self.term, snapshot.place);
-        self.tell_snapshot(leader, self.me, place.index);
+        self.trace_snapshot(leader, self.me, place.index);
         if place.index > self.committed && self.log.has(place) {
             self.committed = place.index;
         } else if place.index > self.committed {
             self.log = Log::after(place, snapshot.prefix);
             self.committed = place.index;
             self.members = snapshot.members.clone();
-            self.install(Arc::new(snapshot));
+            self.install(Arc::new(snapshot), false);
         }
-        self.promise(leader, Message::AppResp { term, index: self.committed, hint: None });
+        self.send_after_sync(leader, Message::AppResp { term, index: self.committed, hint: None });
     }
 }

@@ -6,13 +6,13 @@ use text::{Text, text};
 
 use super::term;
 use crate::client::Client;
-use crate::election::Ballot;
+use crate::election::VoteTracker;
 use crate::leader::Leader;
 use crate::log::{Entry, Log};
-use crate::progress::Flow;
+use crate::progress::ProgressState;
 use crate::replicated::Replicated;
 use crate::server::{Node, Phase, Server};
-use crate::{Machine, Raft, Role, Timer};
+use crate::{Machine, Raft, Role, Rules, Timer};
 
 /// Keys that the inspector lists.
 const KEYS: usize = 6;
@@ -38,9 +38,11 @@ pub fn view(world: &World<Raft>, id: NodeId) -> NodeView {
 pub fn gauges<P: Replicated>(world: &World<P>, id: NodeId) -> Vec<Gauge> {
     let label = |timer: &Timer| match timer {
         Timer::Election => Some("election timeout"),
-        Timer::Quorum => Some("CheckQuorum timer"),
+        Timer::Quorum if P::raft(world.config()).rules == Rules::Etcd => Some("CheckQuorum timer"),
+        Timer::Quorum => Some("leader lease check"),
+        Timer::Transfer => Some("leadership transfer timeout"),
         Timer::Request(_) => Some("request timeout"),
-        Timer::Heartbeat | Timer::Read | Timer::Retry => None,
+        Timer::Heartbeat | Timer::Read | Timer::Retry | Timer::Deadline | Timer::Link | Timer::Stop => None,
     };
     describe::gauges(world, id, |timer| label(P::timer(timer)?))
 }
@@ -53,7 +55,9 @@ pub fn server_view<P: Replicated>(world: &World<P>, server: &Server<P::Machine>)
     let (label, role, standing) = match (&server.phase, server.lead) {
         (Phase::Leader(_), _) if behind => (text!("stale, t{term}", term = server.term), "old", Standing::Alone),
         (Phase::Leader(_), _) => (text!("leading"), "leader", Standing::Leader),
-        (Phase::Candidate(Ballot { is_pre: true, .. }), _) => (text!("PreCandidate"), "candidate", Standing::Looking),
+        (Phase::Candidate(VoteTracker { is_pre: true, .. }), _) => {
+            (text!("PreCandidate"), "candidate", Standing::Looking)
+        }
         (Phase::Candidate(_), _) => (text!("candidate, t{term}", term = server.term), "candidate", Standing::Looking),
         _ if !is_member => (text!("not a member"), "spare", Standing::Observer),
         _ if server.members.learners.contains(&server.me) => (text!("learner"), "learner", Standing::Observer),
@@ -139,14 +143,14 @@ fn rows<P: Replicated>(world: &World<P>, server: &Server<P::Machine>) -> Vec<Row
 
 fn leader_rows<P: Replicated>(world: &World<P>, leader: &Leader) -> Vec<Row> {
     let row = |(id, progress): (&NodeId, &crate::progress::Progress)| {
-        let words = match progress.flow {
-            Flow::Probe => text!("probing at index {index}", index = progress.next - 1),
-            Flow::Replicate => text!(
+        let words = match progress.state {
+            ProgressState::Probe => text!("probing at index {index}", index = progress.next - 1),
+            ProgressState::Replicate => text!(
                 "match index {index}, {count} in flight",
                 index = progress.matched,
                 count = progress.inflight.len()
             ),
-            Flow::Snapshot(upto) => text!("sending snapshot at index {upto}"),
+            ProgressState::Snapshot(upto) => text!("sending snapshot at index {upto}"),
         };
         Row::new(Text::data(world.roster().name(*id)), words)
     };
@@ -156,7 +160,7 @@ fn leader_rows<P: Replicated>(world: &World<P>, leader: &Leader) -> Vec<Row> {
 /// Whom it has asked for a vote, or how it leads on each of the others.
 fn petals<M: Machine>(server: &Server<M>) -> Vec<(NodeId, Petal)> {
     match &server.phase {
-        Phase::Candidate(Ballot { votes, .. }) => {
+        Phase::Candidate(VoteTracker { votes, .. }) => {
             let others = server.members.electorate().into_iter().filter(|id| *id != server.me);
             let petal = |id| match votes.get(&id) {
                 Some(true) => Petal::Vote(Vote::Given),
@@ -166,10 +170,10 @@ fn petals<M: Machine>(server: &Server<M>) -> Vec<(NodeId, Petal)> {
             others.map(|id| (id, petal(id))).collect()
         }
         Phase::Leader(leader) => {
-            let flow = |progress: &crate::progress::Progress| match progress.flow {
-                Flow::Probe => describe::Flow::Probe,
-                Flow::Replicate => describe::Flow::Stream,
-                Flow::Snapshot(_) => describe::Flow::Snapshot,
+            let flow = |progress: &crate::progress::Progress| match progress.state {
+                ProgressState::Probe => describe::Flow::Probe,
+                ProgressState::Replicate => describe::Flow::Stream,
+                ProgressState::Snapshot(_) => describe::Flow::Snapshot,
             };
             leader.followers.iter().map(|(id, progress)| (*id, Petal::Flow(flow(progress)))).collect()
         }
@@ -184,7 +188,7 @@ fn tallies<M: Machine>(server: &Server<M>) -> Vec<Tally> {
         vec![Tally { title, needed, votes: voters.iter().map(|id| (*id, vote(*id))).collect() }]
     };
     match &server.phase {
-        Phase::Candidate(Ballot { is_pre, votes }) => {
+        Phase::Candidate(VoteTracker { is_pre, votes }) => {
             let title = if *is_pre { text!("pre-votes") } else { text!("votes in t{term}", term = server.term) };
             tally(title, &|id| match votes.get(&id) {
                 Some(true) => Vote::Given,
@@ -196,7 +200,7 @@ fn tallies<M: Machine>(server: &Server<M>) -> Vec<Tally> {
             let next = server.committed + 1;
             let has = |id| match leader.followers.get(&id) {
                 Some(progress) => progress.matched >= next,
-                None => leader.own >= next,
+                None => leader.own_match >= next,
             };
             let vote = |id| if has(id) { Vote::Given } else { Vote::Awaited };
             tally(text!("entry {next} needs {needed} of {voters} acks", voters = voters.len()), &vote)

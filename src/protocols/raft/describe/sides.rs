@@ -59,7 +59,10 @@ pub fn limit(timer: &Timer) -> Option<Limit> {
         Timer::Read => Limit::fixed("the ReadIndex request is retried"),
         Timer::Request(_) => Limit::new("the request times out", "request_timeout"),
         Timer::Retry => Limit::fixed("the client tries the next server"),
-        Timer::Heartbeat | Timer::Quorum => return None,
+        Timer::Deadline => Limit::fixed("the server fails the request"),
+        Timer::Transfer => Limit::new("the leadership transfer is aborted", "election_timeout"),
+        Timer::Stop => Limit::fixed("the server exits without a successor"),
+        Timer::Heartbeat | Timer::Quorum | Timer::Link => return None,
     })
 }
 
@@ -99,7 +102,7 @@ fn server_waits<M: Machine>(server: &Server<M>) -> Option<WaitsFor> {
         }
         Phase::Leader(leader) if server.log.last().index > server.committed => {
             let next = server.committed + 1;
-            let has = |id| leader.followers.get(&id).map_or(leader.own, |progress| progress.matched) >= next;
+            let has = |id| leader.followers.get(&id).map_or(leader.own_match, |progress| progress.matched) >= next;
             of_a_majority(text!("a majority to acknowledge entry {next}"), without(&has))
         }
         Phase::Follower if server.lead.is_none() && !server.desk.waiting.is_empty() => {
@@ -120,7 +123,7 @@ pub fn ledger<P: Replicated>(world: &World<P>) -> Ledger {
     let mut lost = 0;
     let mut entries = Vec::new();
     for (_, write) in ghost.acknowledged.iter_from(first) {
-        let holders = voters.iter().filter(|id| is_held(world, **id, write.place)).count();
+        let holders = voters.iter().filter(|id| !write.is_lost && is_held(world, **id, write.place)).count();
         let is_lost = 2 * holders <= voters.len();
         lost += u32::from(is_lost);
         entries.push(LedgerEntry {

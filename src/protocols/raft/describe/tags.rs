@@ -53,9 +53,12 @@ fn words<M: Machine>(body: &Message<M>) -> (String, Shape, Fill) {
         Message::ReadIndex { .. } => (name.to_owned(), Shape::Proposal, Fill::Request),
         Message::ReadIndexResp { index, .. } => (format!("{name} {index}"), Shape::Proposal, YES),
         Message::ClientRequest { call, .. } => (call.to_string(), Shape::Proposal, Fill::Request),
-        Message::ClientResponse { reply: Reply::Done { answer, .. }, .. } => {
-            (answer.to_string(), Shape::Decision, Fill::Agreed)
-        }
+        Message::ClientResponse { reply, .. } | Message::PropResp { reply, .. } => match reply {
+            Reply::Done { answer, .. } => (answer.to_string(), Shape::Decision, Fill::Agreed),
+            Reply::Failed { .. } => ("Error".to_owned(), Shape::Decision, NO),
+        },
+        Message::LinkHeartbeat => (name.to_owned(), Shape::Routine, Fill::Request),
+        Message::MemberRemoved { .. } => (name.to_owned(), Shape::Decision, NO),
     }
 }
 
@@ -78,7 +81,10 @@ fn rows<M: Machine>(body: &Message<M>) -> Vec<Row> {
         Message::Snap { bytes, digest, .. } => {
             vec![Row::new("bytes", *bytes), Row::new("checksum", format!("{digest:016x}"))]
         }
-        Message::ClientResponse { reply: Reply::Done { at, .. }, .. } => vec![Row::new("applied index", at.index)],
+        Message::ClientResponse { reply, .. } | Message::PropResp { reply, .. } => match reply {
+            Reply::Done { at, .. } => vec![Row::new("applied index", at.index)],
+            Reply::Failed { error, .. } => vec![Row::new("error", Text::verbatim(error.as_str()))],
+        },
         _ => Vec::new(),
     }
 }

@@ -14,7 +14,7 @@ use super::server::{Ctx, Phase, Server};
 
 /// What a server did, and how it stands.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
-pub struct Told {
+pub struct TraceEvent {
     name: &'static str,
     node: NodeId,
     term: u32,
@@ -104,7 +104,7 @@ impl<M: Machine> Server<M> {
             Phase::Candidate(_) => "StateCandidate",
             Phase::Leader(_) => "StateLeader",
         };
-        self.told.push(Told {
+        self.trace.push(TraceEvent {
             name,
             node: self.me,
             term: self.term,
@@ -118,38 +118,38 @@ impl<M: Machine> Server<M> {
         });
     }
 
-    pub fn tell(&mut self, name: &'static str) {
+    pub fn trace_state(&mut self, name: &'static str) {
         if self.config.tla {
             self.note_down(name, About::State);
         }
     }
 
-    pub fn tell_wanted(&mut self, change: &Change) {
+    pub fn trace_change_proposed(&mut self, change: &Change) {
         if self.config.tla {
             self.note_down("ChangeConf", About::ChangeProposed(change.clone()));
         }
     }
 
-    pub fn tell_changed(&mut self) {
+    pub fn trace_change_applied(&mut self) {
         if self.config.tla {
             self.note_down("ApplyConfChange", About::ChangeApplied);
         }
     }
 
-    pub fn tell_sent(&mut self, to: NodeId, body: &Message<M>) {
+    pub fn trace_sent(&mut self, to: NodeId, body: &Message<M>) {
         if self.config.tla {
             self.note_letter(TracedMessage::of(self.me, to, body), false);
         }
     }
 
-    pub fn tell_received(&mut self, from: NodeId, body: &Message<M>) {
+    pub fn trace_received(&mut self, from: NodeId, body: &Message<M>) {
         if self.config.tla {
             self.note_letter(TracedMessage::of(from, self.me, body), true);
         }
     }
 
     /// A state counts as a message with all entries up to a place.
-    pub fn tell_snapshot(&mut self, from: NodeId, to: NodeId, entries: u64) {
+    pub fn trace_snapshot(&mut self, from: NodeId, to: NodeId, entries: u64) {
         if self.config.tla {
             let letter = TracedMessage { entries, ..TracedMessage::new("MsgSnap", from, to, self.term) };
             self.note_letter(Some(letter), to == self.me);
@@ -163,8 +163,8 @@ impl<M: Machine> Server<M> {
     }
 
     pub fn speak(&mut self, ctx: &mut Ctx<'_, M>) {
-        for told in std::mem::take(&mut self.told) {
-            ctx.output(Output::Told(Box::new(told)));
+        for told in std::mem::take(&mut self.trace) {
+            ctx.output(Output::Trace(Box::new(told)));
         }
     }
 }
@@ -180,9 +180,9 @@ fn list(ids: &[NodeId]) -> String {
 }
 
 /// The line's `event`, in JSON.
-impl fmt::Display for Told {
+impl fmt::Display for TraceEvent {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Told { name, term, commit, role, last, .. } = self;
+        let TraceEvent { name, term, commit, role, last, .. } = self;
         let (node, vote) = (number(Some(self.node)), number(self.vote));
         write!(f, "{{\"name\":\"{name}\",\"nid\":\"{node}\",")?;
         write!(f, "\"state\":{{\"term\":{term},\"vote\":\"{vote}\",\"commit\":{commit}}},")?;
