@@ -408,6 +408,14 @@ pub trait Describe: Protocol {
     const RELEASED: &'static [&'static str] = &[];
     /// Every input that `parse_input` accepts, as an example script line and a description; one list per embedded part.
     const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[];
+    /// Every flag that `parse_start_flags` accepts, as a complete example line and a description. The page offers each for the
+    /// nodes of the example's kind, with the nodes that are still running in place of a list of nodes.
+    const START_FLAGS: &'static [(&'static str, &'static str)] = &[];
+    /// Whether the fuzzer injects `stop`. Turning it on changes the run of every seed.
+    const FUZZ_STOP: bool = false;
+    /// Whether the fuzzer injects `forget`. Healing does not restore a forgotten connection, so the liveness properties must
+    /// hold by the system's own timeouts and keepalives.
+    const FUZZ_FORGET: bool = false;
     /// Functions of states by which a search can count them; see [`Describe::projection`].
     const PROJECTIONS: &'static [&'static str] = &[];
     /// Options that a search sets unless told otherwise.

@@ -56,6 +56,8 @@ pub struct Chronicle {
     /// Resources that took a message in this step.
     pub(super) visited: Vec<NodeId>,
     pub(super) disturbed: bool,
+    /// Nodes in an orderly shutdown.
+    stopping: Vec<NodeId>,
     pub operations: Operations,
     pub testimony: Testimony,
     pub notes: Notes,
@@ -171,6 +173,7 @@ impl Chronicle {
             stepped: Vec::new(),
             visited: Vec::new(),
             disturbed: false,
+            stopping: Vec::new(),
             operations: Operations::default(),
             testimony: Testimony::default(),
             notes: Notes::default(),
@@ -341,6 +344,9 @@ impl Chronicle {
     fn faulted(&mut self, time: Time, fault: &Fault) {
         self.story.news(time);
         self.disturbed = true;
+        if let Fault::Stop { node } = fault {
+            self.stopping.push(*node);
+        }
         let name = |id| self.names.node(id).to_owned();
         self.faults.performed(time, fault, &name, self.order.as_ref());
     }
@@ -451,8 +457,12 @@ impl Chronicle {
                 self.unsettled = true;
                 self.testimony.crashed(entry.node);
                 self.faults.crashed(time, self.names.node(entry.node), self.order.as_ref());
-                if self.order.is_none() {
-                    self.note(time, "{0} goes down", vec![Arg::Node(entry.node)]);
+                let was_stopping = self.stopping.contains(&entry.node);
+                self.stopping.retain(|node| *node != entry.node);
+                match (&self.order, was_stopping) {
+                    (None, true) => self.note(time, "{0} exits", vec![Arg::Node(entry.node)]),
+                    (None, false) => self.note(time, "{0} goes down", vec![Arg::Node(entry.node)]),
+                    (Some(_), _) => {}
                 }
             }
             Plain::Paused => {

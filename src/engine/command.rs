@@ -39,8 +39,17 @@ pub enum Command {
         node: Pick,
         how: Crash,
     },
+    /// Orderly shutdown (SIGTERM).
+    Stop {
+        node: Pick,
+    },
     Restart {
         node: Pick,
+    },
+    /// `flags` is the rest of the line, from `--` on.
+    RestartWithFlags {
+        node: Pick,
+        flags: String,
     },
     Pause {
         node: Pick,
@@ -80,6 +89,11 @@ pub enum Command {
         bandwidth: Option<u64>,
     },
     Reset {
+        a: Pick,
+        b: Pick,
+    },
+    /// A firewall silently drops the existing connections.
+    Forget {
         a: Pick,
         b: Pick,
     },
@@ -147,7 +161,8 @@ pub enum Command {
 /// The verbs of a script, for hints and for help.
 pub const VERBS: &[(&str, &str)] = &[
     ("crash", "crash n2 [power|torn]"),
-    ("restart", "restart n2"),
+    ("stop", "stop n2"),
+    ("restart", "restart n2 [--FLAG]"),
     ("pause", "pause n2"),
     ("resume", "resume n2"),
     ("isolate", "isolate n2"),
@@ -159,6 +174,7 @@ pub const VERBS: &[(&str, &str)] = &[
     ("lose", "lose n1 n2 30%"),
     ("bandwidth", "bandwidth n1 n2 50000 (bytes per second), or bandwidth n1 n2 off"),
     ("reset", "reset n1 n2"),
+    ("forget", "forget n1 n2"),
     ("drop", "drop n1 -> n3 Append [#2]"),
     ("duplicate", "duplicate n1 -> n3 Append [#2], or duplicate n1 n2 30%"),
     ("hold", "hold, or hold n1 -> n3"),
@@ -176,8 +192,9 @@ pub const VERBS: &[(&str, &str)] = &[
 
 /// Words that users are likely to try, and the hint for each group.
 const SYNONYMS: &[(&[&str], &str)] = &[
-    (&["kill", "shutdown"], "use `crash n2`, or `crash n2 power` for a power loss"),
-    (&["stop", "freeze"], "use `crash n2` to kill a process, or `pause n2` to suspend it"),
+    (&["kill"], "use `crash n2`, or `crash n2 power` for a power loss"),
+    (&["shutdown", "terminate"], "use `stop n2` for an orderly shutdown"),
+    (&["freeze"], "use `crash n2` to kill a process, or `pause n2` to suspend it"),
     (&["start", "boot"], "use `restart n2`"),
     (&["unpause"], "use `resume n2`"),
     (&["sleep", "wait"], "use `run 5s`, or `until` with a condition"),
@@ -222,7 +239,8 @@ impl Command {
                     None => Command::Pause { node },
                 }
             }
-            "restart" => Command::Restart { node: pick(line)? },
+            "stop" => Command::Stop { node: pick(line)? },
+            "restart" => parse_restart(line)?,
             "resume" => Command::Resume { node: pick(line)? },
             "isolate" => Command::Isolate { node: pick(line)? },
             "rejoin" => Command::Rejoin { node: pick(line)? },
@@ -237,6 +255,7 @@ impl Command {
             "duplicate" if arguments.ends_with('%') => Command::Double { link: link(line)?, percent: percent(line)? },
             "bandwidth" | "narrow" => Command::Narrow { link: link(line)?, bandwidth: bandwidth(line)? },
             "reset" => Command::Reset { a: pick(line)?, b: pick(line)? },
+            "forget" => Command::Forget { a: pick(line)?, b: pick(line)? },
             "drop" => Command::Drop(message(line)?),
             "duplicate" => Command::Duplicate(message(line)?),
             "hold" => Command::Hold(optional_link(line)?),
@@ -285,6 +304,7 @@ impl Command {
                 | Command::Lose { .. }
                 | Command::Double { .. }
                 | Command::Narrow { .. }
+                | Command::Forget { .. }
                 | Command::Hold(Some(_))
                 | Command::Release(Some(_))
         )
@@ -300,7 +320,7 @@ impl Command {
     /// What would end a fault that this begins.
     pub fn remedy(&self) -> Option<Command> {
         Some(match self {
-            Command::Crash { node, .. } => Command::Restart { node: node.clone() },
+            Command::Crash { node, .. } | Command::Stop { node } => Command::Restart { node: node.clone() },
             Command::Pause { node } => Command::Resume { node: node.clone() },
             Command::Isolate { node } => Command::Rejoin { node: node.clone() },
             Command::Cut(link) => Command::Mend(link.clone()),
@@ -323,7 +343,9 @@ impl Command {
     pub fn nodes(&mut self) -> Vec<&mut Pick> {
         match self {
             Command::Crash { node, .. }
+            | Command::Stop { node }
             | Command::Restart { node }
+            | Command::RestartWithFlags { node, .. }
             | Command::Pause { node }
             | Command::Resume { node }
             | Command::Isolate { node }
@@ -348,7 +370,7 @@ impl Command {
             | Command::Hold(Some(link))
             | Command::Release(Some(link)) => vec![&mut link.a, &mut link.b],
             Command::Partition(sides) | Command::Unite(sides) => sides.iter_mut().flatten().collect(),
-            Command::Reset { a, b } => vec![a, b],
+            Command::Reset { a, b } | Command::Forget { a, b } => vec![a, b],
             Command::Drop(message) | Command::Duplicate(message) | Command::Deliver(message) => {
                 vec![&mut message.from, &mut message.to]
             }
@@ -469,6 +491,15 @@ fn parse_crash(line: &mut Line<'_>) -> Result<Command, Wrong> {
     })
 }
 
+fn parse_restart(line: &mut Line<'_>) -> Result<Command, Wrong> {
+    let node = pick(line)?;
+    if !line.peek().is_some_and(|word| word.text.starts_with("--")) {
+        return Ok(Command::Restart { node });
+    }
+    let words: Vec<&str> = line.rest("")?.split_whitespace().collect();
+    Ok(Command::RestartWithFlags { node, flags: words.join(" ") })
+}
+
 fn bandwidth(line: &mut Line<'_>) -> Result<Option<u64>, Wrong> {
     if line.skip("off") { Ok(None) } else { line.number("a bandwidth in bytes per second", 1, 1 << 40).map(Some) }
 }
@@ -571,7 +602,9 @@ impl fmt::Display for Command {
         };
         match self {
             Command::Crash { node, how } => write!(f, "crash {node}{}", how_word(how)),
+            Command::Stop { node } => write!(f, "stop {node}"),
             Command::Restart { node } => write!(f, "restart {node}"),
+            Command::RestartWithFlags { node, flags } => write!(f, "restart {node} {flags}"),
             Command::Pause { node } => write!(f, "pause {node}"),
             Command::Resume { node } => write!(f, "resume {node}"),
             Command::Isolate { node } => write!(f, "isolate {node}"),
@@ -595,6 +628,7 @@ impl fmt::Display for Command {
             Command::Narrow { link, bandwidth: Some(bandwidth) } => write!(f, "bandwidth {link} {bandwidth}"),
             Command::Narrow { link, bandwidth: None } => write!(f, "bandwidth {link} off"),
             Command::Reset { a, b } => write!(f, "reset {a} {b}"),
+            Command::Forget { a, b } => write!(f, "forget {a} {b}"),
             Command::Drop(message) => write!(f, "drop {message}"),
             Command::Duplicate(message) => write!(f, "duplicate {message}"),
             Command::Hold(None) => f.write_str("hold"),

@@ -20,6 +20,10 @@ pub(crate) fn fault_sentence(fault: &Fault, names: &Names) -> Text {
     let command = match *fault {
         Fault::Crash { node, how } => Command::Crash { node: pick(node), how },
         Fault::Restart { node } => Command::Restart { node: pick(node) },
+        Fault::RestartWithFlags { node, ref flags } => {
+            Command::RestartWithFlags { node: pick(node), flags: flags.clone() }
+        }
+        Fault::Stop { node } => Command::Stop { node: pick(node) },
         Fault::Pause { node } => Command::Pause { node: pick(node) },
         Fault::Resume { node } => Command::Resume { node: pick(node) },
         Fault::Cut { from, to } => Command::Cut(link(from, to)),
@@ -29,6 +33,7 @@ pub(crate) fn fault_sentence(fault: &Fault, names: &Names) -> Text {
         Fault::Double { from, to, percent } => Command::Double { link: link(from, to), percent },
         Fault::Narrow { from, to, bandwidth } => Command::Narrow { link: link(from, to), bandwidth },
         Fault::Reset { a, b } => Command::Reset { a: pick(a), b: pick(b) },
+        Fault::Forget { a, b } => Command::Forget { a: pick(a), b: pick(b) },
         Fault::Drop(flight) | Fault::Duplicate(flight) => {
             let name = format!("#{}", flight.number);
             let message = MessagePick { from: pick(flight.from), to: pick(flight.to), name, nth: 1 };
@@ -61,6 +66,10 @@ fn sentence(command: &Command) -> Option<Text> {
         Command::Crash { node, how: Crash::Power } => text!("{node} loses power", node = who(node)),
         Command::Crash { node, how: Crash::Torn } => text!("{node} loses power during a write", node = who(node)),
         Command::Restart { node } => text!("{node} restarts", node = who(node)),
+        Command::RestartWithFlags { node, flags } => {
+            text!("{node} restarts with `{flags}`", node = who(node), flags = Text::verbatim(flags))
+        }
+        Command::Stop { node } => text!("{node} begins an orderly shutdown", node = who(node)),
         Command::Pause { node } => text!("{node} is paused", node = who(node)),
         Command::Resume { node } => text!("{node} resumes", node = who(node)),
         Command::Isolate { node } => text!("{node} is isolated", node = who(node)),
@@ -81,6 +90,9 @@ fn sentence(command: &Command) -> Option<Text> {
             text!("{link} is limited to {bytes} bytes/s", link = path(link))
         }
         Command::Reset { a, b } => text!("The connections between {a} and {b} are reset", a = who(a), b = who(b)),
+        Command::Forget { a, b } => {
+            text!("The connections between {a} and {b} are silently dropped", a = who(a), b = who(b))
+        }
         Command::Drop(message) => text!("{message} is dropped", message = letter(message)),
         Command::Duplicate(message) => text!("{message} is duplicated", message = letter(message)),
         Command::Deliver(message) => text!("{message} is delivered", message = letter(message)),

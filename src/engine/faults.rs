@@ -164,8 +164,8 @@ fn part(fault: &Fault, name: Name<'_>) -> Option<(Part, bool)> {
     };
     let held = || Part::of_nobody(Text::verbatim("hold"));
     Some(match fault {
-        Fault::Crash { node, .. } => (at(node, down), true),
-        Fault::Restart { node } => (at(node, down), false),
+        Fault::Crash { node, .. } | Fault::Stop { node } => (at(node, down), true),
+        Fault::Restart { node } | Fault::RestartWithFlags { node, .. } => (at(node, down), false),
         Fault::Pause { node } => (at(node, paused), true),
         Fault::Resume { node } => (at(node, paused), false),
         Fault::Cut { from, to } => (lane("cut", from, to), true),
@@ -186,6 +186,7 @@ fn part(fault: &Fault, name: Name<'_>) -> Option<(Part, bool)> {
         Fault::StepClock { .. }
         | Fault::Wipe { .. }
         | Fault::Reset { .. }
+        | Fault::Forget { .. }
         | Fault::Drop(_)
         | Fault::Duplicate(_)
         | Fault::Arm { .. }

@@ -10,6 +10,7 @@ use worker_api::frame::{
 };
 
 use crate::chronicle::Counts;
+use crate::command::Pick;
 use crate::outage::outages;
 use crate::run::{Run, is_server};
 use crate::{Claim, Engine as _};
@@ -157,6 +158,13 @@ fn node_verbs<P: Describe>(world: &World<P>, id: NodeId) -> Vec<Verb> {
     for trap in P::traps(world, id) {
         verbs.push(verb(trap.word, format!("{} {name} before {}", trap.command, trap.before), is_down.clone(), false));
     }
+    let is_stopping = world.slot(id).is_stopping().then(|| text!("{node} is already shutting down", node = name));
+    verbs.push(verb("Orderly shutdown", format!("stop {name}"), is_down.clone().or(is_stopping), false));
+    let runs = (!down).then(|| text!("crash the node first"));
+    for flags in P::START_FLAGS.iter().filter_map(|(example, _)| start_flags(world, id, example)) {
+        let word = text!("Restart with {flags}", flags = Text::verbatim(&flags));
+        verbs.push(Verb { word, line: format!("restart {name} {flags}"), refused: runs.clone(), primary: false });
+    }
     verbs.push(verb("Power loss", format!("crash {name} power"), is_down.clone(), false));
     verbs.push(verb("Power loss with a torn write", format!("crash {name} torn"), is_down, false));
     verbs.push(if world.slot(id).slow_disk().0 > 0 {
@@ -169,7 +177,6 @@ fn node_verbs<P: Describe>(world: &World<P>, id: NodeId) -> Vec<Verb> {
     } else {
         verb("Fail disk writes", format!("disk-error {name}"), None, false)
     });
-    let runs = world.node(id).is_some().then(|| text!("crash the node first"));
     verbs.push(verb("Wipe the disk", format!("wipe {name}"), runs, false));
     verbs.extend(Some(step_clock).filter(|_| !believes));
     let skewed = world.slot(id).clock.ppm != 0;
@@ -177,6 +184,23 @@ fn node_verbs<P: Describe>(world: &World<P>, id: NodeId) -> Vec<Verb> {
     let word = if skewed { "Stop clock drift" } else { "Clock drift +10%" };
     verbs.push(verb(word, format!("clock {name} rate {rate}ppm"), None, false));
     verbs
+}
+
+/// Adapts the flags of an example in [`Describe::START_FLAGS`] to a node: a list of nodes becomes this node and the running ones
+/// of its kind. Returns `None` if the example is about another kind of node.
+fn start_flags<P: Describe>(world: &World<P>, id: NodeId, example: &str) -> Option<String> {
+    let roster = world.roster();
+    let kind = roster.get(id).kind;
+    let mut words = example.split(' ').skip(1);
+    if !words.next()?.starts_with(kind.letter()) {
+        return None;
+    }
+    let (nodes, mut flags): (Vec<&str>, Vec<&str>) = words.partition(|word| Pick::looks_like_node(word));
+    if !nodes.is_empty() {
+        let survives = |other: &NodeId| *other == id || roster.get(*other).kind == kind && world.node(*other).is_some();
+        flags.extend(roster.ids().filter(survives).map(|other| roster.name(other)));
+    }
+    Some(flags.join(" "))
 }
 
 /// From so many members on, only links with which something is the matter are told of: there are thousands.
@@ -216,8 +240,9 @@ fn link_state<P: Describe>(world: &World<P>, a: NodeId, b: NodeId) -> LinkState 
         LinkState::Opening => 3,
         LinkState::Open => 4,
     };
-    for (_, here, there) in world.network().channels(a, b) {
+    for (channel, here, there) in world.network().channels(a, b) {
         let state = match (here, there) {
+            (End::Open(_), End::Open(_)) if world.network().is_forgotten(a, b, channel) => LinkState::HalfOpen,
             (End::Open(x), End::Open(y)) if x == y => LinkState::Open,
             (End::Opening(_), _) | (_, End::Opening(_)) => LinkState::Opening,
             (End::Open(_), _) | (_, End::Open(_)) => LinkState::HalfOpen,

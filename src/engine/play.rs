@@ -74,6 +74,7 @@ pub fn play_within(
     keep: Keep,
     most: u64,
 ) -> Result<Played, Problem> {
+    system::validate_script(system, &settings, script)?;
     let mut player = Player {
         most,
         engine: system.start(&settings, keep),

@@ -153,7 +153,7 @@ impl Script {
         }
         let mut script = Script::default();
         let mut in_transcript = false;
-        let text = text.strip_prefix('\u{feff}').unwrap_or(text);
+        let text = text.strip_prefix('\u{feff}').unwrap_or(text).replace("\r\n", "\n").replace('\r', "\n");
         for (index, raw) in text.lines().enumerate() {
             let number = index as u32 + 1;
             if in_transcript {
@@ -408,7 +408,9 @@ mod tests {
             "pause n2",
             "pause n2 before Append",
             "crash n2 torn before Append #3",
+            "stop n2",
             "restart n2",
+            "restart n4 --peers n4 n5",
             "resume n2",
             "isolate n3",
             "rejoin n3",
@@ -425,6 +427,7 @@ mod tests {
             "bandwidth n1 n2 5000",
             "bandwidth n1 -> n2 off",
             "reset n1 n2",
+            "forget n1 n2",
             "drop n1 -> n3 Ack",
             "duplicate n1 -> n3 Ack #2",
             "hold",

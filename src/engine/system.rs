@@ -4,7 +4,7 @@ use std::marker::PhantomData;
 
 use describe::{Describe, OwnVerb, Store};
 pub use sim::Settings;
-use sim::{Flaw, NodeId, OptionSpec, PHYSICS, Range, World};
+use sim::{Flaw, InvalidSetting, NodeId, OptionSpec, PHYSICS, Range, World};
 use text::{Text, text};
 use worker_api::naming::no_system;
 use worker_api::{Problem, ScenarioCard, SystemCard, Vocabulary, nearest};
@@ -31,7 +31,7 @@ pub trait System: Sync {
     fn stores(&self) -> &'static [Store];
     fn scenarios(&self) -> &'static [(&'static str, &'static str)];
     fn workloads(&self) -> &'static [(&'static str, &'static str)];
-    /// Every client and operator command: an example line and a description.
+    /// Every client and operator command, then every start flag: an example line and a description.
     fn commands(&self) -> Vec<(&'static str, &'static str)>;
     fn claims(&self) -> Vec<&'static str>;
     /// Terms of art with a sentence each.
@@ -41,6 +41,13 @@ pub trait System: Sync {
     fn says(&self, claim: &str) -> Option<&'static str>;
     /// Whether clients are set to do what the claims are made for.
     fn is_proper(&self, settings: &Settings) -> bool;
+    /// # Errors
+    /// The product refuses to start with these settings.
+    fn validate(&self, settings: &Settings) -> Result<(), InvalidSetting>;
+    /// See [`Describe::FUZZ_STOP`].
+    fn fuzzes_stop(&self) -> bool;
+    /// See [`Describe::FUZZ_FORGET`].
+    fn fuzzes_forget(&self) -> bool;
     /// Who comes to lead, in a clause; empty where nobody does.
     fn leads_by(&self) -> &'static str;
     /// The short names of messages.
@@ -131,7 +138,7 @@ impl<P: Describe> System for Entry<P> {
     }
 
     fn commands(&self) -> Vec<(&'static str, &'static str)> {
-        P::COMMANDS.concat()
+        P::COMMANDS.iter().copied().flatten().chain(P::START_FLAGS).copied().collect()
     }
 
     fn claims(&self) -> Vec<&'static str> {
@@ -148,6 +155,18 @@ impl<P: Describe> System for Entry<P> {
 
     fn is_proper(&self, settings: &Settings) -> bool {
         P::is_proper(settings)
+    }
+
+    fn validate(&self, settings: &Settings) -> Result<(), InvalidSetting> {
+        P::validate(settings)
+    }
+
+    fn fuzzes_stop(&self) -> bool {
+        P::FUZZ_STOP
+    }
+
+    fn fuzzes_forget(&self) -> bool {
+        P::FUZZ_FORGET
     }
 
     fn says(&self, claim: &str) -> Option<&'static str> {
@@ -239,7 +258,7 @@ pub fn scenario(system: &dyn System, name: &str) -> Result<&'static str, Problem
 /// The system that a script runs, and the settings it asks for.
 ///
 /// # Errors
-/// The place of the first option, flaw or system that does not exist.
+/// The place of the first option, flaw or system that does not exist, or of an option that the product refuses.
 pub fn settings(systems: Systems, script: &Script) -> Result<(&'static dyn System, Settings), Problem> {
     let system = find(systems, &script.system.text).map_err(|problem| script.system.blame(problem))?;
     let mut settings = Settings::defaults(system.options());
@@ -253,7 +272,31 @@ pub fn settings(systems: Systems, script: &Script) -> Result<(&'static dyn Syste
     for name in &script.flaws {
         set_flaw(system, &mut settings, &name.text, true).map_err(|problem| name.blame(problem))?;
     }
+    validate_script(system, &settings, script)?;
     Ok((system, settings))
+}
+
+/// Checks the options against each other. Call it after the last change: settings on the way there may be invalid.
+///
+/// # Errors
+/// The product refuses to start with these settings.
+pub fn validate(system: &dyn System, settings: &Settings) -> Result<(), Problem> {
+    system.validate(settings).map_err(|invalid| refusal(system, invalid))
+}
+
+/// Like [`validate`]. The error points at the line that sets the option, or else at the last option of the script.
+pub(crate) fn validate_script(system: &dyn System, settings: &Settings, script: &Script) -> Result<(), Problem> {
+    system.validate(settings).map_err(|invalid| {
+        let line = script.options.iter().rfind(|(name, _)| name.text == invalid.option).or(script.options.last());
+        line.map_or(&script.system, |(_, value)| value).blame(refusal(system, invalid))
+    })
+}
+
+fn refusal(system: &dyn System, InvalidSetting { option, reason }: InvalidSetting) -> Problem {
+    Problem::new(
+        text!("invalid option `{name}`: {reason}", name = Text::verbatim(option)),
+        text!("{system} refuses to start with this configuration", system = system.name()),
+    )
 }
 
 /// # Errors

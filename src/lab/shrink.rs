@@ -63,6 +63,9 @@ struct Shrinker<'a> {
 impl Shrinker<'_> {
     /// Keeps a plan if it still violates the claim.
     fn keep(&mut self, plan: Plan) -> bool {
+        if self.system.validate(&plan.settings).is_err() {
+            return false;
+        }
         let progress = Progress { attempts: ATTEMPTS - self.left, plan: &self.plan, violated: &self.violated };
         if self.left == 0 || !(self.keep_going)(&progress) {
             self.left = 0;
@@ -323,6 +326,13 @@ fn simpler(command: &Command, names: &[Pick]) -> Vec<Command> {
             simpler.retain(|other| other != command);
             simpler
         }
+        Command::Stop { node } => {
+            let crashes = named(node).into_iter().map(|node| Command::Crash { node, how: Crash::Process });
+            let stops = named(node).into_iter().map(|node| Command::Stop { node });
+            crashes.chain(stops).filter(|other| other != command).collect()
+        }
+        Command::RestartWithFlags { node, .. } => vec![Command::Restart { node: node.clone() }],
+        Command::Forget { a, b } => vec![Command::Reset { a: a.clone(), b: b.clone() }],
         Command::Pause { node } if !names.contains(node) => {
             names.iter().map(|node| Command::Pause { node: node.clone() }).collect()
         }

@@ -36,6 +36,12 @@ pub enum Due<P: Protocol> {
         peer: NodeId,
         channel: u8,
     },
+    /// The TCP keepalive of `node` checks a connection.
+    Probe {
+        node: NodeId,
+        peer: NodeId,
+        channel: u8,
+    },
 }
 
 /// How a node goes down.
@@ -56,6 +62,7 @@ pub enum Fault {
         node: NodeId,
         how: Crash,
     },
+    /// Boots a node that is down. A node that is still shutting down is killed first.
     Restart {
         node: NodeId,
     },
@@ -145,6 +152,20 @@ pub enum Fault {
     },
     /// What was armed and has not struck will not strike.
     Disarm,
+    /// Like `Restart`; the node's first event is the input that [`Protocol::parse_start_flags`] makes of `flags`.
+    RestartWithFlags {
+        node: NodeId,
+        flags: String,
+    },
+    /// Orderly shutdown (SIGTERM); see [`Protocol::stop_input`].
+    Stop {
+        node: NodeId,
+    },
+    /// A firewall silently drops the existing connections between two nodes. New connections and datagrams pass.
+    Forget {
+        a: NodeId,
+        b: NodeId,
+    },
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

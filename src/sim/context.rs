@@ -31,6 +31,7 @@ pub enum Effect<K: Kinds> {
     Exit,
     MarkAs { milestone: &'static str, template: &'static str, args: Vec<Arg> },
     Report { template: &'static str, args: Vec<Arg> },
+    KeepAlive { peer: NodeId, channel: u8, after: Span },
 }
 
 /// An operation of the history: the client's process and its number there.
@@ -130,6 +131,15 @@ impl<'a, K: Kinds> Context<'a, K> {
     pub fn close(&mut self, peer: NodeId, channel: u8) {
         let channel = self.channel_base + channel;
         self.effects.push(Effect::Close { peer, channel });
+    }
+
+    /// Turns on TCP keepalive at this end of an open connection, until it closes; call it on `Event::Connected`.
+    ///
+    /// A dead connection is reported as `Event::Lost` this long after its last traffic. While it is alive and idle, it is probed
+    /// at this period, and an answered probe counts as traffic.
+    pub fn keep_alive(&mut self, peer: NodeId, channel: u8, after: Span) {
+        let channel = self.channel_base + channel;
+        self.effects.push(Effect::KeepAlive { peer, channel, after });
     }
 
     /// Bytes said on a connection that the host has not taken yet: a thread that writes them stands still.
@@ -300,6 +310,7 @@ impl<'a, K: Kinds> Context<'a, K> {
                 Effect::Note { template, args } => Effect::Note { template, args },
                 Effect::Broken { why } => Effect::Broken { why },
                 Effect::Exit => Effect::Exit,
+                Effect::KeepAlive { peer, channel, after } => Effect::KeepAlive { peer, channel, after },
                 Effect::MarkAs { milestone, template, args } => Effect::MarkAs { milestone, template, args },
                 Effect::Report { template, args } => Effect::Report { template, args },
             };

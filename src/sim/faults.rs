@@ -17,10 +17,29 @@ impl<P: Protocol> World<P> {
         if let Some(why) = self.refusal(fault) {
             return Err(NoEffect(why));
         }
+        if let Fault::Restart { node } | Fault::RestartWithFlags { node, .. } = *fault
+            && self.slot(node).is_stopping
+        {
+            self.kill_stopping(node, observer);
+        }
         self.cause = self.see(fault.subject(), What::Faulted { fault }, observer);
         match *fault {
             Fault::Crash { node, how } => self.crash(node, how, observer),
             Fault::Restart { node } => self.restart(node, observer),
+            Fault::RestartWithFlags { node, ref flags } => {
+                let cause = self.cause;
+                self.restart(node, observer);
+                self.cause = cause;
+                // The node is down again if it exited or crashed while booting.
+                let _down = self.offer(node, P::parse_start_flags(flags).map_err(NoEffect)?, observer);
+            }
+            Fault::Stop { node } => match P::stop_input() {
+                Some(input) => {
+                    self.slot_mut(node).is_stopping = true;
+                    self.offer(node, input, observer)?;
+                }
+                None => self.crash(node, Crash::Process, observer),
+            },
             Fault::Pause { node } => self.pause(node, observer),
             Fault::Resume { node } => {
                 self.slot_mut(node).health = Health::Up;
@@ -34,6 +53,7 @@ impl<P: Protocol> World<P> {
             Fault::Double { from, to, percent } => self.network.direction_mut(from, to).faults.doubled = percent,
             Fault::Narrow { from, to, bandwidth } => self.network.direction_mut(from, to).faults.bandwidth = bandwidth,
             Fault::Reset { a, b } => self.reset(a, b, observer),
+            Fault::Forget { a, b } => self.forget(a, b),
             Fault::Drop(flight) => self.drop_flight(flight, observer),
             Fault::Duplicate(flight) => self.duplicate_flight(flight),
             Fault::Hold => self.held = true,
@@ -59,12 +79,18 @@ impl<P: Protocol> World<P> {
         let name = |id: NodeId| self.roster.name(id);
         let link = |from: NodeId, to: NodeId| format!("{} -> {}", name(from), name(to));
         match *fault {
-            Fault::Crash { node, .. } if !self.slot(node).health.is_alive() => {
+            Fault::Crash { node, .. } | Fault::Stop { node } if !self.slot(node).health.is_alive() => {
                 Some(text!("{node} is already down", node = name(node)))
             }
-            Fault::Restart { node } if self.slot(node).health.is_alive() => {
+            Fault::Stop { node } if self.slot(node).is_stopping => {
+                Some(text!("{node} is already shutting down", node = name(node)))
+            }
+            Fault::Restart { node } | Fault::RestartWithFlags { node, .. }
+                if self.slot(node).health.is_alive() && !self.slot(node).is_stopping =>
+            {
                 Some(text!("{node} is not down", node = name(node)))
             }
+            Fault::RestartWithFlags { ref flags, .. } => P::parse_start_flags(flags).err(),
             Fault::Pause { node } if !self.slot(node).is_up() => {
                 Some(text!("{node} is not running", node = name(node)))
             }
@@ -87,6 +113,15 @@ impl<P: Protocol> World<P> {
                 let open =
                     self.network.channels(a, b).any(|(_, here, there)| (here, there) != (End::Closed, End::Closed));
                 (!open).then(|| text!("{link} has no connection", link = link(a, b)))
+            }
+            Fault::Forget { a, b } => {
+                let is_live = |at, peer, channel| {
+                    matches!(self.network.end(at, peer, channel), End::Open(_))
+                        && !self.network.is_forgotten(at, peer, channel)
+                };
+                let any_live =
+                    self.network.channels(a, b).any(|(channel, ..)| is_live(a, b, channel) || is_live(b, a, channel));
+                (!any_live).then(|| text!("{link} has no connection", link = link(a, b)))
             }
             Fault::FailDisk { node, fails: true } if self.slot(node).disk_fails => {
                 Some(text!("{node}'s disk is already failing", node = name(node)))
@@ -119,6 +154,7 @@ impl<P: Protocol> World<P> {
         let slot = self.slot_mut(id);
         slot.health = if how == Crash::Process { Health::Crashed } else { Health::PowerLost };
         slot.node = None;
+        slot.is_stopping = false;
         slot.disk.crash(how == Crash::Torn);
         slot.inbox.clear();
         slot.unfinished.effects.clear();
@@ -134,6 +170,14 @@ impl<P: Protocol> World<P> {
             self.see(id, What::Completed { operation, completion }, observer);
         }
         self.hang_up(id, how == Crash::Process, observer);
+    }
+
+    /// Ends a shutdown as a supervisor does when the grace period is over, so that a restart always leaves the node running.
+    fn kill_stopping(&mut self, node: NodeId, observer: &mut impl Observer<P>) {
+        let template = "{0} has not finished shutting down and is killed";
+        self.cause = self.see(node, What::Noted { template, args: &[node.into()], is_report: true }, observer);
+        self.crash(node, Crash::Process, observer);
+        self.cause = 0;
     }
 
     fn restart(&mut self, node: NodeId, observer: &mut impl Observer<P>) {
@@ -167,6 +211,8 @@ impl Fault {
         match self {
             Fault::Crash { node, .. }
             | Fault::Restart { node }
+            | Fault::RestartWithFlags { node, .. }
+            | Fault::Stop { node }
             | Fault::Pause { node }
             | Fault::Resume { node }
             | Fault::StepClock { node, .. }
@@ -183,7 +229,7 @@ impl Fault {
             | Fault::Narrow { from, .. }
             | Fault::HoldLane { from, .. }
             | Fault::ReleaseLane { from, .. } => *from,
-            Fault::Reset { a, .. } => *a,
+            Fault::Reset { a, .. } | Fault::Forget { a, .. } => *a,
             Fault::Drop(flight) | Fault::Duplicate(flight) => flight.from,
             Fault::Hold | Fault::Release | Fault::Disarm => NodeId(0),
         }

@@ -119,6 +119,10 @@ impl<P: Protocol> Slot<P> {
         hash_all(self.inbox.iter().map(|arrival| &arrival.event), &mut hasher);
         hash_all(&self.unfinished.effects, &mut hasher);
         (self.clock.ppm, self.clock.offset, self.slow_disk, &self.open).hash(&mut hasher);
+        // State that few runs have is hashed only when present, so that the digests in shared links stay valid.
+        if self.is_stopping {
+            "stopping".hash(&mut hasher);
+        }
         hasher.finish()
     }
 
@@ -156,6 +160,12 @@ impl<P: Protocol> Direction<P> {
                 End::Open(incarnation) => (2, incarnation),
             };
             (channel as u8, state, base.abs_diff(incarnation), newest, half.unacked).hash(&mut hasher);
+            if half.forgotten > 0 {
+                ("forgotten", base.abs_diff(half.forgotten)).hash(&mut hasher);
+            }
+            if let Some(keep_alive) = half.keep_alive {
+                ("keepalive", keep_alive.after).hash(&mut hasher);
+            }
             bag.extend(half.queue.iter().map(|packet| packet.load.hash(base.abs_diff(packet.incarnation))));
             if delivery != Delivery::Fifo {
                 bag.sort_unstable();

@@ -48,7 +48,7 @@ pub use network::{CONTROL, End, FlightId, InFlight, LaneFaults};
 pub use observer::{Arg, Entry, Observer, What};
 pub use physics::{Delivery, Physics};
 pub use protocol::{Claim, Expectation, Kinds, Milestone, Protocol, Route, Setup, Value, Verdict, Witness};
-pub use settings::{Flaw, OptionSpec, PHYSICS, Range, Settings};
+pub use settings::{Flaw, InvalidSetting, OptionSpec, PHYSICS, Range, Settings};
 pub use slot::{Armed, Health, Slot};
 pub use time::{Span, Time};
 pub use world::{NoEffect, World};

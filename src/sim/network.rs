@@ -50,6 +50,12 @@ pub enum End {
     Open(u32),
 }
 
+impl End {
+    pub(super) fn open_incarnation(self) -> Option<u32> {
+        if let End::Open(incarnation) = self { Some(incarnation) } else { None }
+    }
+}
+
 #[derive(Clone, Debug)]
 pub(super) enum Load<P: Protocol> {
     Syn,
@@ -78,6 +84,16 @@ pub(super) struct Waiting {
     pub cause: u32,
 }
 
+/// The TCP keepalive of one end of a connection.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct KeepAlive {
+    pub after: Span,
+    pub last_traffic: Time,
+    /// When the queued [`Due::Probe`](super::Due::Probe) is due. Traffic does not move it; the probe reschedules itself.
+    pub probe_at: Time,
+    pub cause: u32,
+}
+
 /// The sending half of a connection's channel, with this end's state.
 #[derive(Clone, Debug)]
 pub(super) struct Half<P: Protocol> {
@@ -91,6 +107,9 @@ pub(super) struct Half<P: Protocol> {
     pub waiting: Option<Waiting>,
     /// Why this end last lost its connection, until it opens again.
     pub lost: Option<Loss>,
+    /// A firewall drops the packets of this incarnation and all earlier ones. Incarnations start at 1, so 0 means none.
+    pub forgotten: u32,
+    pub keep_alive: Option<KeepAlive>,
 }
 
 impl<P: Protocol> Default for Half<P> {
@@ -103,6 +122,8 @@ impl<P: Protocol> Default for Half<P> {
             unacked: 0,
             waiting: None,
             lost: None,
+            forgotten: 0,
+            keep_alive: None,
         }
     }
 }
@@ -117,6 +138,11 @@ impl<P: Protocol> Half<P> {
     /// Open, and nothing was ever in the way of its acknowledgements that is not mended and settled.
     pub fn is_untroubled(&self) -> bool {
         matches!(self.end, End::Open(_)) && self.unacked == 0 && self.waiting.is_none()
+    }
+
+    /// Whether this end is open on a connection that a firewall has forgotten.
+    pub fn is_forgotten(&self) -> bool {
+        matches!(self.end, End::Open(incarnation) if incarnation <= self.forgotten)
     }
 
     /// Bytes under way or arrived whose acknowledgement is not back.
@@ -179,6 +205,10 @@ impl<P: Protocol> Direction<P> {
 
     pub fn end(&self, channel: u8) -> End {
         self.channels.get(usize::from(channel)).map_or(End::Closed, |half| half.end)
+    }
+
+    pub fn keep_alive(&self, channel: u8) -> Option<KeepAlive> {
+        self.channels.get(usize::from(channel))?.keep_alive
     }
 
     /// The channel of a stream's packet, and its place there.
@@ -263,6 +293,11 @@ impl<P: Protocol> Network<P> {
 
     pub fn end(&self, at: NodeId, peer: NodeId, channel: u8) -> End {
         self.direction(at, peer).end(channel)
+    }
+
+    /// Whether `at` still has a connection open on this channel that a firewall has forgotten.
+    pub fn is_forgotten(&self, at: NodeId, peer: NodeId, channel: u8) -> bool {
+        self.direction(at, peer).channels.get(usize::from(channel)).is_some_and(Half::is_forgotten)
     }
 
     /// Bytes said on a connection beyond the window that the host takes.

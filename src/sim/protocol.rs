@@ -3,12 +3,12 @@
 use std::fmt::{Debug, Display};
 use std::hash::Hash;
 
-use text::{Inspect, Text};
+use text::{Inspect, Text, text};
 
 use super::context::Context;
 use super::id::{NodeId, Roster};
 use super::observer::What;
-use super::settings::{Flaw, OptionSpec, Settings};
+use super::settings::{Flaw, InvalidSetting, OptionSpec, Settings};
 use super::world::World;
 
 /// Anything that is part of a world's state.
@@ -92,6 +92,13 @@ pub trait Protocol: Kinds {
     fn milestones() -> &'static [Milestone];
     fn claims() -> &'static [Claim<Self>];
 
+    /// Checks the constraints between options. Scripts, links and the page report the error; the fuzzer avoids such settings.
+    ///
+    /// # Errors
+    /// The product would refuse to start with these settings.
+    fn validate(_settings: &Settings) -> Result<(), InvalidSetting> {
+        Ok(())
+    }
     fn configure(settings: &Settings) -> Self::Config;
     fn roster(config: &Self::Config) -> Roster<Self::Role>;
 
@@ -114,6 +121,18 @@ pub trait Protocol: Kinds {
     fn on_disk_error(_node: &mut Self::Node, _stable: &Self::Stable, _ctx: &mut Context<'_, Self>) {}
 
     fn parse_input(text: &str) -> Result<Self::Input, Text>;
+    /// Parses the flags of `restart n1 --flag ...`, from `--` on. The node boots as usual and gets the input as its first event.
+    ///
+    /// # Errors
+    /// The flags are unknown or malformed.
+    fn parse_start_flags(_text: &str) -> Result<Self::Input, Text> {
+        Err(text!("this system has no start flags"))
+    }
+    /// The input that `stop` (SIGTERM) gives to a node of any role, at most once per process. The node calls
+    /// [`Context::exit`] when it has shut down. With `None`, `stop` is a process crash.
+    fn stop_input() -> Option<Self::Input> {
+        None
+    }
     /// The input a workload offers for its `ordinal`-th turn, from 64 even bits.
     fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Self::Input>;
     /// The workloads by name, with what they do.

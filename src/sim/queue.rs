@@ -18,6 +18,7 @@ pub enum Rank {
     Arrive = 1,
     Fire = 2,
     Expire = 3,
+    Probe = 4,
 }
 
 impl Key {

@@ -48,6 +48,14 @@ pub enum Range {
     Choice(&'static [&'static str]),
 }
 
+/// Why a product refuses to start with a configuration whose options are each within their range.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct InvalidSetting {
+    /// The name of the option that the error points at.
+    pub option: &'static str,
+    pub reason: Text,
+}
+
 /// A known mistake that can be switched on.
 #[derive(Clone, Copy, Debug)]
 pub struct Flaw {

@@ -50,6 +50,7 @@ pub struct Slot<P: Protocol> {
     pub(super) open: Vec<OperationId>,
     pub(super) slow_disk: Span,
     pub(super) disk_fails: bool,
+    pub(super) is_stopping: bool,
     /// Where the sync under way of each file stands in the queue.
     pub(super) syncs: Vec<Option<Key>>,
 }
@@ -103,6 +104,7 @@ impl<P: Protocol> Slot<P> {
             open: Vec::new(),
             slow_disk: Span::ZERO,
             disk_fails: false,
+            is_stopping: false,
             syncs: Vec::new(),
         }
     }
@@ -129,6 +131,11 @@ impl<P: Protocol> Slot<P> {
     /// Its disk refuses what is written.
     pub fn disk_fails(&self) -> bool {
         self.disk_fails
+    }
+
+    /// Whether the process got SIGTERM and has not exited yet.
+    pub fn is_stopping(&self) -> bool {
+        self.is_stopping
     }
 
     pub fn is_up(&self) -> bool {

@@ -193,6 +193,7 @@ impl<P: Protocol> World<P> {
             Effect::Connect { peer, channel } => self.connect(id, peer, channel, observer),
             Effect::Close { peer, channel } if !self.has_heard(id, peer, channel) => {}
             Effect::Close { peer, channel } => self.close(id, peer, channel, observer),
+            Effect::KeepAlive { peer, channel, after } => self.keep_alive(id, peer, channel, after),
             Effect::SetTimer { timer, after } => self.set_timer(id, timer, after),
             Effect::CancelTimer { timer } => self.cancel_timer(id, &timer),
             Effect::Write { file, record } => {

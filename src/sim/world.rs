@@ -193,6 +193,7 @@ impl<P: Protocol> World<P> {
             Action::Happen(Due::Fire { node, timer }) => self.fire(node, timer, observer),
             Action::Happen(Due::Persist { node, file }) => self.persist(node, file, observer),
             Action::Happen(Due::Expire { node, peer, channel }) => self.expire(node, peer, channel, observer),
+            Action::Happen(Due::Probe { node, peer, channel }) => self.probe(node, peer, channel, observer),
             Action::Offer { node, input } => self.offer(node, input, observer),
             Action::Fault(fault) => self.fault(&fault, observer),
         }?;
@@ -200,7 +201,12 @@ impl<P: Protocol> World<P> {
         Ok(())
     }
 
-    fn offer(&mut self, node: NodeId, input: P::Input, observer: &mut impl Observer<P>) -> Result<(), NoEffect> {
+    pub(super) fn offer(
+        &mut self,
+        node: NodeId,
+        input: P::Input,
+        observer: &mut impl Observer<P>,
+    ) -> Result<(), NoEffect> {
         if self.slot(node).node.is_none() {
             return Err(NoEffect(text!("{node} is down", node = self.roster.name(node))));
         }

@@ -198,9 +198,19 @@ fn every_documented_client_command_parses() {
         let engine = system.start(&Settings::defaults(system.options()), Keep::default());
         assert!(!system.commands().is_empty(), "{}", system.name());
         for (line, description) in system.commands() {
-            let Ok(Command::Input { text, .. }) = Command::parse(&mut Line::new(line)) else { panic!("{line}") };
-            // The example's own node may exist only with other options.
-            let command = Command::Input { node: Pick::new(&engine.node_name(NodeId(0))), text };
+            // The example's own nodes may exist only with other options.
+            let first = engine.node_name(NodeId(0));
+            let node = Pick::new(&first);
+            let command = match Command::parse(&mut Line::new(line)) {
+                Ok(Command::Input { text, .. }) => Command::Input { node, text },
+                Ok(Command::RestartWithFlags { flags, .. }) => {
+                    let words = flags.split(' ').map(|word| if Pick::looks_like_node(word) { &first } else { word });
+                    let mut words: Vec<&str> = words.collect();
+                    words.dedup();
+                    Command::RestartWithFlags { node, flags: words.join(" ") }
+                }
+                _ => panic!("{line}"),
+            };
             assert_eq!(engine.check(&command), Ok(()), "{}: {line}", system.name());
             assert!(!description.is_empty(), "{}: {line}", system.name());
         }

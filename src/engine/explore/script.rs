@@ -94,7 +94,9 @@ fn line<P: Describe>(world: &World<P>, action: &Action<P>) -> String {
         Action::Happen(Due::Persist { node, file }) => {
             format!("persist {} {}", name(*node), P::FILES[usize::from(*file)])
         }
-        Action::Happen(Due::Expire { node, peer, .. }) => format!("reset {} {}", name(*node), name(*peer)),
+        Action::Happen(Due::Expire { node, peer, .. } | Due::Probe { node, peer, .. }) => {
+            format!("reset {} {}", name(*node), name(*peer))
+        }
         Action::Offer { node, input } => format!("{} {input}", name(*node)),
         Action::Fault(Fault::Restart { node }) => format!("restart {}", name(*node)),
         Action::Fault(Fault::Crash { node, .. }) => format!("crash {}", name(*node)),

@@ -207,6 +207,10 @@ impl<P: Describe> Run<P> {
         match command {
             Command::Crash { node, how } => self.fault_at(node, |node| Fault::Crash { node, how: *how }),
             Command::Restart { node } => self.fault_at(node, |node| Fault::Restart { node }),
+            Command::RestartWithFlags { node, flags } => {
+                self.fault_at(node, |node| Fault::RestartWithFlags { node, flags: flags.clone() })
+            }
+            Command::Stop { node } => self.fault_at(node, |node| Fault::Stop { node }),
             Command::Pause { node } => self.fault_at(node, |node| Fault::Pause { node }),
             Command::Resume { node } => self.fault_at(node, |node| Fault::Resume { node }),
             Command::Isolate { node } => {
@@ -241,6 +245,11 @@ impl<P: Describe> Run<P> {
             Command::Reset { a, b } => {
                 let (a, b) = (self.find(a)?, self.find(b)?);
                 self.perform(Action::Fault(Fault::Reset { a, b }))
+            }
+            Command::Forget { a, b } => {
+                // The fault covers both directions.
+                let link = LinkPick { a: a.clone(), b: b.clone(), one_way: true };
+                self.each_way(&link, |a, b| Fault::Forget { a, b })
             }
             Command::Drop(message) => {
                 let flight = self.flight(message)?;
@@ -363,9 +372,23 @@ impl<P: Describe> Run<P> {
             Command::Input { text, .. } => {
                 Self::parse_input(text).map(|_| ()).map_err(|why| (why, input_hint::<P>(text)))
             }
+            Command::RestartWithFlags { flags, .. } => self.check_start_flags(flags),
             Command::Workload { kind, .. } => known("workload", kind, P::WORKLOADS.iter().map(|(name, _)| *name)),
             _ => Ok(()),
         }
+    }
+
+    fn check_start_flags(&self, flags: &str) -> Result<(), (Text, Text)> {
+        if let Err(error) = P::parse_start_flags(flags) {
+            let examples = || P::START_FLAGS.iter().map(|(line, _)| *line);
+            let flag = flags.split(' ').next();
+            let similar = examples().find(|line| line.split(' ').nth(2) == flag);
+            return Err((error, example(similar.or(examples().next()).unwrap_or("restart n2"))));
+        }
+        flags
+            .split(' ')
+            .filter(|word| Pick::looks_like_node(word))
+            .try_for_each(|name| self.check_pick(&Pick::new(name)))
     }
 
     pub(super) fn check_pick(&self, pick: &Pick) -> Result<(), (Text, Text)> {

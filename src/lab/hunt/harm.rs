@@ -1,6 +1,7 @@
 //! What can break, and how each is drawn. A seed draws which of these exist in its run, and how often each comes.
 
 use engine::command::{Command, Pick};
+use engine::system::System;
 use sim::dice::Dice;
 use sim::{Crash, Span};
 
@@ -13,7 +14,7 @@ pub type Drawn = Vec<(Span, Part, Command)>;
 type Draw = fn(&Stage, &mut Dice) -> Drawn;
 
 /// Kinds of harm, with their weight in a run where they exist.
-pub const HARMS: &[(u64, Draw)] = &[
+const HARMS: &[(u64, Draw)] = &[
     (4, crash),
     (3, crash_before),
     (2, all_down),
@@ -32,6 +33,19 @@ pub const HARMS: &[(u64, Draw)] = &[
     (1, clock),
     (4, order),
 ];
+
+/// The kinds of fault that the fuzzer injects into a system, with their weights. A seed enables them by position, so the optional
+/// ones come last.
+pub fn fault_kinds(system: &dyn System) -> Vec<(u64, Draw)> {
+    let mut kinds = HARMS.to_vec();
+    if system.fuzzes_stop() {
+        kinds.push((3, stop));
+    }
+    if system.fuzzes_forget() {
+        kinds.push((2, forget));
+    }
+    kinds
+}
 
 const SOON: Span = Span::millis(1);
 
@@ -75,6 +89,12 @@ fn crash(stage: &Stage, dice: &mut Dice) -> Drawn {
     let node = stage.victim(dice);
     let relief = restarts(stage, &node);
     mended(Command::Crash { node, how: how(dice) }, relief, dice)
+}
+
+fn stop(stage: &Stage, dice: &mut Dice) -> Drawn {
+    let node = stage.victim(dice);
+    let relief = restarts(stage, &node);
+    mended(Command::Stop { node }, relief, dice)
 }
 
 /// The next of its kind, mostly.
@@ -163,6 +183,11 @@ fn partition(stage: &Stage, dice: &mut Dice) -> Drawn {
 fn reset(stage: &Stage, dice: &mut Dice) -> Drawn {
     let link = stage.link(dice);
     harm(Command::Reset { a: link.a, b: link.b })
+}
+
+fn forget(stage: &Stage, dice: &mut Dice) -> Drawn {
+    let link = stage.link(dice);
+    harm(Command::Forget { a: link.a, b: link.b })
 }
 
 fn slow(stage: &Stage, dice: &mut Dice) -> Drawn {

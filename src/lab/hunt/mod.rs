@@ -23,7 +23,6 @@ use worker_api::Problem;
 use worker_api::hunting::Quarry;
 use worker_api::tally::{Runs, Tally};
 
-use harm::HARMS;
 pub use plan::{Cue, Part, Plan, Tried, Violated};
 use stage::Stage;
 pub use story::Found;
@@ -42,7 +41,7 @@ const CALM: Span = Span::seconds(300);
 
 impl Hunt {
     /// # Errors
-    /// A system, an option or a flaw that does not exist.
+    /// A system, an option or a flaw that does not exist, or options that the product refuses.
     pub fn of(systems: Systems, quarry: &Quarry) -> Result<Hunt, Problem> {
         let system = system::find(systems, &quarry.system)?;
         let mut settings = Settings::defaults(system.options());
@@ -52,6 +51,7 @@ impl Hunt {
         for flaw in &quarry.flaws {
             system::set_flaw(system, &mut settings, flaw, true)?;
         }
+        system::validate(system, &settings)?;
         Ok(Hunt { system, settings, fixed: quarry.options.iter().map(|(name, _)| name.clone()).collect() })
     }
 
@@ -109,7 +109,8 @@ type Timed = Vec<(Time, Part, Command)>;
 /// Operations and harm, in no order of importance.
 fn troubles(system: &'static dyn System, stage: &Stage, dice: &mut Dice) -> Timed {
     let swarm = dice.bits();
-    let weights: Vec<u64> = HARMS
+    let kinds = harm::fault_kinds(system);
+    let weights: Vec<u64> = kinds
         .iter()
         .enumerate()
         .map(|(place, (weight, _))| if swarm >> place & 1 == 1 { *weight } else { 0 })
@@ -128,7 +129,7 @@ fn troubles(system: &'static dyn System, stage: &Stage, dice: &mut Dice) -> Time
         if dice.below(left.0 + left.1) < left.0 {
             left.0 -= 1;
             let mut draw = dice.below(all);
-            let chosen = HARMS.iter().zip(&weights).find(|(_, weight)| {
+            let chosen = kinds.iter().zip(&weights).find(|(_, weight)| {
                 let is_it = draw < **weight;
                 draw = draw.saturating_sub(**weight);
                 is_it

@@ -26,7 +26,7 @@ const SHORTER: &[u64] = &[1, 1, 2, 4];
 /// them at once happens there.
 const TIGHT: u64 = 25;
 
-/// How often settings are drawn anew that ask for what no claim promises.
+/// How often settings are drawn anew that ask for what no claim promises, or that the product refuses.
 const TRIES: u32 = 16;
 
 /// Draws every option that is not in `fixed`.
@@ -34,7 +34,7 @@ pub fn draw(system: &dyn System, settings: &mut Settings, fixed: &[String], dice
     for _ in 0..TRIES {
         let mut drawn = settings.clone();
         draw_once(system, &mut drawn, fixed, dice);
-        if system.is_proper(&drawn) {
+        if system.is_proper(&drawn) && system.validate(&drawn).is_ok() {
             *settings = drawn;
             return;
         }

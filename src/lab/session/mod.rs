@@ -610,6 +610,7 @@ impl OpenRun {
         for line in lines.lines() {
             system::change(self.system, &mut settings, line)?;
         }
+        system::validate(self.system, &settings)?;
         let (seen, told) = (self.timeline.position(), self.branch().told);
         let is_fresh =
             |undo: &Undo| Some(undo.branch) == self.branch().parent && undo.schedule == self.branch().schedule;

@@ -47,6 +47,13 @@ fn negated(command: &Command) -> Option<Text> {
         Command::Crash { node, how: Crash::Process } => text!("{node} had not crashed", node = name(node)?),
         Command::Crash { node, .. } => text!("{node} had not lost power", node = name(node)?),
         Command::Restart { node } => text!("{node} had not restarted", node = name(node)?),
+        Command::RestartWithFlags { node, flags } => {
+            text!("{node} had not restarted with `{flags}`", node = name(node)?, flags = Text::verbatim(flags))
+        }
+        Command::Stop { node } => text!("{node} had not been shut down", node = name(node)?),
+        Command::Forget { a, b } => {
+            text!("the connections between {a} and {b} had not been silently dropped", a = name(a)?, b = name(b)?)
+        }
         Command::Pause { node } => text!("{node} had not been paused", node = name(node)?),
         Command::Resume { node } => text!("{node} had not resumed", node = name(node)?),
         Command::Isolate { node } => text!("{node} had not been isolated", node = name(node)?),

@@ -140,7 +140,8 @@ impl Case {
 
     /// Where no single one decides: the smallest set that does.
     fn try_together(&mut self, suspects: &[Cause], tell: &mut dyn FnMut(&Answer) -> bool) {
-        let differs = |case: &Case, set: &[&Cause]| !case.without(set).is_as(&case.finding);
+        let differs =
+            |case: &Case, set: &[&Cause]| case.inputs.starts_without(set) && !case.without(set).is_as(&case.finding);
         // Without requests nothing happens at all, and the end of a fault needs the fault.
         let all: Vec<&Cause> = suspects.iter().filter(|cause| cause.kind < worker_api::why::Kind::Request).collect();
         let is_known = |proof: &Proof| proof.decides && proof.without.iter().any(|cause| all.contains(&cause));

@@ -64,8 +64,14 @@ impl Inputs {
             Some(Cause { words, line, kind, at: Some(entry.at.time), undo: Undo::Entry(place as u32) })
         });
         let mut suspects: Vec<Cause> = flaws.chain(options).chain(acts).collect();
+        suspects.retain(|cause| cause.kind != Kind::Setting || self.starts_without(&[cause]));
         suspects.sort_by_key(|cause| cause.kind);
         suspects
+    }
+
+    /// Whether the product accepts the configuration that is left without these causes.
+    pub fn starts_without(&self, causes: &[&Cause]) -> bool {
+        self.system.validate(&self.without(causes).settings).is_ok()
     }
 
     /// The same without these.

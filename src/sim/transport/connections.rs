@@ -25,8 +25,8 @@ impl<P: Protocol> World<P> {
         let (their_end, their_newest) = (theirs.end, theirs.newest);
         let half = self.network.direction_mut(at, peer).half(channel);
         half.newest = match their_end {
-            End::Opening(incarnation) => incarnation,
-            End::Closed | End::Open(_) => half.newest.max(their_newest) + 1,
+            End::Opening(incarnation) if incarnation > half.forgotten => incarnation,
+            _ => half.newest.max(their_newest) + 1,
         };
         let incarnation = half.newest;
         if self.physics.connected && reachable && self.listens(peer, channel) {
@@ -43,7 +43,7 @@ impl<P: Protocol> World<P> {
         slot.health.is_alive() && slot.node.as_ref().is_none_or(|node| P::listens(node, channel))
     }
 
-    fn signal(&mut self, from: NodeId, to: NodeId, channel: u8, incarnation: u32, load: Load<P>) {
+    pub(super) fn signal(&mut self, from: NodeId, to: NodeId, channel: u8, incarnation: u32, load: Load<P>) {
         self.transmit(from, to, channel, incarnation, load, BARE, self.cause);
     }
 
@@ -61,6 +61,9 @@ impl<P: Protocol> World<P> {
         let (open, opening) =
             (here.end(channel) == End::Open(incarnation), here.end(channel) == End::Opening(incarnation));
         let outdated = here.channels.get(usize::from(channel)).is_some_and(|half| incarnation < half.newest);
+        if open {
+            self.record_traffic(to, from, channel);
+        }
         match packet.load {
             Load::Syn if !self.slot(to).health.is_alive() => self.signal(to, from, channel, incarnation, Load::Reset),
             Load::Syn if open || outdated => {}
@@ -119,6 +122,7 @@ impl<P: Protocol> World<P> {
 
     /// A new state of an end has waited for nothing yet.
     fn enter(&mut self, at: NodeId, peer: NodeId, channel: u8, end: End) {
+        self.cancel_keep_alive(at, peer, channel);
         let half = self.network.direction_mut(at, peer).half(channel);
         half.end = end;
         half.unacked = 0;

@@ -40,13 +40,15 @@ impl<P: Protocol> World<P> {
     }
 
     /// No acknowledgement can come back to this sender.
-    pub(super) fn is_deaf(&self, from: NodeId, to: NodeId) -> bool {
-        self.network.faults(to, from).cut || self.slot(to).health == Health::PowerLost
+    pub(super) fn is_deaf(&self, from: NodeId, to: NodeId, channel: u8) -> bool {
+        self.network.faults(to, from).cut
+            || self.slot(to).health == Health::PowerLost
+            || self.network.is_forgotten(from, to, channel)
     }
 
     /// Lets go what stalled, as far as the cut, the hold and the send window allow.
     pub(super) fn flow(&mut self, from: NodeId, to: NodeId, channel: u8) {
-        let deaf = self.is_deaf(from, to);
+        let deaf = self.is_deaf(from, to, channel);
         let (now, physics) = (self.now, &self.physics);
         let direction = self.network.direction_mut(from, to);
         let faults = direction.faults;
@@ -81,7 +83,7 @@ impl<P: Protocol> World<P> {
 
     /// Begins or ends the waiting of one end: for an answer to its opening, or for an acknowledgement that cannot come.
     pub(super) fn watch(&mut self, from: NodeId, to: NodeId, channel: u8) {
-        let deaf = self.is_deaf(from, to);
+        let deaf = self.is_deaf(from, to, channel);
         let direction = self.network.direction(from, to);
         let blocked = deaf || direction.faults.cut;
         if !blocked && direction.channels.get(usize::from(channel)).is_some_and(Half::is_untroubled) {

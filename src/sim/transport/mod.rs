@@ -7,6 +7,7 @@
 mod connections;
 mod datagrams;
 mod flow;
+mod keep_alive;
 
 use std::sync::Arc;
 
@@ -77,7 +78,7 @@ impl<P: Protocol> World<P> {
     ) -> Result<(), NoEffect> {
         let FlightId { from, to, .. } = flight;
         let delivery = self.physics.delivery;
-        let deaf = self.is_deaf(from, to);
+        let deaf = self.is_deaf(from, to, channel);
         let direction = self.network.direction_mut(from, to);
         let faults = direction.faults;
         let half = direction.half(channel);
@@ -94,9 +95,15 @@ impl<P: Protocol> World<P> {
         if deaf {
             half.unacked += u64::from(packet.bytes);
         }
+        let is_forgotten = packet.incarnation <= half.forgotten;
+        let is_acknowledged = !deaf && half.keep_alive.is_some() && half.end == End::Open(packet.incarnation);
         self.queue.forget_arrival(flight, packet.arrives);
+        if is_acknowledged {
+            self.record_traffic(from, to, channel);
+        }
         self.cause = packet.cause;
         match (&packet.load, self.slot(to).health) {
+            _ if is_forgotten => self.report_dropped(from, to, [packet], "a firewall dropped the connection", observer),
             // Nobody answers, and the sender's transport begins to wonder.
             (Load::Data(body), Health::PowerLost) => {
                 self.see(to, What::Dropped { flight, to, body, why: "the receiver is down" }, observer);
