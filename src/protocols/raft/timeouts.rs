@@ -70,7 +70,7 @@ impl<M: Machine> Server<M> {
     fn arm_election_timer(&mut self, ctx: &mut Ctx<'_, M>) {
         let (config, timer, now) = (&self.config, &mut self.election_timer, ctx.monotonic());
         if config.rules == Rules::Etcd {
-            let since_tick = (now.0 + timer.tick_phase.0) % tick(config).0;
+            let since_tick = (now.0 + tick(config).0 - timer.tick_phase.0) % tick(config).0;
             timer.lease_end = now + Span(config.election_timeout.0.saturating_sub(since_tick));
             ctx.set_timer(Timer::Election, Span(timer.randomized_timeout.0.saturating_sub(since_tick)));
             return;
