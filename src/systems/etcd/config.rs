@@ -1,13 +1,19 @@
-//! What can be chosen before a run: etcd's flags, sessions, flaws, and the milestones that scripts wait for.
+//! Options, seeded bugs and milestones.
 
 use sim::joined;
-use sim::{Flaw, Milestone, NodeId, OptionSpec, Protocol, Range, Settings};
+use sim::{Flaw, InvalidSetting, Milestone, NodeId, OptionSpec, Protocol, Range, Settings, Span};
+use text::text;
 
 use raft::Raft;
 
+/// `maxElectionMs`.
+const MAX_ELECTION_TIMEOUT: Span = Span::seconds(50);
+/// gRPC raises a shorter keepalive time to this (`KeepaliveMinPingTime`).
+const MIN_KEEPALIVE_TIME: Span = Span::seconds(10);
+
 const SWITCH: &[&str] = &["on", "off"];
 
-const OWN_OPTIONS: [OptionSpec; 13] = [
+const OWN_OPTIONS: [OptionSpec; 17] = [
     OptionSpec::number("members", "3", 1, 7, "Initial number of members"),
     OptionSpec::number("spares", "0", 0, 3, "Number of spare servers that can be added"),
     OptionSpec {
@@ -32,16 +38,25 @@ const OWN_OPTIONS: [OptionSpec; 13] = [
     OptionSpec::choice(
         "failover",
         "on",
-        "Client failover: switch to the next endpoint when the current one does not respond",
+        "Client endpoints: all initial members, used round robin (on), or a single member (off)",
         SWITCH,
     ),
-    OptionSpec::span("request_timeout", "5s", "Client request timeout"),
+    OptionSpec::span("request_timeout", "5s", "Client deadline for a request, including its retries (command-timeout)"),
+    OptionSpec::number("max_unary_retries", "100", 1, 100, "Maximum attempts of a client request (MaxUnaryRetries)"),
+    OptionSpec::span("keepalive_time", "30s", "Silence after which a client pings a member (DialKeepAliveTime)"),
+    OptionSpec::span("keepalive_timeout", "10s", "Time that a client waits for a ping response (DialKeepAliveTimeout)"),
+    OptionSpec::choice(
+        "strict_reconfig_check",
+        "on",
+        "Reject membership changes that would lose quorum (strict-reconfig-check)",
+        SWITCH,
+    ),
 ];
 
 pub const OPTIONS: [OptionSpec; OWN_OPTIONS.len() + services::config::OPTIONS.len()] =
     joined(&OWN_OPTIONS, &services::config::OPTIONS);
 
-const OWN_FLAWS: [Flaw; 4] = [
+const OWN_FLAWS: [Flaw; 7] = [
     Flaw {
         name: "no_fencing",
         title: "The resource does not check fencing tokens",
@@ -66,39 +81,62 @@ const OWN_FLAWS: [Flaw; 4] = [
         violates: "state_machine_safety",
         scenario: "members_differ",
     },
+    Flaw {
+        name: "keepalive_not_retried",
+        title: "The client stops renewing its lease after one failed keep-alive",
+        violates: "healthy_clients_keep_leases",
+        scenario: "keepalive_not_retried",
+    },
+    Flaw {
+        name: "stale_leader_expires",
+        title: "A deposed leader reports a lease as expired by its own clock, and the client is told so",
+        violates: "healthy_clients_keep_leases",
+        scenario: "stale_leader_expires",
+    },
+    Flaw {
+        name: "watch_resumes_from_now",
+        title: "A watch that has had no event yet resumes from the current revision after a reconnection",
+        violates: "watches_start_at_creation",
+        scenario: "watch_resumes_from_now",
+    },
 ];
 
 pub const FLAWS: [Flaw; OWN_FLAWS.len() + services::config::FLAWS.len()] = joined(&OWN_FLAWS, &services::config::FLAWS);
 
-pub const GRANTED: &str = "lock acquired";
-pub const GIVEN_BACK: &str = "lock released";
-pub const SESSION_OVER: &str = "session expired";
-pub const LEASE_OVER: &str = "lease expired";
-pub const LEASES_ANEW: &str = "lease TTLs reset";
-pub const COMPACTED: &str = "watch compacted";
-pub const NO_LEADER: &str = "watch canceled";
+pub const LOCK_ACQUIRED: &str = "lock acquired";
+pub const LOCK_RELEASED: &str = "lock released";
+pub const SESSION_EXPIRED: &str = "session expired";
+pub const LEASE_EXPIRED: &str = "lease expired";
+pub const LEASES_RESET: &str = "lease TTLs reset";
+pub const WATCH_COMPACTED: &str = "watch compacted";
+pub const WATCH_CANCELED: &str = "watch canceled";
 pub const NO_SPACE: &str = "NOSPACE alarm";
-pub const ACCEPTED: &str = "write accepted";
-pub const REFUSED: &str = "write rejected";
-pub const MOVED: &str = "endpoint switched";
+pub const WRITE_ACCEPTED: &str = "write accepted";
+pub const WRITE_REJECTED: &str = "write rejected";
+pub const ENDPOINT_SWITCHED: &str = "endpoint switched";
+pub const MEMBER_STOPPED: &str = "member stopped";
 
-const OWN: [Milestone; 11] = [
-    Milestone { name: GRANTED, title: "A client acquires a lock" },
-    Milestone { name: GIVEN_BACK, title: "A client releases a lock" },
-    Milestone { name: SESSION_OVER, title: "A client finds that its session lease has expired" },
-    Milestone { name: LEASE_OVER, title: "The leader revokes a lease that was not renewed in time" },
-    Milestone { name: LEASES_ANEW, title: "A new leader resets every lease to its full TTL" },
-    Milestone { name: COMPACTED, title: "A watch fails because its start revision has been compacted" },
-    Milestone { name: NO_LEADER, title: "A member without a leader cancels a watch that requires one" },
+const OWN: [Milestone; 12] = [
+    Milestone { name: LOCK_ACQUIRED, title: "A client acquires a lock" },
+    Milestone { name: LOCK_RELEASED, title: "A client releases a lock" },
+    Milestone { name: SESSION_EXPIRED, title: "A client finds that its session lease has expired" },
+    Milestone { name: LEASE_EXPIRED, title: "The leader revokes a lease that was not renewed in time" },
+    Milestone { name: LEASES_RESET, title: "A new leader resets every lease to its full TTL" },
+    Milestone { name: WATCH_COMPACTED, title: "A watch fails because its start revision has been compacted" },
+    Milestone { name: WATCH_CANCELED, title: "A member without a leader cancels a watch that requires one" },
     Milestone { name: NO_SPACE, title: "A member's DB reaches its quota and raises the NOSPACE alarm" },
-    Milestone { name: ACCEPTED, title: "The resource accepts a write" },
-    Milestone { name: REFUSED, title: "The resource rejects a write with a stale fencing token" },
-    Milestone { name: MOVED, title: "A client switches to another member" },
+    Milestone { name: WRITE_ACCEPTED, title: "The resource accepts a write" },
+    Milestone { name: WRITE_REJECTED, title: "The resource rejects a write with a stale fencing token" },
+    Milestone {
+        name: ENDPOINT_SWITCHED,
+        title: "A client moves a stream to another member, or is given other endpoints",
+    },
+    Milestone { name: MEMBER_STOPPED, title: "A member exits after a shutdown or after its removal" },
 ];
 
-const RAFTS: &[Milestone] = raft::config::MILESTONES;
+const RAFT_MILESTONES: &[Milestone] = raft::config::MILESTONES;
 
-const WITHOUT_SERVICES: [Milestone; RAFTS.len() + OWN.len()] = joined(RAFTS, &OWN);
+const WITHOUT_SERVICES: [Milestone; RAFT_MILESTONES.len() + OWN.len()] = joined(RAFT_MILESTONES, &OWN);
 
 pub const MILESTONES: [Milestone; WITHOUT_SERVICES.len() + services::config::MILESTONES.len()] =
     joined(&WITHOUT_SERVICES, &services::config::MILESTONES);
@@ -108,6 +146,9 @@ pub struct Flaws {
     pub no_fencing: bool,
     pub no_second_look: bool,
     pub tombstone_lost: bool,
+    pub keepalive_not_retried: bool,
+    pub stale_leader_expires: bool,
+    pub watch_resumes_from_now: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -115,15 +156,20 @@ pub struct Config {
     pub raft: raft::Config,
     pub clients: u16,
     pub quota: u64,
-    /// In whole seconds.
+    /// The TTL that sessions request, in seconds.
     pub ttl: u64,
-    pub fails_over: bool,
+    /// Clients start with all initial members as endpoints.
+    pub failover: bool,
+    pub max_unary_retries: u64,
+    pub keepalive_time: Span,
+    pub keepalive_timeout: Span,
+    pub strict_reconfig_check: bool,
     pub services: services::Config,
     pub flaws: Flaws,
 }
 
 impl Config {
-    /// Members come first in the roster, then clients, the resource, and who takes part in a service.
+    /// Members come first in the roster, then clients, the resource, and the nodes of the service.
     pub fn new(settings: &Settings) -> Config {
         let inner = settings.for_part(
             Raft::options(),
@@ -140,6 +186,8 @@ impl Config {
             ],
         );
         let mut raft = raft::Config::new(&inner);
+        raft.peer_streams = true;
+        raft.syncs_commit = true;
         raft.has_two_clusters = settings.is("initial_cluster_state", "new");
         raft.flaws.applied_ahead = settings.has_flaw("applied_ahead");
         let clients = settings.number("clients") as u16;
@@ -149,16 +197,44 @@ impl Config {
             clients,
             quota: settings.number("quota"),
             ttl: settings.span("ttl").0.div_ceil(1_000_000),
-            fails_over: settings.is("failover", "on"),
+            failover: settings.is("failover", "on"),
+            max_unary_retries: settings.number("max_unary_retries"),
+            keepalive_time: settings.span("keepalive_time").max(MIN_KEEPALIVE_TIME),
+            keepalive_timeout: settings.span("keepalive_timeout"),
+            strict_reconfig_check: settings.is("strict_reconfig_check", "on"),
             flaws: Flaws {
                 no_fencing: settings.has_flaw("no_fencing"),
                 no_second_look: settings.has_flaw("no_second_look"),
                 tombstone_lost: settings.has_flaw("tombstone_lost"),
+                keepalive_not_retried: settings.has_flaw("keepalive_not_retried"),
+                stale_leader_expires: settings.has_flaw("stale_leader_expires"),
+                watch_resumes_from_now: settings.has_flaw("watch_resumes_from_now"),
             },
         }
+    }
+
+    /// The shortest TTL that a member grants: one and a half election timeouts, rounded up to seconds (`MinLeaseTTL`).
+    pub fn min_lease_ttl(&self) -> u64 {
+        self.raft.heartbeat.times(3 * self.raft.election_ticks() / 2).0.div_ceil(1_000_000)
     }
 
     pub fn resource(&self) -> NodeId {
         NodeId(self.raft.servers() + self.clients)
     }
+}
+
+/// Refuses the settings with which etcd does not start (`embed.Config.Validate`).
+pub fn validate(settings: &Settings) -> Result<(), InvalidSetting> {
+    let (heartbeat, election) = (settings.span("heartbeat"), settings.span("election_timeout"));
+    let (heartbeat_ms, election_ms) = (heartbeat.0 / 1_000, election.0 / 1_000);
+    let reason = if election < heartbeat.times(5) {
+        text!(
+            "--election-timeout[{election_ms}ms] should be at least as 5 times as --heartbeat-interval[{heartbeat_ms}ms]"
+        )
+    } else if election > MAX_ELECTION_TIMEOUT {
+        text!("--election-timeout[{election_ms}ms] is too long, and should be set less than 50000ms")
+    } else {
+        return Ok(());
+    };
+    Err(InvalidSetting { option: "election_timeout", reason })
 }

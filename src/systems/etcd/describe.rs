@@ -1,6 +1,6 @@
-//! How the system shows itself.
+//! How the page and the command line show the system.
 
-mod beside;
+mod history;
 mod nodes;
 mod store;
 
@@ -24,6 +24,8 @@ const SCENARIOS: &[(&str, &str)] = &[
     ("registry", scenario!("scenarios/registry.txt")),
     ("client_hangs", scenario!("scenarios/client_hangs.txt")),
     ("client_turns", scenario!("scenarios/client_turns.txt")),
+    ("leader_crash", scenario!("scenarios/leader_crash.txt")),
+    ("graceful_shutdown", scenario!("scenarios/graceful_shutdown.txt")),
     ("slow_disk", scenario!("scenarios/slow_disk.txt")),
     ("slow_disk_patient", scenario!("scenarios/slow_disk_patient.txt")),
     ("deposed_by_a_guest", scenario!("scenarios/deposed_by_a_guest.txt")),
@@ -37,6 +39,8 @@ const SCENARIOS: &[(&str, &str)] = &[
     ("watch_requires_leader", scenario!("scenarios/watch_requires_leader.txt")),
     ("added_too_early", scenario!("scenarios/added_too_early.txt")),
     ("added_as_learner", scenario!("scenarios/added_as_learner.txt")),
+    ("unhealthy_cluster", scenario!("scenarios/unhealthy_cluster.txt")),
+    ("force_new_cluster", scenario!("scenarios/force_new_cluster.txt")),
     ("two_members", scenario!("scenarios/two_members.txt")),
     ("old_read", scenario!("scenarios/old_read.txt")),
     ("wiped_member", scenario!("scenarios/wiped_member.txt")),
@@ -49,6 +53,9 @@ const SCENARIOS: &[(&str, &str)] = &[
     ("long_pause", scenario!("scenarios/long_pause.txt")),
     ("lock_after_the_lease", scenario!("scenarios/lock_after_the_lease.txt")),
     ("tombstone_lost", scenario!("scenarios/tombstone_lost.txt")),
+    ("keepalive_not_retried", scenario!("scenarios/keepalive_not_retried.txt")),
+    ("stale_leader_expires", scenario!("scenarios/stale_leader_expires.txt")),
+    ("watch_resumes_from_now", scenario!("scenarios/watch_resumes_from_now.txt")),
     ("instance_dies", scenario!("scenarios/instance_dies.txt")),
     ("one_instance", scenario!("scenarios/one_instance.txt")),
     ("bottleneck_moves", scenario!("scenarios/bottleneck_moves.txt")),
@@ -120,10 +127,12 @@ impl Describe for Etcd {
 
     const RELEASED: &'static [&'static str] =
         &[include_str!("released.txt"), raft::Raft::RELEASED[0], services::describe::RELEASED];
-    const COMMANDS: &'static [&'static [(&'static str, &'static str)]] =
-        &[input::COMMANDS, raft::CLUSTER_COMMANDS, services::COMMANDS];
+    const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[input::COMMANDS, services::COMMANDS];
 
-    const STORES: &'static [Store] = beside::STORES;
+    const START_FLAGS: &'static [(&'static str, &'static str)] =
+        &[("restart n1 --force-new-cluster", "Start a member as a one-member cluster that keeps its data")];
+
+    const STORES: &'static [Store] = history::STORES;
 
     fn copies(world: &World<Self>) -> Vec<u64> {
         copies(world)
@@ -173,17 +182,22 @@ impl Describe for Etcd {
         deadlines(world, |timer| match timer {
             Timer::Raft(timer) => sides::limit(timer),
             Timer::Request(_) => Some(Limit::new("the request times out", "request_timeout")),
-            Timer::Retry => Some(Limit::fixed("the client reconnects")),
-            Timer::Look | Timer::KeepAlive | Timer::Service(_) => None,
+            Timer::Retry(_) => Some(Limit::fixed("the client retries")),
+            Timer::Shutdown => Some(Limit::fixed("the member stops waiting and continues its shutdown")),
+            _ => None,
         })
     }
 
     fn waits(world: &World<Self>) -> Vec<WaitsFor> {
         let mut waits = Vec::new();
         for (id, client) in clients(world) {
-            let asked =
-                client.asked.first().map(|asked| text!("a response to `{call}`", call = Text::verbatim(&asked.call)));
-            waits.extend(asked.map(|what| WaitsFor::new(id, what, [client.home])));
+            if let Some(rpc) = client.rpcs.first() {
+                let what = text!("a response to `{call}`", call = Text::verbatim(&rpc.call));
+                waits.push(match rpc.member() {
+                    Some(member) => WaitsFor::new(id, what, [member]),
+                    None => WaitsFor::new(id, what, client.balancer.members()).needing(1),
+                });
+            }
             for lock in client.locks.iter().filter(|lock| lock.phase == Phase::Waiting) {
                 let holder = clients(world).find(|(_, other)| {
                     other.locks.iter().any(|held| held.name == lock.name && held.phase == Phase::Held)
@@ -195,11 +209,10 @@ impl Describe for Etcd {
         waits
     }
 
-    /// With the alarm raised nobody catches up with anything, and two clusters know nothing of each other: that is as it should
-    /// be.
+    /// The liveness properties do not hold with a NOSPACE alarm or with two separate clusters.
     fn is_proper(settings: &Settings) -> bool {
-        let is_one = settings.is("initial_cluster_state", "existing");
-        is_one && settings.number("quota") > 100_000 && settings.number("clients") > 0 && has_room(settings)
+        let is_one_cluster = settings.is("initial_cluster_state", "existing");
+        is_one_cluster && settings.number("quota") > 100_000 && settings.number("clients") > 0 && has_room(settings)
     }
 
     fn courses(world: &World<Self>) -> Vec<Course> {
@@ -211,7 +224,7 @@ impl Describe for Etcd {
     }
 
     fn said(operation: &Operation, answer: Option<&Outcome>) -> Option<Said> {
-        beside::said(operation, answer)
+        history::checker_op(operation, answer)
     }
 
     fn verbs(world: &World<Self>, id: NodeId) -> Vec<OwnVerb> {
@@ -255,10 +268,24 @@ fn tag(body: &Message) -> Tag {
         Message::Raft(body) => return raft_tags::tag(body),
         Message::Service(body) => return services::describe::tag(body),
         Message::Watch { keys, .. } => (format!("Watch {keys}"), Shape::Proposal, Fill::Request),
+        Message::RequireLeader { xid, call } => {
+            return raft_tags::tag(&raft::Message::ClientRequest { xid: *xid, call: call.clone() });
+        }
+        Message::RstStream { .. } => ("RstStream".to_owned(), Shape::Proposal, Fill::Request),
+        Message::Settings => ("Settings".to_owned(), Shape::Routine, yes),
+        Message::Ping => ("Ping".to_owned(), Shape::Routine, Fill::Request),
+        Message::PingAck => ("PingAck".to_owned(), Shape::Routine, yes),
+        Message::GoAway => ("GoAway".to_owned(), Shape::Decision, no),
+        Message::Created { revision, .. } => (format!("Created {revision}"), Shape::Decision, yes),
+        Message::StreamError { .. } => ("StreamError".to_owned(), Shape::Decision, no),
+        Message::Promote { .. } => ("Promote".to_owned(), Shape::Proposal, Fill::Request),
+        Message::PeerResp { error, .. } => {
+            ("PeerResp".to_owned(), Shape::Decision, if error.is_some() { no } else { yes })
+        }
         Message::Unwatch { .. } => ("Unwatch".to_owned(), Shape::Proposal, Fill::Request),
         Message::Events { revision, .. } => (format!("Events {revision}"), Shape::Decision, yes),
         Message::Cancelled { .. } => ("Cancelled".to_owned(), Shape::Decision, no),
-        Message::KeepAlive { lease } => (format!("KeepAlive {lease}"), Shape::Routine, Fill::Request),
+        Message::KeepAlive { lease, .. } => (format!("KeepAlive {lease}"), Shape::Routine, Fill::Request),
         Message::Renew { lease, .. } => (format!("Renew {lease}"), Shape::Routine, Fill::Request),
         Message::KeepAliveResp { lease, ttl: 0 } | Message::Renewed { lease, ttl: 0, .. } => {
             (format!("Expired {lease}"), Shape::Decision, no)
@@ -271,7 +298,10 @@ fn tag(body: &Message) -> Tag {
     };
     let rows = match body {
         Message::Events { changes, .. } => {
-            changes.iter().take(4).map(|change| Row::new(change.revision, store::words(change))).collect()
+            changes.iter().take(4).map(|change| Row::new(change.revision, store::change_text(change))).collect()
+        }
+        Message::StreamError { error, .. } | Message::PeerResp { error: Some(error), .. } => {
+            vec![Row::new("error", Text::verbatim(error))]
         }
         _ => Vec::new(),
     };

@@ -1,8 +1,9 @@
-//! What a person can ask of a client, in its own words.
+//! The commands of a script, and the workloads.
 
 use std::fmt;
 
 use machines::key_value::Word;
+use raft::members::Step;
 use raft::{Call, Change};
 use sim::NodeId;
 use sim::random::below;
@@ -10,44 +11,53 @@ use text::{Text, text};
 
 use super::store::{Keys, Pick, Range, Request, Store};
 
+const REQUIRE_LEADER: &str = "--require-leader";
+
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Input {
-    Ask(Call<Store>),
-    /// Put under the lease of the client's session: it is there as long as the client is. Without a value it is the client itself
-    /// that is known, under its own name.
+    /// A unary request.
+    Call {
+        call: Call<Store>,
+        require_leader: bool,
+    },
+    /// Puts a key under the session lease. With an empty value, the client registers its own name under the prefix `key`.
     Register {
         key: Word,
         value: Word,
     },
     Watch {
         keys: Keys,
-        /// From now on, where that is none.
+        /// The start revision; 0 starts after the current one.
         from: u64,
-        needs_leader: bool,
+        require_leader: bool,
     },
-    /// List, then watch: a copy that follows.
+    /// Keeps a local copy of a prefix: list, then watch.
     Cache(Word),
     Lock(Word),
     Unlock(Word),
-    /// An election of the client library: a lock whose holder leads something else.
     Campaign(Word),
     Resign(Word),
-    /// To the resource, by right of a lock.
+    /// Writes to the resource with a lock's fencing token.
     Write {
         lock: Word,
         value: Word,
     },
-    Use(NodeId),
-    /// Of a caller or an instance.
+    /// Replaces the client's endpoints (`SetEndpoints`).
+    Use(Vec<NodeId>),
     Service(services::Input),
+    /// SIGTERM.
+    Stop,
+    /// The member was started with `--force-new-cluster`.
+    ForceNewCluster,
 }
 
-/// Commands of the store and its client library. Raft and the services list their own.
+/// Commands of the store and its client library. The services list their own.
 pub const COMMANDS: &[(&str, &str)] = &[
     ("c1 put x 1", "Write a key"),
     ("c1 put x 1 --lease=1", "Write a key attached to a lease"),
+    ("c1 put x 1 --require-leader", "Write a key; fails at once if the member has no leader (works for any request)"),
     ("c1 get x", "Read a key (linearizable)"),
-    ("c1 get x --consistency=s", "Serializable read from the connected member; the value may be stale"),
+    ("c1 get x --consistency=s", "Serializable read from one member; the value may be stale"),
     ("c1 get x --rev=2", "Read a key as of a revision"),
     ("c1 get app/ --prefix", "Read all keys with a prefix"),
     ("c1 del x", "Delete a key"),
@@ -68,27 +78,36 @@ pub const COMMANDS: &[(&str, &str)] = &[
     ("c1 campaign boss", "Campaign in a client leader election"),
     ("c1 resign boss", "Resign from a client leader election"),
     ("c1 compact 5", "Discard the history before a revision (also `compaction`)"),
-    ("c1 defrag", "Defragment the connected member's DB"),
-    ("c1 alarm disarm", "Clear the NOSPACE alarm"),
+    ("c1 defrag", "Defragment the DB of each of the client's endpoints"),
+    ("c1 alarm list", "List the members that have raised the NOSPACE alarm"),
+    ("c1 alarm disarm", "Clear the NOSPACE alarms of all members"),
     ("c1 snapshot save", "Back up the store"),
     ("c1 snapshot restore", "Restore the backup on all members"),
     ("c1 snapshot restore --bump-revision", "Restore the backup with a higher revision, marked as compacted"),
+    ("c1 member list", "List the members"),
+    ("c1 member add n4", "Add a voting member"),
+    ("c1 member learn n4", "Add a learner (also `member add n4 --learner`)"),
+    ("c1 member promote n4", "Promote a learner that has caught up (also `member add n4`)"),
+    ("c1 member remove n2", "Remove a member; its process exits"),
+    ("c1 transfer n2", "Transfer leadership (also `move-leader`)"),
+    ("c1 use n2", "Use only this member as the client's endpoint"),
+    ("c1 use n1 n2 n3", "Use these members as the client's endpoints, round robin"),
 ];
 
 impl Input {
-    /// Reads what is asked of a client.
+    /// Parses a client command.
     ///
     /// # Errors
-    /// A sentence that says what is understood.
+    /// A message that names the expected syntax.
     pub fn parse(text: &str) -> Result<Input, Text> {
         if let Some(input) = services::Input::parse(text) {
             return input.map(Input::Service);
         }
-        let words: Vec<&str> = text.split_whitespace().collect();
+        let mut words: Vec<&str> = text.split_whitespace().collect();
         let server = raft::members::server;
         match words[..] {
             ["register", name] => Ok(Input::Register { key: format!("{name}/").into(), value: "".into() }),
-            ["lookup", name] => Ok(asked(Request::Range(Range::of(Keys::under(&format!("{name}/")), Pick::All)))),
+            ["lookup", name] => Ok(unary(Request::Range(Range::of(Keys::under(&format!("{name}/")), Pick::All)))),
             ["register", key, value] => Ok(Input::Register { key: key.into(), value: value.into() }),
             ["cache", prefix] => Ok(Input::Cache(prefix.into())),
             ["lock", name] => Ok(Input::Lock(name.into())),
@@ -96,16 +115,18 @@ impl Input {
             ["campaign", name] => Ok(Input::Campaign(name.into())),
             ["resign", name] => Ok(Input::Resign(name.into())),
             ["write", lock, value] => Ok(Input::Write { lock: lock.into(), value: value.into() }),
-            ["use", member] => Ok(Input::Use(server(member)?)),
-            ["transfer", member] => Ok(Input::Ask(Call::Transfer(server(member)?))),
-            ["member", ..] => Ok(Input::Ask(Call::Change(Change::parse(&words[1..].join(" "))?))),
+            ["use", ref members @ ..] if !members.is_empty() => {
+                Ok(Input::Use(members.iter().map(|member| server(member)).collect::<Result<_, _>>()?))
+            }
             ["watch", key, ref flags @ ..] => {
-                let mut watch = (Keys::one(key), 0, false);
+                let (mut keys, mut from, mut require_leader) = (Keys::one(key), 0, false);
                 for flag in flags {
                     match (*flag, flag.strip_prefix("--rev=")) {
-                        (_, Some(from)) => watch.1 = from.parse().map_err(|_| text!("invalid revision `{from}`"))?,
-                        ("--prefix", _) => watch.0.is_prefix = true,
-                        ("--require-leader", _) => watch.2 = true,
+                        (_, Some(start)) => {
+                            from = start.parse().map_err(|_| text!("invalid revision `{from}`", from = start))?;
+                        }
+                        ("--prefix", _) => keys.is_prefix = true,
+                        (REQUIRE_LEADER, _) => require_leader = true,
                         (other, _) => {
                             return Err(text!(
                                 "unknown flag `{other}`; expected `--prefix`, `--rev=5` or `--require-leader`"
@@ -113,31 +134,55 @@ impl Input {
                         }
                     }
                 }
-                Ok(Input::Watch { keys: watch.0, from: watch.1, needs_leader: watch.2 })
+                Ok(Input::Watch { keys, from, require_leader })
             }
-            _ => Request::parse(text).map(asked),
+            _ => {
+                let require_leader = words.contains(&REQUIRE_LEADER);
+                words.retain(|word| *word != REQUIRE_LEADER);
+                let call = match words[..] {
+                    ["transfer" | "move-leader", member] => Call::Transfer(server(member)?),
+                    ["member", "add", member, "--learner"] => {
+                        Call::Change(Change(vec![Step::AddLearner(server(member)?)]))
+                    }
+                    ["member"] | ["member", "add" | "learn" | "remove", ..] => {
+                        Call::Change(Change::parse(&words[1..].join(" "))?)
+                    }
+                    _ => to_call(Request::parse(&words.join(" "))?),
+                };
+                Ok(Input::Call { call, require_leader })
+            }
         }
     }
 }
 
-fn asked(request: Request) -> Input {
-    let is_local = matches!(&request, Request::Range(Range { is_local: true, .. }) | Request::Defragment);
-    Input::Ask(if is_local { Call::Local(request) } else { Call::Execute(request) })
+/// Serializable reads and defragmentation are served by the member itself; all other requests involve the leader.
+fn to_call(request: Request) -> Call<Store> {
+    let is_local = matches!(&request, Request::Range(Range { is_serializable: true, .. }) | Request::Defragment);
+    if is_local { Call::Local(request) } else { Call::Execute(request) }
+}
+
+fn unary(request: Request) -> Input {
+    Input::Call { call: to_call(request), require_leader: false }
 }
 
 impl fmt::Display for Input {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Input::Ask(Call::Local(request)) => request.fmt(f),
-            Input::Ask(call) => call.fmt(f),
+            Input::Call { call, require_leader } => {
+                match call {
+                    Call::Local(request) => request.fmt(f)?,
+                    call => call.fmt(f)?,
+                }
+                f.write_str(if *require_leader { " --require-leader" } else { "" })
+            }
             Input::Register { key, value } if value.is_empty() => write!(f, "register {}", key.trim_end_matches('/')),
             Input::Register { key, value } => write!(f, "register {key} {value}"),
-            Input::Watch { keys, from, needs_leader } => {
+            Input::Watch { keys, from, require_leader } => {
                 write!(f, "watch {keys}")?;
                 if *from > 0 {
                     write!(f, " --rev={from}")?;
                 }
-                f.write_str(if *needs_leader { " --require-leader" } else { "" })
+                f.write_str(if *require_leader { " --require-leader" } else { "" })
             }
             Input::Cache(prefix) => write!(f, "cache {prefix}"),
             Input::Lock(name) => write!(f, "lock {name}"),
@@ -145,7 +190,12 @@ impl fmt::Display for Input {
             Input::Campaign(name) => write!(f, "campaign {name}"),
             Input::Resign(name) => write!(f, "resign {name}"),
             Input::Write { lock, value } => write!(f, "write {lock} {value}"),
-            Input::Use(member) => write!(f, "use n{}", member.0 + 1),
+            Input::Use(members) => {
+                f.write_str("use")?;
+                members.iter().try_for_each(|member| write!(f, " n{}", member.0 + 1))
+            }
+            Input::Stop => f.write_str("stop"),
+            Input::ForceNewCluster => f.write_str("--force-new-cluster"),
             Input::Service(input) => input.fmt(f),
         }
     }
@@ -158,17 +208,18 @@ pub const WORKLOADS: &[(&str, &str)] = &[
     ("locks", "acquires a lock, writes to the resource four times, and releases the lock"),
     ("watched", "caches all keys, then repeats put, delete, compact and watch"),
     ("registered", "registers new keys under its session lease"),
+    ("watches", "alternately watches and writes one of three keys"),
 ];
 
 pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Input> {
     let key: Word = ["x", "y", "z"][below(bits, 3) as usize].into();
     let value: Word = format!("{}{ordinal}", char::from(b'a' + (client.0 % 26) as u8)).into();
     let get = |key: &str| Range::of(Keys::one(key), Pick::All);
-    let put = |key: Word, value: Word| asked(Request::Put { key, value, lease: None });
+    let put = |key: Word, value: Word| unary(Request::Put { key, value, lease: None });
     Some(match kind {
         "writes" => put(key, value),
-        "reads" => asked(Request::Range(get(&key))),
-        "mixed" if bits & 1 == 0 => asked(Request::Range(get(&key))),
+        "reads" => unary(Request::Range(get(&key))),
+        "mixed" if bits & 1 == 0 => unary(Request::Range(get(&key))),
         "mixed" => put(key, value),
         "locks" => match ordinal % 6 {
             1 => Input::Lock("printer".into()),
@@ -177,16 +228,18 @@ pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<I
         },
         "watched" if ordinal == 1 => Input::Cache("".into()),
         "watched" => {
-            // Alone, a client makes a revision with each of the first two, and the others are about the second.
+            // A single client creates two revisions per round; the compaction and the watch start at the delete.
             let revision = ordinal.div_ceil(4) * 2 + 1;
             match ordinal % 4 {
                 2 => put("x".into(), value),
-                3 => asked(Request::Delete(Keys::one("x"))),
-                0 => asked(Request::Compact { revision, drops_tombstone: false }),
-                _ => Input::Watch { keys: Keys::one("x"), from: revision - 2, needs_leader: false },
+                3 => unary(Request::Delete(Keys::one("x"))),
+                0 => unary(Request::Compact { revision, drops_tombstone: false }),
+                _ => Input::Watch { keys: Keys::one("x"), from: revision - 2, require_leader: false },
             }
         }
         "registered" => Input::Register { key: format!("web/{value}").into(), value: "here".into() },
+        "watches" if ordinal % 2 == 1 => Input::Watch { keys: Keys::one(&key), from: 0, require_leader: false },
+        "watches" => put(key, value),
         _ => return None,
     })
 }
@@ -196,7 +249,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn inputs_print_as_they_are_read() {
+    fn inputs_round_trip() {
         for text in [
             "put x 1",
             "get x --consistency=s",
@@ -210,6 +263,9 @@ mod tests {
             "resign boss",
             "write printer page",
             "use n2",
+            "use n1 n3",
+            "put x 1 --require-leader",
+            "member list",
             "transfer n3",
             "member learn n4",
             "rate 100",
@@ -217,8 +273,8 @@ mod tests {
         ] {
             assert_eq!(Input::parse(text).expect(text).to_string(), text);
         }
-        for wrong in ["lock", "watch", "watch x --all", "use c1", "write page", "member", "rate often"] {
-            assert!(Input::parse(wrong).is_err(), "{wrong}");
+        for invalid in ["lock", "watch", "watch x --all", "use c1", "write page", "member", "rate often"] {
+            assert!(Input::parse(invalid).is_err(), "{invalid}");
         }
     }
 }

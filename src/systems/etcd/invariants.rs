@@ -1,38 +1,49 @@
-//! The claims: all of Raft's, and what the store's clients may rely on.
+//! The properties: Raft's, and those that the store's clients rely on.
 
 use raft::invariants::{COUNT, claims};
 use raft::replicated::leader;
-use sim::{Claim, Expectation, Verdict, World};
+use sim::{Claim, Expectation, Span, Verdict, World};
 use text::text;
 
-use super::client::following::Kind;
-use super::ghost::Judged;
+use super::client::watch::Kind;
+use super::ghost::Check;
 use super::{Etcd, Node};
 
-const fn remembered(name: &'static str, says: &'static str, check: fn(&World<Etcd>) -> Verdict) -> Claim<Etcd> {
+const fn always(name: &'static str, says: &'static str, check: fn(&World<Etcd>) -> Verdict) -> Claim<Etcd> {
     Claim { name, says, expectation: Expectation::Always, check }
 }
 
-fn verdict(world: &World<Etcd>, judged: Judged) -> Verdict {
-    world.ghost().judgements.verdict(judged as u8, world.roster())
+fn verdict(world: &World<Etcd>, check: Check) -> Verdict {
+    world.ghost().checks.verdict(check as u8, world.roster())
 }
 
-/// Copies that follow the store end up as it is.
+/// A renewal in time is promised only on a network that does not lose or delay packets by itself.
+fn healthy_clients_keep_leases(world: &World<Etcd>) -> Verdict {
+    let physics = world.physics();
+    let is_fast = physics.latency.median().max(physics.disk.median()) <= Span::millis(20);
+    match verdict(world, Check::LeaseRenewed) {
+        violated @ Verdict::Violated { .. } if physics.loss == 0 && is_fast && physics.bandwidth >= 1_000_000 => {
+            violated
+        }
+        _ => verdict(world, Check::LeaseDenied),
+    }
+}
+
 fn caches_come_right(world: &World<Etcd>) -> Verdict {
     let Some(leader) = leader(world) else { return Verdict::Vacuous };
     let mut verdict = Verdict::Vacuous;
     for id in world.roster().ids() {
         let Some(Node::Client(client)) = world.node(id) else { continue };
-        for follower in &client.followers {
-            let Kind::Cache(copy) = &follower.kind else { continue };
+        for watch in &client.watches {
+            let Kind::Cache(cache) = &watch.kind else { continue };
             verdict = Verdict::Holds;
-            let there = leader.machine.pairs().filter(|pair| follower.keys.has(&pair.key));
-            if !there
+            let expected = leader.machine.pairs().filter(|pair| watch.keys.has(&pair.key));
+            if !expected
                 .map(|pair| (pair.key, pair.value))
-                .eq(copy.iter().map(|(key, value)| (key.clone(), value.clone())))
+                .eq(cache.iter().map(|(key, value)| (key.clone(), value.clone())))
             {
                 let name = world.roster().name(id);
-                let says = text!("{name}'s cache of `{keys}` differs from the store", keys = follower.keys);
+                let says = text!("{name}'s cache of `{keys}` differs from the store", keys = watch.keys);
                 return Verdict::Violated { says, nodes: vec![id] };
             }
         }
@@ -40,31 +51,41 @@ fn caches_come_right(world: &World<Etcd>) -> Verdict {
     verdict
 }
 
-const OWN: [Claim<Etcd>; 4] = [
+const OWN: [Claim<Etcd>; 6] = [
     Claim {
         name: "caches_come_right",
         says: "After faults heal, every list-watch cache matches the store",
         expectation: Expectation::Eventually,
         check: caches_come_right,
     },
-    remembered(
+    always(
         "watchers_miss_nothing",
         "A watch delivers every event once and in order, or fails with a compaction error",
-        |world| verdict(world, Judged::Watchers),
+        |world| verdict(world, Check::WatchEvents),
     ),
-    remembered(
+    always(
         "holders_have_their_key",
         "A client acquires a lock only if its key exists and is first in the queue",
-        |world| verdict(world, Judged::Holders),
+        |world| verdict(world, Check::Holders),
     ),
-    remembered("accepted_revisions_never_decrease", "The fencing tokens of accepted writes never decrease", |world| {
-        verdict(world, Judged::Resource)
+    always("accepted_revisions_never_decrease", "The fencing tokens of accepted writes never decrease", |world| {
+        verdict(world, Check::Resource)
     }),
+    always(
+        "healthy_clients_keep_leases",
+        "A client that can reach a healthy quorum keeps its lease",
+        healthy_clients_keep_leases,
+    ),
+    always(
+        "watches_start_at_creation",
+        "A watch delivers every event from its creation on, even if it reconnects before the first",
+        |world| verdict(world, Check::WatchStart),
+    ),
 ];
 
 pub const CLAIMS: [Claim<Etcd>; COUNT + OWN.len() + services::invariants::COUNT] = {
     let [a, b, c, d, e, f, g, h, i, j, k, l, m] = claims();
-    let [n, o, p, q] = OWN;
+    let [n, o, p, q, w, x] = OWN;
     let [r, s, t, u, v] = services::invariants::claims();
-    [a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s, t, u, v]
+    [a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, w, x, r, s, t, u, v]
 };

@@ -1,9 +1,7 @@
-//! etcd: the store that Kubernetes keeps its state in. Raft copies it to every member; around it are leases, watches, and
-//! clients that do not always know how they stand.
+//! etcd: a key-value store replicated by Raft, with leases and watches, and its client library clientv3.
 //!
-//! # What is in the log, and what is not
-//! *In it*: every change, every compaction, and that a lease is granted or over. *Not in it*: how long a lease has left. Only
-//! the leader's clock knows, so a new leader gives every lease its full time again.
+//! The Raft log holds every write, every compaction, and each lease's grant and revocation. It does not hold a lease's
+//! remaining time: only the leader tracks that, so a new leader resets every lease to its full TTL.
 //!
 //! `docs/systems/etcd.md` has the differences from real etcd and common misconceptions.
 
@@ -12,10 +10,11 @@
 pub mod client;
 mod config;
 mod describe;
+mod disk;
+pub mod errors;
 mod ghost;
 mod input;
 pub mod invariants;
-mod lessor;
 mod message;
 mod node;
 pub mod resource;
@@ -23,7 +22,6 @@ pub mod server;
 pub mod store;
 #[cfg(test)]
 mod tests;
-mod watches;
 
 use std::fmt;
 
@@ -31,22 +29,23 @@ use machines::key_value::Word;
 use raft::{Call, Raft};
 use services::Services;
 use sim::{
-    Claim, Context, Embeds, Event, Flaw, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Roster, Route, Settings,
-    Setup, Witness,
+    Claim, Context, Embeds, Event, Flaw, InvalidSetting, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Roster,
+    Route, Settings, Setup, Witness,
 };
 use text::{Text, text};
 
 pub use config::Config;
+pub use disk::{Record, Stable};
 pub use ghost::{Ghost, Output};
 pub use input::Input;
 pub use message::Message;
 pub use node::Node;
 use store::{Answer, Store};
 
-/// The replicated store.
-type Log = Raft<Store>;
+/// Raft with the store as its state machine.
+type StoreRaft = Raft<Store>;
 
-/// The system, as a type.
+/// The etcd system.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Etcd;
 
@@ -63,21 +62,33 @@ pub enum Role {
 pub enum Timer {
     Raft(raft::Timer),
     Service(services::Timer),
-    /// A member looks for leases that are over, and for watches without a leader.
-    Look,
-    /// Client: the answer to this request has not come in time.
+    /// Member: the periodic check for expired leases.
+    LeaseCheck,
+    /// Member: the next sample of whether there is a leader.
+    MonitorLeader,
+    /// Member: the next attempt or the deadline of a call to the leader.
+    Forward,
+    /// Member: the end of the current phase of its shutdown.
+    Shutdown,
+    /// Client: the deadline of a request.
     Request(u64),
-    /// Client: time to try another member.
-    Retry,
-    /// Client: time to renew its lease.
+    /// Client: the end of the backoff before a request or a watch is retried.
+    Retry(u64),
+    /// Client: the end of the backoff or of the connection attempt to this member.
+    Reconnect(NodeId),
+    /// Client: the gRPC keepalive of the connection to this member.
+    Ping(NodeId),
+    /// Client: the next tick of the lease keep-alive loop.
     KeepAlive,
+    /// Client: the check whether the lease has gone unrenewed for its TTL.
+    LeaseDeadline,
 }
 
-/// What a client does, for its history.
+/// An operation in a client's history.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Operation {
-    Ask(Call<Store>),
-    /// Itself, under this prefix.
+    Call(Call<Store>),
+    /// Registers the client itself under this prefix.
     Register(Word),
     Lock(Word),
     Unlock(Word),
@@ -93,7 +104,7 @@ pub enum Operation {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Outcome {
     Store(Answer),
-    /// By this revision.
+    /// The lock is held, with this fencing token.
     Locked(u64),
     Service(services::Answer),
     Ok,
@@ -102,7 +113,7 @@ pub enum Outcome {
 impl fmt::Display for Operation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let input = match self.clone() {
-            Operation::Ask(call) => Input::Ask(call),
+            Operation::Call(call) => Input::Call { call, require_leader: false },
             Operation::Register(key) => Input::Register { key, value: Word::default() },
             Operation::Lock(name) => Input::Lock(name),
             Operation::Unlock(name) => Input::Unlock(name),
@@ -138,27 +149,28 @@ pub type Ctx<'a> = Context<'a, Etcd>;
 impl Kinds for Etcd {
     type Message = Message;
     type Timer = Timer;
-    type Record = raft::Record<Store>;
+    type Record = Record;
     type Input = Input;
     type Output = Output;
     type Operation = Operation;
     type Answer = Outcome;
 
     const MESSAGES: &'static [&'static str] = &message::MESSAGES;
-    const FILES: &'static [&'static str] = <Log as Kinds>::FILES;
+    const FILES: &'static [&'static str] = &disk::FILES;
 
     fn kind(message: &Message) -> u8 {
         message.kind()
     }
 
-    /// A client has one connection for all that it asks and hears.
+    /// All of a client's requests and streams to a member share one connection.
     fn route(message: &Message) -> Route {
         match message {
             Message::Raft(message) => message.route(),
             Message::Service(message) => <Services as Kinds>::route(message),
-            Message::Renew { .. } | Message::Renewed { .. } | Message::Write { .. } | Message::Written { .. } => {
-                Route::Datagram
+            Message::Renew { .. } | Message::Renewed { .. } | Message::Promote { .. } | Message::PeerResp { .. } => {
+                Route::Stream(message::PEER)
             }
+            Message::Write { .. } | Message::Written { .. } => Route::Datagram,
             _ => Route::Stream(raft::message::CLIENT),
         }
     }
@@ -175,7 +187,11 @@ impl Kinds for Etcd {
         match message {
             Message::Raft(message) => message.is_routine(),
             Message::Service(message) => message.is_traffic(),
-            Message::KeepAlive { .. } | Message::Renew { .. } => true,
+            Message::KeepAlive { .. }
+            | Message::Renew { .. }
+            | Message::Settings
+            | Message::Ping
+            | Message::PingAck => true,
             Message::KeepAliveResp { ttl, .. } | Message::Renewed { ttl, .. } => *ttl > 0,
             _ => false,
         }
@@ -185,23 +201,29 @@ impl Kinds for Etcd {
         matches!(message, Message::Service(message) if message.is_traffic())
     }
 
-    fn file(record: &raft::Record<Store>) -> u8 {
+    fn file(record: &Record) -> u8 {
         record.file()
     }
 
     fn timer_name(timer: &Timer) -> String {
         match timer {
-            Timer::Raft(timer) => <Log as Kinds>::timer_name(timer),
+            Timer::Raft(timer) => <StoreRaft as Kinds>::timer_name(timer),
             Timer::Service(timer) => <Services as Kinds>::timer_name(timer),
-            Timer::Look => "lease check".to_owned(),
+            Timer::LeaseCheck => "lease check".to_owned(),
+            Timer::MonitorLeader => "leader check".to_owned(),
+            Timer::Forward => "forward".to_owned(),
+            Timer::Shutdown => "shutdown".to_owned(),
             Timer::Request(number) => format!("request {number}"),
-            Timer::Retry => "retry".to_owned(),
+            Timer::Retry(_) => "retry".to_owned(),
+            Timer::Reconnect(member) => format!("reconnect n{}", member.0 + 1),
+            Timer::Ping(member) => format!("ping n{}", member.0 + 1),
+            Timer::LeaseDeadline => "lease deadline".to_owned(),
             Timer::KeepAlive => "keepalive".to_owned(),
         }
     }
 }
 
-impl Embeds<Log> for Etcd {
+impl Embeds<StoreRaft> for Etcd {
     fn message(child: raft::Message<Store>) -> Message {
         Message::Raft(child)
     }
@@ -210,12 +232,12 @@ impl Embeds<Log> for Etcd {
         Timer::Raft(child)
     }
 
-    fn record(child: raft::Record<Store>) -> raft::Record<Store> {
-        child
+    fn record(child: raft::Record<Store>) -> Record {
+        Record::Raft(child)
     }
 
     fn operation(child: Call<Store>) -> Operation {
-        Operation::Ask(child)
+        Operation::Call(child)
     }
 
     fn answer(child: Answer) -> Outcome {
@@ -232,7 +254,7 @@ impl Embeds<Services> for Etcd {
         Timer::Service(child)
     }
 
-    fn record(child: services::Nothing) -> raft::Record<Store> {
+    fn record(child: services::Nothing) -> Record {
         match child {}
     }
 
@@ -245,18 +267,6 @@ impl Embeds<Services> for Etcd {
     }
 }
 
-/// An event as a member's replica perceives it; none if it is for others.
-fn raft_event(event: Event<Etcd>) -> Option<Event<Log>> {
-    Some(match event {
-        Event::Message { from, body: Message::Raft(body) } => Event::Message { from, body },
-        Event::Timer(Timer::Raft(timer)) => Event::Timer(timer),
-        Event::Durable { file, upto } => Event::Durable { file, upto },
-        Event::Connected { peer, channel } => Event::Connected { peer, channel },
-        Event::Lost { peer, channel, why } => Event::Lost { peer, channel, why },
-        _ => return None,
-    })
-}
-
 impl Protocol for Etcd {
     const NAME: &'static str = "etcd";
     const TITLE: &'static str = "etcd";
@@ -267,7 +277,7 @@ impl Protocol for Etcd {
     type Role = Role;
     type Config = Config;
     type Node = Node;
-    type Stable = raft::Stable<Store>;
+    type Stable = Stable;
     type Ghost = Ghost;
 
     fn options() -> &'static [OptionSpec] {
@@ -284,6 +294,10 @@ impl Protocol for Etcd {
 
     fn claims() -> &'static [Claim<Self>] {
         &invariants::CLAIMS
+    }
+
+    fn validate(settings: &Settings) -> Result<(), InvalidSetting> {
+        config::validate(settings)
     }
 
     fn configure(settings: &Settings) -> Config {
@@ -305,7 +319,7 @@ impl Protocol for Etcd {
         roster
     }
 
-    fn boot(setup: Setup<'_, Self>, stable: &raft::Stable<Store>, ctx: &mut Context<'_, Self>) -> Node {
+    fn boot(setup: Setup<'_, Self>, stable: &Stable, ctx: &mut Context<'_, Self>) -> Node {
         Node::boot(setup.role, *setup.config, stable, ctx)
     }
 
@@ -313,7 +327,7 @@ impl Protocol for Etcd {
         node.step(event, ctx);
     }
 
-    fn replay(stable: &mut raft::Stable<Store>, record: &raft::Record<Store>) {
+    fn replay(stable: &mut Stable, record: &Record) {
         stable.replay(record);
     }
 
@@ -323,6 +337,17 @@ impl Protocol for Etcd {
 
     fn parse_input(text: &str) -> Result<Input, Text> {
         Input::parse(text)
+    }
+
+    fn parse_start_flags(text: &str) -> Result<Input, Text> {
+        match text.trim() {
+            "--force-new-cluster" => Ok(Input::ForceNewCluster),
+            other => Err(text!("unknown flag `{other}`; expected `--force-new-cluster`")),
+        }
+    }
+
+    fn stop_input() -> Option<Input> {
+        Some(Input::Stop)
     }
 
     fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Input> {

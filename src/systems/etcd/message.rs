@@ -1,58 +1,99 @@
-//! What members, clients and the resource say beside Raft.
+//! The messages between members, clients and the resource, other than Raft's.
 
 use machines::key_value::Word;
+use raft::Call;
 use sim::NodeId;
 use sim::joined;
 use text::Inspect;
 
-use super::Log;
+use super::StoreRaft;
 use super::store::{Change, Keys, Store};
+
+/// The channel on which a member forwards lease renewals and promotions to the leader (peer HTTP).
+pub const PEER: u8 = 5;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Message {
     Raft(raft::Message<Store>),
     Service(services::Message),
-    /// Tell me what happens to these keys from this revision on.
+    /// A unary request made `WithRequireLeader`.
+    RequireLeader {
+        xid: u64,
+        call: Call<Store>,
+    },
+    /// The client has given up on a unary request.
+    RstStream {
+        xid: u64,
+    },
+    /// The member's HTTP/2 preface, which makes a new connection ready.
+    Settings,
+    Ping,
+    PingAck,
+    /// The member is shutting down: no new requests on this connection.
+    GoAway,
+    /// Creates a watch that starts at revision `from`, or after the current revision if that is 0.
     Watch {
         id: u64,
         keys: Keys,
         from: u64,
-        /// End it rather than be silent, where no leader is heard (`WithRequireLeader`).
-        needs_leader: bool,
+        require_leader: bool,
+    },
+    /// The watch was created when the member's store was at this revision.
+    Created {
+        id: u64,
+        revision: u64,
     },
     Unwatch {
         id: u64,
     },
-    /// All that happened to them up to this revision.
+    /// The watch's events up to this revision.
     Events {
         id: u64,
         revision: u64,
         changes: Vec<Change>,
     },
-    /// No more of this: what it wants is compacted away, or nobody leads.
+    /// The watch needs revisions that are compacted.
     Cancelled {
         id: u64,
-        compacted: Option<u64>,
+        compacted: u64,
+    },
+    /// The member ends a watch or a keep-alive stream.
+    StreamError {
+        id: u64,
+        error: &'static str,
     },
     KeepAlive {
+        stream: u64,
         lease: u64,
+        /// This is the stream's first message.
+        opens: bool,
     },
-    /// It lasts so many seconds from now; none if it is over.
+    /// `ttl` is in seconds, and 0 if the lease was not found.
     KeepAliveResp {
         lease: u64,
         ttl: u64,
     },
-    /// Member to leader, whose clock alone ends leases, and back.
+    /// Member to leader: renew a lease (`leasehttp.RenewHTTP`).
     Renew {
+        id: u64,
         lease: u64,
-        client: NodeId,
     },
     Renewed {
+        id: u64,
         lease: u64,
-        client: NodeId,
         ttl: u64,
     },
-    /// To the resource, with the revision at which its sender's lock was taken.
+    /// Member to leader: check that a learner can be promoted (`promoteMemberHTTP`).
+    Promote {
+        id: u64,
+        learner: NodeId,
+    },
+    /// The response to `Promote`, or to a `Renew` that failed.
+    PeerResp {
+        id: u64,
+        error: Option<&'static str>,
+    },
+    /// Client to resource, with the lock's fencing token.
     Write {
         number: u64,
         token: u64,
@@ -60,17 +101,37 @@ pub enum Message {
     },
     Written {
         number: u64,
-        /// The latest revision that the resource has seen, where that was too late for this write.
+        /// The resource's highest token, if it rejected the write.
         refused: Option<u64>,
     },
 }
 
-const RAFTS: &[&str] = <Log as sim::Kinds>::MESSAGES;
+const RAFT_MESSAGES: &[&str] = <StoreRaft as sim::Kinds>::MESSAGES;
 
-const OWN: [&str; 10] =
-    ["Watch", "Unwatch", "Events", "Cancelled", "KeepAlive", "KeepAliveResp", "Renew", "Renewed", "Write", "Written"];
+const OWN: [&str; 20] = [
+    "Watch",
+    "Unwatch",
+    "Events",
+    "Cancelled",
+    "KeepAlive",
+    "KeepAliveResp",
+    "Renew",
+    "Renewed",
+    "Write",
+    "Written",
+    "Created",
+    "StreamError",
+    "Promote",
+    "PeerResp",
+    "RequireLeader",
+    "RstStream",
+    "Settings",
+    "Ping",
+    "PingAck",
+    "GoAway",
+];
 
-const WITHOUT_SERVICES: [&str; RAFTS.len() + OWN.len()] = joined(RAFTS, &OWN);
+const WITHOUT_SERVICES: [&str; RAFT_MESSAGES.len() + OWN.len()] = joined(RAFT_MESSAGES, &OWN);
 
 pub const MESSAGES: [&str; WITHOUT_SERVICES.len() + services::message::MESSAGES.len()] =
     joined(&WITHOUT_SERVICES, &services::message::MESSAGES);
@@ -90,7 +151,17 @@ impl Message {
             Message::Renewed { .. } => 7,
             Message::Write { .. } => 8,
             Message::Written { .. } => 9,
+            Message::Created { .. } => 10,
+            Message::StreamError { .. } => 11,
+            Message::Promote { .. } => 12,
+            Message::PeerResp { .. } => 13,
+            Message::RequireLeader { .. } => 14,
+            Message::RstStream { .. } => 15,
+            Message::Settings => 16,
+            Message::Ping => 17,
+            Message::PingAck => 18,
+            Message::GoAway => 19,
         };
-        RAFTS.len() as u8 + own
+        RAFT_MESSAGES.len() as u8 + own
     }
 }

@@ -1,4 +1,4 @@
-//! A node in its role.
+//! A node of any role, and the accessors that Raft and the services need.
 
 use raft::replicated::Replicated;
 use services::{Part, Served};
@@ -8,7 +8,7 @@ use super::client::Client;
 use super::resource::Resource;
 use super::server::{Replica, Server};
 use super::store::Store;
-use super::{Config, Ctx, Etcd, Ghost, Input, Message, Output, Role, Timer};
+use super::{Config, Ctx, Etcd, Ghost, Input, Message, Output, Role, Stable, Timer};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Node {
@@ -18,25 +18,30 @@ pub enum Node {
 }
 
 impl Node {
-    pub fn boot(role: Role, config: Config, stable: &raft::Stable<Store>, ctx: &mut Ctx<'_>) -> Node {
+    pub fn boot(role: Role, config: Config, stable: &Stable, ctx: &mut Ctx<'_>) -> Node {
         match role {
             Role::Server => Node::Server(Box::new(Server::boot(config, stable, ctx))),
-            Role::Client => Node::Client(Box::new(Client::boot(config, ctx))),
+            Role::Client => {
+                let mut client = Client::boot(config, ctx);
+                client.balancer.connect(ctx);
+                Node::Client(Box::new(client))
+            }
             Role::Resource => Node::Resource(Box::new(Resource::boot(config))),
             Role::Service(role) => {
                 let mut client = Client::boot(config, ctx);
-                client.take_part(role, ctx);
+                client.start_service(role, ctx);
                 Node::Client(Box::new(client))
             }
         }
     }
 
-    /// Whether its host takes a connection: a service's part may not be there.
+    /// Whether the node accepts connections on a channel. A stopped instance and a member that is shutting down do not.
     pub fn listens(&self, channel: u8) -> bool {
         match self {
             Node::Client(client) if channel == services::message::CHANNEL => {
                 client.part.as_ref().is_some_and(|part| part.listens())
             }
+            Node::Server(server) if channel == raft::message::CLIENT => server.shutdown.is_none(),
             _ => true,
         }
     }
@@ -68,8 +73,8 @@ impl Replicated for Etcd {
         }
     }
 
-    fn disk(stable: &raft::Stable<Store>) -> &raft::Stable<Store> {
-        stable
+    fn disk(stable: &Stable) -> &raft::Stable<Store> {
+        &stable.raft
     }
 
     fn output(output: &Output) -> Option<&raft::Output<Store>> {
@@ -95,7 +100,7 @@ impl Replicated for Etcd {
 
     fn home(node: &Node) -> Option<NodeId> {
         match node {
-            Node::Client(client) => Some(client.home),
+            Node::Client(client) => Some(client.balancer.current()),
             _ => None,
         }
     }

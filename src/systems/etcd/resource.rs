@@ -1,11 +1,11 @@
-//! The protected resource: a write comes with the revision at which its sender's lock was taken.
+//! The resource that a lock protects. Each write carries the sender's fencing token.
 
 use machines::fence::Fence;
 use sim::Event;
 use text::Text;
 
 use super::message::Message;
-use super::{Config, Ctx, Etcd, Output, config};
+use super::{Config, Ctx, Etcd, Input, Output, config};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Resource {
@@ -27,13 +27,14 @@ impl Resource {
                     ctx.output(Output::Accepted { token });
                 }
                 let (milestone, template) = if is_accepted {
-                    (config::ACCEPTED, "write from {0} accepted (fencing token {1})")
+                    (config::WRITE_ACCEPTED, "write from {0} accepted (fencing token {1})")
                 } else {
-                    (config::REFUSED, "write from {0} rejected (stale fencing token {1})")
+                    (config::WRITE_REJECTED, "write from {0} rejected (stale fencing token {1})")
                 };
                 ctx.mark_as(milestone, template, [from.into(), token.into()]);
                 ctx.send(from, Message::Written { number, refused: (!is_accepted).then_some(highest) });
             }
+            Event::Input(Input::Stop) => ctx.exit(),
             Event::Input(input) => {
                 ctx.note(
                     "{0} is a resource; `{1}` is a client command",

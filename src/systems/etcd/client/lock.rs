@@ -1,132 +1,132 @@
-//! The lock of etcd's client library (`concurrency.Mutex`), step by step. Whoever wants it puts a key under its lease; the key
-//! that was created first has the lock. The others each wait for the one before them to go, and look again.
+//! `concurrency.Mutex` and `concurrency.Election`. Each contender creates a key under its lease, and the key with the lowest
+//! create revision wins. Every other contender waits for the deletion of the key just ahead of its own.
 
 use machines::key_value::Word;
+use raft::Call;
 use sim::{Completion, OperationId};
 use text::Text;
 
 use super::{Client, Purpose};
 use crate::store::{Answer, Body, Compare, Keys, Pair, Pick, Range, Request, Target};
-use crate::{Ctx, Operation, Outcome, Output, config};
+use crate::{Ctx, Operation, Outcome, Output, config, errors};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Lock {
-    /// Of this attempt: what an earlier one asked for comes too late.
+    /// Identifies this attempt, so that responses to an earlier one are ignored.
     pub id: u64,
     pub name: Word,
-    /// The key that stands for this client.
+    pub is_election: bool,
+    /// This client's key, and the lease that it is attached to.
     pub key: Word,
-    /// When that was created: whoever comes later has a higher one.
+    lease: Option<u64>,
+    /// The key's create revision, which is the fencing token.
     pub revision: u64,
     pub phase: Phase,
-    /// Somebody waits for the lock.
+    /// The `lock` or `campaign` that has not returned yet.
     pub operation: Option<OperationId>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Phase {
-    /// There is no lease yet.
-    Session,
-    /// Its key is being put.
-    Entering,
-    /// Who is before it?
-    Looking,
-    /// That one's key is watched.
+    /// Waiting for the session lease, or for an earlier unlock to finish.
+    Starting,
+    /// Creating the key (`tryAcquire`).
+    Enqueuing,
+    /// Reading the key just ahead (`waitDeletes`).
+    FindingPredecessor,
+    /// Watching that key (`waitDelete`).
     Waiting,
-    /// Is its own key still there?
+    /// Checking that its own key still exists.
     Checking,
     Held,
 }
 
+fn get(keys: Keys, pick: Pick) -> Request {
+    Request::Range(Range::of(keys, pick))
+}
+
+impl Lock {
+    fn prefix(&self) -> Keys {
+        Keys::under(&format!("{}/", self.name))
+    }
+}
+
 impl Client {
-    pub(super) fn lock(&mut self, as_asked: Operation, name: Word, ctx: &mut Ctx<'_>) {
-        let operation = ctx.invoke(as_asked);
+    pub(super) fn lock(&mut self, name: Word, is_election: bool, ctx: &mut Ctx<'_>) {
+        let operation = ctx.invoke(if is_election { Operation::Campaign } else { Operation::Lock }(name.clone()));
         if self.locks.iter().any(|lock| lock.name == name) {
-            ctx.complete(operation, Completion::Refused("lock already held or requested"));
-            return;
+            return ctx.complete(operation, Completion::Refused("lock already held or requested"));
         }
-        let (id, key, phase) = (operation.number, "".into(), Phase::Session);
-        self.locks.push(Lock { id, name, key, revision: 0, phase, operation: Some(operation) });
-        if self.has_session(ctx) {
-            self.enter_locks(ctx);
-        }
+        let (id, key, phase, operation) = (operation.number, "".into(), Phase::Starting, Some(operation));
+        self.locks.push(Lock { id, name, is_election, key, lease: None, revision: 0, phase, operation });
     }
 
-    pub(super) fn enter_locks(&mut self, ctx: &mut Ctx<'_>) {
-        let Some(lease) = self.session.lease else { return };
-        let mut entering = Vec::new();
-        for lock in self.locks.iter_mut().filter(|lock| lock.phase == Phase::Session) {
-            lock.key = format!("{}/{lease}", lock.name).into();
-            lock.phase = Phase::Entering;
-            entering.push((lock.id, lock.name.clone(), lock.key.clone()));
-        }
-        for (id, name, key) in entering {
-            let get = |keys, pick| Request::Range(Range::of(keys, pick));
-            let own = get(Keys::one(&key), Pick::All);
-            let first = get(Keys::under(&format!("{name}/")), Pick::First);
+    /// Creates the keys of the locks that can start.
+    pub(super) fn enqueue_locks(&mut self, ctx: &mut Ctx<'_>) {
+        for position in 0..self.locks.len() {
+            if self.locks[position].phase != Phase::Starting {
+                continue;
+            }
+            self.ensure_session(ctx);
+            let (Some(lease), lock) = (self.session.lease, &mut self.locks[position]) else { return };
+            let key: Word = format!("{}/{lease}", lock.name).into();
+            let unlock = Call::Execute(Request::Delete(Keys::one(&key)));
+            if self.rpcs.iter().any(|rpc| rpc.call == unlock) {
+                continue;
+            }
+            (lock.key, lock.lease, lock.phase) = (key.clone(), Some(lease), Phase::Enqueuing);
+            let (own, owner) = (get(Keys::one(&key), Pick::All), get(lock.prefix(), Pick::First));
             let request = Request::Txn {
                 when: vec![Compare { target: Target::Create, key: key.clone(), number: 0 }],
-                then: vec![Request::Put { key, value: "held".into(), lease: Some(lease) }, own.clone(), first.clone()],
-                otherwise: vec![own, first],
+                then: vec![Request::Put { key, value: "held".into(), lease: Some(lease) }, own.clone(), owner.clone()],
+                otherwise: vec![own, owner],
             };
-            self.ask_store(request, Purpose::Lock(id), ctx);
+            let purpose = Purpose::Enqueue(lock.id);
+            self.request(request, purpose, ctx);
         }
     }
 
-    pub(super) fn on_lock_answered(&mut self, id: u64, answer: Answer, ctx: &mut Ctx<'_>) {
+    pub(super) fn on_lock_response(&mut self, id: u64, answer: Answer, ctx: &mut Ctx<'_>) {
         let Some(lock) = self.locks.iter_mut().find(|lock| lock.id == id) else { return };
         let revision = answer.revision;
         match (lock.phase, answer.body) {
-            (Phase::Entering, Body::Txn { answers, .. }) => {
-                let mut got = answers.into_iter().filter_map(|answer| match answer {
-                    Body::Got(pairs) => Some(pairs),
+            (Phase::Enqueuing, Body::Txn { answers, .. }) => {
+                let mut results = answers.into_iter().filter_map(|answer| match answer {
+                    Body::Got(pairs) => pairs.into_iter().next(),
                     _ => None,
                 });
-                let own = got.next().and_then(|pairs| pairs.into_iter().next());
-                let first = got.next().and_then(|pairs| pairs.into_iter().next());
+                let (own, owner) = (results.next(), results.next());
                 lock.revision = own.as_ref().map_or(0, |own| own.created);
-                if own.is_some() && first == own { self.hold(id, revision, ctx) } else { self.look_ahead(id, ctx) }
+                if own == owner { self.acquire(id, revision, ctx) } else { self.find_predecessor(id, ctx) }
             }
-            (Phase::Looking, Body::Got(before)) => match before.first() {
+            (Phase::FindingPredecessor, Body::Got(pairs)) => match pairs.first() {
                 Some(Pair { key, .. }) => {
                     lock.phase = Phase::Waiting;
-                    self.await_deletion(id, key, revision + 1, ctx);
+                    self.watch_predecessor(id, key, revision);
                 }
-                None => self.on_turn(id, revision, ctx),
+                // Unlike `Mutex.Lock`, `Election.Campaign` does not check that its own key still exists.
+                None if lock.is_election || self.config.flaws.no_second_look => self.acquire(id, revision, ctx),
+                None => {
+                    lock.phase = Phase::Checking;
+                    let own = get(Keys::one(&lock.key), Pick::All);
+                    self.request(own, Purpose::Lock(id), ctx);
+                }
             },
-            (Phase::Checking, Body::Got(own)) if !own.is_empty() => self.hold(id, revision, ctx),
-            (Phase::Entering | Phase::Checking, _) => {
-                let operation = lock.operation;
-                self.locks.retain(|lock| lock.id != id);
-                if let Some(operation) = operation {
-                    ctx.complete(operation, Completion::Refused("session is expired"));
-                }
+            (Phase::Checking, Body::Got(own)) if own.first().is_some_and(|own| own.created == lock.revision) => {
+                self.acquire(id, revision, ctx);
             }
-            _ => {}
+            _ => self.fail_lock(id, Completion::Refused(errors::SESSION_EXPIRED), ctx),
         }
     }
 
-    /// The last that was created before its own, if there is one.
-    pub(super) fn look_ahead(&mut self, id: u64, ctx: &mut Ctx<'_>) {
+    pub(super) fn find_predecessor(&mut self, id: u64, ctx: &mut Ctx<'_>) {
         let Some(lock) = self.locks.iter_mut().find(|lock| lock.id == id) else { return };
-        lock.phase = Phase::Looking;
-        let range = Range::of(Keys::under(&format!("{}/", lock.name)), Pick::LastBefore(lock.revision));
-        self.ask_store(Request::Range(range), Purpose::Lock(id), ctx);
+        lock.phase = Phase::FindingPredecessor;
+        let request = get(lock.prefix(), Pick::LastBefore(lock.revision));
+        self.request(request, Purpose::Lock(id), ctx);
     }
 
-    /// Nobody is before it any more. Its own lease may have ended meanwhile, and its key with it.
-    fn on_turn(&mut self, id: u64, revision: u64, ctx: &mut Ctx<'_>) {
-        if self.config.flaws.no_second_look {
-            self.hold(id, revision, ctx);
-            return;
-        }
-        let Some(lock) = self.locks.iter_mut().find(|lock| lock.id == id) else { return };
-        lock.phase = Phase::Checking;
-        let own = Range::of(Keys::one(&lock.key), Pick::All);
-        self.ask_store(Request::Range(own), Purpose::Lock(id), ctx);
-    }
-
-    fn hold(&mut self, id: u64, revision: u64, ctx: &mut Ctx<'_>) {
+    fn acquire(&mut self, id: u64, revision: u64, ctx: &mut Ctx<'_>) {
         let Some(lock) = self.locks.iter_mut().find(|lock| lock.id == id) else { return };
         lock.phase = Phase::Held;
         let (key, token) = (lock.key.clone(), lock.revision);
@@ -134,25 +134,54 @@ impl Client {
             "{0} holds lock \"{1}\" with fencing token {2}",
             [ctx.me().into(), lock.name.to_string().into(), token.into()],
         );
-        ctx.mark_as(config::GRANTED, "lock \"{0}\" acquired", [Text::data(&lock.name).into()]);
-        ctx.output(Output::LockAcquired { key, revision });
+        ctx.mark_as(config::LOCK_ACQUIRED, "lock \"{0}\" acquired", [Text::data(&lock.name).into()]);
+        ctx.output(Output::LockAcquired { key, revision, token, is_election: lock.is_election });
         if let Some(operation) = lock.operation.take() {
             ctx.complete(operation, Completion::Done(Outcome::Locked(token)));
         }
+        self.drop_held_locks();
     }
 
-    pub(super) fn unlock(&mut self, as_asked: Operation, name: &Word, ctx: &mut Ctx<'_>) {
-        let operation = ctx.invoke(as_asked);
-        let Some(place) = self.locks.iter().position(|lock| lock.name == *name) else {
-            ctx.complete(operation, Completion::Refused("lock not held"));
-            return;
-        };
-        let lock = self.locks.remove(place);
-        self.followers.retain(|follower| !follower.is_for(lock.id));
-        if let Some(waiting) = lock.operation {
-            ctx.complete(waiting, Completion::Refused("canceled"));
+    /// Forgets the held locks whose session has ended. Waiters do not watch the session, and find out when their turn comes.
+    pub(super) fn drop_held_locks(&mut self) {
+        self.locks.retain(|lock| lock.phase != Phase::Held || lock.lease == self.session.lease);
+    }
+
+    /// Removes a lock, cancels its requests and its watch, and ends a pending `lock` with the given failure.
+    fn remove_lock(&mut self, id: u64, failure: Completion<Outcome>, ctx: &mut Ctx<'_>) -> Option<Lock> {
+        let lock = self.locks.remove(self.locks.iter().position(|lock| lock.id == id)?);
+        self.cancel_rpcs(&|purpose| purpose == Purpose::Enqueue(id) || purpose == Purpose::Lock(id), ctx);
+        self.unwatch_predecessor(id, ctx);
+        if let Some(operation) = lock.operation {
+            ctx.complete(operation, failure);
         }
-        ctx.mark_as(config::GIVEN_BACK, "lock \"{0}\" released", [Text::data(name).into()]);
-        self.ask_store(Request::Delete(Keys::one(&lock.key)), Purpose::Person(operation), ctx);
+        Some(lock)
+    }
+
+    /// Ends an attempt with an error. As in `Mutex.Lock`, the key is deleted if waiting failed, but not if creating it did.
+    pub(super) fn fail_lock(&mut self, id: u64, failure: Completion<Outcome>, ctx: &mut Ctx<'_>) {
+        if let Some(lock) = self.remove_lock(id, failure, ctx).filter(|lock| lock.phase == Phase::Waiting) {
+            self.request(Request::Delete(Keys::one(&lock.key)), Purpose::Deletion, ctx);
+        }
+    }
+
+    pub(super) fn fail_locks_without_lease(&mut self, error: &'static str, ctx: &mut Ctx<'_>) {
+        while let Some(lock) = self.locks.iter().find(|lock| lock.phase == Phase::Starting) {
+            self.fail_lock(lock.id, Completion::Refused(error), ctx);
+        }
+    }
+
+    pub(super) fn unlock(&mut self, command: Operation, name: &Word, ctx: &mut Ctx<'_>) {
+        let operation = ctx.invoke(command);
+        let id = self.locks.iter().find(|lock| lock.name == *name).map(|lock| lock.id);
+        let Some(lock) = id.and_then(|id| self.remove_lock(id, Completion::Refused(errors::CANCELED), ctx)) else {
+            return ctx.complete(operation, Completion::Refused("lock not held"));
+        };
+        ctx.mark_as(config::LOCK_RELEASED, "lock \"{0}\" released", [Text::data(name).into()]);
+        if lock.phase == Phase::Starting {
+            ctx.complete(operation, Completion::Done(Outcome::Ok));
+        } else {
+            self.request(Request::Delete(Keys::one(&lock.key)), Purpose::Command(operation), ctx);
+        }
     }
 }

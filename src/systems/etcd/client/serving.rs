@@ -1,24 +1,24 @@
-//! The client of an instance, a caller or a scaler: an instance is registered under its lease, and a caller knows those that its cache
-//! has.
+//! The client of a service node. An instance registers under its session lease, and a caller discovers instances through a
+//! list-watch cache.
 
 use machines::key_value::Word;
 use services::{Address, Carrier, Part, Role};
 
-use super::following::Kind;
+use super::watch::Kind;
 use super::{Client, Purpose};
 use crate::store::{Keys, Request};
-use crate::{Ctx, Etcd, Timer};
+use crate::{Ctx, Etcd};
 
-/// Where instances are registered.
-const FOLDER: &str = "app/";
+/// The key prefix of the instances.
+const PREFIX: &str = "app/";
 
 /// The instance that a key registers.
 pub fn address(key: &str) -> Option<Address> {
-    Address::parse(key.strip_prefix(FOLDER)?)
+    Address::parse(key.strip_prefix(PREFIX)?)
 }
 
 fn key(address: Address) -> Word {
-    format!("{FOLDER}{address}").into()
+    format!("{PREFIX}{address}").into()
 }
 
 impl Carrier for Client {
@@ -32,54 +32,53 @@ impl Carrier for Client {
         let value: Word = self.config.services.weight(address.instance).to_string().into();
         if self.config.services.flaws.registers_for_good {
             let request = Request::Put { key: key(address), value, lease: None };
-            self.ask_store(request, Purpose::Registration, ctx);
+            self.request(request, Purpose::Registration, ctx);
         } else {
             self.register(key(address), value, Purpose::Registration, ctx);
         }
     }
 
     fn deregister_instance(&mut self, address: Address, ctx: &mut Ctx<'_>) {
-        self.session.forget(&key(address));
-        self.asked.retain(|asked| asked.purpose != Purpose::Registration);
-        self.ask_store(Request::Delete(Keys::one(&key(address))), Purpose::Deregistration, ctx);
+        self.session.cancel_put(&key(address));
+        self.cancel_rpcs(&|purpose| purpose == Purpose::Registration, ctx);
+        self.request(Request::Delete(Keys::one(&key(address))), Purpose::Deletion, ctx);
     }
 
-    /// It renews nothing any more: what is still under its lease goes with that.
+    /// The lease is no longer renewed, so any keys that are left expire with it.
     fn end_process(&mut self, ctx: &mut Ctx<'_>) {
-        ctx.cancel_timer(Timer::KeepAlive);
-        // A lease that is granted now is nobody's.
-        self.asked.retain(|asked| asked.purpose == Purpose::Deregistration);
-        self.session = Default::default();
+        self.cancel_rpcs(&|purpose| matches!(purpose, Purpose::Grant | Purpose::Registration), ctx);
+        self.orphan_session(ctx);
     }
 }
 
 impl Client {
-    pub fn take_part(&mut self, role: Role, ctx: &mut Ctx<'_>) {
+    pub fn start_service(&mut self, role: Role, ctx: &mut Ctx<'_>) {
         self.carry(role, self.config.services, ctx);
         if role == Role::Caller {
-            self.cache(FOLDER, ctx);
+            self.cache(PREFIX, ctx);
         }
+        self.send_pending(ctx);
     }
 
-    /// Its lease is over, and it is still there.
+    /// Registers a running instance under a new lease after its session has ended.
     pub(super) fn register_again(&mut self, ctx: &mut Ctx<'_>) {
         if let Some(address) = self.part.as_ref().and_then(|part| part.is_up()) {
-            // What is still to be put under the old lease would go with it.
-            self.asked.retain(|asked| asked.purpose != Purpose::Registration);
+            // A pending put still names the old lease.
+            self.cancel_rpcs(&|purpose| purpose == Purpose::Registration, ctx);
             self.register_instance(address, ctx);
         }
     }
 
-    /// A caller knows whoever its cache has.
-    pub(super) fn tell_of_cache(&mut self, ctx: &mut Ctx<'_>) {
+    /// Gives a caller the instances that are in its cache.
+    pub(super) fn update_caller(&mut self, ctx: &mut Ctx<'_>) {
         if !self.is_caller() {
             return;
         }
-        let cache = self.followers.iter().find_map(|follower| match &follower.kind {
-            Kind::Cache(copy) if follower.keys == Keys::under(FOLDER) => Some(copy),
+        let cache = self.watches.iter().find_map(|watch| match &watch.kind {
+            Kind::Cache(cache) if watch.keys == Keys::under(PREFIX) => Some(cache),
             _ => None,
         });
-        let known = cache.into_iter().flat_map(|copy| copy.keys()).filter_map(|key| address(key)).collect();
+        let known = cache.into_iter().flat_map(|cache| cache.keys()).filter_map(|key| address(key)).collect();
         self.tell_caller(known, ctx);
     }
 }

@@ -1,21 +1,22 @@
-//! One node: what stands at it and in the inspector.
+//! The view of one node, on the stage and in the inspector.
 
 use describe::{Belief, Certainty, Gauge, NodeView, Progress, Row, Strip};
 use raft::describe::nodes::{disk_view, server_view};
 use raft::replicated::leader;
-use sim::{NodeId, Span, World};
+use sim::{NodeId, World};
 use text::{Text, text};
 
 use super::store::{lane, leaves, queues};
 use crate::client::Client;
-use crate::client::following::Kind;
+use crate::client::balancer::State;
 use crate::client::lock::Phase;
+use crate::client::watch::Kind;
 use crate::resource::Resource;
 use crate::server::Server;
 use crate::{Etcd, Node, Role};
 
-/// Keys that the inspector lists.
-const KEYS: usize = 8;
+/// The maximum number of keys that the inspector lists.
+const MAX_KEYS: usize = 8;
 
 pub fn view(world: &World<Etcd>, id: NodeId) -> NodeView {
     match world.node(id) {
@@ -41,12 +42,11 @@ fn member_view(world: &World<Etcd>, server: &Server) -> NodeView {
     let mut rows = vec![Row::new("revision", store.revision), Row::new("compact revision", store.compacted)];
     rows.push(Row::new(
         "DB size",
-        text!("{size} of {quota}", size = byte_size(server.file), quota = byte_size(world.config().quota)),
+        text!("{size} of {quota}", size = byte_size(server.backend.size), quota = byte_size(world.config().quota)),
     ));
-    if store.alarm {
-        rows.push(Row::new("alarm", Text::verbatim("NOSPACE")));
-    }
-    let pairs: Vec<_> = store.pairs().take(KEYS).collect();
+    let alarm = |member: &NodeId| Text::verbatim(format!("NOSPACE {}", world.roster().name(*member)));
+    rows.extend(store.alarms.iter().map(|member| Row::new("alarm", alarm(member))));
+    let pairs: Vec<_> = store.pairs().take(MAX_KEYS).collect();
     rows.extend(pairs.into_iter().map(|pair| Row::new(format!("{} =", pair.key), Text::verbatim(pair.value))));
     rows.append(&mut view.rows);
     let leads = leader(world).is_some_and(|leader| leader.me == server.raft.me);
@@ -56,7 +56,11 @@ fn member_view(world: &World<Etcd>, server: &Server) -> NodeView {
         lane: Some(lane(world, server, leads)),
         lane_title: leads.then(|| text!("revisions")),
         progress: vec![Progress { word: "revision".to_owned(), upto: store.revision }],
-        detail: if store.alarm { text!("NOSPACE alarm") } else { view.detail },
+        detail: match server.shutdown {
+            Some(_) => text!("shutting down"),
+            None if store.alarms.is_empty() => view.detail,
+            None => text!("NOSPACE alarm"),
+        },
         queues: if leads { queues(world, server) } else { Vec::new() },
         tree: if leads { leaves(world, server) } else { Vec::new() },
         rows,
@@ -76,10 +80,10 @@ fn client_view(world: &World<Etcd>, id: NodeId, client: &Client) -> NodeView {
     let clock = world.slot(id).clock.monotonic(world.now());
     let left = |lease: u64| Gauge {
         label: text!("lease {lease}"),
-        ends: world.now() + client.session.until.since(clock),
-        span: Span::seconds(world.config().ttl),
+        ends: world.now() + client.session.deadline.since(clock),
+        span: client.session.ttl,
     };
-    let keeper = leader(world).map(|leader| &leader.machine);
+    let leader_store = leader(world).map(|leader| &leader.machine);
     let mut beliefs = Vec::new();
     let mut role = "client";
     for lock in &client.locks {
@@ -88,7 +92,7 @@ fn client_view(world: &World<Etcd>, id: NodeId, client: &Client) -> NodeView {
             continue;
         }
         role = "holder";
-        let has_key = keeper.is_none_or(|store| store.pairs().any(|pair| pair.key == lock.key));
+        let has_key = leader_store.is_none_or(|store| store.pairs().any(|pair| pair.key == lock.key));
         beliefs.push(Belief {
             resource: lock.name.to_string(),
             token: Some(format!("#{}", lock.revision)),
@@ -96,16 +100,29 @@ fn client_view(world: &World<Etcd>, id: NodeId, client: &Client) -> NodeView {
             gauge: client.session.lease.map(left),
         });
     }
-    let link = if client.is_connected { "connected to" } else { "endpoint" };
-    let mut rows = vec![Row::new(link, Text::data(world.roster().name(client.home)))];
+    let name = |id: NodeId| Text::data(world.roster().name(id));
+    let mut rows = Vec::new();
+    for endpoint in &client.balancer.endpoints {
+        let state = match endpoint.state {
+            State::Idle => "IDLE",
+            State::Connecting => "CONNECTING",
+            State::Ready => "READY",
+            State::Draining => "DRAINING",
+            State::TransientFailure => "TRANSIENT_FAILURE",
+        };
+        rows.push(Row::new(text!("endpoint {member}", member = name(endpoint.member)), Text::verbatim(state)));
+    }
     rows.extend(client.session.lease.map(|lease| Row::new("session lease", lease)));
-    for follower in &client.followers {
-        match &follower.kind {
-            Kind::Cache(copy) => {
-                rows.push(Row::new("cache revision", follower.next.saturating_sub(1)));
-                rows.extend(copy.iter().take(KEYS).map(|(key, value)| Row::new(format!("{key} ="), Text::data(value))));
+    rows.extend(client.session.member().map(|member| Row::new("keep-alive stream", name(member))));
+    for watch in &client.watches {
+        rows.extend(watch.member().map(|member| Row::new("watch stream", name(member))));
+        match &watch.kind {
+            Kind::Cache(cache) => {
+                rows.push(Row::new("cache revision", watch.next.saturating_sub(1)));
+                let keys = cache.iter().take(MAX_KEYS);
+                rows.extend(keys.map(|(key, value)| Row::new(format!("{key} ="), Text::data(value))));
             }
-            Kind::Watch | Kind::Lock(_) => rows.push(Row::new("watching", Text::verbatim(&follower.keys))),
+            Kind::Plain | Kind::Lock(_) => rows.push(Row::new("watching", Text::verbatim(&watch.keys))),
         }
     }
     NodeView { label: text!("client"), role: role.to_owned(), beliefs, rows, ..NodeView::default() }

@@ -1,28 +1,46 @@
-//! What the store answers.
+//! The store's responses.
 
 use std::fmt;
 
 use machines::key_value::Word;
+use sim::NodeId;
 use text::{Inspect, Text, text};
 
-/// A key with what is known of it.
+/// A key with its value and metadata (`mvccpb.KeyValue`).
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Pair {
     pub key: Word,
     pub value: Word,
-    /// The revisions at which it was created and last changed, and how often it was changed since.
+    /// The create revision.
     pub created: u64,
+    /// The mod revision.
     pub modified: u64,
+    /// The number of puts since the key was created.
     pub version: u64,
     pub lease: Option<u64>,
 }
 
-/// A change of a key, as watchers are told; without a value it was deleted.
+/// A watch event: a put, or a deletion if there is no value.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Change {
     pub revision: u64,
     pub key: Word,
     pub value: Option<Word>,
+}
+
+/// An entry of `member list`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
+pub struct Member {
+    pub id: NodeId,
+    pub is_learner: bool,
+    pub is_started: bool,
+}
+
+impl fmt::Display for Member {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let status = if self.is_started { "started" } else { "unstarted" };
+        write!(f, "n{} {status}{}", self.id.0 + 1, if self.is_learner { " learner" } else { "" })
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
@@ -37,7 +55,7 @@ pub enum Refusal {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub struct Answer {
-    /// The revision of the store when this was answered.
+    /// The store's revision after the request.
     pub revision: u64,
     pub body: Body,
 }
@@ -52,16 +70,34 @@ pub enum Body {
         succeeded: bool,
         answers: Vec<Body>,
     },
-    /// The lease, and for how many seconds it really is.
+    /// The lease, and the TTL in seconds that was granted.
     Granted {
         lease: u64,
         ttl: u64,
     },
+    Revoked {
+        lease: u64,
+    },
+    /// The members with a NOSPACE alarm.
+    Alarms(Vec<NodeId>),
+    Members(Vec<Member>),
     Refused(Refusal),
 }
 
 impl Refusal {
-    /// etcd's own words.
+    /// The error that clients receive.
+    pub fn error(self) -> &'static str {
+        match self {
+            Refusal::Compacted => "etcdserver: mvcc: required revision has been compacted",
+            Refusal::NotYet => "etcdserver: mvcc: required revision is a future revision",
+            Refusal::Duplicate => "etcdserver: duplicate key given in txn request",
+            Refusal::NoLease => "etcdserver: requested lease not found",
+            Refusal::NoSpace => "etcdserver: mvcc: database space exceeded",
+            Refusal::NoSnapshot => self.words(),
+        }
+    }
+
+    /// The error without its prefixes.
     pub fn words(self) -> &'static str {
         match self {
             Refusal::Compacted => "required revision has been compacted",
@@ -75,7 +111,7 @@ impl Refusal {
 }
 
 impl Body {
-    /// All that it says, in a line: of a key its value, when it was created and changed, how often, and its lease.
+    /// The whole response on one line, including the metadata of each key.
     pub fn facts(&self) -> String {
         match self {
             Body::Got(pairs) => {
@@ -95,7 +131,12 @@ impl Body {
     /// The response as shown to the user.
     pub fn text(&self) -> Text {
         match self {
-            Body::Done => text!("ok"),
+            Body::Done | Body::Revoked { .. } => text!("ok"),
+            Body::Alarms(members) if members.is_empty() => text!("no alarms"),
+            Body::Alarms(members) => {
+                Text::list(members.iter().map(|id| Text::verbatim(format!("memberID:n{} alarm:NOSPACE", id.0 + 1))))
+            }
+            Body::Members(members) => Text::list(members.iter().map(Text::verbatim)),
             Body::Got(pairs) if pairs.is_empty() => text!("not found"),
             Body::Got(pairs) if pairs.len() == 1 => Text::data(&pairs[0].value),
             Body::Got(pairs) => Text::list(pairs.iter().map(|pair| format!("{} {}", pair.key, pair.value))),

@@ -1,11 +1,14 @@
-//! What is asked of the store, in the words of `etcdctl`.
+//! Requests to the store, in the syntax of `etcdctl`.
 
 use std::fmt;
 
 use machines::key_value::Word;
+use sim::NodeId;
 use text::{Inspect, Text, text};
 
-/// A key, or all that begin with it.
+use super::{OVERHEAD, Refusal};
+
+/// One key, or all keys with a prefix.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Keys {
     pub key: Word,
@@ -26,30 +29,30 @@ impl Keys {
     }
 }
 
-/// Which of the keys that fit.
+/// Which of the matching keys a range request returns.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub enum Pick {
     #[default]
     All,
-    /// The one that was created first.
+    /// The key with the lowest create revision (`WithFirstCreate`).
     First,
-    /// Of those created before this revision the last.
+    /// The key with the highest create revision below this one (`WithLastCreate`, `WithMaxCreateRev`).
     LastBefore(u64),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Range {
     pub keys: Keys,
-    /// As of this revision, and not now.
+    /// The revision to read; the current one if `None`.
     pub revision: Option<u64>,
     pub pick: Pick,
-    /// Answered by the member that is asked, from what it has (`--consistency=s`).
-    pub is_local: bool,
+    /// Served from the member's own state, which may be stale (`--consistency=s`).
+    pub is_serializable: bool,
 }
 
 impl Range {
     pub fn of(keys: Keys, pick: Pick) -> Range {
-        Range { keys, revision: None, pick, is_local: false }
+        Range { keys, revision: None, pick, is_serializable: false }
     }
 }
 
@@ -77,7 +80,7 @@ pub enum Request {
         lease: Option<u64>,
     },
     Delete(Keys),
-    /// If all of these are so, then the one, else the other: all at one revision.
+    /// Executes `then` if all comparisons hold and `otherwise` if not, in one revision.
     Txn {
         when: Vec<Compare>,
         then: Vec<Request>,
@@ -85,33 +88,41 @@ pub enum Request {
     },
     Compact {
         revision: u64,
-        /// A deletion at this very revision is forgotten, too (etcd #18089).
+        /// Seeded bug: also drops a tombstone at exactly this revision (etcd #18089).
         drops_tombstone: bool,
     },
-    /// So many seconds.
+    /// Creates a lease with a TTL in seconds.
     Grant {
         ttl: u64,
     },
     Revoke {
         lease: u64,
     },
-    /// No space: whatever needs some is refused until this is taken back.
-    Alarm {
-        is_on: bool,
-    },
-    /// The member that is asked frees what its file no longer needs.
+    /// Raises a member's NOSPACE alarm. The response is the error for the request that exceeded the quota.
+    AlarmActivate(NodeId),
+    /// Clears the alarms of all members.
+    AlarmDisarm,
+    AlarmList,
+    /// Records that an added member is running.
+    Publish(NodeId),
+    /// The member answers this after a linearizable read.
+    MemberList,
+    /// The member turns this into a configuration change once the leader has checked the learner.
+    MemberPromote(NodeId),
+    /// Shrinks the DB file of the member that receives it.
     Defragment,
-    /// Keeps a copy of the store as it is.
+    /// Saves a snapshot of the store.
     Save,
-    /// Everything is as it was when the copy was made. Raised, the revision is far above all that anybody has seen, and what was
-    /// before is compacted away (`--bump-revision`, `--mark-compacted`).
+    /// Restores the saved snapshot.
     Restore {
+        /// Moves the revision far above any that clients have seen, and marks the history as compacted (`--bump-revision`,
+        /// `--mark-compacted`).
         bumps_revision: bool,
     },
 }
 
-/// The words without the flags, and the flags.
-fn parted(text: &str) -> (Vec<&str>, Vec<&str>) {
+/// Splits a command into its arguments and its flags.
+fn split_flags(text: &str) -> (Vec<&str>, Vec<&str>) {
     text.split_whitespace().partition(|word| !word.starts_with("--"))
 }
 
@@ -120,19 +131,19 @@ fn number(text: &str) -> Result<u64, Text> {
 }
 
 impl Request {
-    /// Reads a request as `etcdctl` takes it.
+    /// Parses an `etcdctl` command.
     ///
     /// # Errors
-    /// A sentence that says what is understood.
+    /// A message that names the expected syntax.
     pub fn parse(text: &str) -> Result<Request, Text> {
-        let (words, flags) = parted(text);
+        let (words, flags) = split_flags(text);
         if words.first() == Some(&"txn") {
             return Request::parse_txn(text);
         }
         let value = |name: &str| flags.iter().find_map(|flag| flag.strip_prefix(name)?.strip_prefix('='));
-        let known = |names: &[&str]| {
-            let odd = flags.iter().find(|flag| !names.contains(&flag.split('=').next().unwrap_or(flag)));
-            odd.map_or(Ok(()), |flag| {
+        let allow_flags = |names: &[&str]| {
+            let unknown = flags.iter().find(|flag| !names.contains(&flag.split('=').next().unwrap_or(flag)));
+            unknown.map_or(Ok(()), |flag| {
                 Err(text!(
                     "unknown flag `{flag}`; expected {flags}",
                     flags = Text::list(names.iter().map(Text::verbatim))
@@ -142,21 +153,25 @@ impl Request {
         let keys = |key: &str| Keys { key: key.into(), is_prefix: flags.contains(&"--prefix") };
         match words[..] {
             ["put", key, put] => {
-                known(&["--lease"])?;
+                allow_flags(&["--lease"])?;
                 Ok(Request::Put {
                     key: key.into(),
                     value: put.into(),
-                    lease: value("--lease").map(number).transpose()?,
+                    lease: value("--lease").map(number).transpose()?.filter(|lease| *lease > 0),
                 })
             }
             ["get", key] => {
-                known(&["--prefix", "--rev", "--consistency"])?;
-                let revision = value("--rev").map(number).transpose()?;
-                let is_local = value("--consistency") == Some("s");
-                Ok(Request::Range(Range { keys: keys(key), revision, pick: Pick::All, is_local }))
+                allow_flags(&["--prefix", "--rev", "--consistency"])?;
+                let revision = value("--rev").map(number).transpose()?.filter(|revision| *revision > 0);
+                let is_serializable = match value("--consistency") {
+                    None | Some("l") => false,
+                    Some("s") => true,
+                    Some(other) => return Err(text!("unknown consistency `{other}`; expected `l` or `s`")),
+                };
+                Ok(Request::Range(Range { keys: keys(key), revision, pick: Pick::All, is_serializable }))
             }
             ["del", key] => {
-                known(&["--prefix"])?;
+                allow_flags(&["--prefix"])?;
                 Ok(Request::Delete(keys(key)))
             }
             ["compact" | "compaction", revision] => {
@@ -164,11 +179,14 @@ impl Request {
             }
             ["lease", "grant", ttl] => Ok(Request::Grant { ttl: number(ttl)? }),
             ["lease", "revoke", lease] => Ok(Request::Revoke { lease: number(lease)? }),
-            ["alarm", "disarm"] => Ok(Request::Alarm { is_on: false }),
+            ["alarm", "disarm"] => Ok(Request::AlarmDisarm),
+            ["alarm", "list"] => Ok(Request::AlarmList),
+            ["member", "list"] => Ok(Request::MemberList),
+            ["member", "promote", member] => Ok(Request::MemberPromote(raft::members::server(member)?)),
             ["defrag"] => Ok(Request::Defragment),
             ["snapshot", "save"] => Ok(Request::Save),
             ["snapshot", "restore"] => {
-                known(&["--bump-revision"])?;
+                allow_flags(&["--bump-revision"])?;
                 Ok(Request::Restore { bumps_revision: !flags.is_empty() })
             }
             _ => Err(text!(
@@ -205,25 +223,53 @@ impl Request {
         let requests = |text: &str| parts(text).iter().map(|part| Request::parse(part)).collect::<Result<Vec<_>, _>>();
         let when = parts(when).iter().map(compare).collect::<Result<Vec<_>, _>>()?;
         let (then, otherwise) = (requests(then)?, requests(otherwise)?);
-        if then.iter().chain(&otherwise).any(|request| !request.is_small()) {
+        if then.iter().chain(&otherwise).any(|request| !request.is_allowed_in_txn()) {
             return Err(text!("a txn can contain only `put`, `get` and `del`"));
         }
         Ok(Request::Txn { when, then, otherwise })
     }
 
-    /// Whether it may stand in a transaction.
-    fn is_small(&self) -> bool {
+    fn is_allowed_in_txn(&self) -> bool {
         matches!(self, Request::Range(_) | Request::Put { .. } | Request::Delete(_))
     }
 
-    /// Whether it needs room.
-    pub fn needs_space(&self) -> bool {
+    /// The bytes that count against the quota (`BackendQuota.Cost`); 0 for a request that needs no space.
+    pub fn cost(&self) -> u64 {
+        let total = |requests: &[Request]| requests.iter().map(Request::cost).sum::<u64>();
         match self {
-            Request::Put { .. } | Request::Grant { .. } => true,
-            Request::Txn { then, otherwise, .. } => then.iter().chain(otherwise).any(Request::needs_space),
-            _ => false,
+            Request::Put { key, value, .. } => OVERHEAD + (key.len() + value.len()) as u64,
+            Request::Grant { .. } => OVERHEAD,
+            Request::Txn { then, otherwise, .. } => total(then).max(total(otherwise)),
+            _ => 0,
         }
     }
+
+    /// Checks that neither branch of a transaction writes a key twice (`checkIntervals`).
+    ///
+    /// # Errors
+    /// [`Refusal::Duplicate`] if one does.
+    pub fn check_duplicates(&self) -> Result<(), Refusal> {
+        match self {
+            Request::Txn { then, otherwise, .. } if has_duplicates(then) || has_duplicates(otherwise) => {
+                Err(Refusal::Duplicate)
+            }
+            _ => Ok(()),
+        }
+    }
+}
+
+fn has_duplicates(requests: &[Request]) -> bool {
+    let mut put: Vec<&Word> = Vec::new();
+    for request in requests {
+        if let Request::Put { key, .. } = request {
+            if put.contains(&key) {
+                return true;
+            }
+            put.push(key);
+        }
+    }
+    let deleted = |key: &Word| requests.iter().any(|other| matches!(other, Request::Delete(keys) if keys.has(key)));
+    put.into_iter().any(deleted)
 }
 
 impl fmt::Display for Keys {
@@ -239,7 +285,7 @@ fn joined(requests: &[Request]) -> String {
 impl fmt::Display for Request {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Request::Range(Range { keys, revision, pick, is_local }) => {
+            Request::Range(Range { keys, revision, pick, is_serializable }) => {
                 write!(f, "get {keys}")?;
                 revision.map_or(Ok(()), |revision| write!(f, " --rev={revision}"))?;
                 match pick {
@@ -247,7 +293,7 @@ impl fmt::Display for Request {
                     Pick::First => write!(f, " --first")?,
                     Pick::LastBefore(revision) => write!(f, " --last-before={revision}")?,
                 }
-                f.write_str(if *is_local { " --consistency=s" } else { "" })
+                f.write_str(if *is_serializable { " --consistency=s" } else { "" })
             }
             Request::Put { key, value, lease } => {
                 write!(f, "put {key} {value}")?;
@@ -269,7 +315,12 @@ impl fmt::Display for Request {
             Request::Compact { revision, .. } => write!(f, "compact {revision}"),
             Request::Grant { ttl } => write!(f, "lease grant {ttl}"),
             Request::Revoke { lease } => write!(f, "lease revoke {lease}"),
-            Request::Alarm { is_on } => f.write_str(if *is_on { "alarm nospace" } else { "alarm disarm" }),
+            Request::AlarmActivate(member) => write!(f, "alarm NOSPACE n{}", member.0 + 1),
+            Request::AlarmDisarm => f.write_str("alarm disarm"),
+            Request::AlarmList => f.write_str("alarm list"),
+            Request::Publish(member) => write!(f, "publish n{}", member.0 + 1),
+            Request::MemberList => f.write_str("member list"),
+            Request::MemberPromote(member) => write!(f, "member promote n{}", member.0 + 1),
             Request::Defragment => f.write_str("defrag"),
             Request::Save => f.write_str("snapshot save"),
             Request::Restore { bumps_revision } => {
@@ -284,7 +335,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn requests_print_as_they_are_read() {
+    fn requests_round_trip() {
         for text in [
             "put x 1",
             "put x 1 --lease=3",
@@ -298,25 +349,29 @@ mod tests {
             "lease grant 10",
             "lease revoke 1",
             "alarm disarm",
+            "alarm list",
+            "member list",
+            "member promote n4",
             "defrag",
             "snapshot save",
             "snapshot restore --bump-revision",
         ] {
             assert_eq!(Request::parse(text).expect(text).to_string(), text);
         }
-        for wrong in [
+        for invalid in [
             "",
             "put x",
             "get",
             "get x --rev=now",
             "get x --sort",
+            "get x --consistency=eventual",
             "txn put x 1",
             "txn size x = 1 then get x",
             "txn create x = 0 then compact 3",
             "lease",
             "compact all",
         ] {
-            assert!(Request::parse(wrong).is_err(), "{wrong}");
+            assert!(Request::parse(invalid).is_err(), "{invalid}");
         }
     }
 }

@@ -1,10 +1,106 @@
-//! Runs through the world itself.
+//! Tests that run whole clusters.
 
-mod behaviours;
+mod leases;
+mod members;
 mod recorded;
+mod requests;
 mod seeds;
 mod serving;
+mod watches;
 
-use super::Etcd;
+use raft::replicated::leader;
+use sim::trial::Told;
+use sim::{Action, Completion, Due, NodeId, Span};
+
+use crate::client::Client;
+use crate::store::Store;
+use crate::{Etcd, Node, Outcome, Timer};
 
 pub type Run = sim::trial::Run<Etcd>;
+
+const N1: u16 = 0;
+const N2: u16 = 1;
+const N3: u16 = 2;
+const N4: u16 = 3;
+
+/// A cluster in which n1 has been the leader for about a second.
+fn cluster(seed: u64, options: &[(&str, &str)]) -> Run {
+    let mut run = Run::new(seed, options, &[]);
+    run.apply(Action::Happen(Due::Fire { node: NodeId(N1), timer: Timer::Raft(raft::Timer::Election) }));
+    run.run(Span::seconds(1));
+    run
+}
+
+/// The node of client c1, c2, and so on.
+fn client_id(run: &Run, number: u16) -> u16 {
+    run.world.config().raft.servers() + number - 1
+}
+
+fn client(run: &Run, number: u16) -> &Client {
+    let Some(Node::Client(client)) = run.world.node(NodeId(client_id(run, number))) else { panic!("{run}") };
+    client
+}
+
+fn store(run: &Run) -> &Store {
+    &leader(&run.world).expect("there is a leader").machine
+}
+
+fn has_key(run: &Run, key: &str) -> bool {
+    store(run).pairs().any(|pair| *pair.key == *key)
+}
+
+/// Gives a client a command without waiting for it.
+fn send(run: &mut Run, number: u16, command: &str) {
+    run.say(client_id(run, number), command);
+}
+
+/// Runs until a condition holds, and returns how long that took.
+#[track_caller]
+fn wait(run: &mut Run, condition: impl Fn(&Run) -> bool) -> Span {
+    let start = run.world.now();
+    while !condition(run) {
+        assert!(run.world.now().since(start) < Span::seconds(60), "{run}");
+        let action = run.world.pop().expect("timers are set");
+        run.apply(action);
+    }
+    run.world.now().since(start)
+}
+
+/// The completion of a client's last operation, if it has ended.
+fn result(run: &Run, number: u16) -> Option<Completion<Outcome>> {
+    let id = NodeId(client_id(run, number));
+    match run.seen.told.iter().rfind(|(operation, _)| operation.client == id)? {
+        (_, Told::Ended(completion)) => Some(completion.clone()),
+        _ => None,
+    }
+}
+
+/// Runs a command to its end, and returns its completion and duration.
+#[track_caller]
+fn timed(run: &mut Run, number: u16, command: &str) -> (Completion<Outcome>, Span) {
+    send(run, number, command);
+    let took = wait(run, |run| result(run, number).is_some());
+    (result(run, number).expect("it has ended"), took)
+}
+
+/// Runs a command that must succeed, and returns the response as users see it.
+#[track_caller]
+fn ok(run: &mut Run, number: u16, command: &str) -> String {
+    match timed(run, number, command).0 {
+        Completion::Done(outcome) => outcome.to_string(),
+        other => panic!("{command}: {other:?}\n{run}"),
+    }
+}
+
+/// Runs a command that must fail at once with an error.
+#[track_caller]
+fn refused(run: &mut Run, number: u16, command: &str, error: &'static str) {
+    let (completion, took) = timed(run, number, command);
+    assert_eq!(completion, Completion::Refused(error), "{command}");
+    assert!(took < Span::millis(100), "{command} took {took}");
+}
+
+#[track_caller]
+fn assert_between(span: Span, from_ms: u64, to_ms: u64) {
+    assert!((Span::millis(from_ms)..=Span::millis(to_ms)).contains(&span), "{span}");
+}

@@ -1,13 +1,14 @@
-//! What a real server answered to the same requests. `cargo run --bin record_etcd`, in `baselines`, records the table anew.
+//! Replays requests that were recorded against a real server. `cargo run --bin record_etcd`, in `baselines`, records them again.
 
 use machines::Machine;
+use sim::{Protocol, Settings};
 
-use crate::Input;
 use crate::store::{Request, Store};
+use crate::{Config, Etcd, Input};
 
 const RECORDED: &str = include_str!("recorded.txt");
 
-/// What a watcher from a revision on is told.
+/// The events that a watch from a revision receives.
 fn watched(store: &Store, text: &str) -> String {
     let Ok(Input::Watch { keys, from, .. }) = Input::parse(text) else { panic!("{text}") };
     if from < store.compacted {
@@ -24,12 +25,16 @@ fn watched(store: &Store, text: &str) -> String {
 #[test]
 fn the_store_answers_as_a_real_server_did() {
     let mut store = Store::default();
+    let min_ttl = Config::new(&Settings::defaults(Etcd::options())).min_lease_ttl();
     for line in RECORDED.lines().filter(|line| !line.starts_with('#')) {
         let (request, answer) = line.split_once(" -> ").expect("a request and its answer");
         let ours = if request.starts_with("watch") {
             watched(&store, request)
         } else {
-            let answer = store.apply(&Request::parse(request).expect(request));
+            let answer = store.apply(&match Request::parse(request).expect(request) {
+                Request::Grant { ttl } => Request::Grant { ttl: ttl.max(min_ttl) },
+                request => request,
+            });
             format!("{}: {}", answer.revision, answer.body.facts())
         };
         assert_eq!(ours, answer, "{request}");

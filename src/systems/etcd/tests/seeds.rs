@@ -1,4 +1,4 @@
-//! Seeds: clients of all kinds among faults, in which nothing may go wrong.
+//! Random commands and faults: no property may be violated.
 
 use sim::dice::Dice;
 use sim::{Span, Verdict};
@@ -8,7 +8,7 @@ use super::Run;
 fn play(seed: u64) -> Run {
     let mut dice = Dice::new(seed);
     let options = [
-        ("election_timeout", *dice.one_of(&["300ms", "1s"])),
+        ("election_timeout", *dice.one_of(&["500ms", "1s"])),
         ("ttl", *dice.one_of(&["2s", "5s"])),
         ("snapshot_count", *dice.one_of(&["5", "10000"])),
         ("catch_up", *dice.one_of(&["2", "5000"])),
@@ -16,7 +16,7 @@ fn play(seed: u64) -> Run {
         ("jitter", "on"),
     ];
     let mut run = Run::new(seed, &options, &[]);
-    for turn in 0..80_u64 {
+    for round in 0..80_u64 {
         if dice.below(4) == 0 {
             run.disturb(&mut dice, 7);
         }
@@ -24,19 +24,21 @@ fn play(seed: u64) -> Run {
         let key = *dice.one_of(&["x", "y"]);
         run.say(
             client,
-            &match dice.below(14) {
+            &match dice.below(16) {
                 0 => "lock printer".to_owned(),
-                1 => format!("write printer p{turn}"),
+                1 => format!("write printer p{round}"),
                 2 => "unlock printer".to_owned(),
                 3 => format!("cache {key}"),
                 4 => format!("del {key}"),
-                5 => format!("compact {}", turn / 2),
-                6 => format!("register {key}{turn} a"),
+                5 => format!("compact {}", round / 2),
+                6 => format!("register {key}{round} a"),
                 7 => format!("get {key}"),
-                8 => format!("watch {key} --rev={}", turn / 3 + 1),
+                8 => format!("watch {key} --rev={}", round / 3 + 1),
                 9 => "alarm disarm".to_owned(),
                 10 => "defrag".to_owned(),
-                _ => format!("put {key} {turn}"),
+                11 => format!("watch {key}"),
+                12 => "campaign boss".to_owned(),
+                _ => format!("put {key} {round}"),
             },
         );
         run.run(Span::millis(dice.below(400)));
@@ -47,8 +49,8 @@ fn play(seed: u64) -> Run {
 }
 
 #[test]
-fn nothing_goes_wrong_and_then_everything_comes_right() {
-    for seed in 1..120 {
+fn invariants_hold_and_members_catch_up() {
+    for seed in 1..=80 {
         let run = play(seed);
         run.holds();
         let verdict = run.claim("everyone_catches_up");

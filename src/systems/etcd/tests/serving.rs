@@ -5,21 +5,21 @@ use services::trial;
 use crate::Etcd;
 
 #[test]
-fn the_dead_are_remembered() {
+fn a_dead_instance_stays_listed_until_its_lease_expires() {
     trial::the_dead_are_remembered::<Etcd>();
 }
 
 #[test]
-fn the_drained_lose_nothing() {
+fn draining_loses_no_requests() {
     trial::the_drained_lose_nothing::<Etcd>();
 }
 
 #[test]
-fn promises_hold() {
+fn properties_hold_under_faults() {
     trial::promises_hold::<Etcd>(20);
 }
 
 #[test]
-fn mistakes_are_found() {
+fn seeded_bugs_are_found() {
     trial::mistakes_are_found::<Etcd>(20);
 }

@@ -1,4 +1,4 @@
-//! What it is beside other stores: the ways to read it, and what its history says to a judge.
+//! etcd in the comparison of stores: its read modes, and its operations as a checker reads them.
 
 use checker_types::Value;
 use describe::{Said, Store};
@@ -15,9 +15,9 @@ const fn store(manner: &'static str, read: &'static str) -> Store {
 
 pub const STORES: &[Store] = &[store("", "get KEY"), store("serializable reads", "get KEY --consistency=s")];
 
-/// Of one key, as it is now: all else is no register's.
-pub fn said(operation: &Operation, answer: Option<&Outcome>) -> Option<Said> {
-    let Operation::Ask(Call::Execute(request) | Call::Local(request)) = operation else { return None };
+/// Maps puts, deletes and current reads of a single key to register operations, and all others to `None`.
+pub fn checker_op(operation: &Operation, answer: Option<&Outcome>) -> Option<Said> {
+    let Operation::Call(Call::Execute(request) | Call::Local(request)) = operation else { return None };
     let pair = |key: &str, value: Value| Value::list([Value::text(key), value]);
     let (function, value) = match request {
         Request::Put { key, value, lease: None } => ("put", pair(key, Value::text(value))),
