@@ -4,6 +4,7 @@ mod bad_input;
 mod chinese;
 mod command_line;
 mod compare;
+mod conformance;
 mod conventions;
 mod explore;
 mod faults;

@@ -3,6 +3,7 @@
 mod bench;
 mod browser;
 mod chromedriver;
+mod conformance;
 mod files;
 mod install;
 mod package;
@@ -37,6 +38,11 @@ cargo xtask <verb>
              <page#link>       of this address in the site
              --scenes          of instants that show each kind of drawing, or those with a word in their name
   bench    measure the engines natively and in Chromium, and the size of the site in dist/
+  conformance
+           inject the same faults into real servers and the simulator, and compare what clients see
+             <product>         only etcd, zookeeper or consul
+             --runs <n>        real runs per experiment, instead of 8
+             --record          replace the results in tests/data/conformance and the tables in the manual
   package  build a release archive for this machine: the program with the page, man pages and shell completions
   setup    install missing tools, and print the PATH that a plain `trunk serve` needs
              --test            also the browsers
@@ -66,6 +72,7 @@ fn main() -> ExitCode {
         "e2e" => test::e2e(rest),
         "shots" => test::shots(rest),
         "bench" => rest.none().and_then(|()| bench::bench()),
+        "conformance" => conformance::conformance(rest),
         "setup" => setup(rest),
         "package" => package::package(rest),
         "help" | "--help" | "-h" => {

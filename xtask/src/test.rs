@@ -17,10 +17,10 @@ use crate::{
 };
 
 /// The comparisons with other crates, which are a workspace of their own.
-const BASELINES: &str = "baselines/Cargo.toml";
+pub const BASELINES: &str = "baselines/Cargo.toml";
 
 /// The package selection of every native step. With another one, cargo would unify features differently and recompile.
-const TESTED: [&str; 3] = ["--workspace", "--exclude", "xtask"];
+pub const TESTED: [&str; 3] = ["--workspace", "--exclude", "xtask"];
 
 /// Makes the fuzzing tests run all their seeds.
 const LONG_FUZZING: &str = "NETSPLIT_LONG_FUZZING";
@@ -44,7 +44,7 @@ pub fn test(mut args: Args) -> Outcome {
     })?;
     steps.step("format", || {
         cargo(&["fmt", "--all", "--check"])?;
-        cargo(&["fmt", "--manifest-path", BASELINES, "--check"])
+        cargo(&["fmt", "--manifest-path", BASELINES, "-p", "baselines", "-p", "conformance", "--check"])
     })?;
     steps.step("clippy", || {
         cargo(&["clippy", "--workspace", "--all-targets", "--all-features", "--", "-D", "warnings"])?;
