@@ -1,5 +1,4 @@
-//! Where an instance is called: one life of it. Started again it has another address, as a process has another port, and whoever knows
-//! the old one finds nobody.
+//! The address of one incarnation of an instance. A restarted instance has a new address, like a process on a new port.
 
 use std::fmt;
 
@@ -12,7 +11,7 @@ pub struct Address {
 }
 
 impl Address {
-    /// Reads what an instance is registered as: `i2`, or `i2.16400` in a later life.
+    /// Parses `i2`, or `i2.16400` for a later incarnation.
     pub fn parse(text: &str) -> Option<Address> {
         let (number, incarnation) = text.strip_prefix('i')?.split_once('.').unwrap_or((&text[1..], "0"));
         let instance = number.parse::<u16>().ok()?.checked_sub(1)?;

@@ -1,65 +1,66 @@
-//! A caller: it knows instances as its registry tells, gives each call a time, and makes those that failed again, as far as its budget
-//! goes.
+//! A caller: sends requests to the instances that the registry lists, with a timeout and a retry budget.
 
 use std::collections::VecDeque;
 
 use sim::{Completion, Event, NodeId, OperationId, Span, Time};
 use text::Text;
 
-use super::balancer::{Balancer, Seat};
+use super::balancer::{Balancer, Endpoint};
 use super::instance::KEYS;
 use super::message::{CHANNEL, Status};
 use super::{Address, Answer, Config, Ctx, Ending, Input, Message, Operation, Output, Services, Timer, config};
 
-/// Calls that are made again are a fifth of all at most, and a few more at once.
-pub const SHARE: u64 = 5;
-const SAVED: u64 = 10;
-/// With more calls a second than these, a single one is of no interest.
-pub const TRAFFIC: u64 = 5;
-/// How often a balancer with a list of its own reads the caller's.
-const REFRESH: Span = Span::seconds(30);
+/// The retry budget: one retry per this many requests, plus a burst of `RETRY_BURST`.
+pub const REQUESTS_PER_RETRY: u64 = 5;
+const RETRY_BURST: u64 = 10;
+/// Above this rate, requests are shown as a stream instead of one by one.
+pub const TRAFFIC_RATE: u64 = 5;
+/// The refresh interval of a load balancer that caches the instance list.
+const REFRESH_INTERVAL: Span = Span::seconds(30);
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Caller {
     config: Config,
     pub rate: u64,
-    /// What the registry says.
+    /// The registry's instance list.
     pub listed: Vec<Address>,
-    /// What its balancer knows, seat by seat.
+    /// The weights of `listed`, in hundredths.
+    weights: Vec<u32>,
+    /// The load balancer's instance list, parallel to `endpoints`.
     pub targets: Vec<Target>,
-    seats: Vec<Seat>,
+    endpoints: Vec<Endpoint>,
     balancer: Balancer,
     links: Vec<Link>,
-    /// The oldest first; one that has ended stays until those before it have.
-    open: VecDeque<Open>,
-    newest: u64,
-    is_timed: bool,
-    /// Calls that may be made again, in parts of one.
+    /// Attempts, oldest first. One that has ended stays until all earlier ones have.
+    attempts: VecDeque<Attempt>,
+    last_number: u64,
+    is_timer_set: bool,
+    /// The retry budget. A request adds 1 and a retry costs `REQUESTS_PER_RETRY`.
     budget: u64,
     pub calls: u64,
     pub answered: u64,
-    pub again: u64,
-    /// Calls that nobody answered, however often they were made.
+    pub retries: u64,
+    /// Requests that failed after all retries.
     pub lost: u64,
-    /// Answers to calls that it had given up: work for nothing.
-    pub in_vain: u64,
+    /// Responses that arrived after their attempt had timed out.
+    pub late_responses: u64,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Target {
     pub address: Address,
-    /// When it was new here; none if it was there from the beginning: registries tell when an instance was started.
+    /// When it was discovered. `None` for the initial instances, which need no slow start.
     since: Option<Time>,
-    /// Calls since then: its own, an even share of all, and what it may be given, both in thousandths.
+    /// Slow start: the requests sent to it; then an even share of all requests and its allowance, both in thousandths.
     taken: u64,
     share: u64,
-    due: u64,
-    /// Calls, and those that were not answered.
-    pub given: PerSecond,
+    allowance: u64,
+    /// The rates of attempts and of failed attempts.
+    pub sent: PerSecond,
     pub failing: PerSecond,
 }
 
-/// How many there are in a second.
+/// Counts events per second.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct PerSecond {
     second: u64,
@@ -77,7 +78,7 @@ impl PerSecond {
         self.now += 1;
     }
 
-    /// In the last whole second.
+    /// The count of the last complete second.
     pub fn at(&self, now: Time) -> u32 {
         match (now.0 / 1_000_000).saturating_sub(self.second) {
             0 => self.before,
@@ -90,17 +91,17 @@ impl PerSecond {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum Link {
     Closed,
-    Opening,
-    Open,
+    Connecting,
+    Connected,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct Open {
+struct Attempt {
     address: Address,
     key: u16,
-    made: Time,
-    /// How often it was made before.
-    times: u32,
+    started_at: Time,
+    /// The number of earlier attempts of this request.
+    retry_count: u32,
     operation: Option<OperationId>,
     is_sent: bool,
     has_ended: bool,
@@ -112,24 +113,25 @@ impl Caller {
             config,
             rate: 0,
             listed: Vec::new(),
+            weights: Vec::new(),
             targets: Vec::new(),
-            seats: Vec::new(),
+            endpoints: Vec::new(),
             balancer: Balancer::new(config.policy),
             links: vec![Link::Closed; usize::from(config.instances())],
-            open: VecDeque::new(),
-            // What an earlier life asked is not answered to this one.
-            newest: ctx.monotonic().0,
-            is_timed: false,
-            budget: SAVED * SHARE,
+            attempts: VecDeque::new(),
+            // Starts above the numbers of earlier incarnations, whose responses may still arrive.
+            last_number: ctx.monotonic().0,
+            is_timer_set: false,
+            budget: RETRY_BURST * REQUESTS_PER_RETRY,
             calls: 0,
             answered: 0,
-            again: 0,
+            retries: 0,
             lost: 0,
-            in_vain: 0,
+            late_responses: 0,
         };
         caller.set_rate(config.rate, ctx);
         if config.flaws.balancer_remembers {
-            ctx.set_timer(Timer::Refresh, REFRESH);
+            ctx.set_timer(Timer::Refresh, REFRESH_INTERVAL);
         }
         caller
     }
@@ -138,25 +140,25 @@ impl Caller {
         match event {
             Event::Timer(Timer::Call) => {
                 self.set_rate(self.rate, ctx);
-                // Before it knows anybody it has not begun.
+                // Traffic starts once the first instance has been discovered.
                 if !self.targets.is_empty() || self.calls > 0 {
                     self.call(None, ctx);
                 }
             }
-            Event::Timer(Timer::Overdue) => self.on_overdue(ctx),
+            Event::Timer(Timer::Overdue) => self.on_timeout(ctx),
             Event::Timer(Timer::Refresh) => {
-                ctx.set_timer(Timer::Refresh, REFRESH);
-                self.seat(ctx);
+                ctx.set_timer(Timer::Refresh, REFRESH_INTERVAL);
+                self.refresh_balancer(ctx);
             }
             Event::Message { body: Message::CallResponse { number, status, .. }, .. } => {
-                self.on_reply(number, status, ctx)
+                self.on_response(number, status, ctx)
             }
             Event::Input(Input::Call) => {
                 let operation = ctx.invoke(Operation);
                 self.call(Some(operation), ctx);
             }
             Event::Input(Input::Rate(rate)) => self.set_rate(rate, ctx),
-            Event::Connected { peer, .. } => self.on_link(peer, Link::Open, ctx),
+            Event::Connected { peer, .. } => self.on_link(peer, Link::Connected, ctx),
             Event::Lost { peer, .. } => self.on_link(peer, Link::Closed, ctx),
             _ => {}
         }
@@ -173,12 +175,17 @@ impl Caller {
         }
     }
 
-    /// The registry knows these and no others. What people put there by hand may be nobody.
-    pub fn learn(&mut self, mut addresses: Vec<Address>, ctx: &mut Ctx<'_>) {
-        addresses.retain(|address| address.instance < self.config.instances());
-        if addresses == self.listed {
+    /// Replaces the instance list, ignoring unknown addresses. An instance without a weight gets [`Config::weight`].
+    pub fn learn(&mut self, instances: Vec<(Address, Option<u32>)>, ctx: &mut Ctx<'_>) {
+        let (addresses, weights): (Vec<Address>, Vec<u32>) = instances
+            .into_iter()
+            .filter(|(address, _)| address.instance < self.config.instances())
+            .map(|(address, weight)| (address, weight.unwrap_or(self.config.weight(address.instance))))
+            .unzip();
+        if addresses == self.listed && weights == self.weights {
             return;
         }
+        self.weights = weights;
         let mut removed = std::mem::replace(&mut self.listed, addresses);
         if self.listed.len() < removed.len() {
             removed.retain(|address| !self.listed.contains(address));
@@ -187,220 +194,243 @@ impl Caller {
         }
         ctx.output(Output::Listed(self.listed.clone()));
         if !self.config.flaws.balancer_remembers || self.targets.is_empty() {
-            self.seat(ctx);
+            self.refresh_balancer(ctx);
         }
     }
 
-    /// Its balancer takes over the list.
-    fn seat(&mut self, ctx: &mut Ctx<'_>) {
+    /// Copies the instance list and its weights to the load balancer.
+    fn refresh_balancer(&mut self, ctx: &mut Ctx<'_>) {
         let now = ctx.monotonic();
-        let mut before: Vec<(Target, Seat)> = self.targets.drain(..).zip(self.seats.drain(..)).collect();
-        for &address in &self.listed {
+        let mut before: Vec<(Target, Endpoint)> = self.targets.drain(..).zip(self.endpoints.drain(..)).collect();
+        for (&address, &weight) in self.listed.iter().zip(&self.weights) {
             let known = before.iter().position(|(target, _)| target.address == address);
-            let (target, seat) = known.map(|place| before.swap_remove(place)).unwrap_or_else(|| {
+            let (target, endpoint) = known.map(|index| before.swap_remove(index)).unwrap_or_else(|| {
                 let since = (address.incarnation > 0).then_some(now);
                 let name = u64::from(address.instance) << 48 | address.incarnation;
-                let weight = self.config.weight(address.instance);
                 let target = Target {
                     address,
                     since,
                     taken: 0,
                     share: 0,
-                    due: 0,
-                    given: PerSecond::default(),
+                    allowance: 0,
+                    sent: PerSecond::default(),
                     failing: PerSecond::default(),
                 };
-                (target, Seat { name, weight, ..Seat::default() })
+                (target, Endpoint { name, ..Endpoint::default() })
             });
             self.targets.push(target);
-            self.seats.push(seat);
+            self.endpoints.push(Endpoint { weight, ..endpoint });
         }
-        self.balancer.arrange(&self.seats);
+        self.balancer.set_endpoints(&self.endpoints);
     }
 
-    /// How far a newcomer has got, in thousandths: of an even share it is given so much. None once it is like all others.
-    pub fn newness(&self, target: &Target, now: Time) -> Option<u64> {
+    /// The progress of an instance's slow start in thousandths, or `None` once it has ended.
+    pub fn slow_start_progress(&self, target: &Target, now: Time) -> Option<u64> {
         let passed = now.since(target.since?).0 * 1_000;
         passed.checked_div(self.config.warm_up.0).filter(|share| *share < 1_000)
     }
 
-    /// Whom the next call may go to: a newcomer gets a share that grows. None where nobody else is there.
-    fn free(&self, now: Time) -> Vec<u32> {
-        let is_free = |place: &u32| {
-            let target = &self.targets[*place as usize];
-            let is_new = self.newness(target, now).is_some() && !self.config.flaws.no_slow_start;
-            !is_new || (target.taken + 1) * 1_000 <= target.due
+    /// The targets that may get the next request: all but those that have used up their slow-start allowance.
+    fn eligible(&self, now: Time) -> Vec<u32> {
+        let is_eligible = |index: &u32| {
+            let target = &self.targets[*index as usize];
+            let is_new = self.slow_start_progress(target, now).is_some() && !self.config.flaws.no_slow_start;
+            !is_new || (target.taken + 1) * 1_000 <= target.allowance
         };
-        (0..self.targets.len() as u32).filter(is_free).collect()
+        (0..self.targets.len() as u32).filter(is_eligible).collect()
     }
 
     fn call(&mut self, operation: Option<OperationId>, ctx: &mut Ctx<'_>) {
         self.calls += 1;
-        self.budget = (self.budget + 1).min(SAVED * SHARE);
+        self.budget = (self.budget + 1).min(RETRY_BURST * REQUESTS_PER_RETRY);
         let is_hot = self.config.has_hot_key && ctx.random("hot", 2) == 0;
         let key = if is_hot { 0 } else { ctx.random("key", KEYS) as u16 };
-        self.make(key, 0, operation, ctx);
+        self.send_attempt(key, 0, operation, ctx);
     }
 
-    fn make(&mut self, key: u16, times: u32, operation: Option<OperationId>, ctx: &mut Ctx<'_>) {
+    fn send_attempt(&mut self, key: u16, retry_count: u32, operation: Option<OperationId>, ctx: &mut Ctx<'_>) {
         let now = ctx.monotonic();
-        let mut free = self.free(now);
-        let has_choice = !free.is_empty();
+        let mut eligible = self.eligible(now);
+        let has_choice = !eligible.is_empty();
         if !has_choice {
-            free = (0..self.targets.len() as u32).collect();
+            eligible = (0..self.targets.len() as u32).collect();
         }
         let draw = |bound| ctx.random("balancer", bound);
-        let Some(place) = self.balancer.choose(&mut self.seats, &free, u64::from(key), draw) else {
-            self.give_up(operation, Completion::Refused("no instances available"), ctx);
+        let Some(index) = self.balancer.choose(&mut self.endpoints, &eligible, u64::from(key), draw) else {
+            self.fail(operation, Completion::Refused("no instances available"), ctx);
             return;
         };
         if has_choice {
-            let even = 1_000 / free.len() as u64;
-            for place in 0..self.targets.len() {
-                let newness = self.newness(&self.targets[place], now).unwrap_or(1_000);
-                let target = &mut self.targets[place];
+            let even = 1_000 / eligible.len() as u64;
+            for index in 0..self.targets.len() {
+                let slow_start_progress = self.slow_start_progress(&self.targets[index], now).unwrap_or(1_000);
+                let target = &mut self.targets[index];
                 target.share += even;
-                target.due += even * newness / 1_000;
+                target.allowance += even * slow_start_progress / 1_000;
             }
-            let target = &mut self.targets[place as usize];
+            let target = &mut self.targets[index as usize];
             target.taken += 1;
             let (address, respects_warm_up) = (target.address, target.taken * 1_000 <= target.share / 2 + 3_000);
-            if self.newness(&self.targets[place as usize], now).is_some_and(|newness| newness < 500) {
+            if self
+                .slow_start_progress(&self.targets[index as usize], now)
+                .is_some_and(|slow_start_progress| slow_start_progress < 500)
+            {
                 ctx.output(Output::SentToNewInstance { address, respects_warm_up });
             }
         }
-        self.seats[place as usize].outstanding += 1;
-        let target = &mut self.targets[place as usize];
-        target.given.count(now);
+        self.endpoints[index as usize].outstanding += 1;
+        let target = &mut self.targets[index as usize];
+        target.sent.count(now);
         let address = target.address;
-        self.newest += 1;
-        self.open.push_back(Open { address, key, made: now, times, operation, is_sent: false, has_ended: false });
-        if !self.is_timed {
-            self.is_timed = true;
+        self.last_number += 1;
+        self.attempts.push_back(Attempt {
+            address,
+            key,
+            started_at: now,
+            retry_count,
+            operation,
+            is_sent: false,
+            has_ended: false,
+        });
+        if !self.is_timer_set {
+            self.is_timer_set = true;
             ctx.set_timer(Timer::Overdue, self.config.call_timeout);
         }
         let link = &mut self.links[usize::from(address.instance)];
         match link {
-            Link::Open => self.send(self.newest, ctx),
-            Link::Opening => {}
+            Link::Connected => self.send(self.last_number, ctx),
+            Link::Connecting => {}
             Link::Closed => {
-                *link = Link::Opening;
+                *link = Link::Connecting;
                 ctx.connect(self.config.node(address.instance), CHANNEL);
             }
         }
     }
 
-    fn oldest(&self) -> u64 {
-        self.newest + 1 - self.open.len() as u64
+    fn first_number(&self) -> u64 {
+        self.last_number + 1 - self.attempts.len() as u64
     }
 
     fn send(&mut self, number: u64, ctx: &mut Ctx<'_>) {
-        let place = number - self.oldest();
-        let open = &mut self.open[place as usize];
-        open.is_sent = true;
-        let is_traffic = self.rate > TRAFFIC && open.operation.is_none();
-        let call = Message::Call { number, incarnation: open.address.incarnation, key: open.key, is_traffic };
-        ctx.send(self.config.node(open.address.instance), call);
+        let index = number - self.first_number();
+        let attempt = &mut self.attempts[index as usize];
+        attempt.is_sent = true;
+        let is_traffic = self.rate > TRAFFIC_RATE && attempt.operation.is_none();
+        let call = Message::Call { number, incarnation: attempt.address.incarnation, key: attempt.key, is_traffic };
+        ctx.send(self.config.node(attempt.address.instance), call);
     }
 
     fn on_link(&mut self, peer: NodeId, link: Link, ctx: &mut Ctx<'_>) {
         let Some(instance) = self.config.instance(peer) else { return };
         self.links[usize::from(instance)] = link;
-        let oldest = self.oldest();
-        let is_its = |open: &Open| !open.has_ended && open.address.instance == instance;
-        let its: Vec<u64> =
-            self.open.iter().zip(oldest..).filter(|(open, _)| is_its(open)).map(|(_, number)| number).collect();
-        for number in its {
-            let address = self.open[(number - self.oldest()) as usize].address;
-            // Whoever has left meanwhile is not called any more.
+        let first_number = self.first_number();
+        let is_affected = |attempt: &Attempt| !attempt.has_ended && attempt.address.instance == instance;
+        let affected: Vec<u64> = self
+            .attempts
+            .iter()
+            .zip(first_number..)
+            .filter(|(attempt, _)| is_affected(attempt))
+            .map(|(_, number)| number)
+            .collect();
+        for number in affected {
+            let address = self.attempts[(number - self.first_number()) as usize].address;
+            // An instance that was removed while connecting gets no request.
             let is_known = self.targets.iter().any(|target| target.address == address);
-            if link == Link::Open && is_known {
+            if link == Link::Connected && is_known {
                 self.send(number, ctx);
-            } else if let Some(open) = self.end(number, Ending::Failed, ctx) {
-                self.try_again(open, Completion::Unknown("connection lost"), ctx);
+            } else if let Some(attempt) = self.end_attempt(number, Ending::Failed, ctx) {
+                self.retry_or_fail(attempt, Completion::Unknown("connection lost"), ctx);
             }
         }
     }
 
-    /// One call is over, whatever comes of it later.
-    fn end(&mut self, number: u64, status: Ending, ctx: &mut Ctx<'_>) -> Option<Open> {
-        let place = number.checked_sub(self.oldest())? as usize;
-        let open = self.open.get_mut(place).filter(|open| !open.has_ended)?;
-        open.has_ended = true;
-        let open = open.clone();
-        while self.open.front().is_some_and(|open| open.has_ended) {
-            self.open.pop_front();
+    /// Ends an attempt and returns it, unless it has already ended.
+    fn end_attempt(&mut self, number: u64, status: Ending, ctx: &mut Ctx<'_>) -> Option<Attempt> {
+        let index = number.checked_sub(self.first_number())? as usize;
+        let attempt = self.attempts.get_mut(index).filter(|attempt| !attempt.has_ended)?;
+        attempt.has_ended = true;
+        let attempt = attempt.clone();
+        while self.attempts.front().is_some_and(|attempt| attempt.has_ended) {
+            self.attempts.pop_front();
         }
-        if let Some(place) = self.targets.iter().position(|target| target.address == open.address) {
-            let seat = &mut self.seats[place];
-            seat.outstanding = seat.outstanding.saturating_sub(1);
+        if let Some(index) = self.targets.iter().position(|target| target.address == attempt.address) {
+            let endpoint = &mut self.endpoints[index];
+            endpoint.outstanding = endpoint.outstanding.saturating_sub(1);
             if status != Ending::Succeeded {
-                self.targets[place].failing.count(ctx.monotonic());
+                self.targets[index].failing.count(ctx.monotonic());
             }
         }
-        let latency_micros = ctx.monotonic().since(open.made).0 as u32;
-        ctx.output(Output::CallEnded { address: open.address, status, latency_micros });
-        Some(open)
+        let latency_micros = ctx.monotonic().since(attempt.started_at).0 as u32;
+        ctx.output(Output::CallEnded { address: attempt.address, status, latency_micros });
+        Some(attempt)
     }
 
-    fn on_reply(&mut self, number: u64, status: Status, ctx: &mut Ctx<'_>) {
+    fn on_response(&mut self, number: u64, status: Status, ctx: &mut Ctx<'_>) {
         let ending = match status {
             Status::Done => Ending::Succeeded,
             Status::Overloaded => Ending::Rejected,
             Status::NotFound => Ending::Failed,
         };
-        let Some(open) = self.end(number, ending, ctx) else {
-            self.in_vain += u64::from(status == Status::Done);
+        let Some(attempt) = self.end_attempt(number, ending, ctx) else {
+            self.late_responses += u64::from(status == Status::Done);
             return;
         };
         match status {
             Status::Done => {
                 self.answered += 1;
-                if let Some(operation) = open.operation {
-                    ctx.complete(operation, Completion::Done(Answer(open.address)));
+                if let Some(operation) = attempt.operation {
+                    ctx.complete(operation, Completion::Done(Answer(attempt.address)));
                 }
             }
-            Status::Overloaded => self.try_again(open, Completion::Refused("overloaded"), ctx),
-            Status::NotFound => self.try_again(open, Completion::Refused("instance not found"), ctx),
+            Status::Overloaded => self.retry_or_fail(attempt, Completion::Refused("overloaded"), ctx),
+            Status::NotFound => self.retry_or_fail(attempt, Completion::Refused("instance not found"), ctx),
         }
     }
 
-    fn on_overdue(&mut self, ctx: &mut Ctx<'_>) {
+    fn on_timeout(&mut self, ctx: &mut Ctx<'_>) {
         let now = ctx.monotonic();
         let limit = self.config.call_timeout;
-        // What is made again now is not overdue.
-        let newest = self.newest;
-        let oldest = self.oldest();
-        let overdue = self.open.iter().zip(oldest..=newest).take_while(|(open, _)| open.made + limit <= now);
-        for number in overdue.map(|(_, number)| number).collect::<Vec<u64>>() {
-            if let Some(open) = self.end(number, Ending::TimedOut, ctx) {
-                self.try_again(open, Completion::Unknown("timed out"), ctx);
+        // Retries that this loop sends are not yet due.
+        let last_number = self.last_number;
+        let first_number = self.first_number();
+        let expired = self
+            .attempts
+            .iter()
+            .zip(first_number..=last_number)
+            .take_while(|(attempt, _)| attempt.started_at + limit <= now);
+        for number in expired.map(|(_, number)| number).collect::<Vec<u64>>() {
+            if let Some(attempt) = self.end_attempt(number, Ending::TimedOut, ctx) {
+                self.retry_or_fail(attempt, Completion::Unknown("timed out"), ctx);
             }
         }
-        self.is_timed = false;
-        if let Some(next) = self.open.front() {
-            self.is_timed = true;
-            ctx.set_timer(Timer::Overdue, (next.made + limit).since(now));
+        self.is_timer_set = false;
+        if let Some(next) = self.attempts.front() {
+            self.is_timer_set = true;
+            ctx.set_timer(Timer::Overdue, (next.started_at + limit).since(now));
         }
     }
 
-    fn try_again(&mut self, open: Open, otherwise: Completion<Answer>, ctx: &mut Ctx<'_>) {
-        let has_budget = self.budget >= SHARE || self.config.flaws.no_retry_budget;
-        if open.times >= self.config.retries || !has_budget {
-            self.give_up(open.operation, otherwise, ctx);
+    fn retry_or_fail(&mut self, attempt: Attempt, failure: Completion<Answer>, ctx: &mut Ctx<'_>) {
+        let has_budget = self.budget >= REQUESTS_PER_RETRY || self.config.flaws.no_retry_budget;
+        if attempt.retry_count >= self.config.retries || !has_budget {
+            self.fail(attempt.operation, failure, ctx);
             return;
         }
-        self.budget = self.budget.saturating_sub(SHARE);
-        self.again += 1;
-        let (retries, calls) = (self.again, self.calls);
-        ctx.output(Output::Retried { retries, calls, is_within_budget: retries * SHARE <= calls + SAVED * SHARE });
-        self.make(open.key, open.times + 1, open.operation, ctx);
+        self.budget = self.budget.saturating_sub(REQUESTS_PER_RETRY);
+        self.retries += 1;
+        let (retries, calls) = (self.retries, self.calls);
+        ctx.output(Output::Retried {
+            retries,
+            calls,
+            is_within_budget: retries * REQUESTS_PER_RETRY <= calls + RETRY_BURST * REQUESTS_PER_RETRY,
+        });
+        self.send_attempt(attempt.key, attempt.retry_count + 1, attempt.operation, ctx);
     }
 
-    fn give_up(&mut self, operation: Option<OperationId>, why: Completion<Answer>, ctx: &mut Ctx<'_>) {
+    fn fail(&mut self, operation: Option<OperationId>, failure: Completion<Answer>, ctx: &mut Ctx<'_>) {
         self.lost += 1;
         if let Some(operation) = operation {
-            ctx.complete(operation, why);
+            ctx.complete(operation, failure);
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The client of a registry, as the host of a part: it registers whom the part offers, and tells a caller who is there.
+//! The registry's client as the host of a [`Part`]: it registers an instance and gives a caller its instance list.
 
 use sim::{Context, Embeds, Event};
 
@@ -12,13 +12,13 @@ pub trait Carrier {
 
     fn carried(&mut self) -> &mut Option<Box<Part>>;
 
-    /// An instance can be called, and wants to be known.
+    /// Registers an instance that has become ready.
     fn register_instance(&mut self, address: Address, ctx: &mut HostCtx<'_, Self>);
 
-    /// It does not want to be known any more.
+    /// Deregisters an instance that is draining.
     fn deregister_instance(&mut self, address: Address, ctx: &mut HostCtx<'_, Self>);
 
-    /// The instance's process is over, and this client with it.
+    /// Called when the instance's process, which includes this client, has exited.
     fn end_process(&mut self, ctx: &mut HostCtx<'_, Self>);
 
     fn carry(&mut self, role: Role, config: Config, ctx: &mut HostCtx<'_, Self>) {
@@ -27,7 +27,7 @@ pub trait Carrier {
         *self.carried() = part;
     }
 
-    /// Lets the part have what is for it; the rest is given back.
+    /// Passes an event to the part, or returns it if it is for the registry's client.
     fn serve(&mut self, event: Event<Self::System>, ctx: &mut HostCtx<'_, Self>) -> Option<Event<Self::System>> {
         if self.carried().is_none() {
             return Some(event);
@@ -53,25 +53,32 @@ pub trait Carrier {
         matches!(self.carried().as_deref(), Some(Part::Caller(_)))
     }
 
-    /// A caller knows these now, and no others.
+    /// Replaces a caller's instance list, for a registry without weights. The caller uses [`Config::weight`].
     fn tell_caller(&mut self, known: Vec<Address>, ctx: &mut HostCtx<'_, Self>) {
-        self.let_part(|part, ctx| part.learn(known, ctx), ctx);
+        let instances = known.into_iter().map(|address| (address, None)).collect();
+        self.let_part(|part, ctx| part.learn(instances, ctx), ctx);
+    }
+
+    /// Replaces a caller's instance list. Weights are in hundredths and must be positive.
+    fn tell_caller_weighted(&mut self, known: Vec<(Address, u32)>, ctx: &mut HostCtx<'_, Self>) {
+        let instances = known.into_iter().map(|(address, weight)| (address, Some(weight))).collect();
+        self.let_part(|part, ctx| part.learn(instances, ctx), ctx);
     }
 
     fn let_part(&mut self, step: impl FnOnce(&mut Part, &mut Ctx<'_>), ctx: &mut HostCtx<'_, Self>) {
         let Some(mut part) = self.carried().take() else { return };
-        let mut said = Vec::new();
+        let mut outputs = Vec::new();
         ctx.embed(
             |ctx| step(&mut part, ctx),
             |output, ctx| {
                 if matches!(output, Output::Up(_) | Output::Down(_) | Output::Left { .. }) {
-                    said.push(output.clone());
+                    outputs.push(output.clone());
                 }
                 ctx.output(Self::System::tell(output));
             },
         );
         *self.carried() = Some(part);
-        for output in said {
+        for output in outputs {
             match output {
                 Output::Up(address) => self.register_instance(address, ctx),
                 Output::Down(address) => self.deregister_instance(address, ctx),

@@ -1,4 +1,4 @@
-//! What can be chosen of services before a run, their flaws, and the milestones that scripts wait for.
+//! Options, seeded bugs and milestones.
 
 use sim::{Flaw, Kind, Milestone, NodeId, OptionSpec, Settings, Span};
 
@@ -168,7 +168,7 @@ impl Config {
         }
     }
 
-    /// Who takes part, in the order of the roster.
+    /// The roles and their node counts, in roster order.
     pub fn parts(&self) -> [(Role, Kind, u16); 4] {
         [
             (Role::Instance, Kind::Instance, self.instances()),
@@ -178,7 +178,7 @@ impl Config {
         ]
     }
 
-    /// All that there are, running or not.
+    /// The number of instances, including standby ones.
     pub fn instances(&self) -> u16 {
         self.running + self.standby
     }
@@ -191,17 +191,17 @@ impl Config {
         NodeId(self.first + instance)
     }
 
-    /// Which instance a node is.
+    /// The instance that runs on `node`, if any.
     pub fn instance(&self, node: NodeId) -> Option<u16> {
         node.0.checked_sub(self.first).filter(|instance| *instance < self.instances())
     }
 
-    /// The database stands behind the instances.
+    /// The database's node, which follows the instances in the roster.
     pub fn database(&self) -> Option<NodeId> {
         self.has_database().then(|| self.node(self.instances()))
     }
 
-    /// Of a hundred.
+    /// The configured weight of an instance, in hundredths.
     pub fn weight(&self, instance: u16) -> u32 {
         if instance < self.weak { 50 } else { 100 }
     }

@@ -1,9 +1,8 @@
-//! What became of calls over time: a bar for each stretch of it. When there are many bars, two become one, so that a whole run is there
-//! however long it is.
+//! A histogram of request outcomes over time. Adjacent bars are merged as the run grows, so their number is bounded.
 
 use sim::{Span, Time};
 
-const BARS: usize = 60;
+const MAX_BARS: usize = 60;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Bar {
@@ -11,9 +10,9 @@ pub struct Bar {
     pub late: u32,
     pub refused: u32,
     pub failed: u32,
-    /// Of those that failed or were late, how many went to somebody dead.
+    /// Failed or timed-out requests that were sent to a dead instance.
     pub dead: u32,
-    /// How long those took that were answered, in all, in milliseconds.
+    /// The total latency of successful requests, in milliseconds.
     pub took: u32,
 }
 
@@ -45,17 +44,17 @@ impl Default for Course {
 }
 
 impl Course {
-    pub fn add(&mut self, now: Time, what: &Bar) {
-        while now.0 / self.width.0 >= BARS as u64 {
+    pub fn add(&mut self, now: Time, outcomes: &Bar) {
+        while now.0 / self.width.0 >= MAX_BARS as u64 {
             self.width = Span(self.width.0 * 2);
             let halves = std::mem::take(&mut self.bars);
             self.bars = halves.chunks(2).map(sum).collect();
         }
-        let place = (now.0 / self.width.0) as usize;
-        if self.bars.len() <= place {
-            self.bars.resize(place + 1, Bar::default());
+        let index = (now.0 / self.width.0) as usize;
+        if self.bars.len() <= index {
+            self.bars.resize(index + 1, Bar::default());
         }
-        self.bars[place].add(what);
+        self.bars[index].add(outcomes);
     }
 
     pub fn total(&self) -> Bar {

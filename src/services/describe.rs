@@ -1,10 +1,10 @@
-//! How callers and instances show themselves, for any system with a registry.
+//! Views of callers and instances, for any system with a registry.
 
 use describe::{Course, Fill, Load, NodeView, OwnVerb, Progress, Row, Shape, Stream, Table, Tag};
 use sim::{NodeId, Time, World};
 use text::{Text, text};
 
-use super::caller::{Caller, TRAFFIC};
+use super::caller::{Caller, TRAFFIC_RATE};
 use super::course::{Bar, Course as Counted};
 use super::instance::{Instance, Phase};
 use super::message::Status;
@@ -23,7 +23,7 @@ pub const NAMES: [(&str, &str); 5] = [
     ("slow start", "Traffic to a new instance is ramped up while it warms up"),
 ];
 
-/// What a registry's client shows: that of its part, if it has one, and its own rows below.
+/// The view of the node's part, if it has one, followed by the rows of the registry's client.
 pub fn view<P: Served>(world: &World<P>, id: NodeId, own: NodeView) -> NodeView {
     let now = world.slot(id).clock.monotonic(world.now());
     let mut view = match world.node(id).and_then(P::part) {
@@ -36,7 +36,7 @@ pub fn view<P: Served>(world: &World<P>, id: NodeId, own: NodeView) -> NodeView 
     view
 }
 
-/// While it is down.
+/// The view of a node that is down.
 pub fn plain(role: Role) -> NodeView {
     let word = match role {
         Role::Instance => "instance",
@@ -53,7 +53,7 @@ fn instance_view<P: Served>(world: &World<P>, instance: &Instance, now: Time) ->
         _ if instance.is_database() => ("database", ""),
         Phase::Off => ("off", ""),
         Phase::Starting => ("starting", ""),
-        Phase::Serving if instance.cold(now).0 > 0 => ("instance", "warming up"),
+        Phase::Serving if instance.remaining_warm_up(now).0 > 0 => ("instance", "warming up"),
         Phase::Serving => ("instance", ""),
         Phase::Leaving => ("draining", ""),
     };
@@ -71,7 +71,7 @@ fn instance_view<P: Served>(world: &World<P>, instance: &Instance, now: Time) ->
         rows.push(Row::new("address", Text::data(instance.address)));
         let course = P::remembered(world.ghost()).courses.get(usize::from(instance.address.instance));
         let total = course.map(Counted::total).unwrap_or_default();
-        rows.extend(PARTS.iter().zip(numbers(&total)).map(|(part, number)| Row::new(*part, number)));
+        rows.extend(OUTCOMES.iter().zip(numbers(&total)).map(|(part, number)| Row::new(*part, number)));
     }
     let load = (instance.phase != Phase::Off).then_some(load);
     NodeView { label: label.into(), detail: detail.into(), rows, load, ..plain(role) }
@@ -79,8 +79,8 @@ fn instance_view<P: Served>(world: &World<P>, instance: &Instance, now: Time) ->
 
 fn caller_view<P: Served>(world: &World<P>, caller: &Caller, now: Time) -> NodeView {
     let config = P::services(world.config());
-    let streams = caller.targets.iter().filter(|_| caller.rate > TRAFFIC).filter_map(|target| {
-        let rate = target.given.at(now);
+    let streams = caller.targets.iter().filter(|_| caller.rate > TRAFFIC_RATE).filter_map(|target| {
+        let rate = target.sent.at(now);
         let stream = Stream { to: config.node(target.address.instance), rate, failing: target.failing.at(now) };
         (rate > 0).then_some(stream)
     });
@@ -89,9 +89,9 @@ fn caller_view<P: Served>(world: &World<P>, caller: &Caller, now: Time) -> NodeV
     let mut rows = vec![
         Row::new("requests", caller.calls),
         Row::new("ok", caller.answered),
-        Row::new("retries", caller.again),
+        Row::new("retries", caller.retries),
         Row::new("failed after retries", caller.lost),
-        Row::new("late responses", caller.in_vain),
+        Row::new("late responses", caller.late_responses),
         Row::new("balancer", Text::verbatim(config.policy.name())),
     ];
     let known: Vec<Text> = caller.listed.iter().take(8).map(Text::data).collect();
@@ -131,30 +131,30 @@ pub fn verbs<P: Served>(world: &World<P>, id: NodeId) -> Vec<OwnVerb> {
     words.iter().map(|(word, input)| OwnVerb { word, input: (*input).to_owned(), refused: None }).collect()
 }
 
-const PARTS: [&str; 5] = ["ok", "timed out", "rejected", "failed", "to dead instances"];
+const OUTCOMES: [&str; 5] = ["ok", "timed out", "rejected", "failed", "to dead instances"];
 
 fn numbers(bar: &Bar) -> [u32; 5] {
     [bar.answered, bar.late, bar.refused, bar.failed, bar.dead]
 }
 
-/// What became of all calls.
+/// Request outcomes over time, summed over all instances.
 pub fn courses<P: Served>(world: &World<P>) -> Vec<Course> {
     let courses = &P::remembered(world.ghost()).courses;
-    // Whoever was not called for long has shorter bars.
+    // An instance without recent requests has narrower bars.
     let Some(width) = courses.iter().map(|course| course.width).max() else { return Vec::new() };
     let mut bars: Vec<Bar> = Vec::new();
     for course in courses {
         let each = (width.0 / course.width.0) as usize;
-        for (place, bar) in course.bars.iter().enumerate() {
-            let place = place / each;
-            bars.resize(bars.len().max(place + 1), Bar::default());
-            bars[place].add(bar);
+        for (index, bar) in course.bars.iter().enumerate() {
+            let index = index / each;
+            bars.resize(bars.len().max(index + 1), Bar::default());
+            bars[index].add(bar);
         }
     }
     vec![Course {
         title: text!("requests"),
         width,
-        parts: PARTS.iter().map(|part| Text::from(*part)).collect(),
+        parts: OUTCOMES.iter().map(|part| Text::from(*part)).collect(),
         bars: bars.iter().map(|bar| numbers(bar).to_vec()).collect(),
     }]
 }
@@ -175,7 +175,7 @@ pub fn tables<P: Served>(world: &World<P>) -> Vec<Table> {
     let rows: Vec<Vec<Text>> = rows.collect();
     if !rows.is_empty() {
         let mut columns = vec!["instance"];
-        columns.extend(PARTS);
+        columns.extend(OUTCOMES);
         columns.push("mean latency");
         tables.push(Table { title: text!("Requests per instance"), columns: owned(&columns), rows, is_beside: false });
     }

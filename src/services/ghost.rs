@@ -1,5 +1,4 @@
-//! What no single node knows: what became of the calls to each instance, who was dead when it was called, and which memory on the way
-//! was to blame for it.
+//! Ghost state: request outcomes per instance, and how long each stage took to remove a dead instance.
 
 use sim::{Judgements, NodeId, Span, Time, What, Witness};
 use text::text;
@@ -7,9 +6,9 @@ use text::text;
 use super::course::{Bar, Course};
 use super::{Address, Ending, Message, Output, Served};
 
-/// The claims that are judged here, as things happen.
+/// The invariants that are checked as events happen.
 #[derive(Clone, Copy)]
-pub enum Judged {
+pub enum Invariant {
     Gone,
     Drained,
     Retries,
@@ -22,44 +21,44 @@ pub struct Ghost {
     first: Option<u16>,
     /// By instance.
     pub courses: Vec<Course>,
-    /// Those that can be called.
+    /// The running instances.
     alive: Vec<Address>,
-    /// What callers know.
+    /// Each caller's instance list.
     lists: Vec<(NodeId, Vec<Address>)>,
     pub deaths: Vec<Death>,
     pub judgements: Judgements,
 }
 
-/// An instance that died without a word, and how long it was remembered.
+/// An instance that crashed, and when each stage removed it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Death {
     pub address: Address,
     pub at: Time,
     /// When its registration ended: the first server of the registry dropped it.
     ended: Option<Time>,
-    /// When the last server did.
+    /// When the last server dropped it.
     dropped: Option<Time>,
-    /// When the last caller was told.
-    told: Option<Time>,
-    /// When it was called last, and how often in all.
+    /// When the last caller was notified.
+    notified: Option<Time>,
+    /// When the last request was sent to it.
     called: Option<Time>,
     pub calls: u32,
 }
 
-/// Deaths that are remembered.
-const DEATHS: usize = 20;
+/// The number of crashes that are kept.
+const MAX_DEATHS: usize = 20;
 
 impl Death {
     fn new(address: Address, at: Time) -> Death {
-        Death { address, at, ended: None, dropped: None, told: None, called: None, calls: 0 }
+        Death { address, at, ended: None, dropped: None, notified: None, called: None, calls: 0 }
     }
 
-    /// How long each memory kept it: its registration, the registry's servers, the callers' lists, and their balancers. The first that
-    /// still has it goes on until now.
+    /// The duration of each stage: registration expiry, replication, notification and balancer cache. An unfinished
+    /// stage lasts until `now`.
     pub fn blame(&self, now: Time) -> [Span; 4] {
         let mut from = self.at;
-        let last = self.called.or(self.told);
-        [self.ended, self.dropped, self.told, last].map(|until| {
+        let last = self.called.or(self.notified);
+        [self.ended, self.dropped, self.notified, last].map(|until| {
             let until = until.unwrap_or(now).max(from);
             let kept = until.since(from);
             from = until;
@@ -87,18 +86,18 @@ impl Ghost {
                 self.lists.retain(|(caller, _)| *caller != seen.node);
                 let instance = self.first.and_then(|first| seen.node.0.checked_sub(first));
                 let died = self.alive.iter().position(|address| Some(address.instance) == instance);
-                if let Some(place) = died {
-                    let address = self.alive.remove(place);
+                if let Some(index) = died {
+                    let address = self.alive.remove(index);
                     self.deaths.push(Death::new(address, seen.now));
-                    let many = self.deaths.len().saturating_sub(DEATHS);
-                    self.deaths.drain(..many);
+                    let excess = self.deaths.len().saturating_sub(MAX_DEATHS);
+                    self.deaths.drain(..excess);
                 }
             }
             _ => {}
         }
     }
 
-    /// A server of the registry does not have it any more.
+    /// Records that a registry server no longer lists `address`.
     pub fn on_dropped(&mut self, address: Address, now: Time) {
         for death in self.deaths.iter_mut().filter(|death| death.address == address) {
             death.ended.get_or_insert(now);
@@ -107,10 +106,10 @@ impl Ghost {
     }
 
     fn on_called(&mut self, caller: NodeId, address: Address, now: Time) {
-        // An instance that asks the database has no list.
+        // Database queries come from instances, which have no list.
         let Some((_, list)) = self.lists.iter().find(|(node, _)| *node == caller) else { return };
         let is_known = list.contains(&address);
-        self.judgements.judge(Judged::Gone as u8, is_known, &[caller], || {
+        self.judgements.judge(Invariant::Gone as u8, is_known, &[caller], || {
             text!("sent a request to {address} after learning that it was removed")
         });
         for death in self.deaths.iter_mut().filter(|death| death.address == address) {
@@ -128,18 +127,18 @@ impl Ghost {
             Output::Down(_) => {}
             Output::Left { address, unfinished } => {
                 self.alive.retain(|other| other != address);
-                self.judgements.judge(Judged::Drained as u8, *unfinished == 0, &[node], || {
+                self.judgements.judge(Invariant::Drained as u8, *unfinished == 0, &[node], || {
                     text!("stopped with requests in flight: {unfinished}")
                 });
             }
             Output::SentToNewInstance { address, respects_warm_up } => {
-                self.judgements.judge(Judged::Newcomers as u8, *respects_warm_up, &[node], || {
+                self.judgements.judge(Invariant::Newcomers as u8, *respects_warm_up, &[node], || {
                     text!("sent a full share of traffic to {address}, which has just started")
                 });
             }
-            Output::Retried { retries: again, calls, is_within_budget } => {
-                self.judgements.judge(Judged::Retries as u8, *is_within_budget, &[node], || {
-                    text!("sent {again} retries for {calls} requests")
+            Output::Retried { retries, calls, is_within_budget } => {
+                self.judgements.judge(Invariant::Retries as u8, *is_within_budget, &[node], || {
+                    text!("sent {again} retries for {calls} requests", again = retries)
                 });
             }
             Output::Listed(list) => {
@@ -147,7 +146,7 @@ impl Ghost {
                     if !list.contains(&death.address)
                         && self.lists.iter().any(|(caller, before)| *caller == node && before.contains(&death.address))
                     {
-                        death.told = Some(now);
+                        death.notified = Some(now);
                     }
                 }
                 self.lists.retain(|(caller, _)| *caller != node);
@@ -163,11 +162,11 @@ impl Ghost {
                     Ending::TimedOut => bar.late = 1,
                     Ending::Failed => bar.failed = 1,
                 }
-                let place = usize::from(address.instance);
-                if self.courses.len() <= place {
-                    self.courses.resize_with(place + 1, Course::default);
+                let index = usize::from(address.instance);
+                if self.courses.len() <= index {
+                    self.courses.resize_with(index + 1, Course::default);
                 }
-                self.courses[place].add(now, &bar);
+                self.courses[index].add(now, &bar);
             }
         }
     }

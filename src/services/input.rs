@@ -1,10 +1,10 @@
-//! What a person can ask of callers and instances.
+//! Commands for callers and instances.
 
 use std::fmt;
 
 use text::{Text, text};
 
-/// Calls a second that a caller makes at most.
+/// The highest request rate of a caller, per second.
 pub const FASTEST: u64 = 1_000;
 
 /// An example and a description of every command that [`Input::parse`] accepts.
@@ -17,19 +17,19 @@ pub const COMMANDS: &[(&str, &str)] = &[
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Input {
-    /// One call, which the history has.
+    /// Sends one request and records it in the history.
     Call,
-    /// So many calls a second from now on.
+    /// Sets the requests per second.
     Rate(u64),
     Start,
     Drain,
 }
 
 impl Input {
-    /// Reads what is asked; none if it is for others.
+    /// Parses a command. Returns `None` if it is not one of [`COMMANDS`].
     ///
     /// # Errors
-    /// A sentence that says what is understood.
+    /// The rate is invalid.
     pub fn parse(text: &str) -> Option<Result<Input, Text>> {
         let words: Vec<&str> = text.split_whitespace().collect();
         Some(match words[..] {

@@ -1,5 +1,5 @@
-//! An instance: so many calls at once, so many that wait, and a while in which it is still slow. A database is one that is registered
-//! nowhere, and that all others ask.
+//! A service instance: a fixed number of workers, a bounded queue and a warm-up period. The shared database is an
+//! instance that is not registered.
 
 use std::collections::VecDeque;
 
@@ -8,24 +8,24 @@ use sim::{Event, NodeId, Span, Time};
 use super::message::{CHANNEL, Load, Status};
 use super::{Address, Config, Ctx, Input, Message, Output, Services, Timer, config};
 
-/// From its start until it can be called.
-const START: Span = Span::seconds(1);
-/// How long whoever is drained still takes calls, until all callers have heard of it.
-const GRACE: Span = Span::seconds(2);
-/// How much longer a call takes right after the start: four times in all.
-const COLD: u64 = 3;
-/// Of the time of a call, what the database takes for it.
-const DATABASE: u64 = 4;
-/// Things that can be asked for, in words of 64.
+/// The time from `start` until an instance is ready.
+const STARTUP_TIME: Span = Span::seconds(1);
+/// How long a draining instance still accepts requests, so that callers can learn of its deregistration.
+const GRACE_PERIOD: Span = Span::seconds(2);
+/// The extra service time right after the start, as a multiple of the usual time.
+const COLD_PENALTY: u64 = 3;
+/// A database query takes the service time divided by this.
+const QUERY_TIME_DIVISOR: u64 = 4;
+/// The number of distinct request keys.
 pub const KEYS: u64 = 64 * 16;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Phase {
-    /// There is no process, or none that listens.
+    /// The process is not running.
     Off,
     Starting,
     Serving,
-    /// It still works, and nobody should call it any more.
+    /// Deregistered, but still serving requests.
     Leaving,
 }
 
@@ -35,17 +35,17 @@ pub struct Instance {
     pub phase: Phase,
     is_database: bool,
     pub address: Address,
-    since: Time,
+    ready_at: Time,
     pub working: Vec<Work>,
-    pub waiting: VecDeque<Asked>,
-    /// What it was asked for before, a bit for each.
-    known: [u64; 16],
+    pub waiting: VecDeque<Request>,
+    /// The keys in its cache, one bit each.
+    cached_keys: [u64; 16],
     peers: Vec<NodeId>,
-    newest: u64,
+    last_work_id: u64,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Asked {
+pub struct Request {
     from: NodeId,
     number: u64,
     key: u16,
@@ -55,16 +55,16 @@ pub struct Asked {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Work {
     number: u64,
-    asked: Asked,
+    request: Request,
     stage: Stage,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum Stage {
     Until(Time),
-    /// The database has been asked, or will be once there is a connection.
+    /// Waiting for the database, or for a connection to it.
     Database {
-        is_asked: bool,
+        is_sent: bool,
     },
 }
 
@@ -89,12 +89,12 @@ impl Instance {
             phase: Phase::Serving,
             is_database: true,
             address: Address { instance: config.instances(), incarnation: 0 },
-            since: Time::ZERO,
+            ready_at: Time::ZERO,
             working: Vec::new(),
             waiting: VecDeque::new(),
-            known: [0; 16],
+            cached_keys: [0; 16],
             peers: Vec::new(),
-            newest: 0,
+            last_work_id: 0,
         }
     }
 
@@ -102,7 +102,7 @@ impl Instance {
         self.is_database
     }
 
-    /// Whether its host takes connections.
+    /// Whether it accepts connections.
     pub fn listens(&self) -> bool {
         matches!(self.phase, Phase::Serving | Phase::Leaving)
     }
@@ -111,9 +111,9 @@ impl Instance {
         if self.is_database { self.config.database } else { self.config.capacity(self.address.instance) }
     }
 
-    /// How long it is still slower than later. Those that were there from the beginning have run for long.
-    pub fn cold(&self, now: Time) -> Span {
-        let passed = now.since(self.since);
+    /// The remaining warm-up time. The initial instances are already warm.
+    pub fn remaining_warm_up(&self, now: Time) -> Span {
+        let passed = now.since(self.ready_at);
         if self.address.incarnation == 0 { Span::ZERO } else { Span(self.config.warm_up.0.saturating_sub(passed.0)) }
     }
 
@@ -122,12 +122,12 @@ impl Instance {
             Event::Message { from, body } => self.on_message(from, body, ctx),
             Event::Timer(Timer::Ready) => self.on_ready(ctx),
             Event::Timer(Timer::Done) => self.on_done(ctx),
-            Event::Timer(Timer::Leave) => self.leave_if_done(ctx),
+            Event::Timer(Timer::Leave) => self.stop_if_idle(ctx),
             Event::Input(Input::Start) => self.start(ctx),
             Event::Input(Input::Drain) => self.drain(ctx),
             Event::Connected { peer, .. } => {
                 self.peers.push(peer);
-                self.ask_database(ctx);
+                self.query_database(ctx);
             }
             Event::Lost { peer, .. } => {
                 self.peers.retain(|other| *other != peer);
@@ -142,19 +142,19 @@ impl Instance {
     fn on_message(&mut self, from: NodeId, body: Message, ctx: &mut Ctx<'_>) {
         match body {
             Message::Call { number, incarnation, key, is_traffic } => {
-                let asked = Asked { from, number, key, is_traffic };
+                let request = Request { from, number, key, is_traffic };
                 if incarnation != self.address.incarnation || !self.listens() {
-                    Self::reply(&asked, Status::NotFound, ctx);
+                    Self::reply(&request, Status::NotFound, ctx);
                 } else if self.working.len() < self.capacity() as usize {
-                    self.begin(asked, ctx);
-                    self.await_next(ctx);
+                    self.start_work(request, ctx);
+                    self.schedule_completion(ctx);
                 } else if self.waiting.len() < self.config.backlog as usize {
-                    self.waiting.push_back(asked);
+                    self.waiting.push_back(request);
                 } else {
-                    Self::reply(&asked, Status::Overloaded, ctx);
+                    Self::reply(&request, Status::Overloaded, ctx);
                 }
             }
-            Message::CallResponse { number, status, .. } => self.on_database_answered(number, status, ctx),
+            Message::CallResponse { number, status, .. } => self.on_database_response(number, status, ctx),
             Message::LoadRequest => ctx.send(
                 from,
                 Message::Load(Load {
@@ -170,8 +170,11 @@ impl Instance {
         }
     }
 
-    fn reply(asked: &Asked, status: Status, ctx: &mut Ctx<'_>) {
-        ctx.send(asked.from, Message::CallResponse { number: asked.number, status, is_traffic: asked.is_traffic });
+    fn reply(request: &Request, status: Status, ctx: &mut Ctx<'_>) {
+        ctx.send(
+            request.from,
+            Message::CallResponse { number: request.number, status, is_traffic: request.is_traffic },
+        );
     }
 
     fn start(&mut self, ctx: &mut Ctx<'_>) {
@@ -180,14 +183,14 @@ impl Instance {
         }
         self.phase = Phase::Starting;
         self.address.incarnation = ctx.monotonic().0 / 1_000;
-        self.known = [0; 16];
-        ctx.set_timer(Timer::Ready, START);
+        self.cached_keys = [0; 16];
+        ctx.set_timer(Timer::Ready, STARTUP_TIME);
     }
 
     fn on_ready(&mut self, ctx: &mut Ctx<'_>) {
         if self.phase == Phase::Starting {
             self.phase = Phase::Serving;
-            self.since = ctx.monotonic();
+            self.ready_at = ctx.monotonic();
             ctx.note("{0} is ready for requests", [ctx.me().into()]);
             if self.address.incarnation > 0 {
                 ctx.mark(config::UP);
@@ -196,34 +199,34 @@ impl Instance {
         }
     }
 
-    /// It wants to go, and says so before it does.
+    /// Deregisters, and stops after the grace period.
     fn drain(&mut self, ctx: &mut Ctx<'_>) {
         if self.phase == Phase::Serving && !self.is_database {
             self.phase = Phase::Leaving;
-            ctx.note("{0} starts draining (requests in flight: {1})", [ctx.me().into(), self.open().into()]);
+            ctx.note("{0} starts draining (requests in flight: {1})", [ctx.me().into(), self.in_flight().into()]);
             ctx.output(Output::Down(self.address));
-            ctx.set_timer(Timer::Leave, GRACE);
+            ctx.set_timer(Timer::Leave, GRACE_PERIOD);
             if self.config.flaws.stops_at_once {
-                self.leave(ctx);
+                self.stop(ctx);
             }
         }
     }
 
-    /// Calls that it has taken and not answered.
-    pub fn open(&self) -> u32 {
+    /// The number of active and queued requests.
+    pub fn in_flight(&self) -> u32 {
         (self.working.len() + self.waiting.len()) as u32
     }
 
-    fn leave_if_done(&mut self, ctx: &mut Ctx<'_>) {
-        if self.open() > 0 {
+    fn stop_if_idle(&mut self, ctx: &mut Ctx<'_>) {
+        if self.in_flight() > 0 {
             ctx.set_timer(Timer::Leave, self.config.service_time);
         } else {
-            self.leave(ctx);
+            self.stop(ctx);
         }
     }
 
-    fn leave(&mut self, ctx: &mut Ctx<'_>) {
-        ctx.output(Output::Left { address: self.address, unfinished: self.open() });
+    fn stop(&mut self, ctx: &mut Ctx<'_>) {
+        ctx.output(Output::Left { address: self.address, unfinished: self.in_flight() });
         ctx.note("{0} shuts down", [ctx.me().into()]);
         ctx.mark(config::LEFT);
         self.phase = Phase::Off;
@@ -236,24 +239,29 @@ impl Instance {
         }
     }
 
-    /// A worker takes a call.
-    fn begin(&mut self, asked: Asked, ctx: &mut Ctx<'_>) {
+    /// Starts processing a request.
+    fn start_work(&mut self, request: Request, ctx: &mut Ctx<'_>) {
         let now = ctx.monotonic();
-        let mean = if self.is_database { self.config.service_time.0 / DATABASE } else { self.config.service_time.0 };
-        let mut takes = mean / 2 + ctx.random("work", mean.max(1));
-        if let Some(share) = (self.cold(now).0 * COLD * 1_000).checked_div(self.config.warm_up.0) {
-            takes += takes * share / 1_000;
+        let mean =
+            if self.is_database { self.config.service_time.0 / QUERY_TIME_DIVISOR } else { self.config.service_time.0 };
+        let mut duration = mean / 2 + ctx.random("work", mean.max(1));
+        if let Some(share) = (self.remaining_warm_up(now).0 * COLD_PENALTY * 1_000).checked_div(self.config.warm_up.0) {
+            duration += duration * share / 1_000;
         }
-        let (word, bit) = (usize::from(asked.key / 64) % 16, 1 << (asked.key % 64));
-        if !self.is_database && self.known[word] & bit == 0 {
-            self.known[word] |= bit;
-            takes += self.config.miss.0;
+        let (word, bit) = (usize::from(request.key / 64) % 16, 1 << (request.key % 64));
+        if !self.is_database && self.cached_keys[word] & bit == 0 {
+            self.cached_keys[word] |= bit;
+            duration += self.config.miss.0;
         }
-        self.newest += 1;
-        self.working.push(Work { number: self.newest, asked, stage: Stage::Until(now + Span(takes.max(1))) });
+        self.last_work_id += 1;
+        self.working.push(Work {
+            number: self.last_work_id,
+            request,
+            stage: Stage::Until(now + Span(duration.max(1))),
+        });
     }
 
-    fn await_next(&mut self, ctx: &mut Ctx<'_>) {
+    fn schedule_completion(&mut self, ctx: &mut Ctx<'_>) {
         let ends = self.working.iter().filter_map(|work| match work.stage {
             Stage::Until(time) => Some(time),
             Stage::Database { .. } => None,
@@ -270,50 +278,50 @@ impl Instance {
         self.working.retain_mut(|work| {
             let is_done = matches!(work.stage, Stage::Until(time) if time <= now);
             if is_done && has_database {
-                work.stage = Stage::Database { is_asked: false };
+                work.stage = Stage::Database { is_sent: false };
             } else if is_done {
-                done.push(work.asked.clone());
+                done.push(work.request.clone());
             }
             !is_done || has_database
         });
-        for asked in done {
-            Self::reply(&asked, Status::Done, ctx);
+        for request in done {
+            Self::reply(&request, Status::Done, ctx);
         }
-        self.ask_database(ctx);
-        self.go_on(ctx);
+        self.query_database(ctx);
+        self.dispatch_queued(ctx);
     }
 
-    /// Workers that are free take who waits.
-    fn go_on(&mut self, ctx: &mut Ctx<'_>) {
+    /// Assigns queued requests to idle workers.
+    fn dispatch_queued(&mut self, ctx: &mut Ctx<'_>) {
         while self.working.len() < self.capacity() as usize {
             let Some(next) = self.waiting.pop_front() else { break };
-            self.begin(next, ctx);
+            self.start_work(next, ctx);
         }
-        self.await_next(ctx);
+        self.schedule_completion(ctx);
     }
 
-    fn ask_database(&mut self, ctx: &mut Ctx<'_>) {
+    fn query_database(&mut self, ctx: &mut Ctx<'_>) {
         let Some(database) = self.config.database().filter(|_| !self.is_database) else { return };
-        let is_linked = self.peers.contains(&database);
+        let is_connected = self.peers.contains(&database);
         for work in &mut self.working {
-            if work.stage != (Stage::Database { is_asked: false }) {
+            if work.stage != (Stage::Database { is_sent: false }) {
                 continue;
             }
-            if !is_linked {
+            if !is_connected {
                 ctx.connect(database, CHANNEL);
                 return;
             }
-            work.stage = Stage::Database { is_asked: true };
-            let Asked { key, is_traffic, .. } = work.asked;
+            work.stage = Stage::Database { is_sent: true };
+            let Request { key, is_traffic, .. } = work.request;
             ctx.send(database, Message::Call { number: work.number, incarnation: 0, key, is_traffic });
         }
     }
 
-    fn on_database_answered(&mut self, number: u64, status: Status, ctx: &mut Ctx<'_>) {
-        if let Some(place) = self.working.iter().position(|work| work.number == number) {
-            let work = self.working.remove(place);
-            Self::reply(&work.asked, if status == Status::Done { Status::Done } else { Status::Overloaded }, ctx);
-            self.go_on(ctx);
+    fn on_database_response(&mut self, number: u64, status: Status, ctx: &mut Ctx<'_>) {
+        if let Some(index) = self.working.iter().position(|work| work.number == number) {
+            let work = self.working.remove(index);
+            Self::reply(&work.request, if status == Status::Done { Status::Done } else { Status::Overloaded }, ctx);
+            self.dispatch_queued(ctx);
         }
     }
 
@@ -324,8 +332,8 @@ impl Instance {
         self.working = rest;
         let lost: Vec<Work> = lost;
         for work in lost {
-            Self::reply(&work.asked, Status::Overloaded, ctx);
+            Self::reply(&work.request, Status::Overloaded, ctx);
         }
-        self.go_on(ctx);
+        self.dispatch_queued(ctx);
     }
 }

@@ -1,16 +1,12 @@
-//! What registries are for: *callers* that find *instances* of a service, share their calls among them, and suffer when the
-//! registry is wrong. A part of any system that has a registry, and no system by itself: the registry's own client carries it.
+//! Service discovery and client-side load balancing: *callers* find the *instances* of a service in a registry and send
+//! requests to them. This is a component of each system that has a registry, hosted by the registry's client.
 //!
-//! # Who remembers a dead instance
-//! Its *registration* lasts until a lease or a session ends. Then the *registry's servers* hear of it one after the other, then the
-//! *caller's list*, and last the caller's *balancer*, if it keeps a list of its own. Each is late by itself; [`ghost`] says which was
-//! to blame for how much.
+//! A dead instance is removed in four stages: its registration expires, the registry's servers replicate the removal,
+//! callers are notified, and their load balancers refresh. [`ghost`] measures each stage.
 //!
+//! [`instance`] serves requests, [`caller`] sends them, [`balancer`] picks an instance, and [`scaler`] starts and
+//! drains instances. The registry's client implements [`Carrier`], and its system implements [`Served`].
 //! `docs/services.md` has the commands, limits and common misconceptions.
-//!
-//! # How to read it
-//! [`instance`] works on calls, [`caller`] makes them, [`balancer`] chooses, [`scaler`] starts and drains instances. [`carrier`] is what a
-//! registry's client does for them, and [`Served`] what its system has to say of itself: claims and views are written once, over that.
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
@@ -46,17 +42,17 @@ use instance::Instance;
 pub use message::Message;
 use scaler::Scaler;
 
-/// What nodes of this part speak, as a type.
+/// The protocol types of this component.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Services;
 
 pub type Ctx<'a> = Context<'a, Services>;
 
-/// Who takes part in it.
+/// The role of a node in a service.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Role {
     Instance,
-    /// What all instances ask for each call.
+    /// The database that all instances query for each request.
     Database,
     Caller,
     Scaler,
@@ -64,58 +60,57 @@ pub enum Role {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
-    /// Instance: it has started.
+    /// Instance: startup has finished.
     Ready,
-    /// Instance: the next of its calls is done.
+    /// Instance: the next request has been processed.
     Done,
-    /// Instance: whoever knew it has heard by now that it leaves.
+    /// Instance: the grace period of a drain has ended.
     Leave,
-    /// Caller: time for the next call.
+    /// Caller: the next request is due.
     Call,
-    /// Caller: the oldest open call has had its time.
+    /// Caller: the oldest pending request times out.
     Overdue,
-    /// Caller: its balancer reads the list again.
+    /// Caller: the load balancer refreshes its cached list.
     Refresh,
-    /// Scaler: time to look at the load.
+    /// Scaler: the load is evaluated.
     Look,
 }
 
-/// Nobody here writes to a disk.
+/// This component has no disk records.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Nothing {}
 
-/// What happened, for the registry's client and for the claims.
+/// Events for the registry's client and the ghost state.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Output {
-    /// An instance can be called and wants to be known.
+    /// An instance is ready and should be registered.
     Up(Address),
-    /// It will go, and does not want to be known any more.
+    /// An instance is draining and should be deregistered.
     Down(Address),
-    /// It is gone, with so many calls that it had taken.
+    /// An instance has stopped, with `unfinished` requests in flight.
     Left { address: Address, unfinished: u32 },
-    /// A caller knows these, and no others.
+    /// A caller's new instance list.
     Listed(Vec<Address>),
-    /// A caller has given a call to an instance that is new.
+    /// A caller sent a request to an instance that is warming up.
     SentToNewInstance { address: Address, respects_warm_up: bool },
-    /// A caller makes a call again.
+    /// A caller retried a request.
     Retried { retries: u64, calls: u64, is_within_budget: bool },
-    /// A caller is done with a call, one way or another.
+    /// An attempt has ended.
     CallEnded { address: Address, status: Ending, latency_micros: u32 },
 }
 
-/// How a call ended for its caller.
+/// The outcome of one attempt, as the caller sees it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Ending {
     Succeeded,
-    /// No answer in time.
     TimedOut,
-    /// The instance had too much to do.
+    /// The instance was overloaded.
     Rejected,
-    /// Nobody was there.
+    /// The connection failed, or the address is out of date.
     Failed,
 }
 
-/// A call that a person has made, for the history.
+/// A request sent by the `call` command and recorded in the history.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Operation;
 
@@ -125,7 +120,7 @@ impl fmt::Display for Operation {
     }
 }
 
-/// Who answered it.
+/// The instance that served a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Answer(pub Address);
 
@@ -150,7 +145,7 @@ impl Kinds for Services {
         message.kind()
     }
 
-    /// The scaler speaks to the machines and not to what runs on them.
+    /// The scaler's messages address the host, so they also reach a stopped instance.
     fn route(message: &Message) -> Route {
         match message {
             Message::Call { .. } | Message::CallResponse { .. } => Route::Stream(message::CHANNEL),
@@ -176,7 +171,7 @@ impl Kinds for Services {
     }
 }
 
-/// The part that a node plays.
+/// The application that runs on a node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Part {
     Instance(Instance),
@@ -202,12 +197,12 @@ impl Part {
         }
     }
 
-    /// Whether its host takes its callers' connections.
+    /// Whether the node accepts connections from callers.
     pub fn listens(&self) -> bool {
         !matches!(self, Part::Instance(instance) if !instance.listens())
     }
 
-    /// What it wants to be known as now.
+    /// The address of an instance that is serving and should be registered.
     pub fn is_up(&self) -> Option<Address> {
         match self {
             Part::Instance(instance) if instance.phase == instance::Phase::Serving && !instance.is_database() => {
@@ -217,15 +212,15 @@ impl Part {
         }
     }
 
-    /// The registry's client has heard who is there.
-    pub fn learn(&mut self, addresses: Vec<Address>, ctx: &mut Ctx<'_>) {
+    /// Gives a caller its new instance list, with the registry's weights if it has any.
+    pub fn learn(&mut self, instances: Vec<(Address, Option<u32>)>, ctx: &mut Ctx<'_>) {
         if let Part::Caller(caller) = self {
-            caller.learn(addresses, ctx);
+            caller.learn(instances, ctx);
         }
     }
 }
 
-/// A system with a registry, as far as promises and views of its services go.
+/// Gives the properties and views of this crate access to a system that has a registry.
 pub trait Served: Protocol {
     fn services(config: &Self::Config) -> &Config;
     fn part(node: &Self::Node) -> Option<&Part>;
@@ -251,7 +246,7 @@ pub fn instances<P: Served>(world: &World<P>) -> impl Iterator<Item = (NodeId, &
     })
 }
 
-/// Adds all that take part behind whoever is there already.
+/// Appends the service's nodes to the roster.
 pub fn enlist<R>(roster: &mut Roster<R>, config: &Config, role: impl Fn(Role) -> R) {
     for (part, kind, count) in config.parts() {
         for _ in 0..count {

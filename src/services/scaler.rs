@@ -1,5 +1,5 @@
-//! Who starts and drains instances by a rule on the load, as Kubernetes' autoscaler does; and one that does not wait for what it has
-//! done, and so does too much of it, in both directions.
+//! An autoscaler that starts and drains instances by load, like Kubernetes' HPA. Without a stabilization window
+//! (`hasty`) it overshoots in both directions.
 
 use sim::{Event, Span};
 
@@ -7,32 +7,32 @@ use super::config::Scaling;
 use super::message::Load;
 use super::{Config, Ctx, Message, Services, Timer, config};
 
-const CALM: Span = Span::seconds(5);
-const HASTY: Span = Span::seconds(1);
-/// How many of a hundred workers should be busy.
-const BUSY: u32 = 60;
-/// So many looks in a row have to ask for fewer instances before one is drained.
-const PATIENCE: u32 = 6;
+const INTERVAL: Span = Span::seconds(5);
+const HASTY_INTERVAL: Span = Span::seconds(1);
+/// The target utilization, in percent.
+const TARGET_UTILIZATION: u32 = 60;
+/// Consecutive evaluations that must ask for fewer instances before one is drained.
+const STABILIZATION_WINDOW: u32 = 6;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Scaler {
     config: Config,
     loads: Vec<Load>,
-    /// Looks in a row that asked for fewer.
-    fewer: u32,
+    /// Consecutive evaluations that asked for fewer instances.
+    scale_in_streak: u32,
     pub wanted: u32,
 }
 
 impl Scaler {
     pub fn boot(config: Config, ctx: &mut Ctx<'_>) -> Scaler {
         let loads = vec![Load::default(); usize::from(config.instances())];
-        let scaler = Scaler { config, loads, fewer: 0, wanted: u32::from(config.running) };
-        scaler.look_again(ctx);
+        let scaler = Scaler { config, loads, scale_in_streak: 0, wanted: u32::from(config.running) };
+        scaler.poll_loads(ctx);
         scaler
     }
 
-    fn look_again(&self, ctx: &mut Ctx<'_>) {
-        ctx.set_timer(Timer::Look, if self.config.scaling == Scaling::Hasty { HASTY } else { CALM });
+    fn poll_loads(&self, ctx: &mut Ctx<'_>) {
+        ctx.set_timer(Timer::Look, if self.config.scaling == Scaling::Hasty { HASTY_INTERVAL } else { INTERVAL });
         ctx.broadcast((0..self.config.instances()).map(|instance| self.config.node(instance)), Message::LoadRequest);
     }
 
@@ -45,53 +45,62 @@ impl Scaler {
             }
             Event::Timer(Timer::Look) => {
                 self.scale(ctx);
-                self.look_again(ctx);
+                self.poll_loads(ctx);
             }
             _ => {}
         }
     }
 
     fn scale(&mut self, ctx: &mut Ctx<'_>) {
-        let count = |is_it: fn(&Load) -> bool| self.loads.iter().filter(|load| is_it(load)).count() as u32;
+        let count = |matches: fn(&Load) -> bool| self.loads.iter().filter(|load| matches(load)).count() as u32;
         let (on, starting) = (count(|load| load.is_on), count(|load| load.is_starting));
         if on == 0 {
             return;
         }
         let busy: u32 = self.loads.iter().map(|load| load.working + load.waiting).sum();
-        let wanted = (busy * 100).div_ceil(self.config.capacity * BUSY).clamp(1, u32::from(self.config.instances()));
+        let wanted = (busy * 100)
+            .div_ceil(self.config.capacity * TARGET_UTILIZATION)
+            .clamp(1, u32::from(self.config.instances()));
         let is_hasty = self.config.scaling == Scaling::Hasty;
-        let there = if is_hasty { on } else { on + starting };
-        self.fewer = if wanted < there { self.fewer + 1 } else { 0 };
-        if wanted > there {
-            self.tell(wanted, wanted - there, Message::Start, |load| !load.is_on && !load.is_starting, ctx);
-        } else if is_hasty && wanted < there {
-            self.tell(wanted, there - wanted, Message::Drain, |load| load.is_on, ctx);
-        } else if self.fewer >= PATIENCE {
-            self.fewer = 0;
-            self.tell(there - 1, 1, Message::Drain, |load| load.is_on, ctx);
+        let current = if is_hasty { on } else { on + starting };
+        self.scale_in_streak = if wanted < current { self.scale_in_streak + 1 } else { 0 };
+        if wanted > current {
+            self.send_command(wanted, wanted - current, Message::Start, |load| !load.is_on && !load.is_starting, ctx);
+        } else if is_hasty && wanted < current {
+            self.send_command(wanted, current - wanted, Message::Drain, |load| load.is_on, ctx);
+        } else if self.scale_in_streak >= STABILIZATION_WINDOW {
+            self.scale_in_streak = 0;
+            self.send_command(current - 1, 1, Message::Drain, |load| load.is_on, ctx);
         }
     }
 
-    /// The first of those who can start; the last of those who can leave.
-    fn tell(&mut self, wanted: u32, count: u32, what: Message, who: fn(&Load) -> bool, ctx: &mut Ctx<'_>) {
+    /// Starts the first, or drains the last, `count` instances that match `filter`.
+    fn send_command(
+        &mut self,
+        wanted: u32,
+        count: u32,
+        command: Message,
+        filter: fn(&Load) -> bool,
+        ctx: &mut Ctx<'_>,
+    ) {
         self.wanted = wanted;
-        let able = (0..self.config.instances()).filter(|instance| who(&self.loads[usize::from(*instance)]));
-        let mut able: Vec<u16> = able.collect();
-        if what == Message::Drain {
-            able.reverse();
+        let candidates = (0..self.config.instances()).filter(|instance| filter(&self.loads[usize::from(*instance)]));
+        let mut candidates: Vec<u16> = candidates.collect();
+        if command == Message::Drain {
+            candidates.reverse();
         }
-        able.truncate(count as usize);
-        if able.is_empty() {
+        candidates.truncate(count as usize);
+        if candidates.is_empty() {
             return;
         }
-        let words = if what == Message::Start {
+        let template = if command == Message::Start {
             "{0} scales out by {1} (target: {2})"
         } else {
             "{0} scales in by {1} (target: {2})"
         };
-        ctx.note(words, [ctx.me().into(), (able.len() as u64).into(), wanted.into()]);
-        let summary = if what == Message::Start { "scaled out, target {0}" } else { "scaled in, target {0}" };
+        ctx.note(template, [ctx.me().into(), (candidates.len() as u64).into(), wanted.into()]);
+        let summary = if command == Message::Start { "scaled out, target {0}" } else { "scaled in, target {0}" };
         ctx.mark_as(config::SCALED, summary, [wanted.into()]);
-        ctx.broadcast(able.into_iter().map(|instance| self.config.node(instance)), what);
+        ctx.broadcast(candidates.into_iter().map(|instance| self.config.node(instance)), command);
     }
 }

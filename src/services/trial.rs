@@ -1,4 +1,4 @@
-//! What services do with any registry, for the tests of the systems that have one.
+//! Tests of callers and instances that each system with a registry runs.
 
 use sim::dice::Dice;
 use sim::trial::Run;
@@ -8,7 +8,7 @@ use super::config::FLAWS;
 use super::course::Bar;
 use super::{Served, instances};
 
-/// A run with servers, instances, callers and nobody else.
+/// A run with servers, instances and callers only.
 pub fn run<P: Served>(seed: u64, options: &[(&str, &str)], flaws: &[&str]) -> Run<P> {
     let mut all = vec![("clients", "0"), ("instances", "3"), ("callers", "1"), ("rate", "100")];
     all.retain(|(name, _)| options.iter().all(|(other, _)| other != name));
@@ -16,7 +16,7 @@ pub fn run<P: Served>(seed: u64, options: &[(&str, &str)], flaws: &[&str]) -> Ru
     Run::new(seed, &all, flaws)
 }
 
-/// What became of all calls so far.
+/// The outcomes of all requests so far.
 pub fn total<P: Served>(run: &Run<P>) -> Bar {
     let mut all = Bar::default();
     P::remembered(run.world.ghost()).courses.iter().for_each(|course| all.add(&course.total()));
@@ -27,7 +27,7 @@ fn instance<P: Served>(run: &Run<P>, number: u16) -> u16 {
     P::services(run.world.config()).node(number).0
 }
 
-/// A dead instance is called until its registration is over, and not a moment longer.
+/// A dead instance gets requests until its registration expires, and no longer.
 pub fn the_dead_are_remembered<P: Served>() {
     let mut run = run::<P>(1, &[], &[]);
     run.run(Span::seconds(20));
@@ -44,7 +44,7 @@ pub fn the_dead_are_remembered<P: Served>() {
     run.holds();
 }
 
-/// Whoever is drained goes without anybody's noticing; started again it has another address.
+/// Draining loses no request, and a restarted instance has a new address.
 pub fn the_drained_lose_nothing<P: Served>() {
     let mut run = run::<P>(1, &[("warm_up", "1s")], &[]);
     run.run(Span::seconds(20));
@@ -61,8 +61,8 @@ pub fn the_drained_lose_nothing<P: Served>() {
     run.holds();
 }
 
-/// Servers, instances and callers fail at random; then all heals.
-fn troubled<P: Served>(seed: u64, options: &[(&str, &str)], flaws: &[&str]) -> Run<P> {
+/// Injects random faults, then heals them.
+fn run_with_faults<P: Served>(seed: u64, options: &[(&str, &str)], flaws: &[&str]) -> Run<P> {
     let options = [&[("rate", "20"), ("callers", "2"), ("standby", "1")], options].concat();
     let mut run = run::<P>(seed, &options, flaws);
     let mut dice = Dice::new(seed);
@@ -79,26 +79,26 @@ fn troubled<P: Served>(seed: u64, options: &[(&str, &str)], flaws: &[&str]) -> R
     run
 }
 
-/// Whatever fails, all that is promised holds.
+/// All properties hold under random faults.
 pub fn promises_hold<P: Served>(seeds: u64) {
     promises_hold_with::<P>(seeds, &[]);
 }
 
-/// The same for a registry that remembers for longer than a test waits, unless it is told otherwise.
+/// Like [`promises_hold`], with options, for example to shorten the registry's expiry times.
 pub fn promises_hold_with<P: Served>(seeds: u64, options: &[(&str, &str)]) {
     for seed in 1..=seeds {
-        let run = troubled::<P>(seed, options, &[]);
+        let run = run_with_faults::<P>(seed, options, &[]);
         run.holds();
         let known = run.claim("only_the_living_are_known");
         assert!(matches!(known, Verdict::Holds), "{known:?}\n{run}");
     }
 }
 
-/// Each usual mistake breaks what it is said to break.
+/// Each seeded bug violates its property.
 pub fn mistakes_are_found<P: Served>(seeds: u64) {
     for flaw in FLAWS {
         let breaks = |seed| {
-            let run = troubled::<P>(seed, &[], &[flaw.name]);
+            let run = run_with_faults::<P>(seed, &[], &[flaw.name]);
             let is_broken = |(name, _): &(&str, String)| *name == flaw.violates;
             run.violations.iter().any(is_broken) || matches!(run.claim(flaw.violates), Verdict::Violated { .. })
         };

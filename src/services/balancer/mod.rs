@@ -1,4 +1,4 @@
-//! Which instance a call goes to: the usual ways, each as it is defined, without time and without a network.
+//! Load balancing policies, independent of time and network.
 
 mod ring;
 
@@ -6,21 +6,21 @@ use ring::Ring;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Policy {
-    /// One after the other.
+    /// Each instance in turn. Ignores weights.
     #[default]
     RoundRobin,
-    /// By weight, and as evenly in time as that allows: nginx' smooth weighted round robin.
+    /// Smooth weighted round robin, as in nginx.
     Weighted,
-    /// Drawn, by weight.
+    /// Weighted random.
     Random,
-    /// The one with the fewest open calls of this caller, in proportion to its weight.
+    /// The fewest outstanding requests of this caller, relative to weight.
     LeastOutstanding,
-    /// The better of two that are drawn (Mitzenmacher, "The Power of Two Choices in Randomized Load Balancing").
+    /// The less loaded of two random instances (Mitzenmacher, "The Power of Two Choices in Randomized Load Balancing").
     TwoChoices,
-    /// What is asked for, modulo the number of instances.
+    /// The hash of the key, modulo the number of instances.
     Modulo,
-    /// A ring on which only the neighbours of a newcomer change, and nobody has a quarter more than the average (Mirrokni, Thorup and
-    /// Zadimoghaddam, "Consistent Hashing with Bounded Loads").
+    /// A hash ring that keeps each load within 125% of the average (Mirrokni, Thorup and Zadimoghaddam, "Consistent
+    /// Hashing with Bounded Loads").
     Consistent,
 }
 
@@ -44,13 +44,13 @@ impl Policy {
 
 /// An instance as a balancer sees it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Seat {
-    /// Tells it from all others, for good.
+pub struct Endpoint {
+    /// A unique and stable identifier.
     pub name: u64,
     pub weight: u32,
-    /// Calls that are open.
+    /// Requests in flight.
     pub outstanding: u32,
-    /// What smooth weighted round robin owes it.
+    /// The `current_weight` of smooth weighted round robin.
     pub credit: i64,
 }
 
@@ -66,45 +66,45 @@ impl Balancer {
         Balancer { policy, ..Balancer::default() }
     }
 
-    /// Others are there now.
-    pub fn arrange(&mut self, seats: &[Seat]) {
+    /// Must be called when the endpoints have changed.
+    pub fn set_endpoints(&mut self, endpoints: &[Endpoint]) {
         if self.policy == Policy::Consistent {
-            self.ring = Ring::new(seats);
+            self.ring = Ring::new(endpoints);
         }
     }
 
-    /// One of the `free` seats for a call about `key`; `draw` gives an even number below a bound.
+    /// Picks one of the `eligible` indexes for a request. `draw` returns a uniform random number below its argument.
     pub fn choose(
         &mut self,
-        seats: &mut [Seat],
-        free: &[u32],
+        endpoints: &mut [Endpoint],
+        eligible: &[u32],
         key: u64,
         mut draw: impl FnMut(u64) -> u64,
     ) -> Option<u32> {
-        let count = free.len() as u64;
-        let &first = free.first()?;
-        let at = |place: u64| free[place as usize];
+        let count = eligible.len() as u64;
+        let &first = eligible.first()?;
+        let at = |index: u64| eligible[index as usize];
         self.turn = self.turn.wrapping_add(1);
         Some(match self.policy {
             Policy::RoundRobin => at(u64::from(self.turn) % count),
             Policy::Weighted => {
                 let mut best = first;
                 let mut total = 0;
-                for &place in free {
-                    let weight = i64::from(seats[place as usize].weight);
-                    seats[place as usize].credit += weight;
+                for &index in eligible {
+                    let weight = i64::from(endpoints[index as usize].weight);
+                    endpoints[index as usize].credit += weight;
                     total += weight;
-                    if seats[place as usize].credit > seats[best as usize].credit {
-                        best = place;
+                    if endpoints[index as usize].credit > endpoints[best as usize].credit {
+                        best = index;
                     }
                 }
-                seats[best as usize].credit -= total;
+                endpoints[best as usize].credit -= total;
                 best
             }
             Policy::Random => {
                 let mut sum = 0;
-                let sums = free.iter().map(|place| {
-                    sum += u64::from(seats[*place as usize].weight);
+                let sums = eligible.iter().map(|index| {
+                    sum += u64::from(endpoints[*index as usize].weight);
                     sum
                 });
                 let sums: Vec<u64> = sums.collect();
@@ -113,22 +113,28 @@ impl Balancer {
             }
             Policy::LeastOutstanding => {
                 let turn = u64::from(self.turn);
-                (0..count).map(|step| at((turn + step) % count)).min_by_key(|place| burden(&seats[*place as usize]))?
+                (0..count)
+                    .map(|step| at((turn + step) % count))
+                    .min_by_key(|index| relative_load(&endpoints[*index as usize]))?
             }
             Policy::TwoChoices if count == 1 => first,
             Policy::TwoChoices => {
                 let one = draw(count);
                 let other = (one + 1 + draw(count - 1)) % count;
                 let (one, other) = (at(one), at(other));
-                if burden(&seats[other as usize]) < burden(&seats[one as usize]) { other } else { one }
+                if relative_load(&endpoints[other as usize]) < relative_load(&endpoints[one as usize]) {
+                    other
+                } else {
+                    one
+                }
             }
             Policy::Modulo => at(sim::random::mix(key) % count),
-            Policy::Consistent => self.ring.seat(key, seats, free).unwrap_or(first),
+            Policy::Consistent => self.ring.endpoint(key, endpoints, eligible).unwrap_or(first),
         })
     }
 }
 
-/// Open calls in proportion to the weight.
-fn burden(seat: &Seat) -> u64 {
-    u64::from(seat.outstanding) * 10_000 / u64::from(seat.weight.max(1))
+/// Outstanding requests relative to the weight.
+fn relative_load(endpoint: &Endpoint) -> u64 {
+    u64::from(endpoint.outstanding) * 10_000 / u64::from(endpoint.weight.max(1))
 }

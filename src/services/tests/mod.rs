@@ -1,39 +1,39 @@
-//! Balancers by their published vectors and properties.
+//! Tests of the load balancers against published vectors and properties.
 
 use sim::dice::Dice;
 
-use super::balancer::{Balancer, Policy, Seat};
+use super::balancer::{Balancer, Endpoint, Policy};
 
-fn seats(weights: &[u32]) -> Vec<Seat> {
-    let seat = |(weight, name): (&u32, u64)| Seat { name, weight: *weight, ..Seat::default() };
-    weights.iter().zip(1..).map(seat).collect()
+fn endpoints(weights: &[u32]) -> Vec<Endpoint> {
+    let endpoint = |(weight, name): (&u32, u64)| Endpoint { name, weight: *weight, ..Endpoint::default() };
+    weights.iter().zip(1..).map(endpoint).collect()
 }
 
-/// Whom so many calls go to, each about a key of its own, none of them ever ending where they are `kept`.
-fn chosen(policy: Policy, seats: &mut [Seat], calls: u64, kept: bool) -> Vec<u32> {
+/// The endpoints chosen for `calls` requests with distinct keys. With `kept`, the requests stay outstanding.
+fn chosen(policy: Policy, endpoints: &mut [Endpoint], calls: u64, kept: bool) -> Vec<u32> {
     let mut balancer = Balancer::new(policy);
-    balancer.arrange(seats);
-    let free: Vec<u32> = (0..seats.len() as u32).collect();
+    balancer.set_endpoints(endpoints);
+    let eligible: Vec<u32> = (0..endpoints.len() as u32).collect();
     let mut dice = Dice::new(7);
     let choose = |key| {
-        let place = balancer.choose(seats, &free, key, |bound| dice.below(bound)).expect("somebody");
-        seats[place as usize].outstanding += u32::from(kept);
-        place
+        let index = balancer.choose(endpoints, &eligible, key, |bound| dice.below(bound)).expect("somebody");
+        endpoints[index as usize].outstanding += u32::from(kept);
+        index
     };
     (0..calls).map(choose).collect()
 }
 
 fn shares(policy: Policy, weights: &[u32], calls: u64) -> Vec<usize> {
-    let all = chosen(policy, &mut seats(weights), calls, false);
-    (0..weights.len() as u32).map(|seat| all.iter().filter(|other| **other == seat).count()).collect()
+    let all = chosen(policy, &mut endpoints(weights), calls, false);
+    (0..weights.len() as u32).map(|endpoint| all.iter().filter(|other| **other == endpoint).count()).collect()
 }
 
-/// The vector of nginx' own description.
+/// The example from nginx's description of the algorithm.
 #[test]
-fn smooth_weighted_round_robin_mixes_the_heavy_with_the_light() {
-    let mut seats = seats(&[5, 1, 1]);
-    assert_eq!(chosen(Policy::Weighted, &mut seats, 7, false), [0, 0, 1, 0, 2, 0, 0]);
-    assert!(seats.iter().all(|seat| seat.credit == 0), "a period ends as it began");
+fn smooth_weighted_round_robin_interleaves() {
+    let mut endpoints = endpoints(&[5, 1, 1]);
+    assert_eq!(chosen(Policy::Weighted, &mut endpoints, 7, false), [0, 0, 1, 0, 2, 0, 0]);
+    assert!(endpoints.iter().all(|endpoint| endpoint.credit == 0), "a period ends as it began");
 }
 
 #[test]
@@ -51,48 +51,48 @@ fn round_robin_gives_each_its_turn() {
 }
 
 #[test]
-fn weights_are_the_chances_of_a_draw() {
+fn random_follows_the_weights() {
     let shares = shares(Policy::Random, &[50, 100, 100], 10_000);
     assert!((1_900..2_100).contains(&shares[0]), "{shares:?}");
     assert!((3_900..4_100).contains(&shares[1]), "{shares:?}");
 }
 
 #[test]
-fn the_least_outstanding_is_asked_next() {
-    let mut busy = seats(&[100, 100, 100]);
+fn least_outstanding_picks_the_least_loaded() {
+    let mut busy = endpoints(&[100, 100, 100]);
     (busy[0].outstanding, busy[1].outstanding) = (3, 1);
     assert_eq!(chosen(Policy::LeastOutstanding, &mut busy, 1, true), [2]);
     // Half the weight is half the work.
-    let mut weak = seats(&[50, 100]);
+    let mut weak = endpoints(&[50, 100]);
     let all = chosen(Policy::LeastOutstanding, &mut weak, 300, true);
-    assert_eq!(all.iter().filter(|seat| **seat == 0).count(), 100);
+    assert_eq!(all.iter().filter(|endpoint| **endpoint == 0).count(), 100);
 }
 
 /// Balls into bins: the fullest of n has about log n / log log n more than the average, and with two choices log log n.
 #[test]
 fn two_choices_are_much_better_than_one() {
     let fullest = |policy| {
-        let mut seats = seats(&[100; 1_000]);
-        chosen(policy, &mut seats, 1_000, true);
-        seats.iter().map(|seat| seat.outstanding).max()
+        let mut endpoints = endpoints(&[100; 1_000]);
+        chosen(policy, &mut endpoints, 1_000, true);
+        endpoints.iter().map(|endpoint| endpoint.outstanding).max()
     };
     assert!(fullest(Policy::TwoChoices) <= Some(3));
     assert!(fullest(Policy::Random) >= Some(4));
 }
 
-/// How many of a thousand keys go elsewhere when an eleventh joins ten.
+/// How many of 1,000 keys are remapped when an eleventh instance is added.
 fn moved(policy: Policy) -> usize {
-    let before = chosen(policy, &mut seats(&[100; 10]), 1_000, false);
-    let after = chosen(policy, &mut seats(&[100; 11]), 1_000, false);
+    let before = chosen(policy, &mut endpoints(&[100; 10]), 1_000, false);
+    let after = chosen(policy, &mut endpoints(&[100; 11]), 1_000, false);
     before.iter().zip(&after).filter(|(one, other)| one != other).count()
 }
 
 #[test]
-fn on_a_ring_only_a_newcomers_share_moves() {
+fn consistent_hashing_remaps_keys_only_to_the_new_instance() {
     assert!((50..140).contains(&moved(Policy::Consistent)), "{}", moved(Policy::Consistent));
     assert!(moved(Policy::Modulo) > 850, "{}", moved(Policy::Modulo));
-    let before = chosen(Policy::Consistent, &mut seats(&[100; 10]), 1_000, false);
-    let after = chosen(Policy::Consistent, &mut seats(&[100; 11]), 1_000, false);
+    let before = chosen(Policy::Consistent, &mut endpoints(&[100; 10]), 1_000, false);
+    let after = chosen(Policy::Consistent, &mut endpoints(&[100; 11]), 1_000, false);
     assert!(
         before.iter().zip(&after).all(|(one, other)| one == other || *other == 10),
         "to the newcomer, and nowhere else"
@@ -100,15 +100,15 @@ fn on_a_ring_only_a_newcomers_share_moves() {
 }
 
 #[test]
-fn nobody_on_a_ring_has_a_quarter_more_than_the_average() {
-    let mut seats = seats(&[100; 8]);
+fn consistent_hashing_bounds_the_load() {
+    let mut endpoints = endpoints(&[100; 8]);
     let mut balancer = Balancer::new(Policy::Consistent);
-    balancer.arrange(&seats);
-    let free: Vec<u32> = (0..8).collect();
+    balancer.set_endpoints(&endpoints);
+    let eligible: Vec<u32> = (0..8).collect();
     for call in 1..=800_u32 {
-        // All ask for the same.
-        let place = balancer.choose(&mut seats, &free, 0, |_| 0).expect("somebody");
-        seats[place as usize].outstanding += 1;
-        assert!(seats.iter().all(|seat| seat.outstanding <= (call * 5).div_ceil(8 * 4)));
+        // All requests have the same key.
+        let index = balancer.choose(&mut endpoints, &eligible, 0, |_| 0).expect("somebody");
+        endpoints[index as usize].outstanding += 1;
+        assert!(endpoints.iter().all(|endpoint| endpoint.outstanding <= (call * 5).div_ceil(8 * 4)));
     }
 }
