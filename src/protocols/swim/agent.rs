@@ -1,86 +1,87 @@
-//! An agent: what it knows and waits for, and who deals with what happens to it.
+//! An agent's state, event dispatch and gossip rounds.
 
 use sim::{Context, Event, NodeId, Span, Time};
 
 use super::config::Config;
-use super::exchange::Talk;
-use super::formulas::{comparison_interval, transmissions};
+use super::formulas::{push_pull_scale, retransmit_limit};
 use super::ghost::Output;
 use super::input::Input;
 use super::message::{Body, Message, Rumour, UserEvent};
 use super::peer::{Health, Peer, Suspicion};
 use super::probe::{Probe, Relay};
+use super::push_pull::PushPull;
 use super::rumours::Rumours;
 use super::{Swim, Timer};
 
-/// Serf looks so often for members that are to be forgotten, and for failed ones that may be back.
+/// Serf's `ReapInterval`.
 pub const REAP_INTERVAL: Span = Span::seconds(15);
+/// Serf's `ReconnectInterval`.
 pub const RECONNECT_INTERVAL: Span = Span::seconds(30);
 
-/// What it is about.
+/// An agent's progress from joining to shutdown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Life {
-    /// It has not found the others yet.
+pub enum Lifecycle {
+    /// No seed has answered yet.
     Joining,
     Member,
-    /// Its intent to leave goes round.
+    /// The leave intent is being gossiped.
     Leaving,
-    /// So does its farewell.
-    Parting,
-    /// It still answers, until all have heard.
-    Lingering,
-    Gone,
+    /// memberlist's dead message about the agent itself is being gossiped.
+    BroadcastingDeparture,
+    /// The agent still answers probes for `LeavePropagateDelay`.
+    PropagatingLeave,
+    Shutdown,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Agent {
     pub me: NodeId,
     pub config: Config,
-    pub life: Life,
-    /// By their numbers, itself among them.
+    pub lifecycle: Lifecycle,
+    /// Indexed by node id; includes the agent itself.
     pub peers: Vec<Peer>,
-    /// Whom it knows, in the order in which they are probed, and whose turn is next.
+    /// The known members in probe order.
     pub order: Vec<NodeId>,
-    pub turn: u32,
+    pub probe_index: u32,
     pub sequence: u32,
     pub probe: Option<Probe>,
-    /// The next probe is due, and the last still waits.
+    /// The next probe is due, but the previous one has not finished.
     pub is_overdue: bool,
     pub relays: Vec<Relay>,
     pub suspicions: Vec<Suspicion>,
     pub rumours: Rumours,
     pub is_gossiping: bool,
-    /// How far its rounds of gossip are from those of its clock.
+    /// The offset of the gossip ticker.
     pub phase: Span,
-    /// Lifeguard's awareness: how far it has reason to think that the fault is its own.
-    pub doubt: u8,
-    /// When it last answered an accusation, for those who watch.
+    /// Lifeguard's health score (memberlist's awareness); 0 is healthy.
+    pub health_score: u8,
+    /// When the agent last refuted a suspicion. Only used for display.
     pub refuted: Option<Time>,
-    pub talks: Vec<Talk>,
-    /// Serf's Lamport clocks, of members and of events.
+    pub push_pulls: Vec<PushPull>,
+    /// Serf's Lamport clock for member intents.
     pub clock: u32,
     pub event_clock: u32,
     pub events: Vec<UserEvent>,
-    /// Events before this are not for it.
-    pub event_floor: u32,
+    /// User events older than this predate the agent's join and are ignored (`eventMinTime`).
+    pub event_min_time: u32,
 }
 
 impl Agent {
     pub fn boot(me: NodeId, config: Config, ctx: &mut Context<'_, Swim>) -> Agent {
-        let knows_all = config.starts_together && ctx.monotonic() == Time::ZERO;
+        let is_initial_member = config.starts_together && ctx.monotonic() == Time::ZERO;
         let mut peers = vec![Peer::default(); usize::from(config.agents)];
         let mut order = vec![me];
-        if knows_all {
-            order = config.acquaintances(me).collect();
+        if is_initial_member {
+            order = config.initial_members(me).collect();
             order.iter().for_each(|id| peers[usize::from(id.0)] = Peer::ALIVE);
         }
         let mut agent = Agent {
             me,
             config,
-            life: if knows_all { Life::Member } else { Life::Joining },
+            lifecycle: if is_initial_member { Lifecycle::Member } else { Lifecycle::Joining },
             peers,
             order,
-            turn: 0,
+            probe_index: 0,
             sequence: 0,
             probe: None,
             is_overdue: false,
@@ -89,13 +90,13 @@ impl Agent {
             rumours: Rumours::default(),
             is_gossiping: false,
             phase: Span(ctx.random("gossip phase", config.gossip_interval.0)),
-            doubt: 0,
+            health_score: 0,
             refuted: None,
-            talks: Vec::new(),
+            push_pulls: Vec::new(),
             clock: 2,
             event_clock: 1,
             events: Vec::new(),
-            event_floor: 0,
+            event_min_time: 0,
         };
         *agent.peer_mut(me) = Peer { since: ctx.monotonic(), ..Peer::ALIVE };
         ctx.output(Output::Incarnation { incarnation: 1 });
@@ -103,18 +104,18 @@ impl Agent {
         let staggered = |ctx: &mut Context<'_, Swim>, span: Span| Span(ctx.random("stagger", span.0) + 1);
         let after = staggered(ctx, config.probe_interval);
         ctx.set_timer(Timer::Probe, after);
-        let after = staggered(ctx, config.push_pull_interval) + agent.comparison_interval();
+        let after = staggered(ctx, config.push_pull_interval) + agent.push_pull_interval();
         ctx.set_timer(Timer::PushPull, after);
         ctx.set_timer(Timer::Reap, REAP_INTERVAL);
         ctx.set_timer(Timer::Reconnect, RECONNECT_INTERVAL);
-        if !knows_all {
-            agent.seek(ctx);
+        if !is_initial_member {
+            agent.join_seeds(ctx);
         }
         agent
     }
 
     pub fn step(&mut self, event: Event<Swim>, ctx: &mut Context<'_, Swim>) {
-        if self.life == Life::Gone && !matches!(event, Event::Input(Input::Join)) {
+        if self.lifecycle == Lifecycle::Shutdown && !matches!(event, Event::Input(Input::Join)) {
             return;
         }
         match event {
@@ -152,17 +153,17 @@ impl Agent {
             Rumour::Dead { about, incarnation, from } => self.on_dead(about, incarnation, from, ctx),
             Rumour::JoinIntent { about, time } => {
                 if self.on_join_intent(about, time) {
-                    self.spread(rumour, ctx);
+                    self.broadcast(rumour, ctx);
                 }
             }
             Rumour::LeaveIntent { about, time } => {
                 if self.on_leave_intent(about, time, ctx) {
-                    self.spread(rumour, ctx);
+                    self.broadcast(rumour, ctx);
                 }
             }
             Rumour::Event(event) => {
-                if self.on_event(event) {
-                    self.spread(rumour, ctx);
+                if self.on_event(event, ctx) {
+                    self.broadcast(rumour, ctx);
                 }
             }
         }
@@ -171,17 +172,17 @@ impl Agent {
     fn on_timer(&mut self, timer: Timer, ctx: &mut Context<'_, Swim>) {
         match timer {
             Timer::Probe => self.on_probe_tick(ctx),
-            Timer::Ask => self.ask_others(ctx),
-            Timer::Verdict => self.on_no_answer(ctx),
+            Timer::ProbeTimeout => self.probe_indirectly(ctx),
+            Timer::ProbeDeadline => self.on_probe_deadline(ctx),
             Timer::Relay(sequence) => self.on_relay_timeout(sequence, ctx),
             Timer::Suspicion(about) => self.on_suspicion_timeout(about, ctx),
             Timer::Gossip => self.gossip(ctx),
             Timer::PushPull => {
-                ctx.set_timer(Timer::PushPull, self.comparison_interval());
-                self.compare(ctx);
+                ctx.set_timer(Timer::PushPull, self.push_pull_interval());
+                self.push_pull_random(ctx);
             }
-            Timer::Join => self.seek(ctx),
-            Timer::Leave => self.go_on_leaving(ctx),
+            Timer::Join => self.join_seeds(ctx),
+            Timer::Leave => self.advance_leave(ctx),
             Timer::Reap => {
                 ctx.set_timer(Timer::Reap, REAP_INTERVAL);
                 self.reap(ctx);
@@ -201,21 +202,21 @@ impl Agent {
         &mut self.peers[usize::from(id.0)]
     }
 
-    /// How many it knows, itself and the dead included: the formulas go by this.
+    /// The cluster size that the formulas use, including the agent itself and dead members.
     pub fn known(&self) -> u64 {
         self.order.len() as u64
     }
 
-    /// So many of these.
+    /// Counts the members that match a predicate.
     pub fn count(&self, is_one: impl Fn(&Peer) -> bool) -> u32 {
         self.peers.iter().filter(|peer| is_one(peer)).count() as u32
     }
 
-    fn comparison_interval(&self) -> Span {
-        comparison_interval(self.config.push_pull_interval, self.known())
+    fn push_pull_interval(&self) -> Span {
+        push_pull_scale(self.config.push_pull_interval, self.known())
     }
 
-    /// A packet takes rumours along as far as there is room.
+    /// Sends a message and piggybacks as many broadcasts as fit into the packet.
     pub fn send(&mut self, to: NodeId, body: Body, ctx: &mut Context<'_, Swim>) {
         let rumours = self.rumours_for(&body, ctx);
         ctx.send(to, Message { body, rumours });
@@ -225,22 +226,22 @@ impl Agent {
         if self.rumours.is_empty() {
             return Vec::new();
         }
-        let times = |members| transmissions(u64::from(self.config.retransmit_mult), members) as u32;
+        let times = |members| retransmit_limit(u64::from(self.config.retransmit_mult), members) as u32;
         let (limit, most) = (times(self.known()), times(u64::from(self.config.agents)));
         let is_endless = self.config.flaws.endless_rumours;
-        let taken = self.rumours.take(body.room(), |said| {
-            let is_last = said >= limit && !is_endless;
-            if is_last || said == most + 1 {
-                ctx.output(Output::Transmitted { times: said, most });
+        let taken = self.rumours.take(body.room(), |transmits| {
+            let is_last = transmits >= limit && !is_endless;
+            if is_last || transmits == most + 1 {
+                ctx.output(Output::Transmitted { times: transmits, most });
             }
             is_last
         });
-        self.on_said(ctx);
+        self.on_transmitted(ctx);
         taken
     }
 
-    /// Has a rumour passed on, beginning with the next round.
-    pub fn spread(&mut self, rumour: Rumour, ctx: &mut Context<'_, Swim>) {
+    /// Queues a broadcast for the next gossip round.
+    pub fn broadcast(&mut self, rumour: Rumour, ctx: &mut Context<'_, Swim>) {
         self.rumours.put(rumour);
         if !self.is_gossiping {
             self.is_gossiping = true;
@@ -250,33 +251,33 @@ impl Agent {
         }
     }
 
-    /// Tells a few others what is new; the newly dead too, who may not be so.
+    /// Sends queued broadcasts to `GossipNodes` random members, including recently dead ones.
     fn gossip(&mut self, ctx: &mut Context<'_, Swim>) {
         let now = ctx.monotonic();
-        let (me, patience) = (self.me, self.config.gossip_to_the_dead);
-        let hears = |id: NodeId, peer: &Peer| match peer.belief.health {
+        let (me, timeout) = (self.me, self.config.gossip_to_the_dead);
+        let receives_gossip = |id: NodeId, peer: &Peer| match peer.state.health {
             Health::Alive | Health::Suspect => id != me,
-            Health::Dead => now.since(peer.since) <= patience,
+            Health::Dead => now.since(peer.since) <= timeout,
             Health::Unknown | Health::Left => false,
         };
-        for to in self.pick(u32::from(self.config.gossip_nodes), ctx, hears) {
+        for to in self.pick(u32::from(self.config.gossip_nodes), ctx, receives_gossip) {
             let rumours = self.rumours_for(&Body::Gossip, ctx);
             if rumours.is_empty() {
                 break;
             }
             ctx.send(to, Message { body: Body::Gossip, rumours });
         }
-        self.is_gossiping = !self.rumours.is_empty() && self.life != Life::Gone;
+        self.is_gossiping = !self.rumours.is_empty() && self.lifecycle != Lifecycle::Shutdown;
         if self.is_gossiping {
             ctx.set_timer(Timer::Gossip, self.config.gossip_interval);
         }
     }
 
-    /// A few at random of those whom it knows and who fit.
+    /// Returns up to `count` random members that match a predicate (`kRandomNodes`).
     pub fn pick(&self, count: u32, ctx: &mut Context<'_, Swim>, fits: impl Fn(NodeId, &Peer) -> bool) -> Vec<NodeId> {
         let (all, count) = (self.order.len(), count as usize);
         let mut chosen = Vec::new();
-        // Among many, chance soon comes upon some that fit.
+        // In a large cluster, random sampling finds matches quickly.
         for _ in 0..if all < 3 * count { 0 } else { all } {
             let id = self.order[ctx.random("pick", all as u64) as usize];
             if !chosen.contains(&id) && fits(id, self.peer(id)) {
@@ -302,9 +303,9 @@ impl Agent {
         }
     }
 
-    /// Whether there is anybody to talk to.
-    pub fn has_company(&self) -> bool {
+    /// Whether any other member is alive (`hasAliveMembers`).
+    pub fn has_alive_members(&self) -> bool {
         let me = usize::from(self.me.0);
-        self.peers.iter().enumerate().any(|(id, peer)| id != me && peer.belief.health == Health::Alive)
+        self.peers.iter().enumerate().any(|(id, peer)| id != me && peer.state.health == Health::Alive)
     }
 }

@@ -1,15 +1,15 @@
-//! What can be chosen, and memberlist's and Serf's own values.
+//! Options, seeded bugs, milestones, and the defaults of memberlist and Serf.
 
 use sim::{Flaw, Milestone, NodeId, OptionSpec, Range, Settings, Span};
 
 const HOUR: Span = Span::seconds(3_600);
 
-/// Where nothing is set here, the profile says it.
+/// A duration for which 0s selects the profile's value.
 const fn or_profile(name: &'static str, title: &'static str) -> OptionSpec {
     OptionSpec { name, title, default: "0s", range: Range::Span { from: Span::ZERO, to: HOUR } }
 }
 
-const fn kept(name: &'static str, title: &'static str) -> OptionSpec {
+const fn retention(name: &'static str, title: &'static str) -> OptionSpec {
     OptionSpec { name, title, default: "86400s", range: Range::Span { from: Span::seconds(1), to: Span(HOUR.0 * 240) } }
 }
 
@@ -46,11 +46,11 @@ pub const OPTIONS: &[OptionSpec] = &[
     ),
     or_profile("gossip_interval", "Time between gossip rounds (GossipInterval); 0s uses the profile's value"),
     or_profile("push_pull_interval", "Time between full state syncs (PushPullInterval); 0s uses the profile's value"),
-    kept(
+    retention(
         "reconnect_timeout",
         "How long agents try to reconnect to a failed member before reaping it (ReconnectTimeout)",
     ),
-    kept("tombstone_timeout", "How long a member that left stays in the member list (TombstoneTimeout)"),
+    retention("tombstone_timeout", "How long a member that left stays in the member list (TombstoneTimeout)"),
 ];
 
 pub const FLAWS: &[Flaw] = &[
@@ -124,14 +124,14 @@ pub const MILESTONES: &[Milestone] = &[
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Config {
     pub agents: u16,
-    /// Those who do not know the others when all start, in two rows: the first of each, and how many they are.
-    pub strangers: [(u16, u16); 2],
-    /// They are there from the start, and know each other alone.
-    pub are_apart: bool,
-    /// By how many everybody is told to join: the first.
+    /// Two ranges of agents, as first id and count, that are not part of the initial cluster.
+    pub outsiders: [(u16, u16); 2],
+    /// The outsiders form an initial cluster of their own.
+    pub outsiders_form_cluster: bool,
+    /// The number of seeds: the first agents of the initial cluster.
     pub seeds: u16,
-    /// It goes on until it knows all of them, and not only until one has answered.
-    pub seeks_all: bool,
+    /// Whether joining is retried until all seeds are known, rather than until one has answered.
+    pub joins_all_seeds: bool,
     pub starts_together: bool,
     pub lifeguard: bool,
     pub tcp_pings: bool,
@@ -139,7 +139,7 @@ pub struct Config {
     pub probe_timeout: Span,
     pub gossip_interval: Span,
     pub push_pull_interval: Span,
-    /// How long news still goes to those who died.
+    /// How long dead members still receive gossip (`GossipToTheDeadTime`).
     pub gossip_to_the_dead: Span,
     pub gossip_nodes: u8,
     pub indirect_checks: u8,
@@ -147,6 +147,10 @@ pub struct Config {
     pub retransmit_mult: u8,
     pub reconnect_timeout: Span,
     pub tombstone_timeout: Span,
+    /// How long a leaving agent keeps running after its broadcasts have finished (`LeavePropagateDelay`).
+    pub leave_propagate_delay: Span,
+    /// The agent is a node's second one, in Consul's WAN pool. This only affects transcripts.
+    pub is_wan_pool: bool,
     pub flaws: Flaws,
 }
 
@@ -163,19 +167,19 @@ pub struct Flaws {
     pub endless_suspicion: bool,
 }
 
-/// The longest suspicion is so many times the shortest.
+/// The ratio of the maximum to the minimum suspicion timeout.
 const SUSPICION_MAX_TIMEOUT_MULT: u64 = 6;
-/// An agent that doubts itself gives a probe so many times the interval at most.
+/// The maximum factor by which the health score stretches a probe (`AwarenessMaxMultiplier`).
 pub const AWARENESS_MAX: u8 = 8;
 
 impl Config {
     fn lan() -> Config {
         Config {
             agents: 0,
-            strangers: [(0, 0); 2],
-            are_apart: false,
+            outsiders: [(0, 0); 2],
+            outsiders_form_cluster: false,
             seeds: 3,
-            seeks_all: false,
+            joins_all_seeds: false,
             starts_together: true,
             lifeguard: true,
             tcp_pings: true,
@@ -190,11 +194,14 @@ impl Config {
             retransmit_mult: 4,
             reconnect_timeout: Span::ZERO,
             tombstone_timeout: Span::ZERO,
+            leave_propagate_delay: Span::seconds(1),
+            is_wan_pool: false,
             flaws: Flaws::default(),
         }
     }
 
-    fn wan() -> Config {
+    /// memberlist's `DefaultWANConfig`.
+    pub fn wan() -> Config {
         Config {
             probe_interval: Span::seconds(5),
             probe_timeout: Span::seconds(3),
@@ -254,22 +261,22 @@ impl Config {
         }
     }
 
-    pub fn is_stranger(&self, id: NodeId) -> bool {
-        self.strangers.iter().any(|(first, count)| (*first..first + count).contains(&id.0))
+    pub fn is_outsider(&self, id: NodeId) -> bool {
+        self.outsiders.iter().any(|(first, count)| (*first..first + count).contains(&id.0))
     }
 
-    /// Whom it knows when all start.
-    pub fn acquaintances(&self, me: NodeId) -> impl Iterator<Item = NodeId> + use<> {
-        let (config, are_strange) = (*self, self.are_apart && self.is_stranger(me));
-        (0..self.agents).map(NodeId).filter(move |id| config.is_stranger(*id) == are_strange)
+    /// The members of the initial cluster that `me` belongs to or joins.
+    pub fn initial_members(&self, me: NodeId) -> impl Iterator<Item = NodeId> + use<> {
+        let (config, is_second_cluster) = (*self, self.outsiders_form_cluster && self.is_outsider(me));
+        (0..self.agents).map(NodeId).filter(move |id| config.is_outsider(*id) == is_second_cluster)
     }
 
-    /// A probe has to leave time for those who are asked to help.
-    pub fn leaves_time(&self) -> bool {
+    /// Whether the probe interval leaves time for indirect probes.
+    pub fn allows_indirect_probes(&self) -> bool {
         self.probe_timeout.times(5) <= self.probe_interval.times(3)
     }
 
-    /// How much longer than the shortest a suspicion may last that nobody shares.
+    /// The factor by which an unconfirmed suspicion outlasts the minimum timeout.
     pub fn suspicion_max_mult(&self) -> u64 {
         if self.lifeguard { SUSPICION_MAX_TIMEOUT_MULT } else { 1 }
     }
@@ -280,7 +287,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_option_left_alone_is_as_in_the_profile() {
+    fn unset_options_use_the_profile() {
         let mut settings = Settings::defaults(OPTIONS);
         let set = |settings: &mut Settings, name, value| {
             let spec = OPTIONS.iter().find(|spec| spec.name == name).expect(name);

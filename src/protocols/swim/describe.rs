@@ -1,4 +1,4 @@
-//! How the protocol shows itself.
+//! The protocol's presentation on the page.
 
 pub mod nodes;
 pub mod tags;
@@ -8,9 +8,9 @@ use sim::{NodeId, Settings, Span, Time, World};
 use text::{Text, text};
 
 use super::Swim;
-use super::agent::Life;
+use super::agent::Lifecycle;
 use super::config::Config;
-use super::ghost::Fall;
+use super::ghost::Failure;
 use super::input::{Answer, COMMANDS};
 use super::message::Message;
 use super::peer::Status;
@@ -96,12 +96,12 @@ impl Describe for Swim {
     fn figures(world: &World<Self>) -> Vec<Figure> {
         let ghost = world.ghost();
         let count = |label, count, is_main| Figure { label, reading: Reading::Count(count), is_main, is_bad: false };
-        let fall = ghost.fall.map_or(text!("none"), |fall| noticed(world, &fall));
+        let failure = ghost.failure.map_or(text!("none"), |failure| detection_times(world, &failure));
         vec![
-            count("False positives", ghost.wronged, true),
+            count("False positives", ghost.false_positives, true),
             count("Suspicions", ghost.accused, false),
             count("Refutations", ghost.refuted, false),
-            Figure { label: "Last failure", reading: Reading::Words(fall), is_main: false, is_bad: false },
+            Figure { label: "Last failure", reading: Reading::Words(failure), is_main: false, is_bad: false },
         ]
     }
 
@@ -114,7 +114,7 @@ impl Describe for Swim {
     }
 
     fn is_proper(settings: &Settings) -> bool {
-        Config::new(settings).leaves_time()
+        Config::new(settings).allows_indirect_probes()
     }
 
     fn verbs(world: &World<Self>, id: NodeId) -> Vec<OwnVerb> {
@@ -124,8 +124,8 @@ impl Describe for Swim {
             refused: refused.map(Text::from),
         };
         let Some(agent) = world.node(id) else { return Vec::new() };
-        let is_gone = (agent.life > Life::Member).then_some("the agent is leaving or has left");
-        let is_here = (agent.life < Life::Gone).then_some("the agent has not left");
+        let is_gone = (agent.lifecycle > Lifecycle::Member).then_some("the agent is leaving or has left");
+        let is_here = (agent.lifecycle < Lifecycle::Shutdown).then_some("the agent has not left");
         let failed = agent.peers.iter().zip(0..).find(|(peer, _)| peer.status == Status::Failed);
         let (whom, nobody) =
             failed.map_or((id, Some("the agent knows of no failed member")), |(_, failed)| (NodeId(failed), None));
@@ -138,17 +138,17 @@ impl Describe for Swim {
     }
 }
 
-/// How long it took until others knew.
-fn noticed(world: &World<Swim>, fall: &Fall) -> Text {
-    let name = world.roster().name(fall.who);
-    let after = |at: Time| Span(at.since(fall.at).0 / 10_000 * 10_000);
-    match (fall.accused, fall.condemned.or(fall.heard), fall.heard) {
-        (_, Some(condemned), Some(heard)) => {
-            let accused = fall.accused.unwrap_or(condemned);
+/// Describes how long the detection of a failure took.
+fn detection_times(world: &World<Swim>, failure: &Failure) -> Text {
+    let name = world.roster().name(failure.who);
+    let after = |at: Time| Span(at.since(failure.at).0 / 10_000 * 10_000);
+    match (failure.accused, failure.declared_dead.or(failure.heard), failure.heard) {
+        (_, Some(declared_dead), Some(heard)) => {
+            let accused = failure.accused.unwrap_or(declared_dead);
             text!(
                 "{name}: suspected after {suspected}, declared dead after {dead}, last agent informed after {informed}",
                 suspected = after(accused),
-                dead = after(condemned),
+                dead = after(declared_dead),
                 informed = after(heard)
             )
         }

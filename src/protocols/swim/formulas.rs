@@ -1,9 +1,9 @@
-//! How often and how long, by the size of the cluster: memberlist's formulas in whole numbers.
+//! memberlist's formulas that scale with the cluster size, in integer arithmetic.
 
 use sim::Span;
 
-/// Up to so many members, states are compared at the plain interval.
-const SMALL: u64 = 32;
+/// The cluster size above which the push/pull interval grows (`pushPullScaleThreshold`).
+const PUSH_PULL_SCALE_THRESHOLD: u64 = 32;
 /// The decimal logarithm of 2, in parts of 2^64.
 const LOG10_OF_2: u128 = 5_553_023_288_523_357_133;
 
@@ -28,13 +28,13 @@ fn log10(n: u64) -> u64 {
     ((u128::from(log2(n) + 8) * 1_000 * LOG10_OF_2) >> 96) as u64
 }
 
-/// The shortest time for which somebody is suspected before it counts as dead.
-pub fn suspicion_least(mult: u64, members: u64, interval: Span) -> Span {
+/// The minimum suspicion timeout (`suspicionTimeout`).
+pub fn min_suspicion_timeout(mult: u64, members: u64, interval: Span) -> Span {
     Span(mult * log10(members).max(1_000) * interval.0 / 1_000)
 }
 
-/// How long a suspicion lasts that `confirmed` others share, of as many as are `wanted`.
-pub fn suspicion_time(confirmed: u64, wanted: u64, least: Span, most: Span) -> Span {
+/// The suspicion timeout after `confirmed` of `wanted` confirmations (`remainingSuspicionTime`).
+pub fn suspicion_timeout(confirmed: u64, wanted: u64, least: Span, most: Span) -> Span {
     if wanted == 0 {
         return least;
     }
@@ -43,21 +43,21 @@ pub fn suspicion_time(confirmed: u64, wanted: u64, least: Span, most: Span) -> S
     Span(most.0.saturating_sub(less) / 1_000 * 1_000).max(least)
 }
 
-/// How many others are expected to confirm a suspicion; none where there are too few.
+/// The number of confirmations to expect; zero in a cluster that is too small.
 pub fn confirmations(mult: u64, members: u64) -> u64 {
     let wanted = mult.saturating_sub(2);
     if members < wanted + 2 { 0 } else { wanted }
 }
 
-/// How often a member passes on a rumour.
-pub fn transmissions(mult: u64, members: u64) -> u64 {
+/// How often an agent transmits a broadcast (`retransmitLimit`).
+pub fn retransmit_limit(mult: u64, members: u64) -> u64 {
     let digits = (0..).find(|power| 10_u64.saturating_pow(*power) > members).unwrap_or_default();
     mult * u64::from(digits)
 }
 
-/// How long from one comparison of states to the next.
-pub fn comparison_interval(interval: Span, members: u64) -> Span {
-    let doublings = (0..).find(|power| SMALL << power >= members).unwrap_or_default();
+/// The push/pull interval for a cluster size (`pushPullScale`).
+pub fn push_pull_scale(interval: Span, members: u64) -> Span {
+    let doublings = (0..).find(|power| PUSH_PULL_SCALE_THRESHOLD << power >= members).unwrap_or_default();
     interval.times(doublings + 1)
 }
 
@@ -71,7 +71,7 @@ mod tests {
     #[test]
     fn suspicion_lasts_as_in_memberlist() {
         for (members, millis) in [(5, 1_000), (10, 1_000), (50, 1_698), (100, 2_000), (500, 2_698), (1_000, 3_000)] {
-            assert_eq!(suspicion_least(3, members, SECOND), Span::millis(millis * 3), "{members}");
+            assert_eq!(min_suspicion_timeout(3, members, SECOND), Span::millis(millis * 3), "{members}");
         }
         let (least, most) = (Span::seconds(2), Span::seconds(30));
         let cases = [
@@ -83,19 +83,19 @@ mod tests {
             (5, 10_000, -8_000),
         ];
         for (confirmed, elapsed, left) in cases {
-            let time = suspicion_time(confirmed, 3, least, most).0 as i64 / 1_000;
+            let time = suspicion_timeout(confirmed, 3, least, most).0 as i64 / 1_000;
             assert_eq!(time - elapsed, left, "{confirmed} of 3");
         }
-        assert_eq!(suspicion_time(0, 0, least, most), least, "nobody is there to confirm it");
+        assert_eq!(suspicion_timeout(0, 0, least, most), least, "no confirmations are expected");
         assert_eq!([3, 4, 5].map(|members| confirmations(4, members)), [0, 2, 2]);
     }
 
     /// As in memberlist's own tests.
     #[test]
-    fn rumours_and_comparisons_grow_as_in_memberlist() {
-        assert_eq!([0, 1, 99].map(|members| transmissions(3, members)), [0, 3, 6]);
+    fn limits_and_intervals_scale_as_in_memberlist() {
+        assert_eq!([0, 1, 99].map(|members| retransmit_limit(3, members)), [0, 3, 6]);
         for (members, times) in [(0, 1), (32, 1), (33, 2), (64, 2), (65, 3), (128, 3)] {
-            assert_eq!(comparison_interval(SECOND, members), Span::seconds(times), "{members}");
+            assert_eq!(push_pull_scale(SECOND, members), Span::seconds(times), "{members}");
         }
     }
 

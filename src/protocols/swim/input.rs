@@ -1,4 +1,4 @@
-//! What people say to agents, and the operations that the history keeps.
+//! Commands, and the operations that the history records.
 
 use std::fmt::{self, Display, Formatter};
 
@@ -10,14 +10,14 @@ use super::message::Name;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Input {
-    /// Whom do you know?
+    /// Counts the members by status.
     Members,
-    /// Tell all agents.
+    /// Broadcasts a user event.
     Event(Name),
     Leave,
-    /// Come back, after a farewell.
+    /// Rejoins after a leave.
     Join,
-    /// That one will not come back.
+    /// Broadcasts a leave intent on behalf of a member.
     ForceLeave(NodeId),
 }
 
@@ -55,10 +55,10 @@ pub fn workload(kind: &str, bits: u64) -> Option<Input> {
 }
 
 impl Input {
-    /// Reads an input as a script says it.
+    /// Parses a script command.
     ///
     /// # Errors
-    /// A sentence that says what is understood.
+    /// Returns a diagnostic that lists the valid commands.
     pub fn parse(text: &str) -> Result<Input, Text> {
         let words: Vec<&str> = text.split_whitespace().collect();
         match words[..] {

@@ -1,18 +1,17 @@
-//! Serf: what members intend, in the order of a Lamport clock, so that who leaves is told from who fails; and what people tell
-//! all agents.
+//! Serf: join and leave intents, which distinguish `left` from `failed`, and user events. Both are ordered by Lamport
+//! clocks.
 
 use sim::{Completion, Context, NodeId, Span};
 
-use super::agent::{Agent, Life};
+use super::agent::{Agent, Lifecycle};
 use super::ghost::Output;
 use super::input::{Answer, Input, Operation};
-use super::message::{Rumour, UserEvent};
+use super::message::{Name, Rumour, UserEvent};
 use super::peer::{Peer, Status};
 use super::{Swim, Timer};
 
 const BROADCAST_TIMEOUT: Span = Span::seconds(5);
-const LEAVE_PROPAGATE_DELAY: Span = Span::seconds(1);
-/// Events that are remembered, so that each comes once.
+/// The number of Lamport times for which user events are deduplicated (`EventBuffer`).
 const EVENT_BUFFER: u32 = 512;
 
 impl Agent {
@@ -30,13 +29,10 @@ impl Agent {
             }
             Input::Event(name) => {
                 let operation = ctx.invoke(Operation::Event(name));
-                let event = UserEvent { time: self.event_clock, name };
-                self.event_clock += 1;
-                self.on_event(event);
-                self.spread(Rumour::Event(event), ctx);
+                self.send_user_event(name, ctx);
                 ctx.complete(operation, Completion::Done(Answer::Sent));
             }
-            Input::Join if self.life == Life::Gone => *self = Agent::boot(self.me, self.config, ctx),
+            Input::Join if self.lifecycle == Lifecycle::Shutdown => *self = Agent::boot(self.me, self.config, ctx),
             Input::Join => {}
             Input::Leave => self.leave(ctx),
             Input::ForceLeave(about) if about.0 >= self.config.agents => {
@@ -45,28 +41,28 @@ impl Agent {
             Input::ForceLeave(about) => {
                 let time = self.tick();
                 self.on_leave_intent(about, time, ctx);
-                self.spread(Rumour::LeaveIntent { about, time }, ctx);
+                self.broadcast(Rumour::LeaveIntent { about, time }, ctx);
             }
         }
     }
 
-    /// The time of something new.
+    /// Increments the Lamport clock and returns the time for a new intent.
     fn tick(&mut self) -> u32 {
         self.clock += 1;
         self.clock - 1
     }
 
-    /// What has been heard is in the past.
+    /// Advances the Lamport clock past a received time.
     pub(super) fn witness(&mut self, time: u32) {
         self.clock = self.clock.max(time.saturating_add(1));
     }
 
-    /// Whether this is news.
+    /// Handles an intent. Returns whether it is new and must be rebroadcast.
     pub(super) fn on_join_intent(&mut self, about: NodeId, time: u32) -> bool {
         self.witness(time);
         let peer = self.peer_mut(about);
-        let is_news = time > peer.time;
-        if is_news {
+        let is_new = time > peer.time;
+        if is_new {
             peer.time = time;
             match peer.status {
                 Status::Leaving => peer.status = Status::Alive,
@@ -74,17 +70,17 @@ impl Agent {
                 _ => {}
             }
         }
-        is_news
+        is_new
     }
 
-    /// Whether this is news.
+    /// Handles an intent. Returns whether it is new and must be rebroadcast.
     pub(super) fn on_leave_intent(&mut self, about: NodeId, time: u32, ctx: &mut Context<'_, Swim>) -> bool {
         self.witness(time);
         if time <= self.peer(about).time {
             return false;
         }
-        if about == self.me && self.life <= Life::Member {
-            self.announce(ctx);
+        if about == self.me && self.lifecycle <= Lifecycle::Member {
+            self.broadcast_join(ctx);
             return false;
         }
         let peer = self.peer_mut(about);
@@ -101,25 +97,36 @@ impl Agent {
         true
     }
 
-    pub(super) fn on_event(&mut self, event: UserEvent) -> bool {
+    /// Broadcasts a user event (`Serf.UserEvent`).
+    pub fn send_user_event(&mut self, name: Name, ctx: &mut Context<'_, Swim>) {
+        let event = UserEvent { time: self.event_clock, name };
+        self.event_clock += 1;
+        self.on_event(event, ctx);
+        self.broadcast(Rumour::Event(event), ctx);
+    }
+
+    /// Delivers a user event. Returns whether it is new and must be rebroadcast.
+    pub(super) fn on_event(&mut self, event: UserEvent, ctx: &mut Context<'_, Swim>) -> bool {
         self.event_clock = self.event_clock.max(event.time.saturating_add(1));
-        let oldest = self.event_clock.saturating_sub(EVENT_BUFFER).max(self.event_floor);
+        let oldest = self.event_clock.saturating_sub(EVENT_BUFFER).max(self.event_min_time);
         if event.time < oldest || self.events.contains(&event) {
             return false;
         }
         self.events.retain(|known| known.time >= oldest);
         self.events.push(event);
+        ctx.output(Output::UserEvent);
         true
     }
 
-    /// Gossip has it that a member is there.
+    /// memberlist reports that a member joined (`handleNodeJoin`).
     pub(super) fn on_join(&mut self, about: NodeId, ctx: &mut Context<'_, Swim>) {
         let peer = self.peer_mut(about);
         peer.status = if peer.status == Status::LeaveIntentBuffered { Status::Leaving } else { Status::Alive };
         ctx.output(Output::Member { about, is: Status::Alive });
     }
 
-    /// Gossip has it that a member is gone: if it had meant to go, it has left.
+    /// memberlist reports that a member is gone. It has left if a leave intent came first, and failed otherwise
+    /// (`handleNodeLeave`).
     pub(super) fn on_leave(&mut self, about: NodeId, ctx: &mut Context<'_, Swim>) {
         let peer = self.peer_mut(about);
         peer.status = match peer.status {
@@ -131,75 +138,79 @@ impl Agent {
         ctx.output(Output::Member { about, is });
     }
 
-    /// Those who failed or left long ago are listed no more.
+    /// Removes members that failed or left longer ago than their timeout.
     pub(super) fn reap(&mut self, ctx: &mut Context<'_, Swim>) {
         let now = ctx.monotonic();
         for (peer, id) in self.peers.iter_mut().zip(0..) {
-            let patience = match peer.status {
+            let timeout = match peer.status {
                 Status::Failed => self.config.reconnect_timeout,
                 Status::Left => self.config.tombstone_timeout,
                 _ => continue,
             };
-            if now.since(peer.since) > patience {
-                *peer = Peer { belief: peer.belief, ..Peer::default() };
+            if now.since(peer.since) > timeout {
+                *peer = Peer { state: peer.state, ..Peer::default() };
                 ctx.output(Output::Member { about: NodeId(id), is: Status::Unknown });
             }
         }
     }
 
     fn leave(&mut self, ctx: &mut Context<'_, Swim>) {
-        if self.life > Life::Member {
+        if self.lifecycle > Lifecycle::Member {
             return;
         }
         ctx.note("{0} broadcasts its intent to leave", [self.me.into()]);
         let (about, time) = (self.me, self.tick());
-        self.life = Life::Leaving;
+        self.lifecycle = Lifecycle::Leaving;
         self.on_leave_intent(about, time, ctx);
-        if self.has_company() {
-            self.spread(Rumour::LeaveIntent { about, time }, ctx);
+        if self.has_alive_members() {
+            self.broadcast(Rumour::LeaveIntent { about, time }, ctx);
             ctx.set_timer(Timer::Leave, BROADCAST_TIMEOUT);
         } else {
-            self.go_on_leaving(ctx);
+            self.advance_leave(ctx);
         }
     }
 
-    /// Its intent has gone round, or its farewell, or time has.
-    pub(super) fn go_on_leaving(&mut self, ctx: &mut Context<'_, Swim>) {
-        match self.life {
-            Life::Leaving => {
-                self.life = Life::Parting;
+    /// Moves to the next phase of `Serf.Leave`, after a broadcast has finished or timed out.
+    pub(super) fn advance_leave(&mut self, ctx: &mut Context<'_, Swim>) {
+        match self.lifecycle {
+            Lifecycle::Leaving => {
+                self.lifecycle = Lifecycle::BroadcastingDeparture;
                 ctx.set_timer(Timer::Leave, BROADCAST_TIMEOUT);
-                let (me, incarnation) = (self.me, self.peer(self.me).belief.incarnation);
+                let (me, incarnation) = (self.me, self.peer(self.me).state.incarnation);
                 self.on_dead(me, incarnation, me, ctx);
-                if !self.has_company() {
-                    self.go_on_leaving(ctx);
+                if !self.has_alive_members() {
+                    self.advance_leave(ctx);
                 }
             }
-            Life::Parting => {
-                self.life = Life::Lingering;
-                ctx.set_timer(Timer::Leave, LEAVE_PROPAGATE_DELAY);
+            Lifecycle::BroadcastingDeparture => {
+                self.lifecycle = Lifecycle::PropagatingLeave;
+                ctx.set_timer(Timer::Leave, self.config.leave_propagate_delay);
             }
-            Life::Lingering => {
-                self.life = Life::Gone;
-                ctx.mark("has left");
-                for talk in std::mem::take(&mut self.talks) {
-                    ctx.close(talk.with, self.side(talk.with));
+            Lifecycle::PropagatingLeave => {
+                self.lifecycle = Lifecycle::Shutdown;
+                if !self.config.is_wan_pool {
+                    ctx.mark("has left");
+                }
+                for push_pull in std::mem::take(&mut self.push_pulls) {
+                    ctx.close(push_pull.with, self.side(push_pull.with));
                 }
             }
-            Life::Joining | Life::Member | Life::Gone => {}
+            Lifecycle::Joining | Lifecycle::Member | Lifecycle::Shutdown => {}
         }
     }
 
-    /// Some rumours have gone out: whether what it waits for is among those that are through.
-    pub(super) fn on_said(&mut self, ctx: &mut Context<'_, Swim>) {
+    /// Advances a leave if the broadcast that it waits for has reached the retransmit limit.
+    pub(super) fn on_transmitted(&mut self, ctx: &mut Context<'_, Swim>) {
         let me = self.me;
-        let is_waited_for = |rumour: &Rumour| match (self.life, rumour) {
-            (Life::Leaving, Rumour::LeaveIntent { about, .. }) => *about == me,
-            (Life::Parting, rumour) => rumour.subject() == Some(me),
+        let is_waited_for = |rumour: &Rumour| match (self.lifecycle, rumour) {
+            (Lifecycle::Leaving, Rumour::LeaveIntent { about, .. }) => *about == me,
+            (Lifecycle::BroadcastingDeparture, rumour) => rumour.subject() == Some(me),
             _ => false,
         };
-        if matches!(self.life, Life::Leaving | Life::Parting) && !self.rumours.iter().any(is_waited_for) {
-            self.go_on_leaving(ctx);
+        if matches!(self.lifecycle, Lifecycle::Leaving | Lifecycle::BroadcastingDeparture)
+            && !self.rumours.iter().any(is_waited_for)
+        {
+            self.advance_leave(ctx);
         }
     }
 }

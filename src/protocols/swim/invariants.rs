@@ -1,15 +1,15 @@
-//! The claims: what holds at every moment, and what comes right in the end.
+//! Invariants and liveness properties.
 
 use sim::{Claim, Expectation, LaneFaults, NodeId, Verdict, World};
 use text::{Text, text};
 
 use super::Swim;
-use super::agent::{Agent, Life};
-use super::ghost::{Accusation, Judged};
-use super::peer::{Belief, Health, Status};
+use super::agent::{Agent, Lifecycle};
+use super::ghost::{Invariant, RaisedSuspicion};
+use super::peer::{Health, NodeState, Status};
 
-/// A claim that the ghost judges as things happen.
-macro_rules! remembered {
+/// An invariant that the ghost checks on events.
+macro_rules! invariant {
     ($name:literal, $judged:expr, $says:literal) => {
         Claim {
             name: $name,
@@ -20,8 +20,8 @@ macro_rules! remembered {
     };
 }
 
-/// One that is about time: in a search clocks stand still, and timers fire whenever they may.
-macro_rules! timed {
+/// An invariant about durations. It is vacuous in the model checker, where clocks do not advance.
+macro_rules! timed_invariant {
     ($name:literal, $judged:expr, $says:literal) => {
         Claim {
             name: $name,
@@ -36,27 +36,31 @@ macro_rules! timed {
 }
 
 pub const CLAIMS: &[Claim<Swim>] = &[
-    remembered!(
+    invariant!(
         "incarnations_only_grow",
-        Judged::Incarnations,
+        Invariant::Incarnations,
         "A member's known incarnation never decreases, and only the member itself increments it"
     ),
-    remembered!(
+    invariant!(
         "word_of_an_incarnation_only_worsens",
-        Judged::Worsens,
+        Invariant::Monotonic,
         "Within one incarnation, a member's state only moves from alive to suspect to dead"
     ),
-    timed!(
+    timed_invariant!(
         "the_accused_have_time",
-        Judged::Time,
+        Invariant::MinimumTimeout,
         "A member is declared dead only after the minimum suspicion timeout for the cluster's size"
     ),
-    timed!(
+    timed_invariant!(
         "the_deaf_doubt_themselves",
-        Judged::Deaf,
+        Invariant::Awareness,
         "An agent that receives neither acks nor nacks slows down its probes (Lifeguard)"
     ),
-    remembered!("rumours_end", Judged::Rumours, "An agent gossips a broadcast no more often than the retransmit limit"),
+    invariant!(
+        "rumours_end",
+        Invariant::Rumours,
+        "An agent gossips a broadcast no more often than the retransmit limit"
+    ),
     Claim {
         name: "one_bad_link_accuses_nobody",
         says: "One broken link causes no suspicion while the other members can reach both ends",
@@ -83,28 +87,28 @@ pub const CLAIMS: &[Claim<Swim>] = &[
     },
 ];
 
-/// Those that run and have not said farewell.
+/// The running agents that are not leaving.
 pub fn members(world: &World<Swim>) -> impl Iterator<Item = &Agent> {
     let up = world.roster().ids().filter(|id| world.slot(*id).is_up());
-    up.filter_map(|id| world.node(id)).filter(|agent| agent.life <= Life::Member)
+    up.filter_map(|id| world.node(id)).filter(|agent| agent.lifecycle <= Lifecycle::Member)
 }
 
 fn one_bad_link_accuses_nobody(world: &World<Swim>) -> Verdict {
-    let accusation = world.ghost().accusation.filter(|accusation| accusation.at == world.now());
-    let fine = if world.ghost().has_spared { Verdict::Holds } else { Verdict::Vacuous };
-    let Some(Accusation { by, about, waited, .. }) = accusation else { return fine };
-    // Whom it had asked for help is lost with one that crashed in the same step.
-    let Some(accuser) = world.node(by) else { return fine };
+    let last_suspicion = world.ghost().last_suspicion.filter(|last_suspicion| last_suspicion.at == world.now());
+    let fine = if world.ghost().has_indirect_ack { Verdict::Holds } else { Verdict::Vacuous };
+    let Some(RaisedSuspicion { by, about, waited, .. }) = last_suspicion else { return fine };
+    // The agent may have crashed in the same step.
+    let Some(prober) = world.node(by) else { return fine };
     let (physics, config) = (world.physics(), world.config());
-    // By a slow clock a moment may have been long.
+    // A skewed clock or a slow network explains a missed ack.
     let is_quick = physics.loss == 0 && physics.bandwidth >= 1_000_000 && world.slot(by).clock.ppm == 0;
-    let has_time = physics.latency.median().times(10) < config.probe_timeout && config.leaves_time();
+    let has_time = physics.latency.median().times(10) < config.probe_timeout && config.allows_indirect_probes();
     let is_whole = |a, b| [(a, b), (b, a)].iter().all(|(a, b)| world.network().faults(*a, *b) == LaneFaults::default());
     let can_help = |id| is_member(world, id) && is_whole(by, id) && is_whole(id, about);
     let now = world.slot(by).clock.monotonic(world.now());
     let asked = |id: NodeId| {
-        let peer = accuser.peer(id);
-        peer.belief.health == Health::Alive || now.since(peer.since) < waited
+        let peer = prober.peer(id);
+        peer.state.health == Health::Alive || now.since(peer.since) < waited
     };
     let mut others = world.roster().ids().filter(|id| ![by, about].contains(id) && asked(*id));
     if !is_quick || !has_time || !is_member(world, about) || !others.all(can_help) {
@@ -139,11 +143,11 @@ impl Mismatch {
     }
 }
 
-/// The first of these pairs that is not as it should be.
-fn judge(world: &World<Swim>, wrong: impl Fn(&Agent, NodeId) -> Option<Mismatch>) -> Verdict {
+/// Reports the first pair of agent and member for which `mismatch` returns a value.
+fn find_mismatch(world: &World<Swim>, mismatch: impl Fn(&Agent, NodeId) -> Option<Mismatch>) -> Verdict {
     for agent in members(world) {
         for id in world.roster().ids().filter(|id| *id != agent.me) {
-            if let Some(mismatch) = wrong(agent, id) {
+            if let Some(mismatch) = mismatch(agent, id) {
                 let name = |id| world.roster().name(id);
                 let says = mismatch.text(name(agent.me), name(id));
                 return Verdict::Violated { says, nodes: vec![agent.me, id] };
@@ -154,12 +158,12 @@ fn judge(world: &World<Swim>, wrong: impl Fn(&Agent, NodeId) -> Option<Mismatch>
 }
 
 fn is_member(world: &World<Swim>, id: NodeId) -> bool {
-    world.slot(id).is_up() && world.node(id).is_some_and(|agent| agent.life <= Life::Member)
+    world.slot(id).is_up() && world.node(id).is_some_and(|agent| agent.lifecycle <= Lifecycle::Member)
 }
 
 fn the_dead_are_known(world: &World<Swim>) -> Verdict {
-    let is_gone = |id| world.node(id).is_none_or(|agent| agent.life == Life::Gone);
-    judge(world, |agent, id| match agent.peer(id).belief.health {
+    let is_gone = |id| world.node(id).is_none_or(|agent| agent.lifecycle == Lifecycle::Shutdown);
+    find_mismatch(world, |agent, id| match agent.peer(id).state.health {
         Health::Alive if is_gone(id) => Some(Mismatch::Alive),
         Health::Suspect if is_gone(id) => Some(Mismatch::Suspect),
         _ => None,
@@ -168,14 +172,14 @@ fn the_dead_are_known(world: &World<Swim>) -> Verdict {
 
 fn the_living_are_known(world: &World<Swim>) -> Verdict {
     let has_met = |agent: &Agent, id: NodeId| {
-        let takes_for_alive = |agent: &Agent, id| agent.peer(id).belief.health == Health::Alive;
-        // Only the failed are sought again. Who has left comes back as a stranger, by a seed.
-        let is_sought = agent.peer(id).is_listed() && agent.peer(id).status != Status::Left;
-        is_sought || members(world).any(|other| takes_for_alive(agent, other.me) && takes_for_alive(other, id))
+        let takes_for_alive = |agent: &Agent, id| agent.peer(id).state.health == Health::Alive;
+        // Serf reconnects only to failed members. A member that left rejoins through a seed.
+        let is_wanted = agent.peer(id).is_listed() && agent.peer(id).status != Status::Left;
+        is_wanted || members(world).any(|other| takes_for_alive(agent, other.me) && takes_for_alive(other, id))
     };
-    judge(world, |agent, id| {
+    find_mismatch(world, |agent, id| {
         let can_meet = || is_member(world, id) && world.network().is_whole(agent.me, id);
-        match agent.peer(id).belief.health {
+        match agent.peer(id).state.health {
             Health::Alive => None,
             _ if !can_meet() => None,
             Health::Unknown => has_met(agent, id).then_some(Mismatch::Unknown),
@@ -186,10 +190,10 @@ fn the_living_are_known(world: &World<Swim>) -> Verdict {
 }
 
 fn answered_suspicions_end(world: &World<Swim>) -> Verdict {
-    judge(world, |agent, id| {
-        let Belief { health, incarnation } = agent.peer(id).belief;
-        let own = world.node(id).filter(|_| is_member(world, id)).map(|other| other.peer(id).belief.incarnation);
-        let is_answered = health == Health::Suspect && own.is_some_and(|own| own > incarnation);
-        is_answered.then_some(Mismatch::Suspect)
+    find_mismatch(world, |agent, id| {
+        let NodeState { health, incarnation } = agent.peer(id).state;
+        let own = world.node(id).filter(|_| is_member(world, id)).map(|other| other.peer(id).state.incarnation);
+        let is_refuted = health == Health::Suspect && own.is_some_and(|own| own > incarnation);
+        is_refuted.then_some(Mismatch::Suspect)
     })
 }

@@ -1,61 +1,24 @@
-//! SWIM, as memberlist runs it: hundreds of agents know who of them is there, and none of them is in charge.
+//! SWIM with the Lifeguard extensions, as in HashiCorp's memberlist, and Serf's intents and user events on top of it.
 //!
-//! Nobody can tell a dead machine from a slow one. A heartbeat to one watcher makes that one's bad link everybody's problem, and
-//! a heartbeat to all costs with the square of their number. Here each agent looks after one other at a time, and what it finds
-//! goes round as a rumour.
+//! - `probe`: each agent pings one member per interval. Without an ack it tries indirect pings and a TCP ping, and then
+//!   suspects the member.
+//! - `state`: a suspect member is declared dead unless it refutes with a higher incarnation before the suspicion timeout.
+//! - `rumours`: state changes are piggybacked on pings and acks and sent in gossip rounds, up to a retransmit limit.
+//! - `push_pull`: agents exchange their full state to join, to repair missed updates and to merge after a partition.
+//! - `intents`: Serf's join and leave intents distinguish members that left from members that failed.
+//! - `formulas`: how timeouts and limits scale with the cluster size.
 //!
-//! # A probe, step by step
-//!
-//! Once a second an agent pings the next in a shuffled list: everybody in turn, so nobody is forgotten for longer than two rounds.
-//! If no answer comes in half a second, it asks three others to ping for it, and tries a connection besides. If the second ends
-//! without an answer, the other is *suspected*, and that goes round. The first to notice a crash takes about a second and a half,
-//! whether there are ten agents or ten thousand; only the rumour takes longer, and that with the logarithm.
-//!
-//! # Suspicion, and how the accused answer
-//!
-//! Whoever hears that it is suspected says that it lives, under a new *incarnation*. Only it can begin one, so its word is newer
-//! than all that was said against the old. For one incarnation word only gets worse: alive, suspect, dead. The accused have time:
-//! four seconds among ten agents, more among more.
-//!
-//! # Lifeguard: the accuser may be the sick one
-//!
-//! An agent that is starved of time or has a bad link misses answers, and accuses the healthy. Since 2016 it doubts itself:
-//!
-//! | it sees | it does |
-//! |---|---|
-//! | no answer, not even from those whom it asked to ping for it | its next probe lasts up to eight times as long |
-//! | that it was itself suspected | the same |
-//! | nobody else who suspects the one that it suspects | it waits six times as long before it declares that one dead |
-//!
-//! With `lifeguard off` one sick agent makes the healthy of a whole cluster flap.
-//!
-//! # Rumours
-//!
-//! Every ping and answer carries rumours, as many as fit into 1400 bytes, and five times a second each agent that has any tells three
-//! others. It says each rumour four times the number of digits of the cluster's size, and then no more. What that misses comes right by
-//! *push and pull*: every half minute two agents tell each other all that they know. So newcomers join, too, and so two sides find
-//! each other again after a cut.
-//!
-//! # Serf: who leaves is not who fails
-//!
-//! A member that leaves says so first. Its intent has the time of a Lamport clock, so that an old one does not count against a member
-//! that has come back. Gone with an intent is *left*, gone without one is *failed*: kept for a day, and sought again every half minute.
-//! `force-leave` says it on another's behalf; one that still runs says no.
+//! Lifeguard reduces the false positives of an unhealthy agent. Missed nacks and refutations raise its health score, which
+//! stretches its probes up to eightfold, and a suspicion that no other agent confirms lasts up to six times longer.
 //!
 //! `docs/systems/swim.md` lists the differences from memberlist and Serf, and how the model is validated.
-//!
-//! # Where to read on
-//!
-//! `formulas` has memberlist's numbers, `peer` what is known of a member, `message` what is said; `agent` is where all that happens to
-//! an agent is dealt out: `probe`, `verdicts`, `rumours`, `exchange`, and Serf's `intents`. `invariants` are the promises above as
-//! claims, with `ghost` for what one state cannot tell.
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
 mod agent;
 pub mod config;
 pub mod describe;
-mod exchange;
+mod push_pull;
 pub mod formulas;
 mod ghost;
 mod input;
@@ -67,7 +30,7 @@ mod probe;
 mod rumours;
 #[cfg(test)]
 mod tests;
-mod verdicts;
+mod state;
 
 use sim::{
     Claim, Context, Event, Flaw, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Roster, Route, Settings, Setup,
@@ -75,32 +38,32 @@ use sim::{
 };
 use text::Text;
 
-pub use agent::{Agent, Life};
+pub use agent::{Agent, Lifecycle};
 pub use config::Config;
 pub use ghost::{Ghost, Output};
 pub use input::{Answer, Input, Operation};
-pub use message::Message;
+pub use message::{Message, Name};
 pub use peer::{Health, Status};
 
-/// The system, as a type.
+/// The SWIM protocol.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Swim;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
-    /// This one has had time to say that it lives.
+    /// The suspicion timeout of a member.
     Suspicion(NodeId),
-    /// No answer within the interval.
-    Verdict,
-    /// No answer yet: time to have others ask.
-    Ask,
-    /// Time for the next probe.
+    /// The probe interval ended without an ack.
+    ProbeDeadline,
+    /// `ProbeTimeout`: start the indirect probes.
+    ProbeTimeout,
+    /// Starts the next probe.
     Probe,
-    /// The one whom it asked for another has not answered.
+    /// The target of an indirect ping did not answer.
     Relay(u32),
     Gossip,
     PushPull,
-    /// Nobody has answered who could let it join.
+    /// Retries the join.
     Join,
     Leave,
     Reap,
@@ -130,16 +93,16 @@ impl Kinds for Swim {
         message.size()
     }
 
-    /// What is of interest is word of somebody who does not answer.
+    /// Only suspect and dead messages are not routine.
     fn routine(message: &Message) -> bool {
-        !message.rumours.iter().any(message::Rumour::is_grave)
+        !message.rumours.iter().any(message::Rumour::is_failure)
     }
 
     fn timer_name(timer: &Timer) -> String {
         match timer {
             Timer::Suspicion(about) => format!("suspicion n{}", about.0 + 1),
-            Timer::Verdict => "probe deadline".to_owned(),
-            Timer::Ask => "probe timeout".to_owned(),
+            Timer::ProbeDeadline => "probe deadline".to_owned(),
+            Timer::ProbeTimeout => "probe timeout".to_owned(),
             Timer::Probe => "probe".to_owned(),
             Timer::Relay(sequence) => format!("relay {sequence}"),
             Timer::Gossip => "gossip".to_owned(),
@@ -203,7 +166,7 @@ impl Protocol for Swim {
     fn replay(_stable: &mut (), _record: &()) {}
 
     fn listens(agent: &Agent, _channel: u8) -> bool {
-        agent.life < Life::Gone
+        agent.lifecycle < Lifecycle::Shutdown
     }
 
     fn parse_input(text: &str) -> Result<Input, Text> {

@@ -1,16 +1,16 @@
-//! What agents say to each other: memberlist's messages, each with as many rumours as fit into its packet.
+//! memberlist's messages, and the broadcasts (rumours) that are piggybacked on them.
 
 use std::fmt::{self, Debug, Display, Formatter};
 
 use sim::{NodeId, Route};
 
-use super::peer::{Belief, Status};
+use super::peer::{NodeState, Status};
 
 pub const MESSAGES: &[&str] = &["Ping", "IndirectPing", "Ack", "Nack", "Gossip", "PushPull", "TcpPing", "TcpAck"];
 
-/// What a packet takes.
+/// The payload size of a UDP packet (`UDPBufferSize`).
 pub const PACKET: u32 = 1_400;
-/// A rumour in a packet has its length before it.
+/// The length prefix of each broadcast in a packet.
 const LENGTH: u32 = 2;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
@@ -24,7 +24,7 @@ pub enum Body {
     Ping {
         sequence: u32,
     },
-    /// Please ask this one for me; if it does not answer you either, say so.
+    /// Asks the receiver to ping `target`, and to send a nack if that fails.
     IndirectPing {
         sequence: u32,
         target: NodeId,
@@ -33,7 +33,7 @@ pub enum Body {
     Ack {
         sequence: u32,
     },
-    /// You I hear, and not whom I asked for you.
+    /// The indirect ping was not acknowledged.
     Nack {
         sequence: u32,
     },
@@ -49,7 +49,7 @@ pub enum Body {
     },
 }
 
-/// All that an agent knows.
+/// An agent's full state, as exchanged by push/pull.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct State {
     pub channel: u8,
@@ -63,12 +63,12 @@ pub struct State {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Entry {
     pub about: NodeId,
-    pub belief: Belief,
+    pub state: NodeState,
     pub status: Status,
     pub time: u32,
 }
 
-/// What goes from one to the other until it has been said often enough.
+/// A broadcast, which is gossiped until it reaches the retransmit limit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Rumour {
     Alive { about: NodeId, incarnation: u32 },
@@ -79,14 +79,14 @@ pub enum Rumour {
     Event(UserEvent),
 }
 
-/// Something that people tell all agents: `deploy`.
+/// A Serf user event, such as `deploy`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct UserEvent {
     pub time: u32,
     pub name: Name,
 }
 
-/// Eight letters at most, the rest being nothing.
+/// Up to eight ASCII characters, padded with zeros.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Name([u8; 8]);
 
@@ -115,7 +115,7 @@ impl Debug for Name {
 }
 
 impl Rumour {
-    /// Bytes, with the tags that Consul gives its agents.
+    /// The size in bytes. Alive messages include the tags of a Consul agent.
     pub fn size(&self) -> u32 {
         LENGTH
             + match self {
@@ -126,7 +126,7 @@ impl Rumour {
             }
     }
 
-    /// Whose membership it is about: what is newer takes the place of what is older.
+    /// The member whose older broadcasts this one invalidates.
     pub fn subject(&self) -> Option<NodeId> {
         match self {
             Rumour::Alive { about, .. } | Rumour::Suspect { about, .. } | Rumour::Dead { about, .. } => Some(*about),
@@ -134,7 +134,7 @@ impl Rumour {
         }
     }
 
-    /// Membership goes first, then what members intend, then the events of people.
+    /// The send priority: memberlist's messages, then intents, then user events.
     pub fn rank(&self) -> u8 {
         match self {
             Rumour::Alive { .. } | Rumour::Suspect { .. } | Rumour::Dead { .. } => 0,
@@ -143,8 +143,8 @@ impl Rumour {
         }
     }
 
-    /// It says that somebody does not answer.
-    pub fn is_grave(&self) -> bool {
+    /// Whether this is a suspect or dead message.
+    pub fn is_failure(&self) -> bool {
         matches!(self, Rumour::Suspect { .. } | Rumour::Dead { .. })
     }
 }
@@ -171,7 +171,7 @@ impl Body {
         }
     }
 
-    /// What is left in its packet.
+    /// The bytes that remain for broadcasts in this message's packet.
     pub fn room(&self) -> u32 {
         PACKET.saturating_sub(self.size())
     }
@@ -182,7 +182,7 @@ impl Message {
         self.body.size() + self.rumours.iter().map(Rumour::size).sum::<u32>()
     }
 
-    /// States are compared, and whoever is deaf to packets is asked, over connections.
+    /// Push/pull and TCP pings use connections; everything else uses UDP.
     pub fn route(&self) -> Route {
         match &self.body {
             Body::PushPull(state) => Route::Stream(state.channel),

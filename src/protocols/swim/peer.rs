@@ -1,17 +1,17 @@
-//! What an agent knows of another: small, since everybody has it of everybody.
+//! An agent's view of one member. It is kept small, because a run has n² of them.
 
 use sim::{NodeId, Time};
 
-/// How a member is, for one who cannot know.
+/// memberlist's node state.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, text::Inspect)]
 pub enum Health {
-    /// Never heard of, or forgotten.
+    /// Never seen, or reaped.
     #[default]
     Unknown,
     Alive,
     Suspect,
     Dead,
-    /// It said farewell.
+    /// Announced its own departure.
     Left,
 }
 
@@ -21,19 +21,19 @@ impl Health {
     }
 }
 
-/// What is believed of a member, and by which of its words: only it can give itself a new incarnation.
+/// A member's state and the incarnation that it applies to. Only the member increments its incarnation.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, text::Inspect)]
-pub struct Belief {
+pub struct NodeState {
     pub health: Health,
     pub incarnation: u32,
 }
 
-/// The same as Serf has it for people, with what members intend.
+/// Serf's member status, which also reflects intents.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, text::Inspect)]
 pub enum Status {
     #[default]
     Unknown,
-    /// Its farewell came before anything else.
+    /// A leave intent arrived before the member was known.
     LeaveIntentBuffered,
     Alive,
     Leaving,
@@ -43,36 +43,36 @@ pub enum Status {
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Peer {
-    pub belief: Belief,
+    pub state: NodeState,
     pub status: Status,
-    /// The Lamport time of the newest intent that counted.
+    /// The Lamport time of the newest intent (`statusLTime`).
     pub time: u32,
-    /// When its health changed, on the clock of whoever believes it.
+    /// When its state last changed, on the observer's clock.
     pub since: Time,
 }
 
 impl Peer {
     pub const ALIVE: Peer = Peer {
-        belief: Belief { health: Health::Alive, incarnation: 1 },
+        state: NodeState { health: Health::Alive, incarnation: 1 },
         status: Status::Alive,
         time: 1,
         since: Time::ZERO,
     };
 
-    /// Serf still lists it.
+    /// Whether the member is in Serf's member list.
     pub fn is_listed(&self) -> bool {
         self.status >= Status::Alive
     }
 }
 
-/// Somebody is suspected, and has so long to say that it lives.
+/// A running suspicion timer.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Suspicion {
     pub about: NodeId,
     pub since: Time,
-    /// Who said so, the first being whose word began it.
+    /// The members that suspect it; the first one started the suspicion.
     pub from: Vec<NodeId>,
-    /// How many others are wanted.
+    /// The number of confirmations that reduce the timeout to its minimum.
     pub wanted: u32,
 }
 
@@ -81,12 +81,12 @@ impl Suspicion {
         self.from.len() as u32 - 1
     }
 
-    /// Whether this is news: an accuser who has not been counted, while some are wanted.
+    /// Counts a confirmation. Returns whether it is new and was still needed.
     pub fn confirm(&mut self, from: NodeId) -> bool {
-        let is_news = self.confirmed() < self.wanted && !self.from.contains(&from);
-        if is_news {
+        let is_new = self.confirmed() < self.wanted && !self.from.contains(&from);
+        if is_new {
             self.from.push(from);
         }
-        is_news
+        is_new
     }
 }

@@ -1,38 +1,37 @@
-//! Whether somebody is there: asked directly, then by way of others and over a connection. With Lifeguard, who hears nobody
-//! takes more time before it accuses.
+//! Failure detection (memberlist's `probeNode`): a direct ping, then indirect pings and a TCP ping.
 
 use sim::{Context, NodeId, Span, Time};
 
 use super::agent::Agent;
 use super::config::AWARENESS_MAX;
-use super::exchange::PINGS;
 use super::ghost::Output;
 use super::message::{Body, Message, Rumour};
-use super::peer::{Belief, Health};
+use super::peer::{Health, NodeState};
+use super::push_pull::PINGS;
 use super::{Swim, Timer};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Probe {
     pub about: NodeId,
-    /// What was believed of it when it was asked.
-    pub belief: Belief,
+    /// The target's state when the probe started.
+    pub state: NodeState,
     pub sequence: u32,
     pub began: Time,
     pub ends: Time,
-    /// Others who were asked, and would say that they heard nothing either.
+    /// The number of indirect pings that should yield an ack or a nack.
     pub asked: u8,
     pub nacks: u8,
-    /// It answers over a connection.
-    pub is_connected: bool,
+    /// The TCP ping was acknowledged.
+    pub has_tcp_ack: bool,
 }
 
-/// A question on behalf of another.
+/// An indirect ping that this agent performs for another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Relay {
     pub sequence: u32,
-    pub asker: NodeId,
-    /// As the asker has numbered it.
-    pub theirs: u32,
+    pub requester: NodeId,
+    /// The requester's sequence number.
+    pub requester_sequence: u32,
     pub nack: bool,
 }
 
@@ -46,17 +45,17 @@ impl Agent {
         }
     }
 
-    /// Everybody in turn, so that nobody is forgotten for longer than two rounds.
+    /// Probes the next member in round-robin order.
     fn probe_next(&mut self, ctx: &mut Context<'_, Swim>) {
         for _ in 0..=self.order.len() {
-            if self.turn as usize >= self.order.len() {
-                self.forget_the_dead(ctx);
+            if self.probe_index as usize >= self.order.len() {
+                self.reset_nodes(ctx);
                 self.shuffle(ctx);
-                self.turn = 0;
+                self.probe_index = 0;
             }
-            let about = self.order[self.turn as usize];
-            self.turn += 1;
-            if about != self.me && !self.peer(about).belief.health.is_gone() {
+            let about = self.order[self.probe_index as usize];
+            self.probe_index += 1;
+            if about != self.me && !self.peer(about).state.health.is_gone() {
                 return self.probe(about, ctx);
             }
         }
@@ -65,26 +64,26 @@ impl Agent {
     fn probe(&mut self, about: NodeId, ctx: &mut Context<'_, Swim>) {
         let now = ctx.monotonic();
         self.sequence += 1;
-        let (sequence, belief) = (self.sequence, self.peer(about).belief);
-        let patience = self.config.probe_interval.times(u64::from(self.doubt) + 1);
-        let ends = now + patience;
-        self.probe = Some(Probe { about, belief, sequence, began: now, ends, asked: 0, nacks: 0, is_connected: false });
+        let (sequence, state) = (self.sequence, self.peer(about).state);
+        let timeout = self.config.probe_interval.times(u64::from(self.health_score) + 1);
+        let ends = now + timeout;
+        self.probe = Some(Probe { about, state, sequence, began: now, ends, asked: 0, nacks: 0, has_tcp_ack: false });
         let ping = Body::Ping { sequence };
-        if belief.health == Health::Suspect && self.config.lifeguard {
-            // So that it hears of it as soon as possible.
-            let rumours = vec![Rumour::Suspect { about, incarnation: belief.incarnation, from: self.me }];
+        if state.health == Health::Suspect && self.config.lifeguard {
+            // Lifeguard's buddy system: tell the suspect directly, so that it can refute sooner.
+            let rumours = vec![Rumour::Suspect { about, incarnation: state.incarnation, from: self.me }];
             ctx.send(about, Message { body: ping, rumours });
         } else {
             self.send(about, ping, ctx);
         }
-        ctx.set_timer(Timer::Ask, self.config.probe_timeout);
+        ctx.set_timer(Timer::ProbeTimeout, self.config.probe_timeout);
     }
 
-    pub(super) fn ask_others(&mut self, ctx: &mut Context<'_, Swim>) {
+    pub(super) fn probe_indirectly(&mut self, ctx: &mut Context<'_, Swim>) {
         let Some(Probe { about, sequence, ends, .. }) = self.probe else { return };
         let (me, nack) = (self.me, self.config.lifeguard);
         let count = if self.config.flaws.no_indirect_probes { 0 } else { u32::from(self.config.indirect_checks) };
-        let others = self.pick(count, ctx, |id, peer| id != me && id != about && peer.belief.health == Health::Alive);
+        let others = self.pick(count, ctx, |id, peer| id != me && id != about && peer.state.health == Health::Alive);
         for &other in &others {
             self.send(other, Body::IndirectPing { sequence, target: about, nack }, ctx);
         }
@@ -94,20 +93,20 @@ impl Agent {
         if self.config.tcp_pings && !self.config.flaws.no_indirect_probes {
             ctx.connect(about, PINGS + self.side(about));
         }
-        ctx.set_timer(Timer::Verdict, ends.since(ctx.monotonic()));
+        ctx.set_timer(Timer::ProbeDeadline, ends.since(ctx.monotonic()));
     }
 
     pub(super) fn on_indirect_ping(
         &mut self,
-        asker: NodeId,
-        theirs: u32,
+        requester: NodeId,
+        requester_sequence: u32,
         target: NodeId,
         nack: bool,
         ctx: &mut Context<'_, Swim>,
     ) {
         self.sequence += 1;
         let sequence = self.sequence;
-        self.relays.push(Relay { sequence, asker, theirs, nack });
+        self.relays.push(Relay { sequence, requester, requester_sequence, nack });
         self.send(target, Body::Ping { sequence }, ctx);
         ctx.set_timer(Timer::Relay(sequence), self.config.probe_timeout);
     }
@@ -119,7 +118,7 @@ impl Agent {
 
     pub(super) fn on_relay_timeout(&mut self, sequence: u32, ctx: &mut Context<'_, Swim>) {
         if let Some(relay) = self.take_relay(sequence).filter(|relay| relay.nack) {
-            self.send(relay.asker, Body::Nack { sequence: relay.theirs }, ctx);
+            self.send(relay.requester, Body::Nack { sequence: relay.requester_sequence }, ctx);
         }
     }
 
@@ -132,11 +131,11 @@ impl Agent {
                     [self.me.into(), about.into(), from.into()],
                 );
             }
-            self.doubt(-1);
+            self.apply_health_delta(-1);
             self.end_probe(ctx);
         } else if let Some(relay) = self.take_relay(sequence) {
             ctx.cancel_timer(Timer::Relay(sequence));
-            self.send(relay.asker, Body::Ack { sequence: relay.theirs }, ctx);
+            self.send(relay.requester, Body::Ack { sequence: relay.requester_sequence }, ctx);
         }
     }
 
@@ -148,53 +147,57 @@ impl Agent {
 
     pub(super) fn on_tcp_ack(&mut self, sequence: u32) {
         if let Some(probe) = self.probe.as_mut().filter(|probe| probe.sequence == sequence) {
-            probe.is_connected = true;
+            probe.has_tcp_ack = true;
         }
     }
 
-    /// The interval is over, and no packet came back.
-    pub(super) fn on_no_answer(&mut self, ctx: &mut Context<'_, Swim>) {
+    /// Ends a probe that received no UDP ack.
+    pub(super) fn on_probe_deadline(&mut self, ctx: &mut Context<'_, Swim>) {
         let Some(probe) = self.probe else { return };
-        let Probe { about, belief, asked, nacks, .. } = probe;
-        if probe.is_connected {
-            self.doubt(-1);
+        let Probe { about, state, asked, nacks, .. } = probe;
+        if probe.has_tcp_ack {
+            self.apply_health_delta(-1);
             ctx.note("{0} reaches {1} by TCP ping, but not over UDP", [self.me.into(), about.into()]);
             return self.end_probe(ctx);
         }
-        self.doubt(if asked > 0 { asked.saturating_sub(nacks) as i8 } else { 1 });
+        self.apply_health_delta(if asked > 0 { asked.saturating_sub(nacks) as i8 } else { 1 });
         ctx.output(Output::ProbeFailed {
             about,
-            raises_suspicion: self.peer(about).belief.health == Health::Alive,
+            raises_suspicion: self.peer(about).state.health == Health::Alive,
             waited: ctx.monotonic().since(probe.began),
             usual: self.config.probe_interval,
-            has_others: self.count(|peer| peer.belief.health == Health::Alive) > 2,
+            has_others: self.count(|peer| peer.state.health == Health::Alive) > 2,
             missed_all_nacks: asked > 0 && nacks == 0,
         });
-        if self.peer(about).belief.health == Health::Alive {
-            ctx.mark_as("suspects", "suspects {0}", [about.into()]);
+        if self.peer(about).state.health == Health::Alive {
+            if self.config.is_wan_pool {
+                ctx.mark_as("suspects", "suspects {0} in the WAN pool", [about.into()]);
+            } else {
+                ctx.mark_as("suspects", "suspects {0}", [about.into()]);
+            }
             ctx.note("{0} suspects {1}: its probe was not acknowledged", [self.me.into(), about.into()]);
         }
         if self.config.flaws.no_suspicion {
-            self.condemn(about, Span::ZERO, ctx);
+            self.declare_dead(about, Span::ZERO, ctx);
         } else {
-            self.on_suspect(about, belief.incarnation, self.me, ctx);
+            self.on_suspect(about, state.incarnation, self.me, ctx);
         }
         self.end_probe(ctx);
     }
 
     fn end_probe(&mut self, ctx: &mut Context<'_, Swim>) {
         let Some(probe) = self.probe.take() else { return };
-        ctx.cancel_timer(Timer::Ask);
-        ctx.cancel_timer(Timer::Verdict);
+        ctx.cancel_timer(Timer::ProbeTimeout);
+        ctx.cancel_timer(Timer::ProbeDeadline);
         ctx.close(probe.about, PINGS + self.side(probe.about));
         if std::mem::take(&mut self.is_overdue) {
             self.probe_next(ctx);
         }
     }
 
-    pub(super) fn doubt(&mut self, by: i8) {
+    pub(super) fn apply_health_delta(&mut self, by: i8) {
         if self.config.lifeguard && !self.config.flaws.no_awareness {
-            self.doubt = self.doubt.saturating_add_signed(by).min(AWARENESS_MAX - 1);
+            self.health_score = self.health_score.saturating_add_signed(by).min(AWARENESS_MAX - 1);
         }
     }
 }

@@ -1,82 +1,83 @@
-//! What an agent still has to pass on. Each rumour goes out so many times and no more; what was said least goes first.
+//! The broadcast queue (memberlist's `TransmitLimitedQueue`). The least transmitted broadcasts are sent first.
 
 use std::cmp::Reverse;
 
 use super::message::Rumour;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-struct Waiting {
+struct Queued {
     rumour: Rumour,
-    said: u32,
-    /// The order in which they came.
+    transmits: u32,
+    /// The insertion order.
     number: u32,
 }
 
-impl Waiting {
+impl Queued {
     fn order(&self) -> (u8, u32, Reverse<u32>, Reverse<u32>) {
-        (self.rumour.rank(), self.said, Reverse(self.rumour.size()), Reverse(self.number))
+        (self.rumour.rank(), self.transmits, Reverse(self.rumour.size()), Reverse(self.number))
     }
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Rumours {
-    /// In the order in which they go out.
-    waiting: Vec<Waiting>,
+    /// Sorted by send priority.
+    queued: Vec<Queued>,
     newest: u32,
 }
 
-/// Less than any rumour takes.
-const LEAST: u32 = 32;
+/// A lower bound on the size of a broadcast.
+const MIN_SIZE: u32 = 32;
 
 impl Rumours {
     pub fn is_empty(&self) -> bool {
-        self.waiting.is_empty()
+        self.queued.is_empty()
     }
 
     pub fn len(&self) -> u32 {
-        self.waiting.len() as u32
+        self.queued.len() as u32
     }
 
     pub fn contains(&self, rumour: &Rumour) -> bool {
-        self.waiting.iter().any(|waiting| waiting.rumour == *rumour)
+        self.queued.iter().any(|queued| queued.rumour == *rumour)
     }
 
     pub fn iter(&self) -> impl Iterator<Item = &Rumour> {
-        self.waiting.iter().map(|waiting| &waiting.rumour)
+        self.queued.iter().map(|queued| &queued.rumour)
     }
 
     pub fn put(&mut self, rumour: Rumour) {
         if let Some(subject) = rumour.subject() {
-            self.waiting.retain(|older| older.rumour.subject() != Some(subject));
+            self.queued.retain(|older| older.rumour.subject() != Some(subject));
         }
         self.newest += 1;
-        self.insert(Waiting { rumour, said: 0, number: self.newest });
+        self.insert(Queued { rumour, transmits: 0, number: self.newest });
     }
 
-    fn insert(&mut self, waiting: Waiting) {
-        let place = self.waiting.partition_point(|other| other.order() < waiting.order());
-        self.waiting.insert(place, waiting);
+    fn insert(&mut self, queued: Queued) {
+        let place = self.queued.partition_point(|other| other.order() < queued.order());
+        self.queued.insert(place, queued);
     }
 
-    /// As many as fit. `on_said` hears how often each has been said now, and whether that is the last time.
+    /// Returns the broadcasts that fit into `room` bytes. `is_last` gets each one's transmit count and decides whether
+    /// it leaves the queue.
     pub fn take(&mut self, mut room: u32, mut is_last: impl FnMut(u32) -> bool) -> Vec<Rumour> {
         let (mut taken, mut again) = (Vec::new(), Vec::new());
         let mut place = 0;
-        while place < self.waiting.len() && room > LEAST {
-            let size = self.waiting[place].rumour.size();
+        while place < self.queued.len() && room > MIN_SIZE {
+            let size = self.queued[place].rumour.size();
             if size > room {
                 place += 1;
                 continue;
             }
             room -= size;
-            let mut waiting = self.waiting.remove(place);
-            taken.push(waiting.rumour);
-            waiting.said += 1;
-            if !is_last(waiting.said) {
-                again.push(waiting);
+            let mut queued = self.queued.remove(place);
+            taken.push(queued.rumour);
+            queued.transmits += 1;
+            if !is_last(queued.transmits) {
+                again.push(queued);
             }
         }
-        again.into_iter().for_each(|waiting| self.insert(waiting));
+        again.into_iter().for_each(|queued| self.insert(queued));
         taken
     }
 }
@@ -91,25 +92,25 @@ mod tests {
     }
 
     #[test]
-    fn what_was_said_least_goes_first_and_nothing_for_ever() {
+    fn least_transmitted_goes_first_until_the_limit() {
         let mut rumours = Rumours::default();
         rumours.put(alive(1, 1));
         rumours.put(alive(2, 1));
         let one = alive(1, 1).size();
-        assert_eq!(rumours.take(one, |said| said >= 2), [alive(2, 1)], "the newest of those never said");
-        assert_eq!(rumours.take(one, |said| said >= 2), [alive(1, 1)]);
-        assert_eq!(rumours.take(2 * one, |said| said >= 2), [alive(2, 1), alive(1, 1)]);
+        assert_eq!(rumours.take(one, |transmits| transmits >= 2), [alive(2, 1)], "the newest of those never said");
+        assert_eq!(rumours.take(one, |transmits| transmits >= 2), [alive(1, 1)]);
+        assert_eq!(rumours.take(2 * one, |transmits| transmits >= 2), [alive(2, 1), alive(1, 1)]);
         assert!(rumours.is_empty());
     }
 
     #[test]
-    fn newer_word_of_a_member_takes_the_place_of_older() {
+    fn newer_broadcast_invalidates_older() {
         let mut rumours = Rumours::default();
         rumours.put(alive(1, 1));
         rumours.put(Rumour::Suspect { about: NodeId(1), incarnation: 1, from: NodeId(2) });
         rumours.put(Rumour::LeaveIntent { about: NodeId(1), time: 3 });
         assert_eq!(rumours.len(), 2);
-        let said = rumours.take(1_000, |_| true);
-        assert!(said[0].is_grave() && said[1].subject().is_none());
+        let transmits = rumours.take(1_000, |_| true);
+        assert!(transmits[0].is_failure() && transmits[1].subject().is_none());
     }
 }

@@ -1,10 +1,10 @@
-//! An agent as it is seen: what it is about, and what it takes the others for.
+//! The view of an agent and of its member list.
 
 use describe::{Certainty, NodeView, Opinion, Opinions, Progress, Row, Standing, Stream, Tenure, Viewpoint, gauges};
 use sim::{NodeId, Protocol, Span, Time, World};
 use text::{Text, text};
 
-use crate::agent::{Agent, Life};
+use crate::agent::{Agent, Lifecycle};
 use crate::invariants::members;
 use crate::peer::{Health, Peer, Status};
 use crate::{Swim, Timer};
@@ -13,11 +13,13 @@ pub fn view(world: &World<Swim>, id: NodeId) -> NodeView {
     let Some(agent) = world.node(id) else {
         return NodeView { label: text!("member"), role: "agent".to_owned(), ..NodeView::default() };
     };
-    let (label, standing) = match agent.life {
-        Life::Joining => ("joining", Standing::Looking),
-        Life::Member => ("member", Standing::Follower),
-        Life::Leaving | Life::Parting | Life::Lingering => ("leaving", Standing::Follower),
-        Life::Gone => ("has left", Standing::Observer),
+    let (label, standing) = match agent.lifecycle {
+        Lifecycle::Joining => ("joining", Standing::Looking),
+        Lifecycle::Member => ("member", Standing::Follower),
+        Lifecycle::Leaving | Lifecycle::BroadcastingDeparture | Lifecycle::PropagatingLeave => {
+            ("leaving", Standing::Follower)
+        }
+        Lifecycle::Shutdown => ("has left", Standing::Observer),
     };
     NodeView {
         label: label.into(),
@@ -26,12 +28,12 @@ pub fn view(world: &World<Swim>, id: NodeId) -> NodeView {
         standing,
         gauges: gauges(world, id, |timer| match timer {
             Timer::Suspicion(_) => Some("suspicion timeout"),
-            Timer::Verdict => Some("probe deadline"),
+            Timer::ProbeDeadline => Some("probe deadline"),
             _ => None,
         }),
         progress: progress(agent),
         rows: rows(world, agent),
-        streams: accusations(agent, members(world)),
+        streams: suspicion_streams(agent, members(world)),
         ..NodeView::default()
     }
 }
@@ -42,7 +44,7 @@ pub fn detail<P: Protocol>(world: &World<P>, agent: &Agent) -> Text {
         [one] => Some(text!("suspects {member}", member = world.roster().name(one.about))),
         many => Some(text!("suspects {count} nodes", count = many.len())),
     };
-    match (agent.doubt, suspects) {
+    match (agent.health_score, suspects) {
         _ if refutes(world, agent) => text!("refutes"),
         (0, suspects) => suspects.unwrap_or_default(),
         (score, None) => text!("health score {score}"),
@@ -50,16 +52,16 @@ pub fn detail<P: Protocol>(world: &World<P>, agent: &Agent) -> Text {
     }
 }
 
-/// For how long it is shown that an agent has answered an accusation.
+/// How long a refutation stays visible.
 const REFUTING: Span = Span::seconds(1);
 
 fn refutes<P: Protocol>(world: &World<P>, agent: &Agent) -> bool {
     agent.refuted.is_some_and(|at| world.slot(agent.me).clock.monotonic(world.now()).since(at) < REFUTING)
 }
 
-/// What scripts wait for: `n3 has failed 1`.
+/// Counters for script conditions such as `n3 has failed 1`.
 fn progress(agent: &Agent) -> Vec<Progress> {
-    let suspected = |peer: &Peer| peer.belief.health == Health::Suspect;
+    let suspected = |peer: &Peer| peer.state.health == Health::Suspect;
     let of = |word: &str, upto: u32| Progress { word: word.to_owned(), upto: u64::from(upto) };
     vec![
         of("alive", agent.count(|peer| peer.status == Status::Alive) - agent.count(suspected)),
@@ -74,7 +76,7 @@ fn rows(world: &World<Swim>, agent: &Agent) -> Vec<Row> {
     let name = |id: NodeId| world.roster().name(id).to_owned();
     let own = agent.peer(agent.me);
     let mut rows = vec![
-        Row::new("incarnation", own.belief.incarnation),
+        Row::new("incarnation", own.state.incarnation),
         Row::new("Lamport clock", agent.clock),
         Row::new("queued broadcasts", agent.rumours.len()),
     ];
@@ -91,10 +93,10 @@ fn rows(world: &World<Swim>, agent: &Agent) -> Vec<Row> {
     rows
 }
 
-/// How long an opinion is new: a round of gossip or two.
+/// How long a state change is highlighted: about two gossip rounds.
 const NEW: Span = Span::millis(400);
 
-/// In any system whose first so many nodes gossip.
+/// The membership matrix of a system whose first `members` nodes gossip.
 pub fn opinions<'a, P: Protocol>(
     world: &'a World<P>,
     members: u16,
@@ -102,15 +104,15 @@ pub fn opinions<'a, P: Protocol>(
 ) -> Opinions {
     let now = |id: NodeId| world.slot(id).clock.monotonic(world.now());
     Opinions::of(members, |by, about| {
-        let agent = world.node(by).and_then(&agent).filter(|agent| agent.life < Life::Gone);
-        let Some(Peer { belief, status, since, .. }) = agent.map(|agent| *agent.peer(about)) else {
+        let agent = world.node(by).and_then(&agent).filter(|agent| agent.lifecycle < Lifecycle::Shutdown);
+        let Some(Peer { state, status, since, .. }) = agent.map(|agent| *agent.peer(about)) else {
             return [Some(Opinion::Unknown), None];
         };
-        let opinion = match (belief.health, status) {
+        let opinion = match (state.health, status) {
             _ if by == about && agent.is_some_and(|agent| refutes(world, agent)) => Some(Opinion::Refutes),
             (Health::Alive, _) => None,
             (Health::Suspect, _) => Some(Opinion::Suspect),
-            // What gossip has forgotten is still listed.
+            // Serf still lists members that memberlist has reaped.
             (_, Status::Left | Status::Leaving) => Some(Opinion::Left),
             (Health::Dead | Health::Left, _) | (_, Status::Failed) => Some(Opinion::Dead),
             (Health::Unknown, _) => Some(Opinion::Unknown),
@@ -120,34 +122,34 @@ pub fn opinions<'a, P: Protocol>(
     })
 }
 
-/// Ways of those who get no answer, from one agent; of more accusers at once nobody could follow any.
-const ACCUSED: usize = 3;
-const ACCUSERS: usize = 40;
+/// Limits on the suspicions that are drawn: per agent, and the number of agents.
+const MAX_SUSPECTS: usize = 3;
+const MAX_SUSPECTING_AGENTS: usize = 40;
 
-/// Whom it suspects by its own probe.
-pub fn accusations<'a>(agent: &Agent, all: impl Iterator<Item = &'a Agent>) -> Vec<Stream> {
+/// The suspicions that the agent's own probes raised or confirmed.
+pub fn suspicion_streams<'a>(agent: &Agent, all: impl Iterator<Item = &'a Agent>) -> Vec<Stream> {
     let own = |agent: &Agent| {
         let own = agent.suspicions.iter().filter(|suspicion| suspicion.from.contains(&agent.me));
-        own.map(|suspicion| Stream::accusing(suspicion.about)).take(ACCUSED).collect::<Vec<Stream>>()
+        own.map(|suspicion| Stream::accusing(suspicion.about)).take(MAX_SUSPECTS).collect::<Vec<Stream>>()
     };
     let streams = own(agent);
-    let is_followed = || all.filter(|other| !own(other).is_empty()).count() <= ACCUSERS;
+    let is_followed = || all.filter(|other| !own(other).is_empty()).count() <= MAX_SUSPECTING_AGENTS;
     if !streams.is_empty() && is_followed() { streams } else { Vec::new() }
 }
 
-/// Of more agents nobody could follow what each is taken for.
-const FOLLOWED: usize = 60;
+/// The largest cluster for which the timeline has a lane per member.
+const MAX_LANES: usize = 60;
 
-/// Whom others suspect, and whom most of them take for dead.
+/// Timeline values: members that any agent suspects, or that a majority considers dead.
 pub fn tenures(world: &World<Swim>) -> Vec<Tenure> {
-    if world.roster().len() > FOLLOWED {
+    if world.roster().len() > MAX_LANES {
         return Vec::new();
     }
     let judged = |id: NodeId| {
         let (mut all, mut suspected, mut dead) = (0, 0, 0);
         for agent in members(world).filter(|agent| agent.me != id) {
             all += 1;
-            match agent.peer(id).belief.health {
+            match agent.peer(id).state.health {
                 Health::Suspect => suspected += 1,
                 Health::Dead => dead += 1,
                 _ => {}

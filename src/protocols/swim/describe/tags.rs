@@ -1,4 +1,4 @@
-//! What messages look like: dots, unless they carry word of somebody who does not answer.
+//! Message labels. Messages are drawn as dots unless they carry a suspicion, a death or a refutation.
 
 use describe::{Fill, LegendLine, Row, Shape, Tag};
 use sim::{NodeId, Protocol, World};
@@ -6,11 +6,11 @@ use text::Text;
 
 use crate::message::{Body, MESSAGES, Message, Rumour};
 
-const ACCUSES: (Shape, Fill) = (Shape::Proposal, Fill::Request);
-const CONDEMNS: (Shape, Fill) = (Shape::Decision, Fill::Agreed);
+const SUSPECT: (Shape, Fill) = (Shape::Proposal, Fill::Request);
+const DEAD: (Shape, Fill) = (Shape::Decision, Fill::Agreed);
 const REFUTES: (Shape, Fill) = (Shape::Proposal, Fill::Reply { positive: true });
 
-/// In any system that has this gossip.
+/// The label of a gossip message, in any system that embeds SWIM.
 pub fn tag<P: Protocol>(world: &World<P>, message: &Message) -> Tag {
     let name = |id: &NodeId| world.roster().name(*id);
     let words = |rumour: &Rumour| match rumour {
@@ -23,21 +23,21 @@ pub fn tag<P: Protocol>(world: &World<P>, message: &Message) -> Tag {
         Rumour::Event(event) => format!("EVENT {}", event.name),
     };
     let look = |rumour: &Rumour| match rumour {
-        Rumour::Dead { .. } => (2, CONDEMNS),
-        Rumour::Suspect { .. } => (1, ACCUSES),
-        // The first incarnation answers nobody.
+        Rumour::Dead { .. } => (2, DEAD),
+        Rumour::Suspect { .. } => (1, SUSPECT),
+        // Incarnation 1 is a join, not a refutation.
         Rumour::Alive { incarnation: 2.., .. } => (0, REFUTES),
         _ => (0, (Shape::Routine, Fill::Request)),
     };
-    let gravest = message.rumours.iter().rev().max_by_key(|rumour| look(rumour).0);
-    let (shape, fill) = match (&message.body, gravest) {
+    let most_severe = message.rumours.iter().rev().max_by_key(|rumour| look(rumour).0);
+    let (shape, fill) = match (&message.body, most_severe) {
         (Body::PushPull(_), _) => (Shape::Bulk, Fill::Request),
         (_, Some(rumour)) => look(rumour).1,
         (_, None) => (Shape::Routine, Fill::Request),
     };
     let short = MESSAGES[usize::from(message.body.kind())];
     Tag {
-        label: gravest.map_or_else(|| short.to_uppercase(), words),
+        label: most_severe.map_or_else(|| short.to_uppercase(), words),
         shape,
         fill,
         epoch: None,
@@ -53,8 +53,8 @@ pub fn tag<P: Protocol>(world: &World<P>, message: &Message) -> Tag {
 pub fn legend() -> Vec<LegendLine> {
     let line = |(shape, fill), words: &'static str| LegendLine { shape, fill, words: words.into() };
     vec![
-        line(ACCUSES, "suspect message"),
-        line(CONDEMNS, "dead or left message"),
+        line(SUSPECT, "suspect message"),
+        line(DEAD, "dead or left message"),
         line(REFUTES, "alive (refutation)"),
         line((Shape::Bulk, Fill::Request), "push/pull state sync"),
         line((Shape::Routine, Fill::Request), "ping, ack, gossip"),

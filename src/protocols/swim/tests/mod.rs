@@ -1,6 +1,6 @@
-//! Runs through the world itself.
+//! Simulation tests.
 
-mod behaviours;
+mod membership;
 
 use super::Swim;
 

@@ -1,9 +1,9 @@
-//! What agents do, one thing at a time.
+//! Failure detection, joining, leaving and user events.
 
 use sim::{Crash, Fault, NodeId, Span, Verdict};
 
 use super::Run;
-use crate::agent::Life;
+use crate::agent::Lifecycle;
 use crate::peer::{Health, Status};
 
 fn run(options: &[(&str, &str)], flaws: &[&str]) -> Run {
@@ -11,7 +11,7 @@ fn run(options: &[(&str, &str)], flaws: &[&str]) -> Run {
 }
 
 fn health(run: &Run, at: u16, about: u16) -> Health {
-    run.world.node(NodeId(at)).expect("it runs").peer(NodeId(about)).belief.health
+    run.world.node(NodeId(at)).expect("it runs").peer(NodeId(about)).state.health
 }
 
 fn status(run: &Run, at: u16, about: u16) -> Status {
@@ -19,7 +19,7 @@ fn status(run: &Run, at: u16, about: u16) -> Status {
 }
 
 #[test]
-fn nobody_is_suspected_while_all_is_well() {
+fn healthy_cluster_has_no_suspicions() {
     let mut run = run(&[("agents", "30"), ("jitter", "on")], &[]);
     run.run(Span::seconds(120));
     run.holds();
@@ -28,7 +28,7 @@ fn nobody_is_suspected_while_all_is_well() {
 }
 
 #[test]
-fn agents_that_know_nobody_find_each_other() {
+fn agents_join_through_seeds() {
     let mut run = run(&[("agents", "40"), ("start", "apart")], &[]);
     run.run(Span::seconds(5));
     run.holds();
@@ -36,7 +36,7 @@ fn agents_that_know_nobody_find_each_other() {
 }
 
 #[test]
-fn who_crashes_has_failed_and_who_says_farewell_has_left() {
+fn crashed_member_fails_and_leaving_member_leaves() {
     let mut run = run(&[("agents", "8")], &[]);
     run.run(Span::seconds(2));
     run.crash(3, Crash::Power);
@@ -46,7 +46,7 @@ fn who_crashes_has_failed_and_who_says_farewell_has_left() {
     for at in [0, 1, 2, 4, 6, 7] {
         assert_eq!((status(&run, at, 3), status(&run, at, 5)), (Status::Failed, Status::Left), "n{}", at + 1);
     }
-    assert_eq!(run.world.node(NodeId(5)).expect("its process stays").life, Life::Gone);
+    assert_eq!(run.world.node(NodeId(5)).expect("its process stays").lifecycle, Lifecycle::Shutdown);
     run.restart(3);
     run.say(5, "join");
     run.run(Span::seconds(60));
@@ -55,7 +55,7 @@ fn who_crashes_has_failed_and_who_says_farewell_has_left() {
 }
 
 #[test]
-fn two_sides_take_each_other_for_dead_and_find_each_other_again() {
+fn partitioned_sides_merge_after_healing() {
     let mut run = run(&[("agents", "8")], &[]);
     run.part(&[0, 1, 2], &[3, 4, 5, 6, 7], true);
     run.run(Span::seconds(120));
@@ -67,22 +67,22 @@ fn two_sides_take_each_other_for_dead_and_find_each_other_again() {
 }
 
 #[test]
-fn one_bad_link_is_no_reason_to_suspect_anybody() {
+fn indirect_probes_bypass_a_cut_link() {
     let cut = |run: &mut Run| {
         run.run(Span::seconds(10));
         run.fault(Fault::Cut { from: NodeId(0), to: NodeId(1) });
         run.run(Span::seconds(60));
     };
-    let mut sound = run(&[("agents", "6")], &[]);
-    cut(&mut sound);
-    sound.holds();
-    let mut flawed = run(&[("agents", "6")], &["no_indirect_probes"]);
-    cut(&mut flawed);
-    assert_eq!(flawed.violations[0].0, "one_bad_link_accuses_nobody");
+    let mut correct = run(&[("agents", "6")], &[]);
+    cut(&mut correct);
+    correct.holds();
+    let mut buggy = run(&[("agents", "6")], &["no_indirect_probes"]);
+    cut(&mut buggy);
+    assert_eq!(buggy.violations[0].0, "one_bad_link_accuses_nobody");
 }
 
 #[test]
-fn an_event_comes_to_all_and_once() {
+fn user_event_reaches_every_agent_once() {
     let mut run = run(&[("agents", "20")], &[]);
     run.say(3, "event deploy");
     run.run(Span::seconds(5));

@@ -1,61 +1,62 @@
-//! Push and pull: two agents tell each other all that they know, over a connection. So newcomers join, and what gossip never
-//! brought across comes right.
+//! Push/pull: two agents exchange their full state over TCP. Agents join this way, and it repairs what gossip missed.
 
 use sim::{Context, NodeId, Span};
 
-use super::agent::{Agent, Life};
+use super::agent::{Agent, Lifecycle};
 use super::message::{Body, Entry, Message, Rumour, State};
 use super::peer::{Health, Status};
 use super::{Swim, Timer};
 
-/// A pair has two channels for states and two for pings, each opened by one of them alone: so they never meet halfway.
+/// The first channel for TCP pings. A pair of agents has two channels for push/pull and two for pings, one per dialing
+/// side.
 pub const PINGS: u8 = 2;
 const RETRY_JOIN: Span = Span::seconds(30);
 
-/// An exchange that it began.
+/// A push/pull exchange that this agent started.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Talk {
+pub struct PushPull {
     pub with: NodeId,
-    pub is_to_join: bool,
+    pub is_join: bool,
 }
 
 impl Agent {
-    /// Which of a pair's two channels is its own.
+    /// The offset of the channel on which this agent dials `other`.
     pub(super) fn side(&self, other: NodeId) -> u8 {
         u8::from(self.me > other)
     }
 
-    fn talk(&mut self, with: NodeId, is_to_join: bool, ctx: &mut Context<'_, Swim>) {
-        if !self.talks.iter().any(|talk| talk.with == with) {
-            self.talks.push(Talk { with, is_to_join });
+    fn push_pull(&mut self, with: NodeId, is_join: bool, ctx: &mut Context<'_, Swim>) {
+        if !self.push_pulls.iter().any(|push_pull| push_pull.with == with) {
+            self.push_pulls.push(PushPull { with, is_join });
             ctx.connect(with, self.side(with));
         }
     }
 
-    /// Goes to those by whom all join, until one of them answers or it knows them all.
-    pub(super) fn seek(&mut self, ctx: &mut Context<'_, Swim>) {
-        let is_new = |seed: NodeId| self.life == Life::Joining || !self.peer(seed).is_listed();
-        let is_sought = |seed: &NodeId| *seed != self.me && is_new(*seed);
-        let seeds = self.config.acquaintances(self.me).take(self.config.seeds.into());
-        let sought: Vec<NodeId> = seeds.filter(is_sought).collect();
-        let goes_on = self.config.seeks_all && self.life == Life::Member && !sought.is_empty();
-        if self.life == Life::Joining || goes_on {
-            for seed in sought {
-                self.talk(seed, true, ctx);
+    /// Contacts the seeds until one answers or, with `joins_all_seeds`, until all are known.
+    pub(super) fn join_seeds(&mut self, ctx: &mut Context<'_, Swim>) {
+        let is_new = |seed: NodeId| self.lifecycle == Lifecycle::Joining || !self.peer(seed).is_listed();
+        let is_wanted = |seed: &NodeId| *seed != self.me && is_new(*seed);
+        let seeds = self.config.initial_members(self.me).take(self.config.seeds.into());
+        let unknown_seeds: Vec<NodeId> = seeds.filter(is_wanted).collect();
+        let is_incomplete =
+            self.config.joins_all_seeds && self.lifecycle == Lifecycle::Member && !unknown_seeds.is_empty();
+        if self.lifecycle == Lifecycle::Joining || is_incomplete {
+            for seed in unknown_seeds {
+                self.push_pull(seed, true, ctx);
             }
             ctx.set_timer(Timer::Join, RETRY_JOIN);
         }
     }
 
-    pub(super) fn compare(&mut self, ctx: &mut Context<'_, Swim>) {
+    pub(super) fn push_pull_random(&mut self, ctx: &mut Context<'_, Swim>) {
         if !self.config.flaws.no_push_pull {
             let me = self.me;
-            let other = self.pick(1, ctx, |id, peer| id != me && peer.belief.health == Health::Alive);
-            other.into_iter().for_each(|other| self.talk(other, false, ctx));
+            let other = self.pick(1, ctx, |id, peer| id != me && peer.state.health == Health::Alive);
+            other.into_iter().for_each(|other| self.push_pull(other, false, ctx));
         }
     }
 
-    /// A failed member may be back, or on the other side of a cut that has mended. The fewer are left, the more often each asks.
+    /// Tries to reach a random failed member, with probability failed / alive (Serf's `reconnect`).
     pub(super) fn reconnect(&mut self, ctx: &mut Context<'_, Swim>) {
         let is_failed = |status: Status| status == Status::Failed;
         let failed = u64::from(self.count(|peer| is_failed(peer.status)));
@@ -66,7 +67,7 @@ impl Agent {
         let chosen = ctx.random("whom", failed) as usize;
         let with = self.peers.iter().zip(0..).filter(|(peer, _)| is_failed(peer.status)).nth(chosen);
         if let Some((_, id)) = with {
-            self.talk(NodeId(id), false, ctx);
+            self.push_pull(NodeId(id), false, ctx);
         }
     }
 
@@ -83,16 +84,16 @@ impl Agent {
 
     pub(super) fn on_lost(&mut self, peer: NodeId, channel: u8) {
         if channel == self.side(peer) {
-            self.talks.retain(|talk| talk.with != peer);
+            self.push_pulls.retain(|push_pull| push_pull.with != peer);
         }
     }
 
     fn state(&self, channel: u8, is_response: bool) -> State {
         let known =
-            self.peers.iter().zip(0..).filter(|(peer, _)| peer.belief.health != Health::Unknown || peer.is_listed());
+            self.peers.iter().zip(0..).filter(|(peer, _)| peer.state.health != Health::Unknown || peer.is_listed());
         let entry = |(peer, id): (&super::peer::Peer, u16)| Entry {
             about: NodeId(id),
-            belief: peer.belief,
+            state: peer.state,
             status: peer.status,
             time: peer.time,
         };
@@ -113,36 +114,40 @@ impl Agent {
             return self.merge(&state, ctx);
         }
         ctx.close(from, state.channel);
-        let Some(place) = self.talks.iter().position(|talk| talk.with == from) else { return };
-        let talk = self.talks.swap_remove(place);
-        if talk.is_to_join {
-            self.event_floor = self.event_floor.max(state.event_clock);
+        let Some(place) = self.push_pulls.iter().position(|push_pull| push_pull.with == from) else { return };
+        let push_pull = self.push_pulls.swap_remove(place);
+        if push_pull.is_join {
+            self.event_min_time = self.event_min_time.max(state.event_clock);
         }
         self.merge(&state, ctx);
-        if self.life == Life::Joining && talk.is_to_join {
-            self.life = Life::Member;
-            if !self.config.seeks_all {
+        if self.lifecycle == Lifecycle::Joining && push_pull.is_join {
+            self.lifecycle = Lifecycle::Member;
+            if !self.config.joins_all_seeds {
                 ctx.cancel_timer(Timer::Join);
             }
-            ctx.mark_as("joins", "joins through {0}", [from.into()]);
+            if self.config.is_wan_pool {
+                ctx.mark_as("joins", "joins the WAN pool through {0}", [from.into()]);
+            } else {
+                ctx.mark_as("joins", "joins through {0}", [from.into()]);
+            }
             ctx.note("{0} joins the cluster through {1}", [self.me.into(), from.into()]);
-            self.announce(ctx);
+            self.broadcast_join(ctx);
         }
     }
 
     fn merge(&mut self, state: &State, ctx: &mut Context<'_, Swim>) {
-        for Entry { about, belief, .. } in &state.members {
-            match belief.health {
+        for Entry { about, state, .. } in &state.members {
+            match state.health {
                 Health::Unknown => {}
-                Health::Alive => self.on_alive(*about, belief.incarnation, ctx),
-                // Whoever is dead to another is suspected here, so that it can answer.
-                Health::Suspect | Health::Dead => self.on_suspect(*about, belief.incarnation, self.me, ctx),
-                Health::Left => self.on_dead(*about, belief.incarnation, *about, ctx),
+                Health::Alive => self.on_alive(*about, state.incarnation, ctx),
+                // A remote `dead` counts as a suspicion, so that the member can refute it (`mergeState`).
+                Health::Suspect | Health::Dead => self.on_suspect(*about, state.incarnation, self.me, ctx),
+                Health::Left => self.on_dead(*about, state.incarnation, *about, ctx),
             }
         }
         self.witness(state.clock.saturating_sub(1));
         self.event_clock = self.event_clock.max(state.event_clock);
-        // Farewells first: their own times are not known, and they came after what the member had said before.
+        // Left members come first. Their leave intents are one tick later than their last status (`MergeRemoteState`).
         let (left, others): (Vec<&Entry>, Vec<&Entry>) = state
             .members
             .iter()
@@ -155,14 +160,14 @@ impl Agent {
             self.on_join_intent(entry.about, entry.time);
         }
         for event in &state.events {
-            self.on_event(*event);
+            self.on_event(*event, ctx);
         }
     }
 
-    /// Has all know that it is here, whatever intent of it they remember.
-    pub(super) fn announce(&mut self, ctx: &mut Context<'_, Swim>) {
+    /// Broadcasts a join intent, which overrides older leave intents (`broadcastJoin`).
+    pub(super) fn broadcast_join(&mut self, ctx: &mut Context<'_, Swim>) {
         let (about, time) = (self.me, self.clock);
         self.on_join_intent(about, time);
-        self.spread(Rumour::JoinIntent { about, time }, ctx);
+        self.broadcast(Rumour::JoinIntent { about, time }, ctx);
     }
 }
