@@ -1,4 +1,4 @@
-//! What can be chosen before a run, and the milestones that scripts wait for.
+//! Options, seeded bugs and milestones.
 
 use machines::key_value::Word;
 use raft::Raft;
@@ -6,7 +6,10 @@ use sim::joined;
 use sim::{Flaw, Milestone, NodeId, OptionSpec, Protocol, Range, Settings, Span};
 use swim::Swim;
 
-const OWN_OPTIONS: [OptionSpec; 15] = [
+use crate::rpc::Datacenter;
+use crate::{Ctx, Output};
+
+const OWN_OPTIONS: [OptionSpec; 21] = [
     OptionSpec::number("servers", "3", 3, 7, "Number of servers"),
     OptionSpec::number("spares", "0", 0, 3, "Number of spare servers, which start powered off"),
     OptionSpec::number("clients", "3", 0, 30, "Number of client agents, not counting service instances and callers"),
@@ -39,7 +42,7 @@ const OWN_OPTIONS: [OptionSpec; 15] = [
     OptionSpec::span(
         "sync_interval",
         "60s",
-        "Anti-entropy interval: how often an agent syncs its local services to the catalog",
+        "Anti-entropy interval: an agent syncs its services to the catalog after one to two times this duration",
     ),
     OptionSpec {
         name: "session_ttl",
@@ -76,13 +79,48 @@ const OWN_OPTIONS: [OptionSpec; 15] = [
         "Whether Autopilot removes failed servers from the Raft configuration, unless too many have failed",
         &["on", "off"],
     ),
-    OptionSpec::span("request_timeout", "10s", "Timeout of an agent's requests"),
+    OptionSpec::span(
+        "request_timeout",
+        "60s",
+        "Timeout of an agent's RPCs, except blocking queries (rpc_client_timeout)",
+    ),
+    OptionSpec::number("min_quorum", "0", 0, 10, "Autopilot removes no dead server if fewer servers would remain"),
+    OptionSpec::choice(
+        "pre_vote",
+        "on",
+        "Raft pre-vote (since Consul 1.20): a server raises its term only if it could win the election",
+        &["on", "off"],
+    ),
+    OptionSpec::choice(
+        "leave_on_terminate",
+        "clients",
+        "Which agents leave the cluster gracefully on `stop` (SIGTERM): client agents only, all, or none",
+        &["clients", "on", "off"],
+    ),
+    OptionSpec::number(
+        "monitor_retries",
+        "0",
+        0,
+        16,
+        "How many consecutive errors a lock holder tolerates (MonitorRetries): 0 in the library, 3 in `consul lock`",
+    ),
+    OptionSpec::span(
+        "monitor_retry_time",
+        "2s",
+        "A lock holder's pause after an error (MonitorRetryTime): 2 s in the library, 1 s in `consul lock`",
+    ),
+    OptionSpec::choice(
+        "lock_watchdog",
+        "off",
+        "Whether the application gives up a lock when a TTL passes without a renewal; Consul's library does not",
+        &["off", "on"],
+    ),
 ];
 
 pub const OPTIONS: [OptionSpec; OWN_OPTIONS.len() + services::config::OPTIONS.len()] =
     joined(&OWN_OPTIONS, &services::config::OPTIONS);
 
-const OWN_FLAWS: [Flaw; 3] = [
+const OWN_FLAWS: [Flaw; 6] = [
     Flaw {
         name: "no_lock_delay",
         title: "No lock-delay: a key can be acquired as soon as its session is invalidated",
@@ -101,56 +139,80 @@ const OWN_FLAWS: [Flaw; 3] = [
         violates: "earlier_holders_are_refused",
         scenario: "lock_index_anew",
     },
+    Flaw {
+        name: "renews_at_one_server",
+        title: "Session renewals always go to the agent's first server, even after it has failed",
+        violates: "healthy_clients_keep_sessions",
+        scenario: "renews_at_one_server",
+    },
+    Flaw {
+        name: "watch_skips_changes",
+        title: "After an error, a watch resumes from the current index without delivering the current result",
+        violates: "watches_miss_no_result",
+        scenario: "watch_skips_changes",
+    },
+    Flaw {
+        name: "stale_read_after_restart",
+        title: "A restarted server serves stale reads before it has heard from a leader",
+        violates: "stale_reads_need_leader_contact",
+        scenario: "stale_read_after_restart",
+    },
 ];
 
 pub const FLAWS: [Flaw; OWN_FLAWS.len() + services::config::FLAWS.len()] = joined(&OWN_FLAWS, &services::config::FLAWS);
 
-pub const CORRECTED: &str = "catalog corrected";
-pub const FAILED: &str = "serfHealth critical";
-pub const BACK: &str = "serfHealth passing";
-pub const MOVED: &str = "switched server";
+pub const CATALOG_CORRECTED: &str = "catalog corrected";
+pub const SERF_CRITICAL: &str = "serfHealth critical";
+pub const SERF_PASSING: &str = "serfHealth passing";
+pub const SWITCHED_SERVER: &str = "switched server";
 
-pub const SERVER_FOLLOWS: &str = "non-voter added";
-pub const SERVER_VOTES: &str = "promoted to voter";
+pub const NON_VOTER_ADDED: &str = "non-voter added";
+pub const PROMOTED: &str = "promoted to voter";
 pub const SERVER_REMOVED: &str = "server removed";
 
-pub const GRANTED: &str = "lock acquired";
-pub const GIVEN_BACK: &str = "lock released";
-pub const LOST: &str = "lock lost";
-pub const SESSION_OVER: &str = "session ended";
-pub const UNRENEWED: &str = "session expired";
-pub const ACCEPTED: &str = "write accepted";
-pub const REFUSED: &str = "write rejected";
+pub const LOCK_ACQUIRED: &str = "lock acquired";
+pub const LOCK_RELEASED: &str = "lock released";
+pub const LOCK_LOST: &str = "lock lost";
+pub const SESSION_ENDED: &str = "session ended";
+pub const SESSION_EXPIRED: &str = "session expired";
+pub const WRITE_ACCEPTED: &str = "write accepted";
+pub const WRITE_REJECTED: &str = "write rejected";
 
 const OWN: [Milestone; 14] = [
-    Milestone { name: GRANTED, title: "An agent learned that it acquired a lock" },
-    Milestone { name: GIVEN_BACK, title: "An agent released its lock" },
-    Milestone { name: LOST, title: "An agent learned that it lost its lock" },
+    Milestone { name: LOCK_ACQUIRED, title: "An agent learned that it acquired a lock" },
+    Milestone { name: LOCK_RELEASED, title: "An agent released its lock" },
+    Milestone { name: LOCK_LOST, title: "An agent learned that it lost its lock" },
     Milestone {
-        name: SESSION_OVER,
+        name: SESSION_ENDED,
         title: "An agent found that its session was invalidated or could not be renewed in time",
     },
-    Milestone { name: UNRENEWED, title: "The leader invalidated a session whose TTL expired" },
-    Milestone { name: ACCEPTED, title: "The resource accepted a write" },
-    Milestone { name: REFUSED, title: "The resource rejected a write because it has seen a higher fencing token" },
-    Milestone { name: CORRECTED, title: "Anti-entropy found that the catalog differs from the agent's local services" },
+    Milestone { name: SESSION_EXPIRED, title: "The leader invalidated a session whose TTL expired" },
+    Milestone { name: WRITE_ACCEPTED, title: "The resource accepted a write" },
     Milestone {
-        name: FAILED,
+        name: WRITE_REJECTED,
+        title: "The resource rejected a write because it has seen a higher fencing token",
+    },
+    Milestone {
+        name: CATALOG_CORRECTED,
+        title: "Anti-entropy found that the catalog differs from the agent's local services",
+    },
+    Milestone {
+        name: SERF_CRITICAL,
         title: "Gossip reported a member as failed, and the leader marked its serfHealth check critical",
     },
     Milestone {
-        name: BACK,
+        name: SERF_PASSING,
         title: "Gossip reported a member as alive again, and the leader marked its serfHealth check passing",
     },
-    Milestone { name: SERVER_FOLLOWS, title: "The leader added a new server as a non-voter" },
-    Milestone { name: SERVER_VOTES, title: "Autopilot promoted a server to voter after the stabilization time" },
+    Milestone { name: NON_VOTER_ADDED, title: "The leader added a new server as a non-voter" },
+    Milestone { name: PROMOTED, title: "Autopilot promoted a server to voter after the stabilization time" },
     Milestone { name: SERVER_REMOVED, title: "The leader removed a departed server from the Raft configuration" },
-    Milestone { name: MOVED, title: "An agent switched to another server" },
+    Milestone { name: SWITCHED_SERVER, title: "An agent switched to another server" },
 ];
 
-const RAFTS: &[Milestone] = raft::config::MILESTONES;
-const GOSSIPS: &[Milestone] = swim::config::MILESTONES;
-const WITH_GOSSIP: [Milestone; RAFTS.len() + GOSSIPS.len()] = joined(RAFTS, GOSSIPS);
+const RAFT: &[Milestone] = raft::config::MILESTONES;
+const GOSSIP: &[Milestone] = swim::config::MILESTONES;
+const WITH_GOSSIP: [Milestone; RAFT.len() + GOSSIP.len()] = joined(RAFT, GOSSIP);
 const WITHOUT_SERVICES: [Milestone; WITH_GOSSIP.len() + OWN.len()] = joined(&WITH_GOSSIP, &OWN);
 
 pub const MILESTONES: [Milestone; WITHOUT_SERVICES.len() + services::config::MILESTONES.len()] =
@@ -161,105 +223,148 @@ pub struct Flaws {
     pub no_lock_delay: bool,
     pub session_without_checks: bool,
     pub lock_index_anew: bool,
+    pub renews_at_one_server: bool,
+    pub watch_skips_changes: bool,
+    pub stale_read_after_restart: bool,
 }
+
+const DC2_SERVERS: u16 = 3;
+/// How long a failed member is kept before it is reaped (`reconnect_timeout`).
+const RECONNECT_TIMEOUT: Span = Span::seconds(72 * 3_600);
+/// Consul raises Serf's `LeavePropagateDelay` from 1 s.
+const LEAVE_PROPAGATE_DELAY: Span = Span::seconds(3);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Config {
     pub raft: raft::Config,
-    pub gossip: swim::Config,
+    pub lan: swim::Config,
+    /// Present if there are two datacenters.
+    pub wan: Option<swim::Config>,
     pub services: services::Config,
     pub clients: u16,
-    /// Until a new server has a vote; and whether one that fails loses its own.
-    pub stabilization: Span,
-    pub buries_servers: bool,
+    pub server_stabilization_time: Span,
+    pub cleanup_dead_servers: bool,
+    pub min_quorum: u64,
+    pub servers_leave_on_terminate: bool,
+    pub clients_leave_on_terminate: bool,
     pub sync_interval: Span,
     pub request_timeout: Span,
-    /// In whole seconds, as the other.
+    /// In seconds.
     pub session_ttl: u64,
+    /// In seconds.
     pub lock_delay: u64,
-    /// Sessions end with the service that their host offers.
-    pub hangs_on_service: bool,
-    /// Keys go with their sessions.
-    pub deletes: bool,
+    /// Whether sessions are also bound to the check of the node's service.
+    pub checks_service: bool,
+    /// Whether a session's keys are deleted when it is invalidated.
+    pub deletes_keys: bool,
+    pub monitor_retries: u64,
+    pub monitor_retry_time: Span,
+    pub has_lock_watchdog: bool,
     pub flaws: Flaws,
 }
 
 impl Config {
-    /// Servers come first in the roster, then client agents, and who takes part in a service.
+    /// The roster has the servers first, then the client agents, the nodes of services, and the resource.
     pub fn new(settings: &Settings) -> Config {
-        let named = [("voters", "servers"), ("spares", "spares"), ("request_timeout", "request_timeout")];
-        let mut raft = raft::Config::new(&settings.for_part(Raft::options(), &named));
-        let multiplier = settings.number("raft_multiplier");
-        raft.heartbeat = Span::millis(100 * multiplier);
-        raft.election_timeout = Span::seconds(multiplier);
-        raft.lease = Span::millis(500 * multiplier);
-        raft.members_appended = true;
-        (raft.snapshot_count, raft.catch_up) = (8_192, 10_240);
+        let names = [("voters", "servers"), ("spares", "spares"), ("pre_vote", "pre_vote")];
+        let mut raft = raft::Config::new(&settings.for_part(Raft::options(), &names));
+        raft.use_hashicorp_rules(settings.number("raft_multiplier"));
         raft.has_two_clusters = settings.number("datacenters") == 2;
         if raft.has_two_clusters {
-            raft.spares = FAR_SERVERS;
+            raft.spares = DC2_SERVERS;
         }
         let clients = settings.number("clients") as u16;
         let services = services::Config::new(settings, raft.servers() + clients);
-        let named = [("lifeguard", "lifeguard"), ("tcp_pings", "tcp_pings")];
-        let mut gossip = swim::Config::new(&settings.for_part(Swim::options(), &named));
-        gossip.agents = services.first + services.parts().iter().map(|(_, _, count)| count).sum::<u16>();
-        (gossip.seeds, gossip.seeks_all) = (raft.voters, true);
-        gossip.are_apart = raft.has_two_clusters;
-        let far_clients = u16::from(gossip.are_apart).min(clients);
-        gossip.strangers = [(raft.voters, raft.spares), (raft.servers() + clients - far_clients, far_clients)];
-        gossip.reconnect_timeout = FORGOTTEN;
+        let names = [("lifeguard", "lifeguard"), ("tcp_pings", "tcp_pings")];
+        let dc2_clients = u16::from(raft.has_two_clusters).min(clients);
+        let lan = swim::Config {
+            agents: services.first + services.parts().iter().map(|(_, _, count)| count).sum::<u16>(),
+            seeds: raft.voters,
+            joins_all_seeds: true,
+            outsiders: [(raft.voters, raft.spares), (raft.servers() + clients - dc2_clients, dc2_clients)],
+            outsiders_form_cluster: raft.has_two_clusters,
+            reconnect_timeout: RECONNECT_TIMEOUT,
+            leave_propagate_delay: LEAVE_PROPAGATE_DELAY,
+            ..swim::Config::new(&settings.for_part(Swim::options(), &names))
+        };
+        let wan = raft.has_two_clusters.then(|| swim::Config {
+            agents: raft.servers(),
+            seeds: raft.servers(),
+            joins_all_seeds: true,
+            lifeguard: lan.lifeguard,
+            tcp_pings: lan.tcp_pings,
+            reconnect_timeout: RECONNECT_TIMEOUT,
+            tombstone_timeout: lan.tombstone_timeout,
+            leave_propagate_delay: LEAVE_PROPAGATE_DELAY,
+            is_wan_pool: true,
+            ..swim::Config::wan()
+        });
         let seconds = |name| settings.span(name).0.div_ceil(1_000_000);
         Config {
             raft,
-            gossip,
+            lan,
+            wan,
             services,
             clients,
-            stabilization: settings.span("server_stabilization_time"),
-            buries_servers: settings.is("cleanup_dead_servers", "on"),
+            server_stabilization_time: settings.span("server_stabilization_time"),
+            cleanup_dead_servers: settings.is("cleanup_dead_servers", "on"),
+            min_quorum: settings.number("min_quorum"),
+            servers_leave_on_terminate: settings.is("leave_on_terminate", "on"),
+            clients_leave_on_terminate: !settings.is("leave_on_terminate", "off"),
             sync_interval: settings.span("sync_interval"),
             request_timeout: settings.span("request_timeout"),
             session_ttl: seconds("session_ttl"),
             lock_delay: seconds("lock_delay"),
-            hangs_on_service: settings.is("session_checks", "service"),
-            deletes: settings.is("behavior", "delete") || settings.has_flaw("lock_index_anew"),
+            checks_service: settings.is("session_checks", "service"),
+            deletes_keys: settings.is("behavior", "delete") || settings.has_flaw("lock_index_anew"),
+            monitor_retries: settings.number("monitor_retries"),
+            monitor_retry_time: settings.span("monitor_retry_time"),
+            has_lock_watchdog: settings.is("lock_watchdog", "on"),
             flaws: Flaws {
                 no_lock_delay: settings.has_flaw("no_lock_delay"),
                 session_without_checks: settings.has_flaw("session_without_checks"),
                 lock_index_anew: settings.has_flaw("lock_index_anew"),
+                renews_at_one_server: settings.has_flaw("renews_at_one_server"),
+                watch_skips_changes: settings.has_flaw("watch_skips_changes"),
+                stale_read_after_restart: settings.has_flaw("stale_read_after_restart"),
             },
         }
     }
 
-    /// It stands behind all who gossip.
     pub fn resource(&self) -> NodeId {
-        NodeId(self.gossip.agents)
+        NodeId(self.lan.agents)
     }
 
-    /// Whether it is in the second datacenter.
-    pub fn is_far(&self, id: NodeId) -> bool {
-        self.gossip.are_apart && self.gossip.is_stranger(id)
+    pub fn datacenter(&self, id: NodeId) -> Datacenter {
+        if self.raft.has_two_clusters && self.lan.is_outsider(id) { Datacenter::Dc2 } else { Datacenter::Dc1 }
     }
 
-    /// The server to which an agent turns first.
-    pub fn home(&self, id: NodeId) -> NodeId {
-        let servers: Vec<NodeId> =
-            self.raft.founders(NodeId(if self.is_far(id) { self.raft.voters } else { 0 })).collect();
-        servers[usize::from(id.0 - self.raft.servers()) % servers.len()]
+    /// Whether a server starts powered off.
+    pub fn is_spare(&self, server: NodeId) -> bool {
+        !self.raft.has_two_clusters && self.lan.is_outsider(server)
     }
 
-    /// The servers of one datacenter.
-    pub fn servers(&self, are_far: bool) -> impl Iterator<Item = NodeId> + use<> {
-        let config = *self;
-        self.raft.server_ids().filter(move |id| config.is_far(*id) == are_far)
+    /// The server that a client agent uses first. Agents are spread over the servers in order.
+    pub fn first_server(&self, agent: NodeId) -> NodeId {
+        let first = if self.datacenter(agent) == Datacenter::Dc2 { self.raft.voters } else { 0 };
+        let servers: Vec<NodeId> = self.raft.founders(NodeId(first)).collect();
+        servers[usize::from(agent.0 - self.raft.servers()) % servers.len()]
     }
 
-    /// The names of all hosts, by which the catalog has them.
+    /// The servers of a datacenter, including spares.
+    pub fn servers(&self, datacenter: Datacenter) -> impl Iterator<Item = NodeId> {
+        self.raft.server_ids().filter(move |id| self.datacenter(*id) == datacenter)
+    }
+
+    /// A node's name in the catalog.
     pub fn name(&self, id: NodeId) -> Word {
         super::Consul::roster(self).name(id).into()
     }
-}
 
-const FAR_SERVERS: u16 = 3;
-/// How long a failed member is sought before it is forgotten.
-const FORGOTTEN: Span = Span::seconds(72 * 3_600);
+    /// Sends an output to the ghost, unless the node is in dc2. The properties cover dc1 only.
+    pub fn report(&self, output: Output, ctx: &mut Ctx<'_>) {
+        if self.datacenter(ctx.me()) == Datacenter::Dc1 {
+            ctx.output(output);
+        }
+    }
+}

@@ -1,7 +1,7 @@
-//! How the system shows itself.
+//! The system's presentation on the page.
 
-mod beside;
 mod catalog;
+mod history;
 mod locks;
 mod nodes;
 
@@ -15,8 +15,10 @@ use sim::joined;
 use sim::{NodeId, Settings, World};
 use text::{Text, text};
 
-use super::client::locking::Phase;
-use super::client::{Client, What};
+use super::client::Client;
+use super::message::Frame;
+use super::rpc::Method;
+use super::store::Body;
 use super::{Consul, Message, Node, Operation, Outcome, Timer};
 
 const SCENARIOS: &[(&str, &str)] = &[
@@ -32,21 +34,34 @@ const SCENARIOS: &[(&str, &str)] = &[
     ("restored_services", scenario!("scenarios/restored_services.txt")),
     ("restored_behind", scenario!("scenarios/restored_behind.txt")),
     ("server_crashes", scenario!("scenarios/server_crashes.txt")),
+    ("no_cluster_leader", scenario!("scenarios/no_cluster_leader.txt")),
+    ("leader_leaves", scenario!("scenarios/leader_leaves.txt")),
+    ("no_pre_vote", scenario!("scenarios/no_pre_vote.txt")),
     ("all_left", scenario!("scenarios/all_left.txt")),
     ("all_crashed", scenario!("scenarios/all_crashed.txt")),
     ("rolling_reboot", scenario!("scenarios/rolling_reboot.txt")),
     ("rolling_reboot_patient", scenario!("scenarios/rolling_reboot_patient.txt")),
     ("replaced_servers", scenario!("scenarios/replaced_servers.txt")),
+    ("remove_peer", scenario!("scenarios/remove_peer.txt")),
+    ("min_quorum", scenario!("scenarios/min_quorum.txt")),
+    ("peers_json", scenario!("scenarios/peers_json.txt")),
     ("two_datacenters", scenario!("scenarios/two_datacenters.txt")),
+    ("remote_server_fails", scenario!("scenarios/remote_server_fails.txt")),
     ("released_late", scenario!("scenarios/released_late.txt")),
     ("accused_holder", scenario!("scenarios/accused_holder.txt")),
     ("process_dies", scenario!("scenarios/process_dies.txt")),
     ("process_is_checked", scenario!("scenarios/process_is_checked.txt")),
     ("two_holders", scenario!("scenarios/two_holders.txt")),
+    ("lock_watchdog", scenario!("scenarios/lock_watchdog.txt")),
+    ("lock_lost_in_failover", scenario!("scenarios/lock_lost_in_failover.txt")),
+    ("monitor_retries", scenario!("scenarios/monitor_retries.txt")),
     ("no_lock_delay", scenario!("scenarios/no_lock_delay.txt")),
     ("session_without_checks", scenario!("scenarios/session_without_checks.txt")),
     ("lock_index_anew", scenario!("scenarios/lock_index_anew.txt")),
     ("new_holder_refused", scenario!("scenarios/new_holder_refused.txt")),
+    ("renews_at_one_server", scenario!("scenarios/renews_at_one_server.txt")),
+    ("watch_skips_changes", scenario!("scenarios/watch_skips_changes.txt")),
+    ("stale_read_after_restart", scenario!("scenarios/stale_read_after_restart.txt")),
     ("instance_dies", scenario!("scenarios/instance_dies.txt")),
     ("known_for_ever", scenario!("scenarios/known_for_ever.txt")),
     ("two_lists", scenario!("scenarios/two_lists.txt")),
@@ -55,7 +70,7 @@ const SCENARIOS: &[(&str, &str)] = &[
     ("rolling_restart_loses", scenario!("scenarios/rolling_restart_loses.txt")),
 ];
 
-const OWN_NAMES: [(&str, &str); 15] = [
+const OWN_NAMES: [(&str, &str); 18] = [
     ("agent", "The Consul process on each node; it owns the node's service registrations and health checks"),
     ("catalog", "The servers' replicated record of all nodes, services and their health"),
     ("gossip", "The SWIM protocol by which agents track membership and detect failures, without a coordinator"),
@@ -78,6 +93,12 @@ const OWN_NAMES: [(&str, &str); 15] = [
         "Lifeguard's estimate of the agent's own health: 0 is healthy, and each point adds one interval to a probe",
     ),
     ("leader", "The server that appends to the Raft log in its term and reconciles gossip membership into the catalog"),
+    ("RPC hold", "The 7 s for which a request is retried while there is no leader (rpc_hold_timeout)"),
+    ("WAN pool", "The gossip pool of all datacenters' servers, which tells them where to forward requests"),
+    (
+        "peers.json",
+        "A file that replaces a server's Raft configuration at startup, to recover from the loss of a quorum",
+    ),
     ("majority", "More than half of the voting servers"),
     ("term", "Raft's election number, shown as t4; a term has at most one leader"),
 ];
@@ -86,6 +107,7 @@ const NAMES: [(&str, &str); OWN_NAMES.len() + services::describe::NAMES.len()] =
     joined(&OWN_NAMES, &services::describe::NAMES);
 
 impl Describe for Consul {
+    const FUZZ_FORGET: bool = true;
     const HOLDS_FOR: &'static str = "session_ttl";
     const LEADS_BY: &'static str = "the first candidate wins if its log is at least as up to date as a majority's";
     const ROLES: &'static [&'static str] = &[
@@ -107,11 +129,12 @@ impl Describe for Consul {
     const RELEASED: &'static [&'static str] =
         &[include_str!("released.txt"), raft::Raft::RELEASED[0], swim::Swim::RELEASED[0], services::describe::RELEASED];
     const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[crate::input::COMMANDS, services::COMMANDS];
+    const START_FLAGS: &'static [(&'static str, &'static str)] = crate::input::START_FLAGS;
     const SCENARIOS: &'static [(&'static str, &'static str)] = SCENARIOS;
 
     const NAMES: &'static [(&'static str, &'static str)] = &NAMES;
 
-    const STORES: &'static [Store] = beside::STORES;
+    const STORES: &'static [Store] = history::STORES;
 
     fn answer(answer: &Outcome) -> Text {
         answer.text()
@@ -122,7 +145,7 @@ impl Describe for Consul {
     }
 
     fn said(operation: &Operation, answer: Option<&Outcome>) -> Option<Said> {
-        beside::said(operation, answer)
+        history::said(operation, answer)
     }
 
     fn node(world: &World<Self>, id: NodeId) -> NodeView {
@@ -163,35 +186,41 @@ impl Describe for Consul {
             Timer::Raft(timer) => sides::limit(timer),
             Timer::Request(_) => Some(Limit::new("the request times out", "request_timeout")),
             Timer::Lock(_) => Some(Limit::fixed("the lock is retried")),
-            Timer::Retry => Some(Limit::fixed("the agent tries another server")),
-            Timer::Compare => Some(Limit::new("the next anti-entropy sync starts", "sync_interval")),
+            Timer::Retry(_) => Some(Limit::fixed("the request is retried")),
+            Timer::KeepAlive(_) => Some(Limit::fixed("the connection is checked")),
+            Timer::Watch(_) => Some(Limit::fixed("the watch is retried")),
+            Timer::SessionExpiry(_) => Some(Limit::new("the session expires", "session_ttl")),
+            Timer::AntiEntropy => Some(Limit::new("the next anti-entropy sync starts", "sync_interval")),
             _ => None,
         })
     }
 
     fn waits(world: &World<Self>) -> Vec<WaitsFor> {
-        let asked = |(id, client): (NodeId, &Client)| {
-            let asked = client.asked.iter().find(|asked| asked.is_for_a_person())?;
-            let what = match &asked.what {
-                What::Log(request) => request.to_string(),
-                What::Query(query) => query.request.to_string(),
-            };
-            Some(WaitsFor::new(id, text!("a response to `{request}`", request = Text::verbatim(what)), [client.home]))
+        let request = |(id, client): (NodeId, &Client)| {
+            let (rpc, server) = client.pending_request()?;
+            let request = Text::verbatim(rpc.method.to_string());
+            Some(WaitsFor::new(id, text!("a response to `{request}`"), [server]))
         };
-        let mut waits: Vec<WaitsFor> = clients(world).filter_map(asked).collect();
+        let mut waits: Vec<WaitsFor> = clients(world).filter_map(request).collect();
         for (id, client) in clients(world) {
-            for lock in client.locks.iter().filter(|lock| lock.phase != Phase::Held) {
-                let holder = clients(world).find(|(_, other)| {
-                    other.locks.iter().any(|held| held.name == lock.name && held.phase == Phase::Held)
-                });
+            for lock in client.locks.iter().filter(|lock| !lock.is_held()) {
+                let holder = clients(world)
+                    .find(|(_, other)| other.locks.iter().any(|held| held.key == lock.key && held.is_held()));
                 waits.push(WaitsFor::new(
                     id,
-                    text!("lock \"{name}\"", name = Text::verbatim(&lock.name)),
+                    text!("lock \"{name}\"", name = Text::verbatim(&lock.key)),
                     holder.map(|(id, _)| id),
                 ));
             }
         }
         waits.extend(sides::servers_wait(world));
+        for id in world.config().raft.server_ids() {
+            let is_holding = matches!(world.node(id), Some(Node::Server(server)) if server.is_holding_requests());
+            if is_holding && waits.iter().all(|wait| wait.who.node != Some(id)) {
+                let others = world.config().servers(world.config().datacenter(id)).filter(|other| *other != id);
+                waits.push(WaitsFor::new(id, text!("a leader"), others).needing(1));
+            }
+        }
         waits
     }
 
@@ -200,7 +229,7 @@ impl Describe for Consul {
     }
 
     fn opinions(world: &World<Self>) -> Opinions {
-        swim::describe::nodes::opinions(world, world.config().gossip.agents, Node::member)
+        swim::describe::nodes::opinions(world, world.config().lan.agents, Node::lan)
     }
 
     fn courses(world: &World<Self>) -> Vec<Course> {
@@ -254,32 +283,36 @@ fn clients(world: &World<Consul>) -> impl Iterator<Item = (NodeId, &Client)> {
 fn tag(world: &World<Consul>, body: &Message) -> Tag {
     let yes = Fill::Reply { positive: true };
     let no = Fill::Reply { positive: false };
+    let mut rows = Vec::new();
     let (label, shape, fill) = match body {
         Message::Raft(body) => return raft_tags::tag(body),
-        Message::Gossip(body) => return swim::describe::tags::tag(world, body),
+        Message::Gossip(body) | Message::WanGossip(body) => return swim::describe::tags::tag(world, body),
         Message::Service(body) => return services::describe::tag(body),
-        Message::Query { query, .. } => (query.request.to_string(), Shape::Proposal, Fill::Request),
-        Message::QueryResp { answer, .. } => (answer.to_string(), Shape::Decision, yes),
-        Message::NoLeader { .. } => ("NoLeader".to_owned(), Shape::Decision, no),
-        Message::Relay { query, .. } => (query.request.to_string(), Shape::Proposal, Fill::Request),
-        Message::RelayResp { answer: Some(answer), .. } => (answer.to_string(), Shape::Decision, yes),
-        Message::RelayResp { answer: None, .. } => ("NoLeader".to_owned(), Shape::Decision, no),
-        Message::AppliedIndex { .. } => ("AppliedIndex".to_owned(), Shape::Proposal, Fill::Request),
-        Message::AppliedIndexResp { applied, .. } => (format!("AppliedIndexResp {applied}"), Shape::Proposal, yes),
-        Message::Renew { session, .. } => (format!("Renew {session}"), Shape::Routine, Fill::Request),
-        Message::Renewed { session, exists: true, .. } => (format!("Renewed {session}"), Shape::Routine, yes),
-        Message::Renewed { session, .. } => (format!("Invalid {session}"), Shape::Decision, no),
+        Message::Rpc { frame, .. } => match frame {
+            Frame::Request { rpc, .. } => {
+                rows.extend((rpc.index > 0).then(|| Row::new("blocks until index exceeds", rpc.index)));
+                let label = match rpc.method {
+                    Method::RenewSession(session) => format!("Renew {session}"),
+                    _ => rpc.method.to_string(),
+                };
+                (label, Shape::Proposal, Fill::Request)
+            }
+            Frame::Response { response, .. } => {
+                rows.push(Row::new("index", response.answer.index));
+                let is_negative = matches!(response.answer.body, Body::Unchanged | Body::Renewed { exists: false });
+                (response.answer.to_string(), Shape::Decision, if is_negative { no } else { yes })
+            }
+            Frame::Error { error, .. } => {
+                rows.push(Row::new("error", error.as_str()));
+                ("RpcError".to_owned(), Shape::Decision, no)
+            }
+            Frame::Ping => ("KeepAlive".to_owned(), Shape::Routine, Fill::Request),
+            Frame::Pong => ("KeepAliveResp".to_owned(), Shape::Routine, yes),
+        },
         Message::Write { token, .. } => (format!("Write #{token}"), Shape::Proposal, Fill::Request),
         Message::Written { is_accepted: true, .. } => ("Written".to_owned(), Shape::Decision, yes),
         Message::Written { .. } => ("Rejected".to_owned(), Shape::Decision, no),
-        Message::Ping => ("KeepAlive".to_owned(), Shape::Routine, Fill::Request),
-        Message::Pong => ("KeepAliveResp".to_owned(), Shape::Routine, yes),
     };
     let shape = if body.is_routine() { Shape::Routine } else { shape };
-    let rows = match body {
-        Message::Query { query, .. } if query.index > 0 => vec![Row::new("blocks until index exceeds", query.index)],
-        Message::QueryResp { answer, .. } => vec![Row::new("index", answer.index)],
-        _ => Vec::new(),
-    };
     Tag { label, shape, fill, epoch: None, rows }
 }

@@ -1,59 +1,169 @@
-//! Every host is a member of the gossip, whatever else it is: a server, an agent, or where a service runs.
+//! The gossip pools. Every agent is in its datacenter's LAN pool; with two datacenters, servers are also in the WAN pool.
 
-use sim::{Event, NodeId};
+use sim::{Context, Embeds, Event, Kinds, NodeId, Route};
 use swim::{Agent, Swim};
 
-use super::{Config, Consul, Ctx, Input, Message, Timer};
+use crate::{Config, Consul, Ctx, Input, Message, Operation, Outcome, Record, Timer};
 
-/// Its connections are numbered behind those of the log and of services.
-pub const CHANNELS: u8 = services::message::CHANNEL + 1;
+/// Each pool uses four channels, after those of Raft and of services.
+pub const LAN_CHANNEL: u8 = services::message::CHANNEL + 1;
+pub const WAN_CHANNEL: u8 = LAN_CHANNEL + 4;
+pub const END_CHANNEL: u8 = WAN_CHANNEL + 4;
 
-/// An event as gossip perceives it; one that is for others is given back.
-#[expect(clippy::result_large_err, reason = "it is no error, but for others")]
-pub fn heard(event: Event<Consul>, config: &Config) -> Result<Event<Swim>, Event<Consul>> {
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Pool {
+    Lan,
+    Wan,
+}
+
+/// The Serf events of one step.
+#[derive(Default)]
+pub struct SerfEvents {
+    /// The members whose status changed.
+    pub members: Vec<NodeId>,
+    /// A leader announced its election. This is the only user event that is sent.
+    pub has_new_leader: bool,
+}
+
+/// Converts an event for a gossip pool, or returns it unchanged.
+#[expect(clippy::result_large_err, reason = "the event is handed back, not an error")]
+pub fn classify(event: Event<Consul>, config: &Config) -> Result<(Pool, Event<Swim>), Event<Consul>> {
+    let split = |channel: u8| match channel.checked_sub(WAN_CHANNEL) {
+        Some(channel) => (Pool::Wan, channel),
+        None => (Pool::Lan, channel - LAN_CHANNEL),
+    };
     Ok(match event {
-        // Whom nobody knows is beyond all members.
         Event::Input(Input::ForceLeave(name)) => {
-            let everyone = (0..config.gossip.agents).map(NodeId);
-            let about = everyone.clone().find(|id| config.name(*id) == name);
-            Event::Input(swim::Input::ForceLeave(about.unwrap_or(NodeId(config.gossip.agents))))
+            let member = (0..config.lan.agents).find(|id| config.name(NodeId(*id)) == name);
+            // An unknown name becomes an id that is out of range, which Serf reports.
+            (Pool::Lan, Event::Input(swim::Input::ForceLeave(NodeId(member.unwrap_or(config.lan.agents)))))
         }
-        Event::Message { from, body: Message::Gossip(body) } => Event::Message { from, body },
-        Event::Timer(Timer::Gossip(timer)) => Event::Timer(timer),
-        Event::Input(Input::Gossip(input)) => Event::Input(input),
-        Event::Connected { peer, channel } if channel >= CHANNELS => {
-            Event::Connected { peer, channel: channel - CHANNELS }
+        Event::Input(Input::Members) => (Pool::Lan, Event::Input(swim::Input::Members)),
+        Event::Message { from, body: Message::Gossip(body) } => (Pool::Lan, Event::Message { from, body }),
+        Event::Message { from, body: Message::WanGossip(body) } => (Pool::Wan, Event::Message { from, body }),
+        Event::Timer(Timer::Gossip(timer)) => (Pool::Lan, Event::Timer(timer)),
+        Event::Timer(Timer::WanGossip(timer)) => (Pool::Wan, Event::Timer(timer)),
+        Event::Connected { peer, channel: channel @ LAN_CHANNEL..END_CHANNEL } => {
+            let (pool, channel) = split(channel);
+            (pool, Event::Connected { peer, channel })
         }
-        Event::Lost { peer, channel, why } if channel >= CHANNELS => {
-            Event::Lost { peer, channel: channel - CHANNELS, why }
+        Event::Lost { peer, channel: channel @ LAN_CHANNEL..END_CHANNEL, why } => {
+            let (pool, channel) = split(channel);
+            (pool, Event::Lost { peer, channel, why })
         }
         event => return Err(event),
     })
 }
 
-pub fn boot(config: swim::Config, ctx: &mut Ctx<'_>) -> Agent {
+/// Runs gossip code in a pool. It takes a trait object, so that the embedding is compiled only once per pool.
+pub fn run(pool: Pool, step: &mut dyn FnMut(&mut Context<'_, Swim>), ctx: &mut Ctx<'_>) -> SerfEvents {
+    let mut events = SerfEvents::default();
+    let mut record = |output| match output {
+        swim::Output::Member { about, .. } => events.members.push(about),
+        swim::Output::UserEvent => events.has_new_leader = true,
+        _ => {}
+    };
+    match pool {
+        Pool::Lan => ctx.embed::<Swim>(step, |output, _| record(output)),
+        Pool::Wan => ctx.embed::<Wan>(|ctx| ctx.embed::<Swim>(step, |output, _| record(output)), |_, _| {}),
+    }
+    events
+}
+
+pub fn boot(pool: Pool, config: swim::Config, ctx: &mut Ctx<'_>) -> Agent {
     let mut agent = None;
-    ctx.embed::<Swim>(|ctx| agent = Some(Agent::boot(ctx.me(), config, ctx)), |_, _| {});
-    let Some(agent) = agent else { unreachable!("a child that is embedded steps") };
+    run(pool, &mut |ctx| agent = Some(Agent::boot(ctx.me(), config, ctx)), ctx);
+    let Some(agent) = agent else { unreachable!("`run` calls its argument") };
     agent
 }
 
-/// Its process ends, after a farewell.
+pub fn step(pool: Pool, agent: &mut Agent, event: Event<Swim>, ctx: &mut Ctx<'_>) -> SerfEvents {
+    let mut event = Some(event);
+    run(pool, &mut |ctx| event.take().into_iter().for_each(|event| agent.step(event, ctx)), ctx)
+}
+
+/// Ends the process after a graceful leave.
 pub fn exit(ctx: &mut Ctx<'_>) {
     ctx.note("{0} has left the cluster and exits", [ctx.me().into()]);
     ctx.exit();
 }
 
-/// Lets the member have its event, and tells of whom there is news.
-pub fn step(agent: &mut Agent, event: Event<Swim>, ctx: &mut Ctx<'_>) -> Vec<NodeId> {
-    let mut news = Vec::new();
-    ctx.embed::<Swim>(
-        |ctx| agent.step(event, ctx),
-        |output, _| {
-            if let swim::Output::Member { about, .. } = output {
-                news.push(about);
-            }
-        },
-    );
-    news
+/// An adapter with the same types as [`Swim`]. A protocol can be embedded only once directly, so the WAN pool goes through it.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Wan;
+
+impl Kinds for Wan {
+    type Message = swim::Message;
+    type Timer = swim::Timer;
+    type Record = ();
+    type Input = swim::Input;
+    type Output = swim::Output;
+    type Operation = swim::Operation;
+    type Answer = swim::Answer;
+
+    const MESSAGES: &'static [&'static str] = Swim::MESSAGES;
+
+    fn kind(message: &swim::Message) -> u8 {
+        Swim::kind(message)
+    }
+
+    fn route(message: &swim::Message) -> Route {
+        Swim::route(message)
+    }
+
+    fn timer_name(timer: &swim::Timer) -> String {
+        format!("wan {}", Swim::timer_name(timer))
+    }
 }
+
+impl Embeds<Swim> for Wan {
+    fn message(child: swim::Message) -> swim::Message {
+        child
+    }
+
+    fn timer(child: swim::Timer) -> swim::Timer {
+        child
+    }
+
+    fn record((): ()) {}
+
+    fn operation(child: swim::Operation) -> swim::Operation {
+        child
+    }
+
+    fn answer(child: swim::Answer) -> swim::Answer {
+        child
+    }
+}
+
+/// Embeds a pool with its channels and its variants of [`Message`] and [`Timer`].
+macro_rules! embed_pool {
+    ($pool:ty, $channel:expr, $variant:ident) => {
+        impl Embeds<$pool> for Consul {
+            const CHANNEL_BASE: u8 = $channel;
+
+            fn message(child: swim::Message) -> Message {
+                Message::$variant(child)
+            }
+
+            fn timer(child: swim::Timer) -> Timer {
+                Timer::$variant(child)
+            }
+
+            fn record((): ()) -> Record {
+                unreachable!("gossip writes nothing to disk")
+            }
+
+            fn operation(child: swim::Operation) -> Operation {
+                Operation::Gossip(child)
+            }
+
+            fn answer(child: swim::Answer) -> Outcome {
+                Outcome::Gossip(child)
+            }
+        }
+    };
+}
+
+embed_pool!(Swim, LAN_CHANNEL, Gossip);
+embed_pool!(Wan, WAN_CHANNEL, WanGossip);

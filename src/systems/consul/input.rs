@@ -1,24 +1,27 @@
-//! What a person can ask of an agent, in Consul's words.
+//! Script commands and workloads.
 
 use std::fmt;
 
-use machines::Machine;
 use machines::key_value::Word;
+use raft::Recovery;
 use sim::random::below;
 use sim::{NodeId, Span};
 use text::{Text, text};
 
-use super::client::WAIT;
-use super::store::{Registration, Request, Store};
+use crate::rpc::{Consistency, Datacenter, Method, Rpc};
+use crate::store::{Registration, Request};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Input {
-    /// What its server is to do or to say.
-    Ask(Ask),
-    /// Its host offers a service from now on, or no more.
-    Register(Word),
+    /// A request that the agent sends to a server.
+    Rpc(Rpc),
+    /// Registers a service with the agent.
+    Register {
+        service: Word,
+        has_check: bool,
+    },
     Deregister(Word),
-    /// A check of the service has found this.
+    /// Sets the state of a service's check, and adds the check if the service has none.
     Check {
         service: Word,
         is_passing: bool,
@@ -26,47 +29,25 @@ pub enum Input {
     Watch(Request),
     Lock(Word),
     Unlock(Word),
-    /// To the resource, by right of a lock.
+    /// Writes to the resource with a lock's fencing token.
     Write {
         lock: Word,
         value: Word,
     },
     Use(NodeId),
-    Gossip(swim::Input),
-    /// This one will not come back.
+    Members,
+    Leave,
     ForceLeave(Word),
-    /// Of a caller or an instance.
+    /// SIGTERM.
+    Stop,
+    /// The server finds a peers.json file when it starts.
+    Recover(Recovery),
+    /// A command for a service instance or a caller.
     Service(services::Input),
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Ask {
-    pub request: Request,
-    pub mode: Mode,
-    /// Answered once there is something newer than this, or the time is over.
-    pub index: u64,
-    pub wait: Span,
-    /// Which datacenter is to answer, if not that of the agent.
-    pub datacenter: Option<Datacenter>,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Datacenter {
-    Dc1,
-    Dc2,
-}
-
-/// How new an answer has to be.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub enum Mode {
-    /// As new as what the leader has, who trusts that it still leads.
-    #[default]
-    Default,
-    /// The same, and a quorum has confirmed that it leads.
-    Consistent,
-    /// What the server has that is asked.
-    Stale,
-}
+pub const START_FLAGS: &[(&str, &str)] =
+    &[("restart n1 --peers n1 n2", "Start a server with a peers.json that replaces its Raft configuration")];
 
 pub const COMMANDS: &[(&str, &str)] = &[
     ("c1 put x 1", "Write a key"),
@@ -78,11 +59,12 @@ pub const COMMANDS: &[(&str, &str)] = &[
     ("c1 get x --consistent", "Read after the leader has confirmed its leadership with a quorum"),
     ("c1 get x --stale", "Read from the agent's server, even without a leader"),
     ("c1 get x --index=7 --wait=10s", "Blocking query: wait until the index exceeds 7, for at most 10 s"),
-    ("c1 get x --dc=dc2", "Read from the given datacenter"),
+    ("c1 get x --dc=dc2", "Send a read or a write to the given datacenter"),
     ("c1 del x", "Delete a key; accepts --cas"),
     ("c1 watch x", "Watch a key with repeated blocking queries"),
     ("c1 watch health web", "Watch the healthy instances of a service"),
     ("c1 register web", "Register a service with the local agent"),
+    ("c1 register web --check", "Register a service with a health check, which starts as critical"),
     ("c1 deregister web", "Deregister a service from the local agent"),
     ("c1 check web critical", "Fail the health check of a local service"),
     ("c1 check web passing", "Pass the health check of a local service"),
@@ -91,7 +73,7 @@ pub const COMMANDS: &[(&str, &str)] = &[
     ("c1 catalog web", "List all instances of a service, including unhealthy ones"),
     ("c1 catalog register web c2", "Register a service directly in the catalog, bypassing the node's agent"),
     ("c1 catalog deregister web c2", "Remove a service directly from the catalog"),
-    ("c1 lock printer", "Acquire a lock, creating a session if needed"),
+    ("c1 lock printer", "Create a session and acquire a lock"),
     ("c1 write printer page", "Write to the resource with the lock's fencing token"),
     ("c1 unlock printer", "Release a lock, or stop waiting for it"),
     ("c1 snapshot save", "Save a snapshot of the store"),
@@ -99,6 +81,8 @@ pub const COMMANDS: &[(&str, &str)] = &[
     ("c1 members", "Count the alive, failed and left members known to the agent"),
     ("n1 leave", "Leave the cluster gracefully and exit (a server or a client agent)"),
     ("c1 force-leave c2", "Mark a failed member as left"),
+    ("c1 operator raft list-peers", "List the servers in the Raft configuration; --stale works without a leader"),
+    ("c1 operator raft remove-peer n2", "Remove a server from the Raft configuration; needs a leader"),
     ("c1 use n2", "Send the agent's requests to this server"),
 ];
 
@@ -108,7 +92,7 @@ fn number(text: &str) -> Result<u64, Text> {
     text.parse().map_err(|_| text!("expected a number, found `{text}`"))
 }
 
-/// What is asked, without flags.
+/// Parses a request to the store, without its flags.
 fn request(words: &[&str]) -> Option<Request> {
     Some(match *words {
         ["put", key, value] => Request::Put { key: key.into(), value: value.into(), flags: 0, cas: None },
@@ -116,78 +100,83 @@ fn request(words: &[&str]) -> Option<Request> {
         ["get", key] => Request::Get(key.into()),
         ["snapshot", "save"] => Request::Save,
         ["snapshot", "restore"] => Request::Restore,
-        ["health" | "lookup", service] => Request::Instances { service: service.into(), is_healthy: true },
-        ["catalog", service] => Request::Instances { service: service.into(), is_healthy: false },
-        ["catalog", "register", service, host] => {
-            let registration = Registration { service: service.into(), address: host.into(), is_passing: true };
-            Request::Register { host: host.into(), registration }
+        ["health" | "lookup", service] => Request::Instances { service: service.into(), passing_only: true },
+        ["catalog", service] => Request::Instances { service: service.into(), passing_only: false },
+        ["catalog", "register", service, node] => {
+            let registration = Registration { service: service.into(), address: node.into(), is_passing: true };
+            Request::Register { node: node.into(), registration }
         }
-        ["catalog", "deregister", service, host] => Request::Deregister { host: host.into(), service: service.into() },
+        ["catalog", "deregister", service, node] => Request::Deregister { node: node.into(), service: service.into() },
         _ => return None,
     })
 }
 
-impl Ask {
-    pub fn new(request: Request) -> Ask {
-        Ask { request, mode: Mode::Default, index: 0, wait: WAIT, datacenter: None }
-    }
-
-    fn with(mut self, flag: &str) -> Result<Ask, Text> {
-        let is_read = Store::is_read(&self.request);
-        match (&mut self.request, flag.split_once('=').unwrap_or((flag, ""))) {
-            (Request::Put { flags, .. }, ("--flags", text)) => *flags = number(text)?,
-            (Request::Put { cas, .. } | Request::Delete { cas, .. }, ("--cas", text)) => *cas = Some(number(text)?),
-            (_, ("--stale", "")) if is_read => self.mode = Mode::Stale,
-            (_, ("--consistent", "")) if is_read => self.mode = Mode::Consistent,
-            (_, ("--index", text)) if is_read => self.index = number(text)?,
-            (_, ("--wait", text)) if is_read => {
-                self.wait = Span::parse(text)
-                    .filter(|wait| *wait <= WAIT.times(2))
-                    .ok_or_else(|| text!("invalid wait time `{text}`: expected at most 10 minutes, such as `10s`"))?;
+fn with_flag(mut rpc: Rpc, flag: &str) -> Result<Rpc, Text> {
+    let is_read = rpc.is_read();
+    match (&mut rpc.method, flag.split_once('=').unwrap_or((flag, ""))) {
+        (Method::Store(Request::Put { flags, .. }), ("--flags", text)) => *flags = number(text)?,
+        (Method::Store(Request::Put { cas, .. } | Request::Delete { cas, .. }), ("--cas", text)) => {
+            *cas = Some(number(text)?);
+        }
+        (_, (name @ ("--stale" | "--consistent"), "")) if is_read => {
+            let consistency = if name == "--stale" { Consistency::Stale } else { Consistency::Consistent };
+            if ![Consistency::Default, consistency].contains(&rpc.consistency) {
+                return Err(text!("Cannot specify ?stale with ?consistent, conflicting semantics."));
             }
-            (_, ("--dc", "dc1")) if is_read => self.datacenter = Some(Datacenter::Dc1),
-            (_, ("--dc", "dc2")) if is_read => self.datacenter = Some(Datacenter::Dc2),
-            (request, _) => return Err(text!("invalid flag `{flag}` for `{command}`", command = request)),
+            rpc.consistency = consistency;
         }
-        if self.mode == Mode::Consistent && self.datacenter.is_some() {
-            return Err(text!("this simulation does not support `--consistent` together with `--dc`"));
+        (Method::Store(_), ("--index", text)) if is_read => rpc.index = number(text)?,
+        (Method::Store(_), ("--wait", text)) if is_read => {
+            rpc.wait = Span::parse(text)
+                .ok_or_else(|| text!("invalid wait time `{text}`: expected a duration such as `10s`"))?;
         }
-        if self.mode == Mode::Consistent && self.index > 0 {
-            return Err(text!("this simulation does not support `--consistent` together with `--index`"));
-        }
-        Ok(self)
+        (_, ("--dc", "dc1")) => rpc.datacenter = Some(Datacenter::Dc1),
+        (_, ("--dc", "dc2")) => rpc.datacenter = Some(Datacenter::Dc2),
+        (method, _) => return Err(text!("invalid flag `{flag}` for `{command}`", command = method)),
     }
+    Ok(rpc)
 }
 
 impl Input {
-    /// Reads what is asked of an agent.
+    /// Parses a script command.
     ///
     /// # Errors
-    /// A sentence that says what is understood.
+    /// Returns a diagnostic for an unknown command or an invalid argument.
     pub fn parse(text: &str) -> Result<Input, Text> {
         if let Some(input) = services::Input::parse(text) {
             return input.map(Input::Service);
         }
-        let (flags, words): (Vec<&str>, Vec<&str>) = text.split_whitespace().partition(|word| word.starts_with("--"));
-        if let Some(request) = request(&words) {
-            return flags.into_iter().try_fold(Ask::new(request), Ask::with).map(Input::Ask);
+        let (mut flags, words): (Vec<&str>, Vec<&str>) =
+            text.split_whitespace().partition(|word| word.starts_with("--"));
+        let method = match words[..] {
+            ["operator", "raft", "list-peers"] => Some(Method::ListPeers),
+            ["operator", "raft", "remove-peer", server] => {
+                Some(Method::RemovePeer(raft::members::server(server.strip_prefix("-id=").unwrap_or(server))?))
+            }
+            _ => request(&words).map(Method::Store),
+        };
+        if let Some(method) = method {
+            return flags.into_iter().try_fold(method.into(), with_flag).map(Input::Rpc);
         }
         let input = match words[..] {
-            ["register", service] => Input::Register(service.into()),
+            ["register", service] => Input::Register {
+                service: service.into(),
+                has_check: flags.pop_if(|flag| *flag == "--check").is_some(),
+            },
             ["deregister", service] => Input::Deregister(service.into()),
             ["check", service, "passing"] => Input::Check { service: service.into(), is_passing: true },
             ["check", service, "critical"] => Input::Check { service: service.into(), is_passing: false },
             ["watch", key] => Input::Watch(Request::Get(key.into())),
             ["watch", "health", service] => {
-                Input::Watch(Request::Instances { service: service.into(), is_healthy: true })
+                Input::Watch(Request::Instances { service: service.into(), passing_only: true })
             }
             ["lock", name] => Input::Lock(name.into()),
             ["unlock", name] => Input::Unlock(name.into()),
             ["write", lock, value] => Input::Write { lock: lock.into(), value: value.into() },
             ["use", server] => Input::Use(raft::members::server(server)?),
-            ["members"] => Input::Gossip(swim::Input::Members),
-            ["leave"] => Input::Gossip(swim::Input::Leave),
-            ["force-leave", host] => Input::ForceLeave(host.into()),
+            ["members"] => Input::Members,
+            ["leave"] => Input::Leave,
+            ["force-leave", node] => Input::ForceLeave(node.into()),
             _ => {
                 return Err(text!(
                     "unknown command `{text}`: try {examples}; `netsplit list consul` lists all commands",
@@ -200,36 +189,26 @@ impl Input {
             None => Ok(input),
         }
     }
-}
 
-impl fmt::Display for Ask {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match &self.request {
-            request @ (Request::Register { .. } | Request::Deregister { .. }) => write!(f, "catalog {request}")?,
-            request => request.fmt(f)?,
+    /// Parses the flags of `restart`.
+    ///
+    /// # Errors
+    /// Returns a diagnostic for anything but a valid `--peers` list.
+    pub fn parse_start_flags(text: &str) -> Result<Input, Text> {
+        if text.split_whitespace().next() != Some("--peers") {
+            return Err(text!("unknown start flag `{text}`: Consul recovers with peers.json, as in `--peers n1 n2`"));
         }
-        f.write_str(match self.mode {
-            Mode::Default => "",
-            Mode::Consistent => " --consistent",
-            Mode::Stale => " --stale",
-        })?;
-        f.write_str(match self.datacenter {
-            None => "",
-            Some(Datacenter::Dc1) => " --dc=dc1",
-            Some(Datacenter::Dc2) => " --dc=dc2",
-        })?;
-        if self.index > 0 {
-            write!(f, " --index={}", self.index)?;
-        }
-        if self.wait == WAIT { Ok(()) } else { write!(f, " --wait={}", self.wait) }
+        Recovery::parse(text).map(Input::Recover)
     }
 }
 
 impl fmt::Display for Input {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Input::Ask(ask) => ask.fmt(f),
-            Input::Register(service) => write!(f, "register {service}"),
+            Input::Rpc(rpc) => rpc.fmt(f),
+            Input::Register { service, has_check } => {
+                write!(f, "register {service}{}", if *has_check { " --check" } else { "" })
+            }
             Input::Deregister(service) => write!(f, "deregister {service}"),
             Input::Check { service, is_passing } => {
                 write!(f, "check {service} {}", if *is_passing { "passing" } else { "critical" })
@@ -240,8 +219,11 @@ impl fmt::Display for Input {
             Input::Unlock(name) => write!(f, "unlock {name}"),
             Input::Write { lock, value } => write!(f, "write {lock} {value}"),
             Input::Use(server) => write!(f, "use n{}", server.0 + 1),
-            Input::Gossip(input) => input.fmt(f),
-            Input::ForceLeave(host) => write!(f, "force-leave {host}"),
+            Input::Members => f.write_str("members"),
+            Input::Leave => f.write_str("leave"),
+            Input::Stop => f.write_str("stop"),
+            Input::Recover(peers) => peers.fmt(f),
+            Input::ForceLeave(node) => write!(f, "force-leave {node}"),
             Input::Service(input) => input.fmt(f),
         }
     }
@@ -253,21 +235,30 @@ pub const WORKLOADS: &[(&str, &str)] = &[
     ("offers", "Registers a service, fails and passes its check, and deregisters it, repeatedly"),
     ("locks", "Acquires a lock, writes to the resource twice, and releases the lock"),
     ("watched", "Watches a key and a service, puts and deletes the key, and saves and restores snapshots"),
+    ("dc1", "Alternates puts and consistent reads with --dc=dc1"),
 ];
 
 pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Input> {
     let key = || Word::from(["x", "y", "z"][below(bits, 3) as usize]);
     let value = || Word::from(format!("{}{ordinal}", char::from(b'a' + (client.0 % 26) as u8)));
-    let put = |key| Input::Ask(Ask::new(Request::Put { key, value: value(), flags: 0, cas: None }));
+    let put = |key| Input::Rpc(Request::Put { key, value: value(), flags: 0, cas: None }.into());
     let web = || Word::from("web");
     Some(match kind {
         "writes" => put(key()),
         "reads" => {
-            let mode = [Mode::Default, Mode::Consistent, Mode::Stale][(ordinal % 3) as usize];
-            Input::Ask(Ask { mode, ..Ask::new(Request::Get(key())) })
+            let consistency =
+                [Consistency::Default, Consistency::Consistent, Consistency::Stale][(ordinal % 3) as usize];
+            Input::Rpc(Rpc { consistency, ..Request::Get(key()).into() })
+        }
+        "dc1" => {
+            let rpc = match ordinal % 2 {
+                0 => Rpc { consistency: Consistency::Consistent, ..Request::Get(key()).into() },
+                _ => Request::Put { key: key(), value: value(), flags: 0, cas: None }.into(),
+            };
+            Input::Rpc(Rpc { datacenter: Some(Datacenter::Dc1), ..rpc })
         }
         "offers" => match ordinal % 4 {
-            1 => Input::Register(web()),
+            1 => Input::Register { service: web(), has_check: false },
             2 => Input::Check { service: web(), is_passing: false },
             3 => Input::Check { service: web(), is_passing: true },
             _ => Input::Deregister(web()),
@@ -279,10 +270,10 @@ pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<I
         },
         "watched" => match ordinal {
             1 => Input::Watch(Request::Get("x".into())),
-            2 => Input::Watch(Request::Instances { service: web(), is_healthy: true }),
-            _ if ordinal % 10 == 5 => Input::Ask(Ask::new(Request::Save)),
-            _ if ordinal % 10 == 9 => Input::Ask(Ask::new(Request::Restore)),
-            _ if ordinal.is_multiple_of(3) => Input::Ask(Ask::new(Request::Delete { key: "x".into(), cas: None })),
+            2 => Input::Watch(Request::Instances { service: web(), passing_only: true }),
+            _ if ordinal % 10 == 5 => Input::Rpc(Request::Save.into()),
+            _ if ordinal % 10 == 9 => Input::Rpc(Request::Restore.into()),
+            _ if ordinal.is_multiple_of(3) => Input::Rpc(Request::Delete { key: "x".into(), cas: None }.into()),
             _ => put("x".into()),
         },
         _ => return None,
@@ -294,7 +285,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn inputs_print_as_they_are_read() {
+    fn commands_round_trip() {
         for text in [
             "put x 1",
             "put x 1 --flags=42 --cas=0",
@@ -322,26 +313,30 @@ mod tests {
             "force-leave c2",
             "use n2",
             "rate 100",
+            "get x --consistent --dc=dc1 --index=3",
+            "put x 1 --dc=dc2",
+            "register web --check",
+            "operator raft list-peers --stale",
+            "operator raft remove-peer n2",
         ] {
             assert_eq!(Input::parse(text).expect(text).to_string(), text);
         }
-        for wrong in [
+        for invalid in [
             "",
             "put x",
             "put x 1 --stale",
             "get x --cas=1",
-            "get x --index=1 --consistent",
-            "get x --consistent --dc=dc1",
+            "get x --stale --consistent",
             "get x --dc=dc3",
-            "put x 1 --dc=dc2",
-            "get x --wait=1000s",
+            "get x --wait=soon",
+            "operator raft remove-peer c1",
             "check web well",
             "register web --flags=1",
             "use c1",
             "leave c1",
             "force-leave",
         ] {
-            assert!(Input::parse(wrong).is_err(), "{wrong}");
+            assert!(Input::parse(invalid).is_err(), "{invalid}");
         }
     }
 }

@@ -1,17 +1,21 @@
-//! The claims: all of Raft's and of services', and what the catalog and watches come to.
+//! The properties: those of Raft and of services, and those of locks, sessions, the catalog and watches. They cover
+//! dc1.
 
 use machines::Machine;
 use raft::replicated::{leader, servers};
-use sim::{Claim, Expectation, NodeId, Verdict, World};
+use sim::{Claim, Expectation, NodeId, Span, Verdict, World};
 use text::{Text, text};
 
 use super::client::Client;
-use super::ghost::Judged;
+use super::client::watch::Watch;
+use super::ghost::Invariant;
+use super::rpc::Datacenter;
+use super::store::{Answer, Store};
 use super::{Consul, Node};
 
 fn clients(world: &World<Consul>) -> impl Iterator<Item = (NodeId, &Client)> {
     world.roster().ids().filter_map(|id| match world.node(id) {
-        Some(Node::Client(client)) if !world.config().is_far(id) => Some((id, &**client)),
+        Some(Node::Client(client)) if world.config().datacenter(id) == Datacenter::Dc1 => Some((id, &**client)),
         _ => None,
     })
 }
@@ -24,12 +28,12 @@ fn gossip_reaches_the_catalog(world: &World<Consul>) -> Verdict {
     let Some(leader) = leader(world) else { return Verdict::Vacuous };
     for id in world.roster().ids() {
         let name = world.roster().name(id);
-        if world.config().is_far(id) || world.node(id).is_some_and(|node| node.member().is_none()) {
+        if world.config().datacenter(id) == Datacenter::Dc2 || world.node(id).is_some_and(|node| node.lan().is_none()) {
             continue;
         }
-        let known = leader.machine.catalog.hosts.get(name).is_some_and(|host| host.is_alive);
-        if known != world.slot(id).is_up() {
-            let says = match known {
+        let listed = leader.machine.catalog.nodes.get(name).is_some_and(|node| node.is_alive);
+        if listed != world.slot(id).is_up() {
+            let says = match listed {
                 true => text!("the catalog lists {name} as alive, but it is down"),
                 false => text!("the catalog does not list {name} as alive, but it is running"),
             };
@@ -44,11 +48,11 @@ fn agents_are_right(world: &World<Consul>) -> Verdict {
     let mut verdict = Verdict::Vacuous;
     for (id, client) in clients(world) {
         let name = world.roster().name(id);
-        let known = leader.machine.catalog.hosts.get(name).map(|host| &host.registrations);
-        let offered = client.registrations.iter().filter(|local| local.is_wanted).map(|local| &local.registration);
-        let missing = offered
+        let listed = leader.machine.catalog.nodes.get(name).map(|node| &node.registrations);
+        let registered = client.local.registered(name);
+        let missing = registered
             .clone()
-            .find(|registration| known.is_none_or(|known| !known.values().any(|one| one == *registration)));
+            .find(|registration| listed.is_none_or(|listed| !listed.values().any(|one| one == *registration)));
         if let Some(missing) = missing {
             return violated(
                 text!(
@@ -58,8 +62,8 @@ fn agents_are_right(world: &World<Consul>) -> Verdict {
                 id,
             );
         }
-        let all = known.map_or(0, |known| known.len());
-        if all > offered.count() {
+        let all = listed.map_or(0, |listed| listed.len());
+        if all > registered.count() {
             return violated(text!("the catalog lists a service on {name} that its agent does not have"), id);
         }
         if all > 0 {
@@ -69,37 +73,58 @@ fn agents_are_right(world: &World<Consul>) -> Verdict {
     verdict
 }
 
-fn watches_come_right(world: &World<Consul>) -> Verdict {
+/// Compares each watch for which `is_due` holds with the leader's store.
+fn check_watches(world: &World<Consul>, is_due: fn(&Watch, &Answer, &Store) -> bool) -> Verdict {
     let Some(leader) = leader(world) else { return Verdict::Vacuous };
     let mut verdict = Verdict::Vacuous;
     for (id, client) in clients(world) {
-        for follower in &client.followers {
-            verdict = Verdict::Holds;
-            if follower.body.as_ref() != Some(&leader.machine.read(&follower.request).body) {
-                let name = world.roster().name(id);
-                return violated(
-                    text!(
-                        "{name} has an outdated result for its watch on `{query}`",
-                        query = Text::verbatim(follower.request.to_string())
-                    ),
-                    id,
-                );
+        for watch in &client.watches {
+            let current = leader.machine.read(&watch.request);
+            if !is_due(watch, &current, &leader.machine) {
+                continue;
             }
+            if watch.result.as_ref() != Some(&current.body) {
+                let (name, query) = (world.roster().name(id), Text::verbatim(watch.request.to_string()));
+                return violated(text!("{name} has an outdated result for its watch on `{query}`"), id);
+            }
+            verdict = Verdict::Holds;
         }
     }
     verdict
+}
+
+/// A restore can move an index back. A watch that blocks from a higher one notices only when its wait time ends.
+fn watches_come_right(world: &World<Consul>) -> Verdict {
+    check_watches(world, |watch, current, store| store.restores == 0 || watch.index <= current.index)
+}
+
+fn watches_miss_no_result(world: &World<Consul>) -> Verdict {
+    if world.ghost().is_recovered {
+        return Verdict::Vacuous;
+    }
+    check_watches(world, |watch, current, _| watch.index == current.index)
+}
+
+/// Vacuous if the options make the network too slow or too lossy for renewals.
+fn healthy_clients_keep_sessions(world: &World<Consul>) -> Verdict {
+    let physics = world.physics();
+    let is_timely = physics.latency.median() <= Span::millis(50)
+        && physics.loss <= 10
+        && physics.bandwidth >= 10_000
+        && physics.connect_timeout.min(world.config().request_timeout) >= Span::seconds(1);
+    if is_timely && !physics.lowest { verdict(world, Invariant::SessionKept) } else { Verdict::Vacuous }
 }
 
 const fn eventually(name: &'static str, says: &'static str, check: fn(&World<Consul>) -> Verdict) -> Claim<Consul> {
     Claim { name, says, expectation: Expectation::Eventually, check }
 }
 
-const fn remembered(name: &'static str, says: &'static str, check: fn(&World<Consul>) -> Verdict) -> Claim<Consul> {
+const fn always(name: &'static str, says: &'static str, check: fn(&World<Consul>) -> Verdict) -> Claim<Consul> {
     Claim { name, says, expectation: Expectation::Always, check }
 }
 
-fn verdict(world: &World<Consul>, judged: Judged) -> Verdict {
-    world.ghost().judgements.verdict(judged as u8, world.roster())
+fn verdict(world: &World<Consul>, invariant: Invariant) -> Verdict {
+    world.ghost().judgements.verdict(invariant as u8, world.roster())
 }
 
 fn holders_have_sessions(world: &World<Consul>) -> Verdict {
@@ -116,43 +141,58 @@ fn holders_have_sessions(world: &World<Consul>) -> Verdict {
     verdict
 }
 
-/// The agent of a session's host has it, unless the host was started again.
+/// A session is orphaned when its agent has restarted or has given up the lock.
 fn no_lock_is_forgotten(world: &World<Consul>) -> Verdict {
     let Some(leader) = leader(world) else { return Verdict::Vacuous };
     let mut verdict = Verdict::Vacuous;
     for (key, session) in leader.machine.keys.iter().filter_map(|(key, entry)| Some((key, entry.session?))) {
         verdict = Verdict::Holds;
-        if !clients(world).any(|(_, client)| client.session.id == Some(session)) {
+        if !clients(world).any(|(_, client)| client.locks.iter().any(|lock| lock.session_id() == Some(session))) {
             return violated(text!("key {key} is held by session {session}, which no agent owns"), leader.me);
         }
     }
     verdict
 }
 
-const OWN: [Claim<Consul>; 10] = [
-    remembered("one_session_has_a_key", "A key is held by at most one session at a time", |world| {
-        verdict(world, Judged::Holders)
+const OWN: [Claim<Consul>; 13] = [
+    always("one_session_has_a_key", "A key is held by at most one session at a time", |world| {
+        verdict(world, Invariant::OneHolder)
     }),
-    remembered("holders_have_sessions", "Every locked key is held by a valid session", holders_have_sessions),
-    remembered(
+    always("holders_have_sessions", "Every locked key is held by a valid session", holders_have_sessions),
+    always(
         "lock_indexes_only_grow",
-        "A key's LockIndex never decreases while the key exists (in real Consul, a plain put resets it)",
-        |world| verdict(world, Judged::Indexes),
+        "A key's LockIndex never decreases, unless the key is deleted or overwritten by a plain put",
+        |world| verdict(world, Invariant::LockIndex),
     ),
-    remembered(
+    always(
         "freed_keys_are_left_alone",
         "Under one leader, a key is not acquired during the lock-delay after its session is invalidated",
-        |world| verdict(world, Judged::Delays),
+        |world| verdict(world, Invariant::LockDelay),
     ),
-    remembered(
+    always(
         "earlier_holders_are_refused",
         "The resource never accepts a write from an earlier lock holder after one from a later holder",
-        |world| verdict(world, Judged::Accepted),
+        |world| verdict(world, Invariant::WriteAccepted),
     ),
-    remembered(
+    always(
         "later_holders_are_taken",
         "The resource rejects a write only if a later lock holder has already written",
-        |world| verdict(world, Judged::Refused),
+        |world| verdict(world, Invariant::WriteRejected),
+    ),
+    always(
+        "healthy_clients_keep_sessions",
+        "A session's TTL does not run out while all running servers follow one leader and the only faults are crashed processes",
+        healthy_clients_keep_sessions,
+    ),
+    always(
+        "watches_miss_no_result",
+        "A watch blocks from an index only after it has delivered the result at that index",
+        watches_miss_no_result,
+    ),
+    always(
+        "stale_reads_need_leader_contact",
+        "A server serves stale reads only after it has heard from a leader since it started",
+        |world| verdict(world, Invariant::StaleRead),
     ),
     eventually(
         "no_lock_is_forgotten",
@@ -178,7 +218,7 @@ const OWN: [Claim<Consul>; 10] = [
 
 pub const CLAIMS: [Claim<Consul>; raft::invariants::COUNT + OWN.len() + services::invariants::COUNT] = {
     let [a, b, c, d, e, f, g, h, i, j, k, l, m] = raft::invariants::claims();
-    let [n, o, p, q, r, s, t, u, v, w] = OWN;
-    let [x, y, z, before_last, last] = services::invariants::claims();
-    [a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s, t, u, v, w, x, y, z, before_last, last]
+    let [n, o, p, q, r, s, t, u, v, w, x, y, z] = OWN;
+    let [s1, s2, s3, s4, s5] = services::invariants::claims();
+    [a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s, t, u, v, w, x, y, z, s1, s2, s3, s4, s5]
 };

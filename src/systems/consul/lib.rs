@@ -1,10 +1,9 @@
-//! Consul: agents that know each other by gossip, and a few servers that keep by Raft what everybody asks.
+//! Consul: agents that track each other by gossip, and servers that replicate a catalog and a KV store with Raft.
 //!
-//! # Three layers, and who is right about what
-//! - *Gossip* knows who is there: every host is a member, and nobody is in charge ([swim]).
-//! - *Each agent* knows what its own host offers, and whether that works.
-//! - *The catalog* repeats both for all to ask. Whoever leads the servers writes into it what gossip says; agents write what they
-//!   offer, and compare it once a minute. A catalog that says something else is corrected, whoever wrote it.
+//! - Gossip ([swim]) decides which nodes are alive. The leader writes that to the catalog as each node's `serfHealth` check.
+//! - Each agent is the source of truth for its own services. Anti-entropy corrects the catalog every one to two minutes.
+//! - Agents send RPCs to one server, which forwards them to the leader or to another datacenter (`rpc`, [server]).
+//! - Locks, session renewal and watches are loops in the client library (`client`).
 //!
 //! `docs/systems/consul.md` lists the differences from Consul, common misconceptions, and how the model is validated.
 
@@ -13,6 +12,7 @@
 mod client;
 mod config;
 mod describe;
+mod disk;
 mod ghost;
 mod gossip;
 mod input;
@@ -20,6 +20,7 @@ pub mod invariants;
 mod message;
 mod node;
 mod resource;
+mod rpc;
 pub mod server;
 pub mod store;
 #[cfg(test)]
@@ -38,17 +39,18 @@ use swim::Swim;
 use text::{Text, text};
 
 pub use config::Config;
+use disk::{Record, Stable};
 pub use ghost::{Ghost, Output};
-use input::Ask;
 pub use input::Input;
 pub use message::Message;
 pub use node::Node;
+use rpc::{Datacenter, Rpc};
 use store::{Answer, Store};
 
 /// The replicated store.
 type Log = Raft<Store>;
 
-/// The system, as a type.
+/// The Consul system.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Consul;
 
@@ -57,7 +59,7 @@ pub enum Role {
     Server,
     Client,
     Resource,
-    /// An agent whose host also takes part in a service.
+    /// A client agent on the node of a service instance, caller or scaler.
     Service(services::Role),
 }
 
@@ -65,40 +67,56 @@ pub enum Role {
 pub enum Timer {
     Raft(raft::Timer),
     Gossip(swim::Timer),
+    WanGossip(swim::Timer),
     Service(services::Timer),
-    /// Server: time to look at those who wait.
-    Look,
-    /// Leader: time to go through all members.
-    Reconcile,
-    /// Leader: time to look for sessions that are over.
-    Sessions,
-    /// Leader: time to look after the servers.
-    Servers,
-    /// Server: has it left, and may its process end?
-    Go,
-    /// Agent: the answer to this request has not come in time.
+    /// The timeout of one attempt of an RPC.
     Request(u64),
-    /// Agent: time to try another server.
-    Retry,
-    /// Agent: is the connection still one?
-    KeepAlive,
-    /// Agent: time to compare what it offers with the catalog.
-    Compare,
-    /// Agent: time to renew its session.
-    Renew,
-    /// Agent: time to try this lock again.
+    /// The delay before the next attempt of an RPC.
+    Retry(u64),
+    /// The dial timeout, keep-alive interval or ping timeout of the connection to a server.
+    KeepAlive(NodeId),
+    /// Server: the wait time of a blocking query.
+    QueryDeadline(u64),
+    /// Leader: reconciles all members.
+    Reconcile,
+    /// Leader: a session's TTL.
+    SessionExpiry(u64),
+    /// Leader: samples the servers' health.
+    ServerHealth,
+    /// Leader: promotes and removes servers.
+    Autopilot,
+    /// Server: ends a phase of a graceful leave.
+    Shutdown,
+    /// Agent: starts a full sync.
+    AntiEntropy,
+    /// Agent: the backoff of a watch.
+    Watch(u64),
+    /// Agent: reads a lock's key again.
     Lock(u64),
+    /// Agent: renews a lock's session.
+    Renew(u64),
+    /// Agent: gives up a lock whose session was not renewed within its TTL (`lock_watchdog`).
+    Watchdog(u64),
+    /// Agent: the timeout of a write to the resource.
+    Write(u64),
 }
 
-/// What agents do, for the history.
+/// An operation of the history.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Operation {
-    Ask(Ask),
+    /// A request, with the datacenter that serves it.
+    Rpc(Rpc, Datacenter),
     Log(Call<Store>),
-    Register(Word),
+    Register {
+        service: Word,
+        has_check: bool,
+    },
     Lock(Word),
     Unlock(Word),
-    Write { lock: Word, value: Word },
+    Write {
+        lock: Word,
+        value: Word,
+    },
     Gossip(swim::Operation),
     Service(services::Operation),
 }
@@ -106,7 +124,7 @@ pub enum Operation {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Outcome {
     Store(Answer),
-    /// At this index.
+    /// The lock was acquired at this index.
     Locked(u64),
     Done,
     Gossip(swim::Answer),
@@ -116,9 +134,11 @@ pub enum Outcome {
 impl fmt::Display for Operation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Operation::Ask(ask) => ask.fmt(f),
+            Operation::Rpc(rpc, _) => rpc.fmt(f),
             Operation::Log(call) => call.fmt(f),
-            Operation::Register(service) => write!(f, "register {service}"),
+            Operation::Register { service, has_check } => {
+                Input::Register { service: service.clone(), has_check: *has_check }.fmt(f)
+            }
             Operation::Lock(name) => write!(f, "lock {name}"),
             Operation::Unlock(name) => write!(f, "unlock {name}"),
             Operation::Write { lock, value } => write!(f, "write {lock} {value}"),
@@ -152,14 +172,14 @@ pub type Ctx<'a> = Context<'a, Consul>;
 impl Kinds for Consul {
     type Message = Message;
     type Timer = Timer;
-    type Record = raft::Record<Store>;
+    type Record = Record;
     type Input = Input;
     type Output = Output;
     type Operation = Operation;
     type Answer = Outcome;
 
     const MESSAGES: &'static [&'static str] = &message::MESSAGES;
-    const FILES: &'static [&'static str] = <Log as Kinds>::FILES;
+    const FILES: &'static [&'static str] = &disk::FILES;
 
     fn kind(message: &Message) -> u8 {
         message.kind()
@@ -172,7 +192,7 @@ impl Kinds for Consul {
     fn size(message: &Message) -> u32 {
         match message {
             Message::Raft(message) => message.size(),
-            Message::Gossip(message) => message.size(),
+            Message::Gossip(message) | Message::WanGossip(message) => message.size(),
             _ => 64,
         }
     }
@@ -185,7 +205,7 @@ impl Kinds for Consul {
         matches!(message, Message::Service(message) if message.is_traffic())
     }
 
-    fn file(record: &raft::Record<Store>) -> u8 {
+    fn file(record: &Record) -> u8 {
         record.file()
     }
 
@@ -194,17 +214,21 @@ impl Kinds for Consul {
             Timer::Raft(timer) => <Log as Kinds>::timer_name(timer),
             Timer::Gossip(timer) => <Swim as Kinds>::timer_name(timer),
             Timer::Service(timer) => <Services as Kinds>::timer_name(timer),
-            Timer::Look => "query deadlines".to_owned(),
+            Timer::WanGossip(timer) => gossip::Wan::timer_name(timer),
+            Timer::Request(id) | Timer::Write(id) => format!("request {id}"),
+            Timer::Retry(_) => "retry".to_owned(),
+            Timer::KeepAlive(_) => "keepalive".to_owned(),
+            Timer::QueryDeadline(_) => "query deadline".to_owned(),
             Timer::Reconcile => "reconcile".to_owned(),
-            Timer::Sessions => "session expiry".to_owned(),
-            Timer::Servers => "autopilot".to_owned(),
-            Timer::Go => "shutdown".to_owned(),
-            Timer::Request(number) => format!("request {number}"),
-            Timer::Retry => "retry".to_owned(),
-            Timer::KeepAlive => "keepalive".to_owned(),
-            Timer::Compare => "anti-entropy".to_owned(),
-            Timer::Renew => "renew".to_owned(),
+            Timer::SessionExpiry(_) => "session expiry".to_owned(),
+            Timer::ServerHealth => "server health".to_owned(),
+            Timer::Autopilot => "autopilot".to_owned(),
+            Timer::Shutdown => "shutdown".to_owned(),
+            Timer::AntiEntropy => "anti-entropy".to_owned(),
+            Timer::Watch(_) => "watch backoff".to_owned(),
             Timer::Lock(id) => format!("lock {id}"),
+            Timer::Renew(_) => "renew".to_owned(),
+            Timer::Watchdog(_) => "watchdog".to_owned(),
         }
     }
 }
@@ -218,8 +242,8 @@ impl Embeds<Log> for Consul {
         Timer::Raft(child)
     }
 
-    fn record(child: raft::Record<Store>) -> raft::Record<Store> {
-        child
+    fn record(child: raft::Record<Store>) -> Record {
+        Record::Raft(child)
     }
 
     fn operation(child: Call<Store>) -> Operation {
@@ -228,31 +252,6 @@ impl Embeds<Log> for Consul {
 
     fn answer(child: Answer) -> Outcome {
         Outcome::Store(child)
-    }
-}
-
-impl Embeds<Swim> for Consul {
-    const CHANNEL_BASE: u8 = gossip::CHANNELS;
-
-    fn message(child: swim::Message) -> Message {
-        Message::Gossip(child)
-    }
-
-    fn timer(child: swim::Timer) -> Timer {
-        Timer::Gossip(child)
-    }
-
-    /// Gossip writes nothing to a disk.
-    fn record((): ()) -> raft::Record<Store> {
-        unreachable!("gossip has no disk")
-    }
-
-    fn operation(child: swim::Operation) -> Operation {
-        Operation::Gossip(child)
-    }
-
-    fn answer(child: swim::Answer) -> Outcome {
-        Outcome::Gossip(child)
     }
 }
 
@@ -265,7 +264,7 @@ impl Embeds<Services> for Consul {
         Timer::Service(child)
     }
 
-    fn record(child: services::Nothing) -> raft::Record<Store> {
+    fn record(child: services::Nothing) -> Record {
         match child {}
     }
 
@@ -287,7 +286,7 @@ impl Protocol for Consul {
     type Role = Role;
     type Config = Config;
     type Node = Node;
-    type Stable = raft::Stable<Store>;
+    type Stable = Stable;
     type Ghost = Ghost;
 
     fn options() -> &'static [OptionSpec] {
@@ -325,7 +324,7 @@ impl Protocol for Consul {
         roster
     }
 
-    fn boot(setup: Setup<'_, Self>, stable: &raft::Stable<Store>, ctx: &mut Context<'_, Self>) -> Node {
+    fn boot(setup: Setup<'_, Self>, stable: &Stable, ctx: &mut Context<'_, Self>) -> Node {
         Node::boot(setup.role, *setup.config, stable, ctx)
     }
 
@@ -333,8 +332,12 @@ impl Protocol for Consul {
         node.step(event, ctx);
     }
 
-    fn replay(stable: &mut raft::Stable<Store>, record: &raft::Record<Store>) {
+    fn replay(stable: &mut Stable, record: &Record) {
         stable.replay(record);
+    }
+
+    fn erase(stable: &mut Stable, file: u8) {
+        stable.erase(file);
     }
 
     fn listens(node: &Node, channel: u8) -> bool {
@@ -343,6 +346,14 @@ impl Protocol for Consul {
 
     fn parse_input(text: &str) -> Result<Input, Text> {
         Input::parse(text)
+    }
+
+    fn parse_start_flags(text: &str) -> Result<Input, Text> {
+        Input::parse_start_flags(text)
+    }
+
+    fn stop_input() -> Option<Input> {
+        Some(Input::Stop)
     }
 
     fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Input> {

@@ -1,169 +1,133 @@
-//! What servers and agents say beside Raft and gossip.
+//! Messages: those of Raft, gossip and services, Consul's RPCs, and writes to the resource.
 
 use machines::key_value::Word;
-use sim::joined;
-use sim::{NodeId, Route, Span};
+use sim::{Kinds, Route, joined};
 
-use super::Log;
-use super::gossip::CHANNELS;
-use super::store::{Answer, Body, Request, Store};
+use crate::rpc::{Method, Response, Rpc, RpcError};
+use crate::store::{Body, Request, Store};
+use crate::{Log, gossip};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Message {
     Raft(raft::Message<Store>),
+    /// Gossip in a datacenter's LAN pool.
     Gossip(swim::Message),
+    /// Gossip among the servers of all datacenters.
+    WanGossip(swim::Message),
     Service(services::Message),
-    /// Agent to server: what is this?
-    Query {
-        number: u64,
-        query: Query,
+    Rpc {
+        channel: u8,
+        frame: Frame,
     },
-    QueryResp {
-        number: u64,
-        answer: Answer,
-    },
-    /// Nobody leads, so nobody can say what is newest.
-    NoLeader {
-        number: u64,
-    },
-    /// To a server of the other datacenter, for an agent here.
-    Relay {
-        number: u64,
-        query: Query,
-    },
-    /// None where nobody leads.
-    RelayResp {
-        number: u64,
-        answer: Option<Answer>,
-    },
-    /// Server to leader: how far are you?
-    AppliedIndex {
-        number: u64,
-    },
-    /// So far, as far as I know; whether I still lead I do not ask.
-    AppliedIndexResp {
-        number: u64,
-        applied: u64,
-    },
-    /// Agent to server, and on to the leader: this session's host is there.
-    Renew {
-        session: u64,
-        agent: NodeId,
-    },
-    /// The same way back.
-    Renewed {
-        session: u64,
-        agent: NodeId,
-        exists: bool,
-    },
-    /// To the resource, by right of a lock.
+    /// A lock holder's write to the resource.
     Write {
-        number: u64,
+        id: u64,
         token: u64,
-        /// Since which index its sender has the lock.
-        since: u64,
+        /// The index at which the sender acquired the lock. Only the ghost uses it.
+        acquired_at: u64,
         value: Word,
     },
     Written {
-        number: u64,
+        id: u64,
         is_accepted: bool,
     },
-    /// Is this connection still one?
+}
+
+/// A message on a yamux session.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
+pub enum Frame {
+    Request { id: u64, rpc: Rpc },
+    Response { id: u64, response: Response },
+    Error { id: u64, error: RpcError },
     Ping,
     Pong,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
-pub struct Query {
-    pub request: Request,
-    /// Answered by the server that is asked, from what it has, however old (`stale`).
-    pub is_stale: bool,
-    /// Blocking: answered once the index is above this, or so much time is over.
-    pub index: u64,
-    pub wait: Span,
-    /// Whether the second datacenter is to answer, or the first; none if that of the agent.
-    pub in_dc2: Option<bool>,
-}
+const RAFT: &[&str] = <Log as Kinds>::MESSAGES;
+const GOSSIP: &[&str] = <swim::Swim as Kinds>::MESSAGES;
+const OWN: [&str; 9] =
+    ["Query", "QueryResp", "RpcError", "KeepAlive", "KeepAliveResp", "Renew", "Renewed", "Write", "Written"];
 
-const RAFTS: &[&str] = <Log as sim::Kinds>::MESSAGES;
-const GOSSIPS: &[&str] = <swim::Swim as sim::Kinds>::MESSAGES;
-const OWN: [&str; 13] = [
-    "Query",
-    "QueryResp",
-    "NoLeader",
-    "AppliedIndex",
-    "AppliedIndexResp",
-    "KeepAlive",
-    "KeepAliveResp",
-    "Renew",
-    "Renewed",
-    "Write",
-    "Written",
-    "Relay",
-    "RelayResp",
-];
+/// RPCs that write use the names of Raft's client messages.
+const CLIENT_REQUEST: u8 = 15;
+const CLIENT_RESPONSE: u8 = 16;
 
-const WITH_GOSSIP: [&str; RAFTS.len() + GOSSIPS.len()] = joined(RAFTS, GOSSIPS);
+const WITH_GOSSIP: [&str; RAFT.len() + GOSSIP.len()] = joined(RAFT, GOSSIP);
 const WITHOUT_SERVICES: [&str; WITH_GOSSIP.len() + OWN.len()] = joined(&WITH_GOSSIP, &OWN);
 
 pub const MESSAGES: [&str; WITHOUT_SERVICES.len() + services::message::MESSAGES.len()] =
     joined(&WITHOUT_SERVICES, &services::message::MESSAGES);
 
 impl Message {
+    /// The message's position in [`MESSAGES`].
     pub fn kind(&self) -> u8 {
         let own = match self {
             Message::Raft(message) => return message.kind(),
-            Message::Gossip(message) => return RAFTS.len() as u8 + message.body.kind(),
+            Message::Gossip(message) | Message::WanGossip(message) => return RAFT.len() as u8 + message.body.kind(),
             Message::Service(message) => return WITHOUT_SERVICES.len() as u8 + message.kind(),
-            Message::Query { .. } => 0,
-            Message::QueryResp { .. } => 1,
-            Message::NoLeader { .. } => 2,
-            Message::AppliedIndex { .. } => 3,
-            Message::AppliedIndexResp { .. } => 4,
-            Message::Ping => 5,
-            Message::Pong => 6,
-            Message::Renew { .. } => 7,
-            Message::Renewed { .. } => 8,
-            Message::Write { .. } => 9,
-            Message::Written { .. } => 10,
-            Message::Relay { .. } => 11,
-            Message::RelayResp { .. } => 12,
+            Message::Rpc { frame, .. } => match frame {
+                Frame::Request { rpc: Rpc { method: Method::RenewSession(_), .. }, .. } => 5,
+                Frame::Request { rpc, .. } if rpc.is_read() => 0,
+                Frame::Request { .. } => return CLIENT_REQUEST,
+                Frame::Response { response, .. } => match response.answer.body {
+                    Body::Found(_) | Body::Instances(_) | Body::NodeServices(_) | Body::Peers { .. } => 1,
+                    Body::Renewed { .. } => 6,
+                    _ => return CLIENT_RESPONSE,
+                },
+                Frame::Error { .. } => 2,
+                Frame::Ping => 3,
+                Frame::Pong => 4,
+            },
+            Message::Write { .. } => 7,
+            Message::Written { .. } => 8,
         };
         WITH_GOSSIP.len() as u8 + own
     }
 
-    /// An agent has one connection for all that it asks.
     pub fn route(&self) -> Route {
+        let shifted = |message: &swim::Message, base: u8| match message.route() {
+            Route::Stream(channel) => Route::Stream(base + channel),
+            Route::Datagram => Route::Datagram,
+        };
         match self {
             Message::Raft(message) => message.route(),
-            Message::Gossip(message) => match message.route() {
-                Route::Stream(channel) => Route::Stream(CHANNELS + channel),
-                Route::Datagram => Route::Datagram,
-            },
-            Message::Service(message) => <services::Services as sim::Kinds>::route(message),
-            Message::AppliedIndex { .. }
-            | Message::AppliedIndexResp { .. }
-            | Message::Renew { .. }
-            | Message::Renewed { .. }
-            | Message::Write { .. }
-            | Message::Written { .. }
-            | Message::Relay { .. }
-            | Message::RelayResp { .. } => Route::Datagram,
-            _ => Route::Stream(raft::message::CLIENT),
+            Message::Gossip(message) => shifted(message, gossip::LAN_CHANNEL),
+            Message::WanGossip(message) => shifted(message, gossip::WAN_CHANNEL),
+            Message::Service(message) => <services::Services as Kinds>::route(message),
+            Message::Rpc { channel, .. } => Route::Stream(*channel),
+            Message::Write { .. } | Message::Written { .. } => Route::Datagram,
         }
     }
 
-    /// Agents compare what they offer with the catalog all the time, and callers ask again and again who is there.
+    /// Whether this is background traffic: keep-alives, renewals, anti-entropy and the start of a blocking query.
     pub fn is_routine(&self) -> bool {
         match self {
             Message::Raft(message) => message.is_routine(),
-            Message::Gossip(message) => <swim::Swim as sim::Kinds>::routine(message),
+            Message::Gossip(message) | Message::WanGossip(message) => <swim::Swim as Kinds>::routine(message),
             Message::Service(message) => message.is_traffic(),
-            Message::Query { query, .. } => query.index > 0 || matches!(query.request, Request::NodeServices(_)),
-            Message::QueryResp { answer, .. } => matches!(answer.body, Body::NodeServices(_)),
-            Message::Ping | Message::Pong | Message::Renew { .. } => true,
-            Message::Renewed { exists, .. } => *exists,
-            _ => false,
+            Message::Rpc { frame, .. } => match frame {
+                Frame::Request { rpc, .. } => {
+                    rpc.index > 0
+                        || matches!(rpc.method, Method::RenewSession(_) | Method::Store(Request::NodeServices(_)))
+                }
+                Frame::Response { response, .. } => {
+                    matches!(response.answer.body, Body::NodeServices(_) | Body::Renewed { exists: true })
+                }
+                Frame::Error { .. } => false,
+                Frame::Ping | Frame::Pong => true,
+            },
+            Message::Write { .. } | Message::Written { .. } => false,
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn writes_are_named_like_the_client_messages_of_raft() {
+        let names = [CLIENT_REQUEST, CLIENT_RESPONSE].map(|kind| MESSAGES[usize::from(kind)]);
+        assert_eq!(names, ["ClientRequest", "ClientResponse"]);
     }
 }

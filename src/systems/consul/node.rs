@@ -1,10 +1,11 @@
-//! A node in its role.
+//! The node types, and how Raft's and the services' generic code reaches into them.
 
 use raft::replicated::Replicated;
 use services::{Part, Served};
 use sim::{Event, NodeId};
 
 use super::client::Client;
+use super::disk::Stable;
 use super::resource::Resource;
 use super::server::{Replica, Server};
 use super::store::Store;
@@ -18,29 +19,29 @@ pub enum Node {
 }
 
 impl Node {
-    pub fn boot(role: Role, config: Config, stable: &raft::Stable<Store>, ctx: &mut Ctx<'_>) -> Node {
+    pub fn boot(role: Role, config: Config, stable: &Stable, ctx: &mut Ctx<'_>) -> Node {
         match role {
-            Role::Server => Node::Server(Box::new(Server::boot(config, stable, ctx))),
-            Role::Client => Node::Client(Box::new(Client::boot(config, ctx))),
+            Role::Server => Node::Server(Box::new(Server::boot(config, &stable.raft, ctx))),
+            Role::Client => Node::Client(Box::new(Client::boot(config, &stable.services, ctx))),
             Role::Resource => Node::Resource(Box::default()),
             Role::Service(role) => {
-                let mut client = Client::boot(config, ctx);
-                client.take_part(role, ctx);
+                let mut client = Client::boot(config, &stable.services, ctx);
+                client.start_part(role, ctx);
                 Node::Client(Box::new(client))
             }
         }
     }
 
-    /// Its part in the gossip.
-    pub fn member(&self) -> Option<&swim::Agent> {
+    /// The node's agent in the LAN pool.
+    pub fn lan(&self) -> Option<&swim::Agent> {
         match self {
-            Node::Server(server) => Some(&server.member),
-            Node::Client(client) => Some(&client.member),
+            Node::Server(server) => Some(&server.lan),
+            Node::Client(client) => Some(&client.lan),
             Node::Resource(_) => None,
         }
     }
 
-    /// Whether its host takes a connection: a service's part may not be there.
+    /// Whether the node accepts connections on a channel. A stopped service instance does not.
     pub fn listens(&self, channel: u8) -> bool {
         match self {
             Node::Client(client) if channel == services::message::CHANNEL => {
@@ -58,6 +59,7 @@ impl Node {
         }
     }
 }
+
 impl Replicated for Consul {
     type Machine = Store;
 
@@ -76,8 +78,8 @@ impl Replicated for Consul {
         }
     }
 
-    fn disk(stable: &raft::Stable<Store>) -> &raft::Stable<Store> {
-        stable
+    fn disk(stable: &Stable) -> &raft::Stable<Store> {
+        &stable.raft
     }
 
     fn output(output: &Output) -> Option<&raft::Output<Store>> {
@@ -103,7 +105,7 @@ impl Replicated for Consul {
 
     fn home(node: &Node) -> Option<NodeId> {
         match node {
-            Node::Client(client) => Some(client.home),
+            Node::Client(client) => Some(client.server),
             _ => None,
         }
     }

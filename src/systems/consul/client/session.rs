@@ -1,84 +1,99 @@
-//! The session of an agent's host. It lasts as long as the host is there and the agent renews it; an agent that cannot renew it in time
-//! takes it for over, and the servers do so later.
+//! A lock's session and its renewal (`Session.RenewPeriodic` in `api/session.go`).
+//!
+//! The lock ignores how the renewal loop ends, so a holder is not told when the loop gives up.
 
 use sim::{Span, Time};
 
-use super::{Client, Purpose, What};
-use crate::message::Message;
-use crate::store::{Answer, Behaviour, Body, Request, Session};
-use crate::{Ctx, Timer, config};
+use super::Client;
+use super::requests::Purpose;
+use crate::ghost::SessionEvent;
+use crate::rpc::{Method, RpcError};
+use crate::store::{self, Answer, Behavior, Body, Request};
+use crate::{Ctx, Output, Timer, config};
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Own {
-    pub id: Option<u64>,
-    /// Up to when it lasts without renewal, by the agent's clock.
-    pub until: Time,
-    is_wanted: bool,
+/// The pause after a failed renewal.
+const RENEW_RETRY: Span = Span::seconds(1);
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Session {
+    pub id: u64,
+    /// When the creation or the last renewal was acknowledged, on the agent's clock.
+    pub renewed_at: Time,
 }
 
 impl Client {
-    /// Whether there is one; otherwise it is asked for.
-    pub(super) fn has_session(&mut self, ctx: &mut Ctx<'_>) -> bool {
-        if self.session.id.is_none() && !self.session.is_wanted {
-            self.session.is_wanted = true;
-            let hangs_on_nothing = self.config.flaws.session_without_checks;
-            let offered = self.registrations.iter().find(|local| local.is_wanted && self.config.hangs_on_service);
-            let service = offered.filter(|_| !hangs_on_nothing).map(|local| local.registration.service.clone());
-            let session = Session {
-                host: self.name.clone(),
-                needs_host: !hangs_on_nothing,
-                service,
-                behaviour: if self.config.deletes { Behaviour::Delete } else { Behaviour::Release },
-                ttl: if hangs_on_nothing { 0 } else { self.config.session_ttl },
-                lock_delay: self.config.lock_delay,
-            };
-            self.ask(What::Log(Request::CreateSession(session)), Purpose::Session, ctx);
+    /// The settings of a new session.
+    pub(super) fn session_entry(&self) -> store::Session {
+        let has_checks = !self.config.flaws.session_without_checks;
+        let service = self.local.registered(&self.name).next().filter(|_| has_checks && self.config.checks_service);
+        store::Session {
+            node: self.name.clone(),
+            checks_serf_health: has_checks,
+            service: service.map(|registration| registration.service.clone()),
+            behavior: if self.config.deletes_keys { Behavior::Delete } else { Behavior::Release },
+            ttl: if has_checks { self.config.session_ttl } else { 0 },
+            lock_delay: self.config.lock_delay,
         }
-        self.session.id.is_some()
     }
 
-    fn ttl(&self) -> Span {
-        Span::seconds(self.config.session_ttl)
+    /// Schedules the next renewal, half a TTL after a creation or a successful renewal.
+    pub(super) fn start_renewal(&mut self, lock_id: u64, session: u64, ctx: &mut Ctx<'_>) {
+        let Some(lock) = self.lock_mut(lock_id) else { return };
+        lock.session = Some(Session { id: session, renewed_at: ctx.monotonic() });
+        if self.config.flaws.session_without_checks {
+            return;
+        }
+        let ttl = Span::seconds(self.config.session_ttl);
+        ctx.set_timer(Timer::Renew(lock_id), Span(ttl.0 / 2));
+        if self.config.has_lock_watchdog {
+            ctx.set_timer(Timer::Watchdog(lock_id), ttl);
+        }
+        self.config.report(Output::Session { session, event: SessionEvent::Renewed }, ctx);
     }
 
-    pub(super) fn on_session(&mut self, answer: &Answer, ctx: &mut Ctx<'_>) {
-        self.session.is_wanted = false;
-        let Body::Session(id) = answer.body else {
-            self.give_up_locks("session health check is not passing", ctx);
+    pub(super) fn renew_session(&mut self, lock_id: u64, ctx: &mut Ctx<'_>) {
+        if let Some(session) = self.lock_mut(lock_id).and_then(|lock| lock.session_id()) {
+            self.call(Method::RenewSession(session).into(), Purpose::Renew(lock_id), ctx);
+        }
+    }
+
+    /// A failed renewal is retried every second, until a whole TTL has passed without a successful one.
+    pub(super) fn on_renewal_result(&mut self, lock_id: u64, result: Result<Answer, RpcError>, ctx: &mut Ctx<'_>) {
+        let Some(Session { id: session, renewed_at }) = self.lock_mut(lock_id).and_then(|lock| lock.session.clone())
+        else {
             return;
         };
-        self.session.id = Some(id);
-        self.session.until = ctx.monotonic() + self.ttl();
-        ctx.set_timer(Timer::Renew, Span(self.ttl().0 / 2));
-        self.try_locks(ctx);
+        let event = match result {
+            Ok(Answer { body: Body::Renewed { exists: true }, .. }) => {
+                return self.start_renewal(lock_id, session, ctx);
+            }
+            Ok(_) => {
+                ctx.note("{0} finds that its session has ended", [ctx.me().into()]);
+                ctx.mark_as(config::SESSION_ENDED, "session {0} ended", [session.into()]);
+                SessionEvent::Closed
+            }
+            Err(_) => {
+                let event = SessionEvent::RenewalFailed { known_servers: self.servers.0.clone() };
+                self.config.report(Output::Session { session, event }, ctx);
+                if ctx.monotonic().since(renewed_at) <= Span::seconds(self.config.session_ttl) {
+                    return ctx.set_timer(Timer::Renew(lock_id), RENEW_RETRY);
+                }
+                ctx.mark_as(config::SESSION_ENDED, "stops renewing session {0}", [session.into()]);
+                SessionEvent::Abandoned
+            }
+        };
+        self.config.report(Output::Session { session, event }, ctx);
     }
 
-    pub(super) fn renew(&mut self, ctx: &mut Ctx<'_>) {
-        let Some(session) = self.session.id else { return };
-        if ctx.monotonic() >= self.session.until && !self.config.flaws.session_without_checks {
-            self.end_session(ctx);
-            return;
-        }
-        ctx.set_timer(Timer::Renew, Span(self.ttl().0 / 4));
-        ctx.send(self.home, Message::Renew { session, agent: ctx.me() });
+    pub(super) fn stop_renewal(&mut self, lock_id: u64, session: u64, ctx: &mut Ctx<'_>) {
+        self.cancel(Purpose::Renew(lock_id), ctx);
+        ctx.cancel_timer(Timer::Renew(lock_id));
+        ctx.cancel_timer(Timer::Watchdog(lock_id));
+        self.config.report(Output::Session { session, event: SessionEvent::Closed }, ctx);
     }
 
-    pub(super) fn on_renewed(&mut self, session: u64, exists: bool, ctx: &mut Ctx<'_>) {
-        if self.session.id != Some(session) {
-            return;
-        }
-        if exists {
-            self.session.until = ctx.monotonic() + self.ttl();
-        } else {
-            self.end_session(ctx);
-        }
-    }
-
-    pub(super) fn end_session(&mut self, ctx: &mut Ctx<'_>) {
-        let Some(session) = self.session.id.take() else { return };
-        ctx.cancel_timer(Timer::Renew);
-        ctx.note("{0} finds that its session has ended", [ctx.me().into()]);
-        ctx.mark_as(config::SESSION_OVER, "session {0} ended", [session.into()]);
-        self.give_up_locks("session ended", ctx);
+    /// Tries once to destroy a session. If that fails, the session ends by its TTL.
+    pub(super) fn destroy_session(&mut self, session: u64, ctx: &mut Ctx<'_>) {
+        self.call(Request::DestroySession(session).into(), Purpose::Cleanup, ctx);
     }
 }

@@ -1,4 +1,4 @@
-//! The catalog as the leader has it, beside what is so.
+//! The catalog table, from the leader's store.
 
 use describe::Table;
 use itertools::Itertools;
@@ -8,32 +8,32 @@ use text::{Text, text};
 
 use crate::Consul;
 
-/// Hosts that are listed: first those where something is wrong, then those that offer something.
-const MOST: usize = 40;
+/// Unhealthy nodes are listed first, then nodes with services.
+const MAX_ROWS: usize = 40;
 
 pub fn tables(world: &World<Consul>) -> Vec<Table> {
     let newest = leader(world).or_else(|| servers(world).max_by_key(|server| server.applied));
-    let Some(server) = newest.filter(|server| !server.machine.catalog.hosts.is_empty()) else { return Vec::new() };
-    let row = |(name, host): (&machines::key_value::Word, &crate::store::Host)| {
-        let registrations = host.registrations.values().map(|registration| {
-            let health = if registration.is_passing && host.is_alive { text!("passing") } else { text!("critical") };
+    let Some(server) = newest.filter(|server| !server.machine.catalog.nodes.is_empty()) else { return Vec::new() };
+    let row = |(name, node): (&machines::key_value::Word, &crate::store::CatalogNode)| {
+        let registrations = node.registrations.values().map(|registration| {
+            let health = if registration.is_passing && node.is_alive { text!("passing") } else { text!("critical") };
             text!("{service}: {health}", service = Text::verbatim(&registration.service))
         });
-        let registrations = if host.registrations.is_empty() { Text::data("–") } else { Text::list(registrations) };
-        let health = if host.is_alive { text!("passing") } else { text!("✕ critical") };
+        let registrations = if node.registrations.is_empty() { Text::data("–") } else { Text::list(registrations) };
+        let health = if node.is_alive { text!("passing") } else { text!("✕ critical") };
         vec![Text::data(name), health, registrations]
     };
     let columns = vec![text!("node"), text!("serfHealth"), text!("services")];
-    let hosts = server
+    let nodes = server
         .machine
         .catalog
-        .hosts
+        .nodes
         .iter()
-        .sorted_by_key(|(name, host)| {
-            let is_well = host.is_alive && host.registrations.values().all(|registration| registration.is_passing);
-            (is_well, host.registrations.is_empty(), name.bytes().next(), name.len())
+        .sorted_by_key(|(name, node)| {
+            let is_healthy = node.is_alive && node.registrations.values().all(|registration| registration.is_passing);
+            (is_healthy, node.registrations.is_empty(), name.bytes().next(), name.len())
         })
         .collect_vec();
-    let rows = hosts.into_iter().take(MOST).map(row).collect();
+    let rows = nodes.into_iter().take(MAX_ROWS).map(row).collect();
     vec![Table { title: text!("Catalog"), columns, rows, is_beside: true }]
 }

@@ -1,4 +1,4 @@
-//! Who has which key, by the store and by its own belief.
+//! Lock holders, according to the store and according to the clients.
 
 use describe::{Belief, Certainty, Gauge, Holder, Queue};
 use machines::key_value::Word;
@@ -8,47 +8,51 @@ use text::text;
 
 use super::clients;
 use crate::client::Client;
-use crate::client::locking::Phase;
+use crate::client::lock::Lock;
 use crate::server::Server;
 use crate::{Consul, Node};
 
+/// The locks that a client believes it holds.
 pub fn beliefs(world: &World<Consul>, id: NodeId, client: &Client) -> Vec<Belief> {
     let clock = world.slot(id).clock.monotonic(world.now());
     let span = Span::seconds(world.config().session_ttl);
-    let gauge = client.session.id.map(|session| Gauge {
-        label: text!("session {session}"),
-        ends: world.now() + client.session.until.since(clock),
-        span,
-    });
     let store = leader(world).map(|leader| &leader.machine);
-    let held = client.locks.iter().filter(|lock| lock.phase == Phase::Held);
-    let belief = held.map(|lock| {
-        let has_it =
-            store.and_then(|store| store.keys.get(&lock.name)).is_some_and(|entry| entry.session == client.session.id);
+    let belief = |lock: &Lock| {
+        let entry = store.and_then(|store| store.keys.get(&lock.key));
+        let is_holder = entry.is_some_and(|entry| entry.session == lock.session_id());
+        // Without the watchdog, nothing happens at the holder when the TTL runs out.
+        let gauge = lock.session.as_ref().filter(|_| world.config().has_lock_watchdog).map(|session| Gauge {
+            label: text!("session {session}", session = session.id),
+            ends: world.now() + (session.renewed_at + span).since(clock),
+            span,
+        });
         Belief {
-            resource: lock.name.to_string(),
-            token: Some(format!("#{}", lock.since)),
-            certainty: if has_it { Certainty::Settled } else { Certainty::Uncertain },
-            gauge: gauge.clone(),
+            resource: lock.key.to_string(),
+            token: Some(format!("#{}", lock.acquired_at)),
+            certainty: if is_holder { Certainty::Settled } else { Certainty::Uncertain },
+            gauge,
         }
-    });
-    belief.collect()
+    };
+    client.locks.iter().filter(|lock| lock.is_held()).map(belief).collect()
 }
 
-/// Nobody has it, and the leader gives it to nobody yet.
+/// Whether the leader enforces a lock-delay on a key.
 pub fn is_delayed(world: &World<Consul>, key: &Word) -> bool {
     let Some(Node::Server(server)) = leader(world).and_then(|leader| world.node(leader.me)) else { return false };
-    server.locks.has_to_wait(key, world.slot(server.raft.me).clock.monotonic(world.now()))
+    server.lock_delays.is_active(key, world.slot(server.raft.me).clock.monotonic(world.now()))
 }
 
-/// Keys that sessions have, and how long these last by the leader's clock.
+/// The locked keys, each with the time that its session has left on the leader's clock.
 pub fn queues(world: &World<Consul>, server: &Server) -> Vec<Queue> {
     let store = &server.raft.machine;
     let now = world.slot(server.raft.me).clock.monotonic(world.now());
     let held = store.keys.iter().filter_map(|(key, entry)| Some((key, entry.session?)));
     Queue::first_come(held.map(|(key, id)| {
-        let node = clients(world).find(|(_, client)| client.session.id == Some(id)).map(|(node, _)| node);
-        let gauge = server.locks.ends.get(&id).zip(store.sessions.get(&id)).map(|(end, session)| Gauge {
+        let node = clients(world)
+            .find(|(_, client)| client.locks.iter().any(|lock| lock.session_id() == Some(id)))
+            .map(|(node, _)| node);
+        let expiry = server.leader.as_ref().and_then(|leader| leader.session_expiries.get(&id));
+        let gauge = expiry.zip(store.sessions.get(&id)).map(|(end, session)| Gauge {
             label: text!("session {session}", session = id),
             ends: world.now() + end.since(now),
             span: Span::seconds(2 * session.ttl),

@@ -1,27 +1,28 @@
-//! One node: what stands at it and in the inspector.
+//! A node's label and inspector rows.
 
 use describe::{NodeView, Row, Strip};
 use raft::describe::nodes::{disk_view, server_view};
 use raft::replicated::leader;
 use sim::{NodeId, World};
 use swim::Status;
-use swim::describe::nodes::{accusations, detail};
+use swim::describe::nodes::{detail, suspicion_streams};
 use text::{Text, text};
 
 use super::locks;
 use crate::client::Client;
+use crate::client::lock::Lock;
 use crate::resource::Resource;
 use crate::server::Server;
 use crate::{Consul, Node, Role};
 
-/// Keys that the inspector lists.
-const KEYS: usize = 8;
+/// The number of keys that the inspector lists.
+const MAX_KEYS: usize = 8;
 
 pub fn view(world: &World<Consul>, id: NodeId) -> NodeView {
     let mut view = by_role(world, id);
-    let member = |id| world.node(id).and_then(Node::member);
+    let member = |id| world.node(id).and_then(Node::lan);
     if let Some(own) = member(id) {
-        view.streams.extend(accusations(own, world.roster().ids().filter_map(member)));
+        view.streams.extend(suspicion_streams(own, world.roster().ids().filter_map(member)));
         if view.detail.is_empty() {
             view.detail = detail(world, own);
         }
@@ -31,7 +32,7 @@ pub fn view(world: &World<Consul>, id: NodeId) -> NodeView {
 
 fn by_role(world: &World<Consul>, id: NodeId) -> NodeView {
     match world.node(id) {
-        Some(Node::Server(server)) => member_view(world, server),
+        Some(Node::Server(server)) => consul_server_view(world, server),
         Some(Node::Client(client)) => services::describe::view(world, id, client_view(world, id, client)),
         Some(Node::Resource(resource)) => resource_view(world, resource),
         None => match world.roster().get(id).role {
@@ -47,21 +48,27 @@ fn plain(role: &'static str) -> NodeView {
     NodeView { label: role.into(), role: role.to_owned(), ..NodeView::default() }
 }
 
-/// Whom gossip takes for gone without a farewell.
+/// The names of the members that an agent lists as failed.
 fn failed(world: &World<Consul>, member: &swim::Agent) -> String {
-    let everyone = world.roster().ids().filter(|id| id.0 < world.config().gossip.agents);
+    let everyone = world.roster().ids().filter(|id| id.0 < world.config().lan.agents);
     let failed = everyone.filter(|id| member.peer(*id).status == Status::Failed);
     failed.map(|id| world.roster().name(id)).collect::<Vec<_>>().join(" ")
 }
 
-fn member_view(world: &World<Consul>, server: &Server) -> NodeView {
+fn consul_server_view(world: &World<Consul>, server: &Server) -> NodeView {
     let store = &server.raft.machine;
     let mut view = server_view(world, &server.raft);
     let mut rows = vec![Row::new("index", store.index)];
-    rows.extend(store.keys.iter().take(KEYS).map(|(key, entry)| Row::new(format!("{key} ="), entry.value.clone())));
-    let failed = failed(world, &server.member);
+    rows.extend(store.keys.iter().take(MAX_KEYS).map(|(key, entry)| Row::new(format!("{key} ="), entry.value.clone())));
+    let failed = failed(world, &server.lan);
     if !failed.is_empty() {
         rows.push(Row::new("failed members", failed));
+    }
+    if let Some(remote) = server.remote_servers.find() {
+        rows.push(Row::new("server in the other datacenter", Text::data(world.roster().name(remote))));
+    }
+    if server.is_leaving() {
+        view.detail = text!("leaving");
     }
     rows.append(&mut view.rows);
     let leads = leader(world).is_some_and(|leader| leader.me == server.raft.me);
@@ -69,34 +76,36 @@ fn member_view(world: &World<Consul>, server: &Server) -> NodeView {
 }
 
 fn client_view(world: &World<Consul>, id: NodeId, client: &Client) -> NodeView {
-    let link = if client.is_connected { "connected to" } else { "server (not connected)" };
-    let mut rows = vec![Row::new(link, Text::data(world.roster().name(client.home)))];
-    for local in &client.registrations {
-        let state = match (local.is_wanted, local.is_known, local.registration.is_passing) {
-            (false, ..) => "deregistering",
+    let link = if client.pool.is_connected(client.server) { "connected to" } else { "server (not connected)" };
+    let server =
+        client.servers.find().map_or(text!("No known Consul servers"), |id| Text::data(world.roster().name(id)));
+    let mut rows = vec![Row::new(link, server)];
+    for local in &client.local.services {
+        let state = match (local.is_deleted, local.is_in_sync, local.registration.is_passing) {
+            (true, ..) => "deregistering",
             (_, false, _) => "not yet synced to the catalog",
             (_, _, true) => "passing",
             (_, _, false) => "critical",
         };
         rows.push(Row::new(Text::verbatim(&local.registration.service), state));
     }
-    for follower in &client.followers {
+    for watch in &client.watches {
         rows.push(Row::new(
-            text!("watch on `{query}`", query = Text::verbatim(follower.request.to_string())),
-            text!("index {index}", index = follower.index),
+            text!("watch on `{query}`", query = Text::verbatim(watch.request.to_string())),
+            if watch.failures > 0 { text!("backing off") } else { text!("index {index}", index = watch.index) },
         ));
     }
-    let failed = failed(world, &client.member);
+    let failed = failed(world, &client.lan);
     if !failed.is_empty() {
         rows.push(Row::new("failed members", failed));
     }
-    if let Some(session) = client.session.id {
+    for session in client.locks.iter().filter_map(Lock::session_id) {
         rows.push(Row::new("session", session));
     }
     let beliefs = locks::beliefs(world, id, client);
     let (label, role) = match (client.locks.first(), beliefs.first()) {
         (None, _) => (text!("client"), "client"),
-        (Some(lock), None) if locks::is_delayed(world, &lock.name) => (text!("waiting: lock-delay"), "waiter"),
+        (Some(lock), None) if locks::is_delayed(world, &lock.key) => (text!("waiting: lock-delay"), "waiter"),
         (_, None) => (text!("waiting"), "waiter"),
         (_, Some(belief)) => (text!("holds {token}", token = belief.token.as_deref().unwrap_or_default()), "holder"),
     };

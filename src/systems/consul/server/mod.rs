@@ -1,60 +1,67 @@
-//! A server: Raft over the store, a member of the gossip, and who waits for an answer.
+//! A server agent: a Raft peer and gossip member that serves RPCs.
 
 mod autopilot;
-mod locks;
-mod queries;
-mod reconciling;
-mod relaying;
+mod endpoints;
+mod forwarding;
+mod leader;
+mod leave;
+mod sessions;
 
 use machines::Machine;
 use machines::key_value::Word;
-use raft::Call;
-use raft::log::Command;
-use raft::message::CLIENT;
 use services::Address;
-use sim::{Event, NodeId, Span, Time};
-use swim::Input as Gossip;
+use sim::{Event, NodeId, Time};
+use swim::{Status, Swim};
 use text::Text;
 
-use self::autopilot::Health;
-pub use self::locks::Locks;
-pub use self::queries::Queries;
-use self::relaying::Relays;
-use super::client::serving::SERVICE;
-use super::message::{Message, Query};
-use super::store::{Body, Request, Store};
-use super::{Config, Consul, Ctx, Input, Log, Output, Timer, config, gossip};
+use self::forwarding::Call;
+pub use self::leader::Leader;
+use self::leave::Leave;
+pub use self::sessions::LockDelays;
+use crate::client::carrier::SERVICE;
+use crate::gossip::{self, Pool};
+use crate::message::{Frame, Message};
+use crate::rpc::{ConnPool, Datacenter, ServerList, dial_channel};
+use crate::store::{Body, Request, Store};
+use crate::{Config, Consul, Ctx, Input, Log, Output, Timer};
 
 pub type Replica = raft::server::Server<Store>;
-
-/// How often the leader looks for sessions that are over.
-const SESSIONS: Span = Span::seconds(1);
+type RaftCtx<'a> = raft::server::Ctx<'a, Store>;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Server {
     config: Config,
     pub raft: Replica,
-    pub member: swim::Agent,
-    /// In whose term it writes what gossip knows, where it leads.
-    leader_term: Option<u32>,
-    pub queries: Queries,
-    relays: Relays,
-    pub locks: Locks,
-    health: Health,
-    /// When its farewell had gone round.
-    parted: Option<Time>,
-    /// Whom callers would be told of here, and the index of that.
-    told: (u64, Vec<Word>),
+    pub lan: swim::Agent,
+    /// Present if there are two datacenters.
+    pub wan: Option<swim::Agent>,
+    /// The other datacenter's servers that are in the WAN pool, including failed ones.
+    pub remote_servers: ServerList,
+    pool: ConnPool,
+    /// The RPCs that are in progress.
+    calls: Vec<Call>,
+    /// The last call id. Ids are also Raft request ids, so they start above those of earlier processes.
+    last_id: u64,
+    /// The leader that RPCs go to, as last reported to the ghost.
+    known_leader: Option<NodeId>,
+    /// Whether the server has known a leader since it started.
+    has_known_leader: bool,
+    /// Present while this server is the leader.
+    pub leader: Option<Leader>,
+    pub lock_delays: LockDelays,
+    leave: Option<Leave>,
+    /// The store's index when blocking queries and session timers were last updated.
+    seen_index: u64,
+    /// The healthy instances of the demo service, as last reported to the ghost.
+    healthy_instances: Vec<Word>,
 }
 
-/// What the claims are about is one datacenter: each keeps a log of its own.
-fn tell(config: &Config, output: raft::Output<Store>, ctx: &mut Ctx<'_>) {
-    if !config.is_far(ctx.me()) {
-        ctx.output(Output::Raft(output));
-    }
+/// Runs Raft code. The properties cover dc1 only, so the outputs of dc2's servers are dropped.
+fn embed_raft(config: &Config, step: &mut dyn FnMut(&mut RaftCtx<'_>), ctx: &mut Ctx<'_>) {
+    ctx.embed::<Log>(step, |output, ctx| config.report(Output::Raft(output), ctx));
 }
 
-/// An event as the replica of the log perceives it; none if it is for others.
+/// Converts an event for Raft; returns `None` for any other event.
 fn raft_event(event: Event<Consul>) -> Option<Event<Log>> {
     Some(match event {
         Event::Message { from, body: Message::Raft(body) } => Event::Message { from, body },
@@ -69,234 +76,163 @@ fn raft_event(event: Event<Consul>) -> Option<Event<Log>> {
 impl Server {
     pub fn boot(config: Config, stable: &raft::Stable<Store>, ctx: &mut Ctx<'_>) -> Server {
         let mut raft = None;
-        ctx.embed::<Log>(
-            |ctx| raft = Some(Replica::boot(config.raft, stable, ctx)),
-            |output, ctx| tell(&config, output, ctx),
-        );
-        let Some(raft) = raft else { unreachable!("a child that is embedded steps") };
-        if config.gossip.is_stranger(ctx.me()) && !config.is_far(ctx.me()) && ctx.monotonic() == Time::ZERO {
+        embed_raft(&config, &mut |ctx| raft = Some(Replica::boot(config.raft, stable, ctx)), ctx);
+        let Some(raft) = raft else { unreachable!("`embed_raft` calls its argument") };
+        if config.is_spare(ctx.me()) && ctx.monotonic() == Time::ZERO {
             ctx.note("{0} is a spare and stays powered off", [ctx.me().into()]);
             ctx.exit();
         }
-        Server {
+        config.report(Output::KnownLeader(None), ctx);
+        let mut server = Server {
             config,
             raft,
-            member: gossip::boot(config.gossip, ctx),
-            leader_term: None,
-            queries: Queries::default(),
-            relays: Relays::default(),
-            locks: Locks::default(),
-            health: Health::default(),
-            parted: None,
-            told: (0, Vec::new()),
-        }
+            lan: gossip::boot(Pool::Lan, config.lan, ctx),
+            wan: config.wan.map(|wan| gossip::boot(Pool::Wan, wan, ctx)),
+            remote_servers: ServerList::default(),
+            pool: ConnPool::new(config.request_timeout),
+            calls: Vec::new(),
+            last_id: ctx.monotonic().0,
+            known_leader: None,
+            has_known_leader: false,
+            leader: None,
+            lock_delays: LockDelays::default(),
+            leave: None,
+            seen_index: 0,
+            healthy_instances: Vec::new(),
+        };
+        config.raft.server_ids().for_each(|id| server.update_route(id));
+        server
     }
 
-    fn is_far(&self) -> bool {
-        self.config.is_far(self.raft.me)
+    fn datacenter(&self) -> Datacenter {
+        self.config.datacenter(self.raft.me)
     }
 
     pub fn step(&mut self, event: Event<Consul>, ctx: &mut Ctx<'_>) {
-        let mut news = Vec::new();
-        if matches!(event, Event::Input(Input::Gossip(Gossip::Leave))) {
-            self.before_leaving(ctx);
-        }
-        match gossip::heard(event, &self.config) {
-            Ok(event) => {
-                news = gossip::step(&mut self.member, event, ctx);
-                self.go_when_left(ctx);
+        let mut finished = Vec::new();
+        match gossip::classify(event, &self.config) {
+            Ok((_, Event::Input(swim::Input::ForceLeave(member)))) => self.remove_failed_node(member, ctx),
+            Ok((pool, event)) => self.step_gossip(pool, event, ctx),
+            Err(event) => {
+                if let Some(event) = self.pool.step(event, &mut finished, ctx) {
+                    self.on_event(event, ctx);
+                }
             }
-            Err(Event::Timer(Timer::Servers)) if self.leader_term.is_some() => {
-                news = self.bury(ctx);
-                self.look_after_servers(ctx);
-            }
-            Err(Event::Timer(Timer::Go)) => self.go_when_left(ctx),
-            Err(event) => self.on_event(event, ctx),
         }
-        self.follow(news, ctx);
+        for attempt in finished {
+            self.on_forwarded(attempt, ctx);
+        }
+        self.advance_leave(ctx);
+        self.track_leader(ctx);
+        self.run_leader_loop(ctx);
+        self.react_to_raft(ctx);
     }
 
     fn on_event(&mut self, event: Event<Consul>, ctx: &mut Ctx<'_>) {
+        let me = ctx.me();
         match event {
-            Event::Message { from, body: Message::Query { number, query } } => match query.in_dc2 {
-                Some(in_dc2) if in_dc2 != self.is_far() => self.relay(from, number, query, ctx),
-                _ => self.on_query(from, number, query, ctx),
-            },
-            Event::Message { from, body: Message::Relay { number, query } } => self.on_query(from, number, query, ctx),
-            Event::Message { body: Message::RelayResp { number, answer }, .. } => self.on_relayed(number, answer, ctx),
-            Event::Message { from, body: Message::AppliedIndex { number } } => {
-                if self.raft.is_leader() {
-                    ctx.send(from, Message::AppliedIndexResp { number, applied: self.raft.applied });
-                }
+            Event::Message { from, body: Message::Rpc { frame: Frame::Request { id, rpc }, .. } } => {
+                self.accept(from, id, rpc, ctx);
             }
-            Event::Message { body: Message::AppliedIndexResp { number, applied }, .. } => {
-                self.queries.on_here(number, applied)
+            Event::Message { from, body: Message::Rpc { channel, frame: Frame::Ping } } => {
+                ctx.send(from, Message::Rpc { channel, frame: Frame::Pong });
             }
-            Event::Message { from, body: Message::Ping } => ctx.send(from, Message::Pong),
-            Event::Message { from, body: Message::Renew { session, agent } } => self.renew(from, session, agent, ctx),
-            Event::Message { body: Message::Renewed { session, agent, exists }, .. } => {
-                ctx.send(agent, Message::Renewed { session, agent, exists });
-            }
-            Event::Timer(Timer::Sessions) => self.end_sessions(ctx),
-            Event::Timer(Timer::Servers) => {}
-            Event::Timer(Timer::Look) => self.look(ctx),
-            Event::Timer(Timer::Reconcile) => {
-                if self.leader_term.is_some() {
-                    self.reconcile_all(ctx);
-                }
-            }
+            Event::Connected { peer, channel } if channel == dial_channel(peer, me) => {}
+            Event::Lost { peer, channel, .. } if channel == dial_channel(peer, me) => self.drop_calls_of(peer, ctx),
+            Event::Timer(Timer::Retry(id)) => self.forward_rpc(id, ctx),
+            Event::Timer(Timer::QueryDeadline(id)) => self.on_query_deadline(id, ctx),
+            Event::Timer(Timer::SessionExpiry(session)) => self.invalidate_session(session, ctx),
+            Event::Timer(Timer::Reconcile) => self.reconcile_all(ctx),
+            Event::Timer(Timer::ServerHealth) => self.update_server_health(ctx),
+            Event::Timer(Timer::Autopilot) => self.run_autopilot(ctx),
+            Event::Timer(Timer::Shutdown) => self.on_leave_timer(ctx),
+            Event::Input(Input::Stop) if !self.config.servers_leave_on_terminate => ctx.exit(),
+            Event::Input(Input::Stop | Input::Leave) => self.start_leave(ctx),
+            Event::Input(Input::Recover(peers)) => self.with_raft(&mut |raft, ctx| raft.recover(&peers, ctx), ctx),
             Event::Input(input) => {
                 ctx.note(
                     "{0} is a server: send `{1}` to a client agent",
-                    [ctx.me().into(), Text::verbatim(input.to_string()).into()],
+                    [me.into(), Text::verbatim(input.to_string()).into()],
                 );
             }
             event => {
-                if let Event::Lost { peer, channel: CLIENT, .. } = &event {
-                    self.queries.forget(*peer);
+                let mut event = raft_event(event);
+                ctx.expect(event.is_some(), "a server received an event meant for another role");
+                self.with_raft(&mut |raft, ctx| event.take().into_iter().for_each(|event| raft.step(event, ctx)), ctx);
+            }
+        }
+    }
+
+    fn step_gossip(&mut self, pool: Pool, event: Event<Swim>, ctx: &mut Ctx<'_>) {
+        match (pool, &mut self.wan) {
+            (Pool::Lan, _) => {
+                let events = gossip::step(pool, &mut self.lan, event, ctx);
+                if let Some(leader) = &mut self.leader {
+                    leader.unreconciled.extend(events.members);
                 }
-                match raft_event(event) {
-                    Some(mut event) => {
-                        self.look_at(&mut event, ctx.monotonic());
-                        self.let_raft(|raft, ctx| raft.step(event, ctx), ctx);
-                    }
-                    None => ctx.expect(false, "a server received an event meant for another role"),
-                }
+            }
+            (Pool::Wan, Some(wan)) => {
+                gossip::step(pool, wan, event, ctx).members.into_iter().for_each(|id| self.update_route(id));
+            }
+            (Pool::Wan, None) => {}
+        }
+    }
+
+    /// Force-leaves a member of the LAN pool and, if it is a local server, of the WAN pool (`RemoveFailedNode`).
+    fn remove_failed_node(&mut self, member: NodeId, ctx: &mut Ctx<'_>) {
+        self.step_gossip(Pool::Lan, Event::Input(swim::Input::ForceLeave(member)), ctx);
+        if self.config.servers(self.datacenter()).any(|id| id == member) {
+            self.step_gossip(Pool::Wan, Event::Input(swim::Input::ForceLeave(member)), ctx);
+        }
+    }
+
+    /// Applies a server's status in the WAN pool to the router (`HandleSerfEvents`).
+    fn update_route(&mut self, server: NodeId) {
+        let is_remote = self.config.datacenter(server) != self.datacenter();
+        let Some(wan) = self.wan.as_ref().filter(|_| is_remote) else { return };
+        match wan.peer(server).status {
+            Status::Failed => self.remote_servers.notify_failed(server),
+            status => self.remote_servers.set_listed(server, matches!(status, Status::Alive | Status::Leaving)),
+        }
+    }
+
+    /// Calls into Raft, and then handles the lock changes that the store has applied.
+    fn with_raft(&mut self, step: &mut dyn FnMut(&mut Replica, &mut RaftCtx<'_>), ctx: &mut Ctx<'_>) {
+        embed_raft(&self.config, &mut |ctx| step(&mut self.raft, ctx), ctx);
+        let (now, leader_term) = (ctx.monotonic(), self.raft.is_leader().then_some(self.raft.term));
+        for change in std::mem::take(&mut self.raft.machine.lock_changes) {
+            self.lock_delays.record(&change, now);
+            self.config.report(Output::LockChanged { change, at: now, leader_term }, ctx);
+        }
+    }
+
+    /// Delivers Raft's replies, and updates everything that depends on the store.
+    fn react_to_raft(&mut self, ctx: &mut Ctx<'_>) {
+        loop {
+            let replies = self.raft.take_replies();
+            if replies.is_empty() && self.seen_index == self.raft.machine.index {
+                return;
+            }
+            for (id, reply) in replies {
+                self.on_raft_reply(id, reply, ctx);
+            }
+            if std::mem::replace(&mut self.seen_index, self.raft.machine.index) != self.seen_index {
+                self.update_session_timers(ctx);
+                self.wake_queries(ctx);
+                self.report_dropped_instances(ctx);
             }
         }
     }
 
-    fn on_query(&mut self, from: NodeId, number: u64, query: Query, ctx: &mut Ctx<'_>) {
-        if self.queries.open.is_empty() {
-            ctx.set_timer(Timer::Look, queries::LOOK);
-        }
-        self.queries.add(from, number, query, ctx.monotonic());
-        self.ask_leader(ctx);
-    }
-
-    fn let_raft(&mut self, step: impl FnOnce(&mut Replica, &mut raft::server::Ctx<'_, Store>), ctx: &mut Ctx<'_>) {
-        let (raft, config) = (&mut self.raft, &self.config);
-        ctx.embed::<Log>(|ctx| step(raft, ctx), |output, ctx| tell(config, output, ctx));
-        let (at, in_dc2) = (ctx.monotonic(), self.is_far());
-        for turn in std::mem::take(&mut self.raft.machine.turns) {
-            self.locks.on_turn(&turn, at);
-            if !in_dc2 {
-                ctx.output(Output::LockChanged {
-                    turn,
-                    at,
-                    leader_term: self.raft.is_leader().then_some(self.raft.term),
-                });
-            }
-        }
-    }
-
-    /// Before a session gets a key: whether that was freed a moment ago, or may be by what is not performed yet.
-    fn look_at(&mut self, event: &mut Event<Log>, now: Time) {
-        if self.config.flaws.no_lock_delay {
-            return;
-        }
-        let asked = match event {
-            Event::Message { body: raft::Message::ClientRequest { call: Call::Execute(request), .. }, .. } => {
-                Some(request)
-            }
-            Event::Message {
-                body: raft::Message::Prop(raft::log::Request { command: Command::Execute(request), .. }),
-                ..
-            } => Some(request),
-            _ => None,
-        };
-        let waiting = self.raft.desk.waiting.iter_mut().filter_map(|request| match &mut request.command {
-            Command::Execute(request) => Some(request),
-            Command::Change(_) => None,
-        });
-        for request in waiting.chain(asked) {
-            if let Request::Acquire { key, is_in_lock_delay, .. } = request {
-                let is_open = self.raft.log.iter_from(self.raft.applied + 1).any(|(_, entry)| locks::may_free(entry));
-                *is_in_lock_delay |= is_open || self.locks.has_to_wait(key, now);
-            }
-        }
-    }
-
-    /// Only the leader's clock ends sessions.
-    fn renew(&mut self, from: NodeId, session: u64, agent: NodeId, ctx: &mut Ctx<'_>) {
-        match self.raft.lead {
-            _ if self.raft.is_leader() => {
-                let exists = self.locks.renew(session, &self.raft.machine, ctx.monotonic());
-                ctx.send(from, Message::Renewed { session, agent, exists });
-            }
-            Some(leader) => ctx.send(leader, Message::Renew { session, agent }),
-            None => {}
-        }
-    }
-
-    fn end_sessions(&mut self, ctx: &mut Ctx<'_>) {
-        if self.leader_term.is_none() {
-            return;
-        }
-        ctx.set_timer(Timer::Sessions, SESSIONS);
-        for session in self.locks.over(&self.raft.machine, ctx.monotonic()) {
-            ctx.note("{1} invalidates session {0}: its TTL expired", [session.into(), ctx.me().into()]);
-            ctx.mark_as(config::UNRENEWED, "session {0} expired", [session.into()]);
-            self.let_raft(|raft, ctx| raft.submit(Request::DestroySession(session), ctx), ctx);
-        }
-    }
-
-    /// Whoever leads knows by itself, and does not ask whether it still does.
-    fn ask_leader(&mut self, ctx: &mut Ctx<'_>) {
-        let Some(number) = self.queries.unsure() else { return };
-        match self.raft.lead {
-            _ if self.raft.is_leader() => self.queries.on_here(number, self.raft.applied),
-            Some(leader) => ctx.send(leader, Message::AppliedIndex { number }),
-            None => {}
-        }
-    }
-
-    fn look(&mut self, ctx: &mut Ctx<'_>) {
-        for (client, body) in self.queries.look(self.raft.lead.is_some(), ctx.monotonic()) {
-            self.answer(client, body, ctx);
-        }
-        self.ask_leader(ctx);
-        if !self.queries.open.is_empty() {
-            ctx.set_timer(Timer::Look, queries::LOOK);
-        }
-    }
-
-    /// After each step: what gossip has found is written by whoever leads, and who waits is answered.
-    fn follow(&mut self, news: Vec<NodeId>, ctx: &mut Ctx<'_>) {
-        let leader_term = self.raft.is_leader().then_some(self.raft.term);
-        if leader_term != self.leader_term {
-            self.leader_term = leader_term;
-            self.locks.begin_anew();
-            self.health = Health::default();
-            if leader_term.is_some() {
-                ctx.set_timer(Timer::Servers, autopilot::EVERY);
-                ctx.set_timer(Timer::Sessions, SESSIONS);
-                self.reconcile_all(ctx);
-            }
-        } else if leader_term.is_some() && !news.is_empty() {
-            self.reconcile(news, ctx);
-        }
-        if leader_term.is_some() {
-            self.locks.follow(&self.raft.machine, ctx.monotonic());
-        }
-        for (client, body) in self.queries.answers(&self.raft.machine, self.raft.applied, ctx.monotonic()) {
-            self.answer(client, body, ctx);
-        }
-        self.tell_dropped(ctx);
-    }
-
-    /// Who is not among the healthy any more.
-    fn tell_dropped(&mut self, ctx: &mut Ctx<'_>) {
-        let changed = self.raft.machine.catalog.changed;
-        if self.told.0 == changed {
-            return;
-        }
-        let request = Request::Instances { service: SERVICE.into(), is_healthy: true };
-        let Body::Instances(listed) = self.raft.machine.read(&request).body else { return };
-        let listed: Vec<Word> = listed.into_iter().map(|one| one.address).collect();
-        let (_, before) = std::mem::replace(&mut self.told, (changed, listed));
-        for gone in before.iter().filter(|one| !self.told.1.contains(one)).filter_map(|one| Address::parse(one)) {
-            ctx.output(Output::Dropped(gone));
+    /// Tells the ghost which instances this server no longer lists as healthy.
+    fn report_dropped_instances(&mut self, ctx: &mut Ctx<'_>) {
+        let request = Request::Instances { service: SERVICE.into(), passing_only: true };
+        let Body::Instances(instances) = self.raft.machine.read(&request).body else { return };
+        let healthy = instances.into_iter().map(|instance| instance.address).collect();
+        let mut dropped = std::mem::replace(&mut self.healthy_instances, healthy);
+        dropped.retain(|address| !self.healthy_instances.contains(address));
+        for address in dropped.iter().filter_map(|address| Address::parse(address)) {
+            ctx.output(Output::Dropped(address));
         }
     }
 }

@@ -1,106 +1,106 @@
-//! The catalog: who is there, and what each offers. It only repeats what agents and gossip say.
+//! The catalog: nodes, their services and their health, as reported by agents and by gossip.
 
 use litemap::LiteMap;
 use machines::key_value::Word;
 
-use super::request::{Body, Verdict};
+use super::request::{Body, MemberStatus};
 use super::{Answer, Store};
 
-/// An instance of a service, as the agent of its host has it.
+/// A service on a node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Registration {
     pub service: Word,
-    /// Where it is called.
+    /// The address that callers use.
     pub address: Word,
-    /// Its own check; whether its host is there is another.
+    /// The state of the service's check; true if it has none.
     pub is_passing: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
-pub struct Host {
-    /// The check of gossip (`serfHealth`).
+pub struct CatalogNode {
+    /// Whether the node's `serfHealth` check is passing.
     pub is_alive: bool,
-    /// By service.
+    /// Keyed by service name.
     pub registrations: LiteMap<Word, Registration>,
 }
 
-impl Default for Host {
-    fn default() -> Host {
-        Host { is_alive: true, registrations: LiteMap::new() }
+impl Default for CatalogNode {
+    fn default() -> CatalogNode {
+        CatalogNode { is_alive: true, registrations: LiteMap::new() }
     }
 }
 
-/// An instance as callers are told.
+/// An entry in the result of a service query.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
-pub struct Listed {
+pub struct Instance {
     pub address: Word,
     pub is_healthy: bool,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Catalog {
-    pub hosts: LiteMap<Word, Host>,
-    /// When instances of each service last changed, and when anything here did.
+    pub nodes: LiteMap<Word, CatalogNode>,
+    /// The index of the last change of each service, and of the whole catalog.
     pub(super) services: LiteMap<Word, u64>,
-    pub changed: u64,
+    pub(super) index: u64,
 }
 
 impl Store {
-    fn touch(&mut self, services: impl IntoIterator<Item = Word>) {
+    fn bump_services(&mut self, services: impl IntoIterator<Item = Word>) {
         self.index += 1;
-        self.catalog.changed = self.index;
+        self.catalog.index = self.index;
         for service in services {
             self.catalog.services.insert(service, self.index);
         }
     }
 
-    pub(super) fn register(&mut self, host: &Word, registration: &Registration) {
-        let registrations = &mut self.catalog.hosts.entry(host.clone()).or_default().registrations;
+    pub(super) fn register(&mut self, node: &Word, registration: &Registration) {
+        let registrations = &mut self.catalog.nodes.entry(node.clone()).or_default().registrations;
         if registrations.insert(registration.service.clone(), registration.clone()).as_ref() != Some(registration) {
-            self.touch([registration.service.clone()]);
+            self.bump_services([registration.service.clone()]);
         }
     }
 
-    pub(super) fn deregister(&mut self, host: &Word, service: &Word) {
-        let gone = self.catalog.hosts.get_mut(host).and_then(|host| host.registrations.remove(service));
-        if gone.is_some() {
-            self.touch([service.clone()]);
+    pub(super) fn deregister(&mut self, node: &Word, service: &Word) {
+        let removed = self.catalog.nodes.get_mut(node).and_then(|node| node.registrations.remove(service));
+        if removed.is_some() {
+            self.bump_services([service.clone()]);
         }
     }
 
-    pub(super) fn judge(&mut self, host: &Word, verdict: Verdict) {
-        let known = self.catalog.hosts.get(host).map(|host| host.is_alive);
-        let is_alive = verdict == Verdict::Alive;
-        match (known, verdict) {
-            (None, Verdict::Gone) => return,
-            (Some(_), Verdict::Gone) => {}
-            (Some(known), _) if known == is_alive => return,
-            _ => self.catalog.hosts.entry(host.clone()).or_default().is_alive = is_alive,
+    pub(super) fn set_member_status(&mut self, node: &Word, status: MemberStatus) {
+        let existing = self.catalog.nodes.get(node).map(|node| node.is_alive);
+        let is_alive = status == MemberStatus::Alive;
+        match (existing, status) {
+            (None, MemberStatus::Left) => return,
+            (Some(_), MemberStatus::Left) => {}
+            (Some(existing), _) if existing == is_alive => return,
+            _ => self.catalog.nodes.entry(node.clone()).or_default().is_alive = is_alive,
         }
         let services: Vec<Word> =
-            self.catalog.hosts.get(host).map(|host| host.registrations.keys().cloned().collect()).unwrap_or_default();
-        self.touch(services);
-        if verdict == Verdict::Gone {
-            self.catalog.hosts.remove(host);
+            self.catalog.nodes.get(node).map(|node| node.registrations.keys().cloned().collect()).unwrap_or_default();
+        self.bump_services(services);
+        if status == MemberStatus::Left {
+            self.catalog.nodes.remove(node);
         }
     }
 
-    /// The index is that of the service and not of all the catalog.
-    pub(super) fn instances(&self, service: &Word, only_healthy: bool) -> Answer {
-        let mut listed = Vec::new();
-        for host in self.catalog.hosts.values() {
-            let Some(registration) = host.registrations.get(service) else { continue };
-            let is_healthy = host.is_alive && registration.is_passing;
-            if is_healthy || !only_healthy {
-                listed.push(Listed { address: registration.address.clone(), is_healthy });
+    /// Lists a service's instances. The index is the service's, so it also changes for instances that are filtered out.
+    pub(super) fn instances(&self, service: &Word, passing_only: bool) -> Answer {
+        let mut instances = Vec::new();
+        for node in self.catalog.nodes.values() {
+            let Some(registration) = node.registrations.get(service) else { continue };
+            let is_healthy = node.is_alive && registration.is_passing;
+            if is_healthy || !passing_only {
+                instances.push(Instance { address: registration.address.clone(), is_healthy });
             }
         }
         let index = self.catalog.services.get(service).copied().unwrap_or(1);
-        Answer { index, body: Body::Instances(listed) }
+        Answer { index, body: Body::Instances(instances) }
     }
 
-    pub(super) fn offers(&self, host: &Word) -> Answer {
-        let registrations = self.catalog.hosts.get(host).map(|host| host.registrations.values().cloned().collect());
-        Answer { index: self.catalog.changed, body: Body::NodeServices(registrations.unwrap_or_default()) }
+    pub(super) fn node_services(&self, node: &Word) -> Answer {
+        let registrations = self.catalog.nodes.get(node).map(|node| node.registrations.values().cloned().collect());
+        Answer { index: self.catalog.index, body: Body::NodeServices(registrations.unwrap_or_default()) }
     }
 }

@@ -1,29 +1,29 @@
-//! The store as bytes, in which a copy of it travels: a line for each thing that it has.
+//! The store's snapshot format: one line of text per record.
 
 use std::sync::Arc;
 
 use machines::key_value::Word;
 
-use super::{Behaviour, Entry, Host, Registration, Session, Store};
+use super::{Behavior, CatalogNode, Entry, Registration, Session, Store};
 
-/// Before each line of the copy that is kept.
-const COPY: &str = "> ";
+/// Marks the lines of the saved snapshot.
+const SNAPSHOT_PREFIX: &str = "> ";
 
 pub fn encode(store: &Store) -> Vec<u8> {
-    let Store { index, keys_changed, named, restored, catalog, .. } = store;
-    let mut text = format!("store {index} {keys_changed} {} {named} {restored}\n", catalog.changed);
-    for (key, Entry { value, flags, created, modified, locked, session }) in &store.keys {
+    let Store { index, kvs_index, last_session_id, restores, catalog, .. } = store;
+    let mut text = format!("store {index} {kvs_index} {} {last_session_id} {restores}\n", catalog.index);
+    for (key, Entry { value, flags, create_index, modify_index, lock_index, session }) in &store.keys {
         let session = session.unwrap_or_default();
-        text += &format!("key {key} {flags} {created} {modified} {locked} {session} {value}\n");
+        text += &format!("key {key} {flags} {create_index} {modify_index} {lock_index} {session} {value}\n");
     }
-    for (id, Session { host, needs_host, service, behaviour, ttl, lock_delay }) in &store.sessions {
-        let (needs_host, deletes) = (u8::from(*needs_host), u8::from(*behaviour == Behaviour::Delete));
+    for (id, Session { node, checks_serf_health, service, behavior, ttl, lock_delay }) in &store.sessions {
+        let (checks_serf_health, deletes) = (u8::from(*checks_serf_health), u8::from(*behavior == Behavior::Delete));
         let service = service.as_deref().unwrap_or_default();
-        text += &format!("session {id} {host} {needs_host} {deletes} {ttl} {lock_delay} {service}\n");
+        text += &format!("session {id} {node} {checks_serf_health} {deletes} {ttl} {lock_delay} {service}\n");
     }
-    for (name, host) in &store.catalog.hosts {
-        text += &format!("host {name} {}\n", u8::from(host.is_alive));
-        for Registration { service, address, is_passing } in host.registrations.values() {
+    for (name, node) in &store.catalog.nodes {
+        text += &format!("host {name} {}\n", u8::from(node.is_alive));
+        for Registration { service, address, is_passing } in node.registrations.values() {
             text += &format!("offer {name} {service} {address} {}\n", u8::from(*is_passing));
         }
     }
@@ -32,18 +32,18 @@ pub fn encode(store: &Store) -> Vec<u8> {
     }
     let saved = store.saved.iter().map(|saved| encode(saved)).collect::<Vec<_>>().concat();
     for line in String::from_utf8_lossy(&saved).lines() {
-        text += &format!("{COPY}{line}\n");
+        text += &format!("{SNAPSHOT_PREFIX}{line}\n");
     }
     text.into_bytes()
 }
 
-/// Reads as far as it goes: a damaged line is left out, and the digest tells.
+/// Decodes a snapshot. Damaged lines are skipped, which the digest reveals.
 pub fn decode(bytes: &[u8]) -> Store {
     let mut store = Store::default();
     let text = String::from_utf8_lossy(bytes);
     let mut saved = String::new();
     for line in text.split_inclusive('\n').filter_map(|line| line.strip_suffix('\n')) {
-        match line.strip_prefix(COPY) {
+        match line.strip_prefix(SNAPSHOT_PREFIX) {
             Some(line) => saved += &format!("{line}\n"),
             None => _ = read(line, &mut store),
         }
@@ -54,19 +54,19 @@ pub fn decode(bytes: &[u8]) -> Store {
 
 fn read(line: &str, store: &mut Store) -> Option<()> {
     let words: Vec<&str> = line.split(' ').collect();
-    let word = |place: usize| Some(Word::from(*words.get(place)?));
-    let number = |place: usize| words.get(place)?.parse::<u64>().ok();
+    let word = |position: usize| Some(Word::from(*words.get(position)?));
+    let number = |position: usize| words.get(position)?.parse::<u64>().ok();
     match words[0] {
         "store" => {
-            (store.index, store.keys_changed, store.catalog.changed) = (number(1)?, number(2)?, number(3)?);
-            (store.named, store.restored) = (number(4)?, number(5)?);
+            (store.index, store.kvs_index, store.catalog.index) = (number(1)?, number(2)?, number(3)?);
+            (store.last_session_id, store.restores) = (number(4)?, number(5)?);
         }
         "key" => {
             let entry = Entry {
                 flags: number(2)?,
-                created: number(3)?,
-                modified: number(4)?,
-                locked: number(5)?,
+                create_index: number(3)?,
+                modify_index: number(4)?,
+                lock_index: number(5)?,
                 session: Some(number(6)?).filter(|session| *session > 0),
                 value: word(7)?,
             };
@@ -74,9 +74,9 @@ fn read(line: &str, store: &mut Store) -> Option<()> {
         }
         "session" => {
             let session = Session {
-                host: word(2)?,
-                needs_host: number(3)? == 1,
-                behaviour: if number(4)? == 1 { Behaviour::Delete } else { Behaviour::Release },
+                node: word(2)?,
+                checks_serf_health: number(3)? == 1,
+                behavior: if number(4)? == 1 { Behavior::Delete } else { Behavior::Release },
                 ttl: number(5)?,
                 lock_delay: number(6)?,
                 service: word(7).filter(|service| !service.is_empty()),
@@ -84,11 +84,11 @@ fn read(line: &str, store: &mut Store) -> Option<()> {
             store.sessions.insert(number(1)?, session);
         }
         "host" => {
-            store.catalog.hosts.insert(word(1)?, Host { is_alive: number(2)? == 1, ..Host::default() });
+            store.catalog.nodes.insert(word(1)?, CatalogNode { is_alive: number(2)? == 1, ..CatalogNode::default() });
         }
         "offer" => {
             let registration = Registration { service: word(2)?, address: word(3)?, is_passing: number(4)? == 1 };
-            store.catalog.hosts.get_mut(words[1])?.registrations.insert(word(2)?, registration);
+            store.catalog.nodes.get_mut(words[1])?.registrations.insert(word(2)?, registration);
         }
         "service" => {
             store.catalog.services.insert(word(1)?, number(2)?);

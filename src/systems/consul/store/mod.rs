@@ -1,9 +1,12 @@
-//! What the servers keep by Raft: keys, and the catalog. One index counts all changes, and what changes nothing counts as none.
+//! The replicated state store: keys, the catalog and sessions. One index counts all changes; a write that changes
+//! nothing leaves it alone.
 
 pub mod catalog;
 mod coding;
 mod request;
 mod sessions;
+#[cfg(test)]
+mod tests;
 
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -13,20 +16,20 @@ use machines::Machine;
 use machines::key_value::Word;
 use sim::fingerprint::Stable;
 
-pub use self::catalog::{Catalog, Host, Listed, Registration};
-pub use self::request::{Answer, Body, Request, Verdict};
-pub use self::sessions::{Behaviour, Session, Turn};
+pub use self::catalog::{Catalog, CatalogNode, Instance, Registration};
+pub use self::request::{Answer, Body, MemberStatus, Request};
+pub use self::sessions::{Behavior, LOCK_FLAG_VALUE, LockChange, Session};
 
-/// A key's value, and when it was created and last changed.
+/// A KV entry.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Entry {
     pub value: Word,
-    /// A number that clients give it, and that means nothing here.
+    /// An opaque number for clients.
     pub flags: u64,
-    pub created: u64,
-    pub modified: u64,
-    /// How often a session has taken it since it was created.
-    pub locked: u64,
+    pub create_index: u64,
+    pub modify_index: u64,
+    /// How often the key has been acquired since it was created or overwritten by a plain put.
+    pub lock_index: u64,
     pub session: Option<u64>,
 }
 
@@ -34,17 +37,17 @@ pub struct Entry {
 pub struct Store {
     pub index: u64,
     pub keys: LiteMap<Word, Entry>,
-    /// When any key last changed.
-    keys_changed: u64,
+    /// The index of the last change of any key.
+    kvs_index: u64,
     pub catalog: Catalog,
     pub sessions: LiteMap<u64, Session>,
-    /// How many sessions there ever were, by which they are named: two never have one name, not even after a restore.
-    named: u64,
-    /// A copy of the store, and how often it was restored: whoever waits for an index is then told.
+    /// Session ids are never reused, not even after a restore.
+    last_session_id: u64,
+    /// The snapshot that `snapshot save` took.
     saved: Option<Arc<Store>>,
-    pub restored: u64,
-    /// Who has had keys since whoever keeps the store last took note of it. It is no part of what is copied.
-    pub turns: Vec<Turn>,
+    pub restores: u64,
+    /// Lock changes that the server has not handled yet. They are not part of snapshots.
+    pub lock_changes: Vec<LockChange>,
 }
 
 impl Default for Store {
@@ -52,53 +55,64 @@ impl Default for Store {
         Store {
             index: 1,
             keys: LiteMap::new(),
-            keys_changed: 1,
+            kvs_index: 1,
             catalog: Catalog::default(),
             sessions: LiteMap::new(),
-            named: 0,
+            last_session_id: 0,
             saved: None,
-            restored: 0,
-            turns: Vec::new(),
+            restores: 0,
+            lock_changes: Vec::new(),
         }
     }
 }
 
 impl Store {
-    /// Whether the key is as its client last saw it; 0: not there.
-    fn is_as_seen(&self, key: &str, cas: Option<u64>) -> bool {
-        cas.is_none_or(|index| self.keys.get(key).map_or(0, |entry| entry.modified) == index)
+    /// Whether a key's ModifyIndex equals `cas`; 0 stands for a missing key.
+    fn matches_cas(&self, key: &str, cas: Option<u64>) -> bool {
+        cas.is_none_or(|index| self.keys.get(key).map_or(0, |entry| entry.modify_index) == index)
     }
 
-    fn change_key(&mut self) -> u64 {
+    fn next_kvs_index(&mut self) -> u64 {
         self.index += 1;
-        self.keys_changed = self.index;
+        self.kvs_index = self.index;
         self.index
     }
 
+    /// Writes a key (`kvsSetTxn`). Its session stays, but its `LockIndex` is overwritten with 0.
     fn put(&mut self, key: &Word, value: &Word, flags: u64) {
-        let known = self.keys.get(key);
-        if known.is_some_and(|known| known.value == *value && known.flags == flags) {
+        let old = self.keys.get(key).cloned();
+        if old.as_ref().is_some_and(|old| old.value == *value && old.flags == flags && old.lock_index == 0) {
             return;
         }
-        let known = known.cloned();
-        let modified = self.change_key();
-        let new = || Entry { value: value.clone(), flags, created: modified, modified, locked: 0, session: None };
-        let entry = known.map_or_else(new, |known| Entry { value: value.clone(), flags, modified, ..known });
+        let modify_index = self.next_kvs_index();
+        let (create_index, session) = old.as_ref().map_or((modify_index, None), |old| (old.create_index, old.session));
+        let entry = Entry { value: value.clone(), flags, create_index, modify_index, lock_index: 0, session };
         self.keys.insert(key.clone(), entry);
+        if old.is_some_and(|old| old.lock_index > 0) {
+            self.record_lock_change(key, 0, true);
+        }
     }
 
-    /// What was copied has its old indexes again, and the next change one that there never was: the log goes on.
+    /// Restores the saved snapshot. Its entries keep their old indexes, while the store's index keeps growing.
     fn restore(&mut self) -> Body {
         let Some(saved) = self.saved.take() else { return Body::Unchanged };
-        let (index, named, restored) = (self.index + 1, self.named, self.restored + 1);
-        *self = Store { index, saved: Some(Arc::clone(&saved)), named, restored, ..(*saved).clone() };
+        let (index, last_session_id, restores) = (self.index + 1, self.last_session_id, self.restores + 1);
+        let lock_changes = std::mem::take(&mut self.lock_changes);
+        *self = Store {
+            index,
+            saved: Some(Arc::clone(&saved)),
+            last_session_id,
+            restores,
+            lock_changes,
+            ..(*saved).clone()
+        };
         Body::Done
     }
 
-    /// The index of a key that is not there is that of all keys: whoever waits for it is woken by others, too.
+    /// Reads a key. The index of a missing key is that of the whole KV store.
     fn get(&self, key: &Word) -> Answer {
         let entry = self.keys.get(key);
-        let index = entry.map_or(self.keys_changed, |entry| entry.modified);
+        let index = entry.map_or(self.kvs_index, |entry| entry.modify_index);
         Answer { index, body: Body::Found(entry.cloned()) }
     }
 }
@@ -108,46 +122,36 @@ impl Machine for Store {
     type Answer = Answer;
 
     fn apply(&mut self, request: &Request) -> Answer {
+        let mut body = Body::Done;
         match request {
-            Request::Put { key, cas, .. } | Request::Delete { key, cas } if !self.is_as_seen(key, *cas) => {
-                return Answer { index: self.index, body: Body::Unchanged };
+            // Deleting a missing key succeeds, whatever the CAS index (`kvsDeleteCASTxn`).
+            Request::Delete { key, .. } if !self.keys.contains_key(key) => {}
+            Request::Put { key, cas, .. } | Request::Delete { key, cas } if !self.matches_cas(key, *cas) => {
+                body = Body::Unchanged;
             }
             Request::Put { key, value, flags, .. } => self.put(key, value, *flags),
             Request::Delete { key, .. } => {
-                if self.keys.remove(key).is_some() {
-                    self.change_key();
-                    self.tell_turn(key, None);
-                }
+                self.keys.remove(key);
+                self.next_kvs_index();
+                self.record_lock_change(key, 0, false);
             }
-            Request::Register { host, registration } => self.register(host, registration),
-            Request::Deregister { host, service } => self.deregister(host, service),
-            Request::Reconcile(members) => members.iter().for_each(|(host, verdict)| self.judge(host, *verdict)),
-            Request::CreateSession(session) => {
-                let body = self.create_session(session);
-                return Answer { index: self.index, body };
+            Request::Register { node, registration } => self.register(node, registration),
+            Request::Deregister { node, service } => self.deregister(node, service),
+            Request::Reconcile(members) => {
+                members.iter().for_each(|(node, status)| self.set_member_status(node, *status))
             }
+            Request::CreateSession(session) => body = self.create_session(session),
             Request::DestroySession(session) => self.destroy_session(*session),
-            Request::Acquire { key, value, session, is_in_lock_delay } => {
-                let body = if *is_in_lock_delay { Body::Unchanged } else { self.acquire(key, value, *session) };
-                return Answer { index: self.index, body };
-            }
-            Request::Release { key, session } => {
-                let body = self.release(key, *session);
-                return Answer { index: self.index, body };
-            }
+            Request::Acquire { key, value, session } => body = self.acquire(key, value, *session),
+            Request::Release { key, value, session } => body = self.release(key, value, *session),
             Request::Save => {
-                self.saved = Some(Arc::new(Store { saved: None, turns: Vec::new(), ..self.clone() }));
-                return Answer { index: self.index, body: Body::Done };
+                self.saved = Some(Arc::new(Store { saved: None, lock_changes: Vec::new(), ..self.clone() }))
             }
-            Request::Restore => {
-                let body = self.restore();
-                return Answer { index: self.index, body };
-            }
+            Request::Restore => body = self.restore(),
             Request::Get(_) | Request::Instances { .. } | Request::NodeServices(_) => return self.read(request),
         }
-        // What has failed or is gone takes its sessions with it.
-        self.end_sessions();
-        Answer { index: self.index, body: Body::Done }
+        self.invalidate_unhealthy_sessions();
+        Answer { index: self.index, body }
     }
 
     fn is_read(request: &Request) -> bool {
@@ -157,16 +161,17 @@ impl Machine for Store {
     fn read(&self, request: &Request) -> Answer {
         match request {
             Request::Get(key) => self.get(key),
-            Request::Instances { service, is_healthy } => self.instances(service, *is_healthy),
-            Request::NodeServices(host) => self.offers(host),
+            Request::Instances { service, passing_only } => self.instances(service, *passing_only),
+            Request::NodeServices(node) => self.node_services(node),
             _ => Answer::default(),
         }
     }
 
     fn digest(&self) -> u64 {
         let mut hasher = Stable::default();
-        let Store { index, keys, keys_changed, catalog, sessions, named, saved, restored, turns: _ } = self;
-        (index, keys, keys_changed, catalog, sessions, named, saved, restored).hash(&mut hasher);
+        let Store { index, keys, kvs_index, catalog, sessions, last_session_id, saved, restores, lock_changes: _ } =
+            self;
+        (index, keys, kvs_index, catalog, sessions, last_session_id, saved, restores).hash(&mut hasher);
         hasher.finish()
     }
 
@@ -176,119 +181,5 @@ impl Machine for Store {
 
     fn decode(bytes: &[u8]) -> Store {
         coding::decode(bytes)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn offer(service: &str, is_passing: bool) -> Registration {
-        Registration { service: service.into(), address: "c1".into(), is_passing }
-    }
-
-    fn session(host: &str, behaviour: Behaviour) -> Request {
-        let service = Some("web".into());
-        let session = Session { host: host.into(), needs_host: true, service, behaviour, ttl: 10, lock_delay: 15 };
-        Request::CreateSession(session)
-    }
-
-    fn acquire(key: &str, session: u64) -> Request {
-        Request::Acquire { key: key.into(), value: "c1".into(), session, is_in_lock_delay: false }
-    }
-
-    /// With a host, a service, a session and a key that it has.
-    fn held(behaviour: Behaviour) -> (Store, u64) {
-        let mut store = Store::default();
-        store.apply(&Request::Register { host: "c1".into(), registration: offer("web", true) });
-        let Body::Session(id) = store.apply(&session("c1", behaviour)).body else { panic!("{store:?}") };
-        assert_eq!(store.apply(&acquire("printer", id)).body, Body::Acquired(1));
-        (store, id)
-    }
-
-    #[test]
-    fn a_session_ends_with_what_it_hangs_on() {
-        let gone = |verdict| Request::Reconcile(vec![("c1".into(), verdict)]);
-        for end in [
-            gone(Verdict::Failed),
-            gone(Verdict::Gone),
-            Request::Register { host: "c1".into(), registration: offer("web", false) },
-            Request::Deregister { host: "c1".into(), service: "web".into() },
-        ] {
-            let (mut store, id) = held(Behaviour::Release);
-            store.apply(&end);
-            assert!(store.sessions.is_empty(), "{end}");
-            assert!(store.keys.values().all(|entry| entry.session.is_none()), "{end}");
-            assert_eq!(store.turns.last().map(|turn| turn.delay), Some(15), "{end}");
-            assert_eq!(store.apply(&acquire("printer", id)).body, Body::Unchanged, "{end}");
-            assert_eq!(store.apply(&session("c1", Behaviour::Release)).body, Body::Unchanged, "{end}");
-        }
-    }
-
-    #[test]
-    fn a_deleted_key_counts_its_holders_anew() {
-        for (behaviour, locked) in [(Behaviour::Release, 2), (Behaviour::Delete, 1)] {
-            let (mut store, id) = held(behaviour);
-            store.apply(&Request::DestroySession(id));
-            let Body::Session(id) = store.apply(&session("c1", behaviour)).body else { panic!("{store:?}") };
-            assert_eq!(store.apply(&acquire("printer", id)).body, Body::Acquired(locked));
-            assert_eq!(store.apply(&acquire("printer", id)).body, Body::Acquired(locked), "it has it already");
-        }
-    }
-
-    #[test]
-    fn bytes_and_back_and_cut_short() {
-        let (mut store, _) = held(Behaviour::Delete);
-        store.apply(&Request::Save);
-        store.apply(&Request::Put { key: "x".into(), value: "1".into(), flags: 42, cas: None });
-        store.turns.clear();
-        let bytes = store.encode();
-        assert_eq!(Store::decode(&bytes), store);
-        for short in [0, 3, bytes.len() / 2, bytes.len() - 1] {
-            assert_ne!(Store::decode(&bytes[..short]).digest(), store.digest(), "{short}");
-        }
-    }
-
-    /// All but the names of sessions, which would then be given twice, and the index of what comes next.
-    #[test]
-    fn a_restore_takes_everything_back() {
-        let mut store = Store::default();
-        assert_eq!(store.apply(&Request::Restore).body, Body::Unchanged, "there is no copy");
-        let put = |value: &str| Request::Put { key: "x".into(), value: value.into(), flags: 0, cas: None };
-        store.apply(&put("1"));
-        store.apply(&Request::Save);
-        store.apply(&put("2"));
-        store.apply(&Request::Register { host: "c1".into(), registration: offer("web", true) });
-        let Body::Session(first) = store.apply(&session("c1", Behaviour::Release)).body else { panic!("{store:?}") };
-        let before = store.index;
-        assert_eq!(store.apply(&Request::Restore).index, before + 1);
-        assert_eq!(store.get(&"x".into()).index, 2, "its own is the old one");
-        assert_eq!(store.keys[&Word::from("x")].value, Word::from("1"));
-        assert!(store.catalog.hosts.is_empty() && store.sessions.is_empty());
-        store.apply(&Request::Register { host: "c1".into(), registration: offer("web", true) });
-        assert_ne!(store.apply(&session("c1", Behaviour::Release)).body, Body::Session(first));
-    }
-
-    /// What changes nothing wakes nobody.
-    #[test]
-    fn an_index_counts_changes() {
-        let mut store = Store::default();
-        let put = |value: &str, cas| Request::Put { key: "x".into(), value: value.into(), flags: 0, cas };
-        for (request, index) in [
-            (put("1", None), 2),
-            (put("1", None), 2),
-            (put("2", Some(1)), 2),
-            (put("2", Some(2)), 3),
-            (Request::Register { host: "c1".into(), registration: offer("web", true) }, 4),
-            (Request::Register { host: "c1".into(), registration: offer("web", true) }, 4),
-            (Request::Reconcile(vec![("c1".into(), Verdict::Alive)]), 4),
-            (Request::Reconcile(vec![("c1".into(), Verdict::Failed)]), 5),
-        ] {
-            assert_eq!(store.apply(&request).index, index, "{request}");
-        }
-        let health = Request::Instances { service: "web".into(), is_healthy: true };
-        assert_eq!(store.read(&health), Answer { index: 5, body: Body::Instances(Vec::new()) });
-        assert_eq!(store.read(&Request::Get("x".into())).index, 3);
-        assert_eq!(store.read(&Request::Get("y".into())).index, 3, "that of all keys");
     }
 }

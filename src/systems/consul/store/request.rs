@@ -1,14 +1,15 @@
-//! What the store is asked.
+//! Requests to the state store, and their answers.
 
 use std::fmt;
 
 use itertools::Itertools;
 use machines::key_value::Word;
+use sim::NodeId;
 use text::{Text, text};
 
 use super::Entry;
-use super::catalog::{Listed, Registration};
-use super::sessions::{Behaviour, Session};
+use super::catalog::{Instance, Registration};
+use super::sessions::{Behavior, Session};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Request {
@@ -23,55 +24,54 @@ pub enum Request {
         cas: Option<u64>,
     },
     Get(Word),
-    /// This is offered at a host: it and its agent have one name.
+    /// Registers a service on a node.
     Register {
-        host: Word,
+        node: Word,
         registration: Registration,
     },
     Deregister {
-        host: Word,
+        node: Word,
         service: Word,
     },
     CreateSession(Session),
     DestroySession(u64),
-    /// A session wants a key for itself.
+    /// Locks a key for a session.
     Acquire {
         key: Word,
         value: Word,
         session: u64,
-        /// Set by a server that knows that the key's lock-delay has not yet expired.
-        is_in_lock_delay: bool,
     },
     Release {
         key: Word,
+        value: Word,
         session: u64,
     },
-    /// Keeps a copy of all, and takes it back.
+    /// `snapshot save`; `Restore` brings the saved state back.
     Save,
     Restore,
-    /// What gossip has it of members.
-    Reconcile(Vec<(Word, Verdict)>),
-    /// Instances of a service, all or the healthy ones.
+    /// Applies gossip's member statuses to the catalog.
+    Reconcile(Vec<(Word, MemberStatus)>),
+    /// Lists a service's instances.
     Instances {
         service: Word,
-        is_healthy: bool,
+        passing_only: bool,
     },
-    /// What the catalog has of a host.
+    /// Lists a node's services.
     NodeServices(Word),
 }
 
-/// What becomes of a member in the catalog.
+/// A member's status, as the leader writes it to the catalog.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
-pub enum Verdict {
+pub enum MemberStatus {
     Alive,
     Failed,
-    /// It has left, or is forgotten: so is all that it offers.
-    Gone,
+    /// The member left or was reaped. Its node and services are removed.
+    Left,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Answer {
-    /// Of what was asked for: whoever asks again with it hears of the next change.
+    /// The index from which a blocking query waits for the next change (`X-Consul-Index`).
     pub index: u64,
     pub body: Body,
 }
@@ -80,22 +80,33 @@ pub struct Answer {
 pub enum Body {
     #[default]
     Done,
-    /// The condition does not hold, and nothing has changed.
+    /// A check-and-set, acquire or release returned false.
     Unchanged,
     Found(Option<Entry>),
     Session(u64),
-    /// So many have had the key (`LockIndex`).
+    /// The key was locked, and has this `LockIndex`.
     Acquired(u64),
-    Instances(Vec<Listed>),
+    Instances(Vec<Instance>),
     NodeServices(Vec<Registration>),
+    /// The result of a session renewal.
+    Renewed {
+        exists: bool,
+    },
+    /// The Raft configuration.
+    Peers {
+        voters: Vec<NodeId>,
+        non_voters: Vec<NodeId>,
+    },
+    /// The state store's error.
+    Rejected(&'static str),
 }
 
-impl Verdict {
+impl MemberStatus {
     fn word(self) -> &'static str {
         match self {
-            Verdict::Alive => "alive",
-            Verdict::Failed => "failed",
-            Verdict::Gone => "left",
+            MemberStatus::Alive => "alive",
+            MemberStatus::Failed => "failed",
+            MemberStatus::Left => "left",
         }
     }
 }
@@ -119,30 +130,30 @@ impl fmt::Display for Request {
                 with_cas(f, *cas)
             }
             Request::Get(key) => write!(f, "get {key}"),
-            Request::Register { host, registration } => {
+            Request::Register { node, registration } => {
                 write!(
                     f,
-                    "register {} {host}{}",
+                    "register {} {node}{}",
                     registration.service,
                     if registration.is_passing { "" } else { " critical" }
                 )
             }
-            Request::Deregister { host, service } => write!(f, "deregister {service} {host}"),
-            Request::CreateSession(Session { host, behaviour, .. }) => {
-                write!(f, "session create {host}{}", if *behaviour == Behaviour::Delete { " delete" } else { "" })
+            Request::Deregister { node, service } => write!(f, "deregister {service} {node}"),
+            Request::CreateSession(Session { node, behavior, .. }) => {
+                write!(f, "session create {node}{}", if *behavior == Behavior::Delete { " delete" } else { "" })
             }
             Request::DestroySession(session) => write!(f, "session destroy {session}"),
             Request::Acquire { key, session, .. } => write!(f, "acquire {key} {session}"),
-            Request::Release { key, session } => write!(f, "release {key} {session}"),
+            Request::Release { key, session, .. } => write!(f, "release {key} {session}"),
             Request::Save => f.write_str("snapshot save"),
             Request::Restore => f.write_str("snapshot restore"),
             Request::Reconcile(members) => {
-                let words = members.iter().map(|(host, verdict)| format!("{host} {}", verdict.word()));
+                let words = members.iter().map(|(node, status)| format!("{node} {}", status.word()));
                 f.write_str(&words.collect::<Vec<_>>().join(", "))
             }
-            Request::Instances { service, is_healthy: true } => write!(f, "health {service}"),
+            Request::Instances { service, passing_only: true } => write!(f, "health {service}"),
             Request::Instances { service, .. } => write!(f, "catalog {service}"),
-            Request::NodeServices(host) => write!(f, "node-services {host}"),
+            Request::NodeServices(node) => write!(f, "node-services {node}"),
         }
     }
 }
@@ -150,12 +161,18 @@ impl fmt::Display for Request {
 impl Answer {
     /// The answer as it is shown to the user.
     pub fn text(&self) -> Text {
+        let names = |ids: &[NodeId]| Text::data(ids.iter().map(|id| format!("n{}", id.0 + 1)).join(" "));
         match &self.body {
-            Body::Done => text!("ok"),
+            Body::Done | Body::Renewed { exists: true } => text!("ok"),
+            Body::Rejected(reason) => Text::from(*reason),
+            Body::Peers { voters, non_voters } if non_voters.is_empty() => names(voters),
+            Body::Peers { voters, non_voters } => {
+                text!("{voters}, non-voters {non_voters}", voters = names(voters), non_voters = names(non_voters))
+            }
             Body::Unchanged => Text::verbatim("false"),
             Body::Session(session) => text!("session {session}"),
-            Body::Acquired(locked) => text!("acquired, LockIndex {locked}"),
-            Body::Found(None) => text!("not found"),
+            Body::Acquired(lock_index) => text!("acquired, LockIndex {locked}", locked = lock_index),
+            Body::Found(None) | Body::Renewed { exists: false } => text!("not found"),
             Body::Found(Some(entry)) => Text::data(&entry.value),
             Body::Instances(instances) if instances.is_empty() => text!("no instances"),
             Body::Instances(instances) => Text::data(instances.iter().map(|one| &one.address).join(" ")),

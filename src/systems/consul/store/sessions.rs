@@ -1,16 +1,18 @@
-//! Sessions: what an agent's host holds in the store as long as the host is there, its checks pass, or somebody renews it. What ends a
-//! session frees its keys, and each key is then left alone for a while: its holder may not know yet.
+//! Sessions and locks (`state/session.go`, and the lock operations of `state/kvs.go`).
 
 use litemap::LiteMap;
 use machines::key_value::Word;
 
-use super::catalog::Host;
+use super::catalog::CatalogNode;
 use super::request::Body;
 use super::{Entry, Store};
 
-/// What becomes of a session's keys when it ends.
+/// The flags with which the `api` library marks a key as a lock (`LockFlagValue`).
+pub const LOCK_FLAG_VALUE: u64 = 0x2ddc_cbc0_58a5_0c18;
+
+/// What happens to a session's keys when it is invalidated.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, text::Inspect)]
-pub enum Behaviour {
+pub enum Behavior {
     #[default]
     Release,
     Delete,
@@ -18,68 +20,74 @@ pub enum Behaviour {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Session {
-    pub host: Word,
-    /// It ends when gossip has its host for failed (`serfHealth`).
-    pub needs_host: bool,
-    /// It ends when the check of this service fails.
+    pub node: Word,
+    /// Whether the session is bound to the node's `serfHealth` check.
+    pub checks_serf_health: bool,
+    /// The service to whose check the session is bound.
     pub service: Option<Word>,
-    pub behaviour: Behaviour,
-    /// In seconds, as the other; none if nobody has to renew it.
+    pub behavior: Behavior,
+    /// In seconds; 0 if the session needs no renewal.
     pub ttl: u64,
+    /// In seconds.
     pub lock_delay: u64,
 }
 
-/// Somebody has a key from now on, or nobody.
+/// A change of a key's holder or `LockIndex`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
-pub struct Turn {
-    /// How often the store was restored, and its index.
-    pub at: (u64, u64),
+pub struct LockChange {
+    /// The store's index and restore count after the change.
+    pub index: u64,
+    pub restores: u64,
     pub key: Word,
-    /// How often the key was taken, and by whom the last time if that one still has it; none if there is no such key.
-    pub held: Option<(u64, Option<u64>)>,
-    /// It was freed because a session has ended, and is to be left alone for so many seconds.
-    pub delay: u64,
+    /// The key's `LockIndex` and session, or `None` if it was deleted.
+    pub state: Option<(u64, Option<u64>)>,
+    /// The lock-delay that the change starts, in seconds.
+    pub lock_delay: u64,
+    /// Whether a plain put caused the change.
+    pub is_put: bool,
 }
 
 impl Session {
-    /// Whether all that it hangs on is well.
-    fn is_well(&self, hosts: &LiteMap<Word, Host>) -> bool {
-        let Some(host) = hosts.get(&self.host) else { return false };
-        let passes = |service| host.registrations.get(service).is_some_and(|registration| registration.is_passing);
-        (host.is_alive || !self.needs_host) && self.service.as_ref().is_none_or(passes)
+    /// Why the session cannot exist, if its node or one of its checks is missing or critical (`validateSessionChecksTxn`).
+    fn check_error(&self, nodes: &LiteMap<Word, CatalogNode>) -> Option<&'static str> {
+        let Some(node) = nodes.get(&self.node) else { return Some("Missing node registration") };
+        if self.checks_serf_health && !node.is_alive {
+            return Some("Check 'serfHealth' is in critical state");
+        }
+        match node.registrations.get(self.service.as_ref()?) {
+            None => Some("Missing check 'service' registration"),
+            Some(registration) => (!registration.is_passing).then_some("Check 'service' is in critical state"),
+        }
     }
 }
 
 impl Store {
-    pub(super) fn tell_turn(&mut self, key: &Word, delay: Option<u64>) {
-        let held = self.keys.get(key).map(|entry| (entry.locked, entry.session));
-        self.turns.push(Turn {
-            at: (self.restored, self.index),
-            key: key.clone(),
-            held,
-            delay: delay.unwrap_or_default(),
-        });
+    pub(super) fn record_lock_change(&mut self, key: &Word, lock_delay: u64, is_put: bool) {
+        let state = self.keys.get(key).map(|entry| (entry.lock_index, entry.session));
+        let (index, restores, key) = (self.index, self.restores, key.clone());
+        self.lock_changes.push(LockChange { index, restores, key, state, lock_delay, is_put });
     }
 
     pub(super) fn create_session(&mut self, session: &Session) -> Body {
-        if !session.is_well(&self.catalog.hosts) {
-            return Body::Unchanged;
+        if let Some(error) = session.check_error(&self.catalog.nodes) {
+            return Body::Rejected(error);
         }
         self.index += 1;
-        self.named += 1;
-        self.sessions.insert(self.named, session.clone());
-        Body::Session(self.named)
+        self.last_session_id += 1;
+        self.sessions.insert(self.last_session_id, session.clone());
+        Body::Session(self.last_session_id)
     }
 
-    /// Those that hang on what has just failed.
-    pub(super) fn end_sessions(&mut self) {
-        let hosts = &self.catalog.hosts;
-        let over = self.sessions.iter().filter(|(_, session)| !session.is_well(hosts)).map(|(id, _)| *id);
-        for id in over.collect::<Vec<u64>>() {
+    /// Invalidates the sessions whose node or checks are missing or critical.
+    pub(super) fn invalidate_unhealthy_sessions(&mut self) {
+        let nodes = &self.catalog.nodes;
+        let unhealthy = self.sessions.iter().filter(|(_, session)| session.check_error(nodes).is_some());
+        for id in unhealthy.map(|(id, _)| *id).collect::<Vec<u64>>() {
             self.destroy_session(id);
         }
     }
 
+    /// Releases or deletes a session's keys and starts their lock-delay (`deleteSessionTxn`).
     pub(super) fn destroy_session(&mut self, id: u64) {
         let Some(session) = self.sessions.remove(&id) else { return };
         let held = self.keys.iter().filter(|(_, entry)| entry.session == Some(id)).map(|(key, _)| key.clone());
@@ -88,45 +96,48 @@ impl Store {
             self.index += 1;
         }
         for key in held {
-            let modified = self.change_key();
-            match session.behaviour {
-                Behaviour::Release => {
+            let index = self.next_kvs_index();
+            match session.behavior {
+                Behavior::Release => {
                     if let Some(entry) = self.keys.get_mut(&key) {
-                        (entry.session, entry.modified) = (None, modified);
+                        (entry.session, entry.modify_index) = (None, index);
                     }
                 }
-                Behaviour::Delete => _ = self.keys.remove(&key),
+                Behavior::Delete => _ = self.keys.remove(&key),
             }
-            self.tell_turn(&key, Some(session.lock_delay));
+            self.record_lock_change(&key, session.lock_delay, false);
         }
     }
 
-    /// Who has the key already keeps it, and the number by which it has it.
+    /// Locks a key (`kvsLockTxn`). A session that already holds it keeps its `LockIndex`.
     pub(super) fn acquire(&mut self, key: &Word, value: &Word, session: u64) -> Body {
-        let known = self.keys.get(key);
-        let holder = known.and_then(|entry| entry.session);
-        if !self.sessions.contains_key(&session) || holder.is_some_and(|holder| holder != session) {
+        if !self.sessions.contains_key(&session) {
+            return Body::Rejected("invalid session");
+        }
+        let (lock_index, holder) = self.keys.get(key).map_or((0, None), |entry| (entry.lock_index, entry.session));
+        if holder.is_some_and(|holder| holder != session) {
             return Body::Unchanged;
         }
-        let locked = known.map_or(0, |entry| entry.locked) + u64::from(holder.is_none());
-        let (created, flags) = known.map_or((None, 0), |entry| (Some(entry.created), entry.flags));
-        let modified = self.change_key();
-        let created = created.unwrap_or(modified);
-        let entry = Entry { value: value.clone(), flags, created, modified, locked, session: Some(session) };
-        self.keys.insert(key.clone(), entry);
-        self.tell_turn(key, None);
-        Body::Acquired(locked)
+        let lock_index = lock_index + u64::from(holder.is_none());
+        self.set_lock_entry(key, value, lock_index, Some(session));
+        Body::Acquired(lock_index)
     }
 
-    pub(super) fn release(&mut self, key: &Word, session: u64) -> Body {
-        if self.keys.get(key).is_none_or(|entry| entry.session != Some(session)) {
+    /// Unlocks a key without a lock-delay (`kvsUnlockTxn`).
+    pub(super) fn release(&mut self, key: &Word, value: &Word, session: u64) -> Body {
+        let Some(entry) = self.keys.get(key).filter(|entry| entry.session == Some(session)) else {
             return Body::Unchanged;
-        }
-        let modified = self.change_key();
-        if let Some(entry) = self.keys.get_mut(key) {
-            (entry.session, entry.modified) = (None, modified);
-        }
-        self.tell_turn(key, None);
+        };
+        self.set_lock_entry(key, value, entry.lock_index, None);
         Body::Done
+    }
+
+    /// Acquire and release also overwrite the key's value and flags.
+    fn set_lock_entry(&mut self, key: &Word, value: &Word, lock_index: u64, session: Option<u64>) {
+        let modify_index = self.next_kvs_index();
+        let create_index = self.keys.get(key).map_or(modify_index, |entry| entry.create_index);
+        let (value, flags) = (value.clone(), LOCK_FLAG_VALUE);
+        self.keys.insert(key.clone(), Entry { value, flags, create_index, modify_index, lock_index, session });
+        self.record_lock_change(key, 0, false);
     }
 }

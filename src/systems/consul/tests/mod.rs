@@ -1,8 +1,8 @@
 //! Runs through the world itself.
 
-mod behaviours;
+mod locks;
 mod seeds;
-mod serving;
+mod services;
 
 use super::Consul;
 

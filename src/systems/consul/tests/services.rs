@@ -1,6 +1,6 @@
 //! Instances and callers with this registry.
 
-use services::trial;
+use ::services::trial;
 use sim::{Crash, Span};
 
 use crate::Consul;

@@ -1,9 +1,9 @@
-//! What it is beside other stores: the ways to read it, and what its history says to a judge.
+//! The read modes for the CAP comparison, and the history as the checker reads it.
 
 use checker_types::Value;
 use describe::{Said, Store};
 
-use crate::input::Ask;
+use crate::rpc::{Datacenter, Method, Rpc};
 use crate::store::{Body, Request};
 use crate::{Operation, Outcome};
 
@@ -14,10 +14,11 @@ const fn store(manner: &'static str, read: &'static str) -> Store {
 pub const STORES: &[Store] =
     &[store("", "get KEY"), store("consistent reads", "get KEY --consistent"), store("stale reads", "get KEY --stale")];
 
-/// Of one key, in the agent's own datacenter: all else is no register's.
+/// Converts a plain KV operation for the checker. Keys in dc2 are registers of their own.
 pub fn said(operation: &Operation, answer: Option<&Outcome>) -> Option<Said> {
-    let Operation::Ask(Ask { request, datacenter: None, .. }) = operation else { return None };
-    let pair = |key: &str, value: Value| Value::list([Value::text(key), value]);
+    let Operation::Rpc(Rpc { method: Method::Store(request), .. }, datacenter) = operation else { return None };
+    let prefix = if *datacenter == Datacenter::Dc2 { "dc2/" } else { "" };
+    let pair = |key: &str, value: Value| Value::list([Value::text(&format!("{prefix}{key}")), value]);
     let (function, value) = match request {
         Request::Put { key, value, cas: None, .. } => ("put", pair(key, Value::text(value))),
         Request::Delete { key, cas: None } => ("delete", pair(key, Value::Nil)),
