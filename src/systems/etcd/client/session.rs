@@ -159,7 +159,7 @@ impl Client {
     }
 
     pub(super) fn on_keep_alive_failed(&mut self, error: &'static str, ctx: &mut Ctx<'_>) {
-        ctx.note("the keep-alive stream of {0} fails: {1}", [ctx.me().into(), Text::verbatim(error).into()]);
+        ctx.note("{0}'s keep-alive stream fails: {1}", [ctx.me().into(), Text::verbatim(error).into()]);
         self.session.stream = Stream::Backoff;
         if self.config.flaws.keepalive_not_retried {
             ctx.cancel_timer(Timer::KeepAlive);

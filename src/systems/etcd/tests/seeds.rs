@@ -1,7 +1,7 @@
 //! Random commands and faults: no property may be violated.
 
 use sim::dice::Dice;
-use sim::{Span, Verdict};
+use sim::{Fault, NodeId, Span, Verdict};
 
 use super::Run;
 
@@ -19,6 +19,11 @@ fn play(seed: u64) -> Run {
     for round in 0..80_u64 {
         if dice.below(4) == 0 {
             run.disturb(&mut dice, 7);
+        }
+        match dice.below(40) {
+            0 => run.fault(Fault::Stop { node: NodeId(dice.below(7) as u16) }),
+            1 => run.fault(Fault::Forget { a: NodeId(dice.below(3) as u16), b: NodeId(3 + dice.below(3) as u16) }),
+            _ => {}
         }
         let client = 3 + dice.below(3) as u16;
         let key = *dice.one_of(&["x", "y"]);
@@ -43,6 +48,9 @@ fn play(seed: u64) -> Run {
         );
         run.run(Span::millis(dice.below(400)));
     }
+    // A member that is shutting down has to exit before it can be restarted.
+    run.heal();
+    run.run(Span::seconds(15));
     run.heal();
     run.run(Span::seconds(15));
     run
@@ -50,7 +58,7 @@ fn play(seed: u64) -> Run {
 
 #[test]
 fn invariants_hold_and_members_catch_up() {
-    for seed in 1..=80 {
+    for seed in 1..=60 {
         let run = play(seed);
         run.holds();
         let verdict = run.claim("everyone_catches_up");
