@@ -1,11 +1,13 @@
-//! What can be chosen of it before a run, its flaws, and the milestones that scripts wait for.
+//! Options, seeded bugs and milestones.
 
 use sim::{Flaw, Milestone, OptionSpec, Settings, Span};
 
-/// How long a copy or a report may take, and how long until it is sent again.
-pub const PATIENCE: Span = Span::seconds(3);
-/// How often a server looks for clients that nobody has confirmed for long.
-pub const CLEAN: Span = Span::seconds(5);
+/// The timeout of a sync or a snapshot request, and the delay before a failed sync is retried.
+pub const SYNC_TIMEOUT: Span = Span::seconds(3);
+/// The interval at which unverified clients expire.
+pub const CLEAN_INTERVAL: Span = Span::seconds(5);
+/// The interval of `UnhealthyMemberInfoReportTask`.
+pub const UNHEALTHY_REPORT_INTERVAL: Span = Span::seconds(5);
 
 pub const OPTIONS: [OptionSpec; 5] = [
     OptionSpec::span(

@@ -1,10 +1,10 @@
-//! How it shows itself, for any system whose servers keep clients so.
+//! Views of Distro, for any system that embeds it.
 
 use describe::{Fill, LegendLine, Row, Shape, Tag};
 use sim::{NodeId, World};
 use text::{Text, text};
 
-use super::{Datum, Keeper, Message, Replica};
+use super::{Datum, DistroSystem, Message, Replica};
 
 pub const CHINESE: &str = include_str!("chinese.txt");
 pub const RELEASED: &str = include_str!("released.txt");
@@ -45,10 +45,10 @@ pub fn legend() -> LegendLine {
     LegendLine { shape: Shape::Proposal, fill: Fill::Agreed, words: text!("Distro sync") }
 }
 
-/// Whom this server takes to be there, and how many clients are its own.
-pub fn rows<P: Keeper>(world: &World<P>, server: &Replica<P::Datum>) -> Vec<Row> {
+/// The number of clients for which a server is responsible, and its view of the members.
+pub fn rows<P: DistroSystem>(world: &World<P>, server: &Replica<P::Datum>) -> Vec<Row> {
     let name = |id: NodeId| world.roster().name(id);
-    let own = server.clients.keys().filter(|id| server.answers_for(**id)).count();
+    let own = server.clients.keys().filter(|id| server.is_responsible(**id)).count();
     let mut rows = vec![Row::new("responsible for", text!("{own} of {all} clients", all = server.clients.len()))];
     if !server.loading.is_done {
         rows.push(Row::new("snapshot", "not loaded"));
@@ -56,7 +56,7 @@ pub fn rows<P: Keeper>(world: &World<P>, server: &Replica<P::Datum>) -> Vec<Row>
     rows.extend(
         server
             .members
-            .others()
+            .peers()
             .map(|other| Row::new(Text::data(name(other)), Text::verbatim(server.members.state(other).name()))),
     );
     rows

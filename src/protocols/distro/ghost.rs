@@ -1,13 +1,13 @@
-//! What no single server knows: whether what is said of a client is what the client has said.
+//! Ghost state: whether a client's data was changed by anyone but the client.
 
 use sim::{Judgements, What, Witness};
 use text::text;
 
-use super::{Keeper, Output};
+use super::{DistroSystem, Output};
 
-/// The claims that are judged here, as things happen.
+/// The invariants that are checked as events happen.
 #[derive(Clone, Copy)]
-pub enum Judged {
+pub enum Invariant {
     Writer,
 }
 
@@ -17,14 +17,14 @@ pub struct Ghost {
 }
 
 impl Ghost {
-    pub fn witness<P: Keeper>(&mut self, seen: &Witness<'_, P>) {
+    pub fn witness<P: DistroSystem>(&mut self, seen: &Witness<'_, P>) {
         let What::Output { output } = seen.what else { return };
-        let is_right = match P::told(output) {
+        let holds = match P::as_output(output) {
             Some(Output::Published(_)) => true,
             Some(Output::Overwritten(_)) => false,
             Some(Output::Changed(_)) | None => return,
         };
-        self.judgements.judge(Judged::Writer as u8, is_right, &[seen.node], || {
+        self.judgements.judge(Invariant::Writer as u8, holds, &[seen.node], || {
             text!("overwrote the data of its own client with a replica from another server")
         });
     }

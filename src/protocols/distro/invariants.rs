@@ -1,14 +1,14 @@
-//! What servers promise of the clients that they keep, for any system that keeps them so.
+//! Distro's properties, for any system that embeds it.
 
 use sim::{Claim, Expectation, Verdict, World};
 use text::text;
 
-use super::ghost::Judged;
-use super::{Id, Keeper, Replica, replicas};
+use super::ghost::Invariant;
+use super::{DistroSystem, Id, Replica, replicas};
 
 pub const COUNT: usize = 3;
 
-pub const fn claims<P: Keeper>() -> [Claim<P>; COUNT] {
+pub const fn claims<P: DistroSystem>() -> [Claim<P>; COUNT] {
     [
         Claim {
             name: "servers_agree_on_clients",
@@ -20,7 +20,7 @@ pub const fn claims<P: Keeper>() -> [Claim<P>; COUNT] {
             name: "only_its_server_changes_a_client",
             says: "A client's data is changed only by its responsible server, at the client's request",
             expectation: Expectation::Always,
-            check: |world| P::remembered(world.ghost()).judgements.verdict(Judged::Writer as u8, world.roster()),
+            check: |world| P::ghost(world.ghost()).judgements.verdict(Invariant::Writer as u8, world.roster()),
         },
         Claim {
             name: "the_gone_are_forgotten",
@@ -31,15 +31,15 @@ pub const fn claims<P: Keeper>() -> [Claim<P>; COUNT] {
     ]
 }
 
-fn answers<P: Keeper>(world: &World<P>, id: Id) -> Option<&Replica<P::Datum>> {
-    replicas(world).find(|server| server.answers_for(id))
+fn responsible_server<P: DistroSystem>(world: &World<P>, id: Id) -> Option<&Replica<P::Datum>> {
+    replicas(world).find(|server| server.is_responsible(id))
 }
 
-fn servers_agree_on_clients<P: Keeper>(world: &World<P>) -> Verdict {
+fn servers_agree_on_clients<P: DistroSystem>(world: &World<P>) -> Verdict {
     let mut verdict = Verdict::Vacuous;
     for server in replicas(world) {
         let published = server.clients.iter().filter(|(_, client)| client.has_published());
-        for (id, client) in published.filter(|(id, _)| server.answers_for(**id)) {
+        for (id, client) in published.filter(|(id, _)| server.is_responsible(**id)) {
             verdict = Verdict::Holds;
             let has = |other: &&Replica<P::Datum>| other.clients.get(id).is_none_or(|copy| copy.data != client.data);
             if let Some(other) = replicas(world).find(has) {
@@ -52,12 +52,12 @@ fn servers_agree_on_clients<P: Keeper>(world: &World<P>) -> Verdict {
     verdict
 }
 
-fn the_gone_are_forgotten<P: Keeper>(world: &World<P>) -> Verdict {
+fn the_gone_are_forgotten<P: DistroSystem>(world: &World<P>) -> Verdict {
     let mut verdict = Verdict::Vacuous;
     for server in replicas(world) {
         for id in server.clients.keys() {
             verdict = Verdict::Holds;
-            if answers(world, *id).is_none() {
+            if responsible_server(world, *id).is_none() {
                 let (name, client) = (world.roster().name(server.me), world.roster().name(id.client));
                 let says = text!("{name} still keeps an old connection of client {client}");
                 return Verdict::Violated { says, nodes: vec![server.me] };

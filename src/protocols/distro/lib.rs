@@ -1,16 +1,13 @@
-//! Distro: how the servers of Nacos keep what is there only as long as its client is. A part of such a system, and none by itself.
+//! Distro, the AP protocol with which Nacos servers replicate ephemeral clients. It is a component, not a system.
 //!
-//! # Who answers for whom
-//! Every server knows all clients and answers everybody. *One* is responsible for each client: the server that it is connected to, or,
-//! where a client has no connection and only says from time to time that it lives, the one that a hash names. That server alone changes
-//! what the client has published, and gives the others copies of it: a second later, so that several changes become one; again, until the
-//! copy is confirmed. Every five seconds it tells all others the revisions of its clients, and whoever has another is sent the client anew.
-//! Nothing is on a disk: a server that starts copies all that another one knows.
+//! Every server stores all clients and serves reads. Each client has one *responsible server*: the one it is connected
+//! to or, for a client without a connection, one chosen by hash. Only that server changes the client's data. It syncs a
+//! change to its peers after a delay that merges changes, and retries until they acknowledge it. It also sends them its
+//! clients' revisions periodically, and syncs again on a mismatch. Nothing is on disk: a starting server loads a
+//! snapshot from a peer.
 //!
+//! [`replica`] has the protocol, [`members`] the member states, [`responsible`] the hash and [`loading`] the startup.
 //! `docs/systems/nacos.md` lists the simplifications and common misconceptions.
-//!
-//! # How to read it
-//! [`responsible`] says by which hash, [`members`] who counts, [`replica`] has the whole of it, and [`loading`] how it begins.
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
@@ -36,30 +33,30 @@ use sim::{Context, Kinds, NodeId, Protocol, Route, World};
 pub use config::Config;
 pub use ghost::Ghost;
 pub use message::Message;
-pub use replica::{Client, Link, Replica};
+pub use replica::{Attachment, Client, Replica};
 
-/// What servers speak of clients that publish a `D`, as a type.
+/// The protocol types for clients whose data is a `D`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Distro<D>(PhantomData<D>);
 
 pub type Ctx<'a, D> = Context<'a, Distro<D>>;
 
-/// What a client has published.
+/// The data that a client publishes.
 pub trait Datum: Value + Default + text::Inspect {}
 impl<D: Value + Default + text::Inspect> Datum for D {}
 
-/// A client as servers know it: one connection of it, or one life of its process.
+/// A client id: one connection of a client, or one incarnation of a client without a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, text::Inspect)]
 pub struct Id {
     pub client: NodeId,
-    /// To whom it is connected.
+    /// The server that it is connected to.
     pub server: Option<NodeId>,
-    /// When that began, by the clock of whoever saw it first.
+    /// When the connection or incarnation began, by the clock of the node that assigned the id.
     pub number: u64,
 }
 
 impl Id {
-    /// By which its server is found: each client has a host, and each life of its process a port.
+    /// The address that is hashed: a host per client and a port per incarnation.
     pub fn address(self) -> String {
         format!("10.0.0.{}:{}", self.client.0 + 1, 1_024 + self.number % 60_000)
     }
@@ -67,19 +64,21 @@ impl Id {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
-    /// The next copy is due, or its confirmation is overdue.
-    Copy,
-    /// Time to compare revisions.
+    /// The next sync task is due or times out.
+    Sync,
+    /// Revisions are verified.
     Verify,
-    /// Time to look for clients that nobody has confirmed for long.
+    /// Unverified clients expire.
     Clean,
-    /// Time to ask another server for all that it knows.
+    /// The snapshot load times out or is retried.
     Load,
-    /// Time to tell the next server that this one is there.
+    /// The next peer gets a member report.
     Report,
+    /// All peers that are not UP get a member report.
+    ReportUnhealthy,
 }
 
-/// Nothing of it is on a disk.
+/// Distro has no disk records, inputs or operations.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Nothing {}
 
@@ -89,14 +88,14 @@ impl fmt::Display for Nothing {
     }
 }
 
-/// What happened at a server, for whoever carries it.
+/// Events for the embedding server and the ghost state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Output {
-    /// What a client has published is something else now, or nothing.
+    /// A client's data was changed or removed.
     Changed(Id),
-    /// This server answers for the client, and has taken over what another said of it.
+    /// A replica overwrote the data of a client for which this server is responsible.
     Overwritten(Id),
-    /// The client itself has changed what it publishes.
+    /// A client changed its own data.
     Published(Id),
 }
 
@@ -115,7 +114,7 @@ impl<D: Datum> Kinds for Distro<D> {
         message.kind()
     }
 
-    /// Each is a call of its own, and one may overtake another.
+    /// Messages are independent RPCs and may be reordered.
     fn route(_: &Message<D>) -> Route {
         Route::Datagram
     }
@@ -130,27 +129,28 @@ impl<D: Datum> Kinds for Distro<D> {
 
     fn timer_name(timer: &Timer) -> String {
         match timer {
-            Timer::Copy => "sync",
+            Timer::Sync => "sync",
             Timer::Verify => "verify",
             Timer::Clean => "clean",
             Timer::Load => "load",
             Timer::Report => "report",
+            Timer::ReportUnhealthy => "unhealthy report",
         }
         .to_owned()
     }
 }
 
-/// A system whose servers keep clients so, as far as promises and views go. Its servers come first in the roster.
-pub trait Keeper: Protocol {
+/// Gives Distro's properties and views access to a system that embeds it. Its servers come first in the roster.
+pub trait DistroSystem: Protocol {
     type Datum: Datum;
 
     fn distro(config: &Self::Config) -> &Config;
     fn replica(node: &Self::Node) -> Option<&Replica<Self::Datum>>;
-    fn remembered(ghost: &Self::Ghost) -> &Ghost;
-    fn told(output: &Self::Output) -> Option<&Output>;
+    fn ghost(ghost: &Self::Ghost) -> &Ghost;
+    fn as_output(output: &Self::Output) -> Option<&Output>;
 }
 
-pub fn replicas<P: Keeper>(world: &World<P>) -> impl Iterator<Item = &Replica<P::Datum>> {
+pub fn replicas<P: DistroSystem>(world: &World<P>) -> impl Iterator<Item = &Replica<P::Datum>> {
     let servers = P::distro(world.config()).servers;
     (0..servers).filter_map(|id| P::replica(world.node(NodeId(id))?))
 }

@@ -1,23 +1,26 @@
-//! Which servers count, as one of them sees it: each tells the others in turn that it is there. Whoever has not answered more than three
-//! times in a row does not count any more, until it is heard from again. No two servers need to agree on it.
+//! One server's view of the cluster members (`ServerMemberManager`). Servers need not agree on it.
+//!
+//! A server reports to one peer at a time, and additionally to all peers that are not UP. The first failed report makes a
+//! peer SUSPICIOUS and the fourth DOWN (`MemberUtil.onFail`). Any report or response from the peer makes it UP again.
 
 use sim::NodeId;
 
 use super::responsible;
 
-/// So many failures in a row are borne.
-const BORNE: u32 = 3;
+/// `nacos.core.member.fail-access-cnt`
+const MAX_FAIL_ACCESS_COUNT: u32 = 3;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Members {
     me: NodeId,
-    /// Reports in a row that were not answered, by server.
+    /// Consecutive failed reports, by server.
     failures: Vec<u32>,
-    last: NodeId,
-    is_awaited: bool,
+    /// The peer that got the last regular report.
+    cursor: NodeId,
+    /// Whether that report went to a peer that was UP and is still unanswered.
+    is_report_pending: bool,
 }
 
-/// How one server sees another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum State {
     Up,
@@ -37,46 +40,53 @@ impl State {
 
 impl Members {
     pub fn new(me: NodeId, servers: u16) -> Members {
-        Members { me, failures: vec![0; usize::from(servers)], last: me, is_awaited: false }
+        Members { me, failures: vec![0; usize::from(servers)], cursor: me, is_report_pending: false }
     }
 
     pub fn state(&self, server: NodeId) -> State {
         match self.failures[usize::from(server.0)] {
             0 => State::Up,
-            1..=BORNE => State::Suspicious,
+            1..=MAX_FAIL_ACCESS_COUNT => State::Suspicious,
             _ => State::Down,
         }
     }
 
-    pub fn others(&self) -> impl Iterator<Item = NodeId> + use<> {
+    pub fn is_up(&self, server: NodeId) -> bool {
+        self.state(server) == State::Up
+    }
+
+    pub fn peers(&self) -> impl Iterator<Item = NodeId> + use<> {
         let me = self.me;
         (0..self.failures.len() as u16).map(NodeId).filter(move |id| *id != me)
     }
 
-    /// Whoever answers for the client of this address, as far as this server knows.
+    /// The responsible server for a client's address, among the members that are not DOWN (`DistroMapper.mapSrv`).
     pub fn responsible(&self, address: &str) -> NodeId {
-        let count = |server: &NodeId| self.state(*server) != State::Down;
-        let counted: Vec<NodeId> = (0..self.failures.len() as u16).map(NodeId).filter(count).collect();
-        counted.get(responsible::place(address, counted.len() as u32) as usize).copied().unwrap_or(self.me)
+        let is_healthy = |server: &NodeId| self.state(*server) != State::Down;
+        let healthy: Vec<NodeId> = (0..self.failures.len() as u16).map(NodeId).filter(is_healthy).collect();
+        healthy.get(responsible::index(address, healthy.len() as u32) as usize).copied().unwrap_or(self.me)
     }
 
-    pub fn hear(&mut self, server: NodeId) {
+    pub fn on_success(&mut self, server: NodeId) {
         self.failures[usize::from(server.0)] = 0;
-        self.is_awaited &= server != self.last;
+        self.is_report_pending &= server != self.cursor;
     }
 
-    /// Whom to tell now, and who is given up because it did not answer.
-    pub fn turn(&mut self) -> (Option<NodeId>, Option<NodeId>) {
-        let mut lost = None;
-        if self.is_awaited {
-            let failures = &mut self.failures[usize::from(self.last.0)];
-            *failures += 1;
-            lost = (*failures == BORNE + 1).then_some(self.last);
+    /// Counts a failed report. Returns whether it made the peer DOWN.
+    pub fn on_fail(&mut self, server: NodeId) -> bool {
+        let failures = &mut self.failures[usize::from(server.0)];
+        *failures += 1;
+        *failures == MAX_FAIL_ACCESS_COUNT + 1
+    }
+
+    /// Fails the previous regular report if it is unanswered, and returns the peer that gets the next one.
+    pub fn next_report_target(&mut self) -> Option<NodeId> {
+        if self.is_report_pending {
+            self.on_fail(self.cursor);
         }
-        let next = self.others().find(|other| *other > self.last).or_else(|| self.others().next());
-        self.is_awaited = next.is_some();
-        self.last = next.unwrap_or(self.me);
-        (next, lost)
+        self.cursor = self.peers().find(|peer| *peer > self.cursor).or_else(|| self.peers().next())?;
+        self.is_report_pending = self.is_up(self.cursor);
+        Some(self.cursor)
     }
 }
 
@@ -85,19 +95,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn whoever_is_silent_four_times_does_not_count() {
-        let mut members = Members::new(NodeId(0), 3);
-        let mut lost = Vec::new();
-        for _ in 0..10 {
-            let (next, given_up) = members.turn();
-            lost.extend(given_up);
-            if next == Some(NodeId(1)) {
-                members.hear(NodeId(1));
-            }
-        }
-        assert_eq!((lost, members.state(NodeId(1))), (vec![NodeId(2)], State::Up));
-        assert_ne!(members.responsible("10.0.0.1:8848"), NodeId(2));
-        members.hear(NodeId(2));
-        assert_eq!(members.state(NodeId(2)), State::Up);
+    fn a_peer_is_suspicious_after_one_failure_and_down_after_four() {
+        let (mut members, peer) = (Members::new(NodeId(0), 2), NodeId(1));
+        assert_eq!([members.next_report_target(), members.next_report_target()], [Some(peer); 2]);
+        assert_eq!(members.state(peer), State::Suspicious);
+        assert_eq!([(); 4].map(|()| members.on_fail(peer)), [false, false, true, false]);
+        assert_eq!(members.responsible("10.0.0.1:8848"), NodeId(0));
+        members.on_success(peer);
+        assert_eq!(members.state(peer), State::Up);
     }
 }

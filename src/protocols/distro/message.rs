@@ -1,25 +1,25 @@
-//! What servers say to each other of clients.
+//! Messages between servers.
 
 use super::{Datum, Id};
 
-/// A client as it travels.
+/// A client's replicated state (`ClientSyncData`).
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
-pub struct Copy<D> {
+pub struct SyncData<D> {
     pub id: Id,
     pub revision: u64,
-    /// It has no connection, and whoever the hash names answers for it.
+    /// Whether its responsible server is chosen by hash.
     pub is_hashed: bool,
     pub data: D,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Message<D> {
-    /// All that a client publishes.
+    /// A client's complete data.
     Change {
         call: u64,
-        copy: Copy<D>,
+        copy: SyncData<D>,
     },
-    /// A client is gone.
+    /// A client was removed.
     Delete {
         call: u64,
         id: Id,
@@ -27,20 +27,19 @@ pub enum Message<D> {
     Ack {
         call: u64,
     },
-    /// So I have my clients.
+    /// The revisions of the clients for which the sender is responsible.
     Verify {
         revisions: Vec<(Id, u64)>,
     },
-    /// These I have otherwise, or not at all; or all is well.
+    /// The clients that the sender lacks or has with another revision.
     Verified {
         mismatched: Vec<Id>,
     },
-    /// What do you know?
     SnapshotRequest,
     Snapshot {
-        copies: Vec<Copy<D>>,
+        copies: Vec<SyncData<D>>,
     },
-    /// I am there.
+    /// A member report, which doubles as a health check.
     Report,
     ReportAck,
 }
@@ -71,7 +70,7 @@ impl<D: Datum> Message<D> {
         }
     }
 
-    /// What is said all the time, and changes nothing as long as all is well.
+    /// Whether this is periodic traffic that changes nothing.
     pub fn is_routine(&self) -> bool {
         match self {
             Message::Verify { .. } | Message::Report | Message::ReportAck => true,

@@ -1,40 +1,40 @@
-//! What one server knows of all clients, and how it keeps the others informed of its own.
+//! One server's copy of all clients, and the replication of those for which it is responsible.
 
 use std::hash::{Hash, Hasher};
 
 use litemap::LiteMap;
 use sim::fingerprint::Stable;
-use sim::{Event, NodeId, Span, Time};
+use sim::{Event, NodeId, Time};
 
-use super::config::{self, CLEAN};
+use super::config::{self, CLEAN_INTERVAL, UNHEALTHY_REPORT_INTERVAL};
 use super::loading::Loading;
 use super::members::Members;
-use super::message::Copy;
+use super::message::SyncData;
 use super::tasks::Tasks;
 use super::{Config, Ctx, Datum, Distro, Id, Message, Output, Timer};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client<D> {
-    pub link: Link,
+    pub attachment: Attachment,
     pub revision: u64,
     pub data: D,
-    /// When it was last heard of: from itself, or from the server that answers for it.
-    pub heard: Time,
+    /// The time of its last heartbeat, or of the last successful verification of this replica.
+    pub renewed_at: Time,
 }
 
-/// How a client is known here, and so who answers for it.
+/// How a client is attached, which determines its responsible server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Link {
+pub enum Attachment {
     /// It is connected to this server.
-    Here,
-    /// It is connected to another.
-    Elsewhere,
-    /// To none: whoever the hash names.
+    Local,
+    /// It is connected to another server.
+    Remote,
+    /// It has no connection, and the responsible server is chosen by hash.
     Hashed,
 }
 
 impl<D> Client<D> {
-    /// Whoever has never published anything is nobody's business but its server's.
+    /// A client is not replicated until it has published something.
     pub fn has_published(&self) -> bool {
         self.revision > 0
     }
@@ -62,8 +62,9 @@ impl<D: Datum> Replica<D> {
             loading: Loading::default(),
         };
         if config.servers > 1 {
-            ctx.set_timer(Timer::Clean, CLEAN);
+            ctx.set_timer(Timer::Clean, CLEAN_INTERVAL);
             ctx.set_timer(Timer::Report, config.report);
+            ctx.set_timer(Timer::ReportUnhealthy, UNHEALTHY_REPORT_INTERVAL);
             if !config.flaws.no_verify {
                 ctx.set_timer(Timer::Verify, config.verify);
             }
@@ -75,20 +76,21 @@ impl<D: Datum> Replica<D> {
     pub fn step(&mut self, event: Event<Distro<D>>, ctx: &mut Ctx<'_, D>) {
         match event {
             Event::Message { from, body } => self.on_message(from, body, ctx),
-            Event::Timer(Timer::Copy) => self.send_copies(ctx),
+            Event::Timer(Timer::Sync) => self.send_syncs(ctx),
             Event::Timer(Timer::Verify) => self.verify(ctx),
             Event::Timer(Timer::Clean) => self.clean(ctx),
             Event::Timer(Timer::Load) => self.load(ctx),
             Event::Timer(Timer::Report) => self.report(ctx),
+            Event::Timer(Timer::ReportUnhealthy) => self.report_to_unhealthy(ctx),
             _ => {}
         }
     }
 
     fn on_message(&mut self, from: NodeId, body: Message<D>, ctx: &mut Ctx<'_, D>) {
         match body {
-            // Whatever arrives last counts, however old it is.
+            // Revisions are not compared: the last sync to arrive wins (`handlerClientSyncData`).
             Message::Change { call, copy } => {
-                self.take(copy, ctx);
+                self.apply_sync(copy, ctx);
                 ctx.send(from, Message::Ack { call });
             }
             Message::Delete { call, id } => {
@@ -97,12 +99,12 @@ impl<D: Datum> Replica<D> {
                 }
                 ctx.send(from, Message::Ack { call });
             }
-            Message::Ack { call } => self.tasks.confirm(call),
+            Message::Ack { call } => self.tasks.acknowledge(call),
             Message::Verify { revisions } => {
                 let mut mismatched = Vec::new();
                 for (id, revision) in revisions {
                     match self.clients.get_mut(&id) {
-                        Some(client) if client.revision == revision => client.heard = ctx.monotonic(),
+                        Some(client) if client.revision == revision => client.renewed_at = ctx.monotonic(),
                         _ => mismatched.push(id),
                     }
                 }
@@ -117,105 +119,105 @@ impl<D: Datum> Replica<D> {
                     ctx.mark_as(config::CORRECTED, "resyncing client {0} to {1}", [id.client.into(), from.into()]);
                     self.tasks.add(from, id, ctx.monotonic());
                 }
-                self.send_copies(ctx);
+                self.send_syncs(ctx);
             }
             Message::SnapshotRequest => ctx.send(from, Message::Snapshot { copies: self.copies() }),
             Message::Snapshot { copies } => self.on_loaded(from, copies, ctx),
             Message::Report => {
-                self.members.hear(from);
+                self.members.on_success(from);
                 ctx.send(from, Message::ReportAck);
             }
-            Message::ReportAck => self.members.hear(from),
+            Message::ReportAck => self.members.on_success(from),
         }
     }
 
-    /// Whether this server is the one that may change what a client publishes.
-    pub fn answers_for(&self, id: Id) -> bool {
-        match self.clients.get(&id).map(|client| client.link) {
-            Some(Link::Here) => true,
-            Some(Link::Hashed) => self.members.responsible(&id.address()) == self.me,
-            Some(Link::Elsewhere) | None => false,
+    /// Whether this server is responsible for the client.
+    pub fn is_responsible(&self, id: Id) -> bool {
+        match self.clients.get(&id).map(|client| client.attachment) {
+            Some(Attachment::Local) => true,
+            Some(Attachment::Hashed) => self.members.responsible(&id.address()) == self.me,
+            Some(Attachment::Remote) | None => false,
         }
     }
 
-    /// A client is there now.
-    pub fn welcome(&mut self, id: Id, link: Link, ctx: &Ctx<'_, D>) {
-        let client = Client { link, revision: 0, data: D::default(), heard: ctx.monotonic() };
+    /// Adds a client without data.
+    pub fn add_client(&mut self, id: Id, attachment: Attachment, ctx: &Ctx<'_, D>) {
+        let client = Client { attachment, revision: 0, data: D::default(), renewed_at: ctx.monotonic() };
         self.clients.insert(id, client);
     }
 
-    /// Without a connection, that it says something is all there is to see of a client.
-    pub fn hear(&mut self, id: Id, now: Time) {
+    /// Records a heartbeat.
+    pub fn on_beat(&mut self, id: Id, now: Time) {
         if let Some(client) = self.clients.get_mut(&id) {
-            client.heard = now;
+            client.renewed_at = now;
         }
     }
 
-    /// A client for which this server answers publishes this from now on.
+    /// Replaces the data of a client for which this server is responsible.
     pub fn publish(&mut self, id: Id, data: D, ctx: &mut Ctx<'_, D>) {
         let Some(client) = self.clients.get_mut(&id) else { return };
         if client.data == data {
             return;
         }
-        client.revision = match client.link {
-            // Another server may answer for it at any time, and has to come to the same.
-            Link::Hashed => digest(&data),
-            Link::Here | Link::Elsewhere => client.revision + 1,
+        client.revision = match client.attachment {
+            // Responsibility may move at any time, so all servers must compute the same revision.
+            Attachment::Hashed => digest(&data),
+            Attachment::Local | Attachment::Remote => client.revision + 1,
         };
         client.data = data;
         ctx.output(Output::Published(id));
         ctx.output(Output::Changed(id));
-        self.spread(id, ctx);
+        self.schedule_sync(id, ctx);
     }
 
-    /// A client for which this server answers is gone.
-    pub fn forget(&mut self, id: Id, ctx: &mut Ctx<'_, D>) {
+    /// Removes a client for which this server is responsible.
+    pub fn remove_client(&mut self, id: Id, ctx: &mut Ctx<'_, D>) {
         if self.clients.remove(&id).is_some_and(|client| client.has_published()) {
             ctx.output(Output::Changed(id));
-            self.spread(id, ctx);
+            self.schedule_sync(id, ctx);
         }
     }
 
-    pub fn spread(&mut self, id: Id, ctx: &mut Ctx<'_, D>) {
+    pub fn schedule_sync(&mut self, id: Id, ctx: &mut Ctx<'_, D>) {
         let due = ctx.monotonic() + self.config.sync_delay;
-        for other in self.members.others() {
+        for other in self.members.peers() {
             self.tasks.add(other, id, due);
         }
-        self.await_copies(ctx);
+        self.set_sync_timer(ctx);
     }
 
-    fn await_copies(&self, ctx: &mut Ctx<'_, D>) {
+    fn set_sync_timer(&self, ctx: &mut Ctx<'_, D>) {
         match self.tasks.next() {
-            Some(next) => ctx.set_timer(Timer::Copy, next.since(ctx.monotonic())),
-            None => ctx.cancel_timer(Timer::Copy),
+            Some(next) => ctx.set_timer(Timer::Sync, next.since(ctx.monotonic())),
+            None => ctx.cancel_timer(Timer::Sync),
         }
     }
 
-    /// Each is as the client is now, however long ago it changed.
-    fn send_copies(&mut self, ctx: &mut Ctx<'_, D>) {
-        for task in self.tasks.take_due(ctx.monotonic()) {
+    /// Sends the due syncs, each with the client's current data.
+    fn send_syncs(&mut self, ctx: &mut Ctx<'_, D>) {
+        for task in self.tasks.take_due(ctx.monotonic(), &self.members) {
             let Some(call) = task.call else { continue };
             let copy = self.copy(task.id).map(|copy| Message::Change { call, copy });
             ctx.send(task.to, copy.unwrap_or(Message::Delete { call, id: task.id }));
         }
-        self.await_copies(ctx);
+        self.set_sync_timer(ctx);
     }
 
-    fn copy(&self, id: Id) -> Option<Copy<D>> {
+    fn copy(&self, id: Id) -> Option<SyncData<D>> {
         let client = self.clients.get(&id)?;
-        let (revision, is_hashed) = (client.revision, client.link == Link::Hashed);
-        Some(Copy { id, revision, is_hashed, data: client.data.clone() })
+        let (revision, is_hashed) = (client.revision, client.attachment == Attachment::Hashed);
+        Some(SyncData { id, revision, is_hashed, data: client.data.clone() })
     }
 
-    fn copies(&self) -> Vec<Copy<D>> {
+    fn copies(&self) -> Vec<SyncData<D>> {
         let published = self.clients.iter().filter(|(_, client)| client.has_published());
         published.filter_map(|(id, _)| self.copy(*id)).collect()
     }
 
-    pub fn take(&mut self, copy: Copy<D>, ctx: &mut Ctx<'_, D>) {
-        let Copy { id, revision, is_hashed, data } = copy;
+    pub fn apply_sync(&mut self, copy: SyncData<D>, ctx: &mut Ctx<'_, D>) {
+        let SyncData { id, revision, is_hashed, data } = copy;
         if !self.clients.contains_key(&id) {
-            self.welcome(id, if is_hashed { Link::Hashed } else { Link::Elsewhere }, ctx);
+            self.add_client(id, if is_hashed { Attachment::Hashed } else { Attachment::Remote }, ctx);
         }
         let Some(client) = self.clients.get_mut(&id) else { return };
         client.revision = revision;
@@ -227,20 +229,23 @@ impl<D: Datum> Replica<D> {
 
     fn verify(&mut self, ctx: &mut Ctx<'_, D>) {
         ctx.set_timer(Timer::Verify, self.config.verify);
-        let own = self.clients.iter().filter(|(id, client)| client.has_published() && self.answers_for(**id));
+        let own = self.clients.iter().filter(|(id, client)| client.has_published() && self.is_responsible(**id));
         let revisions: Vec<(Id, u64)> = own.map(|(id, client)| (*id, client.revision)).collect();
         if self.loading.is_done && !revisions.is_empty() {
-            ctx.broadcast(self.members.others(), Message::Verify { revisions });
+            let up = self.members.peers().filter(|peer| self.members.is_up(*peer));
+            ctx.broadcast(up, Message::Verify { revisions });
         }
     }
 
     fn clean(&mut self, ctx: &mut Ctx<'_, D>) {
-        ctx.set_timer(Timer::Clean, CLEAN);
+        ctx.set_timer(Timer::Clean, CLEAN_INTERVAL);
         if self.config.flaws.no_expiry {
             return;
         }
         let now = ctx.monotonic();
-        let is_old = |client: &Client<D>| client.link != Link::Here && now.since(client.heard) > self.config.expiry;
+        let is_old = |client: &Client<D>| {
+            client.attachment != Attachment::Local && now.since(client.renewed_at) > self.config.expiry
+        };
         let old: Vec<Id> = self.clients.iter().filter(|(_, client)| is_old(client)).map(|(id, _)| *id).collect();
         for id in old {
             self.clients.remove(&id);
@@ -255,12 +260,28 @@ impl<D: Datum> Replica<D> {
 
     fn report(&mut self, ctx: &mut Ctx<'_, D>) {
         ctx.set_timer(Timer::Report, self.config.report);
-        let (next, lost) = self.members.turn();
-        if let Some(lost) = lost {
-            ctx.note("{0} marks {1} as DOWN", [self.me.into(), lost.into()]);
-            ctx.mark_as(config::DOWN, "server {0} marked down", [lost.into()]);
+        if let Some(peer) = self.members.next_report_target() {
+            self.send_report(peer, ctx);
         }
-        next.into_iter().for_each(|next| ctx.send(next, Message::Report));
+    }
+
+    fn report_to_unhealthy(&mut self, ctx: &mut Ctx<'_, D>) {
+        ctx.set_timer(Timer::ReportUnhealthy, UNHEALTHY_REPORT_INTERVAL);
+        for peer in self.members.peers() {
+            if !self.members.is_up(peer) {
+                self.send_report(peer, ctx);
+            }
+        }
+    }
+
+    /// A report to a peer that is not UP fails at once, because its RPC client is not running (`reportByGrpc`). The
+    /// message then stands for that client's attempt to reconnect.
+    fn send_report(&mut self, peer: NodeId, ctx: &mut Ctx<'_, D>) {
+        if !self.members.is_up(peer) && self.members.on_fail(peer) {
+            ctx.note("{0} marks {1} as DOWN", [self.me.into(), peer.into()]);
+            ctx.mark_as(config::DOWN, "server {0} marked down", [peer.into()]);
+        }
+        ctx.send(peer, Message::Report);
     }
 }
 
@@ -268,9 +289,4 @@ fn digest<D: Hash>(data: &D) -> u64 {
     let mut hasher = Stable::default();
     data.hash(&mut hasher);
     hasher.finish()
-}
-
-/// How long ago a client was heard of.
-pub fn silence<D>(client: &Client<D>, now: Time) -> Span {
-    now.since(client.heard)
 }

@@ -1,18 +1,18 @@
-//! Which of so many servers answers for a client that has no connection: by Java's hash of its address, so that all come to the same
-//! without asking. When one server more or less counts, most clients get another.
+//! The hash that picks the responsible server for a client without a connection (`DistroMapper`). It is not consistent
+//! hashing: a change in the number of servers remaps most clients.
 
 /// `String.hashCode` of Java.
 pub fn java_hash(text: &str) -> i32 {
     text.encode_utf16().fold(0_i32, |hash, unit| hash.wrapping_mul(31).wrapping_add(i32::from(unit)))
 }
 
-/// Never below nothing, unlike what it is made of.
+/// `DistroMapper.distroHash`
 pub fn distro_hash(text: &str) -> u32 {
     (java_hash(text) % i32::MAX).unsigned_abs()
 }
 
-/// The place of whoever is responsible among so many.
-pub fn place(text: &str, servers: u32) -> u32 {
+/// The index of the responsible server among `servers` servers.
+pub fn index(text: &str, servers: u32) -> u32 {
     distro_hash(text) % servers.max(1)
 }
 
@@ -20,7 +20,7 @@ pub fn place(text: &str, servers: u32) -> u32 {
 mod tests {
     use super::*;
 
-    /// What a JDK says.
+    /// Values computed with a JDK.
     const KNOWN: [(&str, i32, u32); 7] = [
         ("", 0, 0),
         ("a", 97, 97),
@@ -38,11 +38,11 @@ mod tests {
         }
     }
 
-    /// It is no consistent hashing: of three servers one less leaves a third of the clients where they were.
+    /// Going from three servers to two leaves only a third of the clients where they were.
     #[test]
     fn one_server_less_moves_most_clients() {
         let clients = (0..1_200).map(|client| format!("10.0.{}.{}:8080", client / 200, client % 200));
-        let stay = clients.filter(|client| place(client, 3) == place(client, 2)).count();
+        let stay = clients.filter(|client| index(client, 3) == index(client, 2)).count();
         assert!((350..450).contains(&stay), "{stay}");
     }
 }

@@ -1,28 +1,29 @@
-//! Copies that others still have to be given: several changes of a client become one, and what is not confirmed is sent again.
+//! Pending sync tasks. Changes to one client are merged, and an unacknowledged sync is retried.
 
 use sim::{NodeId, Time};
 
 use super::Id;
-use super::config::PATIENCE;
+use super::config::SYNC_TIMEOUT;
+use super::members::Members;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Task {
     pub to: NodeId,
     pub id: Id,
-    /// When it is sent; once it is, how long the answer may take.
+    /// When to send it or, once sent, when it times out.
     due: Time,
-    /// Its number once it is sent.
+    /// Its request number, once sent.
     pub call: Option<u64>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Tasks {
     all: Vec<Task>,
-    newest: u64,
+    last_number: u64,
 }
 
 impl Tasks {
-    /// Whoever has to be told of the client already is told of both at once.
+    /// Adds a task, or merges it into an unsent one for the same peer and client.
     pub fn add(&mut self, to: NodeId, id: Id, due: Time) {
         let waits = self.all.iter_mut().find(|task| task.to == to && task.id == id && task.call.is_none());
         match waits {
@@ -31,7 +32,7 @@ impl Tasks {
         }
     }
 
-    pub fn confirm(&mut self, call: u64) {
+    pub fn acknowledge(&mut self, call: u64) {
         self.all.retain(|task| task.call != Some(call));
     }
 
@@ -39,28 +40,28 @@ impl Tasks {
         self.all.iter().map(|task| task.due).min()
     }
 
-    /// What is to be sent now.
-    pub fn take_due(&mut self, now: Time) -> Vec<Task> {
-        let overdue = self.all.extract_if(.., |task| task.call.is_some() && task.due <= now);
-        for task in overdue.collect::<Vec<Task>>() {
-            self.add(task.to, task.id, now + PATIENCE);
+    /// Returns the tasks to send now. A task for a peer that is not UP fails without being sent and is retried
+    /// (`DistroClientTransportAgent.syncData`).
+    pub fn take_due(&mut self, now: Time, members: &Members) -> Vec<Task> {
+        let timed_out = self.all.extract_if(.., |task| task.call.is_some() && task.due <= now);
+        for task in timed_out.collect::<Vec<Task>>() {
+            self.add(task.to, task.id, now + SYNC_TIMEOUT);
         }
         let mut due = Vec::new();
         for task in self.all.iter_mut().filter(|task| task.due <= now) {
-            self.newest += 1;
-            (task.call, task.due) = (Some(self.newest), now + PATIENCE);
+            if !members.is_up(task.to) {
+                task.due = now + SYNC_TIMEOUT;
+                continue;
+            }
+            self.last_number += 1;
+            (task.call, task.due) = (Some(self.last_number), now + SYNC_TIMEOUT);
             due.push(task.clone());
         }
         due
     }
 
-    /// How many copies somebody still lacks, as far as is known here.
-    pub fn open(&self, id: Id) -> u32 {
-        self.all.iter().filter(|task| task.id == id).count() as u32
-    }
-
-    /// Numbers of calls begin above those of an earlier life.
+    /// Request numbers start above those of earlier incarnations.
     pub fn starting_at(now: Time) -> Tasks {
-        Tasks { all: Vec::new(), newest: now.0 }
+        Tasks { all: Vec::new(), last_number: now.0 }
     }
 }

@@ -1,11 +1,14 @@
-//! What can be chosen before a run, flaws, and the milestones that scripts wait for.
+//! Options, seeded bugs and milestones.
 
 use raft::Raft;
 use services::Address;
 use sim::joined;
 use sim::{Flaw, Milestone, NodeId, OptionSpec, Protocol, Range, Settings, Span};
 
-const OWN_OPTIONS: [OptionSpec; 16] = [
+/// `cacheMillis`, the poll interval of a 1.x subscriber.
+const DEFAULT_PULL: Span = Span::seconds(10);
+
+const OWN_OPTIONS: [OptionSpec; 20] = [
     OptionSpec::number("servers", "3", 1, 7, "Number of servers"),
     OptionSpec::number("clients", "3", 0, 8, "Number of clients"),
     OptionSpec::choice(
@@ -27,13 +30,41 @@ const OWN_OPTIONS: [OptionSpec; 16] = [
         100,
         "Protection threshold in percent: at or below it, all instances are reported healthy (protectThreshold)",
     ),
-    OptionSpec::span("beat", "5s", "Client heartbeat interval"),
+    OptionSpec::choice(
+        "service_metadata",
+        "off",
+        "Whether services were created or edited in the console, which enables a protection threshold of 0",
+        &["off", "on"],
+    ),
+    OptionSpec::choice(
+        "push_empty_protection",
+        "off",
+        "Subscribers ignore a list without a usable instance (namingPushEmptyProtection)",
+        &["off", "on"],
+    ),
+    OptionSpec::choice(
+        "storage",
+        "embedded",
+        "Where configurations are stored: in Raft (embedded) or in an external database",
+        &["embedded", "mysql"],
+    ),
+    OptionSpec::span(
+        "shutdown_time",
+        "2s",
+        "How long a server keeps running after `stop` has closed its client connections",
+    ),
+    OptionSpec::span("beat", "5s", "Heartbeat interval (1.x), or idle time before a connection's health check (2.x)"),
     OptionSpec::span("beat_timeout", "15s", "Heartbeat timeout after which a 1.x instance is marked unhealthy"),
     OptionSpec::span("delete_timeout", "30s", "Heartbeat timeout after which a 1.x instance is removed"),
-    OptionSpec::span("pull", "10s", "Interval at which a subscriber polls the instance list, in addition to pushes"),
+    OptionSpec {
+        name: "pull",
+        title: "Interval at which a subscriber polls the instance list; 0 is the SDK's default (1.x: 10 s, 2.x: never)",
+        default: "0s",
+        range: Range::Span { from: Span::ZERO, to: Span::seconds(3_600) },
+    },
     OptionSpec::span(
         "compare",
-        "5min",
+        "3min",
         "Interval at which a listener checks all its configurations, in addition to notifications",
     ),
     OptionSpec {
@@ -60,7 +91,7 @@ const WITH_DISTRO: [OptionSpec; OWN_OPTIONS.len() + distro::config::OPTIONS.len(
 pub const OPTIONS: [OptionSpec; WITH_DISTRO.len() + services::config::OPTIONS.len()] =
     joined(&WITH_DISTRO, &services::config::OPTIONS);
 
-const OWN_FLAWS: [Flaw; 5] = [
+const OWN_FLAWS: [Flaw; 8] = [
     Flaw {
         name: "loads_before_it_serves",
         title: "A server rejects clients until it has loaded a Distro snapshot (an alternative fix for Nacos #15857)",
@@ -91,12 +122,31 @@ const OWN_FLAWS: [Flaw; 5] = [
         violates: "only_the_holder_gives_back",
         scenario: "anyone_unlocks",
     },
+    Flaw {
+        name: "switch_without_health_check",
+        title: "A client switches servers after any failed request, without checking its connection first",
+        violates: "reachable_clients_keep_instances",
+        scenario: "needless_switch",
+    },
+    Flaw {
+        name: "redo_only_after_success",
+        title: "A client records an instance for redo only after its registration has succeeded",
+        violates: "ephemeral_instances_are_restored",
+        scenario: "registration_forgotten",
+    },
+    Flaw {
+        name: "no_subscriber_redo",
+        title: "A client does not subscribe again after a reconnect",
+        violates: "subscribers_converge",
+        scenario: "subscription_forgotten",
+    },
 ];
 
-const WITH_DISTROS: [Flaw; OWN_FLAWS.len() + distro::config::FLAWS.len()] = joined(&OWN_FLAWS, &distro::config::FLAWS);
+const FLAWS_WITH_DISTRO: [Flaw; OWN_FLAWS.len() + distro::config::FLAWS.len()] =
+    joined(&OWN_FLAWS, &distro::config::FLAWS);
 
-pub const FLAWS: [Flaw; WITH_DISTROS.len() + services::config::FLAWS.len()] =
-    joined(&WITH_DISTROS, &services::config::FLAWS);
+pub const FLAWS: [Flaw; FLAWS_WITH_DISTRO.len() + services::config::FLAWS.len()] =
+    joined(&FLAWS_WITH_DISTRO, &services::config::FLAWS);
 
 pub const UNHEALTHY: &str = "instance unhealthy";
 pub const REMOVED: &str = "instance removed";
@@ -104,12 +154,16 @@ pub const PUSHED: &str = "change pushed";
 pub const PROTECTED: &str = "protection threshold reached";
 pub const MOVED: &str = "client switched server";
 pub const LOADED: &str = "configuration loaded";
-pub const HEARD: &str = "configuration received";
+pub const RECEIVED: &str = "configuration received";
 pub const LOCKED: &str = "lock acquired";
 pub const LOST: &str = "lock lost";
-pub const LOCK_OVER: &str = "lock expired";
+pub const LOCK_EXPIRED: &str = "lock expired";
+pub const PUSH_RETRIED: &str = "push retried";
+pub const IGNORED: &str = "empty list ignored";
+pub const FELL_BACK: &str = "local snapshot used";
+pub const START_FAILED: &str = "startup failed";
 
-const OWN: [Milestone; 10] = [
+const OWN: [Milestone; 14] = [
     Milestone {
         name: UNHEALTHY,
         title: "A server marked an instance unhealthy after missed heartbeats or failed probes",
@@ -119,14 +173,18 @@ const OWN: [Milestone; 10] = [
     Milestone { name: PROTECTED, title: "Too few instances are healthy, so all are reported healthy" },
     Milestone { name: MOVED, title: "A client switched to another server" },
     Milestone { name: LOADED, title: "A server started serving a new value of a configuration" },
-    Milestone { name: HEARD, title: "A listener received a new value of a configuration" },
+    Milestone { name: RECEIVED, title: "A listener received a new value of a configuration" },
     Milestone { name: LOCKED, title: "A client acquired a lock" },
     Milestone { name: LOST, title: "A client learned that it no longer holds its lock" },
-    Milestone { name: LOCK_OVER, title: "The leader expired a lock that was not renewed" },
+    Milestone { name: LOCK_EXPIRED, title: "The leader expired a lock that was not renewed" },
+    Milestone { name: PUSH_RETRIED, title: "A server repeated a push that the subscriber had not acknowledged" },
+    Milestone { name: IGNORED, title: "Empty-push protection kept a subscriber's old instance list" },
+    Milestone { name: FELL_BACK, title: "A client could not read a configuration and used its local snapshot" },
+    Milestone { name: START_FAILED, title: "A server could not start because MySQL is unreachable" },
 ];
 
-const RAFTS: &[Milestone] = raft::config::MILESTONES;
-const WITH_RAFT: [Milestone; RAFTS.len() + OWN.len()] = joined(RAFTS, &OWN);
+const RAFT: &[Milestone] = raft::config::MILESTONES;
+const WITH_RAFT: [Milestone; RAFT.len() + OWN.len()] = joined(RAFT, &OWN);
 const INNER: [Milestone; WITH_RAFT.len() + distro::config::MILESTONES.len()] =
     joined(&WITH_RAFT, &distro::config::MILESTONES);
 
@@ -139,19 +197,25 @@ pub struct Config {
     pub distro: distro::Config,
     pub services: services::Config,
     pub clients: u16,
-    /// Clients have a connection that tells whether they are there.
-    pub by_connection: bool,
+    /// The external database, if configurations are stored there. It comes last in the roster.
+    pub mysql: Option<NodeId>,
+    /// Whether clients are 2.x, with a long-lived connection, rather than 1.x.
+    pub is_grpc: bool,
     pub is_persistent: bool,
-    pub protect_threshold: u32,
+    /// In percent. `None` if services have no metadata, which is the case when they were created by registering.
+    pub protect_threshold: Option<u32>,
+    pub push_empty_protection: bool,
+    pub shutdown_time: Span,
     pub beat: Span,
     pub beat_timeout: Span,
     pub delete_timeout: Span,
-    pub pull: Span,
+    /// `None` if subscribers do not poll.
+    pub pull: Option<Span>,
     pub request_timeout: Span,
     pub compare: Span,
     pub dump_all: Span,
     pub lock_ttl: Span,
-    pub is_judged: bool,
+    pub is_checked: bool,
     pub flaws: Flaws,
 }
 
@@ -162,10 +226,13 @@ pub struct Flaws {
     pub told_once: bool,
     pub clock_in_the_lock: bool,
     pub anyone_unlocks: bool,
+    pub switch_without_health_check: bool,
+    pub redo_only_after_success: bool,
+    pub no_subscriber_redo: bool,
 }
 
 impl Config {
-    /// Servers come first in the roster, then clients, and who takes part in a service.
+    /// The roster has the servers, the clients, the nodes of the service, and MySQL, in this order.
     pub fn new(settings: &Settings) -> Config {
         let named = [
             ("voters", "servers"),
@@ -175,40 +242,55 @@ impl Config {
             ("snapshot_count", "snapshot_count"),
         ];
         let mut raft = raft::Config::new(&settings.for_part(Raft::options(), &named));
-        // As sofa-jraft does: a tenth of the time-out, and a leader gives up before others begin.
-        raft.heartbeat = Span((raft.election_timeout.0 / 10).max(1));
-        raft.lease = Span(raft.election_timeout.0 / 10 * 9);
-        raft.members_appended = true;
+        raft.use_jraft_rules();
         let clients = settings.number("clients") as u16;
         let servers = raft.servers();
+        let services = services::Config::new(settings, servers + clients);
+        let nodes = servers + clients + services.parts().iter().map(|(.., count)| count).sum::<u16>();
+        let is_grpc = settings.is("sdk", "2.x");
+        let threshold = settings.number("protect_threshold") as u32;
         Config {
             raft,
             distro: distro::Config::new(settings, servers),
-            services: services::Config::new(settings, servers + clients),
+            services,
             clients,
-            by_connection: settings.is("sdk", "2.x"),
+            mysql: settings.is("storage", "mysql").then_some(NodeId(nodes)),
+            is_grpc,
             is_persistent: settings.is("registration", "persistent"),
-            protect_threshold: settings.number("protect_threshold") as u32,
+            protect_threshold: (threshold > 0 || settings.is("service_metadata", "on")).then_some(threshold),
+            push_empty_protection: settings.is("push_empty_protection", "on"),
+            shutdown_time: settings.span("shutdown_time"),
             beat: settings.span("beat"),
             beat_timeout: settings.span("beat_timeout"),
             delete_timeout: settings.span("delete_timeout"),
-            pull: settings.span("pull"),
+            pull: match settings.span("pull") {
+                Span::ZERO => (!is_grpc).then_some(DEFAULT_PULL),
+                interval => Some(interval),
+            },
             request_timeout: settings.span("request_timeout"),
             compare: settings.span("compare"),
             dump_all: settings.span("dump_all"),
             lock_ttl: settings.span("lock_ttl"),
-            is_judged: settings.is("judged", "on"),
+            is_checked: settings.is("judged", "on"),
             flaws: Flaws {
                 loads_before_it_serves: settings.has_flaw("loads_before_it_serves"),
                 index_lost: settings.has_flaw("index_lost"),
                 told_once: settings.has_flaw("told_once"),
                 clock_in_the_lock: settings.has_flaw("clock_in_the_lock"),
                 anyone_unlocks: settings.has_flaw("anyone_unlocks"),
+                switch_without_health_check: settings.has_flaw("switch_without_health_check"),
+                redo_only_after_success: settings.has_flaw("redo_only_after_success"),
+                no_subscriber_redo: settings.has_flaw("no_subscriber_redo"),
             },
         }
     }
 
-    /// Where an instance is.
+    /// `NamingUtils.checkInstanceIsLegal`: a 1.x instance must beat at least once within each of its timeouts.
+    pub fn is_beat_valid(&self) -> bool {
+        self.is_grpc || self.beat <= self.beat_timeout.min(self.delete_timeout)
+    }
+
+    /// The node on which the instance with this address runs.
     pub fn node(&self, address: &str) -> Option<NodeId> {
         match (Address::parse(address), address.strip_prefix('c').and_then(|number| number.parse::<u16>().ok())) {
             (Some(address), _) => Some(self.services.node(address.instance)),

@@ -1,4 +1,4 @@
-//! How the system shows itself.
+//! How Nacos is presented: its scenarios, glossary, views and message labels.
 
 mod locks;
 mod nodes;
@@ -17,8 +17,10 @@ use sim::joined;
 use sim::{NodeId, Settings, Span, World};
 use text::{Text, text};
 
-use super::client::{Client, What};
-use super::message::{Reply, Request};
+use super::client::calls::Api;
+use super::client::rpc::Task;
+use super::message::{MESSAGES, Reply, Request, Sql};
+use super::node::servers;
 use super::{Message, Nacos, Node, Operation, Outcome, Timer};
 
 const SCENARIOS: &[(&str, &str)] = &[
@@ -52,6 +54,15 @@ const SCENARIOS: &[(&str, &str)] = &[
     ("lock_in_line", scenario!("scenarios/lock_in_line.txt")),
     ("anyone_unlocks", scenario!("scenarios/anyone_unlocks.txt")),
     ("clock_in_the_lock", scenario!("scenarios/clock_in_the_lock.txt")),
+    ("local_cache", scenario!("scenarios/local_cache.txt")),
+    ("redo", scenario!("scenarios/redo.txt")),
+    ("registration_forgotten", scenario!("scenarios/registration_forgotten.txt")),
+    ("subscription_forgotten", scenario!("scenarios/subscription_forgotten.txt")),
+    ("needless_switch", scenario!("scenarios/needless_switch.txt")),
+    ("weights", scenario!("scenarios/weights.txt")),
+    ("database_down", scenario!("scenarios/database_down.txt")),
+    ("orderly_shutdown", scenario!("scenarios/orderly_shutdown.txt")),
+    ("empty_push_protection", scenario!("scenarios/empty_push_protection.txt")),
     ("known_for_ever", scenario!("scenarios/known_for_ever.txt")),
     ("retry_storm", scenario!("scenarios/retry_storm.txt")),
     ("cold_instance", scenario!("scenarios/cold_instance.txt")),
@@ -82,7 +93,10 @@ impl Describe for Nacos {
         "database",
         "caller",
         "scaler",
+        "mysql",
     ];
+    const FUZZ_STOP: bool = true;
+    const FUZZ_FORGET: bool = true;
     const HOLDS_FOR: &'static str = "lock_ttl";
     const CHINESE: &'static [&'static str] =
         &[include_str!("chinese.txt"), raft::Raft::CHINESE[0], distro::describe::CHINESE, services::describe::CHINESE];
@@ -140,26 +154,32 @@ impl Describe for Nacos {
         deadlines(world, |timer| match timer {
             Timer::Raft(timer) => sides::limit(timer),
             Timer::Request(_) => Some(Limit::new("times out its request", "request_timeout")),
-            Timer::Retry => Some(Limit::fixed("tries another server")),
+            Timer::Reconnect => Some(Limit::fixed("tries another server")),
+            Timer::Redo => Some(Limit::fixed("repeats its unconfirmed registrations and subscriptions")),
+            Timer::Exit => Some(Limit::new("finishes shutting down", "shutdown_time")),
             _ => None,
         })
     }
 
     fn waits(world: &World<Self>) -> Vec<WaitsFor> {
-        let asked = |(id, client): (NodeId, &Client)| {
-            let what = client.asked.iter().find_map(|asked| words(&asked.what))?;
-            Some(WaitsFor::new(id, text!("a response to `{request}`", request = Text::verbatim(what)), [client.home]))
-        };
-        clients(world).filter_map(asked).chain(locks::waits(world)).chain(sides::servers_wait(world)).collect()
+        let own = world.roster().ids().filter_map(|id| wait(id, world.node(id)?));
+        own.chain(locks::waits(world)).chain(sides::servers_wait(world)).collect()
     }
 
-    /// What nobody confirms may be kept for long, and only then forgotten: a hunt would have to wait for it. Persistent instances that
-    /// are dead stay known, and are told to callers where no other is left: that is as it should be. Neither is it a find that a judge
-    /// sees what nobody has promised. Who says that it is there less often than it has to is now healthy, now not.
+    /// Excludes settings under which Nacos itself violates a property. Dead persistent instances stay listed under a
+    /// protection threshold, and dead instances of either kind under empty-push protection. Nacos is not linearizable.
+    /// Instances flap if their heartbeats are too rare, and a long expiry time outlasts the fuzzer's quiet period.
     fn is_proper(settings: &Settings) -> bool {
-        let lives = settings.is("registration", "ephemeral") && settings.is("judged", "off");
-        let is_heard = settings.span("beat").times(2) <= settings.span("beat_timeout");
-        lives && is_heard && settings.span("client_expiry") <= Span::seconds(200) && has_room(settings)
+        let has_traffic =
+            settings.number("callers") > 0 && settings.number("instances") + settings.number("standby") > 0;
+        let lists_dead = settings.is("registration", "persistent") || settings.is("push_empty_protection", "on");
+        let beats_in_time = settings.span("beat").times(2) <= settings.span("beat_timeout");
+        let expires_in_time = settings.span("client_expiry") <= Span::seconds(200);
+        !(has_traffic && lists_dead)
+            && settings.is("judged", "off")
+            && beats_in_time
+            && expires_in_time
+            && has_room(settings)
     }
 
     fn courses(world: &World<Self>) -> Vec<Course> {
@@ -171,18 +191,14 @@ impl Describe for Nacos {
     }
 
     fn copies(world: &World<Self>) -> Vec<u64> {
-        let copy = |id| match world.node(id) {
-            Some(Node::Server(server)) => Some(server.copy()),
-            _ => None,
-        };
-        world.roster().ids().filter_map(copy).collect()
+        servers(world).map(|(_, server)| server.fingerprint()).collect()
     }
 
-    /// Nobody has promised it: whoever asks for a judge sees where it is not so.
+    /// Nacos does not guarantee linearizability. `option judged on` checks it anyway, to show where it fails.
     fn guarantee(world: &World<Self>) -> Option<Guarantee> {
         let guarantee =
             Guarantee { model: ModelKind::KeyValue, property: Property::Linearizable, premises: Premises::default() };
-        world.config().is_judged.then_some(guarantee)
+        world.config().is_checked.then_some(guarantee)
     }
 
     fn said(operation: &Operation, answer: Option<&Outcome>) -> Option<Said> {
@@ -190,7 +206,7 @@ impl Describe for Nacos {
             Some(Outcome::Value(Some(value))) => Some(key_value::Answer::Value(value.clone())),
             _ => None,
         };
-        let (function, value) = key_value_operation(&operation.on_keys()?, seen.as_ref());
+        let (function, value) = key_value_operation(&operation.as_key_value()?, seen.as_ref());
         Some(Said { function, value })
     }
 
@@ -217,7 +233,7 @@ impl Describe for Nacos {
     }
 }
 
-const OWN_NAMES: [(&str, &str); 12] = [
+const OWN_NAMES: [(&str, &str); 16] = [
     ("ephemeral instance", "Registered only while its client is alive; replicated by Distro"),
     ("persistent instance", "Registered until it is explicitly deregistered; replicated by Raft"),
     (
@@ -228,6 +244,10 @@ const OWN_NAMES: [(&str, &str); 12] = [
     ("configuration", "A named value (dataId); listeners are notified when it changes"),
     ("long polling", "The server holds a request until there is a change or a timeout"),
     ("push", "A server sends the new instance list to subscribers when a service changes"),
+    ("redo", "Every 3 s, a 2.x client repeats the registrations and subscriptions that its current connection lacks"),
+    ("weight", "An instance's relative share of traffic, for load balancers that use weights; 0 means no traffic"),
+    ("empty-push protection", "A subscriber keeps its old instance list if the new one has no usable instance"),
+    ("dump", "A server loads configurations from storage into the cache from which it serves them"),
     ("BeatAck", "The response to a heartbeat (Beat) of a 1.x client"),
     ("LockGranted", "Notifies a waiting client that it has acquired the lock"),
     ("leader", "The server that appends to the Raft log in its term"),
@@ -241,37 +261,49 @@ const WITH_DISTRO: [(&str, &str); OWN_NAMES.len() + distro::describe::NAMES.len(
 const NAMES: [(&str, &str); WITH_DISTRO.len() + services::describe::NAMES.len()] =
     joined(&WITH_DISTRO, &services::describe::NAMES);
 
-fn clients(world: &World<Nacos>) -> impl Iterator<Item = (NodeId, &Client)> {
-    world.roster().ids().filter_map(|id| match world.node(id) {
-        Some(Node::Client(client)) => Some((id, &**client)),
-        _ => None,
+/// The command that corresponds to a call, or `None` for background traffic that nobody waits for.
+fn command(api: &Api) -> Option<String> {
+    let kind = |is_persistent: &bool| if *is_persistent { " --persistent" } else { "" };
+    Some(match api {
+        Api::Register { service, is_persistent, .. } => format!("register {service}{}", kind(is_persistent)),
+        Api::Deregister { service, is_persistent, .. } => format!("deregister {service}{}", kind(is_persistent)),
+        Api::GetInstances { service, address: Some(address), .. } => format!("instance {service} {address}"),
+        Api::GetInstances { service, subscribes: true, .. } => format!("subscribe {service}"),
+        Api::GetInstances { service, .. } => format!("instances {service}"),
+        Api::UpdateInstance { service, address, weight: Some(weight), .. } => {
+            format!("weight {service} {address} {weight}")
+        }
+        Api::UpdateInstance { service, address, is_enabled: Some(true), .. } => format!("online {service} {address}"),
+        Api::UpdateInstance { service, address, .. } => format!("offline {service} {address}"),
+        Api::PublishConfig { key, value } => format!("publish {key} {value}"),
+        Api::GetConfig(key) => format!("config {key}"),
+        Api::Lock { name, .. } => format!("lock {name}"),
+        Api::Unlock { name, .. } => format!("unlock {name}"),
+        Api::Beat { .. } | Api::BatchListen => return None,
     })
 }
 
-/// As a person would ask for it; nothing where the question may wait for long.
-fn words(what: &What) -> Option<String> {
-    Some(match what {
-        What::Publish { service, is_there, is_persistent, .. } => {
-            let verb = if *is_there { "register" } else { "deregister" };
-            format!("{verb} {service}{}", if *is_persistent { " --persistent" } else { "" })
+/// What a client or a server waits for, apart from locks and Raft.
+fn wait(id: NodeId, node: &Node) -> Option<WaitsFor> {
+    let datasource = match node {
+        Node::Client(client) => {
+            if let Task::Connect { server, .. } | Task::Backoff { next: server, .. } = client.rpc.task {
+                return Some(WaitsFor::new(id, text!("a connection to a server"), [server]));
+            }
+            let (request, server) = client.calls.iter().find_map(|call| Some((command(&call.api)?, call.server)))?;
+            let what = text!("a response to `{request}`", request = Text::verbatim(request));
+            return Some(WaitsFor::new(id, what, [server]));
         }
-        What::Subscribe(service) => format!("subscribe {service}"),
-        What::Query(service) => format!("instances {service}"),
-        What::Configure { key, value } => format!("publish {key} {value}"),
-        What::Find { service, address } => format!("instance {service} {address}"),
-        What::Switch { service, address, is_enabled } => {
-            format!("{} {service} {address}", if *is_enabled { "online" } else { "offline" })
-        }
-        What::Read(key) => format!("config {key}"),
-        What::Compare => return None,
-        What::Lock { name, .. } => format!("lock {name}"),
-        What::Unlock { name, .. } => format!("unlock {name}"),
-    })
+        Node::Starting(startup) => &startup.datasource,
+        Node::Server(server) => server.datasource.as_ref().filter(|datasource| !datasource.queries.is_empty())?,
+        Node::Mysql(_) => return None,
+    };
+    Some(WaitsFor::new(id, text!("a response from MySQL"), [datasource.mysql]))
 }
 
 fn tag(body: &Message) -> Tag {
-    let yes = Fill::Reply { positive: true };
-    let no = Fill::Reply { positive: false };
+    let (yes, no) = (Fill::Reply { positive: true }, Fill::Reply { positive: false });
+    let name = || MESSAGES[usize::from(body.kind())].to_owned();
     let (label, shape, fill) = match body {
         Message::Raft(body) => return raft_tags::tag(body),
         Message::Distro(body) => return distro::describe::tag(body),
@@ -282,11 +314,14 @@ fn tag(body: &Message) -> Tag {
             Request::Subscribe { service } => (format!("Subscribe {service}"), Shape::Proposal, Fill::Request),
             Request::Query { service } => (format!("Query {service}"), Shape::Routine, Fill::Request),
             Request::Read { key } => (format!("Read {key}"), Shape::Proposal, Fill::Request),
-            Request::Listen { known, .. } => (format!("Listen {}", known.len()), Shape::Routine, Fill::Request),
+            Request::Publish { key, .. } => (format!("Publish {key}"), Shape::Proposal, Fill::Request),
+            Request::Listen { digests, .. } => (format!("Listen {}", digests.len()), Shape::Routine, Fill::Request),
         },
-        Message::Response { reply: Reply::Refused(_), .. } => ("Rejected".to_owned(), Shape::Decision, no),
-        Message::Response { reply: Reply::Instances { listing, .. }, .. } => {
-            (format!("Instances {}", listing.healthy().count()), Shape::Decision, yes)
+        Message::Response { reply: Reply::Failed(_), .. } | Message::BeatAck { error: Some(_), .. } => {
+            ("Rejected".to_owned(), Shape::Decision, no)
+        }
+        Message::Response { reply: Reply::Instances(info), .. } => {
+            (format!("Instances {}", info.selected().count()), Shape::Decision, yes)
         }
         Message::Response { reply: Reply::Modified(keys), .. } if keys.is_empty() => {
             ("Unchanged".to_owned(), Shape::Routine, yes)
@@ -295,22 +330,32 @@ fn tag(body: &Message) -> Tag {
             (format!("Modified {}", keys.join(" ")), Shape::Decision, yes)
         }
         Message::Response { .. } => ("OK".to_owned(), Shape::Decision, yes),
-        Message::Push { listing, .. } => (format!("Push {}", listing.healthy().count()), Shape::Decision, yes),
-        Message::Ping => ("Ping".to_owned(), Shape::Routine, Fill::Request),
-        Message::Pong => ("Pong".to_owned(), Shape::Routine, yes),
-        Message::Beat { .. } => ("Beat".to_owned(), Shape::Routine, Fill::Request),
-        Message::BeatAck { .. } => ("BeatAck".to_owned(), Shape::Routine, yes),
-        Message::Probe { .. } => ("Probe".to_owned(), Shape::Routine, Fill::Request),
-        Message::ProbeAck { .. } => ("ProbeAck".to_owned(), Shape::Routine, yes),
-        Message::ConfigChanged { key } => (format!("ConfigChanged {key}"), Shape::Decision, yes),
-        Message::Dump { key } => (format!("Dump {key}"), Shape::Proposal, Fill::Request),
+        Message::Push { info, .. } => (format!("Push {}", info.selected().count()), Shape::Decision, yes),
+        Message::ServerCheck
+        | Message::HealthCheck
+        | Message::ClientDetection
+        | Message::Beat(_)
+        | Message::Probe { .. } => (name(), Shape::Routine, Fill::Request),
+        Message::ProbeAck { is_open: false, .. } => (name(), Shape::Routine, no),
+        Message::PushAck { .. }
+        | Message::ServerCheckResponse
+        | Message::HealthCheckResponse
+        | Message::ClientDetectionResponse
+        | Message::BeatAck { .. }
+        | Message::ProbeAck { .. }
+        | Message::DumpAck { .. } => (name(), Shape::Routine, yes),
+        Message::ConfigChanged { key, .. } => (format!("ConfigChanged {key}"), Shape::Decision, yes),
+        Message::Dump { key, .. } => (format!("Dump {key}"), Shape::Proposal, Fill::Request),
+        Message::Sql { sql: Sql::Upsert { key, .. }, .. } => (format!("UPDATE {key}"), Shape::Proposal, Fill::Request),
+        Message::Sql { .. } => ("SELECT".to_owned(), Shape::Proposal, Fill::Request),
+        Message::SqlResult { .. } => (name(), Shape::Decision, yes),
         Message::LockGranted { token, .. } => (format!("LockGranted #{token}"), Shape::Decision, yes),
         Message::Renew { token, .. } => (format!("Renew #{token}"), Shape::Routine, Fill::Request),
         Message::Renewed { token, is_held: true, .. } => (format!("Renewed #{token}"), Shape::Routine, yes),
         Message::Renewed { token, .. } => (format!("Expired #{token}"), Shape::Decision, no),
     };
     let rows = match body {
-        Message::Push { service, listing, .. } => vec![Row::new(Text::verbatim(service), listing.text())],
+        Message::Push { service, info, .. } => vec![Row::new(Text::verbatim(service), info.text())],
         _ => Vec::new(),
     };
     Tag { label, shape, fill, epoch: None, rows }

@@ -1,37 +1,53 @@
-//! What one state cannot tell, remembered for the claims.
+//! Ghost state for the invariants that one state cannot decide.
 
+use litemap::LiteMap;
+use raft::message::CLIENT;
 use services::Address;
-use sim::{Judgements, NodeId, What, Witness};
+use sim::{Judgements, NodeId, Route, What, Witness};
 use text::{Inspect, text};
 
-use super::Nacos;
 use super::directory::Directory;
-use super::directory::locks::News;
+use super::directory::locks::LockEvent;
+use super::{Message, Nacos};
 
-/// What nodes tell the ghost.
+/// Events for the ghost state.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Output {
     Raft(raft::Output<Directory>),
     Distro(distro::Output),
     Service(services::Output),
-    /// A server does not tell callers of this instance any more.
+    /// A server no longer lists this instance for callers.
     Dropped(Address),
-    /// A server has applied what became of a lock.
-    Lock(News),
-    /// A server was asked about ephemeral instances, and has answered by itself or turned the client away.
+    /// A server applied a change to a lock.
+    Lock(LockEvent),
+    /// A server handled, or refused to handle, a request about ephemeral instances.
     EphemeralRequest {
         is_answered: bool,
     },
+    /// A client or a server gives up its open connection to `peer`, on which ephemeral instances are registered.
+    AbandonsConnection {
+        peer: NodeId,
+    },
 }
 
-/// Locks that are remembered.
-const LOCKS: usize = 64;
+/// The number of lock grants that are kept.
+const MAX_GRANTS: usize = 64;
 
-/// The claims that are judged here, as things happen.
+/// The invariants that are checked as events happen.
 #[derive(Clone, Copy)]
-pub enum Judged {
-    Answers,
-    Locks,
+pub enum Invariant {
+    Availability,
+    LockOwner,
+    KeepsInstances,
+}
+
+/// The evidence that the two ends of a client connection cannot reach each other.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+struct Link {
+    /// Messages that one end has sent and the other has not received.
+    undelivered: u32,
+    /// Whether an end has been paused since the last completed check of the connection.
+    was_paused: bool,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -39,8 +55,11 @@ pub struct Ghost {
     pub raft: raft::Ghost,
     pub distro: distro::Ghost,
     pub services: services::Ghost,
-    /// The newest lock that was given, and the newest tokens of those that ended, by whoever had them.
-    given: Vec<(u64, NodeId)>,
+    /// The latest lock tokens, with their holders.
+    grants: Vec<(u64, NodeId)>,
+    /// By server and client.
+    links: LiteMap<(NodeId, NodeId), Link>,
+    paused: Vec<NodeId>,
     pub judgements: Judgements,
 }
 
@@ -49,25 +68,62 @@ impl Ghost {
         self.raft.witness(seen);
         self.distro.witness(seen);
         self.services.witness(seen);
+        let node = seen.node;
+        let is_on_connection = |body: &Message| body.route() == Route::Stream(CLIENT);
         match seen.what {
             What::Output { output: Output::Dropped(address) } => self.services.on_dropped(*address, seen.now),
-            What::Output { output: Output::EphemeralRequest { is_answered } } => {
-                self.judgements.judge(Judged::Answers as u8, *is_answered, &[seen.node], || {
+            What::Output { output } => self.on_output(node, output),
+            What::Connected { peer, channel: CLIENT } if *peer < node => self.link(node, *peer).undelivered = 0,
+            What::Sent { to, body, .. } | What::Unsent { to, body } if is_on_connection(body) => {
+                self.link(node, *to).undelivered += 1;
+            }
+            What::Delivered { from, body, .. } if is_on_connection(body) => {
+                let is_paused = self.paused.contains(&node) || self.paused.contains(from);
+                let link = self.link(node, *from);
+                link.undelivered = link.undelivered.saturating_sub(1);
+                if matches!(***body, Message::ServerCheckResponse | Message::HealthCheckResponse) {
+                    link.was_paused = is_paused;
+                }
+            }
+            What::Paused => {
+                self.paused.push(node);
+                for (&(server, client), link) in self.links.iter_mut() {
+                    link.was_paused |= server == node || client == node;
+                }
+            }
+            What::Resumed | What::Crashed { .. } => self.paused.retain(|other| *other != node),
+            _ => {}
+        }
+    }
+
+    /// Servers come first in the roster, so the lower id is the server's.
+    fn link(&mut self, a: NodeId, b: NodeId) -> &mut Link {
+        self.links.entry((a.min(b), a.max(b))).or_default()
+    }
+
+    fn on_output(&mut self, node: NodeId, output: &Output) {
+        match output {
+            Output::EphemeralRequest { is_answered } => {
+                self.judgements.judge(Invariant::Availability as u8, *is_answered, &[node], || {
                     text!("rejected a request about ephemeral instances")
                 });
             }
-            // The first server to apply it tells what it was.
-            What::Output { output: Output::Lock(News::Granted { to, token }) }
-                if !self.given.iter().any(|(known, _)| known >= token) =>
-            {
-                let many = self.given.len().saturating_sub(LOCKS);
-                self.given.drain(..many);
-                self.given.push((*token, *to));
+            Output::AbandonsConnection { peer } => {
+                let is_unreachable = *self.link(node, *peer) != Link::default();
+                self.judgements.judge(Invariant::KeepsInstances as u8, is_unreachable, &[node], || {
+                    text!("gave up a working connection, and with it the client's ephemeral instances")
+                });
             }
-            What::Output { output: Output::Lock(News::Released { token, by }) } => {
-                let Some((_, holder)) = self.given.iter().find(|(known, _)| known == token) else { return };
-                let is_right = by.is_none_or(|by| by == *holder);
-                self.judgements.judge(Judged::Locks as u8, is_right, &[seen.node], || {
+            // Every server reports each grant; the first report counts.
+            Output::Lock(LockEvent::Granted { to, token }) if !self.grants.iter().any(|(known, _)| known >= token) => {
+                let excess = self.grants.len().saturating_sub(MAX_GRANTS);
+                self.grants.drain(..excess);
+                self.grants.push((*token, *to));
+            }
+            Output::Lock(LockEvent::Released { token, by }) => {
+                let Some((_, holder)) = self.grants.iter().find(|(known, _)| known == token) else { return };
+                let holds = by.is_none_or(|by| by == *holder);
+                self.judgements.judge(Invariant::LockOwner as u8, holds, &[node], || {
                     text!("let a client release a lock held by another client")
                 });
             }

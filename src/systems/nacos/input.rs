@@ -1,4 +1,4 @@
-//! What a person can ask of a client.
+//! Client commands and workloads.
 
 use std::fmt;
 
@@ -6,50 +6,59 @@ use machines::key_value::Word;
 use sim::NodeId;
 use text::{Text, text};
 
+use super::naming::Weight;
+
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Input {
-    /// To be known as one that offers this service.
+    /// Registers the client itself as an instance.
     Register {
         service: Word,
         is_persistent: bool,
+        weight: Weight,
     },
     Deregister {
         service: Word,
         is_persistent: bool,
     },
-    /// Who offers it?
     Instances(Word),
-    /// Is this one there?
+    /// Checks whether one instance is registered and healthy.
     Instance {
         service: Word,
         address: Word,
     },
-    /// Who offers it, and every change from now on.
     Subscribe(Word),
-    /// To take an instance offline by hand, or to put it back.
-    Switch {
+    /// Takes any instance offline or online, as an operator does in the console.
+    SetEnabled {
         service: Word,
         address: Word,
         is_enabled: bool,
     },
-    /// A configuration says this from now on.
+    /// Sets any instance's weight, as an operator does in the console.
+    SetWeight {
+        service: Word,
+        address: Word,
+        weight: Weight,
+    },
     Publish {
         key: Word,
         value: Word,
     },
     Read(Word),
-    /// What it says, and every change.
+    /// Reads a configuration and listens for changes.
     Listen(Word),
     Lock(Word),
     Unlock(Word),
     Use(NodeId),
-    /// Of a caller or an instance.
+    /// SIGTERM, for a node of any role.
+    Stop,
+    /// A command for a caller or an instance.
     Service(services::Input),
 }
 
 pub const COMMANDS: &[(&str, &str)] = &[
     ("c1 register orders", "Register this client as an ephemeral instance of a service"),
     ("c1 register ledger --persistent", "Register a persistent instance"),
+    ("c1 register orders --weight 0.5", "Register an instance with a weight other than 1"),
     ("c1 deregister orders", "Deregister an ephemeral instance"),
     ("c1 deregister ledger --persistent", "Deregister a persistent instance"),
     ("c1 instances orders", "List the healthy instances of a service"),
@@ -58,6 +67,7 @@ pub const COMMANDS: &[(&str, &str)] = &[
     ("c1 subscribe orders", "List a service's instances and receive a push on every change"),
     ("c1 offline orders c2", "Take an instance offline (enabled=false)"),
     ("c1 online orders c2", "Bring an instance back online"),
+    ("c1 weight orders c2 0.5", "Set an instance's weight, as in the console; 0 stops its traffic"),
     ("c1 publish app.yaml 1", "Publish a configuration"),
     ("c1 put app.yaml 1", "Same as `publish`"),
     ("c1 config app.yaml", "Read a configuration"),
@@ -69,27 +79,42 @@ pub const COMMANDS: &[(&str, &str)] = &[
 ];
 
 impl Input {
-    /// Reads what is asked of a client.
+    /// Parses a client command.
     ///
     /// # Errors
-    /// A sentence that says what is understood.
+    /// The command is unknown or has an invalid argument.
     pub fn parse(text: &str) -> Result<Input, Text> {
         if let Some(input) = services::Input::parse(text) {
             return input.map(Input::Service);
         }
-        let words: Vec<&str> = text.split_whitespace().collect();
+        let mut words: Vec<&str> = text.split_whitespace().collect();
+        let parse_weight = |weight: &str| {
+            Weight::parse(weight).ok_or_else(|| {
+                text!("invalid weight `{weight}`: expected a number with at most two decimals, such as 0.5")
+            })
+        };
+        let mut weight = Weight::DEFAULT;
+        if let Some(index) = words.windows(2).position(|pair| words[0] == "register" && pair[0] == "--weight") {
+            weight = parse_weight(words[index + 1])?;
+            words.drain(index..index + 2);
+        }
         let is_persistent = words.last() == Some(&"--persistent");
         match words[..] {
             ["register", service] | ["register", service, "--persistent"] => {
-                Ok(Input::Register { service: service.into(), is_persistent })
+                Ok(Input::Register { service: service.into(), is_persistent, weight })
             }
             ["deregister", service] | ["deregister", service, "--persistent"] => {
                 Ok(Input::Deregister { service: service.into(), is_persistent })
             }
             ["instances" | "lookup", service] => Ok(Input::Instances(service.into())),
             ["instance", service, address] => Ok(Input::Instance { service: service.into(), address: address.into() }),
-            [switch @ ("offline" | "online"), service, address] => {
-                Ok(Input::Switch { service: service.into(), address: address.into(), is_enabled: switch == "online" })
+            [switch @ ("offline" | "online"), service, address] => Ok(Input::SetEnabled {
+                service: service.into(),
+                address: address.into(),
+                is_enabled: switch == "online",
+            }),
+            ["weight", service, address, weight] => {
+                Ok(Input::SetWeight { service: service.into(), address: address.into(), weight: parse_weight(weight)? })
             }
             ["subscribe", service] => Ok(Input::Subscribe(service.into())),
             ["publish" | "put", key, value] => Ok(Input::Publish { key: key.into(), value: value.into() }),
@@ -101,7 +126,8 @@ impl Input {
             _ => Err(text!(
                 "invalid command `{text}`: expected `register orders`, `deregister orders` (both accept \
                  `--persistent`), `instances orders`, `subscribe orders`, `instance orders c1`, `offline orders c1`, \
-                 `online orders c1`, `publish app.yaml 1`, `config app.yaml`, `listen app.yaml`, `lock printer`, \
+                 `online orders c1`, `weight orders c1 0.5`, \
+                 `publish app.yaml 1`, `config app.yaml`, `listen app.yaml`, `lock printer`, \
                  `unlock printer` or `use n2`",
                 text = Text::verbatim(text)
             )),
@@ -113,11 +139,16 @@ impl fmt::Display for Input {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let kind = |is_persistent: bool| if is_persistent { " --persistent" } else { "" };
         match self {
-            Input::Register { service, is_persistent } => write!(f, "register {service}{}", kind(*is_persistent)),
+            Input::Register { service, is_persistent, weight } => {
+                write!(f, "register {service}{}", kind(*is_persistent))?;
+                if *weight == Weight::DEFAULT { Ok(()) } else { write!(f, " --weight {weight}") }
+            }
+            Input::SetWeight { service, address, weight } => write!(f, "weight {service} {address} {weight}"),
+            Input::Stop => f.write_str("stop"),
             Input::Deregister { service, is_persistent } => write!(f, "deregister {service}{}", kind(*is_persistent)),
             Input::Instances(service) => write!(f, "instances {service}"),
             Input::Instance { service, address } => write!(f, "instance {service} {address}"),
-            Input::Switch { service, address, is_enabled } => {
+            Input::SetEnabled { service, address, is_enabled } => {
                 write!(f, "{} {service} {address}", if *is_enabled { "online" } else { "offline" })
             }
             Input::Subscribe(service) => write!(f, "subscribe {service}"),
@@ -138,13 +169,27 @@ pub const WORKLOADS: &[(&str, &str)] = &[
     ("subscribed", "subscribes to a service, and registers and deregisters an instance"),
     ("configured", "publishes a configuration, listens to it and reads it"),
     ("locks", "acquires and releases a lock"),
+    ("mixed", "registers instances of both kinds, subscribes, changes a weight and publishes a configuration"),
 ];
 
 pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Input> {
     let is_persistent = kind == "persistent";
     let names = if is_persistent { ["ledger", "audit"] } else { ["orders", "users"] };
     let service: Word = names[(bits & 1) as usize].into();
+    let weight = Weight::DEFAULT;
     Some(match kind {
+        "mixed" => match ordinal % 6 {
+            1 => Input::Register { service: "orders".into(), is_persistent: false, weight },
+            2 => Input::Register { service: "ledger".into(), is_persistent: true, weight },
+            3 => Input::Subscribe("orders".into()),
+            4 => Input::SetWeight {
+                service: "orders".into(),
+                address: "c1".into(),
+                weight: Weight(50 * (bits % 3) as u32),
+            },
+            5 => Input::Listen("app.yaml".into()),
+            _ => Input::Publish { key: "app.yaml".into(), value: format!("{}.{ordinal}", client.0).into() },
+        },
         "locks" if ordinal % 2 == 1 => Input::Lock("printer".into()),
         "locks" => Input::Unlock("printer".into()),
         "configured" => match ordinal % 4 {
@@ -156,7 +201,7 @@ pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<I
         "ephemeral" | "persistent" | "subscribed" => match ordinal % 4 {
             0 => Input::Deregister { service, is_persistent },
             3 => Input::Instances(service),
-            _ => Input::Register { service, is_persistent },
+            _ => Input::Register { service, is_persistent, weight },
         },
         _ => return None,
     })
@@ -171,6 +216,9 @@ mod tests {
         for text in [
             "register orders",
             "register orders --persistent",
+            "register orders --weight 0.5",
+            "register orders --persistent --weight 2",
+            "weight orders c1 0",
             "deregister orders",
             "deregister orders --persistent",
             "instances orders",
@@ -189,7 +237,16 @@ mod tests {
         ] {
             assert_eq!(Input::parse(text).expect(text).to_string(), text);
         }
-        for wrong in ["register", "register a b", "instances", "use c1", "put x", "rate often"] {
+        for wrong in [
+            "register",
+            "register a b",
+            "instances",
+            "use c1",
+            "put x",
+            "rate often",
+            "register a --weight -1",
+            "weight a c1 x",
+        ] {
             assert!(Input::parse(wrong).is_err(), "{wrong}");
         }
     }

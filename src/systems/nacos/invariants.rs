@@ -1,40 +1,27 @@
-//! The claims: all of Raft's, Distro's and services', and what clients of the registry may rely on.
+//! The properties of Nacos, together with those of Raft, Distro and the services.
 
 use raft::replicated::leader;
 use sim::{Claim, Expectation, Verdict, World};
 use text::{Text, text};
 
-use super::client::publishing::Publication;
-use super::ghost::Judged;
+use super::client::registrations::Registration;
+use super::ghost::Invariant;
+use super::node::{clients, servers};
 use super::{Nacos, Node};
 
-fn is_kept(world: &World<Nacos>, Publication { service, instance, is_persistent, .. }: &Publication) -> bool {
-    let key = (service.clone(), instance.address.clone());
-    !is_persistent || leader(world).is_some_and(|leader| leader.machine.instances.contains_key(&key))
-}
-
-/// Who is there and has registered is known to all.
-fn registrations_last(world: &World<Nacos>) -> Verdict {
+/// Checks that every server lists the registrations that match `filter`.
+fn check_registrations(world: &World<Nacos>, filter: impl Fn(&Registration) -> bool) -> Verdict {
     let mut verdict = Verdict::Vacuous;
-    for id in world.roster().ids() {
-        let Some(Node::Client(client)) = world.node(id) else { continue };
-        // An older word may take back for good what was registered for good: then the log has it so.
-        let is_due = |publication: &&Publication| publication.is_settled() && is_kept(world, publication);
-        for publication in client.publications.iter().filter(is_due) {
+    for (id, client) in clients(world) {
+        for Registration { service, instance, .. } in client.registrations.iter().filter(|one| filter(one)) {
             verdict = Verdict::Holds;
-            let address = &publication.instance.address;
-            let lacks = world.roster().ids().find(|id| match world.node(*id) {
-                Some(Node::Server(server)) => {
-                    let view = server.naming.views.get(&publication.service);
-                    !view.is_some_and(|view| view.iter().any(|instance| instance.address == *address))
-                }
-                _ => false,
-            });
-            if let Some(server) = lacks {
+            if let Some((server, _)) =
+                servers(world).find(|(_, server)| server.instance(service, &instance.address).is_none())
+            {
                 let (server_name, name) = (world.roster().name(server), world.roster().name(id));
                 let says = text!(
                     "{server_name} is missing instance {name} of service {service}",
-                    service = Text::verbatim(&publication.service)
+                    service = Text::verbatim(service)
                 );
                 return Verdict::Violated { says, nodes: vec![server, id] };
             }
@@ -43,30 +30,72 @@ fn registrations_last(world: &World<Nacos>) -> Verdict {
     verdict
 }
 
-/// What was published last is what every server says, and every client that listens has heard.
-fn configurations_come_right(world: &World<Nacos>) -> Verdict {
-    let Some(leader) = leader(world) else { return Verdict::Vacuous };
-    let newest = &leader.machine.configurations;
-    if newest.is_empty() {
-        return Verdict::Vacuous;
-    }
-    for id in world.roster().ids() {
-        let is_old = match world.node(id) {
-            Some(Node::Server(server)) => server.configurations != *newest,
-            Some(Node::Client(client)) => {
-                client.listened.iter().any(|listened| newest.get(&listened.key) != listened.value.as_ref())
-            }
-            None => false,
-        };
-        if is_old {
-            let says = text!("{node} has a stale configuration", node = world.roster().name(id));
-            return Verdict::Violated { says, nodes: vec![id] };
-        }
-    }
-    Verdict::Holds
+fn registrations_last(world: &World<Nacos>) -> Verdict {
+    check_registrations(world, |one| {
+        // A delayed earlier deregistration may have removed a persistent instance. Then the log decides.
+        let key = (one.service.clone(), one.instance.address.clone());
+        let is_in_log = || leader(world).is_some_and(|leader| leader.machine.instances.contains_key(&key));
+        one.is_expected && one.is_registered && (!one.is_persistent || is_in_log())
+    })
 }
 
-const OWN: [Claim<Nacos>; 4] = [
+/// A persistent service keeps rejecting ephemeral instances, so they are exempt.
+fn ephemeral_instances_are_restored(world: &World<Nacos>) -> Verdict {
+    check_registrations(world, |one| {
+        let is_rejected = || servers(world).any(|(_, server)| server.raft.machine.has_service(&one.service));
+        one.is_expected && !one.is_persistent && !is_rejected()
+    })
+}
+
+/// Empty-push protection keeps an old list on purpose, so a list that it ignores is exempt.
+fn subscribers_converge(world: &World<Nacos>) -> Verdict {
+    let mut verdict = Verdict::Vacuous;
+    for (id, client) in clients(world) {
+        let Some(Node::Server(server)) = world.node(client.server) else { continue };
+        for subscription in &client.subscriptions {
+            let current = server.service_info(&subscription.service);
+            if world.config().push_empty_protection && !current.is_valid() {
+                continue;
+            }
+            if subscription.cached.as_ref() != Some(&current) {
+                let says = text!(
+                    "{node} has a stale instance list of service {service}",
+                    node = world.roster().name(id),
+                    service = Text::verbatim(&subscription.service)
+                );
+                return Verdict::Violated { says, nodes: vec![id] };
+            }
+            verdict = Verdict::Holds;
+        }
+    }
+    verdict
+}
+
+fn configurations_converge(world: &World<Nacos>) -> Verdict {
+    let latest = match world.config().mysql.map(|id| world.node(id)) {
+        Some(Some(Node::Mysql(mysql))) => Some(&mysql.rows),
+        Some(_) => None,
+        None => leader(world).map(|leader| &leader.machine.configurations),
+    };
+    let Some(latest) = latest.filter(|latest| !latest.is_empty()) else { return Verdict::Vacuous };
+    let stale_server = servers(world).find(|(_, server)| server.configurations != *latest).map(|(id, _)| id);
+    let stale_client = clients(world).find(|(_, client)| {
+        client.listeners.iter().any(|listener| latest.get(&listener.key) != listener.value.as_ref())
+    });
+    match stale_server.or(stale_client.map(|(id, _)| id)) {
+        Some(id) => {
+            let says = text!("{node} has a stale configuration", node = world.roster().name(id));
+            Verdict::Violated { says, nodes: vec![id] }
+        }
+        None => Verdict::Holds,
+    }
+}
+
+fn verdict(world: &World<Nacos>, invariant: Invariant) -> Verdict {
+    world.ghost().judgements.verdict(invariant as u8, world.roster())
+}
+
+const OWN: [Claim<Nacos>; 7] = [
     Claim {
         name: "registrations_last",
         says: "After faults heal, every server has the registrations of all live clients",
@@ -77,19 +106,37 @@ const OWN: [Claim<Nacos>; 4] = [
         name: "every_server_answers",
         says: "Availability: a running server handles requests about ephemeral instances, even when partitioned",
         expectation: Expectation::Always,
-        check: |world| world.ghost().judgements.verdict(Judged::Answers as u8, world.roster()),
+        check: |world| verdict(world, Invariant::Availability),
     },
     Claim {
         name: "configurations_come_right",
         says: "After faults heal, all servers and listeners have the latest configuration",
         expectation: Expectation::Eventually,
-        check: configurations_come_right,
+        check: configurations_converge,
     },
     Claim {
         name: "only_the_holder_gives_back",
         says: "A lock is released only by its holder or by expiry",
         expectation: Expectation::Always,
-        check: |world| world.ghost().judgements.verdict(Judged::Locks as u8, world.roster()),
+        check: |world| verdict(world, Invariant::LockOwner),
+    },
+    Claim {
+        name: "reachable_clients_keep_instances",
+        says: "A 2.x client that can reach its server keeps its connection, and so its ephemeral instances",
+        expectation: Expectation::Always,
+        check: |world| verdict(world, Invariant::KeepsInstances),
+    },
+    Claim {
+        name: "ephemeral_instances_are_restored",
+        says: "After faults heal, every server has the ephemeral instances of live clients, even if registering them failed",
+        expectation: Expectation::Eventually,
+        check: ephemeral_instances_are_restored,
+    },
+    Claim {
+        name: "subscribers_converge",
+        says: "After faults heal, every subscriber has its server's current instance list, with the weights",
+        expectation: Expectation::Eventually,
+        check: subscribers_converge,
     },
 ];
 
@@ -97,7 +144,7 @@ pub const CLAIMS: [Claim<Nacos>;
     raft::invariants::COUNT + distro::invariants::COUNT + OWN.len() + services::invariants::COUNT] = {
     let [a, b, c, d, e, f, g, h, i, j, k, l, m] = raft::invariants::claims();
     let [n, o, p] = distro::invariants::claims();
-    let [q, r, s, t] = OWN;
+    let [q1, q2, q3, q4, q5, q6, q7] = OWN;
     let [u, v, w, x, y] = services::invariants::claims();
-    [a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s, t, u, v, w, x, y]
+    [a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q1, q2, q3, q4, q5, q6, q7, u, v, w, x, y]
 };

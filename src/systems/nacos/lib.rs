@@ -1,8 +1,7 @@
 //! Nacos: a service registry and configuration center, with the callers that depend on it.
 //!
 //! Ephemeral instances are replicated by [Distro](distro), which stays available in any partition. Persistent instances,
-//! configurations, locks and the offline flags of instances are in a Raft log and need a majority. A service is either
-//! ephemeral or persistent.
+//! instance metadata and locks are in a Raft log and need a majority. Configurations are in that log too, or in MySQL.
 //!
 //! `docs/systems/nacos.md` describes the model, its differences from Nacos, and common misconceptions.
 
@@ -12,13 +11,16 @@ pub mod client;
 mod config;
 mod describe;
 pub mod directory;
+pub mod errors;
 mod ghost;
 mod input;
 pub mod invariants;
 mod message;
+mod mysql;
 pub mod naming;
 mod node;
 pub mod server;
+mod storage;
 #[cfg(test)]
 mod tests;
 
@@ -39,16 +41,16 @@ pub use input::Input;
 use machines::Machine;
 use machines::key_value::{self, Word};
 pub use message::Message;
-use naming::{Listing, Published};
+use naming::{Published, ServiceInfo};
 pub use node::Node;
+use storage::{Record, Stable};
 use text::{Text, text};
 
 /// The replicated directory.
 type Log = Raft<Directory>;
-/// What servers know of clients that are there.
+/// The ephemeral clients that Distro replicates.
 type Clients = Distro<Published>;
 
-/// The system, as a type.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Nacos;
 
@@ -56,7 +58,9 @@ pub struct Nacos;
 pub enum Role {
     Server,
     Client,
-    /// A client that also takes part in a service.
+    /// The external database.
+    Mysql,
+    /// An instance, caller or scaler, with the client that it uses.
     Service(services::Role),
 }
 
@@ -65,31 +69,47 @@ pub enum Timer {
     Raft(raft::Timer),
     Distro(distro::Timer),
     Service(services::Timer),
-    /// A server looks for clients that are silent.
-    Look,
-    /// A server tells what has changed.
+    /// Server: checks for dead connections (2.x) or missed heartbeats (1.x).
+    HealthCheck,
+    /// Server: a health check of a persistent instance is due or times out.
+    Probe,
+    /// Server: locks and instance metadata expire.
+    Expire,
+    /// Server: a push is due or is retried.
     Push,
-    /// Client: the answer to this request has not come in time.
+    /// Server: a long poll ends without a change.
+    LongPoll,
+    /// Server: reloads all configurations.
+    DumpAll,
+    /// Server: polls MySQL for changed configurations.
+    DumpChange,
+    /// Server: retries the notification of another server.
+    Notify,
+    /// Server: a query times out, or the connection to MySQL is tried again.
+    Sql,
+    /// Server: its orderly shutdown is complete.
+    Exit,
+    /// Client: the attempt with this request number times out.
     Request(u64),
-    /// Client: time to try another server.
-    Retry,
-    /// Client: time to say that it is there.
+    /// Client: a health check of its connection is due or times out.
+    KeepAlive,
+    /// Client: a connection attempt is due or times out.
+    Reconnect,
+    /// Client: repeats unconfirmed registrations and subscriptions.
+    Redo,
+    /// Client: sends 1.x heartbeats and renews locks.
     Beat,
-    /// Client: time to ask again who is there.
+    /// Client: polls an instance list.
     Pull,
-    /// Client: time to ask whether what it listens to has changed.
+    /// Client: compares its configurations with the server's.
     Compare,
-    /// A server answers those who have waited long for a change.
-    Held,
-    /// A server loads all configurations anew.
-    LoadAll,
 }
 
-/// What a client does, for its history.
+/// An operation of the history.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Operation {
-    /// By the instance that this client is itself.
-    Ask {
+    /// A scripted command. `by` is the address under which the client registers.
+    Command {
         input: Input,
         by: Word,
     },
@@ -100,22 +120,22 @@ pub enum Operation {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Outcome {
     Done,
-    Instances(Listing),
+    Instances(ServiceInfo),
     Value(Option<Word>),
-    /// Under this token.
+    /// The lock's token.
     Locked(u64),
     Log(directory::Answer),
     Service(services::Answer),
 }
 
 impl Operation {
-    /// As one on a store of keys: an instance is a key that is there or not, and a configuration one with a value.
-    fn on_keys(&self) -> Option<key_value::Op> {
-        let Operation::Ask { input, by } = self else { return None };
+    /// The operation for the checker's key-value model, in which instances and configurations are keys.
+    fn as_key_value(&self) -> Option<key_value::Op> {
+        let Operation::Command { input, by } = self else { return None };
         let instance = |service: &Word, address: &Word| Word::from(format!("{service} {address}"));
         Some(match input {
             Input::Register { service, .. } => {
-                key_value::Op::Put { key: instance(service, by), value: client::THERE.into() }
+                key_value::Op::Put { key: instance(service, by), value: client::REGISTERED.into() }
             }
             Input::Deregister { service, .. } => key_value::Op::Delete { key: instance(service, by) },
             Input::Instance { service, address } => key_value::Op::Get { key: instance(service, address) },
@@ -129,7 +149,7 @@ impl Operation {
 impl fmt::Display for Operation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Operation::Ask { input, .. } => input.fmt(f),
+            Operation::Command { input, .. } => input.fmt(f),
             Operation::Log(call) => call.fmt(f),
             Operation::Service(operation) => operation.fmt(f),
         }
@@ -141,8 +161,8 @@ impl Outcome {
     fn text(&self) -> Text {
         match self {
             Outcome::Done => text!("ok"),
-            Outcome::Instances(listing) => listing.text(),
-            Outcome::Value(Some(value)) if **value == *client::THERE => text!("registered"),
+            Outcome::Instances(info) => info.text(),
+            Outcome::Value(Some(value)) if **value == *client::REGISTERED => text!("registered"),
             Outcome::Value(Some(value)) => Text::data(value),
             Outcome::Value(None) => text!("not found"),
             Outcome::Locked(token) => Text::data(format!("#{token}")),
@@ -163,39 +183,28 @@ pub type Ctx<'a> = Context<'a, Nacos>;
 impl Kinds for Nacos {
     type Message = Message;
     type Timer = Timer;
-    type Record = raft::Record<Directory>;
+    type Record = Record;
     type Input = Input;
     type Output = Output;
     type Operation = Operation;
     type Answer = Outcome;
 
     const MESSAGES: &'static [&'static str] = &message::MESSAGES;
-    const FILES: &'static [&'static str] = <Log as Kinds>::FILES;
+    const FILES: &'static [&'static str] = &storage::FILES;
 
     fn kind(message: &Message) -> u8 {
         message.kind()
     }
 
-    /// A client has one connection for all that it asks and hears.
     fn route(message: &Message) -> Route {
-        match message {
-            Message::Raft(message) => message.route(),
-            Message::Distro(message) => <Clients as Kinds>::route(message),
-            Message::Service(message) => <Services as Kinds>::route(message),
-            Message::Beat { .. } | Message::BeatAck { .. } | Message::Probe { .. } | Message::ProbeAck { .. } => {
-                Route::Datagram
-            }
-            Message::Push { by_datagram: true, .. } | Message::Dump { .. } => Route::Datagram,
-            Message::Renew { .. } | Message::Renewed { .. } => Route::Datagram,
-            _ => Route::Stream(raft::message::CLIENT),
-        }
+        message.route()
     }
 
     fn size(message: &Message) -> u32 {
         match message {
             Message::Raft(message) => message.size(),
             Message::Distro(message) => message.size(),
-            Message::Push { listing, .. } => 64 + 64 * listing.instances.len() as u32,
+            Message::Push { info, .. } => 64 + 64 * info.instances.len() as u32,
             _ => 64,
         }
     }
@@ -204,7 +213,7 @@ impl Kinds for Nacos {
         message.is_routine()
     }
 
-    fn file(record: &raft::Record<Directory>) -> u8 {
+    fn file(record: &Record) -> u8 {
         record.file()
     }
 
@@ -213,15 +222,23 @@ impl Kinds for Nacos {
             Timer::Raft(timer) => <Log as Kinds>::timer_name(timer),
             Timer::Distro(timer) => <Clients as Kinds>::timer_name(timer),
             Timer::Service(timer) => <Services as Kinds>::timer_name(timer),
-            Timer::Look => "health check".to_owned(),
-            Timer::Push => "push".to_owned(),
             Timer::Request(number) => format!("request {number}"),
-            Timer::Retry => "retry".to_owned(),
+            Timer::HealthCheck => "health check".to_owned(),
+            Timer::Probe => "probe".to_owned(),
+            Timer::Expire => "expire".to_owned(),
+            Timer::Push => "push".to_owned(),
+            Timer::LongPoll => "long poll".to_owned(),
+            Timer::DumpAll => "dump all".to_owned(),
+            Timer::DumpChange => "dump change".to_owned(),
+            Timer::Notify => "notify".to_owned(),
+            Timer::Sql => "sql".to_owned(),
+            Timer::Exit => "exit".to_owned(),
+            Timer::KeepAlive => "keepalive".to_owned(),
+            Timer::Reconnect => "retry".to_owned(),
+            Timer::Redo => "redo".to_owned(),
             Timer::Beat => "beat".to_owned(),
             Timer::Pull => "pull".to_owned(),
             Timer::Compare => "compare".to_owned(),
-            Timer::Held => "long poll".to_owned(),
-            Timer::LoadAll => "dump all".to_owned(),
         }
     }
 }
@@ -235,8 +252,8 @@ impl Embeds<Log> for Nacos {
         Timer::Raft(child)
     }
 
-    fn record(child: raft::Record<Directory>) -> raft::Record<Directory> {
-        child
+    fn record(child: raft::Record<Directory>) -> Record {
+        Record::Raft(child)
     }
 
     fn operation(child: Call<Directory>) -> Operation {
@@ -257,7 +274,7 @@ impl Embeds<Clients> for Nacos {
         Timer::Distro(child)
     }
 
-    fn record(child: distro::Nothing) -> raft::Record<Directory> {
+    fn record(child: distro::Nothing) -> Record {
         match child {}
     }
 
@@ -279,7 +296,7 @@ impl Embeds<Services> for Nacos {
         Timer::Service(child)
     }
 
-    fn record(child: services::Nothing) -> raft::Record<Directory> {
+    fn record(child: services::Nothing) -> Record {
         match child {}
     }
 
@@ -302,7 +319,7 @@ impl Protocol for Nacos {
     type Role = Role;
     type Config = Config;
     type Node = Node;
-    type Stable = raft::Stable<Directory>;
+    type Stable = Stable;
     type Ghost = Ghost;
 
     fn options() -> &'static [OptionSpec] {
@@ -334,10 +351,13 @@ impl Protocol for Nacos {
             roster.add(Kind::Client, Role::Client);
         }
         services::enlist(&mut roster, &config.services, Role::Service);
+        if config.mysql.is_some() {
+            roster.add(Kind::Resource, Role::Mysql);
+        }
         roster
     }
 
-    fn boot(setup: Setup<'_, Self>, stable: &raft::Stable<Directory>, ctx: &mut Context<'_, Self>) -> Node {
+    fn boot(setup: Setup<'_, Self>, stable: &Stable, ctx: &mut Context<'_, Self>) -> Node {
         Node::boot(setup.role, *setup.config, stable, ctx)
     }
 
@@ -345,8 +365,12 @@ impl Protocol for Nacos {
         node.step(event, ctx);
     }
 
-    fn replay(stable: &mut raft::Stable<Directory>, record: &raft::Record<Directory>) {
+    fn replay(stable: &mut Stable, record: &Record) {
         stable.replay(record);
+    }
+
+    fn erase(stable: &mut Stable, file: u8) {
+        stable.erase(file);
     }
 
     fn listens(node: &Node, channel: u8) -> bool {
@@ -355,6 +379,10 @@ impl Protocol for Nacos {
 
     fn parse_input(text: &str) -> Result<Input, Text> {
         Input::parse(text)
+    }
+
+    fn stop_input() -> Option<Input> {
+        Some(Input::Stop)
     }
 
     fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Input> {

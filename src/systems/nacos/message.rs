@@ -1,21 +1,25 @@
-//! What servers and clients say beside Raft, Distro and services.
+//! The messages of Nacos itself, beside those of Raft, Distro and the services.
 
 use distro::Id;
 use machines::key_value::Word;
-use sim::NodeId;
-use sim::joined;
+use sim::{Kinds, NodeId, Route, joined};
 use text::Inspect;
 
 use super::directory::Directory;
-use super::naming::{Instance, Listing, Published};
+use super::errors::Failure;
+use super::naming::{Instance, Published, ServiceInfo};
+use super::storage::Configurations;
 use super::{Clients, Log};
+
+/// The channel of a server's TCP health checks of persistent instances.
+pub const PROBE: u8 = services::message::CHANNEL + 1;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Message {
     Raft(raft::Message<Directory>),
     Distro(distro::Message<Published>),
     Service(services::Message),
-    /// Client to its server, over their connection.
+    /// A client request that does not go through Raft.
     Request {
         number: u64,
         request: Request,
@@ -24,48 +28,70 @@ pub enum Message {
         number: u64,
         reply: Reply,
     },
-    /// Server to whoever wants to know of a service: it has changed.
+    /// A service's current instance list, for a subscriber. 1.x uses UDP.
     Push {
-        service: Word,
-        listing: Listing,
-        /// Without a connection, and so perhaps lost.
-        by_datagram: bool,
-    },
-    /// I am there; and: so am I.
-    Ping,
-    Pong,
-    /// Client to any server, and on to the responsible one: this instance is there, or none is any more.
-    Beat {
         number: u64,
-        id: Id,
         service: Word,
-        instance: Option<Instance>,
+        info: ServiceInfo,
+        is_udp: bool,
+    },
+    /// Acknowledges a `Push` or a `ConfigChanged`.
+    PushAck {
+        number: u64,
+        is_udp: bool,
+    },
+    /// The handshake of a new 2.x connection.
+    ServerCheck,
+    ServerCheckResponse,
+    /// A 2.x client checks an idle or suspect connection.
+    HealthCheck,
+    HealthCheckResponse,
+    /// A server checks an idle connection before ejecting it.
+    ClientDetection,
+    ClientDetectionResponse,
+    Beat(Beat),
+    /// The response to a `Beat`, which returns by the same way.
+    BeatAck {
+        client: NodeId,
+        number: u64,
+        error: Option<&'static str>,
         is_relayed: bool,
     },
-    BeatAck {
-        number: u64,
-    },
-    /// Server to where a persistent instance should be: are you there?
+    /// Follows a successful TCP connect. Nodes have no ports, so this asks whether `address` is still the node's.
     Probe {
         address: Word,
     },
     ProbeAck {
         address: Word,
+        is_open: bool,
     },
-    /// Server to whoever listens: this configuration is another now.
+    /// Notifies a 2.x listener (`ConfigChangeNotifyRequest`).
     ConfigChanged {
+        number: u64,
         key: Word,
     },
-    /// The flaw: server to all others, who look at no log by themselves.
+    /// Tells another server to reload a configuration (`ConfigChangeClusterSyncRequest`).
     Dump {
+        number: u64,
         key: Word,
     },
-    /// The lock that was waited for.
+    DumpAck {
+        number: u64,
+    },
+    Sql {
+        number: u64,
+        sql: Sql,
+    },
+    SqlResult {
+        number: u64,
+        rows: Configurations,
+    },
+    /// Tells a queued client that it now holds the lock.
     LockGranted {
         name: Word,
         token: u64,
     },
-    /// Client to its server, and on to the leader, whose clock alone ends locks: it is still wanted.
+    /// Renews a lock. The client's server forwards it to the leader.
     Renew {
         client: NodeId,
         name: Word,
@@ -78,6 +104,17 @@ pub enum Message {
     },
 }
 
+/// A 1.x registration, heartbeat or deregistration. Any server forwards it to the responsible one (`DistroFilter`).
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
+pub struct Beat {
+    pub number: u64,
+    pub id: Id,
+    pub service: Word,
+    pub instance: Instance,
+    pub is_deregistration: bool,
+    pub is_relayed: bool,
+}
+
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Request {
     Register {
@@ -88,84 +125,78 @@ pub enum Request {
         service: Word,
         address: Word,
     },
-    /// Who is there, and tell me when that changes.
     Subscribe {
         service: Word,
     },
     Query {
         service: Word,
     },
-    /// What does this configuration say?
+    /// Reads a configuration.
     Read {
         key: Word,
     },
-    /// By these digests I know them: which say something else? Whoever waits is answered once one does, or after half a minute.
+    /// Publishes a configuration to MySQL.
+    Publish {
+        key: Word,
+        value: Word,
+    },
+    /// Asks which configurations differ from the client's digests. A long poll is held until one does.
     Listen {
-        known: Vec<(Word, u64)>,
-        waits: bool,
+        digests: Vec<(Word, u64)>,
+        is_long_poll: bool,
     },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Reply {
     Done,
-    Instances {
-        service: Word,
-        listing: Listing,
-    },
-    Value {
-        key: Word,
-        value: Option<Word>,
-    },
-    /// These configurations say something else.
+    Instances(ServiceInfo),
+    Value(Option<Word>),
+    /// The configurations whose digests differ.
     Modified(Vec<Word>),
+    /// The lock's token.
     Locked(u64),
-    Refused(Refusal),
+    Failed(Failure),
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
-pub enum Refusal {
-    /// The kind is the service's, and not the instance's.
-    IsPersistent,
-    IsEphemeral,
-    NoLeader,
-    NotLoaded,
-    /// There is no such thing.
-    Absent,
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
+pub enum Sql {
+    Upsert {
+        key: Word,
+        value: Word,
+    },
+    /// Reads one configuration, or all.
+    Select(Option<Word>),
 }
 
-impl Refusal {
-    pub fn words(self) -> &'static str {
-        match self {
-            Refusal::IsPersistent => "service is persistent, can't register ephemeral instance",
-            Refusal::IsEphemeral => "service is ephemeral, can't register persistent instance",
-            Refusal::NoLeader => "no Raft leader",
-            Refusal::NotLoaded => "server not ready: snapshot not loaded",
-            Refusal::Absent => "no such entry",
-        }
-    }
-}
-
-const RAFTS: &[&str] = <Log as sim::Kinds>::MESSAGES;
-const DISTROS: &[&str] = <Clients as sim::Kinds>::MESSAGES;
-const OWN: [&str; 14] = [
+const RAFT: &[&str] = <Log as Kinds>::MESSAGES;
+const DISTRO: &[&str] = <Clients as Kinds>::MESSAGES;
+const OWN: [&str; 22] = [
     "Request",
     "Response",
     "Push",
-    "Ping",
-    "Pong",
+    "PushAck",
+    "ServerCheck",
+    "ServerCheckResponse",
+    "HealthCheck",
+    "HealthCheckResponse",
+    "ClientDetection",
+    "ClientDetectionResponse",
     "Beat",
     "BeatAck",
     "Probe",
     "ProbeAck",
     "ConfigChanged",
     "Dump",
+    "DumpAck",
+    "Sql",
+    "SqlResult",
     "LockGranted",
     "Renew",
     "Renewed",
 ];
 
-const INNER: [&str; RAFTS.len() + DISTROS.len()] = joined(RAFTS, DISTROS);
+const INNER: [&str; RAFT.len() + DISTRO.len()] = joined(RAFT, DISTRO);
 const WITHOUT_SERVICES: [&str; INNER.len() + OWN.len()] = joined(&INNER, &OWN);
 
 pub const MESSAGES: [&str; WITHOUT_SERVICES.len() + services::message::MESSAGES.len()] =
@@ -175,27 +206,54 @@ impl Message {
     pub fn kind(&self) -> u8 {
         let own = match self {
             Message::Raft(message) => return message.kind(),
-            Message::Distro(message) => return RAFTS.len() as u8 + message.kind(),
+            Message::Distro(message) => return RAFT.len() as u8 + message.kind(),
             Message::Service(message) => return WITHOUT_SERVICES.len() as u8 + message.kind(),
             Message::Request { .. } => 0,
             Message::Response { .. } => 1,
             Message::Push { .. } => 2,
-            Message::Ping => 3,
-            Message::Pong => 4,
-            Message::Beat { .. } => 5,
-            Message::BeatAck { .. } => 6,
-            Message::Probe { .. } => 7,
-            Message::ProbeAck { .. } => 8,
-            Message::ConfigChanged { .. } => 9,
-            Message::Dump { .. } => 10,
-            Message::LockGranted { .. } => 11,
-            Message::Renew { .. } => 12,
-            Message::Renewed { .. } => 13,
+            Message::PushAck { .. } => 3,
+            Message::ServerCheck => 4,
+            Message::ServerCheckResponse => 5,
+            Message::HealthCheck => 6,
+            Message::HealthCheckResponse => 7,
+            Message::ClientDetection => 8,
+            Message::ClientDetectionResponse => 9,
+            Message::Beat(_) => 10,
+            Message::BeatAck { .. } => 11,
+            Message::Probe { .. } => 12,
+            Message::ProbeAck { .. } => 13,
+            Message::ConfigChanged { .. } => 14,
+            Message::Dump { .. } => 15,
+            Message::DumpAck { .. } => 16,
+            Message::Sql { .. } => 17,
+            Message::SqlResult { .. } => 18,
+            Message::LockGranted { .. } => 19,
+            Message::Renew { .. } => 20,
+            Message::Renewed { .. } => 21,
         };
         INNER.len() as u8 + own
     }
 
-    /// What is said all the time.
+    /// Naming, configuration and lock requests share one connection. A server's connection to MySQL uses the same channel.
+    pub fn route(&self) -> Route {
+        match self {
+            Message::Raft(message) => message.route(),
+            Message::Distro(message) => <Clients as Kinds>::route(message),
+            Message::Service(message) => <services::Services as Kinds>::route(message),
+            Message::Probe { .. } | Message::ProbeAck { .. } => Route::Stream(PROBE),
+            Message::Beat(Beat { is_relayed: true, .. })
+            | Message::BeatAck { is_relayed: true, .. }
+            | Message::Push { is_udp: true, .. }
+            | Message::PushAck { is_udp: true, .. }
+            | Message::Dump { .. }
+            | Message::DumpAck { .. }
+            | Message::Renew { .. }
+            | Message::Renewed { .. } => Route::Datagram,
+            _ => Route::Stream(raft::message::CLIENT),
+        }
+    }
+
+    /// Whether this is periodic traffic.
     pub fn is_routine(&self) -> bool {
         match self {
             Message::Raft(message) => message.is_routine(),
@@ -203,12 +261,15 @@ impl Message {
             Message::Service(message) => message.is_traffic(),
             Message::Request { request, .. } => matches!(request, Request::Query { .. } | Request::Listen { .. }),
             Message::Response { reply: Reply::Modified(keys), .. } => keys.is_empty(),
-            Message::Ping | Message::Pong | Message::Probe { .. } | Message::ProbeAck { .. } => true,
-            Message::Beat { number, .. } | Message::BeatAck { number } => *number == 0,
-            Message::Renew { .. } => true,
             Message::Renewed { is_held, .. } => *is_held,
-            Message::Response { .. } | Message::Push { .. } => false,
-            Message::ConfigChanged { .. } | Message::Dump { .. } | Message::LockGranted { .. } => false,
+            Message::HealthCheck
+            | Message::HealthCheckResponse
+            | Message::Beat(_)
+            | Message::BeatAck { error: None, .. }
+            | Message::Probe { .. }
+            | Message::ProbeAck { .. }
+            | Message::Renew { .. } => true,
+            _ => false,
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Instances of services, and what is told of them to those who ask.
+//! Instances, their weights, and the instance lists that servers send to clients.
 
 use std::fmt;
 
@@ -6,61 +6,95 @@ use litemap::LiteMap;
 use machines::key_value::Word;
 use text::{Inspect, Text, text};
 
-/// One that offers a service.
+/// An instance's weight, in hundredths.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Weight(pub u32);
+
+impl Weight {
+    pub const DEFAULT: Weight = Weight(100);
+    pub const MAX: Weight = Weight(1_000_000);
+
+    /// Parses a non-negative number with at most two decimals.
+    pub fn parse(text: &str) -> Option<Weight> {
+        let (whole, decimals) = text.split_once('.').unwrap_or((text, ""));
+        let is_valid = !whole.is_empty() && decimals.len() <= 2;
+        is_valid.then(|| format!("{whole}{decimals:0<2}").parse().ok().map(Weight))?
+    }
+}
+
+impl fmt::Display for Weight {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let text = format!("{}.{:02}", self.0 / 100, self.0 % 100);
+        f.write_str(text.trim_end_matches('0').trim_end_matches('.'))
+    }
+}
+
+text::inspect_as_display!(Weight);
+
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Inspect)]
 pub struct Instance {
     pub address: Word,
-    /// Of a hundred.
-    pub weight: u32,
+    pub weight: Weight,
     pub is_healthy: bool,
-    /// Servers ask whether it is there, where it has no other way to tell.
+    /// Whether servers probe it if it is persistent.
     pub is_checked: bool,
-    /// Nobody has taken it offline.
+    /// False while an operator has taken it offline.
     pub is_enabled: bool,
 }
 
 impl Instance {
-    pub fn new(address: impl Into<Word>, weight: u32) -> Instance {
+    pub fn new(address: impl Into<Word>, weight: Weight) -> Instance {
         Instance { address: address.into(), weight, is_healthy: true, is_checked: true, is_enabled: true }
     }
 }
 
-/// What a client offers that is there only while it is: one instance for each service.
+/// What an operator has set for an instance. It overrides the registered values (`InstanceUtil.updateInstanceMetadata`).
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
+pub struct InstanceMetadata {
+    pub is_enabled: bool,
+    pub weight: Weight,
+}
+
+/// A client's ephemeral instances, one per service.
 pub type Published = LiteMap<Word, Instance>;
 
-/// What is told of a service.
+/// The instance list of a service, as clients get it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
-pub struct Listing {
+pub struct ServiceInfo {
     pub instances: Vec<Instance>,
-    /// Too few were healthy, and all are said to be, so that these few are not crushed.
+    /// Whether unhealthy instances are reported healthy because the protection threshold is reached.
     pub is_protected: bool,
 }
 
-impl Listing {
-    /// With a threshold in hundredths. Where none is healthy all are told, however low it is; whoever is offline never is.
-    pub fn of(view: &[Instance], threshold: u32) -> Listing {
-        let view: Vec<&Instance> = view.iter().filter(|instance| instance.is_enabled).collect();
-        let healthy = view.iter().filter(|instance| instance.is_healthy).count() as u32;
-        let all = view.len() as u32;
-        let is_protected = healthy < all && healthy * 100 <= threshold * all;
-        let told = |one: &Instance| Instance { is_healthy: one.is_healthy || is_protected, ..one.clone() };
-        Listing { instances: view.into_iter().map(told).collect(), is_protected }
+impl ServiceInfo {
+    /// Drops offline instances and applies the protection threshold, in percent. A service without metadata has none
+    /// (`ServiceUtil.selectInstancesWithHealthyProtection`).
+    pub fn new(instances: &[Instance], threshold: Option<u32>) -> ServiceInfo {
+        let mut instances: Vec<Instance> = instances.iter().filter(|instance| instance.is_enabled).cloned().collect();
+        let healthy = instances.iter().filter(|instance| instance.is_healthy).count() as u32;
+        let all = instances.len() as u32;
+        let is_protected = healthy < all && threshold.is_some_and(|threshold| healthy * 100 <= threshold * all);
+        instances.iter_mut().for_each(|instance| instance.is_healthy |= is_protected);
+        ServiceInfo { instances, is_protected }
     }
 
-    /// Whom a client would call.
-    pub fn healthy(&self) -> impl Iterator<Item = &Word> {
-        self.instances.iter().filter(|instance| instance.is_healthy).map(|instance| &instance.address)
+    /// The instances that a client would call (`NacosNamingService.selectInstances`).
+    pub fn selected(&self) -> impl Iterator<Item = &Instance> {
+        self.instances.iter().filter(|instance| instance.is_healthy && instance.weight.0 > 0)
     }
 
-    /// The healthy instances as users see them.
+    /// Whether empty-push protection accepts this list (`ServiceInfo.validate`).
+    pub fn is_valid(&self) -> bool {
+        self.selected().next().is_some()
+    }
+
+    /// The selected instances as users see them.
     pub fn text(&self) -> Text {
-        if self.healthy().next().is_none() { text!("no instances") } else { Text::list(self.healthy().map(Text::data)) }
-    }
-}
-
-impl fmt::Display for Listing {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.text().fmt(f)
+        let describe = |Instance { address, weight, .. }: &Instance| match *weight {
+            Weight::DEFAULT => Text::data(address),
+            _ => text!("{name} (weight {value})", name = Text::data(address), value = Text::data(weight)),
+        };
+        if self.is_valid() { Text::list(self.selected().map(describe)) } else { text!("no instances") }
     }
 }
 
@@ -68,20 +102,32 @@ impl fmt::Display for Listing {
 mod tests {
     use super::*;
 
-    fn told(healthy: u32, all: u32, threshold: u32) -> (usize, bool) {
-        let instance =
-            |number: u32| Instance { is_healthy: number < healthy, ..Instance::new(number.to_string(), 100) };
-        let listing = Listing::of(&(0..all).map(instance).collect::<Vec<_>>(), threshold);
-        (listing.healthy().count(), listing.is_protected)
+    fn selected(healthy: u32, all: u32, threshold: Option<u32>) -> (usize, bool) {
+        let instance = |number: u32| Instance {
+            is_healthy: number < healthy,
+            ..Instance::new(number.to_string(), Weight::DEFAULT)
+        };
+        let info = ServiceInfo::new(&(0..all).map(instance).collect::<Vec<_>>(), threshold);
+        (info.selected().count(), info.is_protected)
     }
 
     #[test]
-    fn below_the_threshold_all_are_said_to_be_healthy() {
-        assert_eq!(told(3, 5, 50), (3, false));
-        assert_eq!(told(2, 4, 50), (4, true));
-        assert_eq!(told(1, 4, 0), (1, false));
-        assert_eq!(told(0, 4, 0), (4, true));
-        assert_eq!(told(4, 4, 100), (4, false));
-        assert_eq!(told(0, 0, 50), (0, false));
+    fn protection_needs_service_metadata() {
+        assert_eq!(selected(3, 5, Some(50)), (3, false));
+        assert_eq!(selected(2, 4, Some(50)), (4, true));
+        assert_eq!(selected(1, 4, Some(0)), (1, false));
+        assert_eq!(selected(0, 4, Some(0)), (4, true));
+        assert_eq!(selected(0, 4, None), (0, false));
+        assert_eq!(selected(4, 4, Some(100)), (4, false));
+        assert_eq!(selected(0, 0, Some(50)), (0, false));
+    }
+
+    #[test]
+    fn weights_have_two_decimals() {
+        for (text, hundredths) in [("0", 0), ("0.05", 5), ("0.5", 50), ("10", 1_000), ("2.25", 225)] {
+            assert_eq!(Weight::parse(text), Some(Weight(hundredths)));
+            assert_eq!(Weight(hundredths).to_string(), text);
+        }
+        assert_eq!(["", ".5", "-1", "0.001", "1.x", "99999999999"].map(Weight::parse), [None; 6]);
     }
 }

@@ -1,51 +1,87 @@
-//! A node in its role.
+//! The nodes of a run, and how Raft, Distro and the services find their state in them.
 
-use distro::Keeper;
+use distro::DistroSystem;
+use raft::message::CLIENT;
 use raft::replicated::Replicated;
 use services::{Part, Served};
-use sim::{Event, NodeId};
+use sim::{Event, NodeId, World};
 
 use super::client::Client;
 use super::directory::Directory;
+use super::message::PROBE;
+use super::mysql::Mysql;
 use super::naming::Published;
+use super::server::datasource::Startup;
 use super::server::{Replica, Server};
+use super::storage::Stable;
 use super::{Config, Ctx, Ghost, Input, Message, Nacos, Output, Role, Timer};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Node {
+    /// A server that has not yet loaded the configurations from MySQL.
+    Starting(Box<Startup>),
     Server(Box<Server>),
     Client(Box<Client>),
+    Mysql(Mysql),
 }
 
 impl Node {
-    pub fn boot(role: Role, config: Config, stable: &raft::Stable<Directory>, ctx: &mut Ctx<'_>) -> Node {
-        match role {
-            Role::Server => Node::Server(Box::new(Server::boot(config, stable, ctx))),
-            Role::Client => Node::Client(Box::new(Client::boot(config, ctx))),
-            Role::Service(role) => {
-                let mut client = Client::boot(config, ctx);
-                client.take_part(role, ctx);
+    pub fn boot(role: Role, config: Config, stable: &Stable, ctx: &mut Ctx<'_>) -> Node {
+        match (role, config.mysql) {
+            (Role::Server, Some(mysql)) => {
+                Node::Starting(Box::new(Startup::boot(config, mysql, stable.raft.clone(), ctx)))
+            }
+            (Role::Server, None) => Node::Server(Box::new(Server::boot(config, &stable.raft, None, ctx))),
+            (Role::Mysql, _) => Node::Mysql(Mysql::boot(stable.configurations.clone())),
+            (Role::Client | Role::Service(_), _) => {
+                let mut client = Client::boot(config, stable.configurations.clone(), ctx);
+                if let Role::Service(role) = role {
+                    client.start_part(role, ctx);
+                }
                 Node::Client(Box::new(client))
             }
         }
     }
 
-    /// Whether its host takes a connection: a service's part may not be there.
+    /// Whether the node accepts connections on `channel`.
     pub fn listens(&self, channel: u8) -> bool {
-        match self {
-            Node::Client(client) if channel == services::message::CHANNEL => {
-                client.part.as_ref().is_some_and(|part| part.listens())
-            }
+        match (self, channel) {
+            (Node::Starting(_), _) => false,
+            (Node::Server(server), CLIENT) => !server.is_stopping,
+            (Node::Client(client), services::message::CHANNEL) => client.part.as_deref().is_some_and(Part::listens),
+            (Node::Client(client), PROBE) => client.part.as_deref().is_none_or(Part::listens),
             _ => true,
         }
     }
 
     pub fn step(&mut self, event: Event<Nacos>, ctx: &mut Ctx<'_>) {
         match self {
+            Node::Starting(startup) => {
+                if let Some(server) = startup.step(event, ctx) {
+                    *self = Node::Server(Box::new(server));
+                }
+            }
             Node::Server(server) => server.step(event, ctx),
             Node::Client(client) => client.step(event, ctx),
+            Node::Mysql(mysql) => mysql.step(event, ctx),
         }
     }
+}
+
+/// The servers that have started and not crashed.
+pub fn servers(world: &World<Nacos>) -> impl Iterator<Item = (NodeId, &Server)> {
+    world.roster().ids().filter_map(|id| match world.node(id)? {
+        Node::Server(server) => Some((id, &**server)),
+        _ => None,
+    })
+}
+
+/// The clients that have not crashed, including those of instances and callers.
+pub fn clients(world: &World<Nacos>) -> impl Iterator<Item = (NodeId, &Client)> {
+    world.roster().ids().filter_map(|id| match world.node(id)? {
+        Node::Client(client) => Some((id, &**client)),
+        _ => None,
+    })
 }
 
 impl Replicated for Nacos {
@@ -66,8 +102,8 @@ impl Replicated for Nacos {
         }
     }
 
-    fn disk(stable: &raft::Stable<Directory>) -> &raft::Stable<Directory> {
-        stable
+    fn disk(stable: &Stable) -> &raft::Stable<Directory> {
+        &stable.raft
     }
 
     fn output(output: &Output) -> Option<&raft::Output<Directory>> {
@@ -93,13 +129,13 @@ impl Replicated for Nacos {
 
     fn home(node: &Node) -> Option<NodeId> {
         match node {
-            Node::Client(client) => Some(client.home),
+            Node::Client(client) => Some(client.server),
             _ => None,
         }
     }
 }
 
-impl Keeper for Nacos {
+impl DistroSystem for Nacos {
     type Datum = Published;
 
     fn distro(config: &Config) -> &distro::Config {
@@ -109,15 +145,15 @@ impl Keeper for Nacos {
     fn replica(node: &Node) -> Option<&distro::Replica<Published>> {
         match node {
             Node::Server(server) => Some(&server.distro),
-            Node::Client(_) => None,
+            _ => None,
         }
     }
 
-    fn remembered(ghost: &Ghost) -> &distro::Ghost {
+    fn ghost(ghost: &Ghost) -> &distro::Ghost {
         &ghost.distro
     }
 
-    fn told(output: &Output) -> Option<&distro::Output> {
+    fn as_output(output: &Output) -> Option<&distro::Output> {
         match output {
             Output::Distro(output) => Some(output),
             _ => None,

@@ -1,4 +1,4 @@
-//! The smallest system that keeps clients so.
+//! The smallest system that embeds Distro.
 
 use std::fmt;
 
@@ -8,14 +8,16 @@ use sim::{
     Setup, Witness,
 };
 
-use crate::{Config, Distro, Ghost, Id, Keeper, Link, Message, Nothing, Output, Replica, Timer, config, invariants};
+use crate::{
+    Attachment, Config, Distro, DistroSystem, Ghost, Id, Message, Nothing, Output, Replica, Timer, config, invariants,
+};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Bare;
 
 type Inner = Distro<String>;
 
-/// What a client does at this server.
+/// A client's action at this server.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Input {
     Open(u64),
@@ -130,9 +132,9 @@ impl Protocol for Bare {
             |ctx| match event {
                 Event::Message { from, body } => node.step(Event::Message { from, body }, ctx),
                 Event::Timer(timer) => node.step(Event::Timer(timer), ctx),
-                Event::Input(Input::Open(number)) => node.welcome(id(number), Link::Here, ctx),
+                Event::Input(Input::Open(number)) => node.add_client(id(number), Attachment::Local, ctx),
                 Event::Input(Input::Publish(number, data)) => node.publish(id(number), data, ctx),
-                Event::Input(Input::Close(number)) => node.forget(id(number), ctx),
+                Event::Input(Input::Close(number)) => node.remove_client(id(number), ctx),
                 _ => {}
             },
             |output, ctx| ctx.output(output),
@@ -165,7 +167,7 @@ impl Protocol for Bare {
     }
 }
 
-impl Keeper for Bare {
+impl DistroSystem for Bare {
     type Datum = String;
 
     fn distro(config: &Config) -> &Config {
@@ -176,11 +178,11 @@ impl Keeper for Bare {
         Some(node)
     }
 
-    fn remembered(ghost: &Ghost) -> &Ghost {
+    fn ghost(ghost: &Ghost) -> &Ghost {
         ghost
     }
 
-    fn told(output: &Output) -> Option<&Output> {
+    fn as_output(output: &Output) -> Option<&Output> {
         Some(output)
     }
 }

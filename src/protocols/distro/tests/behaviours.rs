@@ -1,11 +1,12 @@
-//! Behaviours one by one.
+//! Tests of single behaviours, and of random fault schedules.
 
 use sim::dice::Dice;
 use sim::{Crash, Fault, NodeId, Span, Verdict};
 
 use super::Run;
+use crate::members::State;
 
-/// What a server knows, client by client.
+/// A server's clients and their data.
 fn known(run: &Run, server: u16) -> Vec<(u64, String)> {
     let replica = run.world.node(NodeId(server)).expect("it is up");
     replica.clients.iter().map(|(id, client)| (id.number, client.data.clone())).collect()
@@ -20,7 +21,7 @@ fn slow(run: &mut Run, by: Span) {
 }
 
 #[test]
-fn several_changes_are_one_copy() {
+fn changes_are_merged_into_one_sync() {
     let mut run = Run::new(1, &[], &[]);
     run.run(Span::millis(100));
     run.say(0, "open 1");
@@ -35,9 +36,9 @@ fn several_changes_are_one_copy() {
     run.holds();
 }
 
-/// An old copy that was held up wins over a newer one, until revisions are compared.
+/// A delayed sync overwrites a newer one until the next verification.
 #[test]
-fn a_late_copy_wins_until_the_next_comparison() {
+fn a_late_sync_wins_until_the_next_verification() {
     for (flaws, stays) in [(&[][..], false), (&["no_verify"][..], true)] {
         let mut run = Run::new(1, &[], flaws);
         run.say(0, "open 1");
@@ -59,7 +60,7 @@ fn a_late_copy_wins_until_the_next_comparison() {
 
 /// Nacos #15857, step by step.
 #[test]
-fn a_server_that_loads_does_not_believe_others_of_its_own_clients() {
+fn a_snapshot_does_not_overwrite_own_clients() {
     for (flaws, stays) in [(&[][..], "both"), (&["snapshot_over_own"][..], "one")] {
         let mut run = Run::new(1, &[("servers", "2"), ("load_retry", "10s")], flaws);
         run.crash(0, Crash::Process);
@@ -78,9 +79,9 @@ fn a_server_that_loads_does_not_believe_others_of_its_own_clients() {
     }
 }
 
-/// A client whose server died with it is known to the others for three minutes.
+/// The replicas of a crashed server's client expire after three minutes.
 #[test]
-fn whom_nobody_answers_for_is_forgotten_in_the_end() {
+fn a_client_without_a_responsible_server_expires() {
     let mut run = Run::new(1, &[], &[]);
     run.say(0, "open 1");
     run.say(0, "publish 1 a");
@@ -92,8 +93,26 @@ fn whom_nobody_answers_for_is_forgotten_in_the_end() {
     assert_eq!(known(&run, 1), []);
 }
 
-/// Clients come, publish and go among faults; then all heals.
-fn troubled(seed: u64, flaws: &[&str]) -> Run {
+#[test]
+fn a_crashed_peer_is_down_within_twelve_seconds_and_gets_no_syncs() {
+    for phase in 0..20 {
+        let mut run = Run::new(1, &[], &[]);
+        run.run(Span::millis(10_100 + phase * 1_000));
+        run.crash(2, Crash::Process);
+        let state = |run: &Run| run.world.node(NodeId(0)).expect("it is up").members.state(NodeId(2));
+        run.run(Span::seconds(5));
+        assert_ne!(state(&run), State::Down);
+        run.run(Span::seconds(7));
+        assert_eq!(state(&run), State::Down);
+        run.say(0, "open 1");
+        run.say(0, "publish 1 a");
+        run.run(Span::seconds(10));
+        assert_eq!(run.seen.sent["Change"], 1, "only n2 gets the sync");
+    }
+}
+
+/// Clients connect, publish and disconnect under random faults, which then heal.
+fn run_with_faults(seed: u64, flaws: &[&str]) -> Run {
     let mut run = Run::new(seed, &[("jitter", "on"), ("latency", "50ms")], flaws);
     let mut dice = Dice::new(seed);
     let mut clients = Vec::new();
@@ -118,15 +137,15 @@ fn troubled(seed: u64, flaws: &[&str]) -> Run {
         run.run(Span::millis(dice.below(2_500)));
     }
     run.heal();
-    // A server that loads late is given whom the others are about to forget, and keeps them as long again.
+    // A server that loads late gets replicas that are about to expire, and keeps them for another expiry time.
     run.run(Span::seconds(240));
     run
 }
 
 #[test]
-fn whatever_fails_all_servers_come_to_know_the_same() {
+fn servers_converge_after_random_faults() {
     for seed in 0..60 {
-        let run = troubled(seed, &[]);
+        let run = run_with_faults(seed, &[]);
         run.holds();
         for claim in ["servers_agree_on_clients", "the_gone_are_forgotten"] {
             let verdict = run.claim(claim);
@@ -136,10 +155,10 @@ fn whatever_fails_all_servers_come_to_know_the_same() {
 }
 
 #[test]
-fn each_mistake_breaks_what_it_is_said_to_break() {
+fn each_seeded_bug_violates_its_property() {
     for flaw in crate::config::FLAWS {
         let breaks = |seed| {
-            let run = troubled(seed, &[flaw.name]);
+            let run = run_with_faults(seed, &[flaw.name]);
             let is_it = |(name, _): &(&str, String)| *name == flaw.violates;
             run.violations.iter().any(is_it) || matches!(run.claim(flaw.violates), Verdict::Violated { .. })
         };

@@ -1,4 +1,4 @@
-//! Servers and nothing else: what clients publish is said to them by hand.
+//! Tests with servers only. Clients are simulated by inputs.
 
 mod bare;
 mod behaviours;

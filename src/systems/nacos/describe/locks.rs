@@ -1,14 +1,15 @@
-//! Who has a lock, who waits for it, and who only believes so.
+//! Views of locks: their holders and queues at the leader, and what each client believes.
 
 use describe::{Belief, Certainty, Gauge, Holder, Queue, Ticket, WaitsFor};
 use machines::key_value::Word;
 use sim::{NodeId, Time, World};
 use text::text;
 
+use crate::Nacos;
 use crate::client::Client;
 use crate::directory::locks::Lock;
+use crate::node::clients;
 use crate::server::Server;
-use crate::{Nacos, Node};
 use raft::replicated::leader;
 
 fn gauge(world: &World<Nacos>, node: NodeId, label: &'static str, until: Time) -> Gauge {
@@ -16,12 +17,12 @@ fn gauge(world: &World<Nacos>, node: NodeId, label: &'static str, until: Time) -
     Gauge { label: label.into(), ends: world.now() + until.since(clock), span: world.config().lock_ttl }
 }
 
-/// As the leader has it, by whose clock locks end.
+/// The locks as the leader has them.
 pub fn queues(world: &World<Nacos>, server: &Server) -> Vec<Queue> {
     let name = |id: NodeId| world.roster().name(id).to_owned();
     let queue = |(resource, lock): (&Word, &Lock)| {
         let client = lock.holder.client;
-        let ends = server.deadlines.get(resource).map(|(_, ends)| gauge(world, server.raft.me, "lock TTL", *ends));
+        let ends = server.lock_deadlines.get(resource).map(|(_, ends)| gauge(world, server.raft.me, "lock TTL", *ends));
         let token = Some(format!("#{}", lock.token));
         let holder =
             Holder { name: name(client), node: Some(client), token, certainty: Certainty::Settled, gauge: ends };
@@ -42,31 +43,25 @@ pub fn beliefs(world: &World<Nacos>, client: &Client, me: NodeId) -> Vec<Belief>
     let mut beliefs = Vec::new();
     for lock in &client.locks {
         let Some(token) = lock.token else { continue };
-        let is_so =
-            agreed.is_none_or(|locks| locks.of(me).any(|(name, held)| *name == lock.name && held.token == token));
+        let is_confirmed =
+            agreed.is_none_or(|locks| locks.held_by(me).any(|(name, held)| *name == lock.name && held.token == token));
         beliefs.push(Belief {
             resource: lock.name.to_string(),
             token: Some(format!("#{token}")),
-            certainty: if is_so { Certainty::Settled } else { Certainty::Uncertain },
-            gauge: Some(gauge(world, me, "lock TTL", lock.until)),
+            certainty: if is_confirmed { Certainty::Settled } else { Certainty::Uncertain },
+            gauge: Some(gauge(world, me, "lock TTL", lock.expires_at)),
         });
     }
     beliefs
 }
 
-/// For a lock a client waits for whoever takes itself to have it.
+/// A waiter waits for the client that believes it holds the lock.
 pub fn waits(world: &World<Nacos>) -> Vec<WaitsFor> {
-    let clients = || {
-        world.roster().ids().filter_map(|id| match world.node(id) {
-            Some(Node::Client(client)) => Some((id, client)),
-            _ => None,
-        })
-    };
     let mut waits = Vec::new();
-    for (id, client) in clients() {
+    for (id, client) in clients(world) {
         for lock in client.locks.iter().filter(|lock| lock.token.is_none()) {
             let has = |other: &Client| other.locks.iter().any(|held| held.name == lock.name && held.token.is_some());
-            let holder = clients().find(|(_, other)| has(other)).map(|(id, _)| id);
+            let holder = clients(world).find(|(_, other)| has(other)).map(|(id, _)| id);
             waits.push(WaitsFor::new(id, text!("lock \"{name}\"", name = lock.name), holder));
         }
     }

@@ -1,4 +1,4 @@
-//! One node: what stands at it and in the inspector.
+//! A node's label on the stage and its rows in the inspector.
 
 use describe::{NodeView, Row};
 use raft::describe::nodes::{disk_view, server_view};
@@ -7,16 +7,20 @@ use text::{Text, text};
 
 use super::locks;
 use crate::client::Client;
-use crate::naming::Listing;
+use crate::naming::ServiceInfo;
 use crate::server::Server;
+use crate::storage::Configurations;
 use crate::{Nacos, Node, Role};
 
 pub fn view(world: &World<Nacos>, id: NodeId) -> NodeView {
     match world.node(id) {
         Some(Node::Server(server)) => server_with_clients(world, server),
         Some(Node::Client(client)) => services::describe::view(world, id, client_view(world, id, client)),
+        Some(Node::Starting(_)) => NodeView { label: "starting".into(), ..disk_view(world, id) },
+        Some(Node::Mysql(mysql)) => NodeView { rows: configuration_rows(&mysql.rows).collect(), ..plain("mysql") },
         None => match world.roster().get(id).role {
             Role::Server => disk_view(world, id),
+            Role::Mysql => plain("mysql"),
             Role::Client => plain("client"),
             Role::Service(role) => services::describe::plain(role),
         },
@@ -27,41 +31,50 @@ fn plain(role: &'static str) -> NodeView {
     NodeView { label: role.into(), role: role.to_owned(), ..NodeView::default() }
 }
 
+fn configuration_rows(configurations: &Configurations) -> impl Iterator<Item = Row> {
+    configurations.iter().map(|(key, value)| Row::new(Text::verbatim(format!("{key} =")), Text::data(value)))
+}
+
 fn server_with_clients(world: &World<Nacos>, server: &Server) -> NodeView {
     let mut view = server_view(world, &server.raft);
     let mut rows: Vec<Row> = Vec::new();
-    for (service, instances) in &server.naming.views {
+    for (service, instances) in &server.registry.services {
         rows.push(Row::new(Text::verbatim(service), instances.len()));
     }
-    for (key, value) in &server.configurations {
-        rows.push(Row::new(format!("{key} ="), Text::data(value)));
-    }
+    rows.extend(configuration_rows(&server.configurations));
     rows.extend(distro::describe::rows(world, &server.distro));
     rows.append(&mut view.rows);
-    let all: usize = server.naming.views.values().map(Vec::len).sum();
+    let all: usize = server.registry.services.values().map(Vec::len).sum();
     let queues = if server.raft.is_leader() { locks::queues(world, server) } else { Vec::new() };
-    let detail = if all == 1 { text!("1 instance") } else { text!("{all} instances") };
+    let detail = match all {
+        _ if server.is_stopping => text!("shutting down"),
+        1 => text!("1 instance"),
+        _ => text!("{all} instances"),
+    };
     NodeView { detail, queues, rows, ..view }
 }
 
 fn client_view(world: &World<Nacos>, id: NodeId, client: &Client) -> NodeView {
-    let link = if client.is_connected { "connected to" } else { "target server" };
-    let mut rows = vec![Row::new(link, Text::data(world.roster().name(client.home)))];
-    for one in &client.publications {
-        let state = match (one.is_wanted, one.is_known) {
+    let link = if client.connections.contains(&client.server) { "connected to" } else { "target server" };
+    let mut rows = vec![Row::new(link, Text::data(world.roster().name(client.server)))];
+    if world.config().is_grpc {
+        rows.push(Row::new("client status", Text::verbatim(client.rpc.status.name())));
+    }
+    for one in &client.registrations {
+        let state = match (one.is_expected, one.is_registered) {
             (true, false) => "registering",
             (true, true) => "registered",
             (false, _) => "deregistering",
         };
         rows.push(Row::new(Text::verbatim(&one.service), state));
     }
-    for followed in &client.followed {
-        let known = followed.listing.as_ref().map_or_else(|| text!("not received yet"), Listing::text);
-        rows.push(Row::new(Text::verbatim(format!("{} =", followed.service)), known));
+    for subscription in &client.subscriptions {
+        let cached = subscription.cached.as_ref().map_or_else(|| text!("not received yet"), ServiceInfo::text);
+        rows.push(Row::new(Text::verbatim(format!("{} =", subscription.service)), cached));
     }
-    for listened in &client.listened {
-        let value = listened.value.as_ref().map_or_else(|| text!("not found"), Text::data);
-        rows.push(Row::new(format!("{} =", listened.key), value));
+    rows.extend(configuration_rows(&client.snapshot));
+    for listener in client.listeners.iter().filter(|listener| !client.snapshot.contains_key(&listener.key)) {
+        rows.push(Row::new(Text::verbatim(format!("{} =", listener.key)), text!("not found")));
     }
     let beliefs = locks::beliefs(world, client, id);
     let waits = client.locks.len() > beliefs.len();

@@ -1,5 +1,5 @@
-//! Locks, as they were made anew after Nacos 3.1: whoever has one is known, may take it again, and is followed by who waited longest. Time
-//! is no matter of the log: what is not renewed is ended by an entry of its own.
+//! The lock as redesigned after Nacos 3.1: reentrant, with an owner and a FIFO queue. The state machine reads no clock;
+//! a lock expires by a log entry of its own.
 
 use litemap::LiteMap;
 use machines::key_value::Word;
@@ -9,35 +9,35 @@ use text::Inspect;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub struct Locks {
     pub held: LiteMap<Word, Lock>,
-    /// Counts all that were ever given.
+    /// The number of grants so far, which is the last token.
     granted: u64,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Lock {
-    pub holder: Claimant,
+    pub holder: Owner,
     pub token: u64,
-    /// In the order in which they asked.
-    pub waiting: Vec<Claimant>,
-    /// The flaw: when it ends, by the clock of the server that was asked.
-    pub ends: i64,
+    /// In FIFO order.
+    pub waiting: Vec<Owner>,
+    /// For the seeded bug `clock_in_the_lock`: the expiry time, by the wall clock of the server that got the request.
+    pub expires_at: i64,
 }
 
-/// A client, and each request by which it has taken the lock: it gives it back as often.
+/// A holder or waiter, with the request of each acquisition. Each needs its own unlock.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
-pub struct Claimant {
+pub struct Owner {
     pub client: NodeId,
     pub requests: Vec<u64>,
 }
 
-/// What became of a lock, for the claims.
+/// A change to a lock, for the ghost state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
-pub enum News {
+pub enum LockEvent {
     Granted {
         to: NodeId,
         token: u64,
     },
-    /// By a client, or because nobody had renewed it.
+    /// Released by a client, or by expiry if `by` is `None`.
     Released {
         token: u64,
         by: Option<NodeId>,
@@ -45,11 +45,18 @@ pub enum News {
 }
 
 impl Locks {
-    /// The token under which the client has it, or none where it waits.
-    pub fn take(&mut self, name: &Word, client: NodeId, request: u64, ends: i64, news: &mut Vec<News>) -> Option<u64> {
-        let claimant = Claimant { client, requests: vec![request] };
+    /// Returns the token if the client now holds the lock, or `None` if it is queued. Idempotent per `request`.
+    pub fn acquire(
+        &mut self,
+        name: &Word,
+        client: NodeId,
+        request: u64,
+        expires_at: i64,
+        events: &mut Vec<LockEvent>,
+    ) -> Option<u64> {
+        let owner = Owner { client, requests: vec![request] };
         let Some(lock) = self.held.get_mut(name) else {
-            return Some(self.give(name, claimant, Vec::new(), ends, news));
+            return Some(self.grant(name, owner, Vec::new(), expires_at, events));
         };
         let is_holder = lock.holder.client == client;
         let known =
@@ -57,97 +64,104 @@ impl Locks {
         match known {
             Some(known) if known.requests.contains(&request) => {}
             Some(known) => known.requests.push(request),
-            None => lock.waiting.push(claimant),
+            None => lock.waiting.push(owner),
         }
         is_holder.then_some(lock.token)
     }
 
-    fn give(&mut self, name: &Word, holder: Claimant, waiting: Vec<Claimant>, ends: i64, news: &mut Vec<News>) -> u64 {
+    fn grant(
+        &mut self,
+        name: &Word,
+        holder: Owner,
+        waiting: Vec<Owner>,
+        expires_at: i64,
+        events: &mut Vec<LockEvent>,
+    ) -> u64 {
         self.granted += 1;
         let token = self.granted;
-        news.push(News::Granted { to: holder.client, token });
-        self.held.insert(name.clone(), Lock { holder, token, waiting, ends });
+        events.push(LockEvent::Granted { to: holder.client, token });
+        self.held.insert(name.clone(), Lock { holder, token, waiting, expires_at });
         token
     }
 
-    /// Whether the client had it, or waited for it, by this request.
-    pub fn give_back(
+    /// Undoes the acquisition `request`. Returns whether the client held or awaited the lock by it.
+    pub fn unlock(
         &mut self,
         name: &Word,
         client: NodeId,
         request: u64,
         checks_owner: bool,
-        news: &mut Vec<News>,
+        events: &mut Vec<LockEvent>,
     ) -> bool {
         let Some(lock) = self.held.get_mut(name) else { return false };
         let token = lock.token;
         if !checks_owner {
-            return self.release(name, token, Some(client), news);
+            return self.release(name, token, Some(client), events);
         }
         let everyone = [&mut lock.holder].into_iter().chain(&mut lock.waiting);
-        let Some(claimant) = everyone.into_iter().find(|one| one.client == client) else { return false };
-        let before = claimant.requests.len();
-        claimant.requests.retain(|known| *known != request);
-        let was_known = claimant.requests.len() < before;
+        let Some(owner) = everyone.into_iter().find(|one| one.client == client) else { return false };
+        let before = owner.requests.len();
+        owner.requests.retain(|known| *known != request);
+        let was_known = owner.requests.len() < before;
         lock.waiting.retain(|waiting| !waiting.requests.is_empty());
         if lock.holder.requests.is_empty() {
-            self.release(name, token, Some(client), news);
+            self.release(name, token, Some(client), events);
         }
         was_known
     }
 
-    pub fn of(&self, client: NodeId) -> impl Iterator<Item = (&Word, &Lock)> {
+    pub fn held_by(&self, client: NodeId) -> impl Iterator<Item = (&Word, &Lock)> {
         self.held.iter().filter(move |(_, lock)| lock.holder.client == client)
     }
 
-    /// It is over, if it is still the same; the next in line has it.
-    pub fn release(&mut self, name: &Word, token: u64, by: Option<NodeId>, news: &mut Vec<News>) -> bool {
+    /// Releases the lock if it still has `token`, and grants it to the first waiter.
+    pub fn release(&mut self, name: &Word, token: u64, by: Option<NodeId>, events: &mut Vec<LockEvent>) -> bool {
         let Some(lock) = self.held.get(name).filter(|lock| lock.token == token) else { return false };
-        let (mut waiting, ends) = (lock.waiting.clone(), lock.ends);
+        let (mut waiting, expires_at) = (lock.waiting.clone(), lock.expires_at);
         self.held.remove(name);
-        news.push(News::Released { token, by });
+        events.push(LockEvent::Released { token, by });
         if !waiting.is_empty() {
             let next = waiting.remove(0);
-            self.give(name, next, waiting, ends, news);
+            self.grant(name, next, waiting, expires_at, events);
         }
         true
     }
 
-    /// The flaw: whoever applies the entry looks at its own clock.
-    pub fn end_by_clock(&mut self, name: &Word, clock: i64, news: &mut Vec<News>) {
-        if let Some(lock) = self.held.get(name).filter(|lock| clock >= lock.ends) {
+    /// The seeded bug `clock_in_the_lock`: expires the lock by the applying server's clock.
+    pub fn expire_by_clock(&mut self, name: &Word, clock: i64, events: &mut Vec<LockEvent>) {
+        if let Some(lock) = self.held.get(name).filter(|lock| clock >= lock.expires_at) {
             let token = lock.token;
-            self.release(name, token, None, news);
+            self.release(name, token, None, events);
         }
     }
 
     pub fn encode(&self) -> String {
-        let claimant = |one: &Claimant| {
+        let owner = |one: &Owner| {
             let requests: Vec<String> = one.requests.iter().map(ToString::to_string).collect();
             format!(" {}:{}", one.client.0, requests.join(","))
         };
         let mut text = format!("locks {}\n", self.granted);
         for (name, lock) in &self.held {
-            text += &format!("lock {name} {} {}", lock.token, lock.ends);
-            text.extend([&lock.holder].into_iter().chain(&lock.waiting).map(claimant));
+            text += &format!("lock {name} {} {}", lock.token, lock.expires_at);
+            text.extend([&lock.holder].into_iter().chain(&lock.waiting).map(owner));
             text.push('\n');
         }
         text
     }
 
-    /// One line of the above.
-    pub fn read(&mut self, words: &[&str]) -> Option<()> {
+    /// Decodes one line of [`Locks::encode`].
+    pub fn decode_line(&mut self, words: &[&str]) -> Option<()> {
         match words {
             ["locks", granted] => self.granted = granted.parse().ok()?,
-            ["lock", name, token, ends, claimants @ ..] => {
-                let claimant = |text: &&str| {
+            ["lock", name, token, expires_at, claimants @ ..] => {
+                let owner = |text: &&str| {
                     let (client, requests) = text.split_once(':')?;
                     let requests = requests.split(',').map(|request| request.parse().ok()).collect::<Option<_>>()?;
-                    Some(Claimant { client: NodeId(client.parse().ok()?), requests })
+                    Some(Owner { client: NodeId(client.parse().ok()?), requests })
                 };
-                let mut waiting = claimants.iter().map(claimant).collect::<Option<Vec<Claimant>>>()?;
+                let mut waiting = claimants.iter().map(owner).collect::<Option<Vec<Owner>>>()?;
                 let holder = (!waiting.is_empty()).then(|| waiting.remove(0))?;
-                let lock = Lock { holder, token: token.parse().ok()?, waiting, ends: ends.parse().ok()? };
+                let lock = Lock { holder, token: token.parse().ok()?, waiting, expires_at: expires_at.parse().ok()? };
                 self.held.insert((*name).into(), lock);
             }
             _ => {}
@@ -161,20 +175,23 @@ mod tests {
     use super::*;
 
     #[test]
-    fn who_asks_first_has_it_and_may_take_it_again() {
-        let (mut locks, mut news, printer) = (Locks::default(), Vec::new(), Word::from("printer"));
-        let mut take = |client, request| locks.take(&printer, NodeId(client), request, 0, &mut news);
+    fn locks_are_fifo_and_reentrant() {
+        let (mut locks, mut events, printer) = (Locks::default(), Vec::new(), Word::from("printer"));
+        let mut acquire = |client, request| locks.acquire(&printer, NodeId(client), request, 0, &mut events);
         assert_eq!(
-            [take(1, 1), take(2, 1), take(3, 1), take(1, 2), take(1, 2)],
+            [acquire(1, 1), acquire(2, 1), acquire(3, 1), acquire(1, 2), acquire(1, 2)],
             [Some(1), None, None, Some(1), Some(1)]
         );
         let mut copy = Locks::default();
-        locks.encode().lines().for_each(|line| copy.read(&line.split(' ').collect::<Vec<_>>()).expect("it reads"));
+        locks
+            .encode()
+            .lines()
+            .for_each(|line| copy.decode_line(&line.split(' ').collect::<Vec<_>>()).expect("it reads"));
         assert_eq!(copy, locks);
-        let mut back = |client, request| locks.give_back(&printer, NodeId(client), request, true, &mut news);
+        let mut back = |client, request| locks.unlock(&printer, NodeId(client), request, true, &mut events);
         assert_eq!([back(4, 1), back(1, 2), back(1, 2), back(3, 1), back(1, 1)], [false, true, false, true, true]);
         assert_eq!(locks.held.get(&printer).map(|lock| (lock.holder.client, lock.token)), Some((NodeId(2), 2)));
-        assert!(!locks.release(&printer, 1, None, &mut news) && locks.release(&printer, 2, None, &mut news));
+        assert!(!locks.release(&printer, 1, None, &mut events) && locks.release(&printer, 2, None, &mut events));
         assert!(locks.held.is_empty());
     }
 }

@@ -1,4 +1,4 @@
-//! What Raft keeps: instances that stay until somebody takes them back, what people have said of any instance, configurations, and locks.
+//! Raft's state machine: persistent instances, instance metadata, configurations and locks.
 
 pub mod locks;
 
@@ -12,8 +12,8 @@ use sim::NodeId;
 use sim::fingerprint::Stable;
 use text::{Inspect, Text, text};
 
-use self::locks::{Locks, News};
-use super::naming::Instance;
+use self::locks::{LockEvent, Locks};
+use super::naming::{Instance, InstanceMetadata, Weight};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Request {
@@ -25,17 +25,22 @@ pub enum Request {
         service: Word,
         address: Word,
     },
-    /// A server has found that it answers, or does not.
+    /// The result of a health check.
     SetHealth {
         service: Word,
         address: Word,
         is_healthy: bool,
     },
-    /// Somebody takes an instance of either kind offline, or puts it back.
-    SetEnabled {
+    /// An operator's edit of an instance of either kind. A value that is `None` gets its default.
+    UpdateMetadata {
         service: Word,
         address: Word,
-        is_enabled: bool,
+        is_enabled: Option<bool>,
+        weight: Option<Weight>,
+    },
+    RemoveMetadata {
+        service: Word,
+        address: Word,
     },
     Publish {
         key: Word,
@@ -45,7 +50,7 @@ pub enum Request {
         name: Word,
         client: NodeId,
         number: u64,
-        ends: i64,
+        expires_at: i64,
     },
     Unlock {
         name: Word,
@@ -53,7 +58,7 @@ pub enum Request {
         number: u64,
         checks_owner: bool,
     },
-    /// Nobody has renewed it, or its client is gone.
+    /// Releases a lock that was not renewed or whose client has disconnected.
     Expire {
         name: Word,
         token: u64,
@@ -64,10 +69,10 @@ pub enum Request {
 pub enum Answer {
     #[default]
     Done,
-    /// There is no such thing.
+    /// The instance, metadata or lock does not exist.
     Absent,
     Locked(u64),
-    /// Others have it, or have asked before.
+    /// Another client holds the lock.
     Queued,
 }
 
@@ -75,15 +80,15 @@ pub enum Answer {
 pub struct Directory {
     /// By service and address.
     pub instances: LiteMap<(Word, Word), Instance>,
-    /// Those of them, and of the ephemeral ones, that somebody has taken offline.
-    pub offline: LiteMap<(Word, Word), ()>,
+    /// Operators' edits of instances of either kind, by service and address.
+    pub metadata: LiteMap<(Word, Word), InstanceMetadata>,
     pub configurations: LiteMap<Word, Word>,
     pub locks: Locks,
-    /// What has become of locks since this was last read.
-    pub news: Vec<News>,
-    /// Services that an entry has registered since this was last read.
+    /// Changes to locks that the server has not yet consumed.
+    pub events: Vec<LockEvent>,
+    /// Services registered by entries that the server has not yet consumed.
     pub registered: Vec<Word>,
-    /// The flaw: the clock of the server that applies.
+    /// With the seeded bug `clock_in_the_lock`: the wall clock of the applying server.
     pub clock: Option<i64>,
 }
 
@@ -95,9 +100,8 @@ impl fmt::Display for Request {
             Request::SetHealth { service, address, is_healthy } => {
                 write!(f, "{} {service} {address}", if *is_healthy { "healthy" } else { "unhealthy" })
             }
-            Request::SetEnabled { service, address, is_enabled } => {
-                write!(f, "{} {service} {address}", if *is_enabled { "online" } else { "offline" })
-            }
+            Request::UpdateMetadata { service, address, .. } => write!(f, "update {service} {address}"),
+            Request::RemoveMetadata { service, address } => write!(f, "expire {service} {address}"),
             Request::Publish { key, value } => write!(f, "publish {key} {value}"),
             Request::Lock { name, .. } => write!(f, "lock {name}"),
             Request::Unlock { name, .. } => write!(f, "unlock {name}"),
@@ -113,7 +117,7 @@ impl fmt::Display for Answer {
 }
 
 impl Directory {
-    pub fn has(&self, service: &Word) -> bool {
+    pub fn has_service(&self, service: &Word) -> bool {
         self.instances.keys().any(|(other, _)| other == service)
     }
 }
@@ -136,30 +140,31 @@ impl Machine for Directory {
                 let instance = self.instances.get_mut(&(service.clone(), address.clone()));
                 instance.map(|instance| instance.is_healthy = *is_healthy).is_some()
             }
-            Request::SetEnabled { service, address, is_enabled: true } => {
-                self.offline.remove(&(service.clone(), address.clone())).is_some()
-            }
-            Request::SetEnabled { service, address, .. } => {
-                self.offline.insert((service.clone(), address.clone()), ());
+            Request::UpdateMetadata { service, address, is_enabled, weight } => {
+                let (is_enabled, weight) = (is_enabled.unwrap_or(true), weight.unwrap_or(Weight::DEFAULT));
+                self.metadata.insert((service.clone(), address.clone()), InstanceMetadata { is_enabled, weight });
                 true
+            }
+            Request::RemoveMetadata { service, address } => {
+                self.metadata.remove(&(service.clone(), address.clone())).is_some()
             }
             Request::Publish { key, value } => {
                 self.configurations.insert(key.clone(), value.clone());
                 true
             }
-            Request::Lock { name, client, number, ends } => {
+            Request::Lock { name, client, number, expires_at } => {
                 if let Some(clock) = self.clock {
-                    self.locks.end_by_clock(name, clock, &mut self.news);
+                    self.locks.expire_by_clock(name, clock, &mut self.events);
                 }
-                return match self.locks.take(name, *client, *number, *ends, &mut self.news) {
+                return match self.locks.acquire(name, *client, *number, *expires_at, &mut self.events) {
                     Some(token) => Answer::Locked(token),
                     None => Answer::Queued,
                 };
             }
             Request::Unlock { name, client, number, checks_owner } => {
-                self.locks.give_back(name, *client, *number, *checks_owner, &mut self.news)
+                self.locks.unlock(name, *client, *number, *checks_owner, &mut self.events)
             }
-            Request::Expire { name, token } => self.locks.release(name, *token, None, &mut self.news),
+            Request::Expire { name, token } => self.locks.release(name, *token, None, &mut self.events),
         };
         if is_done { Answer::Done } else { Answer::Absent }
     }
@@ -183,19 +188,19 @@ impl Machine for Directory {
 
     fn digest(&self) -> u64 {
         let mut hasher = Stable::default();
-        (&self.instances, &self.offline, &self.configurations, &self.locks).hash(&mut hasher);
+        (&self.instances, &self.metadata, &self.configurations, &self.locks).hash(&mut hasher);
         hasher.finish()
     }
 
-    /// A line for each thing.
+    /// One line per item.
     fn encode(&self) -> Vec<u8> {
         let mut text = self.locks.encode();
         for ((service, address), Instance { weight, is_healthy, is_checked, .. }) in &self.instances {
             let (is_healthy, is_checked) = (u8::from(*is_healthy), u8::from(*is_checked));
-            text += &format!("instance {service} {address} {weight} {is_healthy} {is_checked}\n");
+            text += &format!("instance {service} {address} {} {is_healthy} {is_checked}\n", weight.0);
         }
-        for (service, address) in self.offline.keys() {
-            text += &format!("offline {service} {address}\n");
+        for ((service, address), InstanceMetadata { is_enabled, weight }) in &self.metadata {
+            text += &format!("metadata {service} {address} {} {}\n", weight.0, u8::from(*is_enabled));
         }
         for (key, value) in &self.configurations {
             text += &format!("configuration {key} {value}\n");
@@ -210,18 +215,21 @@ impl Machine for Directory {
             match words[..] {
                 ["instance", service, address, weight, is_healthy, is_checked] => {
                     let (is_healthy, is_checked) = (is_healthy == "1", is_checked == "1");
-                    let weight = weight.parse().unwrap_or_default();
+                    let weight = Weight(weight.parse().unwrap_or_default());
                     let instance = Instance { is_healthy, is_checked, ..Instance::new(address, weight) };
                     directory.instances.insert((service.into(), address.into()), instance);
                 }
-                ["offline", service, address] => {
-                    directory.offline.insert((service.into(), address.into()), ());
+                ["metadata", service, address, weight, is_enabled] => {
+                    let (is_enabled, weight) = (is_enabled == "1", Weight(weight.parse().unwrap_or_default()));
+                    directory
+                        .metadata
+                        .insert((service.into(), address.into()), InstanceMetadata { is_enabled, weight });
                 }
                 ["configuration", key, value] => {
                     directory.configurations.insert(key.into(), value.into());
                 }
-                // Of a damaged line nothing is kept, and the digest tells.
-                _ => _ = directory.locks.read(&words),
+                // A damaged line is skipped, which changes the digest.
+                _ => _ = directory.locks.decode_line(&words),
             }
         }
         directory
@@ -233,22 +241,27 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_encoded_is_read_again() {
+    fn snapshots_round_trip() {
         let mut directory = Directory::default();
         for (service, address, is_healthy) in [("orders", "c1", true), ("orders", "c2", false), ("users", "c1", true)] {
-            let instance = Instance { is_healthy, ..Instance::new(address, 100) };
+            let instance = Instance { is_healthy, ..Instance::new(address, Weight::DEFAULT) };
             assert_eq!(directory.apply(&Request::Register { service: service.into(), instance }), Answer::Done);
         }
         assert_eq!(directory.apply(&Request::Publish { key: "app.yaml".into(), value: "1".into() }), Answer::Done);
-        let off = Request::SetEnabled { service: "orders".into(), address: "c2".into(), is_enabled: false };
+        let off = Request::UpdateMetadata {
+            service: "orders".into(),
+            address: "c2".into(),
+            is_enabled: Some(false),
+            weight: Some(Weight(50)),
+        };
         assert_eq!(directory.apply(&off), Answer::Done);
-        let lock = |client| Request::Lock { name: "printer".into(), client: NodeId(client), number: 7, ends: -5 };
+        let lock = |client| Request::Lock { name: "printer".into(), client: NodeId(client), number: 7, expires_at: -5 };
         assert_eq!([3, 4].map(|client| directory.apply(&lock(client))), [Answer::Locked(1), Answer::Queued]);
-        directory.news.clear();
+        directory.events.clear();
         directory.registered.clear();
         assert_eq!(Directory::decode(&directory.encode()), directory);
         let gone = Request::Deregister { service: "users".into(), address: "c1".into() };
         assert_eq!((directory.apply(&gone), directory.apply(&gone)), (Answer::Done, Answer::Absent));
-        assert!(directory.has(&"orders".into()) && !directory.has(&"users".into()));
+        assert!(directory.has_service(&"orders".into()) && !directory.has_service(&"users".into()));
     }
 }

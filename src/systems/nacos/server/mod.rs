@@ -1,68 +1,77 @@
-//! A server: Distro for what lives, Raft for what stays, and around both who is told of it.
+//! A server: Distro for ephemeral instances, Raft for persistent data, and the handling of client requests.
 
+mod beats;
 mod configurations;
-mod health;
+mod connections;
+pub mod datasource;
+mod dump;
 mod locks;
-mod offline;
-mod views;
+mod metadata;
+mod probes;
+mod push;
+mod registry;
 
 use std::hash::{Hash, Hasher};
 
-use distro::{Id, Link};
 use litemap::LiteMap;
 use machines::key_value::Word;
+use raft::RequestError;
 use raft::message::CLIENT;
 use sim::fingerprint::Stable;
-use sim::{Event, NodeId, Time};
+use sim::{Event, NodeId, Span, Time};
 use text::Text;
 
-pub use self::configurations::HELD;
-pub use self::views::Naming;
+pub use self::configurations::LONG_POLL;
+use self::connections::Connection;
+use self::datasource::DataSource;
+use self::dump::Notification;
+use self::probes::Probe;
+use self::push::Topic;
+use self::registry::Registry;
 use super::directory::{self, Directory};
-use super::message::{Message, Refusal, Reply, Request};
-use super::naming::{Instance, Listing, Published};
-use super::{Clients, Config, Ctx, Log, Nacos, Output, Timer};
+use super::errors::{self, Failure};
+use super::message::{Message, PROBE, Reply, Request, Sql};
+use super::naming::Published;
+use super::storage::Configurations;
+use super::{Clients, Config, Ctx, Input, Log, Nacos, Output, Timer};
 
 pub type Replica = raft::server::Server<Directory>;
+
+/// The interval at which locks and instance metadata expire.
+const EXPIRY_INTERVAL: Span = Span::seconds(3);
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Server {
     config: Config,
     pub raft: Replica,
     pub distro: distro::Replica<Published>,
-    pub naming: Naming,
+    pub registry: Registry,
     pub connections: Vec<Connection>,
-    /// Questions in a row that a persistent instance has not answered.
-    probes: LiteMap<Word, u32>,
-    /// What it says of each configuration.
-    pub configurations: LiteMap<Word, Word>,
-    /// Since it started; there is nothing to load before the log has told how far it is.
-    has_loaded: bool,
-    /// Those that clients have asked this server to publish.
+    /// The last number given to a push or a notification. It starts above those of earlier incarnations.
+    last_number: u64,
+    /// The health checks of persistent instances, by address.
+    probes: LiteMap<Word, Probe>,
+    /// The configurations that it serves (`ConfigCacheService`).
+    pub configurations: Configurations,
+    /// Whether it has loaded the configurations from Raft since it started.
+    has_dumped: bool,
+    /// With the seeded bug `told_once`: the configurations being published through this server.
     publishing: Vec<Word>,
-    /// Under which token each lock was given last, as far as this server has told.
-    given: LiteMap<Word, u64>,
-    /// In whose term locks are timed here, where this server leads, and when each ends.
+    pub datasource: Option<DataSource>,
+    notifications: Vec<Notification>,
+    /// The token of each lock when its holder was last notified.
+    granted_tokens: LiteMap<Word, u64>,
+    /// The term for which `lock_deadlines` were set, while this server is the leader.
     leader_term: Option<u32>,
-    pub deadlines: LiteMap<Word, (u64, Time)>,
-    /// Instances that were taken offline and are gone, since when.
-    missed: LiteMap<(Word, Word), Time>,
+    /// The token and expiry time of each lock. Only the leader has them.
+    pub lock_deadlines: LiteMap<Word, (u64, Time)>,
+    /// Since when each instance that has metadata has been absent.
+    orphaned_metadata: LiteMap<(Word, Word), Time>,
+    /// Whether it is shutting down, and so accepts no clients.
+    pub is_stopping: bool,
 }
 
-/// A client that is connected here.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Connection {
-    pub id: Id,
-    heard: Time,
-    /// The services that it wants to know of.
-    pub follows: Vec<Word>,
-    /// The configurations that it listens to.
-    pub listens: Vec<Word>,
-    /// Its question whether any has changed, and until when that may wait for an answer.
-    held: Option<(u64, Time)>,
-}
-
-/// An event as the replica of the log perceives it; none if it is for others.
+/// Converts an event for the Raft replica, or returns `None` if it is not one.
 fn raft_event(event: Event<Nacos>) -> Option<Event<Log>> {
     Some(match event {
         Event::Message { from, body: Message::Raft(body) } => Event::Message { from, body },
@@ -75,7 +84,13 @@ fn raft_event(event: Event<Nacos>) -> Option<Event<Log>> {
 }
 
 impl Server {
-    pub fn boot(config: Config, stable: &raft::Stable<Directory>, ctx: &mut Ctx<'_>) -> Server {
+    /// With MySQL, `external` has the connection and the configurations that were loaded at startup.
+    pub fn boot(
+        config: Config,
+        stable: &raft::Stable<Directory>,
+        external: Option<(DataSource, Configurations)>,
+        ctx: &mut Ctx<'_>,
+    ) -> Server {
         let (mut raft, mut distro) = (None, None);
         ctx.embed::<Log>(
             |ctx| raft = Some(Replica::boot(config.raft, stable, ctx)),
@@ -85,97 +100,137 @@ impl Server {
             |ctx| distro = Some(distro::Replica::boot(config.distro, ctx)),
             |output, ctx| ctx.output(Output::Distro(output)),
         );
-        let (Some(raft), Some(distro)) = (raft, distro) else { unreachable!("children that are embedded step") };
-        ctx.set_timer(Timer::Look, health::LOOK);
+        let (Some(raft), Some(distro)) = (raft, distro) else { unreachable!("`embed` runs its step") };
+        let (datasource, configurations) = external.unzip();
         let mut server = Server {
             config,
             raft,
             distro,
-            naming: Naming::default(),
+            registry: Registry::default(),
             connections: Vec::new(),
+            last_number: ctx.monotonic().0,
             probes: LiteMap::new(),
-            configurations: LiteMap::new(),
-            has_loaded: false,
+            configurations: configurations.unwrap_or_default(),
+            has_dumped: false,
             publishing: Vec::new(),
-            given: LiteMap::new(),
+            datasource,
+            notifications: Vec::new(),
+            granted_tokens: LiteMap::new(),
             leader_term: None,
-            deadlines: LiteMap::new(),
-            missed: LiteMap::new(),
+            lock_deadlines: LiteMap::new(),
+            orphaned_metadata: LiteMap::new(),
+            is_stopping: false,
         };
-        server.load_all(ctx);
-        server.look_at_views(ctx);
+        ctx.set_timer(Timer::Expire, EXPIRY_INTERVAL);
+        ctx.set_timer(
+            Timer::HealthCheck,
+            if config.is_grpc { connections::FIRST_EJECT } else { beats::CHECK_INTERVAL },
+        );
+        server.start_dump_tasks(ctx);
+        server.refresh_registry(ctx);
+        server.refresh_probes(ctx);
         server
     }
 
-    /// A fingerprint of what it tells clients.
-    pub fn copy(&self) -> u64 {
+    /// A fingerprint of the instances and configurations that it serves.
+    pub fn fingerprint(&self) -> u64 {
         let mut hasher = Stable::default();
-        (&self.naming.views, &self.configurations).hash(&mut hasher);
+        (&self.registry.services, &self.configurations).hash(&mut hasher);
         hasher.finish()
     }
 
     pub fn step(&mut self, event: Event<Nacos>, ctx: &mut Ctx<'_>) {
-        if let Event::Message { from, .. } = &event {
-            self.hear(*from, ctx.monotonic());
+        if self.datasource.as_ref().is_some_and(|datasource| datasource.handles(&event)) {
+            return self.step_datasource(event, ctx);
         }
         match event {
-            Event::Message { from, body: Message::Distro(body) } => {
-                self.let_distro(|distro, ctx| distro.step(Event::Message { from, body }, ctx), ctx);
-            }
-            Event::Timer(Timer::Distro(timer)) => {
-                self.let_distro(|distro, ctx| distro.step(Event::Timer(timer), ctx), ctx);
-            }
-            Event::Message { from, body: Message::Request { number, request } } => {
-                self.on_ask(from, number, request, ctx)
-            }
-            Event::Message { from, body: Message::Raft(raft::Message::ClientRequest { xid, mut call }) } => {
-                self.look_at(&mut call, ctx);
-                match self.refuses(&call) {
-                    Some(why) => ctx.send(from, Message::Response { number: xid, reply: Reply::Refused(why) }),
-                    None => {
-                        let ask = Event::Message { from, body: raft::Message::ClientRequest { xid, call } };
-                        self.let_raft(|raft, ctx| raft.step(ask, ctx), ctx);
-                    }
-                }
-            }
-            Event::Message { from, body: Message::Ping } => ctx.send(from, Message::Pong),
-            Event::Message { body: Message::ProbeAck { address }, .. } => self.on_alive(&address, ctx),
-            Event::Message { body: Message::Beat { number, id, service, instance, is_relayed }, .. } => {
-                self.on_beat(number, id, service, instance, is_relayed, ctx);
-            }
-            Event::Message { body: Message::Renew { client, name, token }, .. } => {
-                self.on_renew(client, name, token, ctx);
-            }
-            Event::Message { body: Message::Dump { key }, .. } => self.load(&key, ctx),
-            Event::Timer(Timer::LoadAll) => self.load_all(ctx),
-            Event::Timer(Timer::Look) => {
-                self.look_at_clients(ctx);
-                self.end_locks(ctx);
-                self.forget_the_offline(ctx);
-            }
-            Event::Timer(Timer::Push) => self.push(ctx),
-            Event::Timer(Timer::Held) => self.end_held(ctx),
+            Event::Message { from, body } => self.on_message(from, body, ctx),
+            Event::Timer(timer) => self.on_timer(timer, ctx),
+            Event::Input(Input::Stop) => self.stop(ctx),
             Event::Input(input) => {
                 ctx.note(
                     "{0} is a server; `{1}` is a client command",
                     [ctx.me().into(), Text::verbatim(&input).into()],
                 );
             }
+            Event::Connected { peer, channel: PROBE } => self.on_probe_connected(peer, ctx),
+            Event::Lost { peer, channel: PROBE, why } => self.on_probe_lost(peer, why, ctx),
             event => {
                 match &event {
                     Event::Connected { peer, channel: CLIENT } => self.on_connected(*peer, ctx),
-                    Event::Lost { peer, channel: CLIENT, .. } => self.on_lost(*peer, ctx),
+                    Event::Lost { peer, channel: CLIENT, .. } => self.on_disconnected(*peer, ctx),
                     _ => {}
                 }
-                match raft_event(event) {
-                    Some(event) => self.let_raft(|raft, ctx| raft.step(event, ctx), ctx),
-                    None => ctx.expect(false, "a server received a message meant for another role"),
-                }
+                self.step_raft(event, ctx);
             }
         }
     }
 
-    fn let_distro(
+    fn on_message(&mut self, from: NodeId, body: Message, ctx: &mut Ctx<'_>) {
+        self.refresh_active_time(from, ctx);
+        match body {
+            Message::Distro(body) => {
+                self.with_distro(|distro, ctx| distro.step(Event::Message { from, body }, ctx), ctx)
+            }
+            Message::Request { number, request } => self.on_request(from, number, request, ctx),
+            Message::Raft(raft::Message::ClientRequest { xid, call: raft::Call::Execute(request) }) => {
+                self.on_write(from, xid, request, ctx);
+            }
+            Message::ServerCheck => ctx.send(from, Message::ServerCheckResponse),
+            Message::HealthCheck => ctx.send(from, Message::HealthCheckResponse),
+            Message::ClientDetectionResponse => {}
+            Message::PushAck { number, .. } => self.on_push_ack(from, number, ctx),
+            Message::Beat(beat) => self.on_beat(from, beat, ctx),
+            Message::BeatAck { client, number, error, .. } => {
+                ctx.send(client, Message::BeatAck { client, number, error, is_relayed: false });
+            }
+            Message::ProbeAck { address, is_open } => self.on_probe_ack(&address, is_open, ctx),
+            Message::Renew { client, name, token } => self.on_renew(client, name, token, ctx),
+            Message::Dump { number, key } => {
+                ctx.send(from, Message::DumpAck { number });
+                self.dump(Some(key), ctx);
+            }
+            Message::DumpAck { number } => self.on_dump_ack(number, ctx),
+            body => self.step_raft(Event::Message { from, body }, ctx),
+        }
+    }
+
+    fn on_timer(&mut self, timer: Timer, ctx: &mut Ctx<'_>) {
+        match timer {
+            Timer::Distro(timer) => self.with_distro(|distro, ctx| distro.step(Event::Timer(timer), ctx), ctx),
+            Timer::HealthCheck if self.config.is_grpc => self.eject_outdated_connections(ctx),
+            Timer::HealthCheck => self.check_beats(ctx),
+            Timer::Probe => self.run_probes(ctx),
+            Timer::Expire => {
+                ctx.set_timer(Timer::Expire, EXPIRY_INTERVAL);
+                self.expire_locks(ctx);
+                self.expire_metadata(ctx);
+            }
+            Timer::Push => self.send_pushes(ctx),
+            Timer::LongPoll => self.end_long_polls(ctx),
+            Timer::DumpAll | Timer::DumpChange => self.on_dump_timer(timer, ctx),
+            Timer::Notify => self.send_notifications(ctx),
+            Timer::Exit => ctx.exit(),
+            _ => self.step_raft(Event::Timer(timer), ctx),
+        }
+    }
+
+    /// Orderly shutdown. The client connections close first (`BaseGrpcServer.shutdownServer`), and Distro replicates the
+    /// removal of their instances while the rest shuts down. A Raft leader wakes a successor (`NodeImpl.shutdown`).
+    fn stop(&mut self, ctx: &mut Ctx<'_>) {
+        self.is_stopping = true;
+        ctx.note("{0} starts shutting down and closes its client connections", [ctx.me().into()]);
+        self.close_connections(|_| true, ctx);
+        self.with_raft(|raft, ctx| _ = raft.transfer_leadership(ctx), ctx);
+        ctx.set_timer(Timer::Exit, self.config.shutdown_time);
+    }
+
+    fn next_number(&mut self) -> u64 {
+        self.last_number += 1;
+        self.last_number
+    }
+
+    fn with_distro(
         &mut self,
         step: impl FnOnce(&mut distro::Replica<Published>, &mut distro::Ctx<'_, Published>),
         ctx: &mut Ctx<'_>,
@@ -189,11 +244,23 @@ impl Server {
             },
         );
         if has_changed {
-            self.look_at_views(ctx);
+            self.refresh_registry(ctx);
         }
     }
 
-    fn let_raft(&mut self, step: impl FnOnce(&mut Replica, &mut raft::server::Ctx<'_, Directory>), ctx: &mut Ctx<'_>) {
+    fn step_raft(&mut self, event: Event<Nacos>, ctx: &mut Ctx<'_>) {
+        match raft_event(event) {
+            Some(event) => self.with_raft(|raft, ctx| raft.step(event, ctx), ctx),
+            None => ctx.expect(false, "a server received a message meant for another role"),
+        }
+    }
+
+    /// Proposes a write of the server's own. It is lost if there is no leader.
+    fn submit(&mut self, request: directory::Request, ctx: &mut Ctx<'_>) {
+        self.with_raft(|raft, ctx| raft.submit(request, ctx), ctx);
+    }
+
+    fn with_raft(&mut self, step: impl FnOnce(&mut Replica, &mut raft::server::Ctx<'_, Directory>), ctx: &mut Ctx<'_>) {
         let (raft, mut has_changed) = (&mut self.raft, false);
         raft.machine.clock = self.config.flaws.clock_in_the_lock.then(|| ctx.wall());
         ctx.embed::<Log>(
@@ -203,120 +270,95 @@ impl Server {
                 ctx.output(Output::Raft(output));
             },
         );
-        if has_changed || self.naming.upto != self.raft.applied {
-            self.look_at_views(ctx);
-            self.look_at_configurations(ctx);
-            self.look_at_locks(ctx);
+        if has_changed || self.registry.applied != self.raft.applied {
+            self.refresh_registry(ctx);
+            self.refresh_probes(ctx);
+            self.dump_applied(ctx);
+            self.notify_lock_holders(ctx);
         }
-        self.time_locks(ctx.monotonic());
+        self.refresh_lock_deadlines(ctx.monotonic());
     }
 
-    fn on_connected(&mut self, peer: NodeId, ctx: &mut Ctx<'_>) {
-        if self.config.raft.is_server(peer) {
-            return;
-        }
-        self.on_lost(peer, ctx);
-        let id = Id { client: peer, server: Some(ctx.me()), number: ctx.monotonic().0 };
-        let (follows, listens) = (Vec::new(), Vec::new());
-        self.connections.push(Connection { id, heard: ctx.monotonic(), follows, listens, held: None });
-        if self.config.by_connection {
-            self.let_distro(|distro, ctx| distro.welcome(id, Link::Here, ctx), ctx);
-        }
+    /// Handles a client's write that goes through Raft.
+    fn on_write(&mut self, from: NodeId, xid: u64, mut request: directory::Request, ctx: &mut Ctx<'_>) {
+        let message = match self.prepare(&mut request, ctx) {
+            Ok(()) => raft::Message::ClientRequest { xid, call: raft::Call::Execute(request) },
+            Err(error) => {
+                return ctx.send(from, Message::Raft(raft::Message::rejection(xid, RequestError::Rejected(error))));
+            }
+        };
+        self.step_raft(Event::Message { from, body: Message::Raft(message) }, ctx);
     }
 
-    /// What lives by a connection goes with it.
-    fn on_lost(&mut self, peer: NodeId, ctx: &mut Ctx<'_>) {
-        let Some(place) = self.connections.iter().position(|connection| connection.id.client == peer) else { return };
-        let Connection { id, .. } = self.connections.remove(place);
-        if self.config.by_connection {
-            self.let_distro(|distro, ctx| distro.forget(id, ctx), ctx);
-        }
-        self.end_locks_of(peer, ctx);
-    }
-
-    /// What a server does to a request before it is proposed.
-    fn look_at(&mut self, call: &mut raft::Call<Directory>, ctx: &Ctx<'_>) {
-        let raft::Call::Execute(request) = call else { return };
+    /// Validates a write and fills in the values that the server decides.
+    fn prepare(&mut self, request: &mut directory::Request, ctx: &Ctx<'_>) -> Result<(), &'static str> {
         match request {
+            directory::Request::Register { service, .. } if self.is_ephemeral(service) => {
+                return Err(errors::SERVICE_IS_EPHEMERAL);
+            }
+            directory::Request::UpdateMetadata { service, .. } if !self.registry.services.contains_key(service) => {
+                return Err(errors::SERVICE_NOT_FOUND);
+            }
+            // An edit stores both values, so the one that was not edited is pinned too.
+            directory::Request::UpdateMetadata { service, address, is_enabled, weight } => {
+                let current = self.instance(service, address);
+                *is_enabled = is_enabled.or(current.map(|instance| instance.is_enabled));
+                *weight = weight.or(current.map(|instance| instance.weight));
+            }
             directory::Request::Publish { key, .. } if self.config.flaws.told_once => self.publishing.push(key.clone()),
-            directory::Request::Lock { ends, .. } => *ends = ctx.wall() + self.config.lock_ttl.0 as i64,
+            directory::Request::Lock { expires_at, .. } => *expires_at = ctx.wall() + self.config.lock_ttl.0 as i64,
             directory::Request::Unlock { checks_owner, .. } => *checks_owner = !self.config.flaws.anyone_unlocks,
             _ => {}
         }
+        Ok(())
     }
 
-    /// The kind is the service's, and without a leader nothing is written.
-    fn refuses(&self, call: &raft::Call<Directory>) -> Option<Refusal> {
-        let is_ephemeral = match call {
-            raft::Call::Execute(directory::Request::Register { service, .. }) => {
-                self.distro.clients.values().any(|client| client.data.contains_key(service))
-            }
-            _ => false,
-        };
-        match self.raft.lead {
-            _ if is_ephemeral => Some(Refusal::IsEphemeral),
-            None => Some(Refusal::NoLeader),
-            Some(_) => None,
+    fn on_request(&mut self, from: NodeId, number: u64, request: Request, ctx: &mut Ctx<'_>) {
+        let is_answered = !self.config.flaws.loads_before_it_serves || self.distro.loading.is_done;
+        let is_naming = !matches!(request, Request::Read { .. } | Request::Publish { .. } | Request::Listen { .. });
+        if is_naming {
+            ctx.output(Output::EphemeralRequest { is_answered });
         }
-    }
-
-    fn on_ask(&mut self, from: NodeId, number: u64, request: Request, ctx: &mut Ctx<'_>) {
-        let reply = if self.config.flaws.loads_before_it_serves && !self.distro.loading.is_done {
-            Some(Reply::Refused(Refusal::NotLoaded))
+        let reply = if is_naming && !is_answered {
+            Some(Reply::Failed(Failure::rejected(errors::SNAPSHOT_NOT_LOADED)))
         } else {
-            self.answer(from, number, request, ctx)
+            self.handle(from, number, request, ctx)
         };
-        let is_answered = reply != Some(Reply::Refused(Refusal::NotLoaded));
-        ctx.output(Output::EphemeralRequest { is_answered });
         if let Some(reply) = reply {
             ctx.send(from, Message::Response { number, reply });
         }
     }
 
-    /// Nobody else is asked.
-    fn answer(&mut self, from: NodeId, number: u64, request: Request, ctx: &mut Ctx<'_>) -> Option<Reply> {
-        let connection = self.connections.iter_mut().find(|connection| connection.id.client == from)?;
+    /// Returns the reply, or `None` if it is sent later or the connection is closed.
+    fn handle(&mut self, from: NodeId, number: u64, request: Request, ctx: &mut Ctx<'_>) -> Option<Reply> {
+        let connection = self.connection(from)?;
         let id = connection.id;
         Some(match request {
-            Request::Register { service, .. } if self.raft.machine.has(&service) => {
-                Reply::Refused(Refusal::IsPersistent)
-            }
-            Request::Register { service, instance } => {
-                self.offer(id, &service, Some(instance), ctx);
-                Reply::Done
-            }
+            Request::Register { service, instance } => match self.register(id, service, instance, ctx) {
+                Ok(()) => Reply::Done,
+                Err(error) => Reply::Failed(Failure::rejected(error)),
+            },
             Request::Deregister { service, address } => {
-                let published = self.distro.clients.get(&id).and_then(|client| client.data.get(&service));
-                if published.is_some_and(|instance| instance.address == address) {
-                    self.offer(id, &service, None, ctx);
-                }
+                self.deregister(id, &service, &address, ctx);
                 Reply::Done
             }
             Request::Subscribe { service } => {
-                if !connection.follows.contains(&service) {
-                    connection.follows.push(service.clone());
+                if !connection.subscribed.contains(&service) {
+                    connection.subscribed.push(service.clone());
+                    connection.add_push(Topic::Service(service.clone()), false, ctx.monotonic());
+                    self.set_push_timer(ctx);
                 }
-                self.tell_of(service)
+                Reply::Instances(self.service_info(&service))
             }
-            Request::Query { service } => self.tell_of(service),
-            Request::Read { key } => Reply::Value { value: self.configurations.get(&key).cloned(), key },
-            Request::Listen { known, waits } => return self.compare(from, number, known, waits, ctx),
+            Request::Query { service } => Reply::Instances(self.service_info(&service)),
+            Request::Read { key } => Reply::Value(self.configurations.get(&key).cloned()),
+            Request::Publish { key, value } => {
+                self.datasource.as_mut()?.execute(Sql::Upsert { key, value }, Some((from, number)), ctx);
+                return None;
+            }
+            Request::Listen { digests, is_long_poll } => {
+                return self.on_listen(from, number, digests, is_long_poll, ctx);
+            }
         })
-    }
-
-    fn tell_of(&self, service: Word) -> Reply {
-        let view = self.naming.views.get(&service).map_or(&[][..], |view| view);
-        Reply::Instances { listing: Listing::of(view, self.config.protect_threshold), service }
-    }
-
-    /// A client for which this server answers offers a service now, or does not any more.
-    fn offer(&mut self, id: Id, service: &Word, instance: Option<Instance>, ctx: &mut Ctx<'_>) {
-        let Some(client) = self.distro.clients.get(&id) else { return };
-        let mut data = client.data.clone();
-        match instance {
-            Some(instance) => _ = data.insert(service.clone(), instance),
-            None => _ = data.remove(service),
-        }
-        self.let_distro(|distro, ctx| distro.publish(id, data, ctx), ctx);
     }
 }

@@ -1,8 +1,60 @@
-//! Runs through the world itself.
+//! Tests that run the whole system.
 
-mod behaviours;
+mod client;
+mod server;
 mod serving;
 
-use super::Nacos;
+use sim::trial::Told;
+use sim::{Completion, NodeId, Span};
 
-pub type Run = sim::trial::Run<Nacos>;
+use super::{Nacos, Node, Outcome};
+use crate::client::Client;
+use crate::server::Server;
+
+type Run = sim::trial::Run<Nacos>;
+
+/// The clients of a default run, which start at n1, n2 and n3.
+const C1: u16 = 3;
+const C2: u16 = 4;
+
+/// A run with a Raft leader, at a time that varies with the seed.
+fn started(seed: u64, options: &[(&str, &str)]) -> Run {
+    let mut run = Run::new(seed, options, &[]);
+    run.run(Span::millis(15_000 + seed * 337));
+    run
+}
+
+/// Runs until `condition` holds, and returns how long that took, to within 50 ms.
+#[track_caller]
+fn time_until(run: &mut Run, condition: impl Fn(&Run) -> bool) -> Span {
+    let start = run.world.now();
+    while !condition(run) {
+        assert!(run.world.now().since(start) < Span::seconds(60), "timed out\n{run}");
+        run.run(Span::millis(50));
+    }
+    run.world.now().since(start)
+}
+
+/// Sends a command and returns its completion and duration.
+#[track_caller]
+fn call(run: &mut Run, client: u16, command: &str) -> (Completion<Outcome>, Span) {
+    run.say(client, command);
+    let took = time_until(run, |run| matches!(run.seen.told.last(), Some((_, Told::Ended(_)))));
+    let Some((_, Told::Ended(completion))) = run.seen.told.last() else { unreachable!() };
+    (completion.clone(), took)
+}
+
+fn server(run: &Run, id: u16) -> &Server {
+    let Some(Node::Server(server)) = run.world.node(NodeId(id)) else { panic!("no server\n{run}") };
+    server
+}
+
+fn client(run: &Run, id: u16) -> &Client {
+    let Some(Node::Client(client)) = run.world.node(NodeId(id)) else { panic!("no client\n{run}") };
+    client
+}
+
+#[track_caller]
+fn assert_millis(span: Span, from: u64, to: u64) {
+    assert!((Span::millis(from)..=Span::millis(to)).contains(&span), "{span}");
+}

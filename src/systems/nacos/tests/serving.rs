@@ -5,7 +5,7 @@ use sim::{Crash, Span};
 
 use crate::Nacos;
 
-/// How long each memory kept an instance whose host went down.
+/// How long each stage took to remove an instance whose host lost power.
 fn blame(options: &[(&str, &str)]) -> [Span; 4] {
     let mut run = trial::run::<Nacos>(1, options, &[]);
     run.run(Span::seconds(20));
@@ -21,18 +21,33 @@ fn is_within(span: Span, from: u64, to: u64) {
 }
 
 #[test]
-fn a_connection_tells_after_twenty_seconds_that_a_host_is_gone() {
+fn a_dead_host_is_removed_after_about_twenty_five_seconds() {
     let [registration, servers, lists, _] = blame(&[]);
-    is_within(registration, 20, 24);
+    is_within(registration, 19, 28);
     is_within(servers + lists, 1, 2);
 }
 
-/// Unhealthy instances are told of, and not called.
+/// Unhealthy instances are listed, but not called.
 #[test]
-fn heartbeats_tell_after_fifteen() {
+fn missed_heartbeats_count_after_fifteen_seconds() {
     let [registration, servers, lists, _] = blame(&[("sdk", "1.x")]);
-    is_within(registration, 10, 19);
+    is_within(registration, 10, 20);
     is_within(servers + lists, 1, 2);
+}
+
+#[test]
+fn weights_set_in_the_registry_reach_callers() {
+    let mut run = trial::run::<Nacos>(1, &[("balancer", "weighted"), ("rate", "0"), ("clients", "1")], &[]);
+    run.run(Span::seconds(15));
+    run.say(3, "weight app i1 3");
+    run.say(3, "weight app i2 0");
+    run.run(Span::seconds(2));
+    for _ in 0..40 {
+        run.say(7, "call");
+        run.run(Span::millis(100));
+    }
+    let served: Vec<u32> = run.world.ghost().services.courses.iter().map(|course| course.total().answered).collect();
+    assert_eq!(served, [30, 0, 10]);
 }
 
 #[test]
