@@ -1,5 +1,5 @@
-//! Broadcast: the leader gives each write its zxid, proposes it to all that follow, and commits in order what a quorum
-//! has on disk. Acknowledging is part of this; there is no phase of its own for it.
+//! Broadcast: the leader assigns each write a zxid, proposes it to its followers, and commits proposals in order once a quorum
+//! has them on disk.
 
 use std::collections::BTreeSet;
 
@@ -17,7 +17,7 @@ use super::storage;
 use super::zxid::Zxid;
 
 impl<M: Machine> Server<M> {
-    /// Leader: a client wants a write.
+    /// Leader: proposes a client's write, or queues it.
     pub fn on_request(&mut self, request: Request<M>, ctx: &mut Ctx<'_, M>) {
         let limit = self.config.outstanding_limit;
         let Some(leader) = self.leader().filter(|leader| leader.is_established()) else {
@@ -35,7 +35,7 @@ impl<M: Machine> Server<M> {
         let now = ctx.monotonic();
         let Some(leader) = self.leader() else { return };
         let Some(counter) = leader.counter.checked_add(1) else {
-            self.look("the zxid counter overflowed", ctx);
+            self.return_to_looking("the zxid counter overflowed", ctx);
             return;
         };
         leader.counter = counter;
@@ -53,7 +53,7 @@ impl<M: Machine> Server<M> {
         leader.outstanding.push_back(Proposal { index, zxid, electorate, acks: BTreeSet::new(), syncs: Vec::new() });
         let followers = leader.forwarding(false);
         for peer in &followers {
-            if let Some(handler) = leader.learners.get_mut(peer).filter(|handler| handler.has_entered) {
+            if let Some(handler) = leader.learners.get_mut(peer).filter(|handler| handler.has_acked_new_leader) {
                 handler.unacked.propose(zxid, now);
             }
         }
@@ -82,7 +82,7 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    /// Commits from the oldest on; a proposal waits while the one before it has no quorum.
+    /// Commits proposals in order, up to the first one without a quorum (`Leader.tryToCommit`).
     fn try_commit(&mut self, ctx: &mut Ctx<'_, M>) {
         loop {
             let config = self.config;
@@ -131,7 +131,7 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    /// Performs a committed transaction, and answers whoever asked for it here.
+    /// Applies a committed transaction, and replies if its client is connected to this server.
     fn deliver(&mut self, index: u64, ctx: &mut Ctx<'_, M>) {
         let Some(txn) = self.journal.log().get(index) else {
             ctx.expect(false, "a committed transaction is missing from the log");
@@ -139,7 +139,7 @@ impl<M: Machine> Server<M> {
         };
         let (zxid, digest, client, xid) = (txn.zxid, txn.digest(), txn.client, txn.xid);
         let refusal = if let Command::Error(why) = txn.command { Some(why) } else { None };
-        let Some(answer) = self.perform(index) else { return };
+        let Some(answer) = self.apply_txn(index) else { return };
         self.committed = zxid;
         ctx.output(Output::Delivered { zxid, txn: digest, digest: self.machine.digest(), answer: answer.clone() });
         let reply = match refusal {
@@ -150,7 +150,7 @@ impl<M: Machine> Server<M> {
         self.save_when_due(ctx);
     }
 
-    /// Leader: a learner's client wants all that is committed now to have arrived. No quorum is asked.
+    /// Leader: answers a `sync` after the outstanding proposals are committed. It does not contact a quorum.
     pub fn on_sync(&mut self, learner: NodeId, client: NodeId, xid: u64, ctx: &mut Ctx<'_, M>) {
         let Some(leader) = self.leader() else { return };
         match leader.outstanding.back_mut() {
@@ -182,7 +182,7 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    /// Follower: the log is durable further than before.
+    /// Follower: acknowledges the proposals that have become durable.
     pub fn acknowledge(&mut self, ctx: &mut Ctx<'_, M>) {
         let durable = self.journal.durable();
         let Some(learner) = self.learner().filter(|learner| !learner.is_observer) else { return };
@@ -197,7 +197,7 @@ impl<M: Machine> Server<M> {
         let Some(learner) = self.learner() else { return };
         match learner.stage {
             Stage::Saving | Stage::Entered if learner.packets.is_empty() && learner.has_logged_all => {
-                self.look(
+                self.return_to_looking(
                     "a COMMIT arrived during synchronization for a proposal that it had already \
                      logged (ZOOKEEPER-4394)",
                     ctx,
@@ -214,14 +214,14 @@ impl<M: Machine> Server<M> {
                     self.deliver(index, ctx);
                 } else if self.committed < zxid {
                     ctx.expect(self.config.flaws.propose_to_synced_only, "a COMMIT arrived out of order");
-                    self.look("a COMMIT does not match the next pending proposal", ctx);
+                    self.return_to_looking("a COMMIT does not match the next pending proposal", ctx);
                 }
             }
             _ => ctx.expect(false, "a COMMIT arrived before synchronization"),
         }
     }
 
-    /// Observer: proposed and committed at once.
+    /// Observer: logs and applies a committed transaction.
     pub fn on_inform(&mut self, txn: Txn<M>, ctx: &mut Ctx<'_, M>) {
         let Some(learner) = self.learner() else { return };
         match learner.stage {

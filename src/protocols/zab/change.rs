@@ -1,4 +1,4 @@
-//! What a client can ask to be changed of the members, in the words of `zkCli.sh`, and why that is refused.
+//! Reconfig requests and their errors.
 
 use std::fmt;
 
@@ -11,7 +11,7 @@ use super::zxid::Zxid;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Step {
     Add(NodeId),
-    /// To follow without a vote.
+    /// Adds an observer, or turns a voter into one.
     Observe(NodeId),
     Remove(NodeId),
 }
@@ -19,18 +19,18 @@ pub enum Step {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Change {
     pub steps: Vec<Step>,
-    /// Only if this is the configuration in force.
+    /// The required version of the current configuration.
     pub from: Option<Zxid>,
 }
 
-/// `KeeperException`, by its names.
+/// Errors, with the names of `KeeperException`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Refusal {
-    /// Of the new configuration no quorum is connected.
+    /// No quorum of the new configuration is synced with the leader.
     NewConfigNoQuorum,
     ReconfigInProgress,
     BadVersion,
-    /// Fewer than two would vote, or votes are weighted.
+    /// Fewer than two voters would remain, or the quorum is hierarchical.
     BadArguments,
 }
 
@@ -53,10 +53,10 @@ fn usage() -> Text {
 }
 
 impl Change {
-    /// Reads what stands behind `reconfig`.
+    /// Parses the arguments of `reconfig`.
     ///
     /// # Errors
-    /// A sentence that says what is understood.
+    /// The text is not a valid command. The message lists valid ones.
     pub fn parse(text: &str) -> Result<Change, Text> {
         let words: Vec<&str> = text.split_whitespace().collect();
         let (from, words) = match words[..] {
@@ -76,8 +76,8 @@ impl Change {
         if steps.is_empty() { Err(usage()) } else { Ok(Change { steps, from }) }
     }
 
-    /// One that a workload asks for.
-    pub fn drawn(bits: u64) -> Change {
+    /// A random change, for workloads.
+    pub fn random(bits: u64) -> Change {
         let id = |bits| NodeId(below(bits, 5) as u16);
         let mut steps = vec![if bits & 1 == 0 { Step::Add(id(bits)) } else { Step::Remove(id(bits)) }];
         if bits & 2 == 0 {
@@ -96,10 +96,10 @@ fn zxid(text: &str) -> Option<Zxid> {
     Some(Zxid::new(epoch.parse().ok()?, counter.parse().ok()?))
 }
 
-/// Servers come first in the roster, so that a name tells the place.
+/// Parses a server's name. Servers come first in the roster, so the name determines the id.
 ///
 /// # Errors
-/// A sentence that says how servers are named.
+/// The name does not have the form `n2`.
 pub fn server(name: &str) -> Result<NodeId, Text> {
     name.strip_prefix('n')
         .and_then(|number| number.parse::<u16>().ok())

@@ -1,5 +1,5 @@
-//! The client: it speaks to one server at a time, keeps several requests under way in their order, and turns to the next
-//! server when its own is gone. A write that was sent and not answered is *unknown*: it may have happened, or may yet.
+//! The client of `system zab`. It pipelines requests to one server, and moves to the next server when that one fails. A write
+//! that was sent but not answered is indeterminate.
 
 use std::collections::VecDeque;
 
@@ -14,8 +14,8 @@ use super::server::Ctx;
 use super::zxid::Zxid;
 use super::{Call, Input, Timer, Zab};
 
-/// Requests that wait; more are turned away.
-const QUEUE: u64 = 64;
+/// Commands are dropped while this many requests are pending.
+const MAX_PENDING: u64 = 64;
 /// How long to wait before the next server is tried.
 const RETRY: Span = Span::millis(100);
 
@@ -23,16 +23,16 @@ const RETRY: Span = Span::millis(100);
 pub struct Client<M: Machine = KeyValue> {
     me: NodeId,
     config: Config,
-    /// Its server.
+    /// The current server.
     pub home: NodeId,
     pub is_connected: bool,
     /// The newest zxid that this session knows.
     pub last_zxid_seen: Zxid,
-    pub requests: VecDeque<Asked<M>>,
+    pub requests: VecDeque<PendingRequest<M>>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Asked<M: Machine = KeyValue> {
+pub struct PendingRequest<M: Machine = KeyValue> {
     pub operation: OperationId,
     pub call: Call<M>,
     pub is_sent: bool,
@@ -59,7 +59,7 @@ impl<M: Machine> Client<M> {
             }
             Event::Connected { peer, channel } => ctx.close(peer, channel),
             Event::Lost { peer, .. } if peer == self.home => self.on_lost(ctx),
-            Event::Timer(Timer::Request) => self.on_patience_ended(ctx),
+            Event::Timer(Timer::Request) => self.on_request_timeout(ctx),
             Event::Timer(Timer::Retry) => self.send_all(ctx),
             Event::Lost { .. } | Event::Timer(_) | Event::Durable { .. } => {}
         }
@@ -70,15 +70,15 @@ impl<M: Machine> Client<M> {
             ctx.note("{0} ignores the command: no such server", [self.me.into()]);
             return;
         }
-        if self.requests.len() as u64 >= QUEUE {
+        if self.requests.len() as u64 >= MAX_PENDING {
             ctx.note("{0} drops `{1}`: too many pending requests", [self.me.into(), Text::verbatim(&call).into()]);
             return;
         }
         let operation = ctx.invoke(call.clone());
         if self.requests.is_empty() {
-            ctx.set_timer(Timer::Request, self.config.patience());
+            ctx.set_timer(Timer::Request, self.config.request_timeout());
         }
-        self.requests.push_back(Asked { operation, call, is_sent: false });
+        self.requests.push_back(PendingRequest { operation, call, is_sent: false });
         self.send_all(ctx);
     }
 
@@ -91,69 +91,70 @@ impl<M: Machine> Client<M> {
             return;
         }
         ctx.close(self.home, CLIENT);
-        self.abandon("the client switched servers", ctx);
+        self.fail_sent_requests("the client switched servers", ctx);
         self.home = server;
         self.is_connected = false;
         self.send_all(ctx);
     }
 
-    /// Sends what is not sent, as far as the pipeline allows.
+    /// Sends the unsent requests, up to the pipeline limit.
     fn send_all(&mut self, ctx: &mut Ctx<'_, M>) {
-        if self.requests.iter().all(|asked| asked.is_sent) {
+        if self.requests.iter().all(|request| request.is_sent) {
             return;
         }
         if !self.is_connected {
             ctx.connect(self.home, CLIENT);
             return;
         }
-        for asked in self.requests.iter_mut().take(self.config.pipeline as usize) {
-            if !asked.is_sent {
-                asked.is_sent = true;
-                let (xid, call) = (asked.operation.number, asked.call.clone());
+        for request in self.requests.iter_mut().take(self.config.pipeline as usize) {
+            if !request.is_sent {
+                request.is_sent = true;
+                let (xid, call) = (request.operation.number, request.call.clone());
                 ctx.send(self.home, Message::ClientRequest { xid, call, last_zxid_seen: self.last_zxid_seen });
             }
         }
     }
 
     fn on_reply(&mut self, xid: u64, reply: Reply<M>, ctx: &mut Ctx<'_, M>) {
-        let Some(index) = self.requests.iter().position(|asked| asked.operation.number == xid && asked.is_sent) else {
+        let Some(index) = self.requests.iter().position(|request| request.operation.number == xid && request.is_sent)
+        else {
             return;
         };
         match reply {
-            Reply::Done { answer, at } => self.on_answered(index, Completion::Done(answer), at, ctx),
-            Reply::Refused { why, at } => self.on_answered(index, Completion::Refused(why.words()), at, ctx),
+            Reply::Done { answer, at } => self.complete_request(index, Completion::Done(answer), at, ctx),
+            Reply::Refused { why, at } => self.complete_request(index, Completion::Refused(why.words()), at, ctx),
             Reply::NotServing | Reply::ServerBehind => {
-                // What was asked later must not be answered before this, as it might be if the server recovered now.
-                if let Some(asked) = self.requests.get_mut(index) {
-                    asked.is_sent = false;
+                // Close the connection, so that later requests cannot overtake this one if the server recovers.
+                if let Some(request) = self.requests.get_mut(index) {
+                    request.is_sent = false;
                 }
                 ctx.close(self.home, CLIENT);
-                self.abandon("the server is not serving requests", ctx);
-                self.turn_to_next(ctx);
+                self.fail_sent_requests("the server is not serving requests", ctx);
+                self.try_next_server(ctx);
             }
         }
     }
 
-    fn on_answered(&mut self, index: usize, answer: Completion<M::Answer>, at: Zxid, ctx: &mut Ctx<'_, M>) {
-        let Some(asked) = self.requests.remove(index) else { return };
-        let is_write = asked.call.is_write();
-        ctx.output(Output::ClientObserved { zxid: at, wrote: is_write.then_some(asked.operation) });
+    fn complete_request(&mut self, index: usize, answer: Completion<M::Answer>, at: Zxid, ctx: &mut Ctx<'_, M>) {
+        let Some(request) = self.requests.remove(index) else { return };
+        let is_write = request.call.is_write();
+        ctx.output(Output::ClientObserved { zxid: at, wrote: is_write.then_some(request.operation) });
         self.last_zxid_seen = self.last_zxid_seen.max(at);
-        ctx.complete(asked.operation, answer);
+        ctx.complete(request.operation, answer);
         if self.requests.is_empty() {
             ctx.cancel_timer(Timer::Request);
         } else {
-            ctx.set_timer(Timer::Request, self.config.patience());
+            ctx.set_timer(Timer::Request, self.config.request_timeout());
         }
         self.send_all(ctx);
     }
 
     fn on_lost(&mut self, ctx: &mut Ctx<'_, M>) {
-        self.abandon("connection lost", ctx);
-        self.turn_to_next(ctx);
+        self.fail_sent_requests("connection lost", ctx);
+        self.try_next_server(ctx);
     }
 
-    fn turn_to_next(&mut self, ctx: &mut Ctx<'_, M>) {
+    fn try_next_server(&mut self, ctx: &mut Ctx<'_, M>) {
         self.is_connected = false;
         self.home = NodeId((self.home.0 + 1) % self.config.servers());
         if !self.requests.is_empty() {
@@ -161,17 +162,17 @@ impl<M: Machine> Client<M> {
         }
     }
 
-    /// Nobody will answer what was sent. Writes may have happened; the rest is asked again elsewhere, save what such a write
-    /// stands behind: asked again, a read would come after it.
-    fn abandon(&mut self, why: &'static str, ctx: &mut Ctx<'_, M>) {
-        let is_lost = |asked: &Asked<M>| asked.is_sent && asked.call.is_write();
+    /// Handles a lost connection. Sent writes, and all requests before them, become indeterminate, because a retry would reorder
+    /// them. The remaining requests are retried at the next server.
+    fn fail_sent_requests(&mut self, why: &'static str, ctx: &mut Ctx<'_, M>) {
+        let is_lost = |request: &PendingRequest<M>| request.is_sent && request.call.is_write();
         let lost = self.requests.iter().rposition(is_lost);
-        for (place, mut asked) in std::mem::take(&mut self.requests).into_iter().enumerate() {
+        for (place, mut request) in std::mem::take(&mut self.requests).into_iter().enumerate() {
             if lost.is_some_and(|lost| place <= lost) {
-                ctx.complete(asked.operation, Completion::Unknown(why));
+                ctx.complete(request.operation, Completion::Unknown(why));
             } else {
-                asked.is_sent = false;
-                self.requests.push_back(asked);
+                request.is_sent = false;
+                self.requests.push_back(request);
             }
         }
         if self.requests.is_empty() {
@@ -179,13 +180,13 @@ impl<M: Machine> Client<M> {
         }
     }
 
-    fn on_patience_ended(&mut self, ctx: &mut Ctx<'_, M>) {
+    fn on_request_timeout(&mut self, ctx: &mut Ctx<'_, M>) {
         ctx.close(self.home, CLIENT);
-        self.abandon("timed out", ctx);
-        for asked in std::mem::take(&mut self.requests) {
-            ctx.complete(asked.operation, Completion::Refused("no server responded in time"));
+        self.fail_sent_requests("timed out", ctx);
+        for request in std::mem::take(&mut self.requests) {
+            ctx.complete(request.operation, Completion::Refused("no server responded in time"));
         }
         ctx.cancel_timer(Timer::Retry);
-        self.turn_to_next(ctx);
+        self.try_next_server(ctx);
     }
 }

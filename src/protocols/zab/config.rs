@@ -1,6 +1,7 @@
-//! What can be chosen before a run: options with ZooKeeper's defaults, flaws, and the milestones that scripts wait for.
+//! Options with ZooKeeper's defaults, seeded bugs and milestones.
 
-use sim::{Flaw, Milestone, NodeId, OptionSpec, Range, Settings, Span};
+use sim::{Flaw, InvalidSetting, Milestone, NodeId, OptionSpec, Range, Settings, Span};
+use text::text;
 
 use super::{Call, Machine};
 
@@ -11,6 +12,20 @@ pub const GROUPS: OptionSpec = OptionSpec::number(
     3,
     "Number of groups in a hierarchical quorum, which needs a majority within a majority of the groups (group)",
 );
+
+pub const TCP_KEEP_ALIVE: OptionSpec = OptionSpec::choice(
+    "tcp_keep_alive",
+    "off",
+    "tcpKeepAlive: enable TCP keepalive on election connections, which are idle between elections",
+    &["off", "on"],
+);
+
+pub const KEEPALIVE_TIME: OptionSpec = OptionSpec {
+    name: "keepalive_time",
+    title: "Idle time after which TCP keepalive detects a dead connection (net.ipv4.tcp_keepalive_time)",
+    default: "2h",
+    range: Range::Span { from: Span::seconds(1), to: Span::seconds(4 * 3_600) },
+};
 
 pub const OPTIONS: &[OptionSpec] = &[
     OptionSpec::number("voters", "5", 1, 9, "Number of voting servers"),
@@ -107,6 +122,8 @@ pub const OPTIONS: &[OptionSpec] = &[
         "Number of voters, counted from the last, that have weight 0 and never become leader",
     ),
     GROUPS,
+    TCP_KEEP_ALIVE,
+    KEEPALIVE_TIME,
 ];
 
 pub const FLAWS: &[Flaw] = &[
@@ -223,21 +240,21 @@ pub struct Flaws {
 /// What a learner has on disk when it acknowledges NEWLEADER (`Learner.syncWithLeader`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Release {
-    /// 3.9.0 and 3.9.1: the epoch; the log is on its way.
+    /// 3.9.0 and 3.9.1: only the epoch; the log is written asynchronously.
     EpochFirst,
-    /// 3.9.2: the log with all that is proposed, then the epoch.
+    /// 3.9.2: all proposals, then the epoch.
     LogsAll,
-    /// From 3.9.3 on: the log with what is committed, then the epoch.
+    /// Since 3.9.3: the committed transactions, then the epoch.
     LogsCommitted,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Config {
-    /// The first server's place in the roster; voters come first, then observers, then spares.
+    /// The roster index of the first server. Voters come first, then observers, then spares.
     pub first: u16,
     pub voters: u16,
     pub observers: u16,
-    /// They follow, and are no members yet.
+    /// Servers that follow but are not in the initial configuration.
     pub spares: u16,
     pub heavy: u16,
     pub weightless: u16,
@@ -247,7 +264,7 @@ pub struct Config {
     pub init_limit: u64,
     pub sync_limit: u64,
     pub release: Release,
-    /// As in the paper: the election is an oracle, and may be wrong.
+    /// Elect by an oracle that may be wrong, as in the paper.
     pub oracle: bool,
     pub finalize_wait: Span,
     pub notification_min: Span,
@@ -261,6 +278,8 @@ pub struct Config {
     pub outstanding_limit: u64,
     pub session_timeout: Span,
     pub pipeline: u64,
+    /// The keepalive time of election connections; None without `tcpKeepAlive`.
+    pub keep_alive: Option<Span>,
     pub flaws: Flaws,
 }
 
@@ -296,6 +315,7 @@ impl Config {
             outstanding_limit: settings.number("outstanding_limit"),
             session_timeout: settings.span("session_timeout"),
             pipeline: settings.number("pipeline"),
+            keep_alive: settings.is("tcp_keep_alive", "on").then(|| settings.span("keepalive_time")),
             flaws: Flaws {
                 ack_before_flush: flaw("ack_before_flush"),
                 epoch_before_log: flaw("epoch_before_log"),
@@ -308,6 +328,16 @@ impl Config {
                 new_members_alone: flaw("new_members_alone"),
             },
         }
+    }
+
+    /// # Errors
+    /// ZooKeeper refuses to start with this configuration (`QuorumPeerConfig.parseDynamicConfig`).
+    pub fn validate(&self) -> Result<(), InvalidSetting> {
+        if self.voters == 1 && self.observers > 0 {
+            let reason = text!("a single voter runs standalone: Observers w/o quorum is an invalid configuration");
+            return Err(InvalidSetting { option: "observers", reason });
+        }
+        Ok(())
     }
 
     pub fn servers(&self) -> u16 {
@@ -335,12 +365,12 @@ impl Config {
         self.tick_time.times(self.init_limit)
     }
 
-    /// How long leader and learner bear silence.
+    /// The read timeout between a leader and a synchronized learner.
     pub fn sync_time(&self) -> Span {
         self.tick_time.times(self.sync_limit)
     }
 
-    pub fn patience(&self) -> Span {
+    pub fn request_timeout(&self) -> Span {
         Span(self.session_timeout.0 / 3 * 2)
     }
 }

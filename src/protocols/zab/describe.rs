@@ -1,4 +1,4 @@
-//! How the protocol shows itself.
+//! Views of the protocol for the page and the command line.
 
 pub mod lanes;
 pub mod ledger;
@@ -162,8 +162,8 @@ impl Describe for Zab {
         deadlines(world, needs::limit)
     }
 
-    /// Reads are answered by the client's own server and may be old; together with the writes they stand in one order, and
-    /// for each client in its own.
+    /// Sequential consistency: reads are local and may be stale, but all operations fit one order that respects each client's
+    /// own.
     fn guarantee(_world: &World<Self>) -> Option<Guarantee> {
         Some(Guarantee {
             model: ModelKind::KeyValue,
@@ -178,7 +178,7 @@ impl Describe for Zab {
         Some(Said { function, value })
     }
 
-    /// Earlier releases lose what they promise, as their flaws do.
+    /// Earlier releases have known bugs, so the fuzzer does not choose them.
     fn is_proper(settings: &Settings) -> bool {
         settings.is("release", "3.9.3")
     }
@@ -198,14 +198,14 @@ pub fn epoch(number: u32) -> Epoch {
     Epoch { of: Reign::Epoch, number: u64::from(number) }
 }
 
-/// Up to where it knows of commits: whoever looks for a leader has forgotten it, and hears it again before it serves.
+/// The last committed zxid. A looking server has none until it has synchronized again.
 pub fn committed<M: Machine>(server: &Server<M>) -> Option<String> {
     server.is_serving().then(|| server.committed.to_string())
 }
 
 /// The highest epoch in which a leader was established.
 fn highest(world: &World<Zab>) -> u32 {
-    world.ghost().newest().map_or(0, |reign| reign.epoch)
+    world.ghost().newest().map_or(0, |leadership| leadership.epoch)
 }
 
 fn is_up(world: &World<Zab>, id: NodeId) -> bool {

@@ -1,5 +1,5 @@
-//! Discovery: leader and followers agree on an epoch newer than any that a quorum has promised to follow, and the leader
-//! makes sure that nobody in the quorum has a more recent history than itself.
+//! Discovery: the leader picks an epoch above every `acceptedEpoch` in its quorum, and checks that no follower in the quorum has
+//! a more recent history.
 
 use std::sync::Arc;
 
@@ -14,8 +14,8 @@ use super::message::Message;
 use super::server::{Ctx, Server};
 use super::zxid::Zxid;
 
-/// The epoch to propose, once a quorum that includes the leader has told which it has accepted; what observers accepted counts
-/// as well (`Leader.getEpochToPropose`).
+/// The epoch to propose: one above the highest `acceptedEpoch` reported, including those of observers
+/// (`Leader.getEpochToPropose`).
 pub fn next_epoch(accepted: impl IntoIterator<Item = u32>) -> u32 {
     accepted.into_iter().max().unwrap_or(0).saturating_add(1)
 }
@@ -23,11 +23,11 @@ pub fn next_epoch(accepted: impl IntoIterator<Item = u32>) -> u32 {
 /// What a learner does with the epoch that its leader announces.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Acceptance {
-    /// It is new: write it down, then count.
+    /// A higher epoch: persist it, and count for the quorum.
     New,
-    /// It was promised before: go on, and do not count.
+    /// Already accepted: continue, but do not count for the quorum.
     Again,
-    /// It is older than what was promised.
+    /// Lower than `acceptedEpoch`.
     Refused,
 }
 
@@ -45,10 +45,10 @@ pub fn is_more_recent(follower: (u32, Zxid), leader: (u32, Zxid)) -> bool {
     follower > leader
 }
 
-/// How a learner registers.
+/// The content of FOLLOWERINFO or OBSERVERINFO.
 pub struct Info {
     pub accepted: u32,
-    /// Of the configuration that it knows.
+    /// The version of the learner's configuration.
     pub version: Zxid,
     pub is_observer: bool,
 }
@@ -108,7 +108,7 @@ impl<M: Machine> Server<M> {
         let registered = leader.learners.iter().filter(|(_, it)| it.has_registered).map(|(peer, _)| *peer);
         ctx.broadcast(registered.collect::<Vec<_>>(), Message::LeaderInfo { epoch });
         ctx.set_timer(Timer::Init, init);
-        self.count_promises(ctx);
+        self.count_epoch_acks(ctx);
     }
 
     pub fn on_ack_epoch(&mut self, from: NodeId, current: Option<u32>, last: Zxid, ctx: &mut Ctx<'_, M>) {
@@ -126,20 +126,20 @@ impl<M: Machine> Server<M> {
                     "{0} steps down: {1} is ahead of it, with zxid {2} in epoch {3}",
                     [me.into(), from.into(), last.to_string().into(), u64::from(current).into()],
                 );
-                self.look("a follower has a more recent history", ctx);
+                self.return_to_looking("a follower has a more recent history", ctx);
                 return;
             }
             leader.promised.insert(from);
-            self.count_promises(ctx);
+            self.count_epoch_acks(ctx);
         }
-        // Whoever came before the quorum was complete is synchronized when it is.
+        // Learners that arrive before the quorum is complete are synchronized when it is.
         let is_counted = self.leader().is_some_and(|leader| leader.step >= Step::Synchronization);
         if is_counted && self.leader().is_some_and(|l| l.learners.get(&from).is_some_and(|h| !h.is_forwarding)) {
             self.synchronize(from, ctx);
         }
     }
 
-    fn count_promises(&mut self, ctx: &mut Ctx<'_, M>) {
+    fn count_epoch_acks(&mut self, ctx: &mut Ctx<'_, M>) {
         let (config, members) = (self.config, Arc::clone(&self.journal.electorate().current));
         let Some(leader) = self.leader().filter(|leader| leader.step == Step::Electing) else { return };
         if !members.has_quorum(&|id| leader.promised.contains(&id)) {
@@ -167,7 +167,7 @@ impl<M: Machine> Server<M> {
         match acceptance(accepted, epoch) {
             Acceptance::New => {
                 learner.stage = Stage::Promising;
-                learner.asks_whole = false;
+                learner.wants_snapshot = false;
                 self.journal.accept(epoch, persists, ctx);
                 if !persists {
                     self.acknowledge_epoch(true, ctx);
@@ -179,7 +179,7 @@ impl<M: Machine> Server<M> {
                     "{0} rejects epoch {2}: it has already accepted epoch {1}",
                     [me.into(), u64::from(accepted).into(), u64::from(epoch).into()],
                 );
-                self.look("the leader's epoch is lower than its acceptedEpoch", ctx);
+                self.return_to_looking("the leader's epoch is lower than its acceptedEpoch", ctx);
             }
         }
     }
@@ -188,7 +188,7 @@ impl<M: Machine> Server<M> {
         let (last, current, accepted) = (self.processed, self.journal.current(), self.journal.accepted());
         let Some(learner) = self.learner() else { return };
         learner.stage = Stage::Promised;
-        let (leader, whole) = (learner.leader, learner.asks_whole);
+        let (leader, whole) = (learner.leader, learner.wants_snapshot);
         let last = if whole { Zxid::NONE } else { last };
         ctx.output(super::ghost::Output::AcceptedEpoch { epoch: accepted });
         ctx.send(leader, Message::AckEpoch { current: counts.then_some(current), last });

@@ -1,5 +1,5 @@
-//! FastLeaderElection: each looking server tells all voters whom it votes for, takes over a better vote when it hears
-//! one, and decides once a quorum votes as it does and nothing better has come for a while.
+//! FastLeaderElection. A looking server broadcasts its vote, adopts any better vote that it receives, and decides when a quorum
+//! agrees and no better vote arrives within `finalizeWait`.
 
 use std::sync::Arc;
 
@@ -15,12 +15,12 @@ use super::message::{ELECTION, Message};
 use super::server::{Ctx, Phase, Server};
 use super::zxid::Zxid;
 
-/// For whom, and how recent that server's history is.
+/// A candidate, and how recent its history is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Vote {
     pub leader: NodeId,
     pub zxid: Zxid,
-    /// The epoch in which that server was last synchronized (currentEpoch), not the round of the election.
+    /// The candidate's `currentEpoch`, not the election round.
     pub epoch: u32,
 }
 
@@ -32,8 +32,7 @@ pub enum State {
     Observing,
 }
 
-/// What a server tells of its vote. Who looks and cannot be elected has none. With it goes the configuration that the server
-/// knows to be in force.
+/// A server's vote and active configuration. A looking server that cannot be elected starts without a vote.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Notification {
     pub state: State,
@@ -42,7 +41,7 @@ pub struct Notification {
     pub members: Arc<Members>,
 }
 
-/// A vote as it was heard.
+/// A received vote, with its sender's round and state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Ballot {
     pub vote: Vote,
@@ -50,14 +49,13 @@ pub struct Ballot {
     pub state: State,
 }
 
-/// The order of votes: the more recent epoch, then the longer history, and only then the larger id
-/// (`FastLeaderElection.totalOrderPredicate`).
+/// Orders votes by epoch, then zxid, then server id (`FastLeaderElection.totalOrderPredicate`).
 pub fn beats(new: Vote, old: Vote) -> bool {
     (new.epoch, new.zxid, new.leader) > (old.epoch, old.zxid, old.leader)
 }
 
-/// Whether two votes count together. Among servers that no longer look, histories and rounds may differ: what matters is
-/// whom they follow and in which epoch (`Vote.equals`).
+/// Whether two votes are equal. Between servers that have left the election, only the leader and the epoch are compared
+/// (`Vote.equals`).
 pub fn agree(one: &Ballot, other: &Ballot) -> bool {
     if one.state == State::Looking || other.state == State::Looking {
         one.vote == other.vote && one.round == other.round
@@ -66,7 +64,7 @@ pub fn agree(one: &Ballot, other: &Ballot) -> bool {
     }
 }
 
-/// Before joining others: the leader itself must say that it leads; and oneself leads only in one's own round
+/// Whether the leader itself reports LEADING. A server accepts itself as leader only in its own round
 /// (`FastLeaderElection.checkLeader`).
 pub fn is_confirmed(ballots: &LiteMap<NodeId, Ballot>, leader: NodeId, me: NodeId, rounds_equal: bool) -> bool {
     if leader == me {
@@ -75,20 +73,20 @@ pub fn is_confirmed(ballots: &LiteMap<NodeId, Ballot>, leader: NodeId, me: NodeI
     ballots.get(&leader).is_some_and(|ballot| ballot.state == State::Leading)
 }
 
-/// What a looking server has heard.
+/// The state of a server in an election.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Looking {
-    /// The disk is still catching up with the former role; until then votes wait.
+    /// False until the writes of the previous role are durable. Notifications are buffered until then.
     pub is_started: bool,
-    /// New members came with a leader: then nobody votes.
+    /// The leader designated by a reconfig. If there is one, no election is held.
     pub successor: Option<NodeId>,
     early: LiteMap<NodeId, Notification>,
     pub proposal: Option<Vote>,
     /// Votes of this round.
     pub received: LiteMap<NodeId, Ballot>,
-    /// What servers outside any election say of their leader.
+    /// Votes of servers that are following or leading (`outofelection`).
     pub settled: LiteMap<NodeId, Ballot>,
-    /// A quorum votes alike, and a better vote may still come.
+    /// A quorum agrees, and the server is waiting for `finalizeWait`.
     pub is_finalizing: bool,
     pause: Span,
 }
@@ -107,7 +105,7 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    /// The vote for oneself, with which a round begins. Who is no voter cannot be elected.
+    /// The vote for itself with which a voter starts a round.
     fn initial_vote(&self) -> Option<Vote> {
         let vote = Vote { leader: self.me, zxid: self.processed, epoch: self.journal.current() };
         self.is_voter().then_some(vote)
@@ -145,7 +143,7 @@ impl<M: Machine> Server<M> {
         if let Some(vote) = vote.filter(|_| is_voter) {
             looking.received.insert(me, Ballot { vote, round, state: State::Looking });
         }
-        self.tell_all(ctx);
+        self.send_notifications(ctx);
     }
 
     fn own_notification(&self) -> Notification {
@@ -158,16 +156,16 @@ impl<M: Machine> Server<M> {
         Notification { state: self.phase.state(), vote, round, members }
     }
 
-    fn tell_all(&mut self, ctx: &mut Ctx<'_, M>) {
+    fn send_notifications(&mut self, ctx: &mut Ctx<'_, M>) {
         let note = self.own_notification();
         let me = self.me;
         for peer in self.journal.electorate().voters().into_iter().filter(|peer| *peer != me) {
-            self.tell(peer, note.clone(), ctx);
+            self.send_notification(peer, note.clone(), ctx);
         }
     }
 
-    /// Sends a vote, over a connection that is sought first if there is none; only the newest waits for that.
-    fn tell(&mut self, peer: NodeId, note: Notification, ctx: &mut Ctx<'_, M>) {
+    /// Sends a notification, connecting first if necessary. Only the latest one is kept while connecting.
+    fn send_notification(&mut self, peer: NodeId, note: Notification, ctx: &mut Ctx<'_, M>) {
         if self.linked.contains(&peer) {
             ctx.send(peer, Message::Notification(note));
         } else {
@@ -178,6 +176,10 @@ impl<M: Machine> Server<M> {
 
     pub fn on_election_connected(&mut self, peer: NodeId, ctx: &mut Ctx<'_, M>) {
         self.linked.insert(peer);
+        if let Some(time) = self.config.keep_alive {
+            // `QuorumCnxManager.setSockOpts`. Election connections have no read timeout.
+            ctx.keep_alive(peer, ELECTION, time);
+        }
         let unsent = self.unsent.remove(&peer);
         let looks = matches!(&self.phase, Phase::Looking(looking) if looking.is_started);
         if looks && (self.journal.electorate().is_voter(peer) || unsent.is_some()) {
@@ -194,9 +196,9 @@ impl<M: Machine> Server<M> {
             return;
         }
         if !self.journal.electorate().is_voter(from) {
-            // An observer asks; it has no say.
+            // A non-voter gets a reply, but its vote is ignored.
             let answer = self.own_notification();
-            self.tell(from, answer, ctx);
+            self.send_notification(from, answer, ctx);
             return;
         }
         let round = self.round;
@@ -207,19 +209,19 @@ impl<M: Machine> Server<M> {
             Phase::Looking(_) => {
                 if note.state == State::Looking && note.round < round {
                     let answer = self.own_notification();
-                    self.tell(from, answer, ctx);
+                    self.send_notification(from, answer, ctx);
                 }
-                self.weigh(from, note, ctx);
+                self.process_notification(from, note, ctx);
             }
             _ if note.state == State::Looking => {
                 let answer = self.own_notification();
-                self.tell(from, answer, ctx);
+                self.send_notification(from, answer, ctx);
             }
             _ => {}
         }
     }
 
-    fn weigh(&mut self, from: NodeId, note: Notification, ctx: &mut Ctx<'_, M>) {
+    fn process_notification(&mut self, from: NodeId, note: Notification, ctx: &mut Ctx<'_, M>) {
         let electorate = self.journal.electorate();
         let Some(vote) = note.vote.filter(|vote| electorate.is_voter(vote.leader)) else { return };
         let is_weightless = electorate.current.weight(vote.leader) == 0;
@@ -234,7 +236,7 @@ impl<M: Machine> Server<M> {
         let Some(looking) = self.looking() else { return };
         if looking.is_finalizing {
             if !better(vote, looking.proposal) {
-                // Nothing better: the wait for it begins anew, as in ZooKeeper.
+                // As in ZooKeeper, every notification restarts `finalizeWait`.
                 ctx.set_timer(Timer::Finalize, wait);
                 return;
             }
@@ -244,13 +246,13 @@ impl<M: Machine> Server<M> {
         }
         let ballot = Ballot { vote, round: note.round, state: note.state };
         match note.state {
-            State::Looking => self.weigh_looking(from, ballot, better, ctx),
-            State::Following | State::Leading => self.weigh_settled(from, ballot, ctx),
+            State::Looking => self.process_looking_vote(from, ballot, better, ctx),
+            State::Following | State::Leading => self.process_settled_vote(from, ballot, ctx),
             State::Observing => {}
         }
     }
 
-    fn weigh_looking(
+    fn process_looking_vote(
         &mut self,
         from: NodeId,
         ballot: Ballot,
@@ -266,7 +268,7 @@ impl<M: Machine> Server<M> {
         if ballot.round > round {
             looking.received.clear();
             self.round = ballot.round;
-            // Compared with the own history, not with a proposal of the older round.
+            // In a new round, compare with this server's own history and not with its earlier proposal.
             let vote = if better(ballot.vote, initial) { Some(ballot.vote) } else { initial };
             self.propose_vote(vote, ctx);
         } else if better(ballot.vote, looking.proposal) {
@@ -306,8 +308,8 @@ impl<M: Machine> Server<M> {
         );
     }
 
-    /// A server that follows or leads has answered: if a quorum is settled with that leader, join them.
-    fn weigh_settled(&mut self, from: NodeId, ballot: Ballot, ctx: &mut Ctx<'_, M>) {
+    /// Handles a vote from a following or leading server, and joins its leader if a quorum already has.
+    fn process_settled_vote(&mut self, from: NodeId, ballot: Ballot, ctx: &mut Ctx<'_, M>) {
         let (me, round, members) = (self.me, self.round, Arc::clone(&self.journal.electorate().current));
         let Some(looking) = self.looking() else { return };
         let joins = |ballots: &LiteMap<NodeId, Ballot>| {
@@ -344,10 +346,11 @@ impl<M: Machine> Server<M> {
         let Some(looking) = self.looking().filter(|looking| looking.is_started) else { return };
         looking.pause = looking.pause.times(2).min(longest);
         ctx.set_timer(Timer::Notify, looking.pause);
-        self.tell_all(ctx);
+        self.send_notifications(ctx);
     }
 
-    /// Any server may be named at any time. Left to itself the oracle names another one each round, the largest first.
+    /// Sets one timer per candidate, so that the model checker can elect any of them. In a normal run the candidates take turns
+    /// by round, starting with the highest id.
     fn ask_oracle(&self, ctx: &mut Ctx<'_, M>) {
         let members = &self.journal.electorate().current;
         let voters = members.voters.len() as u64;

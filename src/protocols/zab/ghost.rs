@@ -1,5 +1,5 @@
-//! What one state cannot tell, remembered for the claims: who led in which epoch and with what history, the one order of
-//! what was delivered, what each server has promised, and what each client has seen.
+//! Ghost state for the invariants: the leader of each epoch, the global delivery order, the epochs that servers have accepted,
+//! and the zxids that clients have seen.
 
 use std::collections::BTreeMap;
 
@@ -15,19 +15,19 @@ use super::machine::{KeyValue, Machine};
 use super::message::Message;
 use super::zxid::Zxid;
 
-/// What nodes tell the ghost.
+/// What nodes report to the ghost.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Output<M: Machine = KeyValue> {
-    /// A server decides by the votes of a round.
+    /// A server ends an election with this vote.
     Elected {
         vote: Vote,
         own: Option<Vote>,
     },
-    /// A learner answers for an epoch: it will follow no older one.
+    /// A learner sends ACKEPOCH.
     AcceptedEpoch {
         epoch: u32,
     },
-    /// A learner answers NEWLEADER.
+    /// A learner acknowledges NEWLEADER.
     AckedNewLeader {
         epoch: u32,
     },
@@ -48,30 +48,30 @@ pub enum Output<M: Machine = KeyValue> {
     Committed {
         zxid: Zxid,
     },
-    /// A server begins to serve, with all up to here delivered.
+    /// A server starts serving, with all transactions up to `zxid` applied.
     StartedServing {
         zxid: Zxid,
         digest: u64,
     },
-    /// A server performs a committed transaction; the answer is for whoever composes this with something else.
+    /// A server applies a committed transaction. `answer` is for the embedding system.
     Delivered {
         zxid: Zxid,
         txn: u64,
         digest: u64,
         answer: M::Answer,
     },
-    /// A client's read is answered, from the state that this server has here.
+    /// A server answers a read from its local state.
     ReadServed {
         client: NodeId,
         xid: u64,
         answer: M::Answer,
     },
-    /// A client is told that its write is done.
+    /// A server acknowledges a client's write.
     WriteAcknowledged {
         zxid: Zxid,
         client: NodeId,
     },
-    /// A client was answered from this state.
+    /// A client received a reply at this zxid.
     ClientObserved {
         zxid: Zxid,
         wrote: Option<OperationId>,
@@ -80,15 +80,15 @@ pub enum Output<M: Machine = KeyValue> {
 
 /// An established leader and what it proposed.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Reign {
+pub struct Leadership {
     pub epoch: u32,
     pub leader: NodeId,
-    /// The end of the history with which it began.
+    /// The last zxid of its initial history.
     pub inherited: Zxid,
     proposals: ChunkedLog<u64>,
 }
 
-/// A transaction in the one order.
+/// A transaction in the global order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Delivered {
     pub zxid: Zxid,
@@ -106,7 +106,7 @@ pub struct Acknowledged {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Ghost {
     /// By epoch, ascending.
-    pub reigns: Vec<Reign>,
+    pub leaderships: Vec<Leadership>,
     pub order: ChunkedLog<Delivered>,
     /// The last transaction of each epoch in the order.
     pub last_of_epoch: LiteMap<u32, Zxid>,
@@ -117,18 +117,18 @@ pub struct Ghost {
     /// Acknowledgements sent in the newest step.
     pub acks: Vec<(NodeId, Zxid)>,
     pub acknowledged: ChunkedLog<Acknowledged>,
-    /// What each client has seen, and the newest write that any was told of.
+    /// The latest zxid that each client has seen, and the latest acknowledged write.
     seen: LiteMap<NodeId, Zxid>,
     written: Zxid,
-    /// What was written before each operation under way began.
+    /// For each pending operation, the latest write acknowledged before it began.
     floors: BTreeMap<OperationId, Zxid>,
-    /// Claims of which something was judged, by their places, and the first violation of each.
-    judged: u32,
+    /// A bit for each invariant that has been checked, and the first violation of each.
+    checked: u32,
     pub violated: LiteMap<&'static str, (Text, Vec<NodeId>)>,
 }
 
-/// The claims that are judged here, as things happen.
-const JUDGED: &[&str] = &[
+/// The invariants that the ghost checks as events happen.
+const CHECKED: &[&str] = &[
     "one_established_leader_per_epoch",
     "leaders_have_all_committed",
     "prefix_consistency",
@@ -143,10 +143,10 @@ const JUDGED: &[&str] = &[
     "sessions_monotonic",
 ];
 
-/// Where a claim stands among those that are judged here.
+/// The index of an invariant in [`CHECKED`].
 pub const fn place(claim: &str) -> usize {
     let mut place = 0;
-    while !is_same(JUDGED[place], claim) {
+    while !is_same(CHECKED[place], claim) {
         place += 1;
     }
     place
@@ -162,9 +162,9 @@ const fn is_same(one: &str, other: &str) -> bool {
 }
 
 impl Ghost {
-    /// Whether the claim at this place was ever judged.
-    pub fn has_judged(&self, place: usize) -> bool {
-        self.judged >> place & 1 == 1
+    /// Whether the invariant with this index has been checked at least once.
+    pub fn was_checked(&self, place: usize) -> bool {
+        self.checked >> place & 1 == 1
     }
 
     pub fn witness(&mut self, seen: &Witness<'_, Zab>) {
@@ -202,7 +202,7 @@ impl Ghost {
 
     fn on_output(&mut self, node: NodeId, output: &Output, now: Time) {
         match output {
-            Output::Elected { vote, own } => self.on_elects(node, *vote, *own),
+            Output::Elected { vote, own } => self.on_elected(node, *vote, *own),
             Output::AcceptedEpoch { epoch } => {
                 self.promised.insert(node, *epoch);
             }
@@ -213,34 +213,34 @@ impl Ghost {
             Output::StoppedServing => {
                 self.delivered.remove(&node);
             }
-            Output::Proposed { zxid, txn } => self.on_proposes(*zxid, *txn),
-            Output::StartedServing { zxid, digest } => self.on_serves(node, *zxid, *digest),
-            Output::Delivered { zxid, txn, digest, .. } => self.on_delivers(node, *zxid, *txn, *digest),
+            Output::Proposed { zxid, txn } => self.on_proposed(*zxid, *txn),
+            Output::StartedServing { zxid, digest } => self.on_started_serving(node, *zxid, *digest),
+            Output::Delivered { zxid, txn, digest, .. } => self.on_delivered(node, *zxid, *txn, *digest),
             Output::WriteAcknowledged { zxid, .. } => {
                 self.acknowledged.push(Acknowledged { zxid: *zxid, at: now });
             }
-            Output::ClientObserved { zxid, wrote } => self.on_saw(node, *zxid, *wrote),
+            Output::ClientObserved { zxid, wrote } => self.on_client_observed(node, *zxid, *wrote),
             Output::SteppedDown { .. } | Output::Committed { .. } | Output::ReadServed { .. } => {}
         }
     }
 
-    /// Something was judged; if it is not so, this is the violation.
-    fn judge(&mut self, claim: &'static str, holds: bool, nodes: &[NodeId], says: impl FnOnce() -> Text) {
-        self.judged |= 1 << place(claim);
+    /// Records a check of an invariant, and its first violation.
+    fn check(&mut self, claim: &'static str, holds: bool, nodes: &[NodeId], says: impl FnOnce() -> Text) {
+        self.checked |= 1 << place(claim);
         if !holds {
             self.violated.entry(claim).or_insert_with(|| (says(), nodes.to_vec()));
         }
     }
 
-    pub fn newest(&self) -> Option<&Reign> {
-        self.reigns.last()
+    pub fn newest(&self) -> Option<&Leadership> {
+        self.leaderships.last()
     }
 
     pub fn last(&self) -> Zxid {
         self.order.last().map_or(Zxid::NONE, |delivered| delivered.zxid)
     }
 
-    /// Where a zxid stands in the one order.
+    /// The index of a zxid in the global order.
     pub fn place(&self, zxid: Zxid) -> Option<u64> {
         let (mut low, mut high) = (self.order.first_index(), self.order.next_index());
         while low < high {
@@ -255,7 +255,7 @@ impl Ghost {
         self.last_of_epoch.insert(zxid.epoch, zxid);
     }
 
-    /// Sets the state at a place, or compares it with what is known.
+    /// Records the state digest at an index, or compares it with the recorded one.
     fn compare(&mut self, place: u64, digest: u64) -> bool {
         let Some(known) = self.order.get(place).copied() else { return true };
         if known.digest.is_none() && place + 1 == self.order.next_index() {
@@ -265,9 +265,9 @@ impl Ghost {
         known.digest.is_none_or(|known| known == digest)
     }
 
-    fn on_elects(&mut self, node: NodeId, vote: Vote, own: Option<Vote>) {
+    fn on_elected(&mut self, node: NodeId, vote: Vote, own: Option<Vote>) {
         let Some(own) = own else { return };
-        self.judge("elects_the_most_recent", (vote.epoch, vote.zxid) >= (own.epoch, own.zxid), &[node], || {
+        self.check("elects_the_most_recent", (vote.epoch, vote.zxid) >= (own.epoch, own.zxid), &[node], || {
             text!(
                 "elected a leader with zxid {zxid} (epoch {epoch}), although it has zxid {own_zxid} (epoch \
                  {own_epoch}) itself",
@@ -280,16 +280,17 @@ impl Ghost {
     }
 
     fn on_established(&mut self, node: NodeId, epoch: u32, last: Zxid, log: &Log) {
-        let other = self.reigns.iter().find(|reign| reign.epoch == epoch).map(|reign| reign.leader);
+        let other =
+            self.leaderships.iter().find(|leadership| leadership.epoch == epoch).map(|leadership| leadership.leader);
         let nodes: Vec<NodeId> = other.into_iter().chain([node]).collect();
-        self.judge("one_established_leader_per_epoch", other.is_none(), &nodes, || {
+        self.check("one_established_leader_per_epoch", other.is_none(), &nodes, || {
             text!("a second leader was established in epoch {epoch}")
         });
-        // A leader may find out late, long paused, that it was established; what later leaders committed is not its own.
+        // A paused leader may become established late. It does not need the commits of later epochs.
         let committed =
             self.last_of_epoch.iter().rev().find(|(ended, _)| **ended < epoch).map_or(Zxid::NONE, |(_, zxid)| *zxid);
         let has_all = committed <= log.base().zxid || log.holds(committed);
-        self.judge("leaders_have_all_committed", has_all, &[node], || {
+        self.check("leaders_have_all_committed", has_all, &[node], || {
             text!("the leader of epoch {epoch} is missing committed transaction {committed}")
         });
         if log.base().zxid > self.last() {
@@ -300,49 +301,50 @@ impl Ghost {
             self.extend(txn.zxid, Some(txn.digest()), None);
         }
         if other.is_none() {
-            let place = self.reigns.partition_point(|reign| reign.epoch < epoch);
-            let reign = Reign { epoch, leader: node, inherited: last, proposals: ChunkedLog::default() };
-            self.reigns.insert(place, reign);
+            let place = self.leaderships.partition_point(|leadership| leadership.epoch < epoch);
+            let leadership = Leadership { epoch, leader: node, inherited: last, proposals: ChunkedLog::default() };
+            self.leaderships.insert(place, leadership);
         }
     }
 
-    fn on_proposes(&mut self, zxid: Zxid, txn: u64) {
-        if let Some(reign) = self.reigns.iter_mut().find(|reign| reign.epoch == zxid.epoch)
-            && reign.proposals.next_index() == u64::from(zxid.counter)
+    fn on_proposed(&mut self, zxid: Zxid, txn: u64) {
+        if let Some(leadership) = self.leaderships.iter_mut().find(|leadership| leadership.epoch == zxid.epoch)
+            && leadership.proposals.next_index() == u64::from(zxid.counter)
         {
-            reign.proposals.push(txn);
+            leadership.proposals.push(txn);
         }
     }
 
-    fn on_serves(&mut self, node: NodeId, zxid: Zxid, digest: u64) {
+    fn on_started_serving(&mut self, node: NodeId, zxid: Zxid, digest: u64) {
         self.delivered.insert(node, zxid);
         if zxid == Zxid::NONE {
             return;
         }
         let place = self.place(zxid);
         let same = place.is_some_and(|place| self.compare(place, digest));
-        self.judge("prefix_consistency", same, &[node], || match place {
+        self.check("prefix_consistency", same, &[node], || match place {
             Some(_) => text!("its state at zxid {zxid} differs from that of other servers"),
             None => text!("serves clients at zxid {zxid}, which no leader has committed"),
         });
     }
 
-    fn on_delivers(&mut self, node: NodeId, zxid: Zxid, txn: u64, digest: u64) {
+    fn on_delivered(&mut self, node: NodeId, zxid: Zxid, txn: u64, digest: u64) {
         let before = self.delivered.insert(node, zxid).unwrap_or_default();
-        self.judge("total_order", zxid > before, &[node], || text!("delivered {zxid} after {before}, out of order"));
+        self.check("total_order", zxid > before, &[node], || text!("delivered {zxid} after {before}, out of order"));
         let follows = zxid.counter == 1 || before == Zxid::new(zxid.epoch, zxid.counter - 1);
-        self.judge("local_primary_order", follows, &[node], || {
+        self.check("local_primary_order", follows, &[node], || {
             text!("delivered {zxid} after {before}, skipping earlier proposals of the same leader")
         });
-        let reign = self.reigns.iter().find(|reign| reign.epoch == zxid.epoch);
-        let was_proposed = reign.is_some_and(|reign| reign.proposals.get(u64::from(zxid.counter)) == Some(&txn));
-        self.judge("integrity", was_proposed, &[node], || {
+        let leadership = self.leaderships.iter().find(|leadership| leadership.epoch == zxid.epoch);
+        let was_proposed =
+            leadership.is_some_and(|leadership| leadership.proposals.get(u64::from(zxid.counter)) == Some(&txn));
+        self.check("integrity", was_proposed, &[node], || {
             text!("delivered a transaction {zxid} that no leader proposed")
         });
         let place = self.place(zxid);
-        if self.reigns.len() > 1 {
-            let is_newest = self.reigns.last().is_some_and(|newest| newest.epoch <= zxid.epoch);
-            self.judge("primary_integrity", is_newest || place.is_some(), &[node], || {
+        if self.leaderships.len() > 1 {
+            let is_newest = self.leaderships.last().is_some_and(|newest| newest.epoch <= zxid.epoch);
+            self.check("primary_integrity", is_newest || place.is_some(), &[node], || {
                 text!("delivered {zxid} after the leader of a later epoch had started without it")
             });
         }
@@ -350,20 +352,20 @@ impl Ghost {
             Some(place) => {
                 let previous = self.order.get(place - 1).map_or(Zxid::NONE, |it| it.zxid);
                 let same = self.order.get(place).is_some_and(|it| it.txn.is_none_or(|known| known == txn));
-                self.judge("agreement", previous == before && same, &[node], || {
+                self.check("agreement", previous == before && same, &[node], || {
                     text!("delivered {zxid} after {before}, but other servers delivered it after {previous}")
                 });
                 let same = self.compare(place, digest);
-                self.judge("prefix_consistency", same, &[node], || {
+                self.check("prefix_consistency", same, &[node], || {
                     text!("its state at zxid {zxid} differs from that of other servers")
                 });
             }
             None => {
                 let last = self.last();
-                self.judge("global_primary_order", zxid > last, &[node], || {
+                self.check("global_primary_order", zxid > last, &[node], || {
                     text!("delivered {zxid} for the first time after {last} had been delivered")
                 });
-                self.judge("agreement", before == last || zxid < last, &[node], || {
+                self.check("agreement", before == last || zxid < last, &[node], || {
                     text!("delivered {zxid} after {before}, skipping {last}, which other servers delivered")
                 });
                 if zxid > last {
@@ -373,16 +375,16 @@ impl Ghost {
         }
     }
 
-    fn on_saw(&mut self, client: NodeId, zxid: Zxid, wrote: Option<OperationId>) {
+    fn on_client_observed(&mut self, client: NodeId, zxid: Zxid, wrote: Option<OperationId>) {
         if let Some(&before) = self.seen.get(&client) {
-            self.judge("sessions_monotonic", zxid >= before, &[client], || {
+            self.check("sessions_monotonic", zxid >= before, &[client], || {
                 text!("received a reply as of zxid {zxid} after it had seen {before}")
             });
         }
         self.seen.insert(client, zxid);
         let Some(operation) = wrote else { return };
         let floor = self.floors.get(&operation).copied().unwrap_or_default();
-        self.judge("writes_linearizable", zxid > floor, &[client], || {
+        self.check("writes_linearizable", zxid > floor, &[client], || {
             text!("a write got zxid {zxid}, although {floor} was acknowledged before it began")
         });
         self.written = self.written.max(zxid);

@@ -1,4 +1,4 @@
-//! What people say to clients.
+//! Client commands and workloads.
 
 use std::fmt;
 
@@ -14,15 +14,15 @@ use super::machine::{KeyValue, Machine};
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Input<M: Machine = KeyValue> {
     Ask(Call<M>),
-    /// Speak to this server from now on.
+    /// Switches to this server.
     Use(NodeId),
 }
 
 impl Input {
-    /// Reads an input as a script says it.
+    /// Parses a client command.
     ///
     /// # Errors
-    /// A sentence that says what is understood.
+    /// The text is not a valid command. The message lists valid ones.
     pub fn parse(text: &str) -> Result<Input, Text> {
         let (word, rest) = text.trim().split_once(char::is_whitespace).unwrap_or((text.trim(), ""));
         Ok(match word {
@@ -76,7 +76,7 @@ pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<I
     let kind = match kind {
         "synced" if ordinal.is_multiple_of(2) => return Some(Input::Ask(Call::Sync)),
         "synced" => "reads",
-        "members" if ordinal.is_multiple_of(4) => return Some(Input::Ask(Call::Reconfig(Change::drawn(bits)))),
+        "members" if ordinal.is_multiple_of(4) => return Some(Input::Ask(Call::Reconfig(Change::random(bits)))),
         "members" => "writes",
         other => other,
     };

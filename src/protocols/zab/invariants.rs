@@ -1,4 +1,4 @@
-//! The claims: those of Zab's formal specification, each quantified over all, and what servers and clients may rely on.
+//! The properties of Zab's TLA+ specification, plus durability and client guarantees.
 
 use sim::{Claim, Expectation, NodeId, Verdict, World};
 use text::{Text, text};
@@ -14,20 +14,20 @@ const fn always(name: &'static str, says: &'static str, check: fn(&World<Zab>) -
     Claim { name, says, expectation: Expectation::Always, check }
 }
 
-/// A claim that the ghost judges as things happen.
-macro_rules! remembered {
+/// An invariant that the ghost checks as events happen.
+macro_rules! ghost_checked {
     ($name:literal, $says:literal) => {
         always($name, $says, |world| {
             const PLACE: usize = place($name);
-            remembered(world, $name, PLACE)
+            ghost_checked(world, $name, PLACE)
         })
     };
 }
 
 pub const CLAIMS: &[Claim<Zab>] = &[
     always("leadership", "No two servers act as leader in the same epoch", leadership),
-    remembered!("one_established_leader_per_epoch", "At most one leader is ever established per epoch"),
-    remembered!(
+    ghost_checked!("one_established_leader_per_epoch", "At most one leader is ever established per epoch"),
+    ghost_checked!(
         "leaders_have_all_committed",
         "An established leader has every transaction committed in earlier epochs"
     ),
@@ -36,34 +36,37 @@ pub const CLAIMS: &[Claim<Zab>] = &[
         "Every committed transaction stays on the disks of a quorum",
         committed_on_a_quorum,
     ),
-    remembered!("prefix_consistency", "Servers that have applied up to the same zxid have the same state"),
-    remembered!("integrity", "Integrity: every delivered transaction was proposed by a leader, with the same content"),
-    remembered!("agreement", "Agreement: of any two servers, one has delivered everything that the other has"),
-    remembered!("total_order", "Total order: every server delivers transactions in zxid order"),
-    remembered!(
+    ghost_checked!("prefix_consistency", "Servers that have applied up to the same zxid have the same state"),
+    ghost_checked!(
+        "integrity",
+        "Integrity: every delivered transaction was proposed by a leader, with the same content"
+    ),
+    ghost_checked!("agreement", "Agreement: of any two servers, one has delivered everything that the other has"),
+    ghost_checked!("total_order", "Total order: every server delivers transactions in zxid order"),
+    ghost_checked!(
         "local_primary_order",
         "Local primary order: a leader's proposals are delivered in order, without gaps"
     ),
-    remembered!(
+    ghost_checked!(
         "global_primary_order",
         "Global primary order: proposals of earlier epochs are delivered before those of later epochs"
     ),
-    remembered!(
+    ghost_checked!(
         "primary_integrity",
         "Primary integrity: before it proposes, a leader has delivered every earlier proposal that is ever delivered"
     ),
     always("epochs_are_kept", "acceptedEpoch and currentEpoch are durable and never decrease", epochs_are_kept),
     always("acks_are_durable", "A server acknowledges a proposal only after it is on disk", acks_are_durable),
     always("zxids_contiguous", "Within an epoch, the zxids in a log have no gaps", zxids_contiguous),
-    remembered!(
+    ghost_checked!(
         "elects_the_most_recent",
         "A server only elects a leader whose history is at least as recent as its own"
     ),
-    remembered!(
+    ghost_checked!(
         "writes_linearizable",
         "Writes are linearizable: a write gets a higher zxid than any write acknowledged before it began"
     ),
-    remembered!(
+    ghost_checked!(
         "sessions_monotonic",
         "Monotonic reads: a client never sees an older zxid than before, even after switching servers"
     ),
@@ -71,7 +74,7 @@ pub const CLAIMS: &[Claim<Zab>] = &[
         name: "a_leader_is_established",
         says: "A leader is established at least once",
         expectation: Expectation::Sometimes,
-        check: |world| if world.ghost().reigns.is_empty() { Verdict::Vacuous } else { Verdict::Holds },
+        check: |world| if world.ghost().leaderships.is_empty() { Verdict::Vacuous } else { Verdict::Holds },
     },
     Claim {
         name: "a_write_is_acknowledged",
@@ -94,9 +97,9 @@ pub const CLAIMS: &[Claim<Zab>] = &[
     },
 ];
 
-fn remembered(world: &World<Zab>, name: &str, place: usize) -> Verdict {
+fn ghost_checked(world: &World<Zab>, name: &str, place: usize) -> Verdict {
     let ghost = world.ghost();
-    if !ghost.has_judged(place) {
+    if !ghost.was_checked(place) {
         return Verdict::Vacuous;
     }
     match ghost.violated.get(name) {
@@ -145,11 +148,10 @@ fn leadership(world: &World<Zab>) -> Verdict {
     }
 }
 
-/// How many of the newest epochs are looked at.
+/// The number of recent epochs that are checked.
 const EPOCHS: usize = 6;
 
-/// It is enough to look at the last transaction of each epoch: a log that has it has those before it, which
-/// `zxids_contiguous` says.
+/// Checks only the last transaction of each epoch. By `zxids_contiguous`, a log that has it also has the earlier ones.
 fn committed_on_a_quorum(world: &World<Zab>) -> Verdict {
     let mut verdict = Verdict::Vacuous;
     let members = members(world);
@@ -215,7 +217,7 @@ fn acks_are_durable(world: &World<Zab>) -> Verdict {
     }
 }
 
-/// Only the end can have changed since the state before.
+/// Checks only the end of each log, because only that can have changed in the last step.
 fn zxids_contiguous(world: &World<Zab>) -> Verdict {
     let mut verdict = Verdict::Vacuous;
     for id in servers(world) {
@@ -254,7 +256,7 @@ fn is_following(world: &World<Zab>, id: NodeId, leader: NodeId) -> bool {
     })
 }
 
-/// An oracle may name different servers to different ones for ever.
+/// Does not apply with an oracle, which may name different leaders to different servers forever.
 fn a_quorum_follows(world: &World<Zab>) -> Verdict {
     if world.config().oracle {
         return Verdict::Vacuous;

@@ -1,4 +1,4 @@
-//! A leader and what it knows of its learners; its ticks.
+//! The leader's state, its learner handlers, and its tick.
 
 use std::collections::{BTreeSet, VecDeque};
 
@@ -20,13 +20,13 @@ use super::zxid::Zxid;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Step {
-    /// Awaits a quorum that says which epochs it has promised to follow.
+    /// Waiting for the `acceptedEpoch` of a quorum.
     Discovery,
-    /// Writes the new epoch down before anyone hears of it.
+    /// Persisting the new epoch before announcing it.
     Promising,
-    /// Awaits a quorum that promises to follow the new epoch.
+    /// Waiting for a quorum to accept the new epoch.
     Electing,
-    /// Gives the learners its history; awaits a quorum that has it.
+    /// Waiting for a quorum to acknowledge NEWLEADER.
     Synchronization,
     Broadcast,
 }
@@ -39,40 +39,40 @@ pub struct Leader<M: Machine = KeyValue> {
     pub counter: u32,
     /// Epochs accepted, by server; observers do not count for the quorum (connectingFollowers).
     pub accepted: LiteMap<NodeId, u32>,
-    /// Who promised to follow the new epoch (electingFollowers).
+    /// The servers that accepted the new epoch (electingFollowers).
     pub promised: BTreeSet<NodeId>,
-    /// Who has the history and entered the epoch.
+    /// The servers that acknowledged NEWLEADER.
     pub entered: BTreeSet<NodeId>,
-    pub learners: LiteMap<NodeId, Handler>,
+    pub learners: LiteMap<NodeId, LearnerHandler>,
     /// In the order of their zxids; the first is committed first.
     pub outstanding: VecDeque<Proposal>,
-    /// Requests beyond the limit of what may be outstanding.
+    /// Requests that wait because `outstanding_limit` is reached.
     pub backlog: VecDeque<Request<M>>,
-    /// The members that it has just committed are to be led by another: it commits nothing any more (allowedToCommit).
+    /// The designated leader of a committed reconfig. While it is set, nothing more is committed (allowedToCommit).
     pub successor: Option<NodeId>,
     pub tick: u64,
     pub half_tick: bool,
 }
 
-/// A learner as its leader knows it.
+/// The leader's state for one learner (`LearnerHandler`).
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Handler {
+pub struct LearnerHandler {
     pub is_observer: bool,
     pub has_registered: bool,
-    /// Where its history ends, once it has promised.
+    /// The last zxid from its ACKEPOCH, until synchronization starts.
     pub last: Option<Zxid>,
-    /// Proposals and commits go to it.
+    /// It receives proposals and commits.
     pub is_forwarding: bool,
-    pub has_entered: bool,
-    pub was_told_up_to_date: bool,
-    /// The tick until which it counts as present.
+    pub has_acked_new_leader: bool,
+    pub is_up_to_date: bool,
+    /// The last tick at which it still counts as synced (`tickOfNextAckDeadline`).
     pub deadline: u64,
     pub heard: Time,
     pub unacked: Unacked,
 }
 
-/// The oldest proposal that a learner has not acknowledged, and the newest, with when they were made. The clock starts once it
-/// has acknowledged NEWLEADER (`LearnerHandler.SyncLimitCheck`).
+/// The oldest and newest proposals that a learner has not acknowledged, with their times. Tracking starts when it acknowledges
+/// NEWLEADER (`LearnerHandler.SyncLimitCheck`).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Unacked {
     oldest: Option<(Zxid, Time)>,
@@ -101,10 +101,10 @@ impl Unacked {
 pub struct Proposal {
     pub index: u64,
     pub zxid: Zxid,
-    /// Who had to agree when it was proposed.
+    /// The configurations that need a quorum for this proposal.
     pub electorate: Electorate,
     pub acks: BTreeSet<NodeId>,
-    /// Learners and their clients to be told when this is committed.
+    /// Pending `sync` requests to answer after the commit: learner, client and xid.
     pub syncs: Vec<(NodeId, NodeId, u64)>,
 }
 
@@ -131,7 +131,7 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    /// It knows no epoch yet, and nobody follows. Its state is saved first (`ZooKeeperServer.loadData`).
+    /// Becomes the leader and starts discovery. It also takes a snapshot (`ZooKeeperServer.loadData`).
     pub fn lead(&mut self, ctx: &mut Ctx<'_, M>) {
         let accepted = LiteMap::from_iter([(self.me, self.journal.accepted())]);
         self.phase = Phase::Leading(Leader {
@@ -161,13 +161,13 @@ impl<M: Machine> Server<M> {
         let limit = self.config.init_limit + self.config.sync_limit;
         let is_observer = self.journal.electorate().current.is_observer(peer);
         let Some(leader) = self.leader() else { return };
-        let handler = Handler {
+        let handler = LearnerHandler {
             is_observer,
             has_registered: false,
             last: None,
             is_forwarding: false,
-            has_entered: false,
-            was_told_up_to_date: false,
+            has_acked_new_leader: false,
+            is_up_to_date: false,
             deadline: leader.tick + limit,
             heard: now,
             unacked: Unacked::default(),
@@ -177,32 +177,32 @@ impl<M: Machine> Server<M> {
 
     pub fn on_learner_lost(&mut self, peer: NodeId, why: &'static str, ctx: &mut Ctx<'_, M>) {
         let me = self.me;
-        if self.part_with(peer, ctx) {
+        if self.remove_learner(peer, ctx) {
             ctx.note("{0} lost its connection to {1} ({2})", [me.into(), peer.into(), Text::from(why).into()]);
         }
     }
 
-    /// Whether it served clients with this leader.
-    fn part_with(&mut self, peer: NodeId, ctx: &mut Ctx<'_, M>) -> bool {
+    /// Removes a learner. Returns whether it had been sent UPTODATE.
+    fn remove_learner(&mut self, peer: NodeId, ctx: &mut Ctx<'_, M>) -> bool {
         let Some(leader) = self.leader() else { return false };
-        // When it comes back, what it has beyond the commits may be cut off: it will say again what is on its disk.
+        // Its ACKs no longer count, because it may be told to truncate those proposals when it reconnects.
         for proposal in &mut leader.outstanding {
             proposal.acks.remove(&peer);
         }
-        let served = leader.learners.remove(&peer).is_some_and(|handler| handler.was_told_up_to_date);
+        let served = leader.learners.remove(&peer).is_some_and(|handler| handler.is_up_to_date);
         if served {
             ctx.mark_as(config::LEARNER_LOST, "learner {0} lost", [peer.into()]);
         }
         served
     }
 
-    pub fn on_learner_says(&mut self, from: NodeId, body: Message<M>, ctx: &mut Ctx<'_, M>) {
+    pub fn on_learner_message(&mut self, from: NodeId, body: Message<M>, ctx: &mut Ctx<'_, M>) {
         let (now, limit) = (ctx.monotonic(), self.config.sync_limit);
         if let Some(leader) = self.leader()
             && let Some(handler) = leader.learners.get_mut(&from)
         {
             handler.heard = now;
-            if handler.has_entered {
+            if handler.has_acked_new_leader {
                 handler.deadline = leader.tick + limit;
             }
         }
@@ -214,13 +214,13 @@ impl<M: Machine> Server<M> {
                 self.on_learner_info(from, Info { accepted, version, is_observer: true }, ctx);
             }
             Message::AckEpoch { current, last } => self.on_ack_epoch(from, current, last, ctx),
-            Message::Ack { zxid } if zxid.opens_epoch() => self.on_entered(from, zxid.epoch, ctx),
+            Message::Ack { zxid } if zxid.opens_epoch() => self.on_new_leader_ack(from, zxid.epoch, ctx),
             Message::Ack { zxid } => self.on_ack(from, zxid, ctx),
             Message::Request(request) => self.on_request(request, ctx),
             Message::Sync { client, xid } => self.on_sync(from, client, xid, ctx),
             Message::Ping => {}
             _ => {
-                // Both took each other for the leader; the other will find out as well.
+                // Each server took the other for the leader.
                 ctx.note(
                     "{0} received a message from {1} that only a leader should send",
                     [self.me.into(), from.into()],
@@ -232,7 +232,7 @@ impl<M: Machine> Server<M> {
 
     pub fn drop_learner(&mut self, peer: NodeId, ctx: &mut Ctx<'_, M>) {
         ctx.close(peer, QUORUM);
-        if self.part_with(peer, ctx) {
+        if self.remove_learner(peer, ctx) {
             ctx.note("{0} closes its connection to {1}", [self.me.into(), peer.into()]);
         }
     }
@@ -243,14 +243,14 @@ impl<M: Machine> Server<M> {
             self.announce_epoch(ctx);
         }
         if file == storage::CURRENT && step == Step::Synchronization && self.journal.is_synced(file) {
-            self.count_entered(self.me, ctx);
+            self.count_new_leader_ack(self.me, ctx);
         }
         if file == storage::LOG {
             self.on_own_log_durable(ctx);
         }
     }
 
-    /// A quorum has the history: from now on this leader serves.
+    /// Starts serving, once a quorum has acknowledged NEWLEADER.
     pub fn establish(&mut self, ctx: &mut Ctx<'_, M>) {
         let (me, config) = (self.me, self.config);
         let last = self.journal.log().last();
@@ -263,7 +263,8 @@ impl<M: Machine> Server<M> {
         self.processed = Zxid::new(epoch, 0);
         self.complete_members(ctx);
         let Some(leader) = self.leader() else { return };
-        let ready: Vec<NodeId> = leader.learners.iter().filter(|(_, it)| it.has_entered).map(|(id, _)| *id).collect();
+        let ready: Vec<NodeId> =
+            leader.learners.iter().filter(|(_, it)| it.has_acked_new_leader).map(|(id, _)| *id).collect();
         for (_, handler) in leader.learners.iter_mut() {
             handler.deadline = leader.tick + config.init_limit + config.sync_limit;
         }
@@ -279,21 +280,21 @@ impl<M: Machine> Server<M> {
             [me.into(), u64::from(epoch).into(), last.zxid.to_string().into()],
         );
         for peer in ready {
-            self.tell_up_to_date(peer, ctx);
+            self.send_up_to_date(peer, ctx);
         }
     }
 
-    pub fn tell_up_to_date(&mut self, peer: NodeId, ctx: &mut Ctx<'_, M>) {
+    pub fn send_up_to_date(&mut self, peer: NodeId, ctx: &mut Ctx<'_, M>) {
         let (tick, limit) = (self.leader().map_or(0, |leader| leader.tick), self.config.sync_limit);
         let Some(handler) = self.leader().and_then(|leader| leader.learners.get_mut(&peer)) else { return };
-        if !handler.was_told_up_to_date {
-            handler.was_told_up_to_date = true;
+        if !handler.is_up_to_date {
+            handler.is_up_to_date = true;
             handler.deadline = tick + limit;
             ctx.send(peer, Message::UpToDate);
         }
     }
 
-    /// Every half tick: pings; every second one counts, and asks whether a quorum is still in touch (`Leader.lead`).
+    /// Pings the learners every half tick, and checks every full tick that a quorum is still synced (`Leader.lead`).
     pub fn on_tick(&mut self, ctx: &mut Ctx<'_, M>) {
         let (me, config, now) = (self.me, self.config, ctx.monotonic());
         let electorate = self.journal.electorate().clone();
@@ -306,30 +307,33 @@ impl<M: Machine> Server<M> {
         let is_present = |id| id == me || leader.learners.get(&id).is_some_and(|it| tick <= it.deadline);
         if !leader.half_tick && !electorate.has_quorum(&is_present) {
             if let Some(successor) = leader.successor {
-                self.go_over_to(successor, ctx);
+                self.switch_leader(successor, ctx);
                 return;
             }
             ctx.note(
                 "{0} steps down: too few followers are connected and responding within syncLimit ({1} ticks)",
                 [me.into(), config.sync_limit.into()],
             );
-            self.look("it has lost its quorum", ctx);
+            self.return_to_looking("it has lost its quorum", ctx);
             return;
         }
         let (mut silent, mut pinged) = (Vec::new(), Vec::new());
         for (peer, handler) in &mut leader.learners {
-            // As long as a state is being written out to it, nobody waits for an answer.
-            if !handler.has_entered && ctx.unsent(*peer, QUORUM) > 0 {
+            // The read timeout does not run while the leader is still writing a snapshot to the socket.
+            if !handler.has_acked_new_leader && ctx.unsent(*peer, QUORUM) > 0 {
                 handler.heard = now;
             }
-            let (limit, name) =
-                if handler.has_entered { (config.sync_time(), "syncLimit") } else { (config.init_time(), "initLimit") };
+            let (limit, name) = if handler.has_acked_new_leader {
+                (config.sync_time(), "syncLimit")
+            } else {
+                (config.init_time(), "initLimit")
+            };
             let stuck = handler.unacked.since().is_some_and(|since| now.since(since) > config.sync_time());
             if stuck {
                 silent.push((*peer, "syncLimit"));
             } else if now.since(handler.heard) > limit {
                 silent.push((*peer, name));
-            } else if handler.was_told_up_to_date {
+            } else if handler.is_up_to_date {
                 pinged.push(*peer);
             }
         }

@@ -1,4 +1,4 @@
-//! A learner, follower or observer: how it finds its leader, and what it does with what the leader says.
+//! A follower or observer: connecting to the leader and dispatching its messages.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -16,23 +16,23 @@ use super::storage;
 use super::synchronization::{Incoming, Method};
 use super::zxid::Zxid;
 
-/// How often a learner tries to reach a leader that does not listen yet, and the pause between (`Learner.LeaderConnector`).
+/// The number of attempts to connect to the leader, and the pause between them (`Learner.LeaderConnector`).
 const ATTEMPTS: u8 = 5;
 const RECONNECT: Span = Span::millis(100);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Stage {
     Connecting,
-    /// Has told which epoch it has accepted.
+    /// Has sent its `acceptedEpoch`.
     Registering,
-    /// Writes the new epoch down.
+    /// Persisting the new `acceptedEpoch`.
     Promising,
     Promised,
-    /// Is given what it lacks.
+    /// Receiving a DIFF, TRUNC or SNAP.
     Syncing,
-    /// Writes what it was given: first a snapshot, then the log, then the epoch.
+    /// Persisting the snapshot, then the log, then `currentEpoch`.
     Saving,
-    /// Has all; the leader awaits a quorum of such.
+    /// Has acknowledged NEWLEADER and waits for UPTODATE.
     Entered,
     Serving,
 }
@@ -44,32 +44,32 @@ pub struct Learner<M: Machine = KeyValue> {
     pub stage: Stage,
     pub epoch: u32,
     attempts: u8,
-    /// Its own snapshot is ahead of what the leader wants it to go back to: it asks for the whole state instead.
-    pub asks_whole: bool,
+    /// Its snapshot is newer than the leader's TRUNC, so it requests a full snapshot.
+    pub wants_snapshot: bool,
     pub method: Method,
     pub incoming: Option<Incoming>,
-    /// They are in force once a quorum has the leader's history.
+    /// The configuration from NEWLEADER, which takes effect with UPTODATE.
     pub members: Option<Arc<Members>>,
     /// Proposed during synchronization and not in the log yet.
     pub packets: VecDeque<Txn<M>>,
-    /// The newest commit heard of during synchronization.
+    /// The latest COMMIT received during synchronization.
     pub committed: Zxid,
-    /// All that was proposed before NEWLEADER is in the log.
+    /// All proposals received before NEWLEADER are in the log.
     pub has_logged_all: bool,
-    /// In the log and not committed yet, by number.
+    /// The log indexes of uncommitted proposals.
     pub unapplied: VecDeque<u64>,
-    /// All up to here was acknowledged.
+    /// The log index up to which proposals are acknowledged.
     pub acked: u64,
     pub save: Save,
 }
 
-/// How far the writing is that precedes the acknowledgement of NEWLEADER.
+/// The write that a learner is waiting for before it acknowledges NEWLEADER.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Save {
     Snapshot,
     Log,
     Epoch,
-    /// The flaw: the log after the epoch.
+    /// With `epoch_before_log`: the log, after the epoch.
     LateLog,
 }
 
@@ -89,7 +89,7 @@ impl<M: Machine> Server<M> {
             stage: Stage::Connecting,
             epoch: 0,
             attempts: 0,
-            asks_whole: false,
+            wants_snapshot: false,
             method: Method::Diff,
             incoming: None,
             members: None,
@@ -106,7 +106,7 @@ impl<M: Machine> Server<M> {
         ctx.connect(leader, QUORUM);
     }
 
-    /// Connected to the leader: says who it is.
+    /// Sends FOLLOWERINFO or OBSERVERINFO on the new connection.
     pub fn register(&mut self, ctx: &mut Ctx<'_, M>) {
         let (accepted, version) = (self.journal.accepted(), self.journal.electorate().current.version);
         let Some(learner) = self.learner().filter(|learner| learner.stage == Stage::Connecting) else { return };
@@ -140,17 +140,17 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    /// Asks the same leader again, for all that it has.
-    pub fn ask_whole(&mut self, ctx: &mut Ctx<'_, M>) {
+    /// Reconnects to the same leader to get a full snapshot.
+    pub fn request_snapshot(&mut self, ctx: &mut Ctx<'_, M>) {
         let Some(learner) = self.learner() else { return };
         ctx.close(learner.leader, QUORUM);
-        learner.asks_whole = true;
+        learner.wants_snapshot = true;
         learner.stage = Stage::Connecting;
         learner.packets.clear();
         ctx.set_timer(Timer::Reconnect, RECONNECT);
     }
 
-    pub fn on_leader_says(&mut self, from: NodeId, body: Message<M>, ctx: &mut Ctx<'_, M>) {
+    pub fn on_leader_message(&mut self, from: NodeId, body: Message<M>, ctx: &mut Ctx<'_, M>) {
         let Some(stage) = self.learner().map(|learner| learner.stage) else { return };
         if stage == Stage::Connecting {
             return;
@@ -183,7 +183,7 @@ impl<M: Machine> Server<M> {
                     "{0} received a message from {1} that only a learner should send",
                     [self.me.into(), from.into()],
                 );
-                self.look("its leader is itself a follower", ctx);
+                self.return_to_looking("its leader is itself a follower", ctx);
             }
         }
     }
@@ -193,7 +193,7 @@ impl<M: Machine> Server<M> {
         let Some(learner) = self.learner() else { return };
         match learner.stage {
             Stage::Promising if file == storage::ACCEPTED && is_synced => self.acknowledge_epoch(true, ctx),
-            Stage::Saving => self.go_on_saving(ctx),
+            Stage::Saving => self.continue_saving(ctx),
             Stage::Serving if file == storage::LOG => self.acknowledge(ctx),
             _ => {}
         }

@@ -1,32 +1,27 @@
-//! Zab, the broadcast protocol of ZooKeeper, as ZooKeeper 3.9 runs it: one order of writes, made by one leader at a time.
+//! Zab, ZooKeeper's atomic broadcast protocol, as implemented in ZooKeeper 3.9. One leader at a time orders all writes.
 //!
-//! # The four phases
+//! # Phases
 //!
-//! A server is in one of four, and there is no fifth; acknowledging is part of the broadcast, not a phase of "feedback".
+//! 0. **Election** (`election`). The paper assumes an oracle; ZooKeeper uses FastLeaderElection. The highest `currentEpoch` wins,
+//!    then the highest zxid, then the highest server id. Safety does not depend on the result, because discovery checks it.
+//! 1. **Discovery** (`discovery`). The leader collects `acceptedEpoch` from a quorum and proposes a higher epoch, which a quorum
+//!    must accept. It steps down if one of these followers has a more recent history.
+//! 2. **Synchronization** (`synchronization`). Each learner receives missing transactions (DIFF), truncates uncommitted ones
+//!    (TRUNC), or receives a snapshot (SNAP). It persists the history, then `currentEpoch`, and then acknowledges. The leader is
+//!    established when a quorum has done so.
+//! 3. **Broadcast** (`broadcast`). Each write gets a zxid and is proposed to all followers, including those that are still
+//!    synchronizing. Writes are committed in order once a quorum has them on disk.
 //!
-//! 0. **Election** (`election`). In the paper an oracle outside the protocol; in ZooKeeper FastLeaderElection. It elects
-//!    the server with the most recent *currentEpoch*, among equals the one with the longest history, and only as the third
-//!    key the largest id. It is allowed to be wrong: what follows makes sure of the history again.
-//! 1. **Discovery** (`discovery`). The leader asks a quorum, itself included, for the highest epoch that each has promised
-//!    to follow, takes the next one, and has a quorum promise that. If anyone in it has a more recent history, the leader
-//!    abdicates.
-//! 2. **Synchronization** (`synchronization`). Each learner is given what it lacks (DIFF), told to cut off what was never
-//!    committed (TRUNC), or sent the whole state (SNAP). It has that on disk, and the new *currentEpoch* after it, before
-//!    it says so. When a quorum has, the leader is established.
-//! 3. **Broadcast** (`broadcast`). Every write gets a zxid, (epoch, counter), is proposed to all that follow, also to those
-//!    that are still synchronizing, and is committed, in order, once a quorum has it on disk.
+//! # Membership
 //!
-//! # Members and weights
-//!
-//! Who votes is part of the history (`members`, `reconfig`). New members are proposed as any write is, and a quorum of the old and
-//! one of the new have to have them on disk, and everything that is proposed before they are committed. Whoever is to join
-//! follows without a vote first. A leader that has no vote any more names the one who goes on, and nobody is elected. Votes may have
-//! weights, and count in groups (`QuorumHierarchical`).
+//! The configuration is replicated through the log (`members`, `reconfig`). A reconfig, and every proposal made while it is
+//! pending, needs a quorum of both the old and the new configuration. A joining server first follows without a vote. A leader that
+//! is removed designates its successor, without an election. Votes can have weights and groups (`QuorumHierarchical`).
 //!
 //! # Names
 //!
-//! ZooKeeper's own: `NEWLEADER`, `acceptedEpoch`, `tickTime`. The paper's: FOLLOWERINFO is CEPOCH, LEADERINFO is NEWEPOCH,
-//! ACKEPOCH is ACK-E, the acknowledgement of NEWLEADER is ACK-LD, and UPTODATE is COMMIT-LD.
+//! Names follow ZooKeeper's source. The paper calls FOLLOWERINFO CEPOCH, LEADERINFO NEWEPOCH, ACKEPOCH ACK-E, the ACK of
+//! NEWLEADER ACK-LD, and UPTODATE COMMIT-LD.
 //!
 //! `docs/systems/zab.md` lists the differences from ZooKeeper, the validation, and common misconceptions.
 
@@ -62,8 +57,8 @@ use std::fmt;
 use std::marker::PhantomData;
 
 use sim::{
-    Claim, Context, Event, Flaw, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Roster, Route, Settings, Setup,
-    Witness,
+    Claim, Context, Event, Flaw, InvalidSetting, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Roster, Route,
+    Settings, Setup, Witness,
 };
 use text::Text;
 
@@ -83,7 +78,7 @@ pub use storage::{Record, Stable};
 pub use synchronization::{open_snapshot, sync_decision};
 pub use zxid::Zxid;
 
-/// The system, as a type.
+/// The Zab protocol, replicating the state machine `M`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Zab<M = KeyValue>(PhantomData<M>);
 
@@ -91,17 +86,17 @@ pub struct Zab<M = KeyValue>(PhantomData<M>);
 pub enum Role {
     Voter,
     Observer,
-    /// It follows without a vote, and is no member yet.
+    /// Follows without a vote, and is not in the configuration yet.
     Spare,
     Client,
 }
 
-/// What a client asks of its server.
+/// A client's request.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Call<M: Machine = KeyValue> {
     Op(M::Op),
     Reconfig(Change),
-    /// Let all that is committed now arrive first.
+    /// Waits until the server has applied everything that the leader has committed.
     Sync,
 }
 
@@ -127,23 +122,23 @@ impl<M: Machine> fmt::Display for Call<M> {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
-    /// Looking: time to send the vote again.
+    /// Looking: resend the vote.
     Notify,
-    /// Looking: no better vote has come.
+    /// Looking: `finalizeWait` ended without a better vote.
     Finalize,
     /// Looking: the oracle names this server.
     Elect(NodeId),
-    /// Learner: the leader is silent.
+    /// Learner: the read timeout on the leader connection.
     Read,
-    /// Learner: time to try the leader again.
+    /// Learner: retry the connection to the leader.
     Reconnect,
     /// Leader: half a tick has passed.
     Tick,
-    /// Leader: a quorum takes too long.
+    /// Leader: `initLimit` expired before a quorum joined.
     Init,
-    /// Client: the answer has not come in time.
+    /// Client: the request timeout.
     Request,
-    /// Client: time to try another server.
+    /// Client: try the next server.
     Retry,
 }
 
@@ -224,6 +219,10 @@ impl Protocol for Zab {
         invariants::CLAIMS
     }
 
+    fn validate(settings: &Settings) -> Result<(), InvalidSetting> {
+        Config::new(settings).validate()
+    }
+
     fn configure(settings: &Settings) -> Config {
         Config::new(settings)
     }
@@ -268,7 +267,7 @@ impl Protocol for Zab {
         stable.erase(file);
     }
 
-    /// A server whose disk refuses a transaction leaves its leader and looks for one again (`ZooKeeperCriticalThread`).
+    /// A server whose log write fails goes back to LOOKING (`ZooKeeperCriticalThread`).
     const OUTLIVES_DISK_ERRORS: bool = true;
 
     fn on_disk_error(node: &mut Node, stable: &Stable, ctx: &mut Context<'_, Self>) {

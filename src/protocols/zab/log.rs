@@ -1,4 +1,4 @@
-//! The history: transactions in the order of their zxids, of which the beginning may be forgotten behind a snapshot.
+//! The transaction log, in zxid order. A prefix that a snapshot covers may be purged.
 
 use std::fmt;
 use std::sync::Arc;
@@ -12,16 +12,16 @@ use super::machine::{KeyValue, Machine};
 use super::members::Members;
 use super::zxid::Zxid;
 
-/// What a transaction takes on disk, in round numbers.
+/// The approximate size of a transaction on disk.
 pub const TXN_BYTES: u64 = 64;
 
 /// What a transaction does.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Command<M: Machine = KeyValue> {
     Op(M::Op),
-    /// These are the members from now on.
+    /// A new configuration.
     Reconfig(Arc<Members>),
-    /// Nothing: its leader refuses what was asked (`OpCode.error`).
+    /// A request that the leader rejected (`OpCode.error`).
     Error(Refusal),
 }
 
@@ -35,12 +35,12 @@ impl<M: Machine> fmt::Display for Command<M> {
     }
 }
 
-/// A proposal: a command with its place in the one order.
+/// A transaction: a command and its zxid.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Txn<M: Machine = KeyValue> {
     pub zxid: Zxid,
     pub client: NodeId,
-    /// The number that the client gave its request.
+    /// The client's request id.
     pub xid: u64,
     pub command: Command<M>,
 }
@@ -51,32 +51,32 @@ impl<M: Machine> Txn<M> {
     }
 }
 
-/// How many transactions a history has, and the last of them.
+/// A position in the log: an index, and the zxid there.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Place {
     pub index: u64,
     pub zxid: Zxid,
 }
 
-/// The machine after all transactions up to a place.
+/// The state machine after all transactions up to a position.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Snapshot<M: Machine = KeyValue> {
     pub place: Place,
-    /// What it is named by: the place's zxid, or the beginning of a later epoch.
+    /// The zxid in the snapshot's name: that of `place`, or the start of a later epoch.
     pub processed: Zxid,
     pub state: M,
 }
 
-/// Transactions by number, zxids ascending.
+/// Transactions by index, with ascending zxids.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Log<M: Machine = KeyValue> {
     txns: ChunkedLog<Txn<M>>,
-    /// What stands before the first transaction that is still there.
+    /// The position before the first retained transaction.
     base: Place,
 }
 
 impl<M: Machine> Log<M> {
-    /// A log that begins behind a snapshot.
+    /// An empty log that continues a snapshot.
     pub fn after(base: Place) -> Log<M> {
         Log { txns: ChunkedLog::starting_at(base.index + 1), base }
     }
@@ -109,7 +109,7 @@ impl<M: Machine> Log<M> {
         if index == self.base.index { Some(self.base.zxid) } else { self.get(index).map(|txn| txn.zxid) }
     }
 
-    /// The last place that is not after this zxid; none if that is forgotten.
+    /// The last position at or before `zxid`; None if it was purged.
     pub fn floor(&self, zxid: Zxid) -> Option<Place> {
         if zxid < self.base.zxid {
             return None;

@@ -1,4 +1,4 @@
-//! Who votes, with what weight, and who only observes. While a change of that is under way two configurations count.
+//! Configurations: voters, their weights, and observers. Two configurations apply during a reconfig.
 
 use std::fmt;
 use std::sync::Arc;
@@ -13,13 +13,13 @@ use super::zxid::Zxid;
 /// A configuration (`QuorumMaj`, `QuorumHierarchical`).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Members {
-    /// The transaction that made it; the first was made by none.
+    /// The zxid of the reconfig that created it; zero for the initial configuration.
     pub version: Zxid,
     pub voters: LiteMap<NodeId, Share>,
     pub observers: Vec<NodeId>,
 }
 
-/// What a voter's vote is worth, and in which group it counts.
+/// A voter's weight and group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Share {
     pub weight: u8,
@@ -30,10 +30,10 @@ const PLAIN: Share = Share { weight: 1, group: 0 };
 const HEAVY: u8 = 2;
 
 impl Members {
-    /// Those who are there at first.
-    pub fn founding(config: &Config) -> Members {
+    /// The initial configuration.
+    pub fn initial(config: &Config) -> Members {
         let Config { first, voters, heavy, weightless, groups, .. } = *config;
-        // Somebody has to decide.
+        // At least one voter keeps its weight.
         let counting = voters - weightless.min(voters - 1);
         let share = |place: u16| Share {
             weight: match place {
@@ -58,12 +58,12 @@ impl Members {
         self.observers.contains(&id)
     }
 
-    /// Who is in no configuration has a weight all the same (`QuorumMaj.getWeight`).
+    /// A server outside the configuration has weight 1 (`QuorumMaj.getWeight`).
     pub fn weight(&self, id: NodeId) -> u8 {
         self.voters.get(&id).map_or(PLAIN.weight, |share| share.weight)
     }
 
-    /// Every vote is worth the same.
+    /// Whether this is a plain majority quorum, without weights or groups.
     pub fn is_majority(&self) -> bool {
         self.voters.values().all(|share| *share == PLAIN)
     }
@@ -84,7 +84,7 @@ impl Members {
         2 * won > groups
     }
 
-    /// How many more, at least, would make a quorum.
+    /// The minimum number of additional voters needed for a quorum.
     pub fn lacking(&self, has: &dyn Fn(NodeId) -> bool) -> u32 {
         let missing: Vec<NodeId> = self.voters.keys().filter(|id| !has(**id)).copied().collect();
         if self.is_majority() {
@@ -97,7 +97,7 @@ impl Members {
         enough.map(u32::count_ones).min().unwrap_or_default()
     }
 
-    /// What a change makes of it.
+    /// The configuration after `change`.
     #[must_use]
     pub fn after(&self, change: &Change, version: Zxid) -> Members {
         let mut next = Members { version, ..self.clone() };
@@ -129,7 +129,7 @@ impl fmt::Display for Members {
     }
 }
 
-/// The configuration in force, and the newest that was seen (`QuorumPeer.quorumVerifier`, `lastSeenQuorumVerifier`).
+/// The active configuration and the latest proposed one (`QuorumPeer.quorumVerifier`, `lastSeenQuorumVerifier`).
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Electorate {
     pub current: Arc<Members>,
@@ -137,8 +137,8 @@ pub struct Electorate {
 }
 
 impl Electorate {
-    pub fn founding(config: &Config) -> Electorate {
-        let members = Arc::new(Members::founding(config));
+    pub fn initial(config: &Config) -> Electorate {
+        let members = Arc::new(Members::initial(config));
         Electorate { current: Arc::clone(&members), last_seen: members }
     }
 
@@ -164,7 +164,7 @@ impl Electorate {
         self.configurations().any(|members| members.is_voter(id))
     }
 
-    /// Whoever votes in either, in order (`QuorumPeer.getCurrentAndNextConfigVoters`).
+    /// The voters of both configurations, sorted (`QuorumPeer.getCurrentAndNextConfigVoters`).
     pub fn voters(&self) -> Vec<NodeId> {
         let mut voters: Vec<NodeId> = self.current.voters.keys().copied().collect();
         if let Some(pending) = self.pending() {

@@ -1,5 +1,5 @@
-//! What servers and clients say to one another, by ZooKeeper's names. All of it goes over connections: one between each
-//! two servers for the election, another between a leader and each learner, and one from a client to its server.
+//! Messages, with ZooKeeper's names. There is an election connection between each pair of servers, a quorum connection between
+//! the leader and each learner, and one connection from each client to its server.
 
 use std::fmt;
 use std::sync::Arc;
@@ -18,7 +18,7 @@ pub const ELECTION: u8 = 0;
 pub const QUORUM: u8 = 1;
 pub const CLIENT: u8 = 2;
 
-/// What a client wants written.
+/// A client's write.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Write<M: Machine = KeyValue> {
     Op(M::Op),
@@ -34,7 +34,7 @@ impl<M: Machine> fmt::Display for Write<M> {
     }
 }
 
-/// A write, with where the answer goes.
+/// A write, with the client and xid for the reply.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Request<M: Machine = KeyValue> {
     pub client: NodeId,
@@ -45,7 +45,7 @@ pub struct Request<M: Machine = KeyValue> {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Message<M: Machine = KeyValue> {
     Notification(Notification),
-    /// Follower to leader: the highest epoch that I have promised to follow, and the configuration that I know.
+    /// Follower to leader: its `acceptedEpoch` and configuration version.
     FollowerInfo {
         accepted: u32,
         version: Zxid,
@@ -54,24 +54,25 @@ pub enum Message<M: Machine = KeyValue> {
         accepted: u32,
         version: Zxid,
     },
-    /// Leader: this is the new epoch.
+    /// Leader: the proposed epoch.
     LeaderInfo {
         epoch: u32,
     },
-    /// Learner: I promise. My history ends here and was last synchronized in this epoch; without one, do not count me.
+    /// Learner: accepts the epoch, and reports its `currentEpoch` and last zxid. Without `current`, it had already accepted this
+    /// epoch and does not count for the quorum.
     AckEpoch {
         current: Option<u32>,
         last: Zxid,
     },
-    /// Leader: keep what you have; what follows is missing.
+    /// Leader: the missing transactions follow.
     Diff {
         last: Zxid,
     },
-    /// Leader: go back to this.
+    /// Leader: truncate the log after this zxid.
     Trunc {
         to: Zxid,
     },
-    /// Leader: a whole state of so many bytes follows, in parts.
+    /// Leader: a snapshot of this size follows in chunks.
     Snap {
         place: Place,
         processed: Zxid,
@@ -82,26 +83,26 @@ pub enum Message<M: Machine = KeyValue> {
         offset: u32,
         bytes: Arc<[u8]>,
     },
-    /// Leader: that is my history. With UPTODATE the first of these configurations is in force.
+    /// Leader: the end of its history. `electorate.current` takes effect with UPTODATE.
     NewLeader {
         epoch: u32,
         electorate: Electorate,
     },
     UpToDate,
     Proposal(Txn<M>),
-    /// On my disk. With a counter of zero it answers NEWLEADER, and after it UPTODATE.
+    /// The proposal is durable. A zxid with counter zero acknowledges NEWLEADER, and later UPTODATE.
     Ack {
         zxid: Zxid,
     },
     Commit {
         zxid: Zxid,
     },
-    /// A configuration is committed, and who is to lead it.
+    /// Commits a reconfig and names the designated leader.
     CommitAndActivate {
         zxid: Zxid,
         leader: NodeId,
     },
-    /// To observers: proposed and committed at once.
+    /// To observers: a committed transaction.
     Inform(Txn<M>),
     InformAndActivate {
         txn: Txn<M>,
@@ -109,7 +110,7 @@ pub enum Message<M: Machine = KeyValue> {
     },
     Ping,
     Request(Request<M>),
-    /// Learner to leader and back: all that was committed before is on its way before the answer.
+    /// Learner to leader and back. The reply follows the COMMITs of all earlier proposals.
     Sync {
         client: NodeId,
         xid: u64,
@@ -132,14 +133,14 @@ pub enum Reply<M: Machine = KeyValue> {
         answer: M::Answer,
         at: Zxid,
     },
-    /// The leader refused it, in this transaction.
+    /// The leader rejected the request with this error transaction.
     Refused {
         why: Refusal,
         at: Zxid,
     },
-    /// This server follows no leader.
+    /// The server has no established leader.
     NotServing,
-    /// The client has seen more than this server has.
+    /// The client has seen a higher zxid than the server has.
     ServerBehind,
 }
 

@@ -1,5 +1,5 @@
-//! Dynamic reconfiguration: other members become a transaction, which a quorum of the old and one of the new have to have on
-//! disk, as all that is proposed after it and before its commit. With the commit they are in force.
+//! Dynamic reconfiguration. A new configuration is a transaction. It, and every proposal made before it commits, needs a quorum
+//! of both the old and the new configuration. It takes effect on commit.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -17,11 +17,11 @@ use super::members::{Electorate, Members};
 use super::server::{Ctx, Phase, Server};
 use super::zxid::Zxid;
 
-/// With fewer voters it would be a server by itself (`QuorumPeerConfig.isStandaloneEnabled`).
-const FEWEST: usize = 2;
+/// A single voter would be a standalone server (`QuorumPeerConfig.isStandaloneEnabled`).
+const MIN_VOTERS: usize = 2;
 
 impl<M: Machine> Server<M> {
-    /// Leader: what a wish for other members becomes, a proposal of them or a refusal (`PrepRequestProcessor.pRequest2Txn`).
+    /// Leader: turns a reconfig request into a new configuration or an error transaction (`PrepRequestProcessor.pRequest2Txn`).
     pub fn prepare(&mut self, change: &Change, version: Zxid, ctx: &mut Ctx<'_, M>) -> Command<M> {
         match self.next_members(change, version) {
             Ok(next) => {
@@ -48,7 +48,7 @@ impl<M: Machine> Server<M> {
             return Err(Refusal::BadVersion);
         }
         let next = current.after(change, version);
-        if !current.is_majority() || next.voters.len() < FEWEST {
+        if !current.is_majority() || next.voters.len() < MIN_VOTERS {
             return Err(Refusal::BadArguments);
         }
         if next.has_quorum(&|id| self.is_synced(id)) { Ok(next) } else { Err(Refusal::NewConfigNoQuorum) }
@@ -61,7 +61,7 @@ impl<M: Machine> Server<M> {
         id == self.me || handler.is_some_and(|it| it.is_forwarding && !it.is_observer && leader.tick <= it.deadline)
     }
 
-    /// Leader: if a proposal of members is committed they are in force. Returns who is to lead them.
+    /// Leader: activates a committed reconfig and returns its designated leader. Returns None for other proposals.
     pub fn commit_members(&mut self, proposal: &Proposal, ctx: &mut Ctx<'_, M>) -> Option<NodeId> {
         let Txn { command: Command::Reconfig(members), .. } = self.journal.log().get(proposal.index)? else {
             return None;
@@ -73,8 +73,7 @@ impl<M: Machine> Server<M> {
         Some(successor)
     }
 
-    /// Leader: a quorum has its history, and with it the members that were proposed last. They are in force, whoever proposed
-    /// them (`Leader.startZkServer`).
+    /// Leader: activates a pending configuration from an earlier epoch, now that a quorum has it (`Leader.startZkServer`).
     pub fn complete_members(&mut self, ctx: &mut Ctx<'_, M>) {
         let Some(members) = self.journal.electorate().pending().cloned() else { return };
         let Some(entered) = self.leader().map(|leader| leader.entered.clone()) else { return };
@@ -94,8 +93,8 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    /// Whoever leads goes on if it has a vote. Otherwise one of those who have these members on disk, and as much as possible
-    /// of what was proposed after them (`Leader.getDesignatedLeader`).
+    /// The leader stays if it is a voter. Otherwise it picks a voter that has acknowledged the reconfig and as many later
+    /// proposals as possible (`Leader.getDesignatedLeader`).
     fn designated_leader(&self, members: &Members, acks: &BTreeSet<NodeId>) -> NodeId {
         let Phase::Leading(leader) = &self.phase else { return self.me };
         if members.is_voter(self.me) {
@@ -112,20 +111,20 @@ impl<M: Machine> Server<M> {
         best.unwrap_or(self.me)
     }
 
-    /// These members are in force (`QuorumPeer.processReconfig`). Returns whether that is news.
+    /// Activates a configuration (`QuorumPeer.processReconfig`). Returns whether it is newer than the current one.
     pub fn activate(&mut self, members: &Arc<Members>, ctx: &mut Ctx<'_, M>) -> bool {
-        let is_news = self.journal.activate(members, ctx);
-        if is_news {
+        let is_newer = self.journal.activate(members, ctx);
+        if is_newer {
             ctx.mark_as(config::MEMBERS_CHANGED, "voters changed to {0}", [members.to_string().into()]);
             ctx.note(
                 "{0} activates the new configuration with voters {1}",
                 [self.me.into(), members.to_string().into()],
             );
         }
-        is_news
+        is_newer
     }
 
-    /// Learner: the newest proposal of members is committed.
+    /// Learner: the pending reconfig is committed.
     pub fn on_commit_and_activate(&mut self, zxid: Zxid, leader: NodeId, ctx: &mut Ctx<'_, M>) {
         let members = Arc::clone(&self.journal.electorate().last_seen);
         self.on_commit(zxid, ctx);
@@ -142,20 +141,19 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    /// Learner: with these members there may be another leader, or this server observes and did not, or the other way round. Then
-    /// it goes on anew, and nobody votes.
+    /// Learner: activates a configuration. If the leader or its own role changes, it reconnects without an election.
     fn follow_members(&mut self, members: &Arc<Members>, leader: NodeId, ctx: &mut Ctx<'_, M>) {
-        if self.activate(members, ctx) && self.has_other_part(members, leader) {
-            self.go_over_to(leader, ctx);
+        if self.activate(members, ctx) && self.changes_role(members, leader) {
+            self.switch_leader(leader, ctx);
         }
     }
 
-    fn has_other_part(&self, members: &Members, leader: NodeId) -> bool {
+    fn changes_role(&self, members: &Members, leader: NodeId) -> bool {
         matches!(&self.phase, Phase::Learning(learner)
             if learner.leader != leader || learner.is_observer != members.is_observer(self.me))
     }
 
-    pub fn go_over_to(&mut self, successor: NodeId, ctx: &mut Ctx<'_, M>) {
+    pub fn switch_leader(&mut self, successor: NodeId, ctx: &mut Ctx<'_, M>) {
         ctx.mark_as(config::HANDED_OVER, "leadership handed over to {0}", [successor.into()]);
         let words = if successor == self.me {
             "{0} takes over as leader of the new configuration, without an election"
@@ -166,13 +164,13 @@ impl<M: Machine> Server<M> {
         self.leave(Some(successor), ctx);
     }
 
-    /// Its disk has all: what was called an election is over before it began (`QuorumPeer.updateServerState`).
+    /// Leads or follows the designated leader without an election (`QuorumPeer.updateServerState`).
     pub fn succeed(&mut self, leader: NodeId, ctx: &mut Ctx<'_, M>) {
         self.vote = Vote { leader, zxid: self.processed, epoch: self.journal.current() };
         if leader == self.me { self.lead(ctx) } else { self.follow(leader, ctx) }
     }
 
-    /// Leader: what is in force with UPTODATE, and what is proposed beside it. Before it is established that is one and the same.
+    /// Leader: the configurations to send with NEWLEADER. Before the leader is established, the pending one is sent as current.
     pub fn electorate_to_follow(&self) -> Electorate {
         let Electorate { current, last_seen } = self.journal.electorate().clone();
         let is_established = matches!(&self.phase, Phase::Leading(leader) if leader.is_established());
@@ -180,14 +178,14 @@ impl<M: Machine> Server<M> {
         Electorate { current, last_seen }
     }
 
-    /// Learner, at UPTODATE. Returns whether it stays with its leader.
-    pub fn takes_members_over(&mut self, ctx: &mut Ctx<'_, M>) -> bool {
+    /// Learner: activates the configuration from NEWLEADER on UPTODATE. Returns whether it stays with its leader.
+    pub fn activate_leader_config(&mut self, ctx: &mut Ctx<'_, M>) -> bool {
         let Some((leader, members)) = self.learner().and_then(|it| Some((it.leader, it.members.take()?))) else {
             return true;
         };
-        let stays = !self.activate(&members, ctx) || members.is_voter(leader) && !self.has_other_part(&members, leader);
+        let stays = !self.activate(&members, ctx) || members.is_voter(leader) && !self.changes_role(&members, leader);
         if !stays {
-            self.look("the configuration has changed", ctx);
+            self.return_to_looking("the configuration has changed", ctx);
         }
         stays
     }

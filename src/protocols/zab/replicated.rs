@@ -1,4 +1,4 @@
-//! A system that replicates a machine by Zab, as far as its views go: Zab by itself, and whatever is composed of it.
+//! Gives the views access to Zab's state, in Zab itself and in the systems that embed it.
 
 use std::sync::Arc;
 
@@ -26,10 +26,10 @@ impl Replicated for Zab {
     }
 }
 
-/// Those who count: the newest members that are known to be in force on any disk.
+/// The newest configuration that is active on any server's disk.
 pub fn members<P: Replicated>(world: &World<P>) -> Arc<Members> {
     let config = P::zab(world.config());
     let known = config.server_ids().filter_map(|id: NodeId| P::disk(world.slot(id).disk.stable()).members());
     let newest = known.max_by_key(|members| members.version).map(Arc::clone);
-    newest.unwrap_or_else(|| Arc::new(Members::founding(config)))
+    newest.unwrap_or_else(|| Arc::new(Members::initial(config)))
 }

@@ -1,4 +1,4 @@
-//! A server: what it holds, and to which part of the protocol each event goes.
+//! A server's state, and the dispatch of events to the protocol's phases.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -34,7 +34,7 @@ pub enum Node<M: Machine = KeyValue> {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Phase<M: Machine = KeyValue> {
     Looking(Looking),
-    /// Follows a leader; an observer observes it.
+    /// Following or observing a leader.
     Learning(Learner<M>),
     Leading(Leader<M>),
 }
@@ -56,35 +56,34 @@ pub struct Server<M: Machine = KeyValue> {
     pub config: Config,
     pub journal: Journal<M>,
     pub machine: M,
-    /// The place up to which the machine has performed the history.
+    /// The last transaction applied to the state machine.
     pub applied: Place,
-    /// Where its history ends, by what it tells others: its last transaction, or the beginning of an epoch in which it led
-    /// (lastProcessedZxid).
+    /// `lastProcessedZxid`, as reported to other servers: the last transaction, or the start of an epoch that this server led.
     pub processed: Zxid,
     /// The newest zxid that this server knows to be committed.
     pub committed: Zxid,
     /// Committed transactions kept in memory for learners that are a little behind.
     pub committed_log: ChunkedLog<Txn<M>>,
-    /// The round of elections (logicalclock).
+    /// The election round (`logicalclock`).
     pub round: u64,
-    /// The vote with which this server last decided, and in which round.
+    /// The vote that ended this server's last election, and its round.
     pub vote: Vote,
     pub vote_round: u64,
     /// The newest epoch that this server led and has not been superseded in.
     pub led: Option<u32>,
     pub phase: Phase<M>,
-    /// Servers to which an election connection is open, and what waits for one.
+    /// Peers with an open election connection, and the notifications that wait for one.
     pub linked: BTreeSet<NodeId>,
     pub unsent: LiteMap<NodeId, Notification>,
-    /// Requests of connected clients, in their order.
+    /// The pending requests of each connected client, in order.
     pub sessions: LiteMap<NodeId, VecDeque<Pending<M>>>,
-    /// A snapshot on its way to the disk.
+    /// The snapshot that is being written.
     pub saving: Option<Saving<M>>,
-    /// The next snapshot is taken at this transaction.
+    /// The log index at which the next snapshot is taken.
     pub snapshot_at: u64,
 }
 
-/// A snapshot on its way to the disk. One that came from a leader voids what the log has.
+/// A snapshot that is being written. One received from the leader replaces the log.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Saving<M: Machine = KeyValue> {
     snapshot: Arc<Snapshot<M>>,
@@ -168,11 +167,15 @@ impl<M: Machine> Server<M> {
     fn on_message(&mut self, from: NodeId, body: Message<M>, ctx: &mut Ctx<'_, M>) {
         match body {
             Message::Notification(note) => self.on_notification(from, note, ctx),
-            Message::ClientRequest { xid, call, last_zxid_seen } => self.on_ask(from, xid, call, last_zxid_seen, ctx),
+            Message::ClientRequest { xid, call, last_zxid_seen } => {
+                self.on_client_request(from, xid, call, last_zxid_seen, ctx)
+            }
             Message::Reply { .. } => ctx.expect(false, "a server received a message meant for a client"),
             body => match &self.phase {
-                Phase::Leading(leader) if leader.learners.contains_key(&from) => self.on_learner_says(from, body, ctx),
-                Phase::Learning(learner) if learner.leader == from => self.on_leader_says(from, body, ctx),
+                Phase::Leading(leader) if leader.learners.contains_key(&from) => {
+                    self.on_learner_message(from, body, ctx)
+                }
+                Phase::Learning(learner) if learner.leader == from => self.on_leader_message(from, body, ctx),
                 _ => {
                     ctx.note(
                         "{0} ignores a message from {1}, which is neither its leader nor its learner",
@@ -189,10 +192,10 @@ impl<M: Machine> Server<M> {
             Timer::Notify => self.on_notify(ctx),
             Timer::Finalize => self.on_finalize(ctx),
             Timer::Elect(leader) => self.on_oracle(leader, ctx),
-            Timer::Read => self.look("the connection to the leader timed out", ctx),
+            Timer::Read => self.return_to_looking("the connection to the leader timed out", ctx),
             Timer::Reconnect => self.on_reconnect(ctx),
             Timer::Tick => self.on_tick(ctx),
-            Timer::Init => self.look("no quorum joined within initLimit", ctx),
+            Timer::Init => self.return_to_looking("no quorum joined within initLimit", ctx),
             Timer::Request | Timer::Retry => {}
         }
     }
@@ -209,12 +212,12 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    /// What the disk has is all there is; with `keep_database` memory is believed all the same.
+    /// Reloads the journal from disk after a failed write. With `keep_database`, the in-memory state is kept.
     pub fn on_disk_error(&mut self, stable: &Stable<M>, ctx: &mut Ctx<'_, M>) {
         self.journal = Journal::recover(stable, &self.config, ctx);
         self.saving = None;
         self.applied.index = self.journal.log().last().index;
-        self.look("a disk write failed", ctx);
+        self.return_to_looking("a disk write failed", ctx);
     }
 
     fn on_quorum_connected(&mut self, peer: NodeId, ctx: &mut Ctx<'_, M>) {
@@ -233,7 +236,7 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    /// The epoch in which it stands: of a new leader that which it has proposed.
+    /// `currentEpoch`, or the proposed epoch at a leader that is synchronizing its learners.
     pub fn epoch(&self) -> u32 {
         match &self.phase {
             Phase::Leading(leader) if leader.step >= Step::Synchronization => leader.epoch,
@@ -241,7 +244,7 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    /// Learners are let in from the election on (`Leader.LearnerCnxAcceptor`).
+    /// The quorum port is open only at an elected leader (`Leader.LearnerCnxAcceptor`).
     pub fn listens(&self, channel: u8) -> bool {
         channel != QUORUM || matches!(self.phase, Phase::Leading(_))
     }
@@ -250,13 +253,13 @@ impl<M: Machine> Server<M> {
         self.journal.electorate().current.is_voter(self.me)
     }
 
-    /// Follows, and is no member: not yet, or not any more.
+    /// Whether this server is outside the current configuration.
     pub fn is_spare(&self) -> bool {
         let members = &self.journal.electorate().current;
         !members.is_voter(self.me) && !members.is_observer(self.me)
     }
 
-    /// Serves clients: it leads a quorum, or has caught up with a leader that does.
+    /// Whether this server is an established leader or a synchronized learner.
     pub fn is_serving(&self) -> bool {
         match &self.phase {
             Phase::Looking(_) => false,
@@ -269,13 +272,13 @@ impl<M: Machine> Server<M> {
         matches!(&self.phase, Phase::Learning(learner) if learner.leader == leader)
     }
 
-    /// Leaves its role, whatever it is, and looks for a leader.
-    pub fn look(&mut self, why: &'static str, ctx: &mut Ctx<'_, M>) {
+    /// Leaves the current role and starts an election.
+    pub fn return_to_looking(&mut self, why: &'static str, ctx: &mut Ctx<'_, M>) {
         ctx.note("{0} goes back to LOOKING: {1}", [self.me.into(), Text::from(why).into()]);
         self.leave(None, ctx);
     }
 
-    /// Leaves its role, and goes on under a successor if there is one.
+    /// Leaves the current role. With a designated successor, the election is skipped.
     pub fn leave(&mut self, successor: Option<NodeId>, ctx: &mut Ctx<'_, M>) {
         let phase = std::mem::replace(&mut self.phase, Phase::Looking(Looking::under(successor)));
         let followed = if let Phase::Learning(learner) = &phase { Some(learner.leader) } else { None };
@@ -313,7 +316,7 @@ impl<M: Machine> Server<M> {
         self.start_looking(ctx);
     }
 
-    /// The election begins once the disk has all that was written: a vote may speak only of what would survive.
+    /// Starts the election once all writes are durable, because a vote must not claim transactions that a crash could lose.
     fn start_looking(&mut self, ctx: &mut Ctx<'_, M>) {
         let waits = matches!(&self.phase, Phase::Looking(looking) if !looking.is_started);
         if waits && self.journal.is_clean() {
@@ -327,19 +330,19 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    /// The database stays in memory across an election, with what it keeps for learners, and takes what the log has beyond it
-    /// (`ZooKeeperServer.shutdown`, `fastForwardDataBase`). One that is ahead of the log is made anew.
+    /// Applies the rest of the log to the in-memory database, which survives an election (`ZooKeeperServer.shutdown`,
+    /// `fastForwardDataBase`). A database that is ahead of the log is reloaded.
     fn catch_up(&mut self) {
         let last = self.journal.log().last().index;
         if self.journal.log().zxid_at(self.applied.index) != Some(self.applied.zxid) {
             self.load();
         }
         for index in self.applied.index + 1..=last {
-            self.perform(index);
+            self.apply_txn(index);
         }
     }
 
-    /// Makes the database anew from snapshot and log, all of the log: what of it is committed is for the leader to say.
+    /// Rebuilds the database from the snapshot and the whole log, including uncommitted transactions.
     pub fn load(&mut self) {
         let snapshot = self.journal.snapshot();
         self.machine = snapshot.state.clone();
@@ -348,12 +351,12 @@ impl<M: Machine> Server<M> {
         self.committed = snapshot.place.zxid;
         self.committed_log = ChunkedLog::starting_at(snapshot.place.index + 1);
         for index in snapshot.place.index + 1..=self.journal.log().last().index {
-            self.perform(index);
+            self.apply_txn(index);
         }
     }
 
-    /// Performs one transaction of the log. The answer is for whoever asked.
-    pub fn perform(&mut self, index: u64) -> Option<M::Answer> {
+    /// Applies the transaction at `index` and returns its result.
+    pub fn apply_txn(&mut self, index: u64) -> Option<M::Answer> {
         let txn = self.journal.log().get(index)?.clone();
         let answer = match &txn.command {
             Command::Op(op) => self.machine.apply_at(txn.zxid.number(), op),
@@ -361,12 +364,12 @@ impl<M: Machine> Server<M> {
         };
         self.applied = Place { index, zxid: txn.zxid };
         self.processed = txn.zxid;
-        self.remember(index, txn);
+        self.add_committed_proposal(index, txn);
         Some(answer)
     }
 
-    /// Keeps a committed transaction for learners.
-    pub fn remember(&mut self, index: u64, txn: Txn<M>) {
+    /// Adds a transaction to the in-memory commit log, for DIFF synchronization.
+    pub fn add_committed_proposal(&mut self, index: u64, txn: Txn<M>) {
         if self.committed_log.next_index() != index {
             self.committed_log = ChunkedLog::starting_at(index);
         }
@@ -374,7 +377,8 @@ impl<M: Machine> Server<M> {
         self.committed_log.forget_upto(index.saturating_sub(self.config.commit_log));
     }
 
-    /// Snapshots at different servers at different times: the count is drawn from its upper half.
+    /// Picks the next snapshot point between half and all of `snapCount`, so that servers do not take snapshots at the same
+    /// time.
     pub fn choose_snapshot(&mut self, ctx: &mut Ctx<'_, M>) {
         let half = self.config.snap_count / 2;
         self.snapshot_at = self.applied.index + half + ctx.random("snapshot", half) + 1;

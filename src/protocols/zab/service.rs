@@ -1,4 +1,5 @@
-//! What a server does for its clients: writes go to the leader, reads are answered here, and each session in its order.
+//! Client requests at a server. Writes are forwarded to the leader, reads are served locally, and each client's requests are
+//! answered in order.
 
 use sim::NodeId;
 
@@ -9,7 +10,7 @@ use super::message::{CLIENT, Message, Reply, Request, Write};
 use super::server::{Ctx, Phase, Server};
 use super::zxid::Zxid;
 
-/// A request in its session's order.
+/// A request in a client's queue.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Pending<M: Machine = KeyValue> {
     pub xid: u64,
@@ -18,7 +19,7 @@ pub struct Pending<M: Machine = KeyValue> {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Kind<M: Machine = KeyValue> {
-    /// With the leader, or in the log.
+    /// Forwarded to the leader and not yet committed.
     Write,
     Sync,
     Read(M::Op),
@@ -33,7 +34,14 @@ impl<M: Machine> Server<M> {
         self.sessions.insert(client, std::collections::VecDeque::new());
     }
 
-    pub fn on_ask(&mut self, client: NodeId, xid: u64, call: Call<M>, last_zxid_seen: Zxid, ctx: &mut Ctx<'_, M>) {
+    pub fn on_client_request(
+        &mut self,
+        client: NodeId,
+        xid: u64,
+        call: Call<M>,
+        last_zxid_seen: Zxid,
+        ctx: &mut Ctx<'_, M>,
+    ) {
         if !self.is_serving() {
             ctx.note("{0} is not serving requests, so {1} must try another server", [self.me.into(), client.into()]);
             ctx.send(client, Message::Reply { xid, reply: Reply::NotServing });
@@ -69,13 +77,13 @@ impl<M: Machine> Server<M> {
         self.answer_reads(client, ctx);
     }
 
-    /// Proposes an operation for whoever composes this server with something else; only a leader that serves does.
+    /// Proposes an operation on behalf of the embedding system. Only an established leader does so.
     pub fn submit(&mut self, op: M::Op, ctx: &mut Ctx<'_, M>) {
         let client = self.me;
         self.on_request(Request { client, xid: 0, write: Write::Op(op) }, ctx);
     }
 
-    /// Who leads, as far as this server knows: itself, or whom it follows and has caught up with.
+    /// The leader, if this server is serving: itself, or the leader that it has synchronized with.
     pub fn known_leader(&self) -> Option<NodeId> {
         match &self.phase {
             Phase::Learning(learner) if self.is_serving() => Some(learner.leader),
@@ -91,10 +99,10 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    /// Reads are answered from this server's own state, once they are first in their session.
+    /// Answers the reads at the head of a client's queue from the local state.
     fn answer_reads(&mut self, client: NodeId, ctx: &mut Ctx<'_, M>) {
         let at = self.applied.zxid;
-        // A leader has nobody to ask, and answers `sync` as it answers a read (`CommitProcessor`, matchSyncs).
+        // The leader answers `sync` like a read (`CommitProcessor`, matchSyncs).
         let leads = matches!(self.phase, Phase::Leading(_));
         let Some(session) = self.sessions.get_mut(&client) else { return };
         let is_ready =
@@ -116,7 +124,7 @@ impl<M: Machine> Server<M> {
         true
     }
 
-    /// A transaction was performed; if its client is connected here, it is told.
+    /// Replies to a committed write, if its client is connected to this server.
     pub fn on_written(&mut self, client: NodeId, xid: u64, zxid: Zxid, reply: Reply<M>, ctx: &mut Ctx<'_, M>) {
         let is_done = matches!(reply, Reply::Done { .. });
         if self.complete(client, xid, &Kind::Write, reply, ctx) && is_done {

@@ -1,6 +1,6 @@
-//! What a server's disk holds, and its history as the server keeps it: in memory at once, on disk a sync later.
+//! A server's disk, and its in-memory view of it. A write is visible at once and durable after a sync.
 //!
-//! The two epochs are files of their own, as in ZooKeeper: a crash can fall between any two of the four.
+//! As in ZooKeeper, the two epochs are separate files, so a crash can fall between writes to any two of the four files.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -23,20 +23,19 @@ pub const FILES: &[&str] = &["log", "acceptedEpoch", "currentEpoch", "snapshot"]
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Record<M: Machine = KeyValue> {
     Txn(Txn<M>),
-    /// The transactions after this number are void.
+    /// Discards the transactions after this index.
     Truncate {
         after: u64,
     },
-    /// A snapshot covers the transactions up to this number.
+    /// Discards the transactions up to this index, which a snapshot covers.
     Purge {
         upto: u64,
     },
-    /// The log begins anew behind a snapshot that came from the leader.
+    /// Restarts the log after a snapshot from the leader.
     Reset {
         base: Place,
     },
-    /// ZooKeeper has files of their own for the configurations, and writes them before it goes on. Here they stand in the log's
-    /// order, which says the same.
+    /// ZooKeeper writes configurations synchronously to separate files. Keeping them in the log gives the same order.
     Electorate(Electorate),
     AcceptedEpoch(u32),
     CurrentEpoch(u32),
@@ -58,14 +57,14 @@ impl<M: Machine> Record<M> {
     }
 }
 
-/// What would be found after a crash.
+/// The state that survives a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable<M: Machine = KeyValue> {
     pub log: Log<M>,
     pub accepted: u32,
     pub current: u32,
     pub snapshot: Arc<Snapshot<M>>,
-    /// None as long as the first members are in force.
+    /// None while the initial configuration is active.
     electorate: Option<Electorate>,
 }
 
@@ -85,13 +84,13 @@ impl<M: Machine> Stable<M> {
         }
     }
 
-    /// Those that it knows to be in force, if they are not the first.
+    /// The active configuration, unless it is the initial one.
     pub fn members(&self) -> Option<&Arc<Members>> {
         self.electorate.as_ref().map(|electorate| &electorate.current)
     }
 
     pub fn electorate(&self, config: &Config) -> Electorate {
-        self.electorate.clone().unwrap_or_else(|| Electorate::founding(config))
+        self.electorate.clone().unwrap_or_else(|| Electorate::initial(config))
     }
 
     /// Without its file, an epoch is taken to be that of the newest transaction (`QuorumPeer.loadDataBase`).
@@ -104,8 +103,8 @@ impl<M: Machine> Stable<M> {
         }
     }
 
-    /// Log and snapshot are files of their own. The log is of use if it goes through the snapshot's place; otherwise the
-    /// snapshot came from a leader, the crash fell before the log began anew, and the log is void.
+    /// Whether the log contains the snapshot's last transaction. If not, the server crashed between saving a leader's snapshot
+    /// and resetting the log, and the log is obsolete.
     pub fn log_fits(&self) -> bool {
         let place = self.snapshot.place;
         self.log.base().index <= place.index && self.log.zxid_at(place.index) == Some(place.zxid)
@@ -115,27 +114,27 @@ impl<M: Machine> Stable<M> {
         if self.log_fits() { self.log.last() } else { self.snapshot.place }
     }
 
-    /// Whether a committed transaction is here, as itself or within the snapshot.
+    /// Whether the log or the snapshot contains this committed transaction.
     pub fn holds(&self, zxid: Zxid) -> bool {
         zxid <= self.snapshot.place.zxid || (self.log_fits() && self.log.holds(zxid))
     }
 }
 
-/// The files in memory, with how much of them the disk holds.
+/// The in-memory copy of the files, and how much of each is durable.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Journal<M: Machine = KeyValue> {
     log: Log<M>,
     snapshot: Arc<Snapshot<M>>,
-    /// Places of snapshots that a purge retains, oldest first; the newest is `snapshot`.
+    /// The log indexes of the retained snapshots, oldest first. The newest is `snapshot`.
     retained: VecDeque<u64>,
     accepted: u32,
     current: u32,
     electorate: Electorate,
-    /// Where each file of the log begins: a new one after a snapshot, and after a start.
+    /// The first index of each log file. A snapshot or a restart starts a new file.
     files: VecDeque<u64>,
-    /// The last transaction that the disk holds.
+    /// The index of the last durable transaction.
     durable: u64,
-    /// Records of the log written and not yet durable: each one's number, and where the log ended after it.
+    /// For each log record that is not durable yet, its number and the log's last index after it.
     pending: VecDeque<(u64, u64)>,
     /// Records written and records durable, by file.
     written: [u64; 4],
@@ -162,7 +161,7 @@ impl<M: Machine> Journal<M> {
             synced: [0; 4],
         };
         if !stable.log_fits() {
-            journal.begin_anew(ctx);
+            journal.reset_log(ctx);
         }
         journal
     }
@@ -187,12 +186,12 @@ impl<M: Machine> Journal<M> {
         &self.electorate
     }
 
-    /// The last transaction that the disk holds, by number.
+    /// The index of the last durable transaction.
     pub fn durable(&self) -> u64 {
         self.durable
     }
 
-    /// What follows goes to another file (`ZKDatabase.rollLog`).
+    /// Starts a new log file (`ZKDatabase.rollLog`).
     pub fn roll(&mut self) {
         let next = self.log.last().index + 1;
         if self.files.back() != Some(&next) {
@@ -204,7 +203,7 @@ impl<M: Machine> Journal<M> {
         &self.files
     }
 
-    /// All that was written to a file is on disk.
+    /// Whether all writes to `file` are durable.
     pub fn is_synced(&self, file: u8) -> bool {
         self.written[usize::from(file)] == self.synced[usize::from(file)]
     }
@@ -251,7 +250,7 @@ impl<M: Machine> Journal<M> {
         ctx.sync(CURRENT);
     }
 
-    /// This configuration is proposed (`QuorumPeer.setLastSeenQuorumVerifier`).
+    /// Records a proposed configuration (`QuorumPeer.setLastSeenQuorumVerifier`).
     pub fn see(&mut self, members: &Arc<Members>, ctx: &mut Ctx<'_, M>) {
         if self.electorate.last_seen != *members {
             self.electorate.last_seen = Arc::clone(members);
@@ -259,7 +258,7 @@ impl<M: Machine> Journal<M> {
         }
     }
 
-    /// This configuration is committed (`QuorumPeer.setQuorumVerifier`). Returns whether it is news.
+    /// Activates a committed configuration (`QuorumPeer.setQuorumVerifier`). Returns whether it is newer than the current one.
     pub fn activate(&mut self, members: &Arc<Members>, ctx: &mut Ctx<'_, M>) -> bool {
         let Electorate { current, last_seen } = &mut self.electorate;
         if members.version <= current.version {
@@ -284,7 +283,7 @@ impl<M: Machine> Journal<M> {
         ctx.sync(SNAPSHOT);
     }
 
-    /// A snapshot is on disk. With purging, the log before the oldest of the retained ones goes.
+    /// Adopts a durable snapshot. With purging, drops the log before the oldest retained snapshot.
     pub fn keep(&mut self, snapshot: Arc<Snapshot<M>>, retain: Option<u64>, ctx: &mut Ctx<'_, M>) {
         self.retained.push_back(snapshot.place.index);
         self.snapshot = snapshot;
@@ -303,14 +302,14 @@ impl<M: Machine> Journal<M> {
         }
     }
 
-    /// A snapshot from the leader is on disk: what the log had is void.
+    /// Adopts a durable snapshot from the leader, and discards the log.
     pub fn install(&mut self, snapshot: Arc<Snapshot<M>>, ctx: &mut Ctx<'_, M>) {
         self.retained = VecDeque::from([snapshot.place.index]);
         self.snapshot = snapshot;
-        self.begin_anew(ctx);
+        self.reset_log(ctx);
     }
 
-    fn begin_anew(&mut self, ctx: &mut Ctx<'_, M>) {
+    fn reset_log(&mut self, ctx: &mut Ctx<'_, M>) {
         let base = self.snapshot.place;
         self.log = Log::after(base);
         self.files = VecDeque::from([base.index + 1]);

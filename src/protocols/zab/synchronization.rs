@@ -1,5 +1,5 @@
-//! Synchronization: the leader gives each learner what it lacks, takes away what it should not have, or sends the whole
-//! state; the learner has all of it on disk before it says so.
+//! Synchronization: the leader sends each learner a DIFF, a TRUNC or a SNAP. The learner persists the result before it
+//! acknowledges NEWLEADER.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -27,7 +27,7 @@ pub enum Method {
     Snap,
 }
 
-/// What a leader does for a learner; the transactions after the zxid follow.
+/// How to synchronize a learner. The transactions after the zxid follow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Plan {
     Diff { after: Zxid },
@@ -35,12 +35,12 @@ pub enum Plan {
     Snap,
 }
 
-/// What the leader has: transactions kept in memory, those on disk, and where its machine stands.
+/// The leader's in-memory commit log, on-disk log and last processed zxid.
 pub struct History<'a, M: Machine = KeyValue> {
     pub committed: &'a ChunkedLog<Txn<M>>,
     pub disk: &'a Log<M>,
     pub processed: Zxid,
-    /// Where each file of the log begins.
+    /// The first index of each log file.
     pub files: &'a VecDeque<u64>,
     /// Bytes of log that may be read instead of sending a snapshot; zero is no limit.
     pub limit: u64,
@@ -63,7 +63,7 @@ pub fn sync_decision<M: Machine>(history: &History<'_, M>, peer: Zxid) -> Plan {
     let disk = history.disk;
     let first = disk.get(disk.base().index + 1).map(|txn| txn.zxid);
     let is_there = first.is_some_and(|first| first <= peer) && disk.last().zxid >= oldest;
-    // Whole files are weighed: those after the one that has the peer's last (`FileTxnIterator.getStorageSize`).
+    // The size counts whole files, after the one that has the learner's last zxid (`FileTxnIterator.getStorageSize`).
     let at = disk.floor(peer).map_or(0, |place| place.index);
     let next = history.files.iter().find(|first| **first > at);
     let missing = next.map_or(0, |first| (disk.last().index + 1).saturating_sub(*first)) * TXN_BYTES;
@@ -94,7 +94,7 @@ fn walk(zxids: impl Iterator<Item = Zxid>, peer: Zxid) -> Plan {
     Plan::Snap
 }
 
-/// A snapshot on its way from the leader.
+/// A snapshot that is being received.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Incoming {
     place: Place,
@@ -114,14 +114,14 @@ impl Incoming {
     }
 }
 
-/// The state out of the bytes of a snapshot, unless they are damaged or end early.
+/// Decodes a snapshot. Returns None if it is corrupt or truncated.
 pub fn open_snapshot<M: Machine>(bytes: &[u8], checksum: u64) -> Option<M> {
     let machine = M::decode(bytes);
     (machine.digest() == checksum).then_some(machine)
 }
 
 impl<M: Machine> Server<M> {
-    /// Leader: brings a learner up to date. From here on every proposal goes to it as well, before NEWLEADER already.
+    /// Leader: synchronizes a learner. From now on it also receives every new proposal, even before NEWLEADER.
     pub fn synchronize(&mut self, peer: NodeId, ctx: &mut Ctx<'_, M>) {
         let only_synced = self.config.flaws.propose_to_synced_only;
         let Some(leader) = self.leader() else { return };
@@ -146,13 +146,13 @@ impl<M: Machine> Server<M> {
                 } else {
                     "{0} sends a DIFF to {1}: the transactions after zxid {2}"
                 };
-                self.say_plan(template, peer, after, ctx);
+                self.note_plan(template, peer, after, ctx);
                 ctx.send(peer, Message::Diff { last: self.processed });
                 after
             }
             Plan::Trunc { to } => {
                 ctx.mark_as(config::TRUNC_SENT, "TRUNC sent to {0}", [peer.into()]);
-                self.say_plan(
+                self.note_plan(
                     "{0} sends TRUNC to {1}: its transactions after zxid {2} are not committed",
                     peer,
                     to,
@@ -163,7 +163,7 @@ impl<M: Machine> Server<M> {
             }
             Plan::Snap => {
                 ctx.mark_as(config::SNAP_SENT, "SNAP sent to {0}", [peer.into()]);
-                self.say_plan(
+                self.note_plan(
                     "{0} sends a full snapshot (SNAP) to {1}, which it cannot catch up from zxid {2} with a DIFF",
                     peer,
                     last,
@@ -178,7 +178,7 @@ impl<M: Machine> Server<M> {
         ctx.send(peer, Message::NewLeader { epoch, electorate });
     }
 
-    fn say_plan(&self, template: &'static str, peer: NodeId, zxid: Zxid, ctx: &mut Ctx<'_, M>) {
+    fn note_plan(&self, template: &'static str, peer: NodeId, zxid: Zxid, ctx: &mut Ctx<'_, M>) {
         ctx.note(template, [self.me.into(), peer.into(), zxid.to_string().into()]);
     }
 
@@ -195,7 +195,7 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    /// What is committed after a place, and to voters what is proposed.
+    /// Sends the committed transactions after `after` and, to followers, the outstanding proposals.
     fn send_history(&mut self, peer: NodeId, after: Zxid, is_observer: bool, ctx: &mut Ctx<'_, M>) {
         let log = self.journal.log();
         let first = self.committed_log.first_index();
@@ -223,26 +223,28 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    /// Leader: a learner has the history on disk and has entered the epoch.
-    pub fn on_entered(&mut self, from: NodeId, epoch: u32, ctx: &mut Ctx<'_, M>) {
+    /// Leader: a learner has acknowledged NEWLEADER.
+    pub fn on_new_leader_ack(&mut self, from: NodeId, epoch: u32, ctx: &mut Ctx<'_, M>) {
         let only_synced = self.config.flaws.propose_to_synced_only;
         let Some(leader) = self.leader().filter(|leader| leader.epoch == epoch) else { return };
-        let Some(handler) = leader.learners.get_mut(&from).filter(|handler| !handler.has_entered) else { return };
-        handler.has_entered = true;
+        let Some(handler) = leader.learners.get_mut(&from).filter(|handler| !handler.has_acked_new_leader) else {
+            return;
+        };
+        handler.has_acked_new_leader = true;
         handler.is_forwarding |= only_synced;
         if leader.is_established() {
-            self.tell_up_to_date(from, ctx);
+            self.send_up_to_date(from, ctx);
         } else {
-            // An observer counts as well, if the members that are proposed have it among the voters.
-            self.count_entered(from, ctx);
+            // An observer counts too, if it is a voter in the pending configuration.
+            self.count_new_leader_ack(from, ctx);
         }
     }
 
-    pub fn count_entered(&mut self, from: NodeId, ctx: &mut Ctx<'_, M>) {
+    pub fn count_new_leader_ack(&mut self, from: NodeId, ctx: &mut Ctx<'_, M>) {
         let electorate = self.journal.electorate().clone();
         let Some(leader) = self.leader().filter(|leader| leader.step == Step::Synchronization) else { return };
         leader.entered.insert(from);
-        // Its own disk is in the quorum, as in any other.
+        // The quorum must include the leader's own write of `currentEpoch`.
         if leader.entered.contains(&ctx.me()) && electorate.has_quorum(&|id| leader.entered.contains(&id)) {
             self.establish(ctx);
         }
@@ -256,11 +258,11 @@ impl<M: Machine> Server<M> {
     }
 
     pub fn on_diff(&mut self) {
-        let asked_whole = self.learner().is_some_and(|learner| learner.asks_whole);
-        if !asked_whole {
+        let wants_snapshot = self.learner().is_some_and(|learner| learner.wants_snapshot);
+        if !wants_snapshot {
             self.syncing(Method::Diff);
         } else if self.syncing(Method::Snap) {
-            // The leader takes it for one that has nothing and has nothing itself: that is its whole state.
+            // The learner claimed to be empty and got a DIFF, so the leader's state is empty too.
             self.machine = M::default();
             self.applied = Place::default();
             self.processed = Zxid::NONE;
@@ -275,17 +277,18 @@ impl<M: Machine> Server<M> {
         let place = self.journal.log().floor(to).filter(|place| place.zxid == to || to.opens_epoch());
         let may_lose = self.config.flaws.trunc_behind_snapshot;
         let Some(place) = place.filter(|place| may_lose || place.index >= self.journal.snapshot().place.index) else {
-            // ZooKeeper ends its process here and waits for an operator; this one asks for the whole state.
+            // ZooKeeper truncates the log and reloads the newer snapshot (`ZKDatabase.truncateLog`), as the seeded bug
+            // `trunc_behind_snapshot` does. It exits only if the log cannot be truncated. The model requests a snapshot.
             ctx.note(
                 "{0} cannot truncate to zxid {1} because its snapshot is newer, and requests a full snapshot",
                 [self.me.into(), to.to_string().into()],
             );
-            self.ask_whole(ctx);
+            self.request_snapshot(ctx);
             return;
         };
         self.journal.truncate_after(place.index, ctx);
         self.load();
-        // The flaw: a snapshot that is ahead is taken for what was before.
+        // With `trunc_behind_snapshot`, a newer snapshot now passes for the state at `to`.
         self.applied = place;
         self.processed = to;
     }
@@ -313,7 +316,7 @@ impl<M: Machine> Server<M> {
         let Some(incoming) = learner.incoming.take_if(|incoming| incoming.is_whole()) else { return };
         let Some(machine) = open_snapshot(&incoming.bytes, incoming.checksum) else {
             ctx.mark(config::SNAP_DISCARDED);
-            self.look("the snapshot failed its checksum", ctx);
+            self.return_to_looking("the snapshot failed its checksum", ctx);
             return;
         };
         self.machine = machine;
@@ -322,7 +325,7 @@ impl<M: Machine> Server<M> {
         self.committed_log = ChunkedLog::starting_at(incoming.place.index + 1);
     }
 
-    /// Learner: it has been given everything. First a snapshot, then the log, then the epoch; only then the answer.
+    /// Learner: persists the snapshot, the log and the epoch, in that order, and then acknowledges NEWLEADER.
     pub fn on_new_leader(&mut self, electorate: Electorate, ctx: &mut Ctx<'_, M>) {
         let flaws = self.config.flaws;
         let Some(learner) = self.learner().filter(|learner| learner.stage == Stage::Syncing) else { return };
@@ -340,7 +343,7 @@ impl<M: Machine> Server<M> {
         if is_diff && is_late {
             self.start_save(Save::Epoch, ctx);
         } else {
-            self.take_committed(ctx);
+            self.apply_committed(ctx);
             if is_diff {
                 if self.config.release == Release::LogsAll {
                     self.log_proposed(ctx);
@@ -351,11 +354,12 @@ impl<M: Machine> Server<M> {
                 self.start_save(Save::Snapshot, ctx);
             }
         }
-        self.go_on_saving(ctx);
+        self.continue_saving(ctx);
     }
 
-    /// Performs what was given as committed. Behind a snapshot it goes into the snapshot to be written, else to the log.
-    fn take_committed(&mut self, ctx: &mut Ctx<'_, M>) {
+    /// Applies the transactions that were committed during synchronization. After a SNAP they become part of the snapshot;
+    /// otherwise they are logged.
+    fn apply_committed(&mut self, ctx: &mut Ctx<'_, M>) {
         loop {
             let Some(learner) = self.learner() else { return };
             let (method, committed) = (learner.method, learner.committed);
@@ -366,15 +370,15 @@ impl<M: Machine> Server<M> {
                 }
                 self.applied = Place { index: self.applied.index + 1, zxid: txn.zxid };
                 self.processed = txn.zxid;
-                self.remember(self.applied.index, txn);
+                self.add_committed_proposal(self.applied.index, txn);
             } else {
                 let index = self.journal.append(txn, ctx);
-                self.perform(index);
+                self.apply_txn(index);
             }
         }
     }
 
-    /// What is proposed and not committed goes to the log as well, before NEWLEADER is acknowledged.
+    /// Also logs the uncommitted proposals before acknowledging NEWLEADER.
     fn log_proposed(&mut self, ctx: &mut Ctx<'_, M>) {
         let Some(learner) = self.learner() else { return };
         learner.has_logged_all = true;
@@ -393,7 +397,7 @@ impl<M: Machine> Server<M> {
             Save::Log => ctx.sync(storage::LOG),
             Save::Epoch => self.journal.enter(epoch, ctx),
             Save::LateLog => {
-                self.take_committed(ctx);
+                self.apply_committed(ctx);
                 ctx.sync(storage::LOG);
             }
         }
@@ -402,7 +406,7 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    pub fn go_on_saving(&mut self, ctx: &mut Ctx<'_, M>) {
+    pub fn continue_saving(&mut self, ctx: &mut Ctx<'_, M>) {
         let late = self.config.flaws.epoch_before_log;
         loop {
             let Some(learner) = self.learner().filter(|learner| learner.stage == Stage::Saving) else { return };
@@ -416,7 +420,7 @@ impl<M: Machine> Server<M> {
                 }
                 Save::Epoch if self.journal.is_synced(storage::CURRENT) => {
                     if is_diff && self.config.release == Release::EpochFirst {
-                        self.take_committed(ctx);
+                        self.apply_committed(ctx);
                         self.log_proposed(ctx);
                         ctx.sync(storage::LOG);
                     }
@@ -437,36 +441,36 @@ impl<M: Machine> Server<M> {
         ctx.send(leader, Message::Ack { zxid: Zxid::new(epoch, 0) });
     }
 
-    /// The next in the log that was committed meanwhile.
+    /// Pops the next logged proposal, if it is committed.
     fn next_committed(&mut self, upto: Zxid) -> Option<u64> {
         let next = *self.learner()?.unapplied.front()?;
         self.journal.log().zxid_at(next).filter(|zxid| *zxid <= upto)?;
         self.learner()?.unapplied.pop_front()
     }
 
-    /// Learner: a quorum has the leader's history. What was proposed meanwhile goes to the log now.
+    /// Learner: handles UPTODATE. Logs the proposals received in the meantime and starts serving.
     pub fn on_up_to_date(&mut self, ctx: &mut Ctx<'_, M>) {
-        if !self.takes_members_over(ctx) {
+        if !self.activate_leader_config(ctx) {
             return;
         }
         let last = self.journal.log().last().index;
         let Some(learner) = self.learner().filter(|learner| learner.stage == Stage::Entered) else { return };
         learner.stage = Stage::Serving;
-        // Earlier releases have some in the log that were not acknowledged.
+        // Releases before 3.9.3 may have logged proposals without acknowledging them.
         learner.acked = learner.unapplied.front().map_or(last, |first| first - 1);
         let (leader, epoch, committed) = (learner.leader, learner.epoch, learner.committed);
         learner.committed = Zxid::NONE;
         let packets = std::mem::take(&mut learner.packets);
         ctx.send(leader, Message::Ack { zxid: Zxid::new(epoch, 0) });
         while let Some(index) = self.next_committed(committed) {
-            self.perform(index);
+            self.apply_txn(index);
         }
         for txn in packets {
             let is_committed = txn.zxid <= committed;
             let index = self.journal.append(txn, ctx);
             ctx.sync(storage::LOG);
             if is_committed {
-                self.perform(index);
+                self.apply_txn(index);
             } else if let Some(learner) = self.learner() {
                 learner.unapplied.push_back(index);
             }

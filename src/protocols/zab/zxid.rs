@@ -1,4 +1,4 @@
-//! The name of a transaction: the epoch of the leader that proposed it, and its number in that epoch.
+//! Transaction ids: the proposing leader's epoch, and a counter within that epoch.
 
 use std::fmt;
 
@@ -11,14 +11,14 @@ pub struct Zxid {
 }
 
 impl Zxid {
-    /// Of no transaction: a history without any.
+    /// The last zxid of an empty history.
     pub const NONE: Zxid = Zxid { epoch: 0, counter: 0 };
 
     pub const fn new(epoch: u32, counter: u32) -> Zxid {
         Zxid { epoch, counter }
     }
 
-    /// As ZooKeeper writes it: the epoch in the upper half.
+    /// ZooKeeper's 64-bit form, with the epoch in the upper half.
     pub const fn number(self) -> u64 {
         (self.epoch as u64) << 32 | self.counter as u64
     }
@@ -27,7 +27,7 @@ impl Zxid {
         Zxid { epoch: (number >> 32) as u32, counter: number as u32 }
     }
 
-    /// The name of an epoch's NEWLEADER, before its first transaction.
+    /// Whether this is the zxid of NEWLEADER, which precedes the epoch's first transaction.
     pub fn opens_epoch(self) -> bool {
         self.counter == 0
     }
@@ -41,7 +41,7 @@ impl From<Zxid> for Text {
     }
 }
 
-/// As everywhere else.
+/// The same as `Display`.
 impl fmt::Debug for Zxid {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         fmt::Display::fmt(self, f)

@@ -1,4 +1,4 @@
-//! What can be chosen before a run: ZooKeeper's settings, what clients do, flaws, and the milestones that scripts wait for.
+//! Options, seeded bugs and milestones.
 
 use sim::joined;
 use sim::{Flaw, Milestone, NodeId, OptionSpec, Protocol, Settings, Span};
@@ -6,7 +6,7 @@ use zab::Zab;
 
 use super::tree::Rules;
 
-const OWN_OPTIONS: [OptionSpec; 14] = [
+const OWN_OPTIONS: [OptionSpec; 18] = [
     OptionSpec::number("servers", "3", 1, 7, "Number of voting servers"),
     OptionSpec::number("observers", "0", 0, 5, "Number of observers (non-voting servers)"),
     OptionSpec::number("spares", "0", 0, 3, "Number of spare servers that reconfig can add"),
@@ -59,12 +59,21 @@ const OWN_OPTIONS: [OptionSpec; 14] = [
          (readonlymode.enabled, canBeReadOnly)",
         &["off", "on"],
     ),
+    OptionSpec::choice(
+        "client_release",
+        "3.9.3",
+        "Release of the client library: since 3.9.3 it expires its own session after 4/3 of the timeout (ZOOKEEPER-4508)",
+        &["3.9.3", "3.9.2"],
+    ),
+    OptionSpec::choice("extended_types", "off", "extendedTypesEnabled: allow TTL znodes", &["off", "on"]),
+    zab::config::TCP_KEEP_ALIVE,
+    zab::config::KEEPALIVE_TIME,
 ];
 
 pub const OPTIONS: [OptionSpec; OWN_OPTIONS.len() + services::config::OPTIONS.len()] =
     joined(&OWN_OPTIONS, &services::config::OPTIONS);
 
-const OWN_FLAWS: [Flaw; 8] = [
+const OWN_FLAWS: [Flaw; 12] = [
     Flaw {
         name: "no_fencing",
         title: "The resource does not check fencing tokens",
@@ -116,6 +125,30 @@ const OWN_FLAWS: [Flaw; 8] = [
         violates: "no_news_before_its_event",
         scenario: "closed_quietly",
     },
+    Flaw {
+        name: "event_advances_zxid",
+        title: "A watch event advances the client's last zxid, so a reconnect loses the other events of that transaction",
+        violates: "watches_miss_nothing",
+        scenario: "second_event_lost",
+    },
+    Flaw {
+        name: "no_failover",
+        title: "A disconnected client only tries the same server again",
+        violates: "healthy_clients_keep_their_session",
+        scenario: "no_failover",
+    },
+    Flaw {
+        name: "keeps_unsent_requests",
+        title: "A request made while disconnected waits for a connection instead of failing with ConnectionLoss",
+        violates: "disconnected_requests_fail",
+        scenario: "request_hangs",
+    },
+    Flaw {
+        name: "pings_overtake",
+        title: "A server answers pings ahead of pending writes, so a client never notices a stalled server",
+        violates: "replies_in_order",
+        scenario: "pings_overtake",
+    },
 ];
 
 pub const FLAWS: [Flaw; OWN_FLAWS.len() + services::config::FLAWS.len()] = joined(&OWN_FLAWS, &services::config::FLAWS);
@@ -124,12 +157,12 @@ pub const CONNECTED: &str = "connected";
 pub const CONNECTED_READ_ONLY: &str = "connected, read-only";
 pub const SUSPENDED: &str = "suspended";
 pub const EXPIRED: &str = "expired";
-pub const SESSION_OVER: &str = "session ended";
-pub const SESSIONS_ANEW: &str = "session timeouts reset";
-pub const TOO_NEW: &str = "client ahead of server";
+pub const SESSION_TIMED_OUT: &str = "session ended";
+pub const TIMEOUTS_RESET: &str = "session timeouts reset";
+pub const CLIENT_AHEAD: &str = "client ahead of server";
 pub const WATCH_FIRED: &str = "watch fired";
-pub const GRANTED: &str = "lock acquired";
-pub const GIVEN_BACK: &str = "lock released";
+pub const ACQUIRED: &str = "lock acquired";
+pub const RELEASED: &str = "lock released";
 pub const ACCEPTED: &str = "write accepted";
 pub const REFUSED: &str = "write rejected";
 
@@ -154,13 +187,16 @@ const OWN_MILESTONES: [Milestone; 23] = [
         name: SUSPENDED,
         title: "A client lost its connection and does not know whether its session is still alive",
     },
-    Milestone { name: EXPIRED, title: "A client learned that its session has expired" },
-    Milestone { name: SESSION_OVER, title: "The leader expired a session that timed out" },
-    Milestone { name: SESSIONS_ANEW, title: "A new leader restarted the timeout of every session" },
-    Milestone { name: TOO_NEW, title: "A server rejected a client that has seen a higher zxid than the server has" },
+    Milestone { name: EXPIRED, title: "A client learned or decided that its session has expired" },
+    Milestone { name: SESSION_TIMED_OUT, title: "The leader expired a session that timed out" },
+    Milestone { name: TIMEOUTS_RESET, title: "A new leader restarted the timeout of every session" },
+    Milestone {
+        name: CLIENT_AHEAD,
+        title: "A server rejected a client that has seen a higher zxid than the server has",
+    },
     Milestone { name: WATCH_FIRED, title: "A client received a watch event" },
-    Milestone { name: GRANTED, title: "A client acquired a lock or leader latch, as far as it knows" },
-    Milestone { name: GIVEN_BACK, title: "A client is releasing a lock or leaving a latch, barrier or group" },
+    Milestone { name: ACQUIRED, title: "A client acquired a lock or leader latch, as far as it knows" },
+    Milestone { name: RELEASED, title: "A client is releasing a lock or leaving a latch, barrier or group" },
     Milestone { name: ACCEPTED, title: "The resource accepted a write" },
     Milestone { name: REFUSED, title: "The resource rejected a write with a stale fencing token" },
 ];
@@ -174,6 +210,10 @@ pub struct Flaws {
     pub no_unique_id: bool,
     pub sessions_forgotten: bool,
     pub watches_kept_blindly: bool,
+    pub event_advances_zxid: bool,
+    pub no_failover: bool,
+    pub keeps_unsent_requests: bool,
+    pub pings_overtake: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -181,20 +221,22 @@ pub struct Config {
     pub zab: zab::Config,
     pub clients: u16,
     pub session_timeout: Span,
-    /// Whoever is in line watches all of it.
+    /// The client expires its own session (3.9.3 and later).
+    pub client_expires: bool,
+    /// A waiter watches all children instead of its predecessor.
     pub watches_all: bool,
-    /// A holder without a connection goes on.
-    pub goes_on: bool,
+    /// A lock holder keeps writing while it is disconnected.
+    pub ignores_suspended: bool,
     /// A server without a quorum serves reads.
     pub read_only: bool,
-    /// What transactions are performed by.
+    /// Settings that affect how transactions are applied.
     pub rules: Rules,
     pub services: services::Config,
     pub flaws: Flaws,
 }
 
 impl Config {
-    /// Servers come first in the roster, then clients, the resource, and who takes part in a service.
+    /// The roster lists servers first, then clients, the resource, and the nodes of the service.
     pub fn new(settings: &Settings) -> Config {
         let inner = settings.for_part(
             Zab::options(),
@@ -208,6 +250,8 @@ impl Config {
                 ("tick_time", "tick_time"),
                 ("init_limit", "init_limit"),
                 ("sync_limit", "sync_limit"),
+                ("tcp_keep_alive", "tcp_keep_alive"),
+                ("keepalive_time", "keepalive_time"),
             ],
         );
         let flaw = |name| settings.has_flaw(name);
@@ -218,10 +262,12 @@ impl Config {
             zab,
             clients,
             session_timeout: settings.span("session_timeout"),
+            client_expires: settings.is("client_release", "3.9.3"),
             watches_all: settings.is("waits_for", "everybody"),
-            goes_on: settings.is("suspended", "continue"),
+            ignores_suspended: settings.is("suspended", "continue"),
             read_only: settings.is("read_only", "on"),
             rules: Rules {
+                extended_types: settings.is("extended_types", "on"),
                 trusts_sessions: flaw("trusts_sessions"),
                 counts_children: flaw("counts_children"),
                 keeps_halves: flaw("keeps_halves"),
@@ -232,15 +278,24 @@ impl Config {
                 no_unique_id: flaw("no_unique_id"),
                 sessions_forgotten: flaw("sessions_forgotten"),
                 watches_kept_blindly: flaw("watches_kept_blindly"),
+                event_advances_zxid: flaw("event_advances_zxid"),
+                no_failover: flaw("no_failover"),
+                keeps_unsent_requests: flaw("keeps_unsent_requests"),
+                pings_overtake: flaw("pings_overtake"),
             },
         }
+    }
+
+    /// The session timeout that a server grants: between 2 and 20 ticks (`ZooKeeperServer.processConnectRequest`).
+    pub fn granted_timeout(&self, requested: Span) -> Span {
+        requested.clamp(self.zab.tick_time.times(2), self.zab.tick_time.times(20))
     }
 
     pub fn resource(&self) -> NodeId {
         NodeId(self.zab.servers() + self.clients)
     }
 
-    /// How often a leader pings, and sessions are looked at.
+    /// The interval of the leader's pings and of session checks.
     pub fn half_tick(&self) -> Span {
         Span(self.zab.tick_time.0 / 2)
     }

@@ -1,6 +1,6 @@
-//! How the system shows itself.
+//! Views of the system for the page and the command line.
 
-mod beside;
+mod store;
 mod nodes;
 mod tree;
 
@@ -14,7 +14,7 @@ use sim::{NodeId, Settings, World};
 use text::{Text, text};
 use zab::describe::{epoch, ledger, needs, standing, tags as zab_tags};
 
-use super::client::line::{Aim, Phase};
+use super::client::recipe::{Kind, Phase};
 use super::invariants::{clients, leader};
 use super::{Message, Node, Operation, Outcome, Timer, ZooKeeper, input};
 
@@ -24,7 +24,11 @@ const SCENARIOS: &[(&str, &str)] = &[
     ("registry", scenario!("scenarios/registry.txt")),
     ("configuration", scenario!("scenarios/configuration.txt")),
     ("lost_connection", scenario!("scenarios/lost_connection.txt")),
+    ("no_quorum", scenario!("scenarios/no_quorum.txt")),
+    ("slow_disks", scenario!("scenarios/slow_disks.txt")),
     ("expired_session", scenario!("scenarios/expired_session.txt")),
+    ("retries_exhausted", scenario!("scenarios/retries_exhausted.txt")),
+    ("orderly_shutdown", scenario!("scenarios/orderly_shutdown.txt")),
     ("ephemeral_stays", scenario!("scenarios/ephemeral_stays.txt")),
     ("node_exists", scenario!("scenarios/node_exists.txt")),
     ("node_replaced", scenario!("scenarios/node_replaced.txt")),
@@ -47,6 +51,8 @@ const SCENARIOS: &[(&str, &str)] = &[
     ("second_ensemble", scenario!("scenarios/second_ensemble.txt")),
     ("scaled_out", scenario!("scenarios/scaled_out.txt")),
     ("two_sites", scenario!("scenarios/two_sites.txt")),
+    ("idle_connection_dropped", scenario!("scenarios/idle_connection_dropped.txt")),
+    ("tcp_keep_alive", scenario!("scenarios/tcp_keep_alive.txt")),
     ("paused_holder", scenario!("scenarios/paused_holder.txt")),
     ("paused_holder_no_fencing", scenario!("scenarios/paused_holder_no_fencing.txt")),
     ("ephemeral_for_ever", scenario!("scenarios/ephemeral_for_ever.txt")),
@@ -55,6 +61,10 @@ const SCENARIOS: &[(&str, &str)] = &[
     ("half_a_multi", scenario!("scenarios/half_a_multi.txt")),
     ("missed_while_away", scenario!("scenarios/missed_while_away.txt")),
     ("closed_quietly", scenario!("scenarios/closed_quietly.txt")),
+    ("second_event_lost", scenario!("scenarios/second_event_lost.txt")),
+    ("no_failover", scenario!("scenarios/no_failover.txt")),
+    ("request_hangs", scenario!("scenarios/request_hangs.txt")),
+    ("pings_overtake", scenario!("scenarios/pings_overtake.txt")),
     ("instance_dies", scenario!("scenarios/instance_dies.txt")),
     ("third_cut_off", scenario!("scenarios/third_cut_off.txt")),
     ("retry_storm", scenario!("scenarios/retry_storm.txt")),
@@ -90,6 +100,8 @@ const NAMES: [(&str, &str); 10] = [
 ];
 
 impl Describe for ZooKeeper {
+    const FUZZ_STOP: bool = true;
+    const FUZZ_FORGET: bool = true;
     const HOLDS_FOR: &'static str = "session_timeout";
     const LEADS_BY: &'static str = "the highest epoch wins, then the highest zxid, then the highest server id";
     const ROLES: &'static [&'static str] = &[
@@ -104,7 +116,7 @@ impl Describe for ZooKeeper {
         &[input::COMMANDS, zab::RECONFIG_COMMANDS, services::COMMANDS];
     const SCENARIOS: &'static [(&'static str, &'static str)] = SCENARIOS;
 
-    const STORES: &'static [Store] = beside::STORES;
+    const STORES: &'static [Store] = store::STORES;
 
     fn copies(world: &World<Self>) -> Vec<u64> {
         let servers = world.roster().ids().filter_map(|id| match world.node(id) {
@@ -170,29 +182,40 @@ impl Describe for ZooKeeper {
             Timer::Retry => Some(Limit::fixed("the next server is tried")),
             Timer::Write(_) => Some(Limit::fixed("the write to the resource times out")),
             Timer::ReadOnly => Some(Limit::fixed("read-only mode starts")),
-            Timer::Look | Timer::Ping | Timer::Seek | Timer::Service(_) => None,
+            Timer::Cleanup => Some(Limit::fixed("pending requests fail with ConnectionLoss")),
+            Timer::SessionLost => Some(Limit::new("Curator gives up the session", "session_timeout")),
+            Timer::Recipe(_) => Some(Limit::fixed("Curator tries the request")),
+            Timer::SessionCheck | Timer::Ping | Timer::Isro | Timer::Service(_) => None,
         })
     }
 
     fn waits(world: &World<Self>) -> Vec<WaitsFor> {
         let mut waits = Vec::new();
         for (id, client) in clients(world) {
-            let asked = client
-                .asked
-                .first()
-                .map(|asked| text!("a reply to `{request}`", request = Text::verbatim(&asked.call)));
-            waits.extend(asked.map(|what| WaitsFor::new(id, what, [client.home])));
-            for line in &client.lines {
-                let Phase::Waiting(path) = &line.phase else { continue };
+            let server = client.connection.server;
+            let is_sent = client.queue.first().map_or(client.session.is_connected(), |packet| packet.is_sent);
+            let has_pending_recipe = client.recipes.iter().any(|recipe| recipe.operation.is_some());
+            match client.queue.first() {
+                Some(packet) if is_sent => {
+                    let what = text!("a reply to `{request}`", request = Text::verbatim(&packet.call));
+                    waits.push(WaitsFor::new(id, what, [server]));
+                }
+                packet if !is_sent && (packet.is_some() || has_pending_recipe) => {
+                    waits.push(WaitsFor::new(id, text!("a connection to the ensemble"), [server]));
+                }
+                _ => {}
+            }
+            for recipe in &client.recipes {
+                let Phase::Waiting(path) = &recipe.phase else { continue };
                 let own = clients(world).find(|(_, other)| {
-                    other.lines.iter().any(|line| line.own.as_ref().is_some_and(|(own, _)| own == path))
+                    other.recipes.iter().any(|recipe| recipe.znode.as_ref().is_some_and(|(own, _)| own == path))
                 });
-                let name = &line.name;
-                let what = match line.aim {
-                    Aim::Lead => text!("leader latch {name}"),
-                    Aim::Meet(_) => text!("barrier {name}"),
-                    Aim::Take => text!("an item in queue {name}"),
-                    Aim::Lock | Aim::Share | Aim::Join => text!("lock {name}"),
+                let name = &recipe.name;
+                let what = match recipe.kind {
+                    Kind::LeaderLatch => text!("leader latch {name}"),
+                    Kind::Barrier(_) => text!("barrier {name}"),
+                    Kind::Queue => text!("an item in queue {name}"),
+                    Kind::Lock | Kind::ReadLock | Kind::Group => text!("lock {name}"),
                 };
                 waits.push(WaitsFor::new(id, what, own.map(|(id, _)| id)));
             }
@@ -210,13 +233,13 @@ impl Describe for ZooKeeper {
         services::describe::tables(world)
     }
 
-    /// Somebody has to ask for something.
+    /// Fuzzing needs at least one client.
     fn is_proper(settings: &Settings) -> bool {
         settings.number("clients") > 0
     }
 
     fn said(operation: &Operation, answer: Option<&Outcome>) -> Option<Said> {
-        beside::said(operation, answer)
+        store::said(operation, answer)
     }
 
     fn verbs(world: &World<Self>, id: NodeId) -> Vec<OwnVerb> {
@@ -247,10 +270,10 @@ impl Describe for ZooKeeper {
     }
 }
 
-/// With whom a client stands.
+/// The server on whose side of a partition a client is drawn.
 fn home(world: &World<ZooKeeper>, client: NodeId) -> Option<NodeId> {
     match world.node(client) {
-        Some(Node::Client(of)) => standing::stands_with(world, client, of.home),
+        Some(Node::Client(of)) => standing::stands_with(world, client, of.connection.server),
         _ => None,
     }
 }
@@ -266,10 +289,9 @@ fn tag(world: &World<ZooKeeper>, body: &Message) -> Tag {
         Message::SetWatches { watches, .. } => {
             (format!("SETWATCHES {}", watches.len()), Shape::Proposal, Fill::Request)
         }
-        Message::AddWatch { path, .. } => (format!("ADDWATCH {path}"), Shape::Proposal, Fill::Request),
         Message::Event { path, .. } => (format!("EVENT {path}"), Shape::Decision, yes),
         Message::Ping | Message::Touch { .. } => ("PING".to_owned(), Shape::Routine, Fill::Request),
-        Message::Pong => ("PONG".to_owned(), Shape::Routine, yes),
+        Message::Pong { .. } => ("PONG".to_owned(), Shape::Routine, yes),
         Message::Revalidate { session, .. } => (format!("REVALIDATE {session}"), Shape::Proposal, Fill::Request),
         Message::Revalidated { timeout, .. } => {
             ("REVALIDATED".to_owned(), Shape::Decision, if timeout.is_some() { yes } else { no })

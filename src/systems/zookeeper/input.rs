@@ -1,4 +1,4 @@
-//! What a person can ask of a client: in the words of `zkCli.sh`, and recipes by their names.
+//! Client commands: those of `zkCli.sh`, and the recipes.
 
 use std::fmt;
 
@@ -8,43 +8,39 @@ use sim::random::below;
 use text::{Text, text};
 use zab::{Call, Change, server};
 
-use super::client::line::Aim;
-use super::tree::{Life, Request, Tree};
-use super::watches::Mode;
+use super::client::recipe::Kind;
+use super::tree::{Life, Request, Tree, validate_path};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Input {
-    Ask(Call<Tree>),
-    /// Set, or created where there is nothing.
+    Call(Call<Tree>),
+    /// Sets the znode, or creates it.
     Put {
         path: Word,
         data: Word,
     },
-    /// A watch that stays.
-    Watch {
-        path: Word,
-        mode: Mode,
-    },
-    /// A copy that follows: of a node's children, or of its data.
-    Follow {
+    /// Caches a znode's children or data.
+    Cache {
         path: Word,
         children: bool,
     },
-    Enter(Aim, Word),
-    Leave(Word),
-    /// To the resource, by right of a lock.
+    Acquire(Kind, Word),
+    Release(Word),
+    /// Writes to the resource with the fencing token of this lock.
     Write {
         lock: Word,
         value: Word,
     },
-    /// End the session.
+    /// Closes the session.
     Close,
     Use(NodeId),
-    /// Of a caller or an instance.
+    /// SIGTERM, from the script command `stop`.
+    Stop,
+    /// A command for a caller or an instance.
     Service(services::Input),
 }
 
-const MORE: &str = "`put x 1`, `register web`, `lookup web`, `lock printer`, `unlock printer`, \
+const OTHER_COMMANDS: &str = "`put x 1`, `register web`, `lookup web`, `lock printer`, `unlock printer`, \
                     `share printer`, `lead app`, `meet 3 start`, `join web`, `take jobs`, `leave printer`, \
                     `write printer page`, `follow /web`, `track /config`, `addWatch /x`, `reconfig add n4`, `sync`, \
                     `close`, `use n2`";
@@ -54,7 +50,7 @@ pub const COMMANDS: &[(&str, &str)] = &[
     ("c1 create -e /x 1", "Create an ephemeral znode"),
     ("c1 create -s /jobs/j- 1", "Create a sequential znode; can be combined with -e"),
     ("c1 create -c /x", "Create a container znode, deleted after its last child"),
-    ("c1 create -t 5000 /x", "Create a znode with a TTL in milliseconds"),
+    ("c1 create -t 5000 /x", "Create a znode with a TTL in milliseconds; needs the option extended_types"),
     ("c1 set /x 2", "Set the data of a znode"),
     ("c1 set -v 0 /x 2", "Set the data only if the version matches"),
     ("c1 get /x", "Read the data of a znode from the client's server"),
@@ -85,55 +81,64 @@ pub const COMMANDS: &[(&str, &str)] = &[
     ("c1 track /config", "Cache the data of a znode and refresh it on each watch event"),
 ];
 
-/// A key of another store as a path.
-fn rooted(key: &str) -> String {
+/// Converts a key or a recipe's name to an absolute path.
+pub fn absolute(key: &str) -> String {
     if key.starts_with('/') { key.to_owned() } else { format!("/{key}") }
 }
 
-fn ask(request: Request) -> Input {
-    Input::Ask(Call::Op(request.into()))
+/// `/printer` and `printer` name the same lock.
+fn recipe_name(name: &str) -> Word {
+    name.strip_prefix('/').unwrap_or(name).into()
+}
+
+fn call(request: Request) -> Input {
+    Input::Call(Call::Op(request.into()))
 }
 
 impl Input {
     /// # Errors
-    /// A sentence that says what is understood.
+    /// The text is not a valid command. The message lists valid ones.
     pub fn parse(text: &str) -> Result<Input, Text> {
         if let Some(input) = services::Input::parse(text) {
             return input.map(Input::Service);
         }
         let words: Vec<&str> = text.split_whitespace().collect();
-        let path = |path: &str| Request::parse(&format!("get {path}")).map(|_| Word::from(path));
+        let path = |path: &str| validate_path(path, false).map(|()| Word::from(path));
+        let acquire =
+            |kind, name: &str| path(&format!("{}/x", absolute(name))).map(|_| Input::Acquire(kind, recipe_name(name)));
         Ok(match words[..] {
-            // What other stores and registries call so.
-            ["put", key, data] => Input::Put { path: path(&rooted(key))?, data: data.into() },
-            ["get", key] if !key.starts_with('/') => ask(Request::Get { path: path(&rooted(key))?, watch: false }),
-            ["register", name] => Input::Enter(Aim::Join, name.into()),
-            ["lookup", name] => ask(Request::Children { path: path(&rooted(name))?, watch: false }),
-            ["unlock", name] => Input::Leave(name.into()),
-            ["lock", name] => Input::Enter(Aim::Lock, name.into()),
-            ["share", name] => Input::Enter(Aim::Share, name.into()),
-            ["lead", name] => Input::Enter(Aim::Lead, name.into()),
-            ["join", name] => Input::Enter(Aim::Join, name.into()),
-            ["take", name] => Input::Enter(Aim::Take, name.into()),
+            // Commands that other stores and registries share.
+            ["put", key, data] => Input::Put { path: path(&absolute(key))?, data: data.into() },
+            ["get", key] if !key.starts_with('/') => call(Request::Get { path: path(&absolute(key))?, watch: false }),
+            ["register", name] => acquire(Kind::Group, name)?,
+            ["lookup", name] => call(Request::Children { path: path(&absolute(name))?, watch: false }),
+            ["unlock", name] => Input::Release(recipe_name(name)),
+            ["lock", name] => acquire(Kind::Lock, name)?,
+            ["share", name] => acquire(Kind::ReadLock, name)?,
+            ["lead", name] => acquire(Kind::LeaderLatch, name)?,
+            ["join", name] => acquire(Kind::Group, name)?,
+            ["take", name] => acquire(Kind::Queue, name)?,
             ["meet", count, name] => {
                 let count = count
                     .parse()
                     .map_err(|_| text!("invalid number `{count}`: expected a command such as `meet 3 start`"))?;
-                Input::Enter(Aim::Meet(count), name.into())
+                acquire(Kind::Barrier(count), name)?
             }
-            ["leave", name] => Input::Leave(name.into()),
-            ["write", lock, value] => Input::Write { lock: lock.into(), value: value.into() },
-            ["follow", at] => Input::Follow { path: path(at)?, children: true },
-            ["track", at] => Input::Follow { path: path(at)?, children: false },
-            ["addWatch", at] => Input::Watch { path: path(at)?, mode: Mode::Recursive },
-            ["addWatch", "-m", "PERSISTENT", at] => Input::Watch { path: path(at)?, mode: Mode::Persistent },
-            ["sync"] => Input::Ask(Call::Sync),
+            ["leave", name] => Input::Release(recipe_name(name)),
+            ["write", lock, value] => Input::Write { lock: recipe_name(lock), value: value.into() },
+            ["follow", at] => Input::Cache { path: path(at)?, children: true },
+            ["track", at] => Input::Cache { path: path(at)?, children: false },
+            ["addWatch", at] | ["addWatch", "-m", "PERSISTENT_RECURSIVE", at] => {
+                call(Request::AddWatch { path: path(at)?, is_recursive: true })
+            }
+            ["addWatch", "-m", "PERSISTENT", at] => call(Request::AddWatch { path: path(at)?, is_recursive: false }),
+            ["sync"] => Input::Call(Call::Sync),
             ["close"] => Input::Close,
-            ["reconfig", ..] => Input::Ask(Call::Reconfig(Change::parse(&words[1..].join(" "))?)),
+            ["reconfig", ..] => Input::Call(Call::Reconfig(Change::parse(&words[1..].join(" "))?)),
             ["use", name] => Input::Use(server(name)?),
-            _ => Request::parse(text)
-                .map(ask)
-                .map_err(|why| text!("{why}; other commands are {commands}", commands = Text::verbatim(MORE)))?,
+            _ => Request::parse(text).map(call).map_err(|why| {
+                text!("{why}; other commands are {commands}", commands = Text::verbatim(OTHER_COMMANDS))
+            })?,
         })
     }
 }
@@ -141,15 +146,14 @@ impl Input {
 impl fmt::Display for Input {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Input::Ask(call) => call.fmt(f),
+            Input::Call(call) => call.fmt(f),
             Input::Put { path, data } => write!(f, "put {path} {data}"),
-            Input::Watch { path, mode: Mode::Persistent } => write!(f, "addWatch -m PERSISTENT {path}"),
-            Input::Watch { path, .. } => write!(f, "addWatch {path}"),
-            Input::Follow { path, children } => write!(f, "{} {path}", if *children { "follow" } else { "track" }),
-            Input::Enter(aim, name) => write!(f, "{aim} {name}"),
-            Input::Leave(name) => write!(f, "leave {name}"),
+            Input::Cache { path, children } => write!(f, "{} {path}", if *children { "follow" } else { "track" }),
+            Input::Acquire(kind, name) => write!(f, "{kind} {name}"),
+            Input::Release(name) => write!(f, "leave {name}"),
             Input::Write { lock, value } => write!(f, "write {lock} {value}"),
             Input::Close => f.write_str("close"),
+            Input::Stop => f.write_str("stop"),
             Input::Use(server) => write!(f, "use n{}", server.0 + 1),
             Input::Service(input) => input.fmt(f),
         }
@@ -161,6 +165,8 @@ pub const WORKLOADS: &[(&str, &str)] = &[
     ("reads", "reads one of three znodes, setting a watch half of the time"),
     ("mixed", "half puts, half gets"),
     ("watchers", "watches a shared znode and sets it with every fourth request"),
+    ("pairs", "caches znodes, and creates or deletes two of them in one multi"),
+    ("subtree", "adds a persistent recursive watch, and writes below it"),
     ("locks", "acquires a lock, writes to the resource four times, and releases the lock"),
     ("members", "joins and leaves a group (an ephemeral znode)"),
     ("numbered", "creates sequential znodes, deletes some, and lists them"),
@@ -176,58 +182,70 @@ pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<I
     let own = format!("/{}", char::from(b'a' + (client.0 % 26) as u8));
     Some(match kind {
         "writes" => match ordinal % 4 {
-            1 => ask(Request::create(&node, &value, Life::Persistent)),
-            0 => ask(Request::Delete { path: node, version: None }),
-            _ => ask(Request::Set { path: node, data: value, version: None }),
+            1 => call(Request::create(&node, &value, Life::Persistent)),
+            0 => call(Request::Delete { path: node, version: None }),
+            _ => call(Request::Set { path: node, data: value, version: None }),
         },
-        "reads" => ask(Request::Get { path: node, watch: bits & 8 == 0 }),
-        "mixed" if bits & 4 == 0 => ask(Request::Get { path: node, watch: false }),
+        "reads" => call(Request::Get { path: node, watch: bits & 8 == 0 }),
+        "mixed" if bits & 4 == 0 => call(Request::Get { path: node, watch: false }),
         "mixed" => Input::Put { path: node, data: value },
         "watchers" => match ordinal % 4 {
-            1 => ask(Request::create("/x", &value, Life::Persistent)),
-            0 => ask(Request::Set { path: "/x".into(), data: value, version: None }),
-            _ => ask(Request::Get { path: "/x".into(), watch: true }),
+            1 => call(Request::create("/x", &value, Life::Persistent)),
+            0 => call(Request::Set { path: "/x".into(), data: value, version: None }),
+            _ => call(Request::Get { path: "/x".into(), watch: true }),
+        },
+        "pairs" => {
+            let both = |request: &dyn Fn(&str) -> Request| call(Request::Multi(vec![request("/x"), request("/y")]));
+            match ordinal % 4 {
+                0 => both(&|path| Request::create(path, &value, Life::Persistent)),
+                1 => both(&|path| Request::Delete { path: path.into(), version: None }),
+                _ => Input::Cache { path: ["/", "/x", "/y"][below(bits, 3) as usize].into(), children: true },
+            }
+        }
+        "subtree" => match ordinal % 4 {
+            1 => call(Request::AddWatch { path: "/".into(), is_recursive: true }),
+            _ => Input::Put { path: node, data: value },
         },
         "locks" => match ordinal % 6 {
-            1 => Input::Enter(Aim::Lock, "printer".into()),
-            0 => Input::Leave("printer".into()),
+            1 => Input::Acquire(Kind::Lock, "printer".into()),
+            0 => Input::Release("printer".into()),
             _ => Input::Write { lock: "printer".into(), value },
         },
-        "voters" if ordinal.is_multiple_of(4) => Input::Ask(Call::Reconfig(Change::drawn(bits))),
-        "voters" => ask(Request::create(&node, &value, Life::Persistent)),
-        "members" if ordinal % 2 == 1 => Input::Enter(Aim::Join, "web".into()),
-        "members" => Input::Leave("web".into()),
+        "voters" if ordinal.is_multiple_of(4) => Input::Call(Call::Reconfig(Change::random(bits))),
+        "voters" => call(Request::create(&node, &value, Life::Persistent)),
+        "members" if ordinal % 2 == 1 => Input::Acquire(Kind::Group, "web".into()),
+        "members" => Input::Release("web".into()),
         "numbered" => match ordinal % 5 {
-            1 => ask(Request::create("/n", "", Life::Persistent)),
+            1 => call(Request::create("/n", "", Life::Persistent)),
             4 => {
                 let path = format!("/n/i-{:010}", ordinal / 5).into();
-                ask(Request::Delete { path, version: None })
+                call(Request::Delete { path, version: None })
             }
-            0 => ask(Request::Children { path: "/n".into(), watch: true }),
+            0 => call(Request::Children { path: "/n".into(), watch: true }),
             _ => {
-                ask(Request::Create { path: "/n/i-".into(), data: value, life: Life::Persistent, is_sequential: true })
+                call(Request::Create { path: "/n/i-".into(), data: value, life: Life::Persistent, is_sequential: true })
             }
         },
-        "together" if ordinal == 1 => ask(Request::create(&own, "", Life::Persistent)),
+        "together" if ordinal == 1 => call(Request::create(&own, "", Life::Persistent)),
         "together" => {
             let set = Request::Set { path: own.clone().into(), data: value, version: None };
             let version = if bits & 1 == 0 { 0 } else { u32::MAX };
-            ask(Request::Multi(vec![
+            call(Request::Multi(vec![
                 set,
                 Request::Set { path: own.into(), data: "".into(), version: (version > 0).then_some(version) },
             ]))
         }
         "registry" => match ordinal % 4 {
-            1 => Input::Enter(Aim::Join, "web".into()),
+            1 => Input::Acquire(Kind::Group, "web".into()),
             0 => Input::Close,
-            _ => ask(Request::Children { path: "/web".into(), watch: true }),
+            _ => call(Request::Children { path: "/web".into(), watch: true }),
         },
         "movers" => match ordinal % 5 {
             1 => Input::Use(NodeId(below(bits, 3) as u16)),
             0 => Input::Close,
             _ => {
                 let path = format!("{own}-").into();
-                ask(Request::Create { path, data: value, life: Life::Ephemeral, is_sequential: true })
+                call(Request::Create { path, data: value, life: Life::Ephemeral, is_sequential: true })
             }
         },
         _ => return None,
@@ -275,6 +293,14 @@ mod tests {
             "use c1",
             "meet many x",
             "ls -q /",
+            "get /a/../b",
+            "create /a/.",
+            "create /a\u{1f}",
+            "create -c -e /x",
+            "create -c -s /x",
+            "create -e -t 5 /x",
+            "create -t 0 /x",
+            "lock a//b",
         ] {
             assert!(Input::parse(wrong).is_err(), "{wrong}");
         }

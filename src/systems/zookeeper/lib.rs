@@ -1,9 +1,8 @@
-//! ZooKeeper: a small tree that a few servers keep alike, sessions that end when their clients are not heard from, and watches
-//! that tell of a change. Locks, leaders and registries are what clients make of it.
+//! ZooKeeper: a replicated tree of znodes, sessions that expire without heartbeats, and watches. Locks, leader election and
+//! service discovery are client-side recipes.
 //!
-//! # What is in the log, and what is not
-//! *In it*: every change of the tree, and the beginning and end of every session, which takes its ephemeral nodes along. *Not in
-//! it*: when a session ends. Only the leader's clock knows, and a new leader gives each its full time again.
+//! Changes to the tree and the start and end of each session are transactions. Session deadlines are not: only the leader tracks
+//! them, and a new leader restarts them.
 //!
 //! `docs/systems/zookeeper.md` lists the differences from ZooKeeper, the validation, and common misconceptions.
 
@@ -30,8 +29,8 @@ use std::fmt;
 use machines::key_value::Word;
 use services::Services;
 use sim::{
-    Claim, Context, Embeds, Event, Flaw, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Roster, Route, Settings,
-    Setup, Witness,
+    Claim, Context, Embeds, Event, Flaw, InvalidSetting, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Roster,
+    Route, Settings, Setup, Witness,
 };
 use text::{Text, text};
 use zab::{Call, Zab, Zxid};
@@ -46,7 +45,7 @@ use tree::{Body, Tree};
 /// The replicated tree.
 type Log = Zab<Tree>;
 
-/// The system, as a type.
+/// The ZooKeeper system.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct ZooKeeper;
 
@@ -55,7 +54,7 @@ pub enum Role {
     Server,
     Client,
     Resource,
-    /// A client that also takes part in a service.
+    /// A client that also runs a service instance, a caller or a scaler.
     Service(services::Role),
 }
 
@@ -63,34 +62,40 @@ pub enum Role {
 pub enum Timer {
     Zab(zab::Timer),
     Service(services::Timer),
-    /// Server: half a tick has passed.
-    Look,
-    /// Server: there was no leader for long enough.
+    /// Server: report heartbeats and expire sessions, every half tick.
+    SessionCheck,
+    /// Server: the election has lasted long enough to enter read-only mode.
     ReadOnly,
-    /// Client: time to say that it is there.
+    /// Client: a ping is due.
     Ping,
-    /// Client: its server is silent.
+    /// Client: the read timeout or the connect timeout.
     Read,
-    /// Client: time to try another server.
+    /// Client: the backoff before the next connection attempt is over.
     Retry,
-    /// Client: time to ask another server whether it also writes.
-    Seek,
-    /// Client: the resource has not answered this write.
+    /// Client: probe the next server for read-write mode.
+    Isro,
+    /// Client: the sleep after closing a socket is over.
+    Cleanup,
+    /// Client: Curator has been suspended for the session timeout.
+    SessionLost,
+    /// Client: this recipe stops waiting for a connection, or retries.
+    Recipe(u64),
+    /// Client: this write to the resource times out.
     Write(u64),
 }
 
-/// What a client does, for its history.
+/// An operation in a client's history.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Operation {
-    Ask(Call<Tree>),
-    /// As other stores have it.
+    Call(Call<Tree>),
+    /// Sets the znode, or creates it.
     Put {
         path: Word,
         data: Word,
     },
-    /// To be first in a line, in the words of its recipe.
-    Enter(client::line::Aim, Word),
-    Leave(Word),
+    /// Starts a recipe: acquires a lock, joins a group, and so on.
+    Acquire(client::recipe::Kind, Word),
+    Release(Word),
     Write {
         lock: Word,
         value: Word,
@@ -101,8 +106,8 @@ pub enum Operation {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Outcome {
     Tree(Body),
-    /// By this transaction.
-    First(Zxid),
+    /// The zxid that created the recipe's znode, which is its fencing token.
+    Acquired(Zxid),
     Service(services::Answer),
     Ok,
 }
@@ -110,10 +115,10 @@ pub enum Outcome {
 impl fmt::Display for Operation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Operation::Ask(call) => call.fmt(f),
+            Operation::Call(call) => call.fmt(f),
             Operation::Put { path, data } => write!(f, "put {path} {data}"),
-            Operation::Enter(aim, name) => write!(f, "{aim} {name}"),
-            Operation::Leave(name) => write!(f, "leave {name}"),
+            Operation::Acquire(kind, name) => write!(f, "{kind} {name}"),
+            Operation::Release(name) => write!(f, "leave {name}"),
             Operation::Write { lock, value } => write!(f, "write {lock} {value}"),
             Operation::Service(operation) => operation.fmt(f),
         }
@@ -125,7 +130,7 @@ impl Outcome {
     pub fn text(&self) -> Text {
         match self {
             Outcome::Tree(body) => body.text(),
-            Outcome::First(zxid) => Text::data(format!("#{zxid}")),
+            Outcome::Acquired(zxid) => Text::data(format!("#{zxid}")),
             Outcome::Service(answer) => Text::data(answer),
             Outcome::Ok => text!("ok"),
         }
@@ -171,7 +176,7 @@ impl Kinds for ZooKeeper {
         match message {
             Message::Zab(message) => <Log as Kinds>::routine(message),
             Message::Service(message) => message.is_traffic(),
-            Message::Ping | Message::Pong | Message::Touch { .. } => true,
+            Message::Ping | Message::Pong { .. } | Message::Touch { .. } => true,
             _ => false,
         }
     }
@@ -188,12 +193,15 @@ impl Kinds for ZooKeeper {
         match timer {
             Timer::Zab(timer) => <Log as Kinds>::timer_name(timer),
             Timer::Service(timer) => <Services as Kinds>::timer_name(timer),
-            Timer::Look => "session check".to_owned(),
+            Timer::SessionCheck => "session check".to_owned(),
             Timer::ReadOnly => "read-only".to_owned(),
             Timer::Ping => "ping".to_owned(),
             Timer::Read => "read timeout".to_owned(),
             Timer::Retry => "retry".to_owned(),
-            Timer::Seek => "isro".to_owned(),
+            Timer::Isro => "isro".to_owned(),
+            Timer::Cleanup => "cleanup".to_owned(),
+            Timer::SessionLost => "session lost".to_owned(),
+            Timer::Recipe(id) => format!("recipe {id}"),
             Timer::Write(number) => format!("write {number}"),
         }
     }
@@ -213,7 +221,7 @@ impl Embeds<Log> for ZooKeeper {
     }
 
     fn operation(child: Call<Tree>) -> Operation {
-        Operation::Ask(child)
+        Operation::Call(child)
     }
 
     fn answer(child: Body) -> Outcome {
@@ -255,7 +263,7 @@ impl zab::Replicated for ZooKeeper {
     }
 }
 
-/// An event as a server's replica perceives it; none if it is for others.
+/// Converts an event for the embedded Zab server; None if it is not for Zab.
 fn zab_event(event: Event<ZooKeeper>) -> Option<Event<Log>> {
     Some(match event {
         Event::Timer(Timer::Zab(timer)) => Event::Timer(timer),
@@ -293,6 +301,10 @@ impl Protocol for ZooKeeper {
 
     fn claims() -> &'static [Claim<Self>] {
         &invariants::CLAIMS
+    }
+
+    fn validate(settings: &Settings) -> Result<(), InvalidSetting> {
+        Config::new(settings).zab.validate()
     }
 
     fn configure(settings: &Settings) -> Config {
@@ -336,6 +348,10 @@ impl Protocol for ZooKeeper {
 
     fn parse_input(text: &str) -> Result<Input, Text> {
         Input::parse(text)
+    }
+
+    fn stop_input() -> Option<Input> {
+        Some(Input::Stop)
     }
 
     fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Input> {

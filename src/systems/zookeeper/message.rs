@@ -1,50 +1,49 @@
-//! What servers, clients and the resource say beside Zab.
+//! The messages of servers, clients and the resource, in addition to Zab's.
 
 use machines::key_value::Word;
 use services::Services;
 use sim::joined;
 use sim::{Kinds, NodeId, Route, Span};
-use zab::Zxid;
+use zab::{Call, Zxid};
 
 use super::Log;
-use super::tree::{Tree, What};
+use super::tree::{Request, Tree, What};
 use super::watches::Mode;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Message {
     Zab(zab::Message<Tree>),
     Service(services::Message),
-    /// Client: I had this session, and have seen so much.
+    /// Client to server: a `ConnectRequest` for an existing session.
     Resume {
         session: u64,
         last_zxid_seen: Zxid,
     },
-    /// It goes on; without a time-out it is over.
+    /// The `ConnectResponse`. No timeout means that the session has expired.
     Resumed {
         timeout: Option<Span>,
     },
-    /// The watches of a client that comes from elsewhere.
+    /// Restores a client's watches after a reconnect.
     SetWatches {
         last_zxid_seen: Zxid,
         watches: Vec<(Word, Mode)>,
     },
-    AddWatch {
-        path: Word,
-        mode: Mode,
-    },
-    /// What happened at a path that is watched.
+    /// A watch event.
     Event {
         path: Word,
         event_type: What,
         zxid: Zxid,
     },
     Ping,
-    Pong,
-    /// Server to leader: the clients of these sessions were heard from.
+    /// The reply to a ping, with the server's last applied zxid.
+    Pong {
+        zxid: Zxid,
+    },
+    /// Learner to leader: these sessions sent a heartbeat.
     Touch {
         sessions: Vec<u64>,
     },
-    /// Server to leader and back: a client says that it has this session.
+    /// Learner to leader: a client wants to resume this session.
     Revalidate {
         session: u64,
         client: NodeId,
@@ -53,22 +52,21 @@ pub enum Message {
         client: NodeId,
         timeout: Option<Span>,
     },
-    /// Leader to server: the session of a write has gone elsewhere (`KeeperException.SessionMovedException`).
+    /// Leader to learner: a write was rejected because its session has moved (`SessionMovedException`).
     SessionMoved {
         client: NodeId,
     },
-    /// Client to another server: do you also write (`isro`)?
+    /// The four-letter command `isro`.
     IsReadOnly,
     Mode {
         writes: bool,
     },
-    /// To the resource, with the transaction by which its sender has the lock.
+    /// Client to resource, with the fencing token of the client's lock.
     Write {
         number: u64,
         token: u64,
         value: Word,
     },
-    /// Whether it was taken.
     Written {
         number: u64,
         is_accepted: bool,
@@ -103,15 +101,19 @@ pub const MESSAGES: [&str; WITHOUT_SERVICES.len() + services::message::MESSAGES.
 impl Message {
     pub fn kind(&self) -> u8 {
         let own = match self {
+            Message::Zab(zab::Message::ClientRequest { call: Call::Op(txn), .. })
+                if matches!(txn.request, Request::AddWatch { .. }) =>
+            {
+                3
+            }
             Message::Zab(message) => return message.kind(),
             Message::Service(message) => return WITHOUT_SERVICES.len() as u8 + message.kind(),
             Message::Resume { .. } => 0,
             Message::Resumed { .. } => 1,
             Message::SetWatches { .. } => 2,
-            Message::AddWatch { .. } => 3,
             Message::Event { .. } => 4,
             Message::Ping => 5,
-            Message::Pong => 6,
+            Message::Pong { .. } => 6,
             Message::Touch { .. } => 7,
             Message::Revalidate { .. } => 8,
             Message::Revalidated { .. } => 9,
@@ -124,7 +126,7 @@ impl Message {
         ZABS.len() as u8 + own
     }
 
-    /// A client has one connection for all that it asks and hears; servers speak to their leader over Zab's.
+    /// A client uses one connection for requests and events. Session messages between servers use Zab's quorum connection.
     pub fn route(&self) -> Route {
         match self {
             Message::Zab(message) => Route::Stream(message.channel()),

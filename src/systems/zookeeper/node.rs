@@ -1,4 +1,4 @@
-//! A node in its role.
+//! Dispatches events to a server, a client or the resource.
 
 use services::{Part, Served};
 use sim::Event;
@@ -24,7 +24,7 @@ impl Node {
             Role::Resource => Node::Resource(Box::new(Resource::boot(config))),
             Role::Service(role) => {
                 let mut client = Client::boot(config, ctx);
-                client.take_part(role, ctx);
+                client.host(role, ctx);
                 Node::Client(Box::new(client))
             }
         }
@@ -38,7 +38,7 @@ impl Node {
         }
     }
 
-    /// Whether its host takes a connection.
+    /// Whether the node accepts connections on `channel`.
     pub fn listens(&self, channel: u8) -> bool {
         match self {
             Node::Server(server) => server.zab.listens(channel),
@@ -49,7 +49,7 @@ impl Node {
         }
     }
 
-    /// Of a server what replicates the tree.
+    /// The Zab server, if this node is a server.
     pub fn zab(&self) -> Option<&Replica> {
         match self {
             Node::Server(server) => Some(&server.zab),

@@ -1,4 +1,4 @@
-//! The protected resource: a write comes with the zxid by which its sender has the lock.
+//! The protected resource. Each write carries a fencing token: the zxid that created the writer's lock znode.
 
 use machines::fence::Fence;
 use sim::Event;
@@ -6,7 +6,7 @@ use text::Text;
 use zab::Zxid;
 
 use super::message::Message;
-use super::{Config, Ctx, Output, ZooKeeper, config};
+use super::{Config, Ctx, Input, Output, ZooKeeper, config};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Resource {
@@ -34,6 +34,7 @@ impl Resource {
                 ctx.mark_as(milestone, template, [from.into(), format!("#{}", Zxid::of_number(token)).into()]);
                 ctx.send(from, Message::Written { number, is_accepted });
             }
+            Event::Input(Input::Stop) => ctx.exit(),
             Event::Input(input) => {
                 ctx.note(
                     "{0} is a resource; `{1}` is a client command",

@@ -1,4 +1,4 @@
-//! A server: Zab over the tree, and around it what is not in the log: who is connected, who watches, and when sessions end.
+//! A server: Zab replicating the tree, plus the state that is not replicated: connections, watches and session deadlines.
 
 mod read_only;
 
@@ -12,17 +12,17 @@ use zab::message::{CLIENT, Write};
 use zab::{Call, Zab, Zxid};
 
 pub use self::read_only::ReadOnly;
-use super::client::serving;
+use super::client::registry;
 use super::message::Message;
 use super::tracker::Tracker;
 use super::tree::{Body, Change, Request, Tree, Txn, What};
 use super::watches::{Mode, Watches};
-use super::{Config, Ctx, Log, Output, Timer, ZooKeeper, config};
+use super::{Config, Ctx, Input, Log, Output, Timer, ZooKeeper, config};
 
 pub type Replica = zab::server::Server<Tree>;
 
-/// How often the leader looks for nodes that outlived their time (`znode.container.checkIntervalMs`).
-const SWEEP: Span = Span::seconds(60);
+/// How often the leader deletes empty containers and expired TTL znodes (`znode.container.checkIntervalMs`).
+const CONTAINER_CHECK_INTERVAL: Span = Span::seconds(60);
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Server {
@@ -30,14 +30,16 @@ pub struct Server {
     pub zab: Replica,
     pub tracker: Tracker,
     pub watches: Watches,
-    /// The sessions of those who are connected here, and whether each was heard from since the leader was told.
+    /// For each connected client, its session and whether it sent anything since the last report to the leader.
     clients: LiteMap<NodeId, (u64, bool)>,
-    /// Reads that leave a watch once they are answered.
-    wanted: Vec<(NodeId, u64, Request)>,
-    /// It leads, by its own belief.
+    /// Pending reads that set a watch when they are answered, by client and xid.
+    pending_watches: Vec<(NodeId, u64, Request)>,
+    /// Unanswered pings, each with the xid of the request that it waits behind.
+    pings: Vec<(NodeId, Option<u64>)>,
+    /// This server believes that it is the established leader.
     pub leads: bool,
     pub read_only: ReadOnly,
-    swept: Time,
+    last_container_check: Time,
 }
 
 impl Server {
@@ -45,81 +47,99 @@ impl Server {
         let mut replica = None;
         ctx.embed::<Zab<Tree>>(|ctx| replica = Some(Replica::boot(config.zab, stable, ctx)), |_, _| {});
         let Some(zab) = replica else { unreachable!("a child that is embedded steps") };
-        ctx.set_timer(Timer::Look, config.half_tick());
+        ctx.set_timer(Timer::SessionCheck, config.half_tick());
         Server {
             config,
             zab,
             tracker: Tracker::default(),
             watches: Watches::default(),
             clients: LiteMap::new(),
-            wanted: Vec::new(),
+            pending_watches: Vec::new(),
+            pings: Vec::new(),
             leads: false,
             read_only: ReadOnly::default(),
-            swept: Time::ZERO,
+            last_container_check: Time::ZERO,
         }
     }
 
     pub fn step(&mut self, event: Event<ZooKeeper>, ctx: &mut Ctx<'_>) {
         match event {
             Event::Message { from, body } => self.on_message(from, body, ctx),
-            Event::Timer(Timer::Look) => self.look(ctx),
+            Event::Timer(Timer::SessionCheck) => self.check_sessions(ctx),
             Event::Timer(Timer::ReadOnly) => self.on_no_leader(ctx),
+            // ZooKeeper has no shutdown hook: it neither hands over leadership nor closes sessions.
+            Event::Input(Input::Stop) => return ctx.exit(),
             Event::Input(input) => {
                 ctx.note("{0} is a server; `{1}` is a client command", [ctx.me().into(), Text::verbatim(input).into()]);
             }
             event => {
                 if let Event::Lost { peer, channel: CLIENT, .. } = &event {
-                    self.forget(*peer);
+                    self.remove_client(*peer);
                 }
                 match super::zab_event(event) {
-                    Some(event) => self.run(ctx, |zab, ctx| zab.step(event, ctx)),
+                    Some(event) => self.step_zab(ctx, |zab, ctx| zab.step(event, ctx)),
                     None => ctx.expect(false, "a server received an event meant for another role"),
                 }
             }
         }
-        self.follow(ctx);
+        self.reconcile(ctx);
+        self.answer_pings(ctx);
     }
 
-    fn forget(&mut self, client: NodeId) {
+    /// A ping waits behind its session's earlier requests, like a read (`CommitProcessor.run`).
+    fn answer_pings(&mut self, ctx: &mut Ctx<'_>) {
+        let zab = &self.zab;
+        self.pings.retain(|(client, xid)| {
+            let queue = zab.sessions.get(client);
+            let is_blocked = queue.is_some_and(|queue| queue.iter().any(|pending| Some(pending.xid) == *xid));
+            if !is_blocked {
+                ctx.send(*client, Message::Pong { zxid: zab.applied.zxid });
+            }
+            is_blocked
+        });
+    }
+
+    fn remove_client(&mut self, client: NodeId) {
         self.watches.forget(client);
         self.clients.remove(&client);
-        self.wanted.retain(|(other, ..)| *other != client);
+        self.pending_watches.retain(|(other, ..)| *other != client);
+        self.pings.retain(|(other, _)| *other != client);
     }
 
-    fn hang_up(&mut self, client: NodeId, ctx: &mut Ctx<'_>) {
+    fn close_connection(&mut self, client: NodeId, ctx: &mut Ctx<'_>) {
         ctx.close(client, CLIENT);
         self.zab.sessions.remove(&client);
-        self.forget(client);
+        self.remove_client(client);
     }
 
     fn on_message(&mut self, from: NodeId, body: Message, ctx: &mut Ctx<'_>) {
-        if let Some((_, is_heard)) = self.clients.get_mut(&from) {
-            *is_heard = true;
+        if let Some((_, is_touched)) = self.clients.get_mut(&from) {
+            *is_touched = true;
         }
         match body {
             Message::Zab(zab::Message::ClientRequest { xid, call, last_zxid_seen })
-                if self.read_only == ReadOnly::Serves =>
+                if self.read_only == ReadOnly::Serving =>
             {
-                self.on_ask_read_only(from, xid, call, last_zxid_seen, ctx);
+                self.on_read_only_request(from, xid, call, last_zxid_seen, ctx);
             }
             Message::Zab(mut body) => {
                 if let zab::Message::ClientRequest { xid, call: Call::Op(txn), .. } = &mut body {
-                    self.look_at(from, *xid, txn, ctx);
+                    self.prepare_request(from, *xid, txn, ctx);
                 }
-                if let Some((session, client)) = self.moved_away(from, &body, ctx.me()) {
+                if let Some((session, client)) = self.moved_session(from, &body, ctx.me()) {
                     ctx.note(
                         "{0} rejects a write: session {1} has moved to another server (SessionMoved)",
                         [ctx.me().into(), session.into()],
                     );
                     if client == from {
-                        self.hang_up(client, ctx)
+                        self.close_connection(client, ctx)
                     } else {
                         ctx.send(from, Message::SessionMoved { client })
                     }
                     return;
                 }
                 let event = Event::Message { from, body };
-                self.run(ctx, |zab, ctx| zab.step(event, ctx));
+                self.step_zab(ctx, |zab, ctx| zab.step(event, ctx));
             }
             Message::Resume { session, last_zxid_seen } => self.on_resume(from, session, last_zxid_seen, ctx),
             Message::SetWatches { last_zxid_seen, watches } => {
@@ -132,8 +152,10 @@ impl Server {
                     }
                 }
             }
-            Message::AddWatch { path, mode } => self.watches.add(from, path, mode),
-            Message::Ping => ctx.send(from, Message::Pong),
+            Message::Ping => {
+                let pending = self.zab.sessions.get(&from).and_then(VecDeque::back).map(|pending| pending.xid);
+                self.pings.push((from, pending.filter(|_| !self.config.flaws.pings_overtake)));
+            }
             Message::IsReadOnly => ctx.send(from, Message::Mode { writes: self.zab.is_serving() }),
             Message::Touch { sessions } if self.leads => {
                 for session in sessions {
@@ -142,22 +164,24 @@ impl Server {
             }
             Message::Revalidate { session, client } if self.leads => {
                 let timeout = self.touch(session, ctx);
-                self.tracker.moves(session, from);
+                self.tracker.set_owner(session, from);
                 ctx.send(from, Message::Revalidated { client, timeout });
             }
-            // The leader may be wrong: word of an older connection may have come to it last. Then its client comes back.
-            Message::SessionMoved { client } if self.clients.contains_key(&client) => self.hang_up(client, ctx),
+            // The leader may be wrong, if it revalidated an older connection last. The client then reconnects.
+            Message::SessionMoved { client } if self.clients.contains_key(&client) => {
+                self.close_connection(client, ctx)
+            }
             Message::SessionMoved { .. } => {}
             Message::Revalidated { client, timeout } => self.on_revalidated(client, timeout, ctx),
-            // It does not lead any more, and the client tries another server.
+            // This server is no longer the leader. The client will try another server.
             Message::Touch { .. } | Message::Revalidate { .. } => {}
             _ => ctx.expect(false, "a server received an event meant for another role"),
         }
     }
 
-    /// The session, and the client, of a write that a leader was given too late: it has gone to another server since
-    /// (`KeeperException.SessionMovedException`).
-    fn moved_away(&mut self, from: NodeId, body: &zab::Message<Tree>, me: NodeId) -> Option<(u64, NodeId)> {
+    /// Returns the session and client of a write whose session has since moved to another server (`SessionMovedException`). Only
+    /// the leader checks this.
+    fn moved_session(&mut self, from: NodeId, body: &zab::Message<Tree>, me: NodeId) -> Option<(u64, NodeId)> {
         let (session, client, server) = match body {
             zab::Message::Request(zab::message::Request { client, write: Write::Op(txn), .. }) => {
                 (txn.session, *client, from)
@@ -167,44 +191,38 @@ impl Server {
             }
             _ => return None,
         };
-        (self.leads && session != 0 && !self.tracker.is_with(session, server)).then_some((session, client))
+        (self.leads && session != 0 && !self.tracker.is_owner(session, server)).then_some((session, client))
     }
 
-    /// What a server does to a request before it goes on.
-    fn look_at(&mut self, client: NodeId, xid: u64, txn: &mut Txn, ctx: &mut Ctx<'_>) {
+    /// Adds the time and the session to a client's request, and remembers a watch that it asks for.
+    fn prepare_request(&mut self, client: NodeId, xid: u64, txn: &mut Txn, ctx: &mut Ctx<'_>) {
         txn.at = (ctx.wall() / 1_000).unsigned_abs();
         txn.rules = self.config.rules;
         txn.session = self.clients.get(&client).map_or(0, |(session, _)| *session);
         if let Request::Open { timeout } = &mut txn.request {
-            *timeout = self.granted(*timeout);
+            *timeout = self.config.granted_timeout(*timeout);
         }
         if txn.request.watched().is_some() {
-            self.wanted.push((client, xid, txn.request.clone()));
+            self.pending_watches.push((client, xid, txn.request.clone()));
         }
-    }
-
-    /// `ZooKeeperServer.processConnectRequest`: between two and twenty ticks.
-    fn granted(&self, timeout: Span) -> Span {
-        let tick = self.config.zab.tick_time;
-        timeout.clamp(tick.times(2), tick.times(20))
     }
 
     fn on_resume(&mut self, client: NodeId, session: u64, last_zxid_seen: Zxid, ctx: &mut Ctx<'_>) {
         let at = self.zab.applied.zxid;
         if !self.zab.is_serving() {
-            self.hang_up(client, ctx);
+            self.close_connection(client, ctx);
         } else if last_zxid_seen > at {
             ctx.note(
                 "{2} rejects {0}: the client has seen zxid {1}, but the server is only at {3}",
                 [client.into(), last_zxid_seen.to_string().into(), ctx.me().into(), at.to_string().into()],
             );
-            ctx.mark_as(config::TOO_NEW, "rejected {0}, which has seen a higher zxid", [client.into()]);
-            self.hang_up(client, ctx);
+            ctx.mark_as(config::CLIENT_AHEAD, "rejected {0}, which has seen a higher zxid", [client.into()]);
+            self.close_connection(client, ctx);
         } else {
             self.clients.insert(client, (session, true));
             if self.leads {
                 let timeout = self.touch(session, ctx);
-                self.tracker.moves(session, ctx.me());
+                self.tracker.set_owner(session, ctx.me());
                 self.on_revalidated(client, timeout, ctx);
             } else if let Some(leader) = self.zab.known_leader() {
                 ctx.send(leader, Message::Revalidate { session, client });
@@ -221,12 +239,12 @@ impl Server {
 
     fn touch(&mut self, session: u64, ctx: &Ctx<'_>) -> Option<Span> {
         let (tree, tick) = (&self.zab.machine, self.config.zab.tick_time);
-        let is_there = self.tracker.touch(session, tree, ctx.monotonic(), tick);
-        tree.sessions.get(&session).copied().filter(|_| is_there)
+        let is_alive = self.tracker.touch(session, tree, ctx.monotonic(), tick);
+        tree.sessions.get(&session).copied().filter(|_| is_alive)
     }
 
-    fn run(&mut self, ctx: &mut Ctx<'_>, step: impl FnOnce(&mut Replica, &mut zab::server::Ctx<'_, Tree>)) {
-        let Server { zab, watches, clients, wanted, .. } = self;
+    fn step_zab(&mut self, ctx: &mut Ctx<'_>, step: impl FnOnce(&mut Replica, &mut zab::server::Ctx<'_, Tree>)) {
+        let Server { zab, watches, clients, pending_watches, .. } = self;
         let (news, mut opened) = (RefCell::new(VecDeque::new()), None);
         ctx.embed::<Log>(
             |ctx| {
@@ -237,10 +255,11 @@ impl Server {
                 let (zxid, answer) = match output {
                     zab::Output::Delivered { zxid, answer, .. } => (zxid, answer),
                     zab::Output::ReadServed { client, xid, answer } => {
-                        // Its watch is there before anything else changes.
-                        let place = wanted.iter().position(|(other, number, _)| (*other, *number) == (client, xid));
-                        if let Some((_, _, request)) = place.map(|place| wanted.remove(place))
-                            && let Some((path, mode)) = request.watched().zip(Mode::left_by(&request, &answer))
+                        // The watch is registered before the next transaction is applied.
+                        let index =
+                            pending_watches.iter().position(|(other, number, _)| (*other, *number) == (client, xid));
+                        if let Some((_, _, request)) = index.map(|index| pending_watches.remove(index))
+                            && let Some((path, mode)) = request.watched().zip(Mode::set_by(&request, &answer))
                         {
                             watches.add(client, path.clone(), mode);
                         }
@@ -255,12 +274,12 @@ impl Server {
                     _ => return,
                 };
                 opened = if let Body::Session { id, .. } = answer { Some(id) } else { None };
-                // Whoever watches is told where a change is performed, before anybody is answered from it.
+                // Watch events are sent before any reply that reflects the change.
                 let mut news = news.borrow_mut();
                 let is_here = |change: &mut Change| change.zxid <= zxid.number();
                 let changes: Vec<Change> = std::iter::from_fn(|| news.pop_front_if(is_here)).collect();
                 for change in &changes {
-                    if let Some(address) = serving::address(&change.path).filter(|_| change.what == What::Deleted) {
+                    if let Some(address) = registry::address(&change.path).filter(|_| change.what == What::Deleted) {
                         ctx.output(Output::Dropped(address));
                     }
                     for client in watches.fire(change) {
@@ -268,63 +287,66 @@ impl Server {
                         ctx.send(client, Message::Event { path, event_type: what, zxid });
                     }
                 }
-                ctx.output(Output::Applied { zxid, answer, changes: changes.len() as u32 });
+                ctx.output(Output::Applied { zxid, answer, changes });
             },
         );
     }
 
-    /// After each step: who is still here, and whose sessions are timed.
-    fn follow(&mut self, ctx: &mut Ctx<'_>) {
-        // Whoever leaves its leader leaves its clients as well.
+    /// After each step: drops the state of closed connections and ended sessions, and updates the session tracker.
+    fn reconcile(&mut self, ctx: &mut Ctx<'_>) {
+        // A server that stops serving closes all client connections.
         let gone = self.clients.keys().filter(|client| !self.zab.sessions.contains_key(*client)).copied();
         for client in gone.collect::<Vec<NodeId>>() {
-            self.forget(client);
+            self.remove_client(client);
         }
         let tree = &self.zab.machine;
         let over = self.clients.iter().filter(|(_, (session, _))| !tree.sessions.contains_key(session));
         for client in over.map(|(client, _)| *client).collect::<Vec<NodeId>>() {
-            self.hang_up(client, ctx);
+            self.close_connection(client, ctx);
         }
-        self.follow_election(ctx);
+        self.update_read_only(ctx);
         let leads = self.zab.known_leader() == Some(ctx.me());
         if leads != self.leads {
             self.leads = leads;
             self.tracker = Tracker::default();
             if leads && !self.zab.machine.sessions.is_empty() {
-                ctx.mark(config::SESSIONS_ANEW);
+                ctx.mark(config::TIMEOUTS_RESET);
             }
         }
         if leads && !self.config.flaws.sessions_forgotten {
-            self.tracker.follow(&self.zab.machine, ctx.monotonic(), self.config.zab.tick_time);
+            self.tracker.track_sessions(&self.zab.machine, ctx.monotonic(), self.config.zab.tick_time);
         }
     }
 
-    /// Every half tick: who was heard from, and whose time is over.
-    fn look(&mut self, ctx: &mut Ctx<'_>) {
-        ctx.set_timer(Timer::Look, self.config.half_tick());
-        let heard =
-            self.clients.iter_mut().filter_map(|(_, (session, is_heard))| std::mem::take(is_heard).then_some(*session));
+    /// Every half tick: a learner reports heartbeats to the leader, and the leader expires sessions.
+    fn check_sessions(&mut self, ctx: &mut Ctx<'_>) {
+        ctx.set_timer(Timer::SessionCheck, self.config.half_tick());
+        let heard = self
+            .clients
+            .iter_mut()
+            .filter_map(|(_, (session, is_touched))| std::mem::take(is_touched).then_some(*session));
         let heard: Vec<u64> = heard.collect();
         if self.leads {
             for session in heard {
                 self.touch(session, ctx);
             }
-            self.end_what_is_over(ctx);
+            self.expire_sessions(ctx);
         } else if let Some(leader) = self.zab.known_leader().filter(|_| !heard.is_empty()) {
             ctx.send(leader, Message::Touch { sessions: heard });
         }
     }
 
-    fn end_what_is_over(&mut self, ctx: &mut Ctx<'_>) {
+    fn expire_sessions(&mut self, ctx: &mut Ctx<'_>) {
         let now = ctx.monotonic();
-        for session in self.tracker.over(now) {
+        for session in self.tracker.take_expired(now) {
             ctx.note("The leader expires session {0}: no heartbeat within the session timeout", [session.into()]);
-            ctx.mark_as(config::SESSION_OVER, "session {0} ended (timed out)", [session.into()]);
+            ctx.mark_as(config::SESSION_TIMED_OUT, "session {0} ended (timed out)", [session.into()]);
+            ctx.output(Output::SessionExpired { session });
             self.submit(Request::Close { session }, ctx);
         }
-        if now.since(self.swept) >= SWEEP {
-            self.swept = now;
-            for path in self.zab.machine.outlived((ctx.wall() / 1_000).unsigned_abs()) {
+        if now.since(self.last_container_check) >= CONTAINER_CHECK_INTERVAL {
+            self.last_container_check = now;
+            for path in self.zab.machine.expired_znodes((ctx.wall() / 1_000).unsigned_abs()) {
                 self.submit(Request::Delete { path, version: None }, ctx);
             }
         }
@@ -333,6 +355,6 @@ impl Server {
     fn submit(&mut self, request: Request, ctx: &mut Ctx<'_>) {
         let at = (ctx.wall() / 1_000).unsigned_abs();
         let txn = Txn { session: 0, at, rules: self.config.rules, request };
-        self.run(ctx, |zab, ctx| zab.submit(txn, ctx));
+        self.step_zab(ctx, |zab, ctx| zab.submit(txn, ctx));
     }
 }

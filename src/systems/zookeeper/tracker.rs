@@ -1,5 +1,5 @@
-//! Sessions end by the leader's clock alone, in buckets of a tick (`SessionTrackerImpl`, `ExpiryQueue`): each lasts at least its
-//! time-out, and up to a tick more. A new leader gives every session its full time again.
+//! The leader's session deadlines, rounded up to the next tick (`SessionTrackerImpl`, `ExpiryQueue`). A new leader restarts
+//! every timeout.
 
 use litemap::LiteMap;
 use sim::{NodeId, Span, Time};
@@ -8,57 +8,58 @@ use super::tree::Tree;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Tracker {
-    /// When each session ends, by the leader's clock; empty at everyone else.
-    pub ends: LiteMap<u64, Time>,
-    /// The end of these is proposed.
+    /// The deadline of each session, on the leader's clock. Empty at other servers.
+    pub deadlines: LiteMap<u64, Time>,
+    /// Sessions whose `closeSession` has been proposed.
     closing: Vec<u64>,
-    /// To which server the client of each came last.
+    /// The server to which each session last connected.
     owners: LiteMap<u64, NodeId>,
 }
 
-/// The end of the bucket that a moment falls into (`roundToNextInterval`).
+/// Rounds up to the next tick (`ExpiryQueue.roundToNextInterval`).
 pub fn bucket(at: Time, tick: Span) -> Time {
     let tick = tick.0.max(1);
     Time((at.0 / tick + 1) * tick)
 }
 
 impl Tracker {
-    /// Whether a server may still speak for a session: the one that its client came to last (`SessionTrackerImpl.checkSession`).
-    pub fn is_with(&mut self, session: u64, server: NodeId) -> bool {
+    /// Whether `server` owns the session (`SessionTrackerImpl.checkSession`). The first server to use a session becomes its
+    /// owner.
+    pub fn is_owner(&mut self, session: u64, server: NodeId) -> bool {
         *self.owners.entry(session).or_insert(server) == server
     }
 
-    pub fn moves(&mut self, session: u64, server: NodeId) {
+    pub fn set_owner(&mut self, session: u64, server: NodeId) {
         self.owners.insert(session, server);
     }
 
-    /// All sessions that are in the tree, also those that nobody has spoken for yet.
-    pub fn follow(&mut self, tree: &Tree, now: Time, tick: Span) {
-        self.ends.retain(|session, _| tree.sessions.contains_key(session));
+    /// Tracks exactly the sessions in the tree, including those that have not sent a heartbeat yet.
+    pub fn track_sessions(&mut self, tree: &Tree, now: Time, tick: Span) {
+        self.deadlines.retain(|session, _| tree.sessions.contains_key(session));
         self.closing.retain(|session| tree.sessions.contains_key(session));
         self.owners.retain(|session, _| tree.sessions.contains_key(session));
         for (session, timeout) in &tree.sessions {
-            self.ends.entry(*session).or_insert_with(|| bucket(now + *timeout, tick));
+            self.deadlines.entry(*session).or_insert_with(|| bucket(now + *timeout, tick));
         }
     }
 
-    /// Its client was heard from. Returns whether the session is still there.
+    /// Records a heartbeat. Returns false if the session has ended or is closing.
     pub fn touch(&mut self, session: u64, tree: &Tree, now: Time, tick: Span) -> bool {
         let Some(timeout) = tree.sessions.get(&session).filter(|_| !self.closing.contains(&session)) else {
             return false;
         };
         let end = bucket(now + *timeout, tick);
-        let known = self.ends.entry(session).or_insert(end);
+        let known = self.deadlines.entry(session).or_insert(end);
         *known = end.max(*known);
         true
     }
 
-    /// Sessions that are over; each is named once.
-    pub fn over(&mut self, now: Time) -> Vec<u64> {
-        let over = self.ends.iter().filter(|(session, end)| **end <= now && !self.closing.contains(session));
-        let over: Vec<u64> = over.map(|(session, _)| *session).collect();
-        self.closing.extend(&over);
-        over
+    /// Returns the sessions that have timed out, each only once.
+    pub fn take_expired(&mut self, now: Time) -> Vec<u64> {
+        let expired = self.deadlines.iter().filter(|(session, end)| **end <= now && !self.closing.contains(session));
+        let expired: Vec<u64> = expired.map(|(session, _)| *session).collect();
+        self.closing.extend(&expired);
+        expired
     }
 }
 
@@ -67,7 +68,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_session_lasts_its_time_and_up_to_a_tick_more() {
+    fn deadlines_are_rounded_up_to_a_tick() {
         let tick = Span::millis(2_000);
         for (at, end) in [(0, 2_000), (1_999, 2_000), (2_000, 4_000), (31_500, 32_000)] {
             assert_eq!(bucket(Time(at * 1_000), tick), Time(end * 1_000), "{at}");

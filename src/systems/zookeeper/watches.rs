@@ -1,4 +1,4 @@
-//! Who watches at a server. Most watches tell once and are gone; persistent ones stay, and recursive ones cover all that is below.
+//! A server's watches (`WatchManager`). One-time watches are removed when they fire.
 
 use machines::key_value::Word;
 use sim::NodeId;
@@ -7,11 +7,11 @@ use super::tree::{Body, Change, Request, Tree, What};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, text::Inspect)]
 pub enum Mode {
-    /// Left by `get`, or by `stat` of a node that is there.
+    /// Set by `get`, or by `stat` of an existing znode.
     Data,
-    /// Left by `stat` of a node that is not there.
+    /// Set by `stat` of a missing znode.
     Exist,
-    /// Left by `ls`.
+    /// Set by `ls`.
     Children,
     Persistent,
     Recursive,
@@ -22,18 +22,20 @@ impl Mode {
         !matches!(self, Mode::Persistent | Mode::Recursive)
     }
 
-    /// What a read leaves, or would: it follows from what it was answered.
-    pub fn left_by(request: &Request, answer: &Body) -> Option<Mode> {
+    /// The mode of the watch that a read with this reply sets, if it asks for one.
+    pub fn set_by(request: &Request, answer: &Body) -> Option<Mode> {
         match (request, answer) {
             (Request::Exists { .. }, Body::Refused(_)) => Some(Mode::Exist),
             (_, Body::Refused(_)) => None,
+            (Request::AddWatch { is_recursive: true, .. }, _) => Some(Mode::Recursive),
+            (Request::AddWatch { .. }, _) => Some(Mode::Persistent),
             (Request::Children { .. }, _) => Some(Mode::Children),
             (Request::Get { .. } | Request::Exists { .. }, _) => Some(Mode::Data),
             _ => None,
         }
     }
 
-    /// Whether a watch at a path is told of something that happened at another, or the same.
+    /// Whether a watch on `path` fires for an event on `at`.
     pub fn covers(self, path: &str, at: &str, what: What) -> bool {
         match self {
             Mode::Data | Mode::Exist => at == path && what != What::Children,
@@ -69,20 +71,20 @@ impl Watches {
         self.0.retain(|watcher| watcher.client != client);
     }
 
-    /// Who is to be told of a change, each once (`WatchManager.triggerWatch`).
+    /// Returns the clients to notify, each once, and removes their one-time watches (`WatchManager.triggerWatch`).
     pub fn fire(&mut self, change: &Change) -> Vec<NodeId> {
-        let mut told = Vec::new();
+        let mut notified = Vec::new();
         self.0.retain(|Watcher { client, path, mode }| {
-            let is_told = mode.covers(path, &change.path, change.what);
-            if is_told && !told.contains(client) {
-                told.push(*client);
+            let fires = mode.covers(path, &change.path, change.what);
+            if fires && !notified.contains(client) {
+                notified.push(*client);
             }
-            !(is_told && mode.is_once())
+            !(fires && mode.is_once())
         });
-        told
+        notified
     }
 
-    /// A client that was away has watches from before: what has happened since it is told at once (`DataTree.setWatches`).
+    /// Restores a watch after a reconnect, or returns the event for a change after zxid `seen` (`DataTree.setWatches`).
     pub fn resume(&mut self, client: NodeId, path: &Word, mode: Mode, seen: u64, tree: &Tree) -> Option<What> {
         let missed = match (mode, tree.get(path)) {
             (Mode::Persistent | Mode::Recursive, _) | (Mode::Exist, None) => None,

@@ -1,4 +1,4 @@
-//! A server's log, whatever machine it is replayed on.
+//! A server's log as a lane of cells.
 
 use describe::{Cell, CellState, Lane};
 use text::Text;

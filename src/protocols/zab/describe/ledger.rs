@@ -8,7 +8,7 @@ use super::epoch;
 use crate::ghost::Acknowledged;
 use crate::replicated::{Replicated, members};
 
-/// The newest, which a frame shows one by one.
+/// The number of recent writes that are listed individually.
 const SHOWN: u64 = 400;
 
 pub fn of<P: Replicated>(world: &World<P>, acknowledged: &ChunkedLog<Acknowledged>) -> Ledger {

@@ -1,4 +1,4 @@
-//! What serving takes, and what servers and clients do once they have waited long enough.
+//! The quorum that the cluster needs, and the descriptions of timeouts.
 
 use describe::{Limit, Need};
 use sim::{NodeId, World};
@@ -6,7 +6,7 @@ use sim::{NodeId, World};
 use crate::Timer;
 use crate::replicated::{Replicated, members};
 
-/// A leader needs a quorum around itself, by the weights of the members in force. Of groups no single sum says what is enough.
+/// A leader needs more than half of the weight. Returns nothing for hierarchical quorums, which no single threshold describes.
 pub fn leader<P: Replicated>(world: &World<P>, is_met: bool) -> Vec<Need> {
     let members = members(world);
     if members.voters.values().any(|share| share.group > 0) {

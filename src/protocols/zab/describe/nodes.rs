@@ -1,4 +1,4 @@
-//! One node: what stands at it and in the inspector.
+//! The label and the inspector rows of one node.
 
 use describe::{CellState, Gauge, Lane, NodeView, Pointer, Row, Standing, Tally, Vote};
 use sim::{NodeId, World};
@@ -36,7 +36,7 @@ fn gauges(world: &World<Zab>, id: NodeId) -> Vec<Gauge> {
         Timer::Tick => Some("next ping"),
         Timer::Init => Some("initLimit"),
         Timer::Request => Some("request timeout"),
-        // An arc around a server that looks is the final wait, and nothing else.
+        // A looking server shows only the `finalizeWait` timer.
         Timer::Notify | Timer::Elect(_) | Timer::Reconnect | Timer::Retry => None,
     };
     describe::gauges(world, id, label)
@@ -63,7 +63,7 @@ fn server_view(world: &World<Zab>, server: &Server) -> NodeView {
         Phase::Leading(leader) => match leader.step {
             Step::Broadcast if behind => (text!("stale leader, e{epoch}", epoch = number), "old", Standing::Alone),
             Step::Broadcast => (text!("leading"), "leader", Standing::Leader),
-            // No quorum has its history yet: another may still be established in its place.
+            // It is not established yet, and another server may still become the leader.
             _ => (text!("elected"), "leader", Standing::Looking),
         },
     };
@@ -88,7 +88,7 @@ fn server_view(world: &World<Zab>, server: &Server) -> NodeView {
     }
 }
 
-/// How far it has come on the way to its role, in words, and as a share where it is a learner.
+/// A server's progress towards serving: a label and, for a learner, a fraction.
 fn progress(world: &World<Zab>, server: &Server, settled: Standing) -> (Text, Standing) {
     let joining = |share: u8, what: Text| (what, Standing::Joining(share));
     match &server.phase {
@@ -122,7 +122,7 @@ fn progress(world: &World<Zab>, server: &Server, settled: Standing) -> (Text, St
     }
 }
 
-/// Its log, with the places up to which it is committed and durable.
+/// The log, with markers for the committed and durable positions.
 fn pointed_lane(server: &Server) -> Lane {
     let (log, durable) = (server.journal.log(), server.journal.durable());
     let mut lane = lane(server);
@@ -193,7 +193,7 @@ fn leader_rows(world: &World<Zab>, leader: &Leader) -> Vec<Row> {
     let mut rows = vec![Row::new("outstanding proposals", leader.outstanding.len()), Row::new("tick", leader.tick)];
     for (peer, handler) in &leader.learners {
         let kind = if handler.is_observer { text!("observer") } else { text!("follower") };
-        let state = match (handler.was_told_up_to_date, handler.is_forwarding, handler.has_registered) {
+        let state = match (handler.is_up_to_date, handler.is_forwarding, handler.has_registered) {
             (true, ..) => text!("in sync"),
             (_, true, _) => text!("synchronizing"),
             (_, _, true) => text!("in discovery"),
@@ -251,7 +251,7 @@ fn tally(title: Text, members: &Members, given: &dyn Fn(NodeId) -> bool) -> Tall
     Tally { title, needed: members.lacking(&|_| false), votes }
 }
 
-/// What the disk of a server that is down would tell.
+/// The view of a crashed server, from its disk.
 fn disk_view(world: &World<Zab>, id: NodeId) -> NodeView {
     let stable = world.slot(id).disk.stable();
     let role = if stable.electorate(world.config()).current.is_voter(id) { "follower" } else { "observer" };

@@ -1,4 +1,4 @@
-//! The whole: which side of a split has a quorum, and who waits for whom.
+//! Cluster-wide views: which side of a partition has a quorum, and what each node is waiting for.
 
 use describe::sides::{Nearness, first_reached, too_few};
 use describe::{Party, Row, Standing, Territory, WaitsFor};
@@ -16,7 +16,7 @@ use crate::replicated::{Replicated, members};
 use crate::server::{Node, Phase, Server};
 use crate::zxid::Zxid;
 
-/// The sides of a split; none unless servers are split. `home` says with whom a client stands.
+/// The sides of a partition; empty unless servers are partitioned. `home` assigns each client to a server.
 pub fn territories<P: Replicated>(world: &World<P>, home: &Home<'_>) -> Vec<Territory> {
     let voters = members(world);
     let sides = Nearness::of(world, &|id| P::zab(world.config()).is_server(id), home).sides();
@@ -25,7 +25,7 @@ pub fn territories<P: Replicated>(world: &World<P>, home: &Home<'_>) -> Vec<Terr
 
 type Home<'a> = dyn Fn(NodeId) -> Option<NodeId> + 'a;
 
-/// How a server of a composed system stands: in words, by its role, and for the rim.
+/// The label, role and status of a server in an embedding system.
 pub fn standing_of<'a, M: Machine>(
     server: &Server<M>,
     epoch: u32,
@@ -49,7 +49,7 @@ pub fn standing_of<'a, M: Machine>(
     }
 }
 
-/// Who votes as far as a server knows, and who is to.
+/// Rows for the current and the pending voters, as this server knows them.
 pub fn voters<M: Machine>(server: &Server<M>) -> Vec<Row> {
     let electorate = server.journal.electorate();
     let mut rows = vec![Row::new("voters", Text::data(&electorate.current))];
@@ -60,7 +60,7 @@ pub fn voters<M: Machine>(server: &Server<M>) -> Vec<Row> {
     rows
 }
 
-/// Whether a leader reaches a quorum that follows it: only then can it commit anything.
+/// Whether a leader can reach a quorum of its followers, and so can commit.
 pub fn commands_a_quorum<P: Replicated>(
     world: &World<P>,
     leader: NodeId,
@@ -70,7 +70,7 @@ pub fn commands_a_quorum<P: Replicated>(
     members(world).has_quorum(&|id| world.slot(id).is_up() && obeys(id))
 }
 
-/// With whom a client stands: its server, and where that is cut off any that it can reach.
+/// The server on whose side a client is drawn: its own, or else any reachable one.
 pub fn stands_with<P: Protocol>(world: &World<P>, client: NodeId, server: NodeId) -> Option<NodeId> {
     first_reached(world, client, [server].into_iter().chain(world.roster().of_kind(Kind::Server)))
 }
@@ -97,9 +97,13 @@ pub fn waits(world: &World<Zab>) -> Vec<WaitsFor> {
     let mut waits = Vec::new();
     for id in world.roster().ids() {
         if let Some(Node::Client(client)) = world.node(id) {
-            let asked = client.requests.front();
-            waits.extend(asked.map(|asked| {
-                WaitsFor::new(id, text!("a reply to `{request}`", request = Text::verbatim(&asked.call)), [client.home])
+            let request = client.requests.front();
+            waits.extend(request.map(|request| {
+                WaitsFor::new(
+                    id,
+                    text!("a reply to `{request}`", request = Text::verbatim(&request.call)),
+                    [client.home],
+                )
             }));
         }
     }
@@ -108,7 +112,7 @@ pub fn waits(world: &World<Zab>) -> Vec<WaitsFor> {
     waits
 }
 
-/// What these servers wait for, and which of them in vain.
+/// What these servers are waiting for, and which of the waits cannot succeed.
 pub fn servers_wait<'a, P: Replicated, M: Machine>(
     world: &World<P>,
     home: &Home<'_>,
@@ -142,11 +146,11 @@ fn server_waits<M: Machine>(server: &Server<M>) -> Option<WaitsFor> {
     let id = server.me;
     let of_a_quorum = |what: Text, has: &dyn Fn(NodeId) -> bool| of_a_quorum(electorate, id, what, has);
     match &server.phase {
-        // Its timer says how long.
+        // The timer already shows this wait.
         Phase::Looking(looking) if looking.is_finalizing => None,
         Phase::Looking(looking) => {
             let what = if electorate.is_voter(id) { text!("votes") } else { text!("a leader to be elected") };
-            // Whoever votes for another may change its mind.
+            // A server that votes for another candidate may still change its vote.
             let agrees =
                 |other| looking.received.get(&other).is_some_and(|ballot| Some(ballot.vote) == looking.proposal);
             Some(of_a_quorum(what, &agrees))
@@ -186,7 +190,7 @@ fn server_waits<M: Machine>(server: &Server<M>) -> Option<WaitsFor> {
     }
 }
 
-/// It waits for as many of these as a quorum lacks.
+/// A wait for as many servers as are missing for a quorum.
 fn of_a_quorum(electorate: &Electorate, id: NodeId, what: Text, has: &dyn Fn(NodeId) -> bool) -> WaitsFor {
     let missing = electorate.voters().into_iter().filter(|other| !has(*other));
     WaitsFor::new(id, what, missing).needing(electorate.lacking(has).max(1))

@@ -11,7 +11,7 @@ use crate::message::{Message, Reply};
 const YES: Fill = Fill::Reply { positive: true };
 const NO: Fill = Fill::Reply { positive: false };
 
-/// `first`: the first server's place in the roster.
+/// `first` is the roster index of the first server.
 pub fn tag<M: Machine>(body: &Message<M>, first: u16) -> Tag {
     let (label, shape, fill) = words(body, first);
     Tag { label, shape, fill, epoch: edge(body), rows: rows(body) }

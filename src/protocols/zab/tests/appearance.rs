@@ -1,4 +1,4 @@
-//! What the viewer is told.
+//! The views.
 
 use describe::{Describe, Standing, Vote};
 use sim::{Crash, Fault, NodeId, Span};

@@ -1,4 +1,4 @@
-//! What ZooKeeper does, by the class that does it, where another way would be as safe.
+//! Behaviour that follows ZooKeeper's source, where an alternative would also be safe.
 
 use sim::{Crash, Fault, NodeId, Span};
 
@@ -23,7 +23,7 @@ fn write(run: &mut Run, client: u16, times: u64, pause: Span) {
     }
 }
 
-/// `LearnerHandler.SyncLimitCheck.start`: syncLimit does not judge a follower before it has acknowledged NEWLEADER.
+/// `LearnerHandler.SyncLimitCheck.start`: syncLimit applies only after a follower has acknowledged NEWLEADER.
 #[test]
 fn a_follower_with_a_slow_disk_comes_back_under_load() {
     let mut run = Run::new(1, &[("voters", "3"), ("tick_time", "500ms")], &[]);
@@ -54,7 +54,7 @@ fn a_newcomer_to_an_empty_ensemble_is_sent_the_state() {
     run.holds();
 }
 
-/// `ZooKeeperServer.shutdown(false)` keeps what is committed in memory; `Leader.lead` saves a snapshot.
+/// `ZooKeeperServer.shutdown(false)` keeps the commit log in memory, and `Leader.lead` saves a snapshot.
 #[test]
 fn a_follower_a_few_writes_behind_a_new_leader_is_given_those() {
     let mut run = Run::new(1, &[("snap_count", "2")], &[]);
@@ -74,7 +74,7 @@ fn a_follower_a_few_writes_behind_a_new_leader_is_given_those() {
     run.holds();
 }
 
-/// `LearnerHandler.run`: the socket's time-out, initLimit, is for reading; it begins when the state is written out.
+/// `LearnerHandler.run`: initLimit is a read timeout, and starts after the snapshot has been written to the socket.
 #[test]
 fn a_state_may_take_longer_than_init_limit_to_an_established_leaders_follower() {
     let options = [
@@ -159,7 +159,7 @@ fn a_leader_that_does_not_listen_is_tried_five_times() {
     assert!((Span::millis(300)..Span::millis(500)).contains(&took), "{took:?}\n{run}");
 }
 
-/// `Learner.syncWithLeader` of 3.9.2: a commit for what it has logged already ends it.
+/// `Learner.syncWithLeader` in 3.9.2 fails on a COMMIT for a proposal that it has already logged.
 #[test]
 fn an_early_commit_ends_a_learner_of_3_9_2() {
     for (release, fails) in [("3.9.3", false), ("3.9.2", true)] {

@@ -1,4 +1,4 @@
-//! The way of the protocol, through the world itself.
+//! Elections and broadcast in the simulator.
 
 use sim::{Crash, Span, Verdict};
 
@@ -69,7 +69,7 @@ fn many_proposals_are_outstanding_under_load() {
     run.holds();
 }
 
-/// Whatever the oracle says, no claim breaks; and as it names another one each round, some leader comes of it.
+/// No invariant depends on the oracle's choice. It names a different server each round, so a leader is eventually established.
 #[test]
 fn any_election_will_do() {
     for voters in ["1", "2", "3", "5"] {

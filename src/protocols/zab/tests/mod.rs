@@ -1,4 +1,4 @@
-//! Runs through the world itself: behaviours one by one, then seeds.
+//! Tests that run the simulator.
 
 mod appearance;
 mod as_zookeeper;

@@ -1,4 +1,4 @@
-//! Members that change, as `Leader.tryToCommit` and `QuorumPeer.processReconfig` have it.
+//! Reconfiguration, as in `Leader.tryToCommit` and `QuorumPeer.processReconfig`.
 
 use sim::{Crash, NodeId, Span};
 
@@ -16,7 +16,7 @@ fn leader(run: &Run) -> Option<u16> {
     established(&run.world).map(|(id, _)| id.0 + 1)
 }
 
-fn comes_right(run: &Run) {
+fn assert_recovers(run: &Run) {
     run.holds();
     for claim in ["a_quorum_follows", "everyone_catches_up"] {
         assert_eq!(run.claim(claim), sim::Verdict::Holds, "{claim}\n{run}");
@@ -41,7 +41,7 @@ fn servers_are_added_and_removed_without_an_election() {
     assert_eq!(run.count("Done"), 5, "two of three are enough\n{run}");
     run.restart(4);
     run.run(SECOND);
-    comes_right(&run);
+    assert_recovers(&run);
 }
 
 #[test]
@@ -56,7 +56,7 @@ fn a_leader_that_goes_hands_over() {
         assert_eq!((run.count("wins the election"), run.count("#2 handed over")), (1, 1), "{run}");
         let old = server(&run.world, NodeId(2)).expect("it is up");
         assert!(old.is_serving() && !old.is_voter(), "it follows without a vote\n{run}");
-        comes_right(&run);
+        assert_recovers(&run);
     }
 }
 
@@ -88,7 +88,7 @@ fn a_change_is_refused_as_zookeeper_does() {
 }
 
 #[test]
-fn whoever_was_away_learns_of_the_members_in_the_election() {
+fn a_returning_server_learns_the_configuration_in_the_election() {
     let mut run = Run::new(1, &[("voters", "3"), ("spares", "2")], &[]);
     run.run(SECOND);
     run.crash(0, Crash::Power);
@@ -108,7 +108,7 @@ fn whoever_was_away_learns_of_the_members_in_the_election() {
     }
     run.run(SECOND.times(20));
     assert_eq!(voters(&run), [1, 2, 4, 5], "it is on disk");
-    comes_right(&run);
+    assert_recovers(&run);
 }
 
 #[test]

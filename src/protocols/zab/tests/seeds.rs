@@ -1,4 +1,4 @@
-//! Seeds: a phase of faults in which nothing may go wrong, then healing, then everything must come right.
+//! Random fault schedules. Invariants must hold throughout, and liveness properties after healing.
 
 use sim::dice::Dice;
 use sim::{Crash, Fault, NodeId, Span, Verdict};
@@ -27,7 +27,7 @@ fn options(dice: &mut Dice) -> Vec<(&'static str, &'static str)> {
     ]
 }
 
-/// The same, where members change, or votes have weights.
+/// Options for runs with reconfiguration or weighted votes.
 fn with_members(dice: &mut Dice) -> Vec<(&'static str, &'static str)> {
     let mut options = options(dice);
     options.push(("spares", *dice.one_of(&["0", "1", "3"])));
@@ -117,7 +117,7 @@ fn play(seed: u64, changes: bool) -> Run {
     run
 }
 
-/// What a search by seeds should have met somewhere.
+/// Events that some seed must reach.
 const MET: &[&str] = &[
     "diff sent",
     "trunc sent",
@@ -130,7 +130,7 @@ const MET: &[&str] = &[
     "but the server is only at",
 ];
 
-/// And what one should where members change.
+/// Events that some seed with reconfiguration must reach.
 const MET_WITH_MEMBERS: &[&str] = &[
     "members changed",
     "handed over",
@@ -149,7 +149,7 @@ fn check(seed: u64, changes: bool, met: &mut [usize]) -> u64 {
     }
     run.holds();
     if run.world.config().oracle {
-        // It may name different servers to different ones for ever.
+        // An oracle may name different leaders to different servers forever.
         return run.world.ghost().acknowledged.len();
     }
     for claim in ["a_quorum_follows", "everyone_catches_up"] {
@@ -157,7 +157,7 @@ fn check(seed: u64, changes: bool, met: &mut [usize]) -> u64 {
         assert_eq!(verdict, Verdict::Holds, "{run}");
     }
     let client = run.world.config().servers();
-    // The first read may find that its connection has long been gone.
+    // The first read may fail on a connection that is already dead.
     run.say(client, "get x");
     run.run(Span::seconds(4));
     run.say(client, "put x last");
@@ -169,7 +169,7 @@ fn check(seed: u64, changes: bool, met: &mut [usize]) -> u64 {
 }
 
 #[test]
-fn no_schedule_breaks_a_claim_and_all_come_right() {
+fn random_faults_violate_no_property() {
     let mut met = [0; MET.len()];
     let acknowledged: u64 = (0..300).map(|seed| check(seed, false, &mut met)).sum();
     assert!(acknowledged > 1_500, "{acknowledged}");
@@ -177,14 +177,14 @@ fn no_schedule_breaks_a_claim_and_all_come_right() {
 }
 
 #[test]
-fn nor_does_one_in_which_members_change() {
+fn random_faults_with_reconfig_violate_no_property() {
     let mut met = [0; MET_WITH_MEMBERS.len()];
-    // In the last an observer is proposed as a voter, and the next leader needs it.
+    // In the last seed an observer is proposed as a voter, and the next leader needs it.
     let acknowledged: u64 = (0..150).chain([1122]).map(|seed| check(seed, true, &mut met)).sum();
     assert!(acknowledged > 700 && !met.contains(&0), "{acknowledged} {met:?}");
 }
 
-/// By hand: `cargo test --lib zab -- --ignored`.
+/// Run with `cargo test --lib zab -- --ignored`.
 #[test]
 #[ignore = "takes minutes"]
 fn ten_thousand_schedules() {

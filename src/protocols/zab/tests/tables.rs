@@ -1,4 +1,4 @@
-//! The pure decisions, as tables.
+//! Table tests of the pure functions.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -82,7 +82,7 @@ fn members(options: &[(&str, &str)]) -> Members {
         let spec = config::OPTIONS.iter().find(|spec| spec.name == *name).expect(name);
         settings.set(spec, value).expect(value);
     }
-    Members::founding(&Config::new(&settings))
+    Members::initial(&Config::new(&settings))
 }
 
 /// `QuorumHierarchical`.
@@ -157,23 +157,23 @@ fn a_learner_is_synchronized_by_where_its_history_ends() {
     for (first_in_memory, limit, peer, expected) in [
         // 1: equal.
         (1, 0, (3, 2), diff(3, 2)),
-        // 2: beyond the end; but the name of an epoch is nothing to go back from.
+        // 2: ahead of the leader. The zxid that opens an epoch is not truncated.
         (1, 0, (3, 9), trunc(3, 2)),
         (1, 0, (4, 1), trunc(3, 2)),
         (1, 0, (4, 0), Plan::Snap),
-        // 3: among what is in memory.
+        // 3: within the in-memory commit log.
         (1, 0, (1, 1), diff(1, 1)),
         (1, 0, (1, 3), diff(1, 3)),
         (1, 0, (1, 7), Plan::Snap),
         (1, 0, (2, 5), Plan::Snap),
         (1, 0, (2, 0), diff(2, 0)),
-        // 4: before what is in memory, found on disk.
+        // 4: older than the commit log, but in the on-disk log.
         (5, 0, (1, 2), diff(1, 2)),
         (5, 0, (1, 7), Plan::Snap),
-        // Whole files are weighed, the one with the last common transaction not.
+        // Whole files count, except the one with the last common transaction.
         (5, 128, (1, 2), diff(1, 2)),
         (5, 127, (1, 2), Plan::Snap),
-        // 5: before what is on disk.
+        // 5: older than the on-disk log.
         (1, 0, (0, 0), Plan::Snap),
         (5, 0, (0, 0), Plan::Snap),
     ] {

@@ -1,200 +1,169 @@
-//! A client's session: begun once, taken along from server to server, and over when the leader says so. The client cannot know
-//! that before it is connected again.
+//! The session: it is created once, moves from server to server, and ends when it is closed or expires.
+//!
+//! Expiry is reported by a server on reconnect, by the client's own clock (since 3.9.3), or by Curator's.
 
-use sim::{Completion, NodeId, Span, Time};
-use zab::message::CLIENT;
+use sim::{Span, Time};
 use zab::{Call, Zxid};
 
-use super::{Asked, Client, Purpose};
-use crate::message::Message;
+use super::Client;
+use super::connection::{Connection, State};
+use super::queue::{Origin, Packet};
 use crate::tree::{Body, Request};
-use crate::{Ctx, Timer, config};
-
-/// How long to wait before the next server is tried.
-const RETRY: Span = Span::millis(200);
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Link {
-    Idle,
-    Connecting,
-    /// Connected, and its session is not confirmed yet.
-    Asking,
-    Connected,
-}
+use crate::{Ctx, Output, Timer, config};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Session {
+    /// None before the first connection, and for a read-only session.
     pub id: Option<u64>,
+    /// The negotiated timeout.
     pub timeout: Span,
-    /// When its server was last heard from.
-    pub heard: Time,
-    /// The last one has ended, as this client knows by now.
-    pub is_over: bool,
-    /// Known to one server alone, which has no quorum.
+    /// When the application was notified of the current disconnection.
+    pub suspended_at: Option<Time>,
+    /// The previous session expired, and there is no new one yet.
+    pub is_expired: bool,
+    /// The session is local to one server that has no quorum.
     pub is_read_only: bool,
-    /// The node of its instance is known to be its own.
+    /// This session created the znode of its service instance.
     pub has_instance: bool,
-    /// It is closed as soon as its client is connected.
-    pub is_closing: bool,
+}
+
+impl Session {
+    pub fn exists(&self) -> bool {
+        self.id.is_some() || self.is_read_only
+    }
+
+    /// Whether the application believes that it is connected.
+    pub fn is_connected(&self) -> bool {
+        self.exists() && self.suspended_at.is_none()
+    }
 }
 
 impl Client {
-    pub(super) fn connect(&mut self, ctx: &mut Ctx<'_>) {
-        self.link = Link::Connecting;
-        // `ClientCnxn.connectTimeout`: the time-out, shared among the servers.
-        let share = Span(self.config.session_timeout.0 / u64::from(self.config.zab.servers()));
-        ctx.set_timer(Timer::Read, share);
-        ctx.connect(self.home, CLIENT);
-    }
-
-    pub(super) fn on_connected(&mut self, ctx: &mut Ctx<'_>) {
-        self.link = Link::Asking;
-        if let Some(session) = self.session.id {
-            ctx.send(self.home, Message::Resume { session, last_zxid_seen: self.last_zxid_seen });
-        } else {
-            self.open(ctx);
-        }
-    }
-
-    fn open(&mut self, ctx: &mut Ctx<'_>) {
-        self.newest += 1;
+    pub(super) fn create_session(&mut self, ctx: &mut Ctx<'_>) {
+        let xid = self.next_xid();
         let call = Call::Op(Request::Open { timeout: self.config.session_timeout }.into());
-        let ask =
-            zab::Message::ClientRequest { xid: self.newest, call: call.clone(), last_zxid_seen: self.last_zxid_seen };
-        self.asked.push(Asked { number: self.newest, call, purpose: Purpose::Session, is_sent: true });
-        ctx.send(self.home, Message::Zab(ask));
+        let packet =
+            Packet { xid, call: call.clone(), origin: Origin::Session, is_sent: true, queued_at: ctx.monotonic() };
+        self.queue.insert(0, packet);
+        self.send_request(xid, call, ctx);
     }
 
-    pub(super) fn on_opened(&mut self, answer: &Body, ctx: &mut Ctx<'_>) {
-        let heard = ctx.monotonic();
-        match answer {
+    pub(super) fn on_session_created(&mut self, answer: &Body, ctx: &mut Ctx<'_>) {
+        self.session = match *answer {
             Body::Session { id, timeout } => {
                 ctx.note(
                     "{0} opens session {1} with a timeout of {2}",
-                    [ctx.me().into(), (*id).into(), timeout.to_string().into()],
+                    [ctx.me().into(), id.into(), timeout.to_string().into()],
                 );
-                self.session = Session { id: Some(*id), timeout: *timeout, heard, ..Session::default() };
-                ctx.mark_as(config::CONNECTED, "connected to {0}", [self.home.into()]);
+                Session { id: Some(id), timeout, ..Session::default() }
             }
-            Body::ReadOnly { timeout } => {
-                self.session = Session { timeout: *timeout, heard, is_read_only: true, ..Session::default() };
-                self.on_read_only(ctx);
-            }
+            Body::ReadOnly { timeout } => Session { timeout, is_read_only: true, ..Session::default() },
             _ => return,
-        }
-        self.set_watches(Zxid::NONE, ctx);
-        self.on_ready(ctx);
+        };
+        self.on_connected(ctx);
     }
 
-    pub(super) fn on_resumed(&mut self, timeout: Option<Span>, ctx: &mut Ctx<'_>) {
-        if timeout.is_none() {
-            self.expire(ctx);
-            return;
-        }
-        ctx.mark_as(config::CONNECTED, "connected to {0}", [self.home.into()]);
-        self.set_watches(self.last_zxid_seen, ctx);
-        self.on_ready(ctx);
-    }
-
-    fn on_ready(&mut self, ctx: &mut Ctx<'_>) {
-        self.link = Link::Connected;
-        ctx.set_timer(Timer::Ping, self.third());
-        self.hear(ctx);
-        self.resume_lines(ctx);
-        self.resume_follows(ctx);
-        self.register_again(ctx);
-        self.go_on(ctx);
-        if self.session.is_closing {
-            self.close_session(ctx);
-        }
-    }
-
-    fn third(&self) -> Span {
-        Span(self.session.timeout.0 / 3)
-    }
-
-    /// A third of the time-out is left to find another server (`ClientCnxn.readTimeout`).
-    pub(super) fn hear(&mut self, ctx: &mut Ctx<'_>) {
-        if self.link == Link::Connected {
-            self.session.heard = ctx.monotonic();
-            ctx.set_timer(Timer::Read, self.third().times(2));
-        }
-    }
-
-    pub(super) fn ping(&mut self, ctx: &mut Ctx<'_>) {
-        if self.link == Link::Connected {
-            ctx.set_timer(Timer::Ping, self.third());
-            ctx.send(self.home, Message::Ping);
-        }
-    }
-
-    pub(super) fn on_disconnected(&mut self, ctx: &mut Ctx<'_>) {
+    /// A server has confirmed the session (`SendThread.onConnected`).
+    pub(super) fn on_connected(&mut self, ctx: &mut Ctx<'_>) {
+        let server = self.connection.server;
+        self.connection.state = State::Connected;
+        self.connection.last_connected = server;
+        self.session.suspended_at = None;
+        ctx.cancel_timer(Timer::SessionLost);
         if self.session.is_read_only {
-            // What it was shown may never have been committed: no server needs to have got as far.
-            self.last_zxid_seen = Zxid::NONE;
-        } else if self.link == Link::Connected {
-            ctx.note("{0} is disconnected and does not know whether its session is still alive", [ctx.me().into()]);
-            ctx.mark_as(config::SUSPENDED, "suspended (disconnected from {0})", [self.home.into()]);
+            self.on_read_only(ctx);
+        } else {
+            ctx.mark_as(config::CONNECTED, "connected to {0}", [server.into()]);
         }
-        self.link = Link::Idle;
-        self.session.is_closing = false;
-        ctx.cancel_timer(Timer::Read);
-        self.abandon(ctx);
-        self.home = NodeId((self.home.0 + 1) % self.config.zab.servers());
-        ctx.set_timer(Timer::Retry, RETRY);
+        self.record_receive(ctx);
+        self.set_watches(ctx);
+        self.flush(ctx);
+        self.resume_recipes(ctx);
+        self.resume_caches(ctx);
+        self.register_again(ctx);
     }
 
-    /// All that belonged to the session is gone. With the next thing to do a new one begins.
-    fn expire(&mut self, ctx: &mut Ctx<'_>) {
-        ctx.note("{0} learns that its session has expired", [ctx.me().into()]);
+    /// Expires the session if no server was heard for 4/3 of its timeout (`expirationTimeout`, ZOOKEEPER-4508), and returns whether
+    /// it did. As upstream, this is checked only when a connection attempt starts or times out.
+    pub(super) fn check_expiration(&mut self, ctx: &mut Ctx<'_>) -> bool {
+        let idle = ctx.monotonic().since(self.connection.last_heard);
+        let is_due = self.config.client_expires && self.session.exists() && idle.0 >= self.session.timeout.0 * 4 / 3;
+        if is_due {
+            ctx.note(
+                "{0} expires its own session: it has not heard from a server for 4/3 of the session timeout",
+                [ctx.me().into()],
+            );
+            self.give_up_session(ctx);
+        }
+        is_due
+    }
+
+    /// Curator has been suspended for a whole session timeout (`ConnectionStateManager.checkSessionExpiration`).
+    pub(super) fn inject_session_expiration(&mut self, ctx: &mut Ctx<'_>) {
+        ctx.note("{0} gives up its session: Curator has been suspended for the session timeout", [ctx.me().into()]);
+        self.give_up_session(ctx);
+    }
+
+    fn give_up_session(&mut self, ctx: &mut Ctx<'_>) {
+        if let Some(session) = self.session.id {
+            ctx.output(Output::SessionExpired { session });
+        }
+        self.expire(ctx);
+    }
+
+    /// The `Expired` event. Queued requests fail with `SessionExpired`.
+    pub(super) fn expire(&mut self, ctx: &mut Ctx<'_>) {
         ctx.mark_as(config::EXPIRED, "session expired", []);
-        self.end_session("session expired", ctx);
-        self.session.is_over = true;
-        ctx.close(self.home, CLIENT);
-        ctx.set_timer(Timer::Retry, RETRY);
+        // Recipes that were started after `close` belong to the next session.
+        if !self.is_closing() {
+            self.on_session_lost();
+        }
+        self.close_handle("SessionExpired", ctx);
+        self.session.is_expired = true;
     }
 
-    pub(super) fn end_session(&mut self, why: &'static str, ctx: &mut Ctx<'_>) {
+    /// Discards the session, its watches and its requests, and creates a new handle if anything needs one.
+    pub(super) fn close_handle(&mut self, error: &'static str, ctx: &mut Ctx<'_>) {
+        self.drop_socket(ctx);
+        ctx.cancel_timer(Timer::SessionLost);
+        ctx.output(Output::HandleClosed);
+        self.connection = Connection::closed(self.connection.server);
         self.session = Session::default();
         self.last_zxid_seen = Zxid::NONE;
         self.watches.clear();
-        self.link = Link::Idle;
-        ctx.cancel_timer(Timer::Read);
-        // What a line still wanted to ask would be done for the next session, where nobody stands in it.
-        self.asked.retain(|asked| !matches!(asked.purpose, Purpose::Line(_)));
-        for line in std::mem::take(&mut self.lines) {
-            if let Some(operation) = line.operation {
-                ctx.complete(operation, Completion::Refused(why));
-            }
+        self.fail_requests(error, false, ctx);
+        let is_registered = self.part.as_ref().is_some_and(|part| part.is_up().is_some());
+        if self.is_stopping {
+            ctx.exit();
+        } else if is_registered || !self.queue.is_empty() || !self.recipes.is_empty() || !self.caches.is_empty() {
+            self.open_handle(ctx);
         }
     }
 
-    /// Closing says at once what silence says after a time-out.
+    /// Whether a `closeSession` request is queued. Requests behind it belong to the next handle.
+    pub fn is_closing(&self) -> bool {
+        self.queue.iter().any(Packet::is_close)
+    }
+
+    /// Queues `closeSession` (`ClientCnxn.close`). If that request fails, the handle is closed anyway, and the session remains on
+    /// the servers until it times out.
     pub(super) fn close_session(&mut self, ctx: &mut Ctx<'_>) {
-        if self.is_reading() {
-            ctx.close(self.home, CLIENT);
-            self.follows.clear();
-            self.end_session("session closed", ctx);
-            self.serve_on(ctx);
-            return;
+        self.cancel_recipes("session closed", ctx);
+        self.caches.clear();
+        if self.connection.state != State::Closed {
+            self.submit(Request::Close { session: 0 }, Origin::Close, ctx);
         }
-        // What is asked while a connection is made waits for it (`ClientCnxn.close`).
-        self.session.is_closing = matches!(self.link, Link::Connecting | Link::Asking) && self.session.id.is_some();
-        if self.session.is_closing {
-            return;
+        if !self.is_stopping {
+            self.start_service(ctx);
         }
-        let Some(session) = self.session.id.filter(|_| self.link == Link::Connected) else {
-            ctx.note("{0} cannot close its session while it is disconnected", [ctx.me().into()]);
-            return;
-        };
-        self.newest += 1;
-        let call = Call::Op(Request::Close { session }.into());
-        ctx.send(
-            self.home,
-            Message::Zab(zab::Message::ClientRequest { xid: self.newest, call, last_zxid_seen: self.last_zxid_seen }),
-        );
-        self.follows.clear();
-        self.end_session("session closed", ctx);
-        self.serve_on(ctx);
+    }
+
+    /// Orderly shutdown: closes the session, then exits.
+    pub(super) fn stop(&mut self, ctx: &mut Ctx<'_>) {
+        self.is_stopping = true;
+        self.close_session(ctx);
+        if !self.is_closing() {
+            ctx.exit();
+        }
     }
 }

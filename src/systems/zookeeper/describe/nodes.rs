@@ -1,4 +1,4 @@
-//! One node: what stands at it and in the inspector.
+//! The label and the inspector rows of one node.
 
 use describe::{Belief, Certainty, Gauge, NodeView, Progress, Row, Standing, Strip};
 use sim::{NodeId, World};
@@ -10,8 +10,8 @@ use zab::describe::{committed, epoch};
 
 use super::tree::{leaves, queues};
 use crate::client::Client;
-use crate::client::line::{Aim, Phase};
-use crate::client::session::Link;
+use crate::client::connection::State;
+use crate::client::recipe::{Kind, Phase};
 use crate::invariants::leader;
 use crate::resource::Resource;
 use crate::server::{ReadOnly, Server};
@@ -42,7 +42,7 @@ fn server_view(world: &World<ZooKeeper>, id: NodeId, server: &Server) -> NodeVie
     let number = server.zab.epoch();
     let behind = number < newest;
     let (mut label, role, standing) = standing_of(&server.zab, number, behind, &name);
-    if server.read_only == ReadOnly::Serves {
+    if server.read_only == ReadOnly::Serving {
         label = text!("read-only");
     }
     let tree = &server.zab.machine;
@@ -75,47 +75,47 @@ fn client_view(world: &World<ZooKeeper>, id: NodeId, client: &Client) -> NodeVie
     let slot = world.slot(id);
     let now = slot.clock.monotonic(world.now());
     let session = &client.session;
-    // Up to then it may believe that its session lasts.
+    // The client can assume that its session lasts until then.
     let left = session.id.map(|id| Gauge {
         label: text!("session {id}"),
-        ends: world.now() + (session.heard + session.timeout).since(now),
+        ends: world.now() + (client.connection.last_heard + session.timeout).since(now),
         span: session.timeout,
     });
-    let is_sure = client.link == Link::Connected;
-    let (label, standing) = match (client.link, session.id) {
-        (Link::Connected, _) if session.is_read_only => ("connected, read-only", Standing::Observer),
-        (Link::Connected, _) => ("connected", Standing::Follower),
+    let is_sure = session.is_connected();
+    let (label, standing) = match (is_sure, session.id) {
+        (true, _) if session.is_read_only => ("connected, read-only", Standing::Observer),
+        (true, _) => ("connected", Standing::Follower),
         (_, Some(_)) => ("suspended", Standing::Looking),
-        _ if session.is_over => ("expired", Standing::Observer),
-        (Link::Idle, None) if !session.is_read_only => ("client", Standing::Follower),
+        _ if session.is_expired => ("expired", Standing::Observer),
+        _ if client.connection.state == State::Closed => ("client", Standing::Follower),
         _ => ("connecting", Standing::Looking),
     };
     let mut role = "client";
     let mut beliefs = Vec::new();
-    for line in &client.lines {
-        if line.phase == Phase::First && matches!(line.aim, Aim::Lock | Aim::Lead | Aim::Share) {
+    for recipe in &client.recipes {
+        if recipe.phase == Phase::Held && matches!(recipe.kind, Kind::Lock | Kind::LeaderLatch | Kind::ReadLock) {
             role = "holder";
             beliefs.push(Belief {
-                resource: line.name.to_string(),
-                token: line.token().map(|zxid| format!("#{zxid}")),
+                resource: recipe.name.to_string(),
+                token: recipe.token().map(|zxid| format!("#{zxid}")),
                 certainty: if is_sure { Certainty::Settled } else { Certainty::Uncertain },
                 gauge: left.clone(),
             });
-        } else if role == "client" && !matches!(line.phase, Phase::First | Phase::Leaving) {
+        } else if role == "client" && !matches!(recipe.phase, Phase::Held | Phase::Deleting) {
             role = "waiter";
         }
     }
     let mut rows = vec![Row::new(
         if is_sure { "connected to" } else { "next server" },
-        Text::data(world.roster().name(client.home)),
+        Text::data(world.roster().name(client.connection.server)),
     )];
     rows.extend(session.id.map(|id| Row::new("session", id)));
     rows.push(Row::new("last zxid seen", client.last_zxid_seen));
     rows.extend(client.watches.iter().take(6).map(|watch| Row::new("watching", Text::verbatim(&watch.path))));
-    for follow in &client.follows {
+    for cache in &client.caches {
         let copy =
-            follow.copy.as_ref().map_or_else(|| text!("not found"), |copy| Text::list(copy.iter().map(Text::verbatim)));
-        rows.push(Row::new(Text::verbatim(format!("{} =", follow.path)), copy));
+            cache.value.as_ref().map_or_else(|| text!("not found"), |copy| Text::list(copy.iter().map(Text::verbatim)));
+        rows.push(Row::new(Text::verbatim(format!("{} =", cache.path)), copy));
     }
     NodeView {
         label: label.into(),

@@ -1,4 +1,4 @@
-//! The tree as whoever leads has it: nodes below one another, whose they are, and who watches.
+//! The leader's tree, with the owners and watchers of its znodes.
 
 use describe::{Certainty, Gauge, Holder, Leaf, Queue};
 use machines::key_value::Word;
@@ -6,18 +6,18 @@ use sim::{NodeId, World};
 use text::{Text, text};
 
 use crate::ZooKeeper;
-use crate::client::line::number;
+use crate::client::recipe::sequence_number;
 use crate::invariants::{clients, leader};
 use crate::server::Server;
 use crate::tree::{ROOT, Znode, parent};
 use zab::Zxid;
 
-/// More are counted.
-const MOST: usize = 24;
+/// At most this many znodes are shown.
+const MAX_SHOWN: usize = 24;
 
-/// How long a session has left, by the clock of the leader that times it.
+/// The remaining time of a session, on the leader's clock.
 pub fn gauge(world: &World<ZooKeeper>, at: NodeId, server: &Server, session: u64) -> Option<Gauge> {
-    let end = server.tracker.ends.get(&session)?;
+    let end = server.tracker.deadlines.get(&session)?;
     let now = world.slot(at).clock.monotonic(world.now());
     let span = *server.zab.machine.sessions.get(&session)?;
     Some(Gauge { label: text!("session {id}", id = session), ends: world.now() + end.since(now), span })
@@ -27,7 +27,7 @@ fn client_of(world: &World<ZooKeeper>, session: u64) -> Option<NodeId> {
     clients(world).find(|(_, client)| client.session.id == Some(session)).map(|(id, _)| id)
 }
 
-/// By its client, or by itself where no client has it any more.
+/// The name of the session's client, or the session id if no client has it.
 fn owner_name(world: &World<ZooKeeper>, session: u64) -> Text {
     client_of(world, session)
         .map_or_else(|| text!("session {id}", id = session), |id| Text::data(world.roster().name(id)))
@@ -48,16 +48,18 @@ pub fn leaves(world: &World<ZooKeeper>) -> Vec<Leaf> {
             watchers: watchers.map(|(id, _)| name(id)).collect(),
         }
     };
-    tree.nodes.iter().filter(|(path, _)| ***path != *ROOT).take(MOST).map(leaf).collect()
+    tree.nodes.iter().filter(|(path, _)| ***path != *ROOT).take(MAX_SHOWN).map(leaf).collect()
 }
 
-/// Lines of sequential nodes, the lowest number first: who has a lock, and who waits for it.
+/// Lock queues in sequence order: the holder, then the waiters.
 pub fn queues(world: &World<ZooKeeper>) -> Vec<Queue> {
     let Some((at, server)) = leader(world) else { return Vec::new() };
-    let stands = |path: &str| path.contains("lock-") || path.contains("share-");
-    let nodes = server.zab.machine.nodes.iter().filter(|(path, node)| node.owner.is_some() && stands(path));
+    let is_lock_znode = |path: &str| path.contains("lock-") || path.contains("share-");
+    let nodes = server.zab.machine.nodes.iter().filter(|(path, node)| node.owner.is_some() && is_lock_znode(path));
     let mut nodes: Vec<(&str, &Znode)> = nodes.map(|(path, node)| (&**path, node)).collect();
-    nodes.sort_by(|(one, _), (other, _)| (parent(one), number(one)).cmp(&(parent(other), number(other))));
+    nodes.sort_by(|(one, _), (other, _)| {
+        (parent(one), sequence_number(one)).cmp(&(parent(other), sequence_number(other)))
+    });
     Queue::first_come(nodes.into_iter().map(|(path, node)| {
         let session = node.owner.unwrap_or_default();
         let client = client_of(world, session);

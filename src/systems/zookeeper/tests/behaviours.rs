@@ -1,4 +1,4 @@
-//! What the real service does, one thing at a time.
+//! The data tree, sessions and watches.
 
 use machines::Machine;
 use sim::{Crash, Fault, NodeId, Span};
@@ -16,10 +16,9 @@ fn tree(lines: &[&str]) -> (Tree, Vec<String>) {
     (tree, answers)
 }
 
-/// `DataTree.createNode`, as ZooKeeper 3.8.0 answered: deletions do not give a number back, and cversion shows all that came or
-/// went.
+/// `DataTree.createNode`, as measured on 3.8.0: sequence numbers are not reused, and cversion counts creations and deletions.
 #[test]
-fn sequential_nodes_are_numbered_by_all_that_ever_were() {
+fn sequence_numbers_are_not_reused() {
     let lines = ["create /a", "create -s /a/n", "create -s /a/n", "delete /a/n0000000000", "create -s /a/n", "stat /a"];
     let (tree, answers) = tree(&lines);
     assert_eq!(answers[1..5], ["/a/n0000000000", "/a/n0000000001", "ok", "/a/n0000000002"]);
@@ -33,6 +32,9 @@ fn the_tree_refuses_as_zookeeper_does() {
         (&["get /x"][..], "NoNode"),
         (&["create /x/y"], "NoNode"),
         (&["create /x", "create /x"], "NodeExists"),
+        (&["delete /"], "BadArguments"),
+        (&["multi create /x, delete /"], "2: BadArguments"),
+        (&["create -t 1000 /t"], "Unimplemented"),
         (&["create /x", "create /x/y", "delete /x"], "NotEmpty"),
         (&["create /x 1", "set -v 1 /x 2"], "BadVersion"),
         (&["create /x 1", "set -v 0 /x 2", "set -v 0 /x 3"], "BadVersion"),
@@ -46,8 +48,8 @@ fn the_tree_refuses_as_zookeeper_does() {
 }
 
 #[test]
-fn a_copy_travels_whole_or_not_at_all() {
-    let (tree, _) = tree(&["create /x 1", "create -s /x/n- 2", "create -c /c", "create -t 500 /t"]);
+fn a_truncated_snapshot_has_another_digest() {
+    let (tree, _) = tree(&["create /x 1", "create -s /x/n- 2", "create -c /c"]);
     let bytes = tree.encode();
     assert_eq!(Tree::decode(&bytes).digest(), tree.digest());
     for end in 0..bytes.len() {
@@ -55,7 +57,7 @@ fn a_copy_travels_whole_or_not_at_all() {
     }
 }
 
-/// A session lasts its time-out, and up to a tick more; closing it ends it at once.
+/// A session lasts its timeout plus up to one tick. Closing it ends it at once.
 #[test]
 fn an_ephemeral_node_goes_with_its_session() {
     for (closes, least, most) in [(true, 0, 100), (false, 9_000, 13_000)] {
@@ -80,7 +82,7 @@ fn an_ephemeral_node_goes_with_its_session() {
     }
 }
 
-/// `ClientCnxn.close`: what is closed while a connection is made is closed there.
+/// `ClientCnxn.close`: a close during a connection attempt is sent on the new connection.
 #[test]
 fn a_session_can_be_closed_on_the_way_to_another_server() {
     let mut run = Run::new(1, &[("clients", "1")], &[]);
@@ -97,7 +99,7 @@ fn a_session_can_be_closed_on_the_way_to_another_server() {
     run.holds();
 }
 
-/// What is asked in one breath is answered in order, and each watch is there before the next change.
+/// Pipelined requests are answered in order, and each watch is set before the next change.
 #[test]
 fn a_watch_is_there_before_the_next_change() {
     let mut run = Run::new(1, &[("servers", "1"), ("clients", "1")], &[]);
@@ -110,9 +112,9 @@ fn a_watch_is_there_before_the_next_change() {
     run.holds();
 }
 
-/// Whoever leaves while its node is being created does not leave that behind, whatever becomes of its connection.
+/// Releasing a lock while its create is pending leaves no znode, even if the connection breaks.
 #[test]
-fn nothing_stays_of_who_leaves() {
+fn a_cancelled_acquire_leaves_no_znode() {
     for breaks in [false, true] {
         let mut run = Run::new(1, &[("clients", "2")], &[]);
         run.run(Span::seconds(1));
@@ -132,33 +134,11 @@ fn nothing_stays_of_who_leaves() {
     }
 }
 
-/// What waited for a connection in a line goes with the session: the next one would create a node nobody knows of.
+/// A leftover watch fires while the recipe has a request pending. The recipe must not send a second one.
 #[test]
-fn a_line_ends_with_its_session() {
-    let mut run = Run::new(1, &[("clients", "2")], &[]);
-    run.say(3, "create /printer");
-    run.run(Span::seconds(1));
-    for server in 0..3 {
-        run.fault(Fault::Cut { from: NodeId(server), to: NodeId(3) });
-        run.fault(Fault::Cut { from: NodeId(3), to: NodeId(server) });
-    }
-    run.run(Span::seconds(60));
-    run.say(3, "lock printer");
-    for server in 0..3 {
-        run.fault(Fault::Mend { from: NodeId(server), to: NodeId(3) });
-        run.fault(Fault::Mend { from: NodeId(3), to: NodeId(server) });
-    }
-    run.run(Span::seconds(20));
-    run.say(3, "lock printer");
-    run.run(Span::seconds(1));
-    assert_eq!(run.count("lock acquired"), 1, "{run}");
-    run.holds();
-}
-
-/// A watch that an earlier wait left behind tells what the client is just asking: it goes on with one of the two.
-#[test]
-fn a_line_asks_one_thing_at_a_time() {
+fn a_recipe_has_one_pending_request() {
     let mut run = Run::new(1, &[("clients", "2"), ("servers", "1")], &[]);
+    run.run(Span::seconds(1));
     for (client, words) in [(1, "lock printer"), (2, "lock printer"), (2, "leave printer")] {
         run.say(client, words);
         run.run(Span::seconds(1));

@@ -1,11 +1,61 @@
-//! Runs through the world itself.
+//! Tests that run the simulator.
 
 mod behaviours;
+mod client;
 mod read_only;
+mod recipes;
 mod recorded;
 mod seeds;
 mod serving;
 
-use super::ZooKeeper;
+use sim::trial::Told;
+use sim::{Completion, NodeId, Span};
+
+use super::client::Client;
+use super::{Node, Outcome, ZooKeeper, invariants};
 
 pub type Run = sim::trial::Run<ZooKeeper>;
+
+/// Three servers that have elected n3. The clients are nodes 3, 4 and 5, and start at n1, n2 and n3.
+fn started(seed: u64, options: &[(&str, &str)]) -> Run {
+    let mut run = Run::new(seed, options, &[]);
+    run.run(Span::seconds(1));
+    run
+}
+
+fn client(run: &Run, id: u16) -> &Client {
+    let Some(Node::Client(client)) = run.world.node(NodeId(id)) else { panic!("node {id} is not a running client") };
+    client
+}
+
+/// The results of a client's operations so far.
+fn results(run: &Run, id: u16) -> Vec<Completion<Outcome>> {
+    let own = run.seen.told.iter().filter(|(operation, _)| operation.client == NodeId(id));
+    own.filter_map(|(_, entry)| if let Told::Ended(result) = entry { Some(result.clone()) } else { None }).collect()
+}
+
+/// Runs until `is_done`, and returns the elapsed milliseconds.
+#[track_caller]
+fn wait(run: &mut Run, is_done: impl Fn(&Run) -> bool) -> u64 {
+    let start = run.world.now();
+    while !is_done(run) {
+        assert!(run.world.now().since(start) < Span::seconds(120), "timed out\n{run}");
+        let action = run.world.pop().expect("servers always have timers");
+        run.apply(action);
+    }
+    run.world.now().since(start).0 / 1_000
+}
+
+/// Runs one command to its end, and returns its result and the elapsed milliseconds.
+#[track_caller]
+fn call(run: &mut Run, id: u16, command: &str) -> (Completion<Outcome>, u64) {
+    let index = results(run, id).len();
+    run.say(id, command);
+    let elapsed = wait(run, |run| results(run, id).len() > index);
+    (results(run, id).swap_remove(index), elapsed)
+}
+
+/// The number of children that the leader has under `path`.
+fn children(run: &Run, path: &str) -> usize {
+    invariants::leader(&run.world).expect("a leader").1.zab.machine.children(path).count()
+}

@@ -1,4 +1,4 @@
-//! Servers without a quorum, and clients that take what they serve: `readonlymode.enabled` and `canBeReadOnly`.
+//! Read-only mode: `readonlymode.enabled` and `canBeReadOnly`.
 
 use sim::{Crash, Span};
 
@@ -17,7 +17,7 @@ fn cut_off(read_only: &str) -> Run {
     run
 }
 
-/// `ReadOnlyRequestProcessor`: reads are answered from what the server has, all else is refused, `sync` as well.
+/// `ReadOnlyRequestProcessor`: reads are served, and everything else is rejected, including `sync`.
 #[test]
 fn a_server_without_a_quorum_serves_reads_alone() {
     let mut run = cut_off("on");
@@ -39,9 +39,9 @@ fn without_the_option_nobody_is_served_in_a_minority() {
     assert_eq!(run.count("#3 connected") + run.count("#3 Done"), 0, "{run}");
 }
 
-/// `QuorumPeer.run` waits two seconds, or a tick if that is longer: an election is mostly over by then.
+/// `QuorumPeer.run` waits 2 s, or one tick if that is longer.
 #[test]
-fn an_election_is_no_reason_to_serve_reads_alone() {
+fn read_only_mode_starts_after_a_grace_period() {
     for (tick, least, most) in [("500ms", 2_000, 2_100), ("2s", 2_000, 2_100), ("5s", 5_000, 5_100)] {
         let mut run = Run::new(1, &[("read_only", "on"), ("tick_time", tick)], &[]);
         run.run(Span::seconds(1));
@@ -60,10 +60,10 @@ fn an_election_is_no_reason_to_serve_reads_alone() {
     }
 }
 
-/// `ReadOnlyZooKeeperServer.validateSession`: a session that all servers know is not renewed by one of them alone.
+/// `ReadOnlyZooKeeperServer.validateSession`: a global session cannot be resumed at a read-only server.
 #[test]
-fn a_session_of_all_servers_is_not_taken_over_by_one() {
-    let mut run = Run::new(1, &[("read_only", "on"), ("clients", "1")], &[]);
+fn a_global_session_is_not_resumed_read_only() {
+    let mut run = Run::new(1, &[("read_only", "on"), ("clients", "1"), ("client_release", "3.9.2")], &[]);
     run.run(Span::seconds(1));
     run.say(3, "create /x 1");
     run.run(Span::seconds(1));
@@ -77,7 +77,7 @@ fn a_session_of_all_servers_is_not_taken_over_by_one() {
     run.holds();
 }
 
-/// `ClientCnxn.pingRwServer`: it goes to the first server that finds read-write server, and is told there of what it watched.
+/// `ClientCnxn.pingRwServer`: the client moves to the first read-write server, where its watches fire.
 #[test]
 fn a_client_that_can_only_read_finds_a_server_that_writes() {
     let mut run = cut_off("on");
@@ -93,9 +93,9 @@ fn a_client_that_can_only_read_finds_a_server_that_writes() {
     run.holds();
 }
 
-/// What is watched before there is a connection is set with the first session (`SendThread.primeConnection`).
+/// `addWatch` opens a session like any other command.
 #[test]
-fn a_watch_is_a_reason_to_connect() {
+fn add_watch_opens_a_session() {
     let mut run = Run::new(1, &[("clients", "2")], &[]);
     run.run(Span::seconds(1));
     run.say(3, "addWatch /x");

@@ -1,5 +1,5 @@
-//! What a real server answered to the same requests, and what it told of them. `cargo run --bin record_zookeeper`, in `baselines`,
-//! records the table anew.
+//! Replays requests recorded from a real server, and compares replies and events. To record them again, run `cargo run --bin
+//! record_zookeeper` in `baselines`.
 
 use machines::Machine;
 
@@ -8,7 +8,7 @@ use crate::tree::{Request, Tree, Txn, What};
 const RECORDED: &str = include_str!("recorded.txt");
 
 #[test]
-fn the_tree_answers_and_tells_as_a_real_server_does() {
+fn replies_and_events_match_a_real_server() {
     let (mut tree, mut zxid, mut compared) = (Tree::default(), 0, 0);
     let mut events = Vec::new();
     for line in RECORDED.lines().filter(|line| !line.starts_with('#')) {

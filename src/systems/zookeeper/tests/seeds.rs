@@ -1,4 +1,4 @@
-//! Seeds: clients of all kinds among faults, in which nothing may go wrong.
+//! Random faults with mixed workloads.
 
 use sim::dice::Dice;
 use sim::{Span, Verdict};
@@ -53,7 +53,7 @@ fn play(seed: u64) -> Run {
 }
 
 #[test]
-fn nothing_goes_wrong_and_then_everything_comes_right() {
+fn random_faults_violate_no_property() {
     let mut done = [0; 6];
     for seed in 1..120 {
         let run = play(seed);
@@ -62,7 +62,7 @@ fn nothing_goes_wrong_and_then_everything_comes_right() {
             "lock acquired",
             "write accepted",
             "watch fired",
-            "its session has expired",
+            " expired",
             "suspended",
             "session ended",
         ]) {

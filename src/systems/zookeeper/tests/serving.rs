@@ -1,4 +1,4 @@
-//! Instances and callers with this registry.
+//! Service discovery with ZooKeeper as the registry.
 
 use services::trial;
 use sim::{Fault, NodeId, Span, Verdict};
@@ -25,7 +25,7 @@ fn mistakes_are_found() {
     trial::mistakes_are_found::<ZooKeeper>(20);
 }
 
-/// The node of its last session may still be there when an instance registers again, and goes soon after.
+/// The znode of the previous session may still exist when an instance registers again.
 #[test]
 fn an_instance_is_registered_under_its_new_session() {
     let mut run = trial::run::<ZooKeeper>(1, &[("instances", "1")], &[]);

@@ -1,4 +1,4 @@
-//! What is answered, and why something is refused: `KeeperException` by its names.
+//! Replies, and errors with the names of `KeeperException`.
 
 use std::fmt;
 
@@ -12,13 +12,15 @@ use super::Znode;
 pub enum Refusal {
     NoNode,
     NodeExists,
-    /// The same, for a node whose number was given before: that must never be.
+    /// `NodeExists` for a sequential znode. Only a seeded bug causes it.
     NumberTaken,
     NotEmpty,
     BadVersion,
     NoChildrenForEphemerals,
     SessionExpired,
     NotReadOnly,
+    BadArguments,
+    Unimplemented,
 }
 
 impl Refusal {
@@ -31,11 +33,13 @@ impl Refusal {
             Refusal::NoChildrenForEphemerals => "NoChildrenForEphemerals",
             Refusal::SessionExpired => "SessionExpired",
             Refusal::NotReadOnly => "NotReadOnly",
+            Refusal::BadArguments => "BadArguments",
+            Refusal::Unimplemented => "Unimplemented",
         }
     }
 }
 
-/// What `stat` shows.
+/// A znode's metadata.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Stat {
     pub created: u64,
@@ -44,7 +48,7 @@ pub struct Stat {
     pub created_at: u64,
     pub modified_at: u64,
     pub version: u32,
-    /// It counts every child that came or went (cversion).
+    /// cversion: the number of children that were created or deleted.
     pub children_version: u32,
     pub owner: Option<u64>,
     pub length: u32,
@@ -80,7 +84,7 @@ pub enum Body {
     Stat(Stat),
     Children(Vec<Word>),
     Multi(Vec<Body>),
-    /// Of several the one at this place was refused, and nothing was done.
+    /// A multi failed at the operation with this index, and was rolled back.
     Aborted {
         place: u32,
         why: Refusal,
@@ -89,7 +93,7 @@ pub enum Body {
         id: u64,
         timeout: Span,
     },
-    /// A session that only this server knows.
+    /// A session that is local to a read-only server.
     ReadOnly {
         timeout: Span,
     },
@@ -97,7 +101,7 @@ pub enum Body {
 }
 
 impl Stat {
-    /// All of it but times and owner; transactions are counted from one of them.
+    /// All fields except the times and the owner, with zxids relative to `from`. For comparisons with a real server.
     pub fn facts(&self, from: u64) -> String {
         let Stat { created, modified, children_changed, version, children_version, length, children, .. } = self;
         let [created, modified, children_changed] = [created, modified, children_changed].map(|zxid| zxid - from);
@@ -106,7 +110,7 @@ impl Stat {
 }
 
 impl Body {
-    /// All that it says, in a line.
+    /// The reply on one line, for comparisons with a real server.
     pub fn facts(&self, from: u64) -> String {
         match self {
             Body::Data { data, stat } => format!("{data} {}", stat.facts(from)),

@@ -1,8 +1,7 @@
-//! The tree of znodes, as every server has it: what `DataTree` does with a transaction, and what `PrepRequestProcessor` refuses
-//! before. Sessions are part of it, and closing one takes its ephemeral nodes along.
+//! The replicated state: znodes and sessions. It combines the checks of `PrepRequestProcessor` with the changes of `DataTree`.
 
 mod answer;
-mod coding;
+mod snapshot;
 mod request;
 
 use litemap::LiteMap;
@@ -13,30 +12,30 @@ use sim::Span;
 use sim::fingerprint::hash_of;
 
 pub use answer::{Body, Refusal, Stat};
-pub use request::{Life, Request, Rules, Txn};
+pub use request::{Life, Request, Rules, Txn, validate_path};
 
 pub const ROOT: &str = "/";
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, text::Inspect)]
 pub struct Znode {
     pub data: Word,
-    /// The transactions that created it, set its data last, and added or removed a child last.
+    /// czxid, mzxid and pzxid.
     pub created: u64,
     pub modified: u64,
     pub children_changed: u64,
-    /// When the first two were asked for, by a server's clock, in milliseconds.
+    /// ctime and mtime, in milliseconds.
     pub created_at: u64,
     pub modified_at: u64,
     pub version: u32,
-    /// Children ever created: the next sequential one bears this number.
+    /// The number of children ever created, which is the next sequence number.
     pub creations: u32,
     pub children: u32,
-    /// The session of an ephemeral node.
+    /// The session that owns an ephemeral znode.
     pub owner: Option<u64>,
     pub life: Life,
 }
 
-/// Something that watchers are told of.
+/// A change that fires watches.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Change {
     pub zxid: u64,
@@ -44,7 +43,7 @@ pub struct Change {
     pub what: What,
 }
 
-/// By ZooKeeper's numbers: NodeCreated, NodeDeleted, NodeDataChanged, NodeChildrenChanged.
+/// The type of a watch event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum What {
     Created,
@@ -68,10 +67,10 @@ impl What {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Tree {
     pub nodes: LiteMap<Word, Znode>,
-    /// Sessions with their time-outs.
+    /// Sessions and their timeouts.
     pub sessions: LiteMap<u64, Span>,
     opened: u64,
-    /// What the newest transactions changed, until somebody takes it.
+    /// Changes for which the server has not fired watches yet.
     pub news: Vec<Change>,
 }
 
@@ -107,15 +106,15 @@ impl Tree {
         self.nodes.get(path)
     }
 
-    /// The names of a node's children, in order.
+    /// The names of a znode's children, sorted.
     pub fn children(&self, path: &str) -> impl Iterator<Item = &str> {
         let is_child = move |other: &&Word| parent(other) == path && ***other != *ROOT;
         self.nodes.keys().filter(is_child).map(|other| other.rsplit('/').next().unwrap_or_default())
     }
 
-    /// Empty containers and nodes that outlived their time, for the leader to remove (`ContainerManager`).
-    pub fn outlived(&self, now: u64) -> Vec<Word> {
-        let is_over = |node: &Znode| {
+    /// Empty containers and expired TTL znodes, which the leader deletes (`ContainerManager`).
+    pub fn expired_znodes(&self, now: u64) -> Vec<Word> {
+        let is_expired = |node: &Znode| {
             node.children == 0
                 && match node.life {
                     Life::Container => node.creations > 0,
@@ -123,28 +122,28 @@ impl Tree {
                     Life::Persistent | Life::Ephemeral => false,
                 }
         };
-        self.nodes.iter().filter(|(_, node)| is_over(node)).map(|(path, _)| path.clone()).collect()
+        self.nodes.iter().filter(|(_, node)| is_expired(node)).map(|(path, _)| path.clone()).collect()
     }
 
-    fn tell(&mut self, zxid: u64, path: &str, what: What) {
+    fn record_change(&mut self, zxid: u64, path: &str, what: What) {
         self.news.push(Change { zxid, path: path.into(), what });
     }
 
     fn create(&mut self, zxid: u64, txn: &Txn, request: &Request) -> Result<Body, Refusal> {
         let Request::Create { path, data, life, is_sequential } = request else { return Ok(Body::Done) };
-        let above = self.nodes.get_mut(parent(path)).ok_or(Refusal::NoNode)?;
-        if above.owner.is_some() {
+        let parent_node = self.nodes.get_mut(parent(path)).ok_or(Refusal::NoNode)?;
+        if parent_node.owner.is_some() {
             return Err(Refusal::NoChildrenForEphemerals);
         }
-        let number = if txn.rules.counts_children { above.children } else { above.creations };
+        let number = if txn.rules.counts_children { parent_node.children } else { parent_node.creations };
         let path: Word = if *is_sequential { format!("{path}{number:010}").into() } else { path.clone() };
         if self.nodes.contains_key(&path) {
             return Err(if *is_sequential { Refusal::NumberTaken } else { Refusal::NodeExists });
         }
-        if let Some(above) = self.nodes.get_mut(parent(&path)) {
-            above.creations += 1;
-            above.children += 1;
-            above.children_changed = zxid;
+        if let Some(parent_node) = self.nodes.get_mut(parent(&path)) {
+            parent_node.creations += 1;
+            parent_node.children += 1;
+            parent_node.children_changed = zxid;
         }
         let node = Znode {
             data: data.clone(),
@@ -160,21 +159,21 @@ impl Tree {
             life: *life,
         };
         self.nodes.insert(path.clone(), node);
-        self.tell(zxid, &path, What::Created);
-        self.tell(zxid, parent(&path), What::Children);
+        self.record_change(zxid, &path, What::Created);
+        self.record_change(zxid, parent(&path), What::Children);
         Ok(Body::Created(path))
     }
 
     fn remove(&mut self, zxid: u64, path: &Word, stamps_parent: bool) {
         self.nodes.remove(path);
-        if let Some(above) = self.nodes.get_mut(parent(path)) {
-            above.children = above.children.saturating_sub(1);
+        if let Some(parent_node) = self.nodes.get_mut(parent(path)) {
+            parent_node.children = parent_node.children.saturating_sub(1);
             if stamps_parent {
-                above.children_changed = zxid;
+                parent_node.children_changed = zxid;
             }
         }
-        self.tell(zxid, path, What::Deleted);
-        self.tell(zxid, parent(path), What::Children);
+        self.record_change(zxid, path, What::Deleted);
+        self.record_change(zxid, parent(path), What::Children);
     }
 
     fn close(&mut self, zxid: u64, session: u64, rules: Rules) {
@@ -186,7 +185,7 @@ impl Tree {
         self.sessions.remove(&session);
     }
 
-    fn of_version(&mut self, path: &str, version: Option<u32>) -> Result<&mut Znode, Refusal> {
+    fn check_version(&mut self, path: &str, version: Option<u32>) -> Result<&mut Znode, Refusal> {
         let node = self.nodes.get_mut(path).ok_or(Refusal::NoNode)?;
         if version.is_some_and(|version| version != node.version) {
             return Err(Refusal::BadVersion);
@@ -194,35 +193,39 @@ impl Tree {
         Ok(node)
     }
 
-    fn perform(&mut self, zxid: u64, txn: &Txn, request: &Request) -> Result<Body, Refusal> {
+    fn execute(&mut self, zxid: u64, txn: &Txn, request: &Request) -> Result<Body, Refusal> {
         match request {
+            // `PrepRequestProcessor.validateCreateRequest`.
+            Request::Create { life: Life::Ttl(_), .. } if !txn.rules.extended_types => Err(Refusal::Unimplemented),
             Request::Create { .. } => self.create(zxid, txn, request),
+            // `PrepRequestProcessor.getParentPathAndValidate`.
+            Request::Delete { path, .. } if **path == *ROOT => Err(Refusal::BadArguments),
             Request::Delete { path, version } => {
-                if self.of_version(path, *version)?.children > 0 {
+                if self.check_version(path, *version)?.children > 0 {
                     return Err(Refusal::NotEmpty);
                 }
                 self.remove(zxid, path, true);
                 Ok(Body::Done)
             }
             Request::Set { path, data, version } => {
-                let node = self.of_version(path, *version)?;
+                let node = self.check_version(path, *version)?;
                 node.data.clone_from(data);
                 (node.modified, node.modified_at, node.version) = (zxid, txn.at, node.version + 1);
                 let stat = Stat::of(node);
-                self.tell(zxid, path, What::Data);
+                self.record_change(zxid, path, What::Data);
                 Ok(Body::Stat(stat))
             }
-            Request::Check { path, version } => self.of_version(path, Some(*version)).map(|_| Body::Done),
+            Request::Check { path, version } => self.check_version(path, Some(*version)).map(|_| Body::Done),
             _ => Ok(self.answer(request)),
         }
     }
 
-    /// All or nothing (`PrepRequestProcessor`, `rollbackPendingChanges`).
-    fn perform_all(&mut self, zxid: u64, txn: &Txn, requests: &[Request]) -> Body {
+    /// Applies a multi atomically (`PrepRequestProcessor.rollbackPendingChanges`).
+    fn execute_multi(&mut self, zxid: u64, txn: &Txn, requests: &[Request]) -> Body {
         let before = (!txn.rules.keeps_halves).then(|| self.clone());
         let mut answers = Vec::new();
         for (place, request) in requests.iter().enumerate() {
-            match self.perform(zxid, txn, request) {
+            match self.execute(zxid, txn, request) {
                 Ok(answer) => answers.push(answer),
                 Err(why) => {
                     *self = before.unwrap_or_else(|| self.clone());
@@ -269,8 +272,8 @@ impl Machine for Tree {
             _ if txn.session > 0 && !txn.rules.trusts_sessions && !self.sessions.contains_key(&txn.session) => {
                 Body::Refused(Refusal::SessionExpired)
             }
-            Request::Multi(requests) => self.perform_all(zxid, txn, requests),
-            request => self.perform(zxid, txn, request).unwrap_or_else(Body::Refused),
+            Request::Multi(requests) => self.execute_multi(zxid, txn, requests),
+            request => self.execute(zxid, txn, request).unwrap_or_else(Body::Refused),
         }
     }
 
@@ -287,10 +290,10 @@ impl Machine for Tree {
     }
 
     fn encode(&self) -> Vec<u8> {
-        coding::encode(self)
+        snapshot::encode(self)
     }
 
     fn decode(bytes: &[u8]) -> Tree {
-        coding::decode(bytes)
+        snapshot::decode(bytes)
     }
 }

@@ -1,4 +1,4 @@
-//! What can be asked of the tree, in the words of `zkCli.sh`.
+//! Requests, in the syntax of `zkCli.sh`.
 
 use std::fmt;
 
@@ -7,49 +7,87 @@ use serde::{Deserialize, Serialize};
 use sim::Span;
 use text::{Text, text};
 
-/// How long a node is there.
+/// `EphemeralType.TTL.maxValue`.
+const MAX_TTL: u64 = (1 << 40) - 1;
+
+/// The lifetime of a znode (`CreateMode`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, text::Inspect)]
 pub enum Life {
     Persistent,
-    /// As long as its session.
+    /// Deleted when its session ends.
     Ephemeral,
-    /// Until its last child is gone.
+    /// Deleted after its last child.
     Container,
-    /// So many milliseconds after its last change, once it has no child.
+    /// Deleted this many milliseconds after its last change, if it has no children.
     Ttl(u64),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Request {
-    Create { path: Word, data: Word, life: Life, is_sequential: bool },
-    Delete { path: Word, version: Option<u32> },
-    Set { path: Word, data: Word, version: Option<u32> },
-    Check { path: Word, version: u32 },
+    Create {
+        path: Word,
+        data: Word,
+        life: Life,
+        is_sequential: bool,
+    },
+    Delete {
+        path: Word,
+        version: Option<u32>,
+    },
+    Set {
+        path: Word,
+        data: Word,
+        version: Option<u32>,
+    },
+    Check {
+        path: Word,
+        version: u32,
+    },
     Multi(Vec<Request>),
-    Get { path: Word, watch: bool },
-    Exists { path: Word, watch: bool },
-    Children { path: Word, watch: bool },
-    Open { timeout: Span },
-    Close { session: u64 },
+    Get {
+        path: Word,
+        watch: bool,
+    },
+    Exists {
+        path: Word,
+        watch: bool,
+    },
+    Children {
+        path: Word,
+        watch: bool,
+    },
+    /// A persistent watch.
+    AddWatch {
+        path: Word,
+        is_recursive: bool,
+    },
+    Open {
+        timeout: Span,
+    },
+    Close {
+        session: u64,
+    },
 }
 
-/// The flaws of history: what a transaction is performed by.
+/// Settings and seeded bugs that affect how a transaction is applied.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Rules {
-    /// ZOOKEEPER-1208: nobody looks whether the session is still there.
+    /// `extendedTypesEnabled`: TTL znodes can be created.
+    pub extended_types: bool,
+    /// ZOOKEEPER-1208: the session is not checked.
     pub trusts_sessions: bool,
-    /// ZOOKEEPER-1046: a sequential node is numbered by the children that are there.
+    /// ZOOKEEPER-1046: the sequence number is the current number of children.
     pub counts_children: bool,
-    /// ZOOKEEPER-1624: what a multi did before it was refused stays.
+    /// ZOOKEEPER-1624: a failed multi is not rolled back.
     pub keeps_halves: bool,
-    /// ZOOKEEPER-3145: a parent is not marked as changed when a session's nodes go.
+    /// ZOOKEEPER-3145: closing a session does not update the parent's pzxid.
     pub closes_quietly: bool,
 }
 
-/// A request as it stands in the log, with whose it is and when it was asked, by the clock of the server that took it.
+/// A logged request, with its session and the wall-clock time of the server that received it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Txn {
-    /// None of a client's.
+    /// Zero for the leader's own transactions.
     pub session: u64,
     pub at: u64,
     pub rules: Rules,
@@ -76,27 +114,39 @@ fn usage() -> Text {
 }
 
 impl Request {
-    /// A node that is there until it is deleted.
+    /// A request to create a znode that is not sequential.
     pub fn create(path: &str, data: &str, life: Life) -> Request {
         Request::Create { path: path.into(), data: data.into(), life, is_sequential: false }
     }
 
     pub fn is_read(&self) -> bool {
-        matches!(self, Request::Get { .. } | Request::Exists { .. } | Request::Children { .. })
+        self.read_path().is_some()
     }
 
-    /// The path that a read leaves a watch at.
+    /// The path of a request that the client's own server answers; None for a transaction.
+    pub fn read_path(&self) -> Option<&Word> {
+        match self {
+            Request::Get { path, .. }
+            | Request::Exists { path, .. }
+            | Request::Children { path, .. }
+            | Request::AddWatch { path, .. } => Some(path),
+            _ => None,
+        }
+    }
+
+    /// The path on which this request sets a watch.
     pub fn watched(&self) -> Option<&Word> {
         match self {
             Request::Get { path, watch: true }
             | Request::Exists { path, watch: true }
-            | Request::Children { path, watch: true } => Some(path),
+            | Request::Children { path, watch: true }
+            | Request::AddWatch { path, .. } => Some(path),
             _ => None,
         }
     }
 
     /// # Errors
-    /// A sentence that says what is understood.
+    /// The text is not a valid command. The message lists valid ones.
     pub fn parse(text: &str) -> Result<Request, Text> {
         let text = text.trim();
         if let Some(parts) = text.strip_prefix("multi ") {
@@ -113,10 +163,10 @@ impl Request {
         while let Some(word) = words.next() {
             match word {
                 "-s" => flags.is_sequential = true,
-                "-e" => flags.life = Some(Life::Ephemeral),
-                "-c" => flags.life = Some(Life::Container),
+                "-e" => flags.set_life(Life::Ephemeral)?,
+                "-c" => flags.set_life(Life::Container)?,
                 "-w" => flags.watch = true,
-                "-t" => flags.life = Some(Life::Ttl(number(words.next())?)),
+                "-t" => flags.set_life(Life::Ttl(number(words.next())?))?,
                 "-v" => flags.version = Some(number(words.next())?),
                 other if other.starts_with('-') && plain.is_empty() => {
                     return Err(text!("unknown flag `{other}`: {usage}", usage = usage()));
@@ -125,10 +175,13 @@ impl Request {
             }
         }
         let path: Word = plain.first().copied().ok_or_else(usage)?.into();
-        check(&path, flags.is_sequential)?;
+        validate_path(&path, flags.is_sequential)?;
         let data: Word = plain[1..].join(" ").into();
         let Flags { is_sequential, life, watch, version } = flags;
         match verb {
+            "create" if is_sequential && life == Some(Life::Container) => {
+                Err(text!("a container cannot be sequential"))
+            }
             "create" => Ok(Request::Create { path, data, life: life.unwrap_or(Life::Persistent), is_sequential }),
             "set" => Ok(Request::Set { path, data, version }),
             "delete" => Ok(Request::Delete { path, version }),
@@ -149,14 +202,34 @@ struct Flags {
     version: Option<u32>,
 }
 
+impl Flags {
+    /// Rejects the combinations that `CreateCommand.exec` rejects.
+    fn set_life(&mut self, life: Life) -> Result<(), Text> {
+        if matches!(life, Life::Ttl(ttl) if !(1..=MAX_TTL).contains(&ttl)) {
+            return Err(text!("the TTL must be between 1 and {max} milliseconds", max = MAX_TTL));
+        }
+        if self.life.replace(life).is_some_and(|other| other != life) {
+            return Err(text!("only one of `-e`, `-c` and `-t` can be given"));
+        }
+        Ok(())
+    }
+}
+
 fn number<T: std::str::FromStr>(word: Option<&str>) -> Result<T, Text> {
     word.and_then(|word| word.parse().ok()).ok_or_else(|| text!("`-t` and `-v` must be followed by a number"))
 }
 
-/// `PathUtils.validatePath`.
-fn check(path: &str, is_sequential: bool) -> Result<(), Text> {
-    let ends = path.len() > 1 && path.ends_with('/') && !is_sequential;
-    if !path.starts_with('/') || path.contains("//") || ends {
+/// `PathUtils.validatePath`. A sequential path is checked with a digit appended.
+///
+/// # Errors
+/// The path is relative, has an empty, `.` or `..` segment, or contains a forbidden character.
+pub fn validate_path(path: &str, is_sequential: bool) -> Result<(), Text> {
+    let full = if is_sequential { format!("{path}1") } else { path.to_owned() };
+    let has_valid_segments =
+        |rest: &str| rest.is_empty() || !rest.split('/').any(|name| matches!(name, "" | "." | ".."));
+    // Java sees everything above U+FFFF as surrogates, which are forbidden too.
+    let is_forbidden = |c: char| c.is_control() || matches!(c, '\u{e000}'..='\u{f8ff}' | '\u{fff0}'..);
+    if !full.strip_prefix('/').is_some_and(has_valid_segments) || full.contains(is_forbidden) {
         return Err(text!("invalid path `{path}`: expected an absolute path such as `/app/config`"));
     }
     Ok(())
@@ -188,6 +261,8 @@ impl fmt::Display for Request {
             Request::Get { path, watch: is } => write!(f, "get{} {path}", watch(is)),
             Request::Exists { path, watch: is } => write!(f, "stat{} {path}", watch(is)),
             Request::Children { path, watch: is } => write!(f, "ls{} {path}", watch(is)),
+            Request::AddWatch { path, is_recursive: true } => write!(f, "addWatch {path}"),
+            Request::AddWatch { path, .. } => write!(f, "addWatch -m PERSISTENT {path}"),
             Request::Open { timeout } => write!(f, "createSession {timeout}"),
             Request::Close { session } => write!(f, "closeSession {session}"),
         }

@@ -1,38 +1,45 @@
-//! The claims: what the service promises its clients. That its servers agree is promised by Zab.
+//! The properties that ZooKeeper guarantees to its clients. Zab's own invariants cover agreement between servers.
+
+mod timing;
 
 use sim::{Claim, Expectation, Kind, NodeId, Verdict, World};
 use text::{Text, text};
 
 use super::client::Client;
-use super::client::line::Phase;
-use super::ghost::Judged;
+use super::client::recipe::{Phase, sequence_number};
+use super::ghost::Check;
 use super::server::Server;
+use super::tree::parent;
 use super::{Node, ZooKeeper};
 
 const fn always(name: &'static str, says: &'static str, check: fn(&World<ZooKeeper>) -> Verdict) -> Claim<ZooKeeper> {
     Claim { name, says, expectation: Expectation::Always, check }
 }
 
-/// A claim that the ghost judges as things happen.
-macro_rules! remembered {
-    ($name:literal, $judged:expr, $says:literal) => {
-        always($name, $says, |world| world.ghost().judgements.verdict($judged as u8, world.roster()))
+/// An invariant that the ghost checks as events happen.
+macro_rules! ghost_checked {
+    ($name:literal, $check:expr, $says:literal) => {
+        always($name, $says, |world| world.ghost().judgements.verdict($check as u8, world.roster()))
     };
 }
 
-const OWN: [Claim<ZooKeeper>; 9] = [
+const OWN: [Claim<ZooKeeper>; 13] = [
     always("ephemerals_have_a_session", "Every ephemeral znode belongs to a live session", ephemerals_have_a_session),
     always("every_session_is_timed", "The leader tracks the timeout of every session", every_session_is_timed),
-    remembered!(
+    ghost_checked!(
         "no_news_before_its_event",
-        Judged::Watches,
+        Check::WatchOrder,
         "Watch ordering: a client receives the watch event before it sees the changed znode"
     ),
-    remembered!("numbers_are_given_once", Judged::Numbers, "Sequence numbers under a parent are never reused"),
-    remembered!("all_or_nothing", Judged::Halves, "A multi is atomic: all of its operations are applied, or none"),
-    remembered!(
+    ghost_checked!(
+        "numbers_are_given_once",
+        Check::SequenceNumbers,
+        "Sequence numbers under a parent are never reused"
+    ),
+    ghost_checked!("all_or_nothing", Check::Atomicity, "A multi is atomic: all of its operations are applied, or none"),
+    ghost_checked!(
         "sessions_see_forward",
-        Judged::Order,
+        Check::MonotonicReads,
         "Monotonic reads: within a session a client never sees an older state, even after switching servers"
     ),
     always(
@@ -40,9 +47,9 @@ const OWN: [Claim<ZooKeeper>; 9] = [
         "No client waits for a lock behind a znode of its own session",
         nobody_waits_for_itself,
     ),
-    remembered!(
+    ghost_checked!(
         "accepted_zxids_never_decrease",
-        Judged::Resource,
+        Check::Fencing,
         "Fencing: the tokens (zxids) of the writes that the resource accepts never decrease"
     ),
     Claim {
@@ -51,12 +58,33 @@ const OWN: [Claim<ZooKeeper>; 9] = [
         expectation: Expectation::Eventually,
         check: sessions_of_the_dead_end,
     },
+    always(
+        "healthy_clients_keep_their_session",
+        "A client that can reach a healthy quorum, and has had time to reconnect, keeps its session",
+        timing::healthy_clients_keep_their_session,
+    ),
+    ghost_checked!(
+        "watches_miss_nothing",
+        Check::WatchDelivery,
+        "A one-time watch fires for the next change, even across a reconnect; a persistent watch fires for every \
+         change while connected"
+    ),
+    always(
+        "disconnected_requests_fail",
+        "A request made while disconnected is sent, or fails with ConnectionLoss, by the end of the next connection attempt",
+        timing::disconnected_requests_fail,
+    ),
+    ghost_checked!(
+        "replies_in_order",
+        Check::ReplyOrder,
+        "FIFO order: a ping is answered after the session's earlier requests"
+    ),
 ];
 
 pub const CLAIMS: [Claim<ZooKeeper>; OWN.len() + services::invariants::COUNT] = {
-    let [a, b, c, d, e, f, g, h, i] = OWN;
-    let [j, k, l, m, n] = services::invariants::claims();
-    [a, b, c, d, e, f, g, h, i, j, k, l, m, n]
+    let [a, b, c, d, e, f, g, h, i, j, k, l, m] = OWN;
+    let [n, o, p, q, r] = services::invariants::claims();
+    [a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r]
 };
 
 pub fn clients(world: &World<ZooKeeper>) -> impl Iterator<Item = (NodeId, &Client)> {
@@ -66,7 +94,7 @@ pub fn clients(world: &World<ZooKeeper>) -> impl Iterator<Item = (NodeId, &Clien
     })
 }
 
-/// The server that leads: established, and of the newest epoch of those that are.
+/// The established leader with the highest epoch.
 pub fn leader(world: &World<ZooKeeper>) -> Option<(NodeId, &Server)> {
     let leading = world.roster().of_kind(Kind::Server).filter_map(|id| match world.node(id) {
         Some(Node::Server(server)) if server.leads => Some((id, &**server)),
@@ -98,7 +126,7 @@ fn ephemerals_have_a_session(world: &World<ZooKeeper>) -> Verdict {
 fn every_session_is_timed(world: &World<ZooKeeper>) -> Verdict {
     let Some((id, leader)) = leader(world) else { return Verdict::Vacuous };
     let sessions = &leader.zab.machine.sessions;
-    match sessions.keys().find(|session| !leader.tracker.ends.contains_key(*session)) {
+    match sessions.keys().find(|session| !leader.tracker.deadlines.contains_key(*session)) {
         Some(session) => {
             let says = text!("the leader does not track session {session}, so it never expires");
             Verdict::Violated { says, nodes: vec![id] }
@@ -112,11 +140,16 @@ fn nobody_waits_for_itself(world: &World<ZooKeeper>) -> Verdict {
     let Some((_, leader)) = leader(world) else { return Verdict::Vacuous };
     let mut verdict = Verdict::Vacuous;
     for (id, client) in clients(world) {
-        for line in &client.lines {
-            let Phase::Waiting(path) = &line.phase else { continue };
+        for recipe in &client.recipes {
+            let (Phase::Waiting(_), Some((own, _))) = (&recipe.phase, &recipe.znode) else { continue };
             verdict = Verdict::Holds;
-            let owner = leader.zab.machine.get(path).and_then(|node| node.owner);
-            if owner.is_some() && owner == client.session.id {
+            // The znode of a failed attempt is about to be deleted in the background.
+            if client.recipes.iter().any(|other| other.name == recipe.name && other.phase == Phase::Deleting) {
+                continue;
+            }
+            let is_ahead = |path: &str| parent(path) == parent(own) && sequence_number(path) < sequence_number(own);
+            let mut ephemerals = leader.zab.machine.nodes.iter().filter(|(_, node)| node.owner.is_some());
+            if let Some((path, _)) = ephemerals.find(|(path, node)| node.owner == client.session.id && is_ahead(path)) {
                 let says = text!(
                     "{client} is waiting for {path}, which it created itself",
                     path = Text::verbatim(path),

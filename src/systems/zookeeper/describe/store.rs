@@ -1,4 +1,4 @@
-//! What it is beside other stores: the ways to read it, and what its history says to a judge.
+//! ZooKeeper as a key-value store: for comparisons with other systems, and for the history checker.
 
 use checker_types::Value;
 use describe::{Said, Store};
@@ -15,14 +15,14 @@ pub const STORES: &[Store] = &[Store {
     failover: "",
 }];
 
-/// Of one node's data: all else is no register's.
+/// Maps an operation on one znode's data to a register operation. Returns None for all others.
 pub fn said(operation: &Operation, answer: Option<&Outcome>) -> Option<Said> {
     let pair = |path: &str, value: Value| Value::list([Value::text(path), value]);
     let request = match operation {
         Operation::Put { path, data } => {
             return Some(Said { function: "put", value: pair(path, Value::text(data)) });
         }
-        Operation::Ask(Call::Op(txn)) => &txn.request,
+        Operation::Call(Call::Op(txn)) => &txn.request,
         _ => return None,
     };
     let (function, value) = match request {
