@@ -1,18 +1,12 @@
-//! Configuration files of real systems, read as scripts: a cluster that is set as they say, and what has no counterpart here.
+//! Converts the configuration file of a real system into a script. Only ZooKeeper's `zoo.cfg` is supported.
+//!
+//! The crate reads no files. The caller looks for the file that [`ZooCfg::dynamic_file`] names, and passes its text to
+//! [`ZooCfg::cluster`].
 
+mod properties;
 mod zookeeper;
 
-use text::Text;
+#[cfg(test)]
+mod tests;
 
-/// A cluster as somebody configured it.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Configured {
-    pub script: String,
-    /// What of the file is not in the script, and what of it is there otherwise.
-    pub notes: Vec<Text>,
-}
-
-/// The cluster that a file configures; none if it is no such file.
-pub fn configured(text: &str) -> Option<Configured> {
-    zookeeper::configured(text.strip_prefix('\u{feff}').unwrap_or(text))
-}
+pub use self::zookeeper::{Cluster, ConfigError, ConfigFile, DynamicFile, IgnoredLine, ZooCfg};

@@ -7,6 +7,8 @@ use checkers::history::{Complaint, Entry, Phase, Place};
 use checkers::value::Value;
 use text::Text;
 
+use crate::transaction::{is_transaction, micro_operation};
+
 /// A call or a return, as far as its line tells it.
 pub(super) struct Draft {
     pub process: Value,
@@ -41,6 +43,7 @@ impl Calls {
                 function.to_ascii_lowercase().into()
             }
             Some(function) => function,
+            None if call.is_none() && value.as_ref().is_some_and(is_transaction) => "txn".into(),
             None => call.as_ref()?.function.clone(),
         };
         let unsaid = || match &call {
@@ -73,10 +76,7 @@ fn spelled(function: &str, value: Value) -> Value {
 
 /// What a transaction did whose answer does not say what it read.
 fn writes(asked: &Value) -> Value {
-    let reads = |part: &&Value| {
-        let function = part.as_list().and_then(|part| part.first()?.as_name());
-        function.is_some_and(|name| matches!(name.trim_start_matches(':'), "r" | "read"))
-    };
+    let reads = |part: &&Value| matches!(micro_operation(part), Some(("r" | "read", ..)));
     Value::list(asked.as_list().unwrap_or_default().iter().filter(|part| !reads(part)).cloned())
 }
 

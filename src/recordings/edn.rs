@@ -115,7 +115,7 @@ fn draft(form: &Edn, process: Option<Value>, place: Place) -> Result<Draft, Comp
         _ => return Err(Complaint::new(place, ":type must be a keyword", entry_hint())),
     };
     let function = match field("f") {
-        None => None,
+        None | Some(Edn::Nil) => None,
         Some(Edn::Key(name) | Edn::Str(name) | Edn::Symbol(name)) => Some(name.as_ref().into()),
         Some(_) => return Err(Complaint::new(place, ":f must be a keyword", entry_hint())),
     };

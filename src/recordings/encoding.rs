@@ -1,5 +1,6 @@
 //! What a file's bytes say.
 
+use std::borrow::Cow;
 use std::io::Read;
 
 use flate2::read::MultiGzDecoder;
@@ -17,14 +18,20 @@ const UNPACKED_AT_MOST: u64 = if usize::BITS < 64 { 1 << 27 } else { 1 << 30 };
 pub fn decoded(bytes: Vec<u8>) -> Result<String, Problem> {
     let bytes = if bytes.starts_with(&[0x1f, 0x8b]) { unpacked(&bytes)? } else { bytes };
     if let Some(text) = decode_utf16(&bytes) {
-        return Ok(text);
+        return Ok(replace_lone_cr(text.into()).into_owned());
     }
-    String::from_utf8(bytes).map_err(|error| {
-        let read = &error.as_bytes()[..error.utf8_error().valid_up_to()];
-        let line = 1 + read.iter().filter(|byte| **byte == b'\n').count() as u32;
+    String::from_utf8(bytes).map(|text| replace_lone_cr(text.into()).into_owned()).map_err(|error| {
+        let valid = String::from_utf8_lossy(&error.as_bytes()[..error.utf8_error().valid_up_to()]);
+        let line = 1 + replace_lone_cr(valid).matches('\n').count() as u32;
         let hint = text!("the file must be UTF-8 or UTF-16 text, optionally compressed with gzip");
         Problem { line, column: 1, message: text!("invalid UTF-8"), hint }
     })
+}
+
+/// Makes every line end in LF or CRLF, as `str::lines` requires. Copies the text only if it has a CR without an LF.
+pub(crate) fn replace_lone_cr(text: Cow<'_, str>) -> Cow<'_, str> {
+    let has_lone_cr = text.split('\r').skip(1).any(|rest| !rest.starts_with('\n'));
+    if has_lone_cr { text.replace("\r\n", "\n").replace('\r', "\n").into() } else { text }
 }
 
 fn unpacked(bytes: &[u8]) -> Result<Vec<u8>, Problem> {

@@ -1,19 +1,26 @@
 //! Which model a history was recorded for, told from its functions.
 
+use super::transaction::is_transaction;
 use super::{History, ModelKind, Value};
 
 /// The model that has all functions of a history; none where they belong to no single one.
 pub fn guess(history: &History) -> Option<ModelKind> {
     let any = |names: &[&str]| history.operations.iter().any(|operation| names.contains(&&*operation.function));
     let has_keys = history.operations.iter().all(|operation| operation.asked.as_pair().is_some());
-    let appends = history.operations.iter().filter(|operation| &*operation.function == "txn").any(|operation| {
+    let transactions = || {
+        history.operations.iter().filter(|operation| match &*operation.function {
+            "read" | "r" | "write" | "w" => is_transaction(&operation.asked),
+            function => function == "txn",
+        })
+    };
+    let appends = transactions().any(|operation| {
         let parts = operation.asked.as_list().unwrap_or_default();
         let function = |part: &Value| part.as_list()?.first()?.as_name().map(|name| name.ends_with("append"));
         parts.iter().any(|part| function(part) == Some(true))
     });
     Some(if appends {
         ModelKind::ListAppend
-    } else if any(&["txn"]) {
+    } else if transactions().next().is_some() {
         ModelKind::MultiRegister
     } else if any(&["transfer"]) {
         ModelKind::Bank
@@ -27,7 +34,7 @@ pub fn guess(history: &History) -> Option<ModelKind> {
         ModelKind::KeyValue
     } else if any(&["cas", "compare-and-set"]) {
         ModelKind::CasRegister
-    } else if any(&["read", "write", "get", "put", "set", "r", "w"]) {
+    } else if any(&["read", "write", "get", "put", "set", "r", "w"]) || history.operations.is_empty() {
         ModelKind::Register
     } else {
         return None;
@@ -50,6 +57,7 @@ mod tests {
             ("acquire", "null", Some(ModelKind::Mutex)),
             ("txn", "[]", Some(ModelKind::MultiRegister)),
             ("txn", "[[\"append\", 1, 1]]", Some(ModelKind::ListAppend)),
+            ("write", "[[\"w\", 1, 1]]", Some(ModelKind::MultiRegister)),
             ("transfer", "{}", Some(ModelKind::Bank)),
             ("add", "1", Some(ModelKind::Set)),
             ("dance", "null", None),

@@ -7,7 +7,7 @@ use checkers::history::{Complaint, Phase, Place};
 use checkers::value::Value;
 use text::text;
 
-use super::calls::{Calls, Draft};
+use super::calls::{Calls, Draft, no_function};
 use super::nemesis::Deed;
 use super::{Lines, edn};
 
@@ -97,10 +97,14 @@ pub(super) fn lines(text: &str) -> Result<Lines, Complaint> {
         let Some((at, function)) = words(rest).next() else {
             return Err(Complaint::new(place(line.len()), "incomplete line: missing function", A_LINE));
         };
-        let Some(name) = function.strip_prefix(':').filter(|name| !name.is_empty()) else {
-            return Err(Complaint::new(place(after + at), text!("invalid function {function}"), A_LINE));
+        // A transaction may have nil as its function, or none.
+        let (name, length) = match function.strip_prefix(':') {
+            Some(name) if !name.is_empty() => (Some(name), function.len()),
+            _ if function == "nil" => (None, function.len()),
+            _ if function.starts_with("[[") => (None, 0),
+            _ => return Err(Complaint::new(place(after + at), text!("invalid function {function}"), A_LINE)),
         };
-        let from = after + at + function.len();
+        let from = after + at + length;
         let value = if matches!(phase, Phase::Fail | Phase::Info) {
             Value::Nil
         } else if line[from..].trim().is_empty() {
@@ -112,9 +116,9 @@ pub(super) fn lines(text: &str) -> Result<Lines, Complaint> {
             })?
         };
         let process = Value::Int(process);
-        let (function, value) = (Some(name.into()), Some(value));
+        let (function, value) = (name.map(Into::into), Some(value));
         let draft = Draft { process, phase, function, key: None, value, time: None, place: place(0) };
-        lines.entries.extend(calls.entry(draft));
+        lines.entries.push(calls.entry(draft).ok_or_else(|| no_function(place(0), A_LINE.into()))?);
         lines.numbers.push(number);
     }
     Ok(lines)

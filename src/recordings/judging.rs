@@ -10,45 +10,73 @@ use worker_api::frame::{Outcome, Position};
 use worker_api::hearing::{Hearing, Judged, Judgement, Recording, Row, Terms, Told};
 use worker_api::{FaultBar, Problem, Reply};
 
-use crate::{Account, Fault, History, ModelKind, Recorded, Value};
+use crate::initial::{self, Overrides};
+use crate::notes::notes;
+use crate::{Assumption, Fault, History, ModelKind, NilReads, ParsedHistory, Recorded, Value, assumption};
 
-/// Microseconds after which nobody knows, and after which it is told again how far the work has come.
-const LIMIT: u64 = 60_000_000;
-const TELL_EVERY: u64 = 200_000;
+/// On the page, the verdict is "unknown" after this long.
+const TIME_LIMIT_MICROS: u64 = 60_000_000;
+const PROGRESS_INTERVAL_MICROS: u64 = 200_000;
 
-/// A recording, what it was held to, and what came of it.
-pub struct Examined {
-    pub account: Account,
+/// The result of checking a file.
+pub struct CheckReport {
+    pub parsed: ParsedHistory,
     pub kind: ModelKind,
     pub verdict: Verdict,
-    /// What stands against the operation that no order explains, as far as that is certain.
+    /// The operations that certainly conflict with the one that cannot be linearized.
     pub conflict: Option<Conflict>,
-    /// What is to be said beside the verdict.
+    /// Set if the verdict depends on an inferred initial value or meaning of nil.
+    pub assumption: Option<Assumption>,
+    /// Warnings and hints to show with the verdict.
     pub notes: Vec<Text>,
 }
 
-/// Reads a file and judges it; `keep_going` is told of how many operations, and how many configurations were tried.
+/// Parses a history and checks it. `keep_going` is called periodically with the numbers of operations and of states explored;
+/// returning false ends the search.
 ///
 /// # Errors
-/// What is wrong with the file or the terms, with its place.
-pub fn examine(text: &str, terms: &Terms, keep_going: &mut dyn FnMut(u32, u64) -> bool) -> Result<Examined, Problem> {
+/// The first error in the text or in `terms`.
+pub fn examine(
+    text: &str,
+    terms: &Terms,
+    keep_going: &mut dyn FnMut(u32, u64) -> bool,
+) -> Result<CheckReport, Problem> {
+    check(text, terms, None, keep_going)
+}
+
+/// Like [`examine`], with the meaning of a read of nil given instead of inferred.
+///
+/// # Errors
+/// As [`examine`], or `nil_reads` is given for a model other than a register.
+pub fn check(
+    text: &str,
+    terms: &Terms,
+    nil_reads: Option<NilReads>,
+    keep_going: &mut dyn FnMut(u32, u64) -> bool,
+) -> Result<CheckReport, Problem> {
     let (kind, format) = crate::named(terms)?;
-    let account = crate::read(text, format)?;
-    let Account { history, format, .. } = &account;
+    let parsed = crate::read(text, format)?;
+    let ParsedHistory { history, format, .. } = &parsed;
     let kind = kind.or_else(|| crate::guess(history)).ok_or_else(|| unjudged(history))?;
+    if nil_reads.is_some() && !initial::is_register(kind) {
+        return Err(Problem::new(
+            text!("--nil-reads does not apply to the model {model}", model = Text::verbatim(kind.name())),
+            "it is only for register, cas-register and multi-register",
+        ));
+    }
     let initial = terms.initial.as_deref().map(|text| crate::initial(text, kind)).transpose().map_err(|problem| {
         Problem { message: text!("invalid initial value: {message}", message = problem.message), ..problem }
     })?;
-    let is_given = initial.is_some();
-    let premises = crate::premises(*format, kind, initial, history);
+    let overrides = Overrides { initial, nil_reads };
+    let premises = initial::premises(*format, kind, &overrides, history);
     let operations = history.operations.len() as u32;
-    let verdict = crate::judge(history, kind, &premises, &mut |tried| keep_going(operations, tried))?;
-    let tried = verdict.explored;
-    let conflict = verdict.illegal.as_ref().and_then(|illegal| {
-        models::conflict(history, kind, &premises, illegal, &mut |more| keep_going(operations, tried + more))
-    });
-    let notes = crate::notes(history, kind, &premises, is_given, &verdict);
-    Ok(Examined { account, kind, verdict, conflict, notes })
+    let verdict = crate::judge(history, kind, &premises, &mut |explored| keep_going(operations, explored))?;
+    let mut keep_going = |more| keep_going(operations, verdict.explored + more);
+    let illegal = verdict.illegal.as_ref();
+    let conflict = illegal.and_then(|illegal| models::conflict(history, kind, &premises, illegal, &mut keep_going));
+    let assumption = assumption::decisive(&parsed, kind, &overrides, &premises, &verdict, &mut keep_going);
+    let notes = notes(history, kind, &overrides, &premises, &verdict, assumption.as_ref());
+    Ok(CheckReport { parsed, kind, verdict, conflict, assumption, notes })
 }
 
 fn unjudged(history: &History) -> Problem {
@@ -62,13 +90,14 @@ pub fn judge(recording: Recording, clock: &dyn Fn() -> u64, tell: &mut dyn FnMut
     let mut told = began;
     let examined = examine(&text, &recording.terms, &mut |operations, explored| {
         let now = clock();
-        if now - told >= TELL_EVERY {
+        if now - told >= PROGRESS_INTERVAL_MICROS {
             told = now;
             tell(Reply::Judging { operations, explored, micros: now - began });
         }
-        now - began < LIMIT
+        now - began < TIME_LIMIT_MICROS
     })?;
-    let Examined { account: Account { history, faults, format }, kind, verdict, conflict, notes } = examined;
+    let CheckReport { parsed: ParsedHistory { history, faults, format }, kind, verdict, conflict, notes, .. } =
+        examined;
     // A recording has calls and returns, and not always a clock.
     let end = |prefix: u32| Some(instant(prefix.saturating_sub(1)));
     let judgement =

@@ -24,18 +24,23 @@
 //! such as `{"process": "nemesis", "type": "info", "f": "kill", "value": ["n1"]}` to one whose `f` ends it. `stop` ends
 //! `start`, `stop-partition` and `heal` a partition, `resume` a pause, `start` and `restart` what was killed.
 
+mod assumption;
 mod calls;
 mod drain;
 mod edn;
 mod encoding;
 mod guess;
+mod initial;
 mod intervals;
 mod jepsen_log;
 mod json_lines;
 pub mod judging;
 mod nemesis;
 mod notes;
-mod start;
+mod transaction;
+
+#[cfg(test)]
+mod tests;
 
 use std::borrow::Cow;
 
@@ -52,11 +57,12 @@ use worker_api::Problem;
 pub use worker_api::hearing::Format;
 use worker_api::hearing::Terms;
 
+pub use self::assumption::Assumption;
 pub use self::encoding::decoded;
 pub use self::guess::guess;
+pub use self::initial::NilReads;
+use self::initial::Overrides;
 pub use self::nemesis::Fault;
-pub use self::notes::notes;
-use self::start::Start;
 use text::{Text, text};
 
 /// The format that a text looks like, and where its history begins: behind a title or remarks.
@@ -94,7 +100,7 @@ struct Lines {
 }
 
 /// What a recording tells.
-pub struct Account {
+pub struct ParsedHistory {
     pub history: History,
     pub faults: Vec<Fault>,
     pub format: Format,
@@ -104,11 +110,9 @@ pub struct Account {
 ///
 /// # Errors
 /// The first mistake, with its place.
-pub fn read(text: &str, format: Option<Format>) -> Result<Account, Problem> {
+pub fn read(text: &str, format: Option<Format>) -> Result<ParsedHistory, Problem> {
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
-    // Some end their lines with this alone.
-    let text = if text.contains('\n') { Cow::from(text) } else { Cow::from(text.replace('\r', "\n")) };
-    let text = &*text;
+    let text = &*encoding::replace_lone_cr(text.into());
     // It is wrong from its first line on.
     let wrong = |message: Text| {
         let blank = text.lines().take_while(|line| line.trim().is_empty()).count() as u32;
@@ -136,29 +140,18 @@ pub fn read(text: &str, format: Option<Format>) -> Result<Account, Problem> {
     let Lines { mut entries, numbers, deeds } = lines.map_err(problem)?;
     calls::number(&mut entries, &numbers);
     let history = History::from_entries(drain::as_dequeues(entries)).map_err(problem)?;
-    if history.operations.is_empty() {
+    if history.operations.is_empty() && deeds.is_empty() {
         return Err(wrong(text!(
             "no operations found when reading it as {format}",
             format = Text::verbatim(format.name())
         )));
     }
-    Ok(Account { history, faults: nemesis::faults(&deeds), format })
+    Ok(ParsedHistory { history, faults: nemesis::faults(&deeds), format })
 }
 
 /// What a format and a model take for granted, unless somebody or the history itself says otherwise.
 pub fn premises(format: Format, kind: ModelKind, initial: Option<Value>, history: &History) -> Premises {
-    let edn = format == Format::JepsenEdn;
-    if !matches!(kind, ModelKind::Register | ModelKind::CasRegister | ModelKind::MultiRegister) {
-        return Premises { initial, nil_says_nothing: edn, is_reentrant: false };
-    }
-    let (usual, nil_says_nothing) = match start::told(history) {
-        Start::Zero => (Value::Int(0), true),
-        Start::Nothing => (Value::Nil, false),
-        Start::Untold if edn => (Value::Int(0), true),
-        Start::Untold => (Value::Nil, false),
-    };
-    let initial = initial.map(|initial| start::by_key(&initial, &usual, history).unwrap_or(initial));
-    Premises { initial: Some(initial.unwrap_or(usual)), nil_says_nothing, is_reentrant: false }
+    initial::premises(format, kind, &Overrides { initial, nil_reads: None }, history)
 }
 
 /// Says whether a history is linearizable; `keep_going` is asked now and then, with the number of configurations tried.
@@ -255,69 +248,4 @@ pub fn usual(format: Format, kind: ModelKind, history: &History) -> Option<Value
 pub fn problem(complaint: Complaint) -> Problem {
     let Complaint { place, message, hint } = complaint;
     Problem { line: place.line, column: place.column, message, hint }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn what_there_is_at_the_start() {
-        for (kind, text, shown) in [
-            (ModelKind::Register, "3", "3"),
-            (ModelKind::CasRegister, " nil ", "nil"),
-            (ModelKind::MultiRegister, "{:x 1}", "{:x 1}"),
-            (ModelKind::KeyValue, "{\"a\" \"b\"}", "{\"a\" \"b\"}"),
-            (ModelKind::Queue, "[1 2]", "[1 2]"),
-            (ModelKind::Bank, "{0 10, 1 20}", "{0 10, 1 20}"),
-        ] {
-            assert_eq!(initial(text, kind).map(|value| value.to_string()), Ok(shown.to_owned()), "{text}");
-        }
-        for (kind, text, column, says) in [
-            (ModelKind::Register, "", 1, "unexpected end"),
-            (ModelKind::Register, "1x", 1, "invalid number"),
-            (ModelKind::Register, "[1 2", 5, "unexpected end"),
-            (ModelKind::Register, "[1] 2", 5, "more than one value"),
-            (ModelKind::KeyValue, "3", 1, "keys to values"),
-            (ModelKind::Queue, "{}", 1, "queued values"),
-            (ModelKind::Bank, "7", 1, "account balances"),
-            (ModelKind::FencedLock, "99", 1, "cannot start with 99"),
-        ] {
-            let problem = initial(text, kind).expect_err(text);
-            assert!(problem.message.contains(says) && !problem.hint.is_empty(), "{text}: {problem:?}");
-            assert_eq!((problem.line, problem.column), (1, column), "{text}");
-        }
-    }
-
-    #[test]
-    fn what_there_usually_is_at_the_start_can_be_said() {
-        for format in Format::ALL {
-            for kind in ModelKind::ALL {
-                let Some(value) = usual(format, kind, &History::default()) else { continue };
-                assert_eq!(initial(&value.to_string(), kind), Ok(value), "{kind:?}");
-            }
-        }
-    }
-
-    #[test]
-    fn a_fence_is_no_part_of_a_history() {
-        let entry = r#"{"process": 0, "type": "invoke", "f": "read"}"#;
-        for text in [format!("```json\n{entry}\n```\n"), format!("```\n[{entry}]\n```"), format!("{entry}\n")] {
-            let account = read(&text, None).unwrap_or_else(|problem| panic!("{text}: {problem:?}"));
-            assert_eq!(account.history.operations.len(), 1, "{text}");
-        }
-    }
-
-    #[test]
-    fn what_does_not_exist_is_refused_with_names() {
-        let terms = |model: &str, format: &str| Terms {
-            model: Some(model.to_owned()),
-            format: Some(format.to_owned()),
-            initial: None,
-        };
-        assert_eq!(named(&terms("kv", "jsonl")), Ok((Some(ModelKind::KeyValue), Some(Format::JsonLines))));
-        assert!(named(&terms("kv", "xml")).is_err_and(|problem| problem.hint.contains("jepsen-log")));
-        assert!(named(&terms("tree", "jsonl")).is_err_and(|problem| problem.hint.contains("mutex")));
-        assert_eq!(named(&Terms::default()), Ok((None, None)));
-    }
 }

@@ -1,67 +1,67 @@
-//! What is to be said beside a verdict: what was taken for granted, and where it says nothing.
+//! Notes that accompany a verdict: the assumptions behind it, and warnings that it is vacuous.
 
 use checkers::history::Outcome;
 use checkers::verdict::Verdict;
 use text::{Text, text};
 
-use super::start::{self, Start};
-use super::{History, ModelKind, Premises, Value};
+use crate::initial::{self, NilReads, Overrides};
+use crate::{Assumption, History, ModelKind, Premises};
 
-/// Sentences for people; `is_given` where somebody said what there was at the start.
-pub fn notes(history: &History, kind: ModelKind, premises: &Premises, is_given: bool, verdict: &Verdict) -> Vec<Text> {
-    let mut notes = Vec::new();
-    notes.extend(emptiness(history, kind).map(Text::from));
-    if !is_given {
-        notes.extend(beginning(history, kind, premises));
-        notes.extend(leftover(history, kind, verdict));
+pub(crate) fn notes(
+    history: &History,
+    kind: ModelKind,
+    overrides: &Overrides,
+    premises: &Premises,
+    verdict: &Verdict,
+    assumption: Option<&Assumption>,
+) -> Vec<Text> {
+    let mut notes: Vec<Text> = assumption.map(Assumption::note).into_iter().collect();
+    notes.extend(vacuity_warning(history, kind).map(Text::from));
+    if overrides.initial.is_none() {
+        if assumption.is_none() && overrides.nil_reads.is_none() {
+            notes.extend(inferred_convention(history, kind, premises));
+        }
+        notes.extend(initial_value_hint(history, kind, verdict));
     }
     notes
 }
 
-fn emptiness(history: &History, kind: ModelKind) -> Option<&'static str> {
-    let answered = || history.operations.iter().filter(|operation| matches!(operation.outcome, Outcome::Done { .. }));
+fn vacuity_warning(history: &History, kind: ModelKind) -> Option<&'static str> {
+    let succeeded = || history.operations.iter().filter(|operation| matches!(operation.outcome, Outcome::Done { .. }));
     let is_write = |function: &str| matches!(function, "write" | "w" | "put" | "set" | "append" | "add" | "transfer");
-    if answered().next().is_none() {
+    if history.operations.is_empty() {
+        Some("warning: the history has no client operation, so any system would pass this check")
+    } else if succeeded().next().is_none() {
         Some("warning: no operation succeeded, so any system would pass this check")
-    } else if kind != ModelKind::Queue && answered().all(|operation| is_write(&operation.function)) {
+    } else if kind != ModelKind::Queue && succeeded().all(|operation| is_write(&operation.function)) {
         Some("warning: no read succeeded, so any system would pass this check")
     } else {
         None
     }
 }
 
-/// What registers are taken to have held, where that matters.
-fn beginning(history: &History, kind: ModelKind, taken: &Premises) -> Option<Text> {
-    if !matches!(kind, ModelKind::Register | ModelKind::CasRegister | ModelKind::MultiRegister) {
+/// Names the convention for registers, if any operation observes the initial value or reads nil.
+fn inferred_convention(history: &History, kind: ModelKind, premises: &Premises) -> Option<Text> {
+    if !initial::is_register(kind) || !initial::has_nil_read(history) && initial::evidence(history).is_none() {
         return None;
     }
-    let reads_nil = history.operations.iter().any(|operation| match &operation.outcome {
-        Outcome::Done { value, .. } if start::is_read(&operation.function) => {
-            value.is_nil() || value.as_pair().is_some_and(|(_, value)| value.is_nil())
-        }
-        _ => false,
-    });
-    if !reads_nil && start::told(history) == Start::Untold {
-        return None;
-    }
-    let start = taken.initial.as_ref().unwrap_or(&Value::Nil);
-    Some(if taken.nil_says_nothing {
-        text!(
+    let start = premises.initial.clone().unwrap_or_default();
+    Some(match NilReads::of(premises) {
+        NilReads::Unknown => text!(
             "inferred from the history: the initial value is {start}, and a read of nil means that the value is unknown"
-        )
-    } else {
-        text!(
+        ),
+        NilReads::Empty => text!(
             "inferred from the history: the initial value is {start}, and a read of nil means that the register is empty"
-        )
+        ),
     })
 }
 
-/// What somebody read that nobody had written.
-fn leftover(history: &History, kind: ModelKind, verdict: &Verdict) -> Option<Text> {
-    if !matches!(kind, ModelKind::Register | ModelKind::CasRegister | ModelKind::MultiRegister | ModelKind::KeyValue) {
+/// Suggests `--initial` if the illegal operation read a value that was never written.
+fn initial_value_hint(history: &History, kind: ModelKind, verdict: &Verdict) -> Option<Text> {
+    if !initial::is_register(kind) && kind != ModelKind::KeyValue {
         return None;
     }
     let operation = &history.operations[verdict.illegal.as_ref()?.operation as usize];
-    let before = start::unwritten(history, operation)?;
+    let before = initial::suggestion(history, operation)?;
     Some(text!("the value read was never written; if it is the initial value, pass --initial '{before}'"))
 }

@@ -204,7 +204,7 @@ fn format_and_initial_value_can_be_said() {
     };
     let ruling = |judged: Judged| judged.hearing.judgement.map(|judgement| judgement.ruling);
     let usual = judge(None, None).expect("it is a history");
-    assert_eq!((usual.format.as_str(), usual.initial.as_str()), ("jepsen-edn", "0"));
+    assert_eq!((usual.format.as_str(), usual.initial.as_str()), ("jepsen-edn", "nil"));
     assert_eq!(judge(Some("jepsen-edn"), None), Ok(usual.clone()));
     assert_eq!(ruling(usual), Some(Ruling::Violated));
     assert_eq!(judge(None, Some(" 3 ")).map(ruling), Ok(Some(Ruling::Holds)));

@@ -5,9 +5,9 @@ use std::io::Read;
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
-use clap::Args;
-use recordings::judging::Examined;
-use recordings::{Account, Conflict, Fault, History, Illegal, Ruling};
+use clap::{Args, ValueEnum};
+use recordings::judging::CheckReport;
+use recordings::{Conflict, Fault, History, Illegal, NilReads, ParsedHistory, Ruling};
 use serde_json::{Value as Json, json};
 use worker_api::hearing::Terms;
 
@@ -32,12 +32,23 @@ pub struct CheckArgs {
     /// The initial state, such as `0`, `nil`, `"text"` or `{x 1, y 2}`
     #[arg(long, value_name = "VALUE", allow_hyphen_values = true)]
     initial: Option<String>,
+    /// The meaning of a register read that returned nil [default: inferred from the history]
+    #[arg(long, value_enum, value_name = "MEANING")]
+    nil_reads: Option<NilReadsArg>,
     /// Give up after this long, with the verdict "unknown" and exit code 3
     #[arg(long, value_name = "SECONDS", default_value_t = 60)]
     limit: u64,
     /// Print a JSON report
     #[arg(long)]
     json: bool,
+}
+
+#[derive(Clone, Copy, ValueEnum)]
+enum NilReadsArg {
+    /// The register was empty
+    Empty,
+    /// The client did not learn the value, and registers start at 0 (Knossos' convention)
+    Unknown,
 }
 
 pub fn check(args: &CheckArgs) -> Result<ExitCode, BadInput> {
@@ -56,10 +67,15 @@ pub fn check(args: &CheckArgs) -> Result<ExitCode, BadInput> {
         progress.set_position(start.elapsed().as_millis() as u64);
         start.elapsed() < limit
     };
-    let examined = recordings::judging::examine(&text, &terms, &mut keep_going);
+    let nil_reads = args.nil_reads.map(|meaning| match meaning {
+        NilReadsArg::Empty => NilReads::Empty,
+        NilReadsArg::Unknown => NilReads::Unknown,
+    });
+    let examined = recordings::judging::check(&text, &terms, nil_reads, &mut keep_going);
     drop(progress);
     let examined = examined.map_err(|problem| BadInput::in_file(&args.file, &text, problem))?;
-    let Examined { account: Account { history, faults, format }, kind, verdict, conflict, notes } = examined;
+    let CheckReport { parsed: ParsedHistory { history, faults, format }, kind, verdict, conflict, assumption, notes } =
+        examined;
     let seconds = start.elapsed().as_secs_f64();
     let (words, style) = match verdict.ruling {
         Ruling::Holds => ("linearizable", GOOD),
@@ -70,14 +86,19 @@ pub fn check(args: &CheckArgs) -> Result<ExitCode, BadInput> {
         let first = verdict.illegal.as_ref().map(|illegal| first_illegal(&history, illegal));
         let operations = history.operations.len();
         let conflict = conflict.map(|conflict| json!({"says": conflict.says, "operations": conflict.operations}));
+        let assumption = assumption.map(|assumption| {
+            let (initial, nil_reads) = (assumption.initial.to_string(), assumption.nil_reads.name());
+            json!({"initial": initial, "nil_reads": nil_reads, "flag": assumption.flag, "says": assumption.clause()})
+        });
         let report = json!({
             "verdict": words, "operations": operations, "seconds": seconds, "first_illegal": first, "conflict": conflict,
-            "notes": notes,
+            "assumption": assumption, "notes": notes,
         });
         print(&format!("{report}\n"));
     } else {
+        let assuming = assumption.map(|assumption| format!(", {}", assumption.clause())).unwrap_or_default();
         print(&format!(
-            "{}: {} operations, model {}, format {}; {} states searched in {seconds:.3} s\n",
+            "{}: {} operations, model {}, format {}{assuming}; {} states searched in {seconds:.3} s\n",
             styled(style, words),
             history.operations.len(),
             kind.name(),

@@ -14,7 +14,7 @@ use worker_api::hearing::Ruling;
 
 use crate::error::BadInput;
 use crate::millis;
-use crate::run::{duration, find_system, read_script};
+use crate::run::{duration, find_system, read_input, read_text};
 use crate::terminal::{BAD, GOOD, UNDECIDED, columns, print, progress_bar, styled};
 
 const THEOREM: &str = "\n\nCAP: during a partition, a system cannot be both available on every side and linearizable.\n\
@@ -41,11 +41,11 @@ pub fn compare(args: &CompareArgs) -> Result<ExitCode, BadInput> {
     let is_run = |name: &String| name.contains('/') || Path::new(name).exists();
     match &args.what[..] {
         [left, right] if is_run(left) && is_run(right) => {
-            let scripts = [read_script(left)?.source, read_script(right)?.source];
+            let scripts = [read_input(left)?.script.source, read_input(right)?.script.source];
             differ([left, right], &scripts, args)
         }
         [both] if Path::new(both).exists() => {
-            let text = std::fs::read_to_string(both).map_err(|error| BadInput::io("read", both, &error))?;
+            let text = read_text(both)?;
             let hint = "separate the two runs by a line `beside`, or give two files";
             let one = || BadInput::new(both, "the file contains only one run", hint);
             let scripts = beside::two(&text).ok_or_else(one)?.map(str::to_owned);

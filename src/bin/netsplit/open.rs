@@ -8,14 +8,15 @@ use clap::Args;
 use engine::system;
 use netsplit::site_server::Site;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
-use worker_api::{recorded, share};
+use worker_api::{LONGEST_SCRIPT, recorded, share};
 
 use crate::error::BadInput;
+use crate::run::{import_zoo_cfg, read_text};
 use crate::terminal::print;
 
 #[derive(Args)]
 pub struct OpenArgs {
-    /// A script file, a recorded history, SYSTEM/SCENARIO, or a shared link
+    /// A script file, a zoo.cfg, a recorded history, SYSTEM/SCENARIO, or a shared link
     #[arg(value_name = "FILE|SCENARIO|LINK")]
     what: Option<String>,
     /// The port to listen on; 0 picks a free one [default: 8080, or a free one if that is taken]
@@ -75,7 +76,14 @@ fn site(folder: Option<&Path>) -> Result<Site, BadInput> {
 fn begin(what: &str, site: &mut Site) -> Result<String, BadInput> {
     let bad = |problem| BadInput::of(what.to_owned(), problem);
     if Path::new(what).is_file() {
-        let bytes = std::fs::read(what).map_err(|error| BadInput::io("read", what, &error))?;
+        let mut bytes = std::fs::read(what).map_err(|error| BadInput::io("read", what, &error))?;
+        // The page cannot read the dynamic file of a zoo.cfg, so it gets the generated script.
+        if bytes.len() <= LONGEST_SCRIPT
+            && let Ok(text) = read_text(what)
+            && let Some(imported) = import_zoo_cfg(what, &text)?
+        {
+            bytes = imported.cluster.script.into_bytes();
+        }
         let name = Path::new(what).file_name().unwrap_or_default().to_string_lossy().into_owned();
         site.add(format!("given/{name}"), &bytes).map_err(|error| BadInput::io("read", what, &error))?;
         return Ok(format!("?given={}", utf8_percent_encode(&name, NON_ALPHANUMERIC)));

@@ -1,18 +1,20 @@
 //! The arguments that name and configure a run, shared by several subcommands.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use clap::Args;
+use configurations::{Cluster, ConfigError, ConfigFile, DynamicFile, ZooCfg};
 use engine::play::{self, Played};
 use engine::script::Script;
 use engine::system::{self, Keep, Settings, System};
 use sim::Span;
+use worker_api::Problem;
 
 use crate::error::BadInput;
 
 #[derive(Args, Clone)]
 pub struct RunArgs {
-    /// A script file, or SYSTEM/SCENARIO
+    /// A script file, a zoo.cfg, or SYSTEM/SCENARIO
     pub script: String,
     #[command(flatten)]
     pub overrides: Overrides,
@@ -44,21 +46,25 @@ impl Overrides {
             let bad = |problem| BadInput::of(format!("--flaw {flaw}"), problem);
             system::set_flaw(system, settings, flaw, true).map_err(bad)?;
         }
-        Ok(())
+        system::validate(system, settings).map_err(|problem| BadInput::of("--option", problem))
     }
 }
 
 impl RunArgs {
     /// Reads the script and runs it to its end.
-    pub fn play(&self, keep: Keep) -> Result<(Played, Script), BadInput> {
-        let script = read_script(&self.script)?;
-        let bad = |problem| BadInput::in_file(&self.script, &script.source, problem);
-        let (system, mut settings) = catalogue::settings(&script).map_err(bad)?;
+    pub fn play(&self, keep: Keep) -> Result<(Played, Input), BadInput> {
+        let input = read_input(&self.script)?;
+        let script = &input.script;
+        // The line numbers of a generated script are not those of the configuration file.
+        let source =
+            if input.imported.is_some() { format!("{} (as a script)", self.script) } else { self.script.clone() };
+        let bad = |problem| BadInput::in_file(&source, &script.source, problem);
+        let (system, mut settings) = catalogue::settings(script).map_err(bad)?;
         self.overrides.apply(system, &mut settings)?;
         if let Some(seed) = self.seed {
             settings.seed = seed;
         }
-        Ok((play::play_with(&script, system, settings, keep).map_err(bad)?, script))
+        Ok((play::play_with(script, system, settings, keep).map_err(bad)?, input))
     }
 }
 
@@ -66,12 +72,27 @@ pub fn find_system(name: &str) -> Result<&'static dyn System, BadInput> {
     catalogue::find(name).map_err(|problem| BadInput::of(name, problem))
 }
 
+/// The content of a `RUN` argument.
+pub struct Input {
+    pub script: Script,
+    /// Set if the script was generated from a `zoo.cfg`.
+    pub imported: Option<Imported>,
+}
+
+pub struct Imported {
+    pub cluster: Cluster,
+    /// The dynamic configuration file that was read.
+    pub dynamic_path: Option<String>,
+}
+
+/// The extensions of other products' configuration files, which cannot be imported.
+const UNSUPPORTED_CONFIGURATIONS: [&str; 6] = ["conf", "hcl", "json", "properties", "yaml", "yml"];
+
 /// Parses the script file, configuration file or scenario that an argument names.
-pub fn read_script(argument: &str) -> Result<Script, BadInput> {
+pub fn read_input(argument: &str) -> Result<Input, BadInput> {
     let bad = |problem| BadInput::of(argument, problem);
     let text = if Path::new(argument).exists() {
-        let text = std::fs::read_to_string(argument).map_err(|error| BadInput::io("read", argument, &error))?;
-        configurations::configured(&text).map_or(text, |cluster| cluster.script)
+        read_text(argument)?
     } else {
         let Some((system, scenario)) = argument.split_once('/') else {
             let hint = "give a script file, or SYSTEM/SCENARIO as shown by `netsplit list SYSTEM`";
@@ -79,7 +100,58 @@ pub fn read_script(argument: &str) -> Result<Script, BadInput> {
         };
         system::scenario(catalogue::find(system).map_err(bad)?, scenario).map_err(bad)?.to_owned()
     };
-    Script::parse(&text).map_err(|problem| BadInput::in_file(argument, &text, problem))
+    let imported = import_zoo_cfg(argument, &text)?;
+    let text = imported.as_ref().map_or(&text, |imported| &imported.cluster.script);
+    let script = Script::parse(text).map_err(|problem| {
+        let extension = Path::new(argument).extension().and_then(|extension| extension.to_str()).unwrap_or_default();
+        if UNSUPPORTED_CONFIGURATIONS.contains(&extension) && worker_api::naming::system_of(text).is_none() {
+            let hint =
+                "of configuration files, only zoo.cfg can be played; `netsplit list SYSTEM` shows a script's options";
+            return BadInput::new(argument, "this is neither a script nor a zoo.cfg", hint);
+        }
+        BadInput::in_file(argument, text, problem)
+    })?;
+    Ok(Input { script, imported })
+}
+
+/// Reads a text file in any encoding that `check` accepts, with lines that end in LF or CRLF.
+pub fn read_text(path: &str) -> Result<String, BadInput> {
+    let bytes = std::fs::read(path).map_err(|error| BadInput::io("read", path, &error))?;
+    recordings::decoded(bytes.clone()).or_else(|problem| {
+        // Java's properties files are ISO 8859-1.
+        let lossy = String::from_utf8_lossy(&bytes).into_owned();
+        let text = recordings::decoded(lossy.into_bytes()).ok().filter(|text| ZooCfg::parse(text).is_some());
+        text.ok_or_else(|| BadInput::of(path, problem))
+    })
+}
+
+/// Imports `text`, the content of `path`, together with its dynamic file. Returns `None` if it is not a `zoo.cfg`.
+pub fn import_zoo_cfg(path: &str, text: &str) -> Result<Option<Imported>, BadInput> {
+    let Some(config) = ZooCfg::parse(text) else { return Ok(None) };
+    let locate =
+        |file| find_dynamic_file(Path::new(path), file).map_err(|problem| BadInput::in_file(path, text, problem));
+    let dynamic_path = config.dynamic_file().map(locate).transpose()?;
+    let dynamic_text = dynamic_path.as_deref().map(read_text).transpose()?;
+    let cluster = config.cluster(dynamic_text.as_deref()).map_err(|ConfigError { file, problem }| {
+        match (file, dynamic_path.as_ref().zip(dynamic_text.as_ref())) {
+            (ConfigFile::Dynamic, Some((path, text))) => BadInput::in_file(path, text, problem),
+            _ => BadInput::in_file(path, text, problem),
+        }
+    })?;
+    Ok(Some(Imported { cluster, dynamic_path }))
+}
+
+/// Looks next to `zoo.cfg` first, because the path in it is usually that of another machine. ZooKeeper itself tries only the
+/// last candidate.
+fn find_dynamic_file(zoo_cfg: &Path, file: DynamicFile<'_>) -> Result<String, Problem> {
+    let written = PathBuf::from(file.path);
+    let relative = written.is_relative().then(|| zoo_cfg.with_file_name(&written));
+    let mut candidates = relative.into_iter().chain([zoo_cfg.with_file_name(file.name()), written]);
+    let found = candidates.find(|candidate| candidate.is_file()).map(|path| path.display().to_string());
+    found.ok_or_else(|| {
+        let (name, zoo_cfg) = (file.name(), zoo_cfg.display());
+        file.missing(format!("it lists the servers: put {name} into the same folder as {zoo_cfg}").into())
+    })
 }
 
 /// Parses the value of a flag that takes a duration.

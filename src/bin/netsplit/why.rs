@@ -41,10 +41,10 @@ pub struct WhyArgs {
 }
 
 pub fn why(args: &WhyArgs) -> Result<ExitCode, BadInput> {
-    let (played, script) = args.run.play(Keep::default())?;
+    let (played, input) = args.run.play(Keep::default())?;
     let at = match &args.at {
         Some(text) => Some(Position { time: Time::ZERO + duration("at", text)?, k: u32::MAX }),
-        None => script.playhead,
+        None => input.script.playhead,
     };
     let question = question(args, &played.engine.frame())?;
     let progress = progress_bar(0, "re-runs");

@@ -3,11 +3,11 @@
 use checkers::drawn::Draw;
 use checkers::models::{self, ModelKind, Property};
 use checkers::verdict::Ruling;
-use recordings::{Account, Format};
+use recordings::{Format, ParsedHistory};
 use worker_api::Problem;
 
 fn judge(text: &str, kind: ModelKind) -> Result<(Ruling, Format), Problem> {
-    let Account { history, format, .. } = recordings::read(text, None)?;
+    let ParsedHistory { history, format, .. } = recordings::read(text, None)?;
     let premises = recordings::premises(format, kind, None, &history);
     let verdict = models::judge(&history, kind, &premises, Property::Linearizable, &mut |_| true);
     Ok((verdict.map_err(recordings::problem)?.ruling, format))
@@ -309,7 +309,7 @@ fn damaged_recordings() {
                 }
             }
             let text = String::from_utf8_lossy(&mutant);
-            if let Ok(Account { history, format, .. }) = recordings::read(&text, None) {
+            if let Ok(ParsedHistory { history, format, .. }) = recordings::read(&text, None) {
                 let premises = recordings::premises(format, kind, None, &history);
                 let _judged =
                     models::judge(&history, kind, &premises, Property::Linearizable, &mut |tried| tried < 10_000);

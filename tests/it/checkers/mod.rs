@@ -5,6 +5,7 @@ mod draw;
 mod growing;
 mod hard;
 mod input;
+mod input_files;
 mod oracle;
 mod samples;
 mod small;

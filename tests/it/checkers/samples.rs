@@ -3,14 +3,14 @@
 use checkers::models::{self, ModelKind, Property};
 use checkers::value::Value;
 use checkers::verdict::{Ruling, Verdict};
-use recordings::{Account, Format};
+use recordings::{Format, ParsedHistory};
 
 use crate::command_line::{json, netsplit};
 
 fn judge(file: &str, kind: ModelKind, initial: Option<Value>) -> (Verdict, Format) {
     let path = format!("{}/tests/data/histories/{file}", env!("CARGO_MANIFEST_DIR"));
     let text = std::fs::read_to_string(&path).expect(file);
-    let Account { history, format, .. } = recordings::read(&text, None).expect(file);
+    let ParsedHistory { history, format, .. } = recordings::read(&text, None).expect(file);
     let premises = recordings::premises(format, kind, initial, &history);
     (models::judge(&history, kind, &premises, Property::Linearizable, &mut |_| true).expect(file), format)
 }

@@ -2,11 +2,11 @@
 
 use checkers::models::{self, ModelKind, Property};
 use checkers::verdict::Ruling;
-use recordings::{Account, Format};
+use recordings::{Format, ParsedHistory};
 
 #[track_caller]
 fn check(kind: ModelKind, property: Property, ruling: Ruling, lines: &[&str]) {
-    let Account { history, format, .. } =
+    let ParsedHistory { history, format, .. } =
         recordings::read(&lines.join("\n"), Some(Format::JepsenLog)).expect("a history");
     let premises = recordings::premises(format, kind, None, &history);
     let verdict = models::judge(&history, kind, &premises, property, &mut |_| true).expect("understood");

@@ -2,23 +2,23 @@
 
 use checkers::drawn::Draw;
 use checkers::verdict::Ruling;
-use recordings::judging::{Examined, examine};
+use recordings::judging::{CheckReport, examine};
 use worker_api::Problem;
 use worker_api::hearing::Terms;
 
-fn judge(text: &str, model: &str) -> Result<Examined, Problem> {
+fn judge(text: &str, model: &str) -> Result<CheckReport, Problem> {
     judge_from(text, model, None)
 }
 
-fn judge_from(text: &str, model: &str, initial: Option<&str>) -> Result<Examined, Problem> {
+fn judge_from(text: &str, model: &str, initial: Option<&str>) -> Result<CheckReport, Problem> {
     let terms = Terms { model: Some(model.to_owned()), format: None, initial: initial.map(str::to_owned) };
     examine(text, &terms, &mut |_, _| true)
 }
 
 #[track_caller]
-fn check(text: &str, model: &str, ruling: Ruling, operations: usize) -> Examined {
+fn check(text: &str, model: &str, ruling: Ruling, operations: usize) -> CheckReport {
     let examined = judge(text, model).unwrap_or_else(|problem| panic!("{text}\n{problem:?}"));
-    let count = examined.account.history.operations.len();
+    let count = examined.parsed.history.operations.len();
     assert_eq!((examined.verdict.ruling, count), (ruling, operations), "{text}");
     examined
 }
@@ -127,7 +127,7 @@ fn what_registers_held_at_the_start_is_said() {
     };
     let zero = check(&log(["0", "nil"]), "register", Ruling::Holds, 3);
     assert!(
-        zero.notes[0].contains("initial value is 0") && zero.notes[0].contains("value is unknown"),
+        zero.notes[0].contains("initial value is 0") && zero.notes[0].contains("nil means unknown"),
         "{:?}",
         zero.notes
     );
@@ -231,7 +231,7 @@ fn on_one_line_entries_are_numbered() {
     let column = 1 + line.find("{\"process\":5").expect("it is there") as u32;
     assert_eq!(place, Some((1, column)), "the column of what is wrong");
     let examined = check(&line.replace(r#", {"process":5,"type":"okay"}"#, ""), "register", Ruling::Violated, 1);
-    assert_eq!(examined.account.history.operations[0].place.to_string(), "entry 1");
+    assert_eq!(examined.parsed.history.operations[0].place.to_string(), "entry 1");
 }
 
 #[test]

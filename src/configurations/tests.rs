@@ -1,0 +1,141 @@
+use proptest::prelude::*;
+use proptest::sample::select;
+use proptest::test_runner::RngSeed;
+
+use crate::{Cluster, ConfigError, ConfigFile, ZooCfg};
+
+const TYPICAL: &str = "# The number of milliseconds of each tick\ntickTime=2000\ninitLimit=10\nsyncLimit=5\n\
+    dataDir=/var/lib/zookeeper\nclientPort=2181\nautopurge.purgeInterval=1\nserver.1=zoo1:2888:3888\n\
+    server.2=zoo2:2888:3888;2181\nserver.3=zoo3:2888:3888:participant;2181\nserver.4=zoo4:2888:3888:observer\n";
+
+const RECONFIGURABLE: &str = "tickTime=500\ndynamicConfigFile=/opt/zk/conf/zoo.cfg.dynamic.200000003\n";
+
+fn import(text: &str, dynamic: Option<&str>) -> Result<Cluster, ConfigError> {
+    ZooCfg::parse(text).unwrap_or_else(|| panic!("not recognised: {text:?}")).cluster(dynamic)
+}
+
+fn options(text: &str, dynamic: Option<&str>) -> String {
+    let cluster = import(text, dynamic).unwrap_or_else(|error| panic!("{text:?}: {error:?}"));
+    cluster.options.iter().map(|(name, value)| format!("{name}={value}")).collect::<Vec<_>>().join(" ")
+}
+
+#[test]
+fn a_typical_file_becomes_a_script() {
+    assert_eq!(options(TYPICAL, None), "voters=3 observers=1 tick_time=2000ms init_limit=10 sync_limit=5 purge=on");
+    let Cluster { script, ignored, notes, .. } = import(TYPICAL, None).expect("it is valid");
+    let ignored: Vec<_> = ignored.iter().map(|it| (it.line, it.key.as_str())).collect();
+    assert_eq!((ignored, notes), (vec![(5, "dataDir"), (6, "clientPort")], vec![]));
+    assert!(script.contains("# Ignored settings: dataDir, clientPort.\n\nsystem zab\noption voters 3\n"), "{script}");
+}
+
+#[test]
+fn properties_syntax_does_not_change_the_cluster() {
+    for variant in [
+        TYPICAL.replace('\n', "\r"),
+        TYPICAL.replace('\n', "\r") + "\n",
+        TYPICAL.replace("tickTime=", "  TICKTIME : "),
+        TYPICAL.replace(':', r"\:"),
+        TYPICAL.replace(":observer", ":\\\n    Observer"),
+        TYPICAL.replace("zoo4", "[2001:db8::4]"),
+        TYPICAL.replace("zoo4", "10.0.0.4:2888:3888|10.0.1.4"),
+        TYPICAL.replace("zoo1", "${HOST:-zoo1}"),
+        TYPICAL.replace("purgeInterval=1", "purgeInterval=30m"),
+        format!("tickTime=9\nserver.1=old:2888:3888:observer\n{TYPICAL}"),
+    ] {
+        assert_eq!(options(&variant, None), options(TYPICAL, None), "{variant:?}");
+    }
+}
+
+#[test]
+fn the_dynamic_file_lists_the_servers() {
+    let config = ZooCfg::parse(RECONFIGURABLE).expect("it is a zoo.cfg");
+    assert_eq!(config.dynamic_file().map(|file| file.name()), Some("zoo.cfg.dynamic.200000003"));
+    let dynamic = "server.7=a:1:2:participant;0.0.0.0:3\rserver.8=b:1:2\rserver.9=c:1:2:observer;3\rweight.7=2\r";
+    assert_eq!(options(RECONFIGURABLE, Some(dynamic)), "voters=2 observers=1 tick_time=500ms");
+    let ignored = import(RECONFIGURABLE, Some(dynamic)).expect("it is valid").ignored;
+    assert_eq!(ignored.iter().map(|it| (it.file, it.line)).collect::<Vec<_>>(), [(ConfigFile::Dynamic, 4)]);
+}
+
+#[test]
+fn an_unusable_server_list_is_an_error() {
+    use ConfigFile::{Dynamic, Static};
+    let both = format!("{RECONFIGURABLE}server.1=a:1:2\n");
+    for (text, dynamic, file, line, message) in [
+        (RECONFIGURABLE, None, Static, 2, "`/opt/zk/conf/zoo.cfg.dynamic.200000003` is missing"),
+        (RECONFIGURABLE, Some("# empty\n"), Dynamic, 0, "lists no server"),
+        (RECONFIGURABLE, Some("server.1=a:1:2\nserver.2=b:1:2:watcher"), Dynamic, 2, "unknown server role `watcher`"),
+        (&both, Some("server.1=a:1:2"), Static, 3, "server.1 must be in a separate dynamic config file"),
+        ("server.1=a:1:2:observer", None, Static, 1, "every server is an observer"),
+    ] {
+        let error = import(text, dynamic).expect_err(message);
+        assert_eq!((error.file, error.problem.line), (file, line), "{error:?}");
+        assert!(error.problem.message.contains(message) && !error.problem.hint.is_empty(), "{error:?}");
+    }
+}
+
+#[test]
+fn the_ensemble_size_is_limited() {
+    assert_eq!(options("tickTime=2000\nclientPort=2181\n", None), "voters=1 observers=0 tick_time=2000ms");
+    let eleven: String = (1..=11).map(|id| format!("server.{id}=zoo{id}:2888:3888\n")).collect();
+    assert_eq!(options(&eleven, None), "voters=9 observers=0");
+    let notes = import(&eleven, None).expect("it is valid").notes;
+    assert_eq!(notes, ["The file has 11 voters; the simulation is limited to 9"]);
+}
+
+#[test]
+fn other_files_are_not_recognised() {
+    for other in ["", "system zab\ntick 1\n", "{:process 0, :type :invoke}", "server = 1\nname=x\n", "server.x=1"] {
+        assert_eq!(ZooCfg::parse(other), None, "{other}");
+    }
+}
+
+/// Text made of fragments of the syntax, which reaches more branches than random characters do.
+fn fragments() -> impl Strategy<Value = String> {
+    let fragments: Vec<&str> =
+        "server.1= server.2 tickTime= dynamicConfigFile= a:1:2 :observer : ; | [ ] # = \\ \n \n \r \t é 7"
+            .split(' ')
+            .collect();
+    prop::collection::vec(select(fragments), 0..30).prop_map(|parts| parts.concat())
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), failure_persistence: None, ..ProptestConfig::default() })]
+
+    #[test]
+    fn a_generated_ensemble_is_read_back(
+        (voters, observers, tick) in (1..=9_usize, 0..4_usize, 1..10_000_u32),
+        order in Just((0..12).collect::<Vec<usize>>()).prop_shuffle(),
+        newline in select(&["\n", "\r\n", "\r"][..]),
+        separator in select(&["=", " = ", ": ", "\t"][..]),
+        host in select(&["zk", "10.0.0.1", "[::1]"][..]),
+        client_port in select(&["", ";2181", ";0.0.0.0:2181"][..]),
+        bom in select(&["", "\u{feff}"][..]),
+        is_dynamic: bool,
+    ) {
+        let server = |id: &usize| {
+            let role = if *id >= voters { ":observer" } else { ["", ":participant"][id % 2] };
+            format!("server.{id}{separator}{host}:2888:3888{role}{client_port}{newline}")
+        };
+        let servers: String = order.iter().filter(|id| **id < voters + observers).map(server).collect();
+        let head = format!("{bom}tickTime{separator}{tick}{newline}#server.99=retired:1:2{newline}");
+        let found = if is_dynamic {
+            options(&format!("{head}dynamicConfigFile{separator}servers"), Some(&servers))
+        } else {
+            options(&(head + &servers), None)
+        };
+        prop_assert_eq!(found, format!("voters={voters} observers={observers} tick_time={tick}ms"));
+    }
+
+    #[test]
+    fn any_text_gives_a_script_or_a_diagnostic(text in fragments(), dynamic in fragments()) {
+        match ZooCfg::parse(&text).map(|config| config.cluster(Some(&dynamic))) {
+            Some(Ok(Cluster { script, options, .. })) => {
+                // No part of the input may escape from the description into a command.
+                let commands = script.split(['\n', '\r']).filter(|line| !line.is_empty() && !line.starts_with('#'));
+                prop_assert_eq!(commands.count(), options.len() + 4, "{}", script);
+            }
+            Some(Err(error)) => prop_assert!(!error.problem.hint.is_empty()),
+            None => {}
+        }
+    }
+}

@@ -1,0 +1,257 @@
+//! Tests of the crate's public functions, from a file's text to its verdict.
+
+use proptest::prelude::*;
+use proptest::sample::select;
+use proptest::test_runner::RngSeed;
+use worker_api::hearing::Terms;
+
+use crate::judging::{CheckReport, check};
+use crate::{Format, History, ModelKind, NilReads, Recorded, Ruling, Value, decoded, initial, named, read, usual};
+
+/// Process, type, function and value. The value is valid EDN.
+type Event<'a> = (usize, &'a str, &'a str, String);
+
+fn render(events: &[Event], format: Format, newline: &str) -> String {
+    let line = |(process, phase, function, value): &Event| match format {
+        Format::JepsenLog => format!("INFO  jepsen.util - {process}\t:{phase}\t:{function}\t{value}{newline}"),
+        Format::JsonLines => {
+            let value = value.replace("nil", "null").replace(' ', ", ");
+            format!(r#"{{"process": {process}, "type": "{phase}", "f": "{function}", "value": {value}}}{newline}"#)
+        }
+        _ => format!("{{:process {process}, :type :{phase}, :f :{function}, :value {value}}}{newline}"),
+    };
+    events.iter().map(line).collect()
+}
+
+/// Successful operations of process 0, one after another, written as `write 4; read nil`.
+fn sequential(operations: &str, format: Format) -> String {
+    let events = operations.split("; ").flat_map(|operation| {
+        let (function, value) = operation.split_once(' ').expect("a function and a value");
+        ["invoke", "ok"].map(|phase| (0, phase, function, value.to_owned()))
+    });
+    render(&events.collect::<Vec<_>>(), format, "\n")
+}
+
+fn report(text: &str, model: Option<&str>, initial: Option<&str>, nil_reads: Option<NilReads>) -> CheckReport {
+    let terms = Terms { model: model.map(str::to_owned), format: None, initial: initial.map(str::to_owned) };
+    check(text, &terms, nil_reads, &mut |_, _| true).unwrap_or_else(|problem| panic!("{text}\n{problem:?}"))
+}
+
+#[test]
+fn a_lost_write_is_found_in_every_format() {
+    for operations in ["write 4; read nil", "write [0 4]; read [0 nil]", "write 4; cas [4 5]; read nil"] {
+        for format in [Format::JepsenEdn, Format::JepsenLog, Format::JsonLines] {
+            let report = report(&sequential(operations, format), None, None, None);
+            assert_eq!(report.verdict.ruling, Ruling::Violated, "{operations} as {format:?}");
+        }
+    }
+}
+
+#[test]
+fn a_verdict_that_depends_on_the_convention_names_the_flag() {
+    use NilReads::{Empty, Unknown};
+    use Ruling::{Holds, Violated};
+    for (operations, initial, nil_reads, ruling, flag) in [
+        ("write 4; read nil", None, None, Violated, Some("--nil-reads unknown")),
+        ("write 4; read nil", None, Some(Unknown), Holds, None),
+        ("write 4; read nil", Some("0"), None, Holds, Some("--nil-reads empty")),
+        ("write 0; write 4; read nil", None, None, Holds, Some("--nil-reads empty")),
+        ("write 0; write 4; read nil", None, Some(Empty), Violated, None),
+        ("write 0; write 4; read nil", Some("nil"), None, Violated, Some("--nil-reads unknown")),
+        ("cas [0 4]; read 4", None, None, Holds, Some("--nil-reads empty")),
+        ("read 0; write 4; read 4", None, None, Holds, Some("--initial nil")),
+        ("read 0; write 4; read nil", Some("0"), Some(Empty), Violated, None),
+        ("txn [[:w 0 4]]; txn [[:r 0 nil]]", None, None, Violated, Some("--nil-reads unknown")),
+        ("txn [[:w 1 0]]; txn [[:r 1 nil]]", None, None, Holds, Some("--nil-reads empty")),
+        ("read nil; write 4; read 4", None, None, Holds, None),
+        ("write 0; write 4; read 4", None, None, Holds, None),
+        ("write 0; write 4; read 0", None, None, Violated, None),
+    ] {
+        let report = report(&sequential(operations, Format::JepsenEdn), None, initial, nil_reads);
+        let found = report.assumption.as_ref().map(|assumption| assumption.flag.as_str());
+        assert_eq!((report.verdict.ruling, found), (ruling, flag), "{operations}, {initial:?}, {nil_reads:?}");
+        assert!(flag.is_none_or(|flag| report.notes[0].contains(flag)), "{:?}", report.notes);
+    }
+}
+
+#[test]
+fn a_list_of_micro_operations_is_a_transaction() {
+    let spellings = [
+        (Format::JepsenEdn, ":f :txn, ", ""),
+        (Format::JepsenEdn, ":txn", "nil"),
+        (Format::JepsenLog, ":txn", ""),
+        (Format::JepsenLog, ":txn", "nil"),
+        (Format::JsonLines, r#""f": "txn", "#, ""),
+    ];
+    for (operations, kind, ruling) in [
+        (r#"txn [["w" 1 8] ["w" 2 9]]; txn [["r" 2 9]]"#, ModelKind::MultiRegister, Ruling::Holds),
+        (r#"txn [["w" 1 8] ["w" 2 9]]; txn [["r" 2 8]]"#, ModelKind::MultiRegister, Ruling::Violated),
+        (r#"txn [["append" 1 8]]; txn [["r" 1 [8]]]"#, ModelKind::ListAppend, Ruling::Holds),
+    ] {
+        for (format, function, replacement) in spellings {
+            let text = sequential(operations, format).replace(function, replacement);
+            let report = report(&text, None, None, None);
+            assert_eq!((report.kind, report.verdict.ruling), (kind, ruling), "{text}");
+        }
+    }
+    for text in ["{:process 0, :type :invoke, :value [1 2]}", "0 :invoke nil [1 2]"] {
+        assert!(read(text, None).is_err_and(|problem| problem.message.contains("missing function")), "{text}");
+    }
+}
+
+#[test]
+fn a_history_of_only_faults_passes_with_a_warning() {
+    for text in [
+        "{:process :nemesis, :type :info, :f :kill}",
+        "INFO jepsen.util - :nemesis :info :kill nil",
+        r#"{"process": "nemesis", "type": "info", "f": "kill"}"#,
+    ] {
+        for model in ModelKind::ALL.map(|kind| Some(kind.name())).into_iter().chain([None]) {
+            let report = report(text, model, None, None);
+            assert_eq!((report.verdict.ruling, report.parsed.faults.len()), (Ruling::Holds, 1), "{text} {model:?}");
+            assert!(matches!(&report.notes[..], [note] if note.contains("no client operation")), "{:?}", report.notes);
+        }
+    }
+}
+
+#[test]
+fn a_lone_cr_ends_a_line() {
+    assert_eq!(decoded(b"a\rb\r\nc\n".to_vec()), Ok("a\nb\nc\n".to_owned()));
+    assert_eq!(decoded(b"a\rb\r\n\xe9".to_vec()).map_err(|problem| problem.line), Err(3));
+}
+
+#[test]
+fn initial_values_are_parsed_and_validated() {
+    for (kind, text, shown) in [
+        (ModelKind::Register, "3", "3"),
+        (ModelKind::CasRegister, " nil ", "nil"),
+        (ModelKind::MultiRegister, "{:x 1}", "{:x 1}"),
+        (ModelKind::KeyValue, "{\"a\" \"b\"}", "{\"a\" \"b\"}"),
+        (ModelKind::Queue, "[1 2]", "[1 2]"),
+        (ModelKind::Bank, "{0 10, 1 20}", "{0 10, 1 20}"),
+    ] {
+        assert_eq!(initial(text, kind).map(|value| value.to_string()), Ok(shown.to_owned()), "{text}");
+    }
+    for (kind, text, column, message) in [
+        (ModelKind::Register, "", 1, "unexpected end"),
+        (ModelKind::Register, "1x", 1, "invalid number"),
+        (ModelKind::Register, "[1 2", 5, "unexpected end"),
+        (ModelKind::Register, "[1] 2", 5, "more than one value"),
+        (ModelKind::KeyValue, "3", 1, "keys to values"),
+        (ModelKind::Queue, "{}", 1, "queued values"),
+        (ModelKind::Bank, "7", 1, "account balances"),
+        (ModelKind::FencedLock, "99", 1, "cannot start with 99"),
+    ] {
+        let problem = initial(text, kind).expect_err(text);
+        assert!(problem.message.contains(message) && !problem.hint.is_empty(), "{text}: {problem:?}");
+        assert_eq!((problem.line, problem.column), (1, column), "{text}");
+    }
+}
+
+#[test]
+fn the_default_initial_value_can_be_passed_explicitly() {
+    for format in Format::ALL {
+        for kind in ModelKind::ALL {
+            let Some(value) = usual(format, kind, &History::default()) else { continue };
+            assert_eq!(initial(&value.to_string(), kind), Ok(value), "{kind:?}");
+        }
+    }
+}
+
+#[test]
+fn a_markdown_code_fence_is_ignored() {
+    let entry = r#"{"process": 0, "type": "invoke", "f": "read"}"#;
+    for text in [format!("```json\n{entry}\n```\n"), format!("```\n[{entry}]\n```"), format!("{entry}\n")] {
+        let parsed = read(&text, None).unwrap_or_else(|problem| panic!("{text}: {problem:?}"));
+        assert_eq!(parsed.history.operations.len(), 1, "{text}");
+    }
+}
+
+#[test]
+fn an_unknown_model_or_format_lists_the_known_ones() {
+    let terms = |model: &str, format: &str| Terms {
+        model: Some(model.to_owned()),
+        format: Some(format.to_owned()),
+        initial: None,
+    };
+    assert_eq!(named(&terms("kv", "jsonl")), Ok((Some(ModelKind::KeyValue), Some(Format::JsonLines))));
+    assert!(named(&terms("kv", "xml")).is_err_and(|problem| problem.hint.contains("jepsen-log")));
+    assert!(named(&terms("tree", "jsonl")).is_err_and(|problem| problem.hint.contains("mutex")));
+    assert_eq!(named(&Terms::default()), Ok((None, None)));
+}
+
+/// A well-formed history of up to three concurrent processes. It need not be linearizable.
+fn events() -> impl Strategy<Value = Vec<Event<'static>>> {
+    let step =
+        (0..3_usize, select(&["read", "write", "cas"][..]), select(&["ok", "ok", "fail", "info"][..]), -2..9_i64);
+    prop::collection::vec(step, 1..20).prop_map(|steps| {
+        let mut pending: [Option<(&str, String)>; 3] = Default::default();
+        let event = |(process, function, phase, number): (usize, &'static str, &'static str, i64)| {
+            if let Some((function, argument)) = pending[process].take() {
+                return (process, phase, function, if function == "read" { number.to_string() } else { argument });
+            }
+            let argument = match function {
+                "read" => "nil".to_owned(),
+                "write" => number.to_string(),
+                _ => format!("[{number} 1]"),
+            };
+            pending[process] = Some((function, argument.clone()));
+            (process, "invoke", function, argument)
+        };
+        steps.into_iter().map(event).collect()
+    })
+}
+
+fn formats() -> impl Strategy<Value = Format> {
+    select(&[Format::JepsenEdn, Format::JepsenLog, Format::JsonLines][..])
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), failure_persistence: None, ..ProptestConfig::default() })]
+
+    #[test]
+    fn a_generated_history_is_read_back(
+        events in events(),
+        format in formats(),
+        newline in select(&["\n", "\r\n", "\r"][..]),
+        bom in select(&["", "\u{feff}"][..]),
+        trailer in select(&["", "\n"][..]),
+    ) {
+        let parsed = read(&format!("{bom}{}{trailer}", render(&events, format, newline)), None).expect("it is valid");
+        prop_assert_eq!((parsed.format, parsed.history.events as usize), (format, events.len()));
+        prop_assert_eq!(parsed.history.operations.len(), events.iter().filter(|event| event.1 == "invoke").count());
+        for operation in &parsed.history.operations {
+            let index = operation.called as usize;
+            let (process, _, function, argument) = &events[index];
+            prop_assert_eq!((&operation.process, &*operation.function), (&Value::Int(*process as i64), *function));
+            prop_assert_eq!((&operation.asked.to_string(), operation.place.line), (argument, operation.called + 1));
+            let completion = events.iter().zip(0..).skip(index + 1).find(|(event, _)| event.0 == *process);
+            match (&operation.outcome, completion) {
+                (Recorded::Done { at, value }, Some(((_, "ok", _, result), index))) => {
+                    prop_assert_eq!((*at, &value.to_string()), (index, result));
+                }
+                (Recorded::Failed { at }, Some(((_, "fail", ..), index))) => prop_assert_eq!(*at, index),
+                (Recorded::Unknown, None | Some(((_, "info", ..), _))) => {}
+                mismatch => prop_assert!(false, "{:?}", mismatch),
+            }
+        }
+    }
+
+    #[test]
+    fn a_damaged_history_gives_a_verdict_or_a_diagnostic(
+        events in events(),
+        format in formats(),
+        edits in prop::collection::vec((any::<prop::sample::Index>(), 0..4_usize, r#"[\[\]{}()":;#\\ \r\nN0é]{0,2}"#), 1..4),
+    ) {
+        let mut chars: Vec<char> = render(&events, format, "\n").chars().collect();
+        for (at, removed, inserted) in edits {
+            let at = at.index(chars.len());
+            chars.splice(at..chars.len().min(at + removed), inserted.chars());
+        }
+        let text: String = chars.into_iter().collect();
+        if let Err(problem) = check(&text, &Terms::default(), None, &mut |_, explored| explored < 10_000) {
+            prop_assert!(!problem.hint.is_empty(), "{:?}", problem);
+            prop_assert!(problem.line as usize <= text.split(['\n', '\r']).count(), "{:?}", problem);
+        }
+    }
+}
