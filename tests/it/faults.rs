@@ -31,6 +31,7 @@ fn bar<'a>(view: &'a View, line: &str) -> &'a FaultBar {
 fn a_remedy_names_the_nodes_that_were_meant() {
     for (line, remedy) in [
         ("crash leader", "restart n5"),
+        ("stop leader", "restart n5"),
         ("pause leader", "resume n5"),
         ("isolate leader", "rejoin n5"),
         ("slow leader n1 20ms", "slow n5 n1 0s"),

@@ -16,6 +16,7 @@ pub struct Puppet;
 pub enum Order {
     Connect(u16),
     Close(u16),
+    KeepAlive(u16, Span),
     /// A small message over the connection.
     Say(u16, u32),
     /// A large one: its number, and bytes.
@@ -121,6 +122,7 @@ impl Node {
             match order {
                 Order::Connect(to) => ctx.connect(peer(to), 0),
                 Order::Close(to) => ctx.close(peer(to), 0),
+                Order::KeepAlive(to, after) => ctx.keep_alive(peer(to), 0, after),
                 Order::Say(to, number) => ctx.send(peer(to), Message::Word(number)),
                 Order::Ship(to, number, bytes) => ctx.send(peer(to), Message::Freight(number, bytes)),
                 Order::Toss(to, number) => ctx.send(peer(to), Message::Card(number)),

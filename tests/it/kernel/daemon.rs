@@ -1,0 +1,140 @@
+//! A minimal system with an orderly shutdown, a start flag and a constraint between its options.
+
+use describe::{Describe, Epoch, Fill, LegendLine, NodeView, Shape, Tag};
+use sim::{
+    Claim, Context, Event, Flaw, InvalidSetting, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Roster, Route,
+    Settings, Setup, Span, World,
+};
+use text::Text;
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Daemon;
+
+impl Kinds for Daemon {
+    type Message = ();
+    type Timer = ();
+    type Record = ();
+    type Input = String;
+    type Output = ();
+    type Operation = u64;
+    type Answer = u64;
+    const MESSAGES: &'static [&'static str] = &["Ping"];
+
+    fn kind((): &()) -> u8 {
+        0
+    }
+
+    fn route((): &()) -> Route {
+        Route::Stream(0)
+    }
+
+    fn timer_name((): &()) -> String {
+        "drain".to_owned()
+    }
+}
+
+impl Protocol for Daemon {
+    const NAME: &'static str = "daemon";
+    const TITLE: &'static str = "Daemon";
+    const SUMMARY: &'static str = "Three servers that take a second to shut down.";
+    const SAMPLE_INPUT: &'static str = "n1 noop";
+    const WORKLOADS: &'static [(&'static str, &'static str)] = &[("idle", "No requests")];
+
+    type Role = ();
+    type Config = ();
+    /// The first event of the process, if it was an input, and otherwise `plain`.
+    type Node = Option<String>;
+    type Stable = ();
+    type Ghost = ();
+
+    fn options() -> &'static [OptionSpec] {
+        const { &[OptionSpec::span("heartbeat", "100ms", "Heartbeat"), OptionSpec::span("timeout", "200ms", "Timeout")] }
+    }
+
+    fn flaws() -> &'static [Flaw] {
+        &[]
+    }
+
+    fn milestones() -> &'static [Milestone] {
+        &[]
+    }
+
+    fn claims() -> &'static [Claim<Self>] {
+        &[]
+    }
+
+    fn validate(settings: &Settings) -> Result<(), InvalidSetting> {
+        if settings.span("timeout") > settings.span("heartbeat") {
+            return Ok(());
+        }
+        Err(InvalidSetting { option: "timeout", reason: Text::verbatim("must exceed the heartbeat") })
+    }
+
+    fn configure(_settings: &Settings) {}
+
+    fn roster((): &()) -> Roster<()> {
+        let mut roster = Roster::default();
+        for _ in 0..3 {
+            roster.add(Kind::Server, ());
+        }
+        roster
+    }
+
+    fn boot(setup: Setup<'_, Self>, (): &(), ctx: &mut Context<'_, Self>) -> Option<String> {
+        setup.roster.ids().for_each(|peer| ctx.connect(peer, 0));
+        None
+    }
+
+    fn step(first: &mut Option<String>, event: Event<Self>, ctx: &mut Context<'_, Self>) {
+        match &event {
+            Event::Input(input) if input == "SIGTERM" => ctx.set_timer((), Span::seconds(1)),
+            Event::Timer(()) => ctx.exit(),
+            _ => {}
+        }
+        first.get_or_insert(if let Event::Input(input) = event { input } else { "plain".to_owned() });
+    }
+
+    fn replay((): &mut (), (): &()) {}
+
+    fn parse_input(text: &str) -> Result<String, Text> {
+        Ok(text.to_owned())
+    }
+
+    fn parse_start_flags(text: &str) -> Result<String, Text> {
+        text.starts_with("--peers ").then(|| text.to_owned()).ok_or_else(|| Text::verbatim("unknown flag"))
+    }
+
+    fn stop_input() -> Option<String> {
+        Some("SIGTERM".to_owned())
+    }
+
+    fn workload(_kind: &str, _client: NodeId, _ordinal: u64, _bits: u64) -> Option<String> {
+        None
+    }
+}
+
+impl Describe for Daemon {
+    const SCENARIOS: &'static [(&'static str, &'static str)] = &[];
+    const CHINESE: &'static [&'static str] = &[];
+    const NAMES: &'static [(&'static str, &'static str)] = &[];
+    const ROLES: &'static [&'static str] = &[];
+    const START_FLAGS: &'static [(&'static str, &'static str)] = &[("restart n1 --peers n1 n2", "Sets the peers")];
+    const FUZZ_STOP: bool = true;
+    const FUZZ_FORGET: bool = true;
+
+    fn node(world: &World<Self>, id: NodeId) -> NodeView {
+        NodeView { label: Text::verbatim(world.node(id).cloned().flatten().unwrap_or_default()), ..NodeView::default() }
+    }
+
+    fn tag(_world: &World<Self>, _from: NodeId, (): &()) -> Tag {
+        Tag { label: String::new(), shape: Shape::Routine, fill: Fill::Request, epoch: None, rows: Vec::new() }
+    }
+
+    fn legend() -> Vec<LegendLine> {
+        Vec::new()
+    }
+
+    fn leader(world: &World<Self>) -> Option<(NodeId, Option<Epoch>)> {
+        world.roster().ids().find(|id| world.node(*id).is_some()).map(|id| (id, None))
+    }
+}
