@@ -158,12 +158,14 @@ fn node_verbs<P: Describe>(world: &World<P>, id: NodeId) -> Vec<Verb> {
     for trap in P::traps(world, id) {
         verbs.push(verb(trap.word, format!("{} {name} before {}", trap.command, trap.before), is_down.clone(), false));
     }
-    let is_stopping = world.slot(id).is_stopping().then(|| text!("{node} is already shutting down", node = name));
-    verbs.push(verb("Orderly shutdown", format!("stop {name}"), is_down.clone().or(is_stopping), false));
-    let runs = (!down).then(|| text!("crash the node first"));
-    for flags in P::START_FLAGS.iter().filter_map(|(example, _)| start_flags(world, id, example)) {
-        let word = text!("Restart with {flags}", flags = Text::verbatim(&flags));
-        verbs.push(Verb { word, line: format!("restart {name} {flags}"), refused: runs.clone(), primary: false });
+    if down {
+        for flags in P::START_FLAGS.iter().filter_map(|(example, _)| start_flags(world, id, example)) {
+            let word = text!("Restart with {flags}", flags = Text::verbatim(&flags));
+            verbs.push(Verb { word, line: format!("restart {name} {flags}"), refused: None, primary: false });
+        }
+    } else {
+        let is_stopping = world.slot(id).is_stopping().then(|| text!("{node} is already shutting down", node = name));
+        verbs.push(verb("Orderly shutdown", format!("stop {name}"), is_stopping, false));
     }
     verbs.push(verb("Power loss", format!("crash {name} power"), is_down.clone(), false));
     verbs.push(verb("Power loss with a torn write", format!("crash {name} torn"), is_down, false));
@@ -177,6 +179,7 @@ fn node_verbs<P: Describe>(world: &World<P>, id: NodeId) -> Vec<Verb> {
     } else {
         verb("Fail disk writes", format!("disk-error {name}"), None, false)
     });
+    let runs = world.node(id).is_some().then(|| text!("crash the node first"));
     verbs.push(verb("Wipe the disk", format!("wipe {name}"), runs, false));
     verbs.extend(Some(step_clock).filter(|_| !believes));
     let skewed = world.slot(id).clock.ppm != 0;

@@ -45,6 +45,7 @@ pub fn of_link(frame: &Frame, link: &LinkFrame, words: &Words) -> Vec<Verb> {
         },
         both(if out.held { (words.release, "release") } else { (words.hold, "hold") }, "", false),
         both((words.reset_connection, "reset"), "", false),
+        both((words.forget_connections, "forget"), "", false),
         if out.loss > 0 {
             both((words.lose_nothing, "lose"), " 0%", false)
         } else {
@@ -127,6 +128,7 @@ pub fn key(verb: &Verb) -> Option<&'static str> {
 pub fn icon(verb: &Verb) -> &'static str {
     match command(verb) {
         "crash" => "cross",
+        "stop" => "power",
         "restart" | "resume" => "play",
         "pause" => "pause",
         "isolate" => "target",
@@ -177,6 +179,7 @@ mod tests {
     fn only_plain_forms_have_a_key() {
         assert!(by_key(&[verb("cut n1 -> n3", false)], "x").is_none());
         assert!(by_key(&[verb("crash n1 power", false)], "k").is_none());
+        assert!(by_key(&[verb("restart n1 --force-new-cluster", false)], "k").is_none());
     }
 
     #[test]

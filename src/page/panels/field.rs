@@ -3,7 +3,7 @@
 use web_sys::HtmlInputElement;
 use yew::{
     AttrValue, Callback, Event, Html, InputEvent, Properties, TargetCast, component, html, use_effect_with,
-    use_state_eq,
+    use_mut_ref, use_state_eq,
 };
 
 #[derive(Properties, PartialEq)]
@@ -17,6 +17,9 @@ pub struct FieldProps {
     /// Whether only digits are wanted, for a phone's keyboard.
     #[prop_or_default]
     pub is_number: bool,
+    /// Whether the panel shows an error. When the error goes, a value that was submitted and refused goes too.
+    #[prop_or_default]
+    pub has_error: bool,
     pub on: Callback<String>,
 }
 
@@ -26,18 +29,33 @@ fn value_of(event: &Event) -> String {
 
 #[component]
 pub fn Field(props: &FieldProps) -> Html {
-    let FieldProps { value, label, placeholder, is_number, on } = props;
+    let FieldProps { value, label, placeholder, is_number, has_error, on } = props;
     // What was refused stands there until it is mended, or something else holds.
     let typed = use_state_eq(|| None::<String>);
     {
         let typed = typed.setter();
         use_effect_with(value.clone(), move |_| typed.set(None));
     }
+    let is_submitted = use_mut_ref(|| false);
+    {
+        let (typed, is_submitted) = (typed.setter(), is_submitted.clone());
+        use_effect_with(*has_error, move |has_error| {
+            if !has_error && *is_submitted.borrow() {
+                typed.set(None);
+            }
+        });
+    }
     let keep = {
-        let typed = typed.setter();
-        Callback::from(move |event: InputEvent| typed.set(Some(value_of(&event))))
+        let (typed, is_submitted) = (typed.setter(), is_submitted.clone());
+        Callback::from(move |event: InputEvent| {
+            is_submitted.replace(false);
+            typed.set(Some(value_of(&event)));
+        })
     };
-    let give = on.reform(|event: Event| value_of(&event).trim().to_string());
+    let give = on.reform(move |event: Event| {
+        is_submitted.replace(true);
+        value_of(&event).trim().to_string()
+    });
     let shown = typed.as_ref().map_or_else(|| value.clone(), |typed| typed.clone().into());
     html! {
         <input value={shown} aria-label={label.clone()} placeholder={placeholder.clone()}

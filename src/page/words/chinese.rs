@@ -234,6 +234,7 @@ pub static ZH: Words = Words {
     hold: "拦截",
     release: "放行",
     reset_connection: "重置连接",
+    forget_connections: "静默丢弃连接",
     lose: "丢包 30%",
     lose_nothing: "停止丢包",
     deliver: "投递",
@@ -553,6 +554,7 @@ pub fn code(code: Code) -> &'static str {
 pub fn fault(verb: &str) -> Option<&'static str> {
     Some(match verb {
         "crash" => "崩溃",
+        "stop" => "优雅停机",
         "pause" => "暂停",
         "isolate" => "隔离",
         "cut" => "断开链路",
@@ -562,6 +564,7 @@ pub fn fault(verb: &str) -> Option<&'static str> {
         "double" => "重复报文",
         "narrow" => "限制带宽",
         "reset" => "重置连接",
+        "forget" => "静默丢弃连接",
         "drop" => "丢弃消息",
         "duplicate" => "重复消息",
         "hold" => "拦截消息",

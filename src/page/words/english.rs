@@ -232,6 +232,7 @@ pub static EN: Words = Words {
     hold: "Hold",
     release: "Release",
     reset_connection: "Reset connection",
+    forget_connections: "Silently drop connections",
     lose: "Drop 30%",
     lose_nothing: "Stop dropping",
     deliver: "Deliver",

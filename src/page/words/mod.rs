@@ -245,6 +245,7 @@ pub struct Words {
     pub hold: &'static str,
     pub release: &'static str,
     pub reset_connection: &'static str,
+    pub forget_connections: &'static str,
     pub lose: &'static str,
     pub lose_nothing: &'static str,
     pub deliver: &'static str,

@@ -2,7 +2,7 @@
 
 use web_sys::HtmlSelectElement;
 use worker_api::{FlawView, OptionView, Problem};
-use yew::{Callback, Event, Html, TargetCast, html};
+use yew::{Callback, Event, Html, Properties, TargetCast, component, html, use_effect_with, use_node_ref};
 
 use super::workload::Workload;
 use crate::intent::Intent;
@@ -21,15 +21,15 @@ pub fn setup(words: &'static Words, seen: Option<&Seen>, problem: Option<&Proble
             <p class="dim">{ words.setup_note }</p>
             if let Some(problem) = problem { { trouble(words, problem) } }
             if !sizes.is_empty() { <h3>{ words.size }</h3> }
-            { for sizes.into_iter().map(|option| option_row(option, words, on)) }
+            { for sizes.into_iter().map(|option| option_row(option, problem.is_some(), words, on)) }
             { latencies(run.options.as_slice(), words, on) }
             <Workload {words} seen={seen.clone()} on={on.clone()} />
             // Few and looked for; options are many.
             if !run.flaws.is_empty() { <h3>{ words.flaws }</h3> }
             { for run.flaws.iter().map(|flaw| flaw_row(flaw, words, on)) }
             <h3>{ words.other_options }</h3>
-            <label class="option"><span>{ words.seed }</span><Field value={run.seed.to_string()} is_number=true on={seed} /></label>
-            { for others.into_iter().map(|option| option_row(option, words, on)) }
+            <label class="option"><span>{ words.seed }</span><Field value={run.seed.to_string()} is_number=true has_error={problem.is_some()} on={seed} /></label>
+            { for others.into_iter().map(|option| option_row(option, problem.is_some(), words, on)) }
         </>
     }
 }
@@ -51,23 +51,16 @@ fn latencies(options: &[OptionView], words: &Words, on: &Callback<Intent>) -> Ht
     }
 }
 
-fn option_row(option: &OptionView, words: &Words, on: &Callback<Intent>) -> Html {
+fn option_row(option: &OptionView, has_error: bool, words: &Words, on: &Callback<Intent>) -> Html {
     let name = option.name.clone();
     let set = on.reform(move |value: String| Intent::Set(format!("option {name} {value}")));
     let range = option.choices.is_empty().then(|| option.range.to_string());
     let set_here = option.value != option.default;
     let default = set_here.then(|| fill(words.default_value, &[&option.default]));
     let field = if option.choices.is_empty() {
-        html! { <Field value={option.value.clone()} is_number={option.is_size} on={set} /> }
+        html! { <Field value={option.value.clone()} is_number={option.is_size} {has_error} on={set} /> }
     } else {
-        let change = set.reform(|event: Event| event.target_unchecked_into::<HtmlSelectElement>().value());
-        html! {
-            <select onchange={change}>
-                { for option.choices.iter().map(|(choice, word)| html! {
-                    <option value={choice.clone()} selected={*choice == option.value}>{ choice_words(choice, word) }</option>
-                }) }
-            </select>
-        }
+        html! { <Choice option={option.clone()} {has_error} on={set} /> }
     };
     // Where the page speaks another language than scripts do, what it means comes before its name.
     let called = option.name.replace('_', " ");
@@ -78,6 +71,35 @@ fn option_row(option: &OptionView, words: &Words, on: &Callback<Intent>) -> Html
        <label class={if set_here { "option set" } else { "option" }} key={option.name.clone()} title={format!("option {} {}", option.name, option.value)}>
            <span>{ head }<small>{ notes }</small></span>{ field }
        </label>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct ChoiceProps {
+    option: OptionView,
+    has_error: bool,
+    on: Callback<String>,
+}
+
+/// A drop-down list that returns to the run's value when a choice is refused.
+#[component]
+fn Choice(ChoiceProps { option, has_error, on }: &ChoiceProps) -> Html {
+    let select = use_node_ref();
+    {
+        let select = select.clone();
+        use_effect_with((option.value.clone(), *has_error), move |(value, _)| {
+            if let Some(select) = select.cast::<HtmlSelectElement>() {
+                select.set_value(value);
+            }
+        });
+    }
+    let change = on.reform(|event: Event| event.target_unchecked_into::<HtmlSelectElement>().value());
+    html! {
+        <select ref={select} onchange={change}>
+            { for option.choices.iter().map(|(choice, word)| html! {
+                <option value={choice.clone()} selected={*choice == option.value}>{ choice_words(choice, word) }</option>
+            }) }
+        </select>
     }
 }
 
