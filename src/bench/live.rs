@@ -2,7 +2,7 @@
 
 use checkers::drawn::Run;
 use checkers::history::Phase;
-use checkers::models::ModelKind;
+use checkers::models::{Checker, ModelKind};
 use describe::{Guarantee, Premises, Property};
 use engine::testimony::{Testimony, Watch, hear};
 
@@ -12,6 +12,7 @@ const OPERATIONS: u64 = 2_000;
 
 pub fn figures(clock: Clock<'_>) -> Vec<Figure> {
     let run = Run { kind: ModelKind::KeyValue, clients: 5, operations: OPERATIONS, unknown: 1, size: 5 };
+    let checker = Checker::of(run.kind);
     let entries = run.entries(1);
     let guarantee =
         Guarantee { model: ModelKind::KeyValue, property: Property::Linearizable, premises: Premises::default() };
@@ -20,12 +21,12 @@ pub fn figures(clock: Clock<'_>) -> Vec<Figure> {
     for (entry, at) in entries.iter().zip(0..) {
         hear(&mut testimony, entry, at);
         if entry.phase == Phase::Ok {
-            watch.contradiction(&testimony, &guarantee);
+            watch.contradiction(&testimony, &guarantee, checker);
         }
     }
     let live = (clock() - began) * 1_000 / testimony.answers();
     let began = clock();
-    Watch::default().contradiction(&testimony, &guarantee);
+    Watch::default().contradiction(&testimony, &guarantee, checker);
     let once = (clock() - began) * 1_000;
     vec![
         Figure { name: "live check, 2000 operations: per response", value: live, unit: Unit::Nanoseconds },

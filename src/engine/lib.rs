@@ -31,6 +31,7 @@ pub mod testimony;
 pub mod trace;
 pub mod words;
 
+use checkers::models::Checker;
 use describe::Guarantee;
 use sim::{Expectation, NoEffect, Span, Time};
 use text::Text;
@@ -169,4 +170,6 @@ pub struct Record {
     /// What clients saw, and what they are promised.
     pub testimony: Testimony,
     pub guarantee: Option<Guarantee>,
+    /// The checker of the guarantee's model.
+    pub checker: Option<Checker>,
 }

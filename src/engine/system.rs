@@ -2,7 +2,8 @@
 
 use std::marker::PhantomData;
 
-use describe::{Describe, OwnVerb, Store};
+pub use checkers::models::Checker;
+use describe::{Describe, ModelKind, OwnVerb, Store};
 pub use sim::Settings;
 use sim::{Flaw, InvalidSetting, NodeId, OptionSpec, PHYSICS, Range, World};
 use text::{Text, text};
@@ -80,18 +81,24 @@ pub struct Keep {
     pub nothing: bool,
 }
 
+/// Looks up a model's checker among those that the program links.
+pub type Checkers = fn(ModelKind) -> Option<Checker>;
+
 /// A system by its type.
-pub struct Entry<P>(PhantomData<fn() -> P>);
+pub struct Entry<P> {
+    checkers: Checkers,
+    protocol: PhantomData<fn() -> P>,
+}
 
 impl<P> Entry<P> {
     pub const fn new() -> Entry<P> {
-        Entry(PhantomData)
+        Entry::with_checkers(|kind| Some(Checker::of(kind)))
     }
-}
 
-impl<P: Describe> Entry<P> {
-    /// For a program that has this one alone.
-    pub const ALONE: Systems = &[&Entry::<P>::new()];
+    /// For a program that links only some checkers. A guarantee whose checker is missing is not checked.
+    pub const fn with_checkers(checkers: Checkers) -> Entry<P> {
+        Entry { checkers, protocol: PhantomData }
+    }
 }
 
 impl<P> Default for Entry<P> {
@@ -209,7 +216,7 @@ impl<P: Describe> System for Entry<P> {
     }
 
     fn start(&self, settings: &Settings, keep: Keep) -> Box<dyn Engine> {
-        Box::new(Run::<P>::listening(settings, |chronicle: &mut Chronicle| {
+        Box::new(Run::<P>::listening(settings, self.checkers, |chronicle: &mut Chronicle| {
             chronicle.trace = keep.trace.then(Vec::new);
             chronicle.hash = keep.hash.then_some(0);
             chronicle.is_shown = !keep.nothing;

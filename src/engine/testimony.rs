@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use checkers::history::{self, Entry, EventNumber, History, Operation, Phase, Place};
-use checkers::models::{self, Follow, Property};
+use checkers::models::{Checker, Follow, Property};
 use checkers::value::Value;
 use checkers::verdict::{Ruling, Verdict};
 use describe::{Guarantee, Said};
@@ -149,11 +149,16 @@ impl Clone for Watch {
 }
 
 impl Watch {
-    /// Whether the guarantee is kept, as far as can be told with reasonable effort.
-    pub fn contradiction(&mut self, testimony: &Testimony, guarantee: &Guarantee) -> Option<Contradiction> {
+    /// Whether the guarantee is kept, as far as can be told with reasonable effort. `checker` is that of the guarantee's model.
+    pub fn contradiction(
+        &mut self,
+        testimony: &Testimony,
+        guarantee: &Guarantee,
+        checker: Checker,
+    ) -> Option<Contradiction> {
         let heard = u64::from(self.account.history.events);
         if self.guarantee.as_ref() != Some(guarantee) || heard > testimony.length() {
-            let follower = models::follow(guarantee.model, &guarantee.premises, guarantee.property);
+            let follower = checker.follow(&guarantee.premises, guarantee.property);
             *self = Watch { guarantee: Some(guarantee.clone()), follower, ..Watch::default() };
         }
         let heard = u64::from(self.account.history.events);
@@ -173,22 +178,22 @@ impl Watch {
         // What broke it in real time breaks it for good, and at the same place.
         let is_broken = self.found.is_some() && guarantee.property == Property::Linearizable;
         if !follows && !is_broken && testimony.length() >= self.rests_until {
-            self.judge_all(testimony, guarantee);
+            self.judge_all(testimony, guarantee, checker);
         }
         self.found.clone()
     }
 
-    fn judge_all(&mut self, testimony: &Testimony, guarantee: &Guarantee) {
+    fn judge_all(&mut self, testimony: &Testimony, guarantee: &Guarantee, checker: Checker) {
         let history = &self.account.history;
         self.follower = None;
         self.found = None;
         self.rests_until = 0;
-        let Some(verdict) = Testimony::verdict(history, guarantee) else { return };
+        let Some(verdict) = Testimony::verdict(history, guarantee, checker) else { return };
         if verdict.ruling == Ruling::Unknown {
             self.rests_until = testimony.length() / 2 * 3;
         }
         if verdict.ruling == Ruling::Holds {
-            let follower = models::follow(guarantee.model, &guarantee.premises, guarantee.property);
+            let follower = checker.follow(&guarantee.premises, guarantee.property);
             self.follower = follower.and_then(|mut it| it.begin(history, &verdict.orders).then_some(it));
         }
         self.found = testimony.contradiction(history, verdict);
@@ -263,10 +268,10 @@ impl Testimony {
         account
     }
 
-    fn verdict(history: &History, guarantee: &Guarantee) -> Option<Verdict> {
+    fn verdict(history: &History, guarantee: &Guarantee, checker: Checker) -> Option<Verdict> {
         let goes_on = &mut |tried| tried < EFFORT;
         // What a system says of itself is understood by the model that it names.
-        models::judge(history, guarantee.model, &guarantee.premises, guarantee.property, goes_on).ok()
+        checker.check(history, &guarantee.premises, guarantee.property, goes_on).ok()
     }
 
     /// The call or return with which a prefix ends.
@@ -291,7 +296,7 @@ impl Testimony {
     }
 
     /// All of it, judged by what clients are promised.
-    pub fn hearing(&self, guarantee: Option<&Guarantee>, name: impl Fn(NodeId) -> String) -> Hearing {
+    pub fn hearing(&self, guarantee: Option<(&Guarantee, Checker)>, name: impl Fn(NodeId) -> String) -> Hearing {
         let mut hearing = Hearing { heard: self.length(), ..Hearing::default() };
         let mut open: BTreeMap<OperationId, (usize, u32)> = BTreeMap::new();
         let mut rows: Vec<(NodeId, Option<&str>)> = self.heard.iter().map(|(_, heard)| heard.who()).collect();
@@ -332,13 +337,13 @@ impl Testimony {
         }
         let row = |(client, process)| Row { name: row_name(&name(client), process), node: Some(client) };
         hearing.rows = rows.into_iter().map(row).collect();
-        hearing.judgement = guarantee.and_then(|guarantee| self.judgement(guarantee));
+        hearing.judgement = guarantee.and_then(|(guarantee, checker)| self.judgement(guarantee, checker));
         hearing
     }
 
-    fn judgement(&self, guarantee: &Guarantee) -> Option<Judgement> {
+    fn judgement(&self, guarantee: &Guarantee, checker: Checker) -> Option<Judgement> {
         let Account { history, calls, .. } = self.account();
-        let verdict = Testimony::verdict(&history, guarantee)?;
+        let verdict = Testimony::verdict(&history, guarantee, checker)?;
         let end = |prefix| Some(self.end_of(prefix)?.at);
         Some(Judgement::of(verdict, guarantee.model, guarantee.property, end, |operation| calls[operation as usize]))
     }
@@ -388,7 +393,7 @@ mod tests {
         let (mut testimony, mut watch) = (Testimony::default(), Watch::default());
         entries.iter().zip(0..).for_each(|(entry, at)| hear(&mut testimony, entry, at));
         let heard = testimony.length();
-        assert_eq!(watch.contradiction(&testimony, &guarantee), None);
+        assert_eq!(watch.contradiction(&testimony, &guarantee, Checker::of(run.kind)), None);
         assert_eq!(watch.rests_until, heard / 2 * 3);
         let more = |phase| Entry { phase, ..entries[0].clone() };
         let mut looks = 0;
@@ -396,7 +401,7 @@ mod tests {
             for phase in [Phase::Invoke, Phase::Ok] {
                 hear(&mut testimony, &more(phase), 0);
                 let before = watch.rests_until;
-                watch.contradiction(&testimony, &guarantee);
+                watch.contradiction(&testimony, &guarantee, Checker::of(run.kind));
                 looks += u32::from(watch.rests_until != before);
             }
         }

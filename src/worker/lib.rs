@@ -4,11 +4,12 @@
 //! (`published/`) for the requests of a first visit.
 
 pub mod files;
+pub mod models;
 mod scope;
 
 use catalogue::SYSTEMS;
 use describe::Describe;
-use engine::system::Entry;
+use engine::system::{Entry, Systems};
 use lab::session::Session;
 use lab::worker::Worker;
 use recordings::judging::judge;
@@ -33,7 +34,8 @@ pub fn serve_all() {
 
 /// Answers the requests of an interactive session with one system.
 pub fn serve_system<P: Describe>() {
-    let mut session = Session::new(Entry::<P>::ALONE);
+    let systems: Systems = const { &[&Entry::<P>::with_checkers(models::own_checker::<P>)] };
+    let mut session = Session::new(systems);
     listen(move |request, _| session.answer(request));
 }
 

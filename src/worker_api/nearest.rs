@@ -17,7 +17,11 @@ pub fn closest<'b>(name: &str, known: impl Iterator<Item = &'b str>) -> Option<&
 
 /// Suggests the [`closest`] known name, or lists known names if none is close.
 pub fn nearest<'b>(name: &str, known: impl Iterator<Item = &'b str>) -> Text {
-    let known: Vec<&str> = known.collect();
+    suggest(name, known.collect())
+}
+
+/// Not generic, so that a program has one copy of it and of its sort.
+fn suggest(name: &str, known: Vec<&str>) -> Text {
     let list = |names: &[&str]| Text::list(names.iter().map(Text::verbatim));
     match closest(name, known.iter().copied()) {
         Some(name) => text!("did you mean `{name}`?", name = Text::verbatim(name)),

@@ -204,7 +204,8 @@ fn every_documented_client_command_parses() {
             let command = match Command::parse(&mut Line::new(line)) {
                 Ok(Command::Input { text, .. }) => Command::Input { node, text },
                 Ok(Command::RestartWithFlags { flags, .. }) => {
-                    let words = flags.split(' ').map(|word| if Pick::looks_like_node(word) { &first } else { word });
+                    let words =
+                        flags.split(' ').map(|word| if Pick::looks_like_node(word) { first.as_str() } else { word });
                     let mut words: Vec<&str> = words.collect();
                     words.dedup();
                     Command::RestartWithFlags { node, flags: words.join(" ") }
@@ -215,4 +216,23 @@ fn every_documented_client_command_parses() {
             assert!(!description.is_empty(), "{}: {line}", system.name());
         }
     }
+}
+
+#[test]
+fn the_worker_of_each_system_links_the_checker_that_it_needs() {
+    for system in catalogue::SYSTEMS {
+        let models = system.scenarios().iter().filter_map(|(name, text)| {
+            let (_, settings) = catalogue::settings(&Script::parse(text).expect(name)).expect(name);
+            Some(system.start(&settings, Keep::default()).record().guarantee?.model)
+        });
+        let mut models: Vec<_> = models.collect();
+        models.dedup();
+        assert_eq!(models, Vec::from_iter(worker::models::model_of(system.name())), "{}", system.name());
+    }
+}
+
+#[test]
+fn lines_may_end_in_a_carriage_return() {
+    let script = Script::parse("system replication\nrun 1s\n");
+    assert_eq!(Script::parse("system replication\rrun 1s\r\n"), script);
 }

@@ -2,6 +2,7 @@
 
 mod bank;
 mod bits;
+mod checker;
 mod comparing;
 mod conflict;
 mod fenced_lock;
@@ -15,7 +16,6 @@ mod precedence;
 mod queue;
 mod register;
 mod set;
-mod specification;
 mod spelling;
 mod sums;
 mod text;
@@ -31,10 +31,11 @@ use super::model::{Parts, Task};
 use super::value::Value;
 use super::verdict::{Illegal, Ruling, Verdict};
 use super::{linearizability, sequential};
+pub use checker::Checker;
+use checker::Judge;
 pub use checker_types::{ModelKind, Premises, Property};
 pub use conflict::conflict;
 pub use following::Follow;
-use specification::{Specification, specification};
 
 /// Whether a history tells that its registers held nothing at the start.
 pub fn starts_with_nothing(history: &History) -> bool {
@@ -52,23 +53,12 @@ pub fn judge(
     property: Property,
     keep_going: KeepGoing,
 ) -> Result<Verdict, Complaint> {
-    let model = &specification(kind);
-    if let (Some(compare), Property::Linearizable) = (model.compare, property) {
-        return compare(history, premises, keep_going);
-    }
-    let verdict = (model.judge)(history, premises, property, keep_going)?;
-    // These look at answers yet to come, and so may stop before the prefix is illegal by itself.
-    let looks_ahead =
-        matches!(kind, ModelKind::MultiRegister | ModelKind::KeyValue | ModelKind::Queue | ModelKind::Bank);
-    if !looks_ahead || property != Property::Linearizable || verdict.illegal.is_none() {
-        return Ok(verdict);
-    }
-    shortest_prefix(history, model, premises, verdict, keep_going)
+    Checker::of(kind).check(history, premises, property, keep_going)
 }
 
 /// Hears a history while it grows; none for kinds that promise nothing to clients here.
 pub fn follow(kind: ModelKind, premises: &Premises, property: Property) -> Option<Box<dyn Follow>> {
-    (specification(kind).follow)(premises, property)
+    Checker::of(kind).follow(premises, property)
 }
 
 /// How many events there are with each return, and whose it is; in order.
@@ -88,7 +78,7 @@ const PREFIX_TURN: u64 = 200_000;
 /// Looks for the shortest prefix that is illegal whatever came later, from the one that was found on.
 fn shortest_prefix(
     history: &History,
-    model: &Specification,
+    search: Judge,
     premises: &Premises,
     mut verdict: Verdict,
     keep_going: KeepGoing,
@@ -101,9 +91,7 @@ fn shortest_prefix(
     let tried = verdict.explored;
     let mut ruling = |events| {
         let part = history.prefix(events);
-        (model.judge)(&part, premises, Property::Linearizable, &mut |more| {
-            more < PREFIX_TURN && keep_going(tried + more)
-        })
+        search(&part, premises, Property::Linearizable, &mut |more| more < PREFIX_TURN && keep_going(tried + more))
     };
     let (mut legal, mut first) = (0, returns.len() - 1);
     let begins = ruling(illegal.prefix)?.ruling;

@@ -1,5 +1,6 @@
 //! The way to a state as a script.
 
+use checkers::models::Checker;
 use describe::Describe;
 use sim::{Action, CONTROL, Due, Expectation, Fault, FlightId, NodeId, PHYSICS, Settings, Verdict, World};
 
@@ -50,7 +51,7 @@ impl<P: Describe> Worker<'_, P> {
         }
         let guarantee = P::guarantee(&world);
         violated.extend(guarantee.and_then(|guarantee| {
-            let found = Watch::default().contradiction(&chronicle.testimony, &guarantee);
+            let found = Watch::default().contradiction(&chronicle.testimony, &guarantee, Checker::of(guarantee.model));
             found.map(|_| claim_of(guarantee.property).0)
         }));
         lines.extend(violated.into_iter().map(|claim| format!("expect {claim} violated")));

@@ -157,7 +157,8 @@ impl<P: Describe> Run<P> {
     }
 
     fn contradiction_of(&self, guarantee: &Guarantee) -> Option<Violation> {
-        let found = self.watch.borrow_mut().contradiction(&self.chronicle.testimony, guarantee);
+        let checker = (self.checkers)(guarantee.model)?;
+        let found = self.watch.borrow_mut().contradiction(&self.chronicle.testimony, guarantee, checker);
         let Contradiction { at, says, client, process } = found?;
         let says = labelled(row_name(self.world.roster().name(client), process.as_deref()).into(), says);
         Some(Violation { at, says, nodes: vec![client] })

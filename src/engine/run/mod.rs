@@ -24,6 +24,7 @@ use crate::picture;
 use crate::released::Released;
 use crate::script::Condition;
 use crate::story::Story;
+use crate::system::Checkers;
 use crate::testimony::Watch;
 use crate::trace::Segment;
 use crate::{Claim, Engine, Promise, Reached, Record};
@@ -36,6 +37,7 @@ pub struct Run<P: Describe> {
     events: u64,
     workloads: Arc<Vec<Workload>>,
     watch: RefCell<Watch>,
+    checkers: Checkers,
     released: Released,
 }
 
@@ -60,12 +62,8 @@ impl Workload {
 }
 
 impl<P: Describe> Run<P> {
-    pub fn new(settings: &Settings) -> Run<P> {
-        Run::listening(settings, |_| {})
-    }
-
     /// A run whose chronicle is prepared before the nodes boot.
-    pub fn listening(settings: &Settings, prepare: impl FnOnce(&mut Chronicle)) -> Run<P> {
+    pub fn listening(settings: &Settings, checkers: Checkers, prepare: impl FnOnce(&mut Chronicle)) -> Run<P> {
         let roster = P::roster(&P::configure(settings));
         let (mut chronicle, mut unanswered) = (Chronicle::new::<P>(&roster), Unanswered::<P>::new());
         prepare(&mut chronicle);
@@ -77,6 +75,7 @@ impl<P: Describe> Run<P> {
             events: 0,
             workloads: Arc::default(),
             watch: RefCell::default(),
+            checkers,
             released: Released::new(P::RELEASED),
         };
         run.chronicle.promised = P::guarantee(&run.world);
@@ -274,6 +273,7 @@ impl<P: Describe> Engine for Run<P> {
     }
 
     fn record(&self) -> Record {
+        let guarantee = P::guarantee(&self.world);
         let chronicle = &self.chronicle;
         Record {
             marks: newest(&chronicle.marks).map(|mark| chronicle.worded(mark)).collect(),
@@ -293,7 +293,8 @@ impl<P: Describe> Engine for Run<P> {
                 .filter_map(|claim| Some((claim.name.to_owned(), claim.violation?)))
                 .collect(),
             testimony: chronicle.testimony.clone(),
-            guarantee: P::guarantee(&self.world),
+            checker: guarantee.as_ref().and_then(|guarantee| (self.checkers)(guarantee.model)),
+            guarantee,
         }
     }
 

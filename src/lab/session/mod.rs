@@ -433,7 +433,7 @@ impl OpenRun {
     fn hear(&self) -> Reply {
         let record = &self.branch().record;
         let name = |client| self.timeline.engine().node_name(client);
-        let hearing = Box::new(record.testimony.hearing(record.guarantee.as_ref(), name));
+        let hearing = Box::new(record.testimony.hearing(record.guarantee.as_ref().zip(record.checker), name));
         Reply::Hearing { revision: self.revision, hearing }
     }
 

@@ -4,22 +4,68 @@ use super::comparing;
 use super::following::{Follow, Following};
 use super::{
     ModelKind, Premises, Property, bank, fenced_lock, key_value, list_append, multi_register, mutex, queue, register,
-    rule, set, versioned,
+    rule, set, shortest_prefix, versioned,
 };
 use crate::history::{Complaint, History};
 use crate::linearizability::KeepGoing;
 use crate::verdict::Verdict;
 
-type Judge = fn(&History, &Premises, Property, KeepGoing) -> Result<Verdict, Complaint>;
+pub(super) type Judge = fn(&History, &Premises, Property, KeepGoing) -> Result<Verdict, Complaint>;
 type Compare = fn(&History, &Premises, KeepGoing) -> Result<Verdict, Complaint>;
 
-/// How a history is judged: at once, and while it grows.
-pub(super) struct Specification {
-    pub(super) judge: Judge,
-    /// Without a search through what happened when, where the history has to be linearizable.
-    pub(super) compare: Option<Compare>,
-    /// None for kinds that promise nothing to clients here.
-    pub(super) follow: fn(&Premises, Property) -> Option<Box<dyn Follow>>,
+/// The checker of one model. A program that gets its checkers from [`Checker::of`] in constants links only those.
+#[derive(Clone, Copy, Debug)]
+pub struct Checker {
+    kind: ModelKind,
+    algorithms: Algorithms,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Algorithms {
+    search: Judge,
+    /// Checks linearizability without a search.
+    compare: Option<Compare>,
+    follow: fn(&Premises, Property) -> Option<Box<dyn Follow>>,
+}
+
+impl Checker {
+    pub const fn of(kind: ModelKind) -> Checker {
+        Checker { kind, algorithms: algorithms(kind) }
+    }
+
+    pub fn kind(&self) -> ModelKind {
+        self.kind
+    }
+
+    /// Checks a whole history.
+    ///
+    /// # Errors
+    /// The first operation that the model does not understand.
+    pub fn check(
+        &self,
+        history: &History,
+        premises: &Premises,
+        property: Property,
+        keep_going: KeepGoing,
+    ) -> Result<Verdict, Complaint> {
+        let Algorithms { search, compare, .. } = self.algorithms;
+        if let (Some(compare), Property::Linearizable) = (compare, property) {
+            return compare(history, premises, keep_going);
+        }
+        let verdict = search(history, premises, property, keep_going)?;
+        // These use later responses, and so may stop before the prefix is illegal by itself.
+        let looks_ahead =
+            matches!(self.kind, ModelKind::MultiRegister | ModelKind::KeyValue | ModelKind::Queue | ModelKind::Bank);
+        if !looks_ahead || property != Property::Linearizable || verdict.illegal.is_none() {
+            return Ok(verdict);
+        }
+        shortest_prefix(history, search, premises, verdict, keep_going)
+    }
+
+    /// Returns an incremental checker for a growing history, or `None` if the model has none.
+    pub fn follow(&self, premises: &Premises, property: Property) -> Option<Box<dyn Follow>> {
+        (self.algorithms.follow)(premises, property)
+    }
 }
 
 fn apart(property: Property) -> bool {
@@ -40,11 +86,11 @@ fn one_register(
 }
 
 /// A model that is only checked as a whole, by search.
-const fn searched(judge: Judge) -> Specification {
-    Specification { judge, compare: None, follow: |_, _| None }
+const fn searched(judge: Judge) -> Algorithms {
+    Algorithms { search: judge, compare: None, follow: |_, _| None }
 }
 
-pub(super) fn specification(kind: ModelKind) -> Specification {
+const fn algorithms(kind: ModelKind) -> Algorithms {
     match kind {
         ModelKind::Register => searched(|history, premises, property, keep_going| {
             one_register(history, premises, false, property, keep_going)
@@ -55,29 +101,29 @@ pub(super) fn specification(kind: ModelKind) -> Specification {
         ModelKind::MultiRegister => searched(|history, premises, property, keep_going| {
             Ok(rule(&multi_register::case(history, premises, apart(property))?, property, keep_going))
         }),
-        ModelKind::KeyValue => Specification {
+        ModelKind::KeyValue => Algorithms {
             follow: |premises, property| Some(Box::new(Following::new(key_value::plain(premises), property))),
             ..searched(|history, premises, property, keep_going| {
                 Ok(rule(&key_value::case(history, premises, apart(property))?, property, keep_going))
             })
         },
-        ModelKind::Queue => Specification {
+        ModelKind::Queue => Algorithms {
             compare: Some(comparing::judge),
             ..searched(|history, premises, property, keep_going| {
                 Ok(rule(&queue::case(history, premises, apart(property))?, property, keep_going))
             })
         },
-        ModelKind::Mutex => Specification {
+        ModelKind::Mutex => Algorithms {
             follow: |premises, property| Some(Box::new(Following::new(mutex::model(premises), property))),
             ..searched(|history, premises, property, keep_going| {
                 Ok(rule(&mutex::case(history, premises)?, property, keep_going))
             })
         },
-        ModelKind::FencedLock => Specification {
+        ModelKind::FencedLock => Algorithms {
             follow: |_, property| Some(Box::new(Following::new(fenced_lock::FencedLock, property))),
             ..searched(|history, _, property, keep_going| Ok(rule(&fenced_lock::case(history)?, property, keep_going)))
         },
-        ModelKind::Bank => Specification {
+        ModelKind::Bank => Algorithms {
             follow: |premises, property| Some(Box::new(Following::new(bank::model(premises).ok()?, property))),
             ..searched(|history, premises, property, keep_going| {
                 Ok(rule(&bank::case(history, premises)?, property, keep_going))
