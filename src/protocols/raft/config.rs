@@ -1,6 +1,7 @@
 //! What can be chosen before a run: options with etcd's defaults, flaws, and the milestones that scripts wait for.
 
-use sim::{Flaw, Milestone, NodeId, OptionSpec, Range, Settings, Span};
+use sim::{Flaw, InvalidSetting, Milestone, NodeId, OptionSpec, Range, Settings, Span};
+use text::text;
 
 use crate::{Call, Machine};
 
@@ -267,7 +268,7 @@ impl Config {
             rules,
             server_timeout: rules.server_timeout(settings.span("election_timeout")),
             peer_streams: false,
-            syncs_commit: false,
+            syncs_commit: rules == Rules::Etcd,
             voters: settings.number("voters") as u16,
             spares: settings.number("spares") as u16,
             clients: settings.number("clients") as u16,
@@ -303,9 +304,26 @@ impl Config {
         }
     }
 
+    /// The checks of etcd-io/raft's `Config.validate` and hashicorp/raft's `ValidateConfig`.
+    pub(crate) fn validate(&self) -> Result<(), InvalidSetting> {
+        let (option, reason) = match self.rules {
+            _ if self.election_timeout <= self.heartbeat => {
+                ("election_timeout", text!("the election timeout must be longer than the heartbeat interval"))
+            }
+            Rules::Etcd if self.reads_by_lease && !self.check_quorum => {
+                ("reads", text!("lease reads need `check_quorum on`"))
+            }
+            Rules::Hashicorp if self.lease > self.election_timeout => {
+                ("lease", text!("the leader lease must not be longer than the election timeout"))
+            }
+            _ => return Ok(()),
+        };
+        Err(InvalidSetting { option, reason })
+    }
+
     /// Selects hashicorp/raft's rules and Consul's defaults, scaled by `raft_multiplier`.
     pub fn use_hashicorp_rules(&mut self, multiplier: u64) {
-        self.rules = Rules::Hashicorp;
+        (self.rules, self.syncs_commit) = (Rules::Hashicorp, false);
         self.heartbeat = Span::millis(100 * multiplier);
         self.election_timeout = Span::seconds(multiplier);
         self.lease = Span::millis(500 * multiplier);
@@ -316,7 +334,7 @@ impl Config {
 
     /// Selects SOFAJRaft's rules and Nacos's defaults. The heartbeat interval and the lease follow from the election timeout.
     pub fn use_jraft_rules(&mut self) {
-        self.rules = Rules::Jraft;
+        (self.rules, self.syncs_commit) = (Rules::Jraft, false);
         self.heartbeat = Span((self.election_timeout.0 / 10).max(1));
         self.lease = Span(self.election_timeout.0 / 10 * 9);
         (self.members_appended, self.pre_vote, self.reads_by_lease) = (true, true, false);

@@ -33,6 +33,9 @@ const SCENARIOS: &[(&str, &str)] = &[
     ("fourth_member", scenario!("scenarios/fourth_member.txt")),
     ("replaced_at_once", scenario!("scenarios/replaced_at_once.txt")),
     ("hand_over", scenario!("scenarios/hand_over.txt")),
+    ("orderly_shutdown", scenario!("scenarios/orderly_shutdown.txt")),
+    ("lost_proposal", scenario!("scenarios/lost_proposal.txt")),
+    ("force_new_cluster", scenario!("scenarios/force_new_cluster.txt")),
     ("slow_disk", scenario!("scenarios/slow_disk.txt")),
     ("figure_8", scenario!("scenarios/figure_8.txt")),
     ("as_consul", scenario!("scenarios/as_consul.txt")),
@@ -57,6 +60,11 @@ impl Describe for Raft {
     const CHINESE: &'static [&'static str] = &[include_str!("chinese.txt")];
     const RELEASED: &'static [&'static str] = &[include_str!("released.txt")];
     const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[STORE_COMMANDS, CLUSTER_COMMANDS];
+    const START_FLAGS: &'static [(&'static str, &'static str)] = &[
+        ("restart n1 --force-new-cluster", "Unsafe recovery: discard uncommitted entries and become the only member"),
+        ("restart n1 --peers n1 n2", "Unsafe recovery: apply the whole log and make these servers the voters"),
+    ];
+    const FUZZ_STOP: bool = true;
     const TELLS_OPERATIONS: bool = false;
     const SCENARIOS: &'static [(&'static str, &'static str)] = SCENARIOS;
     /// With one client, and every election to be had for the asking.
@@ -157,9 +165,10 @@ impl Describe for Raft {
         Some(Guarantee { model: ModelKind::KeyValue, property: Property::Linearizable, premises: Premises::default() })
     }
 
-    /// A leader that trusts its clock may be wrong: that is for people to see, and no find.
+    /// Lease reads can be stale by design. A lease that is checked by the time of last contact must outlast two heartbeats.
     fn is_proper(settings: &Settings) -> bool {
-        settings.is("reads", "quorum") && settings.is("tla", "off") && has_room(settings)
+        let keeps_lease = settings.is("rules", "etcd") || settings.span("lease") > settings.span("heartbeat").times(2);
+        keeps_lease && settings.is("reads", "quorum") && settings.is("tla", "off") && has_room(settings)
     }
 
     /// Local reads may be old, and are not held to be new.

@@ -165,8 +165,9 @@ impl<M: Machine> Server<M> {
             }
             return;
         }
-        // After an unsafe recovery, a follower can have committed entries that the leader does not have.
-        if index > self.log.last().index {
+        // After an unsafe recovery, a follower can have committed entries that the leader does not have. (The
+        // seeded bug has the same effect, and there the leader trusts the response, as etcd's library would.)
+        if index > self.log.last().index && !self.config.flaws.vote_without_log_check {
             return;
         }
         let ends_probe = progress.matched == index && progress.state == ProgressState::Probe;

@@ -47,8 +47,8 @@ use std::fmt;
 use std::marker::PhantomData;
 
 use sim::{
-    Claim, Context, Event, Flaw, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Roster, Route, Settings, Setup,
-    Witness,
+    Claim, Context, Event, Flaw, InvalidSetting, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Roster, Route,
+    Settings, Setup, Witness,
 };
 use text::{Inspect, Text};
 
@@ -208,6 +208,10 @@ impl Protocol for Raft {
         invariants::CLAIMS
     }
 
+    fn validate(settings: &Settings) -> Result<(), InvalidSetting> {
+        Config::new(settings).validate()
+    }
+
     fn configure(settings: &Settings) -> Config {
         Config::new(settings)
     }
@@ -237,6 +241,14 @@ impl Protocol for Raft {
 
     fn parse_input(text: &str) -> Result<Input, Text> {
         Input::parse(text)
+    }
+
+    fn parse_start_flags(text: &str) -> Result<Input, Text> {
+        Recovery::parse(text).map(Input::Recover)
+    }
+
+    fn stop_input() -> Option<Input> {
+        Some(Input::Stop)
     }
 
     fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Input> {

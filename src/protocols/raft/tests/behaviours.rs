@@ -2,13 +2,9 @@
 
 use sim::{Crash, Fault, NodeId, Span};
 
-use super::Run;
+use super::{Run, leader};
 
 const SECOND: Span = Span::seconds(1);
-
-fn leader(run: &Run) -> u16 {
-    crate::replicated::leader(&run.world).expect("somebody leads").me.0
-}
 
 #[test]
 fn a_leader_is_elected_and_commits() {

@@ -7,6 +7,7 @@ use super::Run;
 
 fn options(dice: &mut Dice) -> Vec<(&'static str, &'static str)> {
     vec![
+        ("rules", *dice.one_of(&["etcd", "etcd", "hashicorp", "jraft"])),
         ("voters", *dice.one_of(&["1", "2", "3", "3", "4", "5", "5"])),
         ("spares", *dice.one_of(&["0", "0", "2"])),
         ("heartbeat", *dice.one_of(&["20ms", "50ms"])),
