@@ -125,6 +125,12 @@ impl<M: Machine> Server<M> {
 
     /// Starts replicating to added members and stops replicating to removed ones (`raft.switchToConfig`).
     pub(crate) fn switch_to_config(&mut self, ctx: &mut Ctx<'_, M>) {
+        // hashicorp/raft makes one attempt to send a removed server the entry that removes it (`startStopReplication`).
+        if self.config.rules == Rules::Hashicorp {
+            for id in self.members.removed.clone() {
+                self.maybe_send_append(id, false, ctx);
+            }
+        }
         let Phase::Leader(leader) = &mut self.phase else { return };
         let (members, next) = (self.members.everyone(), self.log.last().index + 1);
         leader.followers.retain(|id, _| members.contains(id));
