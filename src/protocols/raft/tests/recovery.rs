@@ -37,6 +37,7 @@ fn force_new_cluster_keeps_committed_entries_only_and_can_grow_again() {
 fn returning_members_are_rejected_by_the_forced_cluster() {
     let mut run = elected(1, &[], &[]);
     call(&mut run, 3, "put x 1");
+    run.run(Span::millis(200));
     run.crash(1, Crash::Power);
     run.crash(2, Crash::Power);
     recover(&mut run, 0, "--force-new-cluster");
