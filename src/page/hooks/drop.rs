@@ -1,7 +1,10 @@
 use gloo::events::{EventListener, EventListenerOptions};
 use wasm_bindgen::JsCast;
+use wasm_bindgen_futures::spawn_local;
 use web_sys::{DragEvent, File};
 use yew::{Callback, hook, use_effect_with};
+
+use crate::workers::recordings::file_to_open;
 
 /// Takes a file that is dropped anywhere on the page; while one is above it, the page says so.
 #[hook]
@@ -24,9 +27,15 @@ pub fn use_file_drop(take: Callback<File>) {
         let drop_here = EventListener::new_with_options(&window, "drop", options(), move |event| {
             say(false);
             let data = event.dyn_ref::<DragEvent>().and_then(DragEvent::data_transfer);
-            if let Some(file) = data.and_then(|data| data.files()).and_then(|files| files.get(0)) {
+            if let Some(list) = data.and_then(|data| data.files()).filter(|list| list.length() > 0) {
                 event.prevent_default();
-                take.emit(file);
+                let files: Vec<File> = (0..list.length()).filter_map(|index| list.get(index)).collect();
+                let take = take.clone();
+                spawn_local(async move {
+                    if let Some(file) = file_to_open(&files).await {
+                        take.emit(file);
+                    }
+                });
             }
         });
         move || drop((over, leave, drop_here))

@@ -119,8 +119,18 @@ pub fn Pair() -> Html {
         use_file_drop(Callback::from(move |file: File| {
             let (newest, conductor) = (newest.clone(), conductor.clone());
             spawn_local(async move {
-                let Some(text) = script_in(&file).await else { return };
+                let Some(imported) = script_in(&file).await else { return };
                 let Some(hand) = newest.borrow().clone() else { return };
+                let text = match imported {
+                    Ok(text) => text,
+                    Err(mut problem) => {
+                        let Half { state, driver } = &hand.halves[1];
+                        driver.desk.language.translate(&mut problem);
+                        let brief = Notice::brief(problem.message.to_string());
+                        let notice = Notice { hint: problem.hint.to_string(), lasting: true, ..brief };
+                        return state.dispatch(Change::Notice(Some(notice)));
+                    }
+                };
                 let script = |text: &str| Source::Script { text: text.to_owned() };
                 conductor.seek(Position::default());
                 conductor.forget();

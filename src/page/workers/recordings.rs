@@ -3,16 +3,15 @@
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
-use std::string::FromUtf8Error;
 
-use configurations::configured;
-use js_sys::Uint8Array;
+use configurations::{ConfigFile, ZooCfg};
+use js_sys::{Array, Uint8Array};
 use text::Text;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::File;
 use worker_api::decode_utf16;
 use worker_api::hearing::{Hearing, Judged, Recording, Terms};
-use worker_api::{Problem, Reply, Request};
+use worker_api::{LONGEST_SCRIPT, Problem, Reply, Request};
 
 use super::engine::Engine;
 use crate::browser::translation::Language;
@@ -90,25 +89,46 @@ pub async fn read(file: &File) -> Option<Vec<u8>> {
 }
 
 pub async fn is_script(file: &File) -> bool {
-    script_in(file).await.is_some()
+    matches!(script_in(file).await, Some(Ok(_)))
 }
 
-/// None if it is a recording, or cannot be read.
-pub async fn script_in(file: &File) -> Option<String> {
-    script(read(file).await?).ok()
+/// Like [`script`]; also `None` if the file cannot be read.
+pub async fn script_in(file: &File) -> Option<Result<String, Problem>> {
+    script(&read(file).await?)
 }
 
-/// The script, if it is one or configures a cluster; else the bytes again.
-fn script(bytes: Vec<u8>) -> Result<String, Vec<u8>> {
-    let text = match decode_utf16(&bytes) {
-        Some(text) => text,
-        None => String::from_utf8(bytes).map_err(FromUtf8Error::into_bytes)?,
-    };
-    match configured(&text) {
-        Some(cluster) => Ok(cluster.script),
-        None if names_system(&text) => Ok(text),
-        None => Err(text.into_bytes()),
+/// The script that a file contains, or that is generated from it if it is a `zoo.cfg`. `None` for any other file.
+fn script(bytes: &[u8]) -> Option<Result<String, Problem>> {
+    let text = decode(bytes);
+    match ZooCfg::parse(&text) {
+        Some(config) => Some(config.cluster(None).map(|cluster| cluster.script).map_err(|error| error.problem)),
+        None => names_system(&text).then_some(Ok(text)),
     }
+}
+
+/// Decodes UTF-8 or UTF-16 and turns every line end into LF. Of a long file, it keeps enough to exceed a script's limit.
+fn decode(bytes: &[u8]) -> String {
+    let bytes = &bytes[..bytes.len().min(8 * LONGEST_SCRIPT)];
+    let text = decode_utf16(bytes).unwrap_or_else(|| String::from_utf8_lossy(bytes).into_owned());
+    text.replace("\r\n", "\n").replace('\r', "\n")
+}
+
+/// Chooses the file to open from several that were dropped together.
+///
+/// A `zoo.cfg` and its dynamic file become one script; if they have an error, the file with the error is chosen. In any other
+/// case it is the first file.
+pub async fn file_to_open(files: &[File]) -> Option<File> {
+    for file in files.iter().filter(|file| files.len() > 1 && file.size() <= LONGEST_SCRIPT as f64) {
+        let Some(config) = read(file).await.and_then(|bytes| ZooCfg::parse(&decode(&bytes))) else { continue };
+        let Some(name) = config.dynamic_file().map(|dynamic| dynamic.name()) else { continue };
+        let Some(dynamic) = files.iter().find(|other| other.name() == name) else { return Some(file.clone()) };
+        let dynamic_text = read(dynamic).await.map(|bytes| decode(&bytes));
+        return match config.cluster(dynamic_text.as_deref()) {
+            Ok(cluster) => File::new_with_str_sequence(&Array::of1(&cluster.script.into()), &file.name()).ok(),
+            Err(error) => Some(if error.file == ConfigFile::Dynamic { dynamic } else { file }.clone()),
+        };
+    }
+    files.first().cloned()
 }
 
 /// Its first line that is no prose names a system.
@@ -169,9 +189,10 @@ impl Judge {
                 return;
             }
             match bytes {
-                Some(bytes) => match script(bytes) {
-                    Ok(text) => run(text),
-                    Err(bytes) => me.ask(Recording { bytes, terms }, say),
+                Some(bytes) => match script(&bytes) {
+                    Some(Ok(text)) => run(text),
+                    Some(Err(problem)) => say(Step::Wrong(problem)),
+                    None => me.ask(Recording { bytes, terms }, say),
                 },
                 None => say(Step::Wrong(Problem::new("the file cannot be read", "it may have been moved or deleted"))),
             }
@@ -210,5 +231,20 @@ impl Judge {
             }
             None => say(Step::Wrong(Problem::new("the checker did not start", "reload the page"))),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::script;
+
+    #[test]
+    fn a_dropped_file_is_a_script_a_configuration_or_a_history() {
+        assert_eq!(script(b"# Title\rsystem any\rrun 1s\r"), Some(Ok("# Title\nsystem any\nrun 1s\n".to_owned())));
+        let cluster = script(b"# Z\xfcrich\rserver.1=a:1:2\rserver.2=b:1:2\r");
+        assert!(matches!(&cluster, Some(Ok(script)) if script.contains("option voters 2\n")), "{cluster:?}");
+        let problem = script(b"dynamicConfigFile=/etc/zk/servers.cfg").and_then(Result::err).expect("it is missing");
+        assert!(problem.message.contains("/etc/zk/servers.cfg") && problem.hint.contains("servers.cfg on the page"));
+        assert_eq!(script(b"{:process 0, :type :invoke, :f :read}\r"), None);
     }
 }
