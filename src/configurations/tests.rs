@@ -83,6 +83,13 @@ fn the_ensemble_size_is_limited() {
 }
 
 #[test]
+fn a_value_that_is_not_a_number_gets_a_note() {
+    let Cluster { notes, ignored, .. } = import("initLimit=7\ntickTime=500 # ms\n", None).expect("it is valid");
+    assert_eq!(notes, ["The value of tickTime on line 2 is not a plain number, so it is ignored"]);
+    assert_eq!(ignored, []);
+}
+
+#[test]
 fn other_files_are_not_recognised() {
     for other in ["", "system zab\ntick 1\n", "{:process 0, :type :invoke}", "server = 1\nname=x\n", "server.x=1"] {
         assert_eq!(ZooCfg::parse(other), None, "{other}");
