@@ -1,4 +1,4 @@
-//! Calls and returns as they were written, made whole: an answer need not repeat anything of its call.
+//! Fills in the fields that an entry omits: a completion inherits the function and key of its invocation.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -9,14 +9,14 @@ use text::Text;
 
 use crate::transaction::{is_transaction, micro_operation};
 
-/// A call or a return, as far as its line tells it.
-pub(super) struct Draft {
+/// An invocation or completion with only the fields that the file has.
+pub(super) struct RawEntry {
     pub process: Value,
     pub phase: Phase,
     pub function: Option<Arc<str>>,
     pub key: Option<Value>,
     pub value: Option<Value>,
-    /// Where the entries are numbered, their order is the truth, and clocks may step back.
+    /// `None` if the entry has an index, which then defines the order even if clocks step back.
     pub time: Option<i64>,
     pub place: Place,
 }
@@ -24,19 +24,19 @@ pub(super) struct Draft {
 struct Call {
     function: Arc<str>,
     key: Option<Value>,
-    asked: Value,
+    argument: Value,
 }
 
-/// What has not returned yet, by process.
+/// The invocations that have not completed, by process.
 #[derive(Default)]
-pub(super) struct Calls {
+pub(super) struct PendingCalls {
     open: BTreeMap<Value, Call>,
 }
 
-impl Calls {
-    /// None where neither the line nor its call names a function.
-    pub fn entry(&mut self, draft: Draft) -> Option<Entry> {
-        let Draft { process, phase, function, key, value, time, place } = draft;
+impl PendingCalls {
+    /// Completes an entry. Returns `None` if neither it nor its invocation has a function, and it is not a transaction.
+    pub fn entry(&mut self, raw_entry: RawEntry) -> Option<Entry> {
+        let RawEntry { process, phase, function, key, value, time, place } = raw_entry;
         let call = if phase == Phase::Invoke { None } else { self.open.remove(&process) };
         let function = match function {
             Some(function) if function.bytes().any(|byte| byte.is_ascii_uppercase()) => {
@@ -46,14 +46,14 @@ impl Calls {
             None if call.is_none() && value.as_ref().is_some_and(is_transaction) => "txn".into(),
             None => call.as_ref()?.function.clone(),
         };
-        let unsaid = || match &call {
-            Some(call) if phase == Phase::Ok && &*function == "txn" => writes(&call.asked),
+        let implied_value = || match &call {
+            Some(call) if phase == Phase::Ok && &*function == "txn" => without_reads(&call.argument),
             _ => Value::Nil,
         };
-        let value = spelled(&function, value.unwrap_or_else(unsaid));
+        let value = normalize_cas(&function, value.unwrap_or_else(implied_value));
         let key = key.or_else(|| call?.key);
         if phase == Phase::Invoke {
-            let call = Call { function: function.clone(), key: key.clone(), asked: value.clone() };
+            let call = Call { function: function.clone(), key: key.clone(), argument: value.clone() };
             self.open.insert(process.clone(), call);
         }
         let value = match key {
@@ -64,8 +64,8 @@ impl Calls {
     }
 }
 
-/// `[key old new]` of a cas as `[key [old new]]`.
-fn spelled(function: &str, value: Value) -> Value {
+/// Rewrites the value `[key old new]` of a cas as `[key [old new]]`.
+fn normalize_cas(function: &str, value: Value) -> Value {
     match value.as_list() {
         Some([key, old, new]) if matches!(function, "cas" | "compare-and-set") => {
             Value::list([key.clone(), Value::list([old.clone(), new.clone()])])
@@ -74,14 +74,14 @@ fn spelled(function: &str, value: Value) -> Value {
     }
 }
 
-/// What a transaction did whose answer does not say what it read.
-fn writes(asked: &Value) -> Value {
-    let reads = |part: &&Value| matches!(micro_operation(part), Some(("r" | "read", ..)));
-    Value::list(asked.as_list().unwrap_or_default().iter().filter(|part| !reads(part)).cloned())
+/// The result of a transaction whose completion has no value: its writes, without the reads.
+fn without_reads(argument: &Value) -> Value {
+    let is_read = |part: &&Value| matches!(micro_operation(part), Some(("r" | "read", ..)));
+    Value::list(argument.as_list().unwrap_or_default().iter().filter(|part| !is_read(part)).cloned())
 }
 
-/// Where several entries share a line, each is called by its number.
-pub(super) fn number(entries: &mut [Entry], numbers: &[u32]) {
+/// If several entries share a line, makes diagnostics refer to entries by number.
+pub(super) fn number_entries(entries: &mut [Entry], numbers: &[u32]) {
     if entries.windows(2).any(|pair| pair[0].place.line == pair[1].place.line) {
         entries.iter_mut().zip(numbers).for_each(|(entry, number)| entry.place.entry = *number);
     }

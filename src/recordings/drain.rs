@@ -1,24 +1,23 @@
-//! What a `drain` took out of a queue, as Jepsen's tests end with it: one item after the other, all of them between its call
-//! and its return.
+//! Expands the `drain` with which Jepsen's queue tests end into one dequeue per item.
 
 use checkers::history::{Entry, Phase};
 use checkers::value::Value;
 
 const DRAIN: &str = "drain";
 
-/// Each item as a dequeue of its own, which lasts as long as the whole; so their order is left open.
+/// Each dequeue has its own process and lasts as long as the drain, so their order is unconstrained.
 pub(super) fn as_dequeues(entries: Vec<Entry>) -> Vec<Entry> {
-    // The places of calls and returns, and what was taken in between; where there is no list, each was told by itself.
+    // The indexes of invocation and completion, and the items. A drain without a list logged its dequeues separately.
     let mut drains: Vec<(usize, usize, Vec<Value>)> = Vec::new();
-    for (place, entry) in entries.iter().enumerate() {
+    for (index, entry) in entries.iter().enumerate() {
         let has_drained = &*entry.function == DRAIN && entry.phase == Phase::Ok;
-        let of_process = |other: &Entry| other.process == entry.process;
-        let call = has_drained.then(|| entries[..place].iter().rposition(of_process)).flatten();
-        drains.extend(call.map(|call| (call, place, entry.value.as_list().unwrap_or_default().to_vec())));
+        let same_process = |other: &Entry| other.process == entry.process;
+        let call = has_drained.then(|| entries[..index].iter().rposition(same_process)).flatten();
+        drains.extend(call.map(|call| (call, index, entry.value.as_list().unwrap_or_default().to_vec())));
     }
     let mut dequeues = Vec::with_capacity(entries.len());
-    for (place, entry) in entries.into_iter().enumerate() {
-        let Some((.., items)) = drains.iter().find(|(call, end, _)| [*call, *end].contains(&place)) else {
+    for (index, entry) in entries.into_iter().enumerate() {
+        let Some((.., items)) = drains.iter().find(|(call, end, _)| [*call, *end].contains(&index)) else {
             dequeues.push(entry);
             continue;
         };

@@ -1,4 +1,4 @@
-//! Extensible data notation: the crate reads the forms, this finds them one after another, with their places.
+//! Histories in EDN. `clojure_reader` parses each form; this module finds the forms and their positions.
 
 use std::borrow::Cow;
 
@@ -8,34 +8,33 @@ use clojure_reader::edn::{self, Edn};
 use clojure_reader::error::{Code, Error};
 use text::{Text, text};
 
-use super::Lines;
-use super::calls::{Calls, Draft, no_function};
+use super::Events;
+use super::calls::{PendingCalls, RawEntry, no_function};
 use super::example;
-use super::nemesis::{self, Deed};
+use super::nemesis::{self, NemesisEvent};
 
-const NESTED_AT_MOST: u32 = 100;
+const MAX_DEPTH: u32 = 100;
 fn entry_hint() -> Text {
     let example = Text::verbatim("{:process 0, :type :invoke, :f :read, :value nil}");
     text!("an entry looks like {example}; :type is :invoke, :ok, :fail or :info")
 }
 
-/// What clients and nemesis did.
-pub(super) fn lines(text: &str) -> Result<Lines, Complaint> {
-    let text = dialect(text);
-    let mut forms = Forms { text: &text, at: 0, place: Place::BEGINNING, open: None, is_within: false };
+pub(super) fn parse(text: &str) -> Result<Events, Complaint> {
+    let text = normalize_clojure(text);
+    let mut forms = Forms { text: &text, at: 0, place: Place::BEGINNING, open: None, is_nested: false };
     forms.enter_history();
-    let mut lines = Lines::default();
-    let mut calls = Calls::default();
+    let mut events = Events::default();
+    let mut calls = PendingCalls::default();
     let mut last_index = None;
     let mut number = 0;
     loop {
         number += 1;
         let (form, place) = match forms.next() {
             Ok(Some(next)) => next,
-            Ok(None) => return Ok(lines),
-            Err(_) if forms.pass_nemesis() => continue,
-            Err(_) if number == 1 && are_results(&text) => return Err(results(forms.place)),
-            Err(complaint) => return Err(complaint),
+            Ok(None) => return Ok(events),
+            Err(_) if forms.skip_nemesis_entry() => continue,
+            Err(_) if number == 1 && is_results_file(&text) => return Err(results_file_error(forms.place)),
+            Err(diagnostic) => return Err(diagnostic),
         };
         let mut form = &form;
         while let Edn::Tagged(_, inside) = form {
@@ -46,16 +45,16 @@ pub(super) fn lines(text: &str) -> Result<Lines, Complaint> {
         };
         if number == 1 && form.get(&Edn::key("process")).is_none() {
             if form.get(&Edn::key("valid?")).is_some() {
-                return Err(results(place));
+                return Err(results_file_error(place));
             }
             if form.get(&Edn::key("type")).is_none() && form.get(&Edn::key("f")).is_none() {
-                // It tells of the test.
+                // A metadata map may precede the history.
                 continue;
             }
         }
         let process = form.get(&Edn::key("process")).map(|process| read_value(process, place, 0)).transpose()?;
         if process.as_ref().is_some_and(is_nemesis) {
-            lines.deeds.extend(deed(form, place, lines.entries.len() as u32));
+            events.nemesis_events.extend(nemesis_event(form, place, events.entries.len() as u32));
             continue;
         }
         if let Some(Edn::Int(index)) = form.get(&Edn::key("index")) {
@@ -68,42 +67,42 @@ pub(super) fn lines(text: &str) -> Result<Lines, Complaint> {
             }
             last_index = Some(*index);
         }
-        let draft = draft(form, process, place)?;
-        lines.numbers.push(number);
-        lines.entries.push(calls.entry(draft).ok_or_else(|| no_function(place, entry_hint()))?);
+        let raw_entry = raw_entry(form, process, place)?;
+        events.numbers.push(number);
+        events.entries.push(calls.entry(raw_entry).ok_or_else(|| no_function(place, entry_hint()))?);
     }
 }
 
-/// What Jepsen's checkers concluded, which is no history.
-fn are_results(text: &str) -> bool {
+/// Whether the text is Jepsen's results.edn, which is often mistaken for the history.
+fn is_results_file(text: &str) -> bool {
     text.trim_start().starts_with('{') && text.contains(":valid?")
 }
 
-fn results(place: Place) -> Complaint {
+fn results_file_error(place: Place) -> Complaint {
     let message = "this is the output of Jepsen's checkers (results.edn), not a history";
     Complaint::new(place, message, "use history.edn from the same directory")
 }
 
-/// A value, whatever comes after it.
+/// Parses the first value of the text, and ignores the rest.
 pub(super) fn value(text: &str) -> Result<Value, Complaint> {
-    let text = dialect(text);
-    let (form, _) = edn::read(&text).map_err(|error| complaint(&error, Place::BEGINNING))?;
+    let text = normalize_clojure(text);
+    let (form, _) = edn::read(&text).map_err(|error| diagnostic(&error, Place::BEGINNING))?;
     read_value(&form, Place::BEGINNING, 0)
 }
 
-/// One value, and nothing after it.
+/// Parses a text that must be exactly one value.
 pub(super) fn only_value(text: &str) -> Result<Value, Complaint> {
-    let plain = dialect(text);
-    let (_, rest) = edn::read(&plain).map_err(|error| complaint(&error, Place::BEGINNING))?;
+    let normalized = normalize_clojure(text);
+    let (_, rest) = edn::read(&normalized).map_err(|error| diagnostic(&error, Place::BEGINNING))?;
     let rest = rest.trim_start();
     if !rest.is_empty() {
-        let place = Place::BEGINNING.after(&plain[..plain.len() - rest.len()]);
+        let place = Place::BEGINNING.after(&normalized[..normalized.len() - rest.len()]);
         return Err(Complaint::new(place, "found more than one value", "put several values in brackets: [1 2]"));
     }
     value(text)
 }
 
-fn draft(form: &Edn, process: Option<Value>, place: Place) -> Result<Draft, Complaint> {
+fn raw_entry(form: &Edn, process: Option<Value>, place: Place) -> Result<RawEntry, Complaint> {
     let field = |name: &'static str| form.get(&Edn::key(name));
     let missing =
         |name: &str| Complaint::new(place, text!("missing field :{name}", name = Text::verbatim(name)), entry_hint());
@@ -128,16 +127,16 @@ fn draft(form: &Edn, process: Option<Value>, place: Place) -> Result<Draft, Comp
         (None, Some(Edn::Int(time))) => Some(*time),
         _ => None,
     };
-    Ok(Draft { process, phase, function, key, value, time, place })
+    Ok(RawEntry { process, phase, function, key, value, time, place })
 }
 
-fn deed(form: &Edn, place: Place, at: u32) -> Option<Deed> {
+fn nemesis_event(form: &Edn, place: Place, at: u32) -> Option<NemesisEvent> {
     let function = match form.get(&Edn::key("f"))? {
         Edn::Key(name) | Edn::Str(name) | Edn::Symbol(name) => name.to_string(),
         other => other.to_string(),
     };
     let value = form.get(&Edn::key("value")).and_then(|value| read_value(value, place, 0).ok()).unwrap_or_default();
-    Some(Deed { function, value, at, line: place.line })
+    Some(NemesisEvent { function, value, at, line: place.line })
 }
 
 pub(super) fn is_nemesis(process: &Value) -> bool {
@@ -145,13 +144,13 @@ pub(super) fn is_nemesis(process: &Value) -> bool {
 }
 
 fn read_value(form: &Edn, place: Place, depth: u32) -> Result<Value, Complaint> {
-    if depth > NESTED_AT_MOST {
+    if depth > MAX_DEPTH {
         return Err(Complaint::new(place, "value is nested too deeply", "use flatter values"));
     }
     let inside = |form: &Edn| read_value(form, place, depth + 1);
     Ok(match form {
         Edn::Nil => Value::Nil,
-        Edn::Bool(truth) => Value::Bool(*truth),
+        Edn::Bool(boolean) => Value::Bool(*boolean),
         Edn::Int(number) => Value::Int(*number),
         Edn::Key(name) => Value::Word(format!(":{name}").into()),
         Edn::Str(text) => Value::text(text),
@@ -167,26 +166,26 @@ fn read_value(form: &Edn, place: Place, depth: u32) -> Result<Value, Complaint> 
     })
 }
 
-/// The operations of a text, whether they stand alone or in a vector or list.
+/// Iterates over the entries of a text, whether they are top-level forms or in a vector or list.
 struct Forms<'t> {
     text: &'t str,
     at: usize,
     place: Place,
     open: Option<(char, Place)>,
-    /// The history is a part of something else, of which the rest is passed over.
-    is_within: bool,
+    /// The history is nested in a larger map, whose remainder is ignored.
+    is_nested: bool,
 }
 
 impl<'t> Forms<'t> {
-    /// Goes to the list of `{… :history [ … ] …}`.
+    /// Skips to the list in `{… :history [ … ] …}`, if there is one.
     fn enter_history(&mut self) {
         let Some((before, after)) = self.text.split_once(":history") else { return };
         if before.trim_start().starts_with(['{', '#'])
             && !before.contains(":process")
             && after.trim_start().starts_with(['[', '('])
         {
-            self.go(self.text.len() - after.len());
-            self.is_within = true;
+            self.advance(self.text.len() - after.len());
+            self.is_nested = true;
         }
     }
 
@@ -207,54 +206,54 @@ impl<'t> Forms<'t> {
                 };
             };
             match (first, self.open) {
-                (';', _) => self.go(rest.find('\n').unwrap_or(rest.len())),
-                (',', _) => self.go(1),
-                (space, _) if space.is_whitespace() => self.go(space.len_utf8()),
+                (';', _) => self.advance(rest.find('\n').unwrap_or(rest.len())),
+                (',', _) => self.advance(1),
+                (space, _) if space.is_whitespace() => self.advance(space.len_utf8()),
                 ('[' | '(', None) => {
                     self.open = Some((first, self.place));
-                    self.go(1);
+                    self.advance(1);
                 }
                 (']', Some(('[', _))) | (')', Some(('(', _))) => {
                     self.open = None;
-                    self.go(if self.is_within { rest.len() } else { 1 });
+                    self.advance(if self.is_nested { rest.len() } else { 1 });
                 }
                 _ => {
                     let place = self.place;
-                    let (form, after) = edn::read(rest).map_err(|error| complaint(&error, place))?;
-                    self.go(rest.len() - after.len());
+                    let (form, after) = edn::read(rest).map_err(|error| diagnostic(&error, place))?;
+                    self.advance(rest.len() - after.len());
                     return Ok(Some((form, place)));
                 }
             }
         }
     }
 
-    /// Passes over an operation that cannot be read, if it is the nemesis's: up to the line where the next one begins.
-    fn pass_nemesis(&mut self) -> bool {
+    /// Skips a malformed entry if it is the nemesis's, up to the line on which the next entry starts.
+    fn skip_nemesis_entry(&mut self) -> bool {
         let rest = &self.text[self.at..];
-        let begins = |line: &str| line.trim_start().starts_with(['{', '#']) && line.contains(":type");
+        let starts_entry = |line: &str| line.trim_start().starts_with(['{', '#']) && line.contains(":type");
         let next = rest
             .match_indices('\n')
             .map(|(end, _)| end + 1)
-            .find(|from| begins(rest[*from..].lines().next().unwrap_or("")));
-        let mut passed = &rest[..next.unwrap_or(rest.len())];
+            .find(|from| starts_entry(rest[*from..].lines().next().unwrap_or("")));
+        let mut skipped = &rest[..next.unwrap_or(rest.len())];
         if let (None, Some((bracket, _))) = (next, self.open) {
             let closing = if bracket == '[' { ']' } else { ')' };
-            passed = passed.trim_end().strip_suffix(closing).unwrap_or(passed);
+            skipped = skipped.trim_end().strip_suffix(closing).unwrap_or(skipped);
         }
-        let is_nemesis = nemesis::is_nemesis(passed);
+        let is_nemesis = nemesis::is_nemesis(skipped);
         if is_nemesis {
-            self.go(passed.len());
+            self.advance(skipped.len());
         }
         is_nemesis
     }
 
-    fn go(&mut self, bytes: usize) {
+    fn advance(&mut self, bytes: usize) {
         self.place = self.place.after(&self.text[self.at..self.at + bytes]);
         self.at += bytes;
     }
 }
 
-fn complaint(error: &Error, start: Place) -> Complaint {
+fn diagnostic(error: &Error, start: Place) -> Complaint {
     let line = error.line.map_or(0, |line| line as u32 - 1);
     let column = error.column.map_or(0, |column| column as u32 - 1);
     let column = if line == 0 { start.column + column } else { column + 1 };
@@ -278,80 +277,81 @@ fn complaint(error: &Error, start: Place) -> Complaint {
     Complaint::new(place, message, hint)
 }
 
-/// What Clojure prints and the crate does not read: `\b`, `\f` and `\u0041` in texts, whole numbers with an N or M, and
-/// `##NaN` and `##Inf`, which become names.
-fn dialect(text: &str) -> Cow<'_, str> {
-    let foreign = |pair: &[u8]| match pair {
+/// Rewrites syntax that Clojure prints but `clojure_reader` rejects: `\b`, `\f` and `\u0041` in strings, integers with the
+/// suffix N or M, and `##NaN` and `##Inf`, which become keywords.
+fn normalize_clojure(text: &str) -> Cow<'_, str> {
+    let is_unsupported = |pair: &[u8]| match pair {
         [b'\\', next] => !matches!(next, b't' | b'r' | b'n' | b'\\' | b'"'),
         [digit, b'N' | b'M'] => digit.is_ascii_digit(),
         [b'#', next] => *next == b'#',
         _ => false,
     };
-    if !text.as_bytes().windows(2).any(foreign) {
+    if !text.as_bytes().windows(2).any(is_unsupported) {
         return Cow::Borrowed(text);
     }
-    let mut plain = String::with_capacity(text.len());
+    let mut normalized = String::with_capacity(text.len());
     let mut chars = text.chars().peekable();
-    let (mut in_text, mut in_comment, mut in_number) = (false, false, false);
+    let (mut in_string, mut in_comment, mut in_number) = (false, false, false);
     while let Some(char) = chars.next() {
         let next = chars.peek().copied();
         match char {
             '\n' => in_comment = false,
             _ if in_comment => (),
-            '\\' if in_text => {
+            '\\' if in_string => {
                 let escaped = chars.next().unwrap_or('\\');
                 match escaped {
-                    'b' => plain.push('\u{8}'),
-                    'f' => plain.push('\u{c}'),
+                    'b' => normalized.push('\u{8}'),
+                    'f' => normalized.push('\u{c}'),
                     'u' => {
                         let digits: String = chars.clone().take(4).collect();
                         let read = u32::from_str_radix(&digits, 16).ok().and_then(char::from_u32);
                         match read {
-                            // A quote stays an escaped one.
-                            Some(quote @ ('"' | '\\')) => plain.extend(['\\', quote]),
-                            Some(read) => plain.push(read),
-                            None => plain.push('\u{fffd}'),
+                            // Quotes and backslashes must stay escaped.
+                            Some(quote @ ('"' | '\\')) => normalized.extend(['\\', quote]),
+                            Some(read) => normalized.push(read),
+                            None => normalized.push('\u{fffd}'),
                         }
                         if digits.len() == 4 && digits.bytes().all(|digit| digit.is_ascii_hexdigit()) {
                             chars.nth(3);
                         }
                     }
-                    other => plain.extend(['\\', other]),
+                    other => normalized.extend(['\\', other]),
                 }
                 continue;
             }
             '\\' => {
-                plain.push(char);
-                plain.extend(chars.next());
+                normalized.push(char);
+                normalized.extend(chars.next());
                 continue;
             }
-            '#' if !in_text && next == Some('#') => {
-                plain.push_str(" :");
+            '#' if !in_string && next == Some('#') => {
+                normalized.push_str(" :");
                 chars.next();
                 continue;
             }
-            '"' => in_text = !in_text,
-            ';' if !in_text => in_comment = true,
+            '"' => in_string = !in_string,
+            ';' if !in_string => in_comment = true,
             'N' | 'M' if in_number && !next.is_some_and(char::is_alphanumeric) => {
-                plain.push(' ');
+                normalized.push(' ');
                 in_number = false;
                 continue;
             }
             _ => (),
         }
-        let inside_word = plain.ends_with(|last: char| last.is_alphanumeric() || matches!(last, ':' | '_' | '.' | '/'));
-        in_number = !in_text && !in_comment && char.is_ascii_digit() && (in_number || !inside_word);
-        plain.push(char);
+        let inside_word =
+            normalized.ends_with(|last: char| last.is_alphanumeric() || matches!(last, ':' | '_' | '.' | '/'));
+        in_number = !in_string && !in_comment && char.is_ascii_digit() && (in_number || !inside_word);
+        normalized.push(char);
     }
-    Cow::Owned(plain)
+    Cow::Owned(normalized)
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{dialect, value};
+    use super::{normalize_clojure, value};
 
     #[test]
-    fn values() {
+    fn values_are_parsed_or_rejected_with_a_position() {
         for (text, shown) in [
             ("nil", "nil"),
             ("-3", "-3"),
@@ -368,7 +368,7 @@ mod tests {
         ] {
             assert_eq!(value(text).expect(text).to_string(), shown, "{text}");
         }
-        for (wrong, column, says) in [
+        for (invalid, column, message) in [
             ("", 1, "unexpected end"),
             ("[1", 3, "unexpected end"),
             ("]", 1, "unmatched"),
@@ -382,17 +382,17 @@ mod tests {
             ("#{1 1}", 6, "duplicate element"),
             ("{1 2 1 3}", 9, "duplicate key"),
         ] {
-            let complaint = value(wrong).expect_err(wrong);
-            assert!(complaint.message.contains(says), "{wrong}: {complaint:?}");
-            assert_eq!((complaint.place.line, complaint.place.column), (1, column), "{wrong}: {complaint:?}");
+            let diagnostic = value(invalid).expect_err(invalid);
+            assert!(diagnostic.message.contains(message), "{invalid}: {diagnostic:?}");
+            assert_eq!((diagnostic.place.line, diagnostic.place.column), (1, column), "{invalid}: {diagnostic:?}");
         }
     }
 
     #[test]
     fn only_numbers_lose_their_suffix() {
         for same in [":x1N ", "a1N ", "\"1N\"", "; 1N", "\\N "] {
-            assert_eq!(dialect(same), same);
+            assert_eq!(normalize_clojure(same), same);
         }
-        assert_eq!(dialect("[1N -22M]"), "[1  -22 ]");
+        assert_eq!(normalize_clojure("[1N -22M]"), "[1  -22 ]");
     }
 }

@@ -1,4 +1,4 @@
-//! What a file's bytes say.
+//! Decodes the bytes of a file into text.
 
 use std::borrow::Cow;
 use std::io::Read;
@@ -8,15 +8,15 @@ use text::{Text, text};
 use worker_api::Problem;
 use worker_api::decode_utf16;
 
-/// More would not fit into memory many times over: a browser's program has less of it.
-const UNPACKED_AT_MOST: u64 = if usize::BITS < 64 { 1 << 27 } else { 1 << 30 };
+/// The parsed history takes many times as much memory, and wasm has less of it.
+const MAX_DECOMPRESSED_BYTES: u64 = if usize::BITS < 64 { 1 << 27 } else { 1 << 30 };
 
-/// A file's text: UTF-8, or UTF-16 as some shells write it, which begins by saying so; and either packed by gzip.
+/// Decodes UTF-8, or UTF-16 with a byte order mark, either of which may be gzipped. Lines end in LF or CRLF afterwards.
 ///
 /// # Errors
-/// The line from which on it is something else, or what is wrong with what is packed.
+/// The first line that is not UTF-8, or why the file cannot be decompressed.
 pub fn decoded(bytes: Vec<u8>) -> Result<String, Problem> {
-    let bytes = if bytes.starts_with(&[0x1f, 0x8b]) { unpacked(&bytes)? } else { bytes };
+    let bytes = if bytes.starts_with(&[0x1f, 0x8b]) { decompress(&bytes)? } else { bytes };
     if let Some(text) = decode_utf16(&bytes) {
         return Ok(replace_lone_cr(text.into()).into_owned());
     }
@@ -34,22 +34,22 @@ pub(crate) fn replace_lone_cr(text: Cow<'_, str>) -> Cow<'_, str> {
     if has_lone_cr { text.replace("\r\n", "\n").replace('\r', "\n").into() } else { text }
 }
 
-fn unpacked(bytes: &[u8]) -> Result<Vec<u8>, Problem> {
-    let mut whole = Vec::new();
-    let read = MultiGzDecoder::new(bytes).take(UNPACKED_AT_MOST + 1).read_to_end(&mut whole);
+fn decompress(bytes: &[u8]) -> Result<Vec<u8>, Problem> {
+    let mut output = Vec::new();
+    let read = MultiGzDecoder::new(bytes).take(MAX_DECOMPRESSED_BYTES + 1).read_to_end(&mut output);
     read.map_err(|error| {
         Problem::new(
             text!("cannot decompress the file: {error}", error = Text::verbatim(error.to_string())),
             "is the file truncated?",
         )
     })?;
-    if whole.len() as u64 > UNPACKED_AT_MOST {
+    if output.len() as u64 > MAX_DECOMPRESSED_BYTES {
         return Err(Problem::new(
             "the decompressed history is too large to check",
             "check a part of it, such as a prefix or a single key",
         ));
     }
-    Ok(whole)
+    Ok(output)
 }
 
 #[cfg(test)]
@@ -62,13 +62,17 @@ mod tests {
     use super::decoded;
 
     #[test]
-    fn what_is_packed_is_unpacked() {
-        let mut packer = GzEncoder::new(Vec::new(), Compression::fast());
-        packer.write_all("é\n".as_bytes()).expect("in memory");
-        let packed = packer.finish().expect("in memory");
-        assert_eq!(decoded(packed.clone()), Ok("é\n".to_owned()));
-        assert_eq!(decoded([&packed[..], &packed[..]].concat()), Ok("é\né\n".to_owned()), "one behind the other");
-        let half = decoded(packed[..packed.len() / 2].to_vec()).expect_err("half of it is missing");
+    fn gzip_is_decompressed() {
+        let mut encoder = GzEncoder::new(Vec::new(), Compression::fast());
+        encoder.write_all("é\n".as_bytes()).expect("in memory");
+        let compressed = encoder.finish().expect("in memory");
+        assert_eq!(decoded(compressed.clone()), Ok("é\n".to_owned()));
+        assert_eq!(
+            decoded([&compressed[..], &compressed[..]].concat()),
+            Ok("é\né\n".to_owned()),
+            "concatenated members"
+        );
+        let half = decoded(compressed[..compressed.len() / 2].to_vec()).expect_err("half of it is missing");
         assert!(half.message.contains("decompress") && !half.hint.is_empty(), "{half:?}");
     }
 }

@@ -1,10 +1,10 @@
-//! Which model a history was recorded for, told from its functions.
+//! Infers the model of a history from its functions.
 
 use super::transaction::is_transaction;
 use super::{History, ModelKind, Value};
 
-/// The model that has all functions of a history; none where they belong to no single one.
-pub fn guess(history: &History) -> Option<ModelKind> {
+/// Returns the most specific model that the functions suggest, or `None` if none is known. An empty history fits any model.
+pub fn guess_model(history: &History) -> Option<ModelKind> {
     let any = |names: &[&str]| history.operations.iter().any(|operation| names.contains(&&*operation.function));
     let has_keys = history.operations.iter().all(|operation| operation.asked.as_pair().is_some());
     let transactions = || {
@@ -43,10 +43,10 @@ pub fn guess(history: &History) -> Option<ModelKind> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{Format, ModelKind, guess, read};
+    use super::super::{Format, ModelKind, guess_model, read};
 
     #[test]
-    fn models_are_told_from_functions() {
+    fn the_model_is_inferred_from_the_functions() {
         for (function, value, model) in [
             ("read", "null", Some(ModelKind::Register)),
             ("cas", "[1, 2]", Some(ModelKind::CasRegister)),
@@ -64,7 +64,7 @@ mod tests {
         ] {
             let line = format!(r#"{{"process": 0, "type": "invoke", "f": "{function}", "value": {value}}}"#);
             let history = read(&line, Some(Format::JsonLines)).expect("a history").history;
-            assert_eq!(guess(&history), model, "{function}");
+            assert_eq!(guess_model(&history), model, "{function}");
         }
     }
 }

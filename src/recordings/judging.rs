@@ -1,4 +1,4 @@
-//! Recorded histories: read, held to a model, and made something to look at.
+//! Checks a history file, and converts the result for the page.
 
 use std::collections::BTreeMap;
 
@@ -54,19 +54,20 @@ pub fn check(
     nil_reads: Option<NilReads>,
     keep_going: &mut dyn FnMut(u32, u64) -> bool,
 ) -> Result<CheckReport, Problem> {
-    let (kind, format) = crate::named(terms)?;
+    let (kind, format) = crate::resolve_names(terms)?;
     let parsed = crate::read(text, format)?;
     let ParsedHistory { history, format, .. } = &parsed;
-    let kind = kind.or_else(|| crate::guess(history)).ok_or_else(|| unjudged(history))?;
+    let kind = kind.or_else(|| crate::guess_model(history)).ok_or_else(|| no_model_error(history))?;
     if nil_reads.is_some() && !initial::is_register(kind) {
         return Err(Problem::new(
             text!("--nil-reads does not apply to the model {model}", model = Text::verbatim(kind.name())),
             "it is only for register, cas-register and multi-register",
         ));
     }
-    let initial = terms.initial.as_deref().map(|text| crate::initial(text, kind)).transpose().map_err(|problem| {
-        Problem { message: text!("invalid initial value: {message}", message = problem.message), ..problem }
-    })?;
+    let initial =
+        terms.initial.as_deref().map(|text| crate::parse_initial(text, kind)).transpose().map_err(|problem| {
+            Problem { message: text!("invalid initial value: {message}", message = problem.message), ..problem }
+        })?;
     let overrides = Overrides { initial, nil_reads };
     let premises = initial::premises(*format, kind, &overrides, history);
     let operations = history.operations.len() as u32;
@@ -79,47 +80,50 @@ pub fn check(
     Ok(CheckReport { parsed, kind, verdict, conflict, assumption, notes })
 }
 
-fn unjudged(history: &History) -> Problem {
+fn no_model_error(history: &History) -> Problem {
     let function = history.operations.first().map(|operation| operation.function.to_string()).unwrap_or_default();
     Problem::new(text!("no model supports the function `{function}`"), crate::model_hint())
 }
 
-pub fn judge(recording: Recording, clock: &dyn Fn() -> u64, tell: &mut dyn FnMut(Reply)) -> Result<Reply, Problem> {
-    let began = clock();
+/// Answers the page's request to check a file. `clock` returns microseconds; `send` gets progress reports.
+///
+/// # Errors
+/// The file cannot be decoded, or as [`examine`].
+pub fn judge(recording: Recording, clock: &dyn Fn() -> u64, send: &mut dyn FnMut(Reply)) -> Result<Reply, Problem> {
+    let start = clock();
     let text = crate::decoded(recording.bytes)?;
-    let mut told = began;
-    let examined = examine(&text, &recording.terms, &mut |operations, explored| {
+    let mut last_progress = start;
+    let report = examine(&text, &recording.terms, &mut |operations, explored| {
         let now = clock();
-        if now - told >= PROGRESS_INTERVAL_MICROS {
-            told = now;
-            tell(Reply::Judging { operations, explored, micros: now - began });
+        if now - last_progress >= PROGRESS_INTERVAL_MICROS {
+            last_progress = now;
+            send(Reply::Judging { operations, explored, micros: now - start });
         }
-        now - began < TIME_LIMIT_MICROS
+        now - start < TIME_LIMIT_MICROS
     })?;
-    let CheckReport { parsed: ParsedHistory { history, faults, format }, kind, verdict, conflict, notes, .. } =
-        examined;
-    // A recording has calls and returns, and not always a clock.
-    let end = |prefix: u32| Some(instant(prefix.saturating_sub(1)));
+    let CheckReport { parsed: ParsedHistory { history, faults, format }, kind, verdict, conflict, notes, .. } = report;
+    // A history need not have timestamps, so its time axis counts events.
+    let end = |prefix: u32| Some(event_position(prefix.saturating_sub(1)));
     let judgement =
         Judgement { conflict, ..Judgement::of(verdict, kind, Property::Linearizable, end, |operation| operation) };
-    let faults = faults.into_iter().map(bar).collect();
-    let hearing = Hearing { judgement: Some(judgement), faults, ..hearing(&history) };
-    let initial = crate::usual(format, kind, &history).map(|value| value.to_string()).unwrap_or_default();
-    let (format, micros) = (format.name().to_owned(), clock() - began);
+    let faults = faults.into_iter().map(fault_bar).collect();
+    let hearing = Hearing { judgement: Some(judgement), faults, ..history_view(&history) };
+    let initial = crate::default_initial(format, kind, &history).map(|value| value.to_string()).unwrap_or_default();
+    let (format, micros) = (format.name().to_owned(), clock() - start);
     Ok(Reply::Judged(Box::new(Judged { hearing, format, initial, notes, micros })))
 }
 
-fn instant(event: u32) -> Position {
+fn event_position(event: u32) -> Position {
     Position::at(Time(u64::from(event)))
 }
 
-/// It reaches from the first call or return that comes after its beginning to the last before its end.
-fn bar(fault: Fault) -> FaultBar {
+/// The bar spans the client events between the fault's start and its end.
+fn fault_bar(fault: Fault) -> FaultBar {
     let from = Time(u64::from(fault.from));
     FaultBar {
-        line: fault.words.clone(),
-        says: Text::verbatim(&fault.words),
-        words: fault.words,
+        line: fault.description.clone(),
+        says: Text::verbatim(&fault.description),
+        words: fault.description,
         entry: u32::MAX,
         from,
         to: fault.to.map(|to| Time(u64::from(to.saturating_sub(1))).max(from)),
@@ -127,14 +131,14 @@ fn bar(fault: Fault) -> FaultBar {
     }
 }
 
-fn hearing(history: &History) -> Hearing {
+fn history_view(history: &History) -> Hearing {
     let mut processes: BTreeMap<&Value, u32> =
         history.operations.iter().map(|operation| (&operation.process, 0)).collect();
-    for (row, place) in (0..).zip(processes.values_mut()) {
-        *place = row;
+    for (row, index) in (0..).zip(processes.values_mut()) {
+        *index = row;
     }
     let are_numbered = history.operations.first().is_some_and(|operation| operation.place.entry > 0);
-    let told = |operation: &crate::Operation| {
+    let operation_view = |operation: &crate::Operation| {
         let (outcome, ended, answered) = match &operation.outcome {
             Recorded::Done { at, value } if *value == operation.asked => (Outcome::Done, Some(*at), String::new()),
             Recorded::Done { at, value } => (Outcome::Done, Some(*at), value.to_string()),
@@ -145,7 +149,7 @@ fn hearing(history: &History) -> Hearing {
             Value::Nil => operation.function.to_string(),
             value => format!("{} {value}", operation.function),
         };
-        let (called, ended) = (instant(operation.called), ended.map(instant));
+        let (called, ended) = (event_position(operation.called), ended.map(event_position));
         Told {
             row: processes[&operation.process],
             asked,
@@ -157,7 +161,7 @@ fn hearing(history: &History) -> Hearing {
         }
     };
     Hearing {
-        operations: history.operations.iter().map(told).collect(),
+        operations: history.operations.iter().map(operation_view).collect(),
         rows: processes.keys().map(|process| Row { name: process.to_string(), node: None }).collect(),
         are_numbered,
         heard: u64::from(history.events),
@@ -171,7 +175,7 @@ mod tests {
 
     use super::*;
 
-    /// A line is `process function value`, called and answered at once; `process( …` is called alone and `process) …` answered.
+    /// `0 write 3` is a whole operation of process 0; `0( write 3` is only its invocation and `0) write 3` its completion.
     fn history(lines: &[&str]) -> String {
         let line = |line: &&str| {
             let (process, rest) = line.split_at(1);
@@ -187,23 +191,23 @@ mod tests {
         lines.iter().map(line).collect()
     }
 
-    fn says(model: &str, initial: Option<&str>, lines: &[&str]) -> String {
+    fn conflict(model: &str, initial: Option<&str>, lines: &[&str]) -> String {
         let terms = Terms { model: Some(model.to_owned()), format: None, initial: initial.map(str::to_owned) };
         let text = history(lines);
-        let examined = examine(&text, &terms, &mut |_, _| true).unwrap_or_else(|problem| panic!("{problem:?}\n{text}"));
-        assert!(examined.verdict.illegal.is_some(), "{text}");
-        let says = examined.conflict.map(|conflict| conflict.says).unwrap_or_default();
+        let report = examine(&text, &terms, &mut |_, _| true).unwrap_or_else(|problem| panic!("{problem:?}\n{text}"));
+        assert!(report.verdict.illegal.is_some(), "{text}");
+        let says = report.conflict.map(|conflict| conflict.says).unwrap_or_default();
         let chinese = Catalog::parse(include_str!("../checkers/chinese.txt"));
         for says in &says {
             let translation = says.translate(&chinese);
-            let is_left = ["process", "line", "held", "had", "the "].iter().any(|word| translation.contains(word));
-            assert!(*says != translation && !is_left, "{says} => {translation}");
+            let has_english = ["process", "line", "held", "had", "the "].iter().any(|word| translation.contains(word));
+            assert!(*says != translation && !has_english, "{says} => {translation}");
         }
         says.join("; ")
     }
 
     #[test]
-    fn what_stands_against_it_is_named_with_its_place() {
+    fn the_conflict_names_its_operations_and_their_lines() {
         let table: [(&str, Option<&str>, &[&str], &str); 29] = [
             (
                 "register",
@@ -224,7 +228,7 @@ mod tests {
                 &["1( write 4", "0 write 3", "2 read 9"],
                 "no process had written 9 yet; at that point the register was 3, written by process 0 (line 2); or 4, written by process 1 (line 1)",
             ),
-            // It may have been either's.
+            // Either process may have written it.
             (
                 "register",
                 None,
@@ -281,7 +285,7 @@ mod tests {
                 "the lock was free: process 3 had released it (line 3)",
             ),
             ("mutex", None, &["4 release"], "the lock was free"),
-            // One of two may have been first.
+            // Either of two processes may have been first.
             (
                 "mutex",
                 None,
@@ -347,12 +351,12 @@ mod tests {
                 "read 7 in x, which was never appended",
             ),
         ];
-        let wrong: Vec<String> = table
+        let mismatches: Vec<String> = table
             .iter()
-            .map(|(model, initial, lines, expected)| (says(model, *initial, lines), lines, expected))
+            .map(|(model, initial, lines, expected)| (conflict(model, *initial, lines), lines, expected))
             .filter(|(found, _, expected)| found != *expected)
             .map(|(found, lines, expected)| format!("{lines:?}\n  {found}\n  {expected}"))
             .collect();
-        assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+        assert!(mismatches.is_empty(), "{}", mismatches.join("\n"));
     }
 }

@@ -1,28 +1,27 @@
-//! Recorded histories of real systems: read, and held to a model (`judging`). There are four formats, told from the content
-//! where nobody says which.
+//! Parses histories recorded from real systems, and checks them against a model ([`judging`]). There are four formats, detected
+//! from the content unless one is given.
 //!
-//! - `jepsen-edn`: Jepsen's and Knossos's histories. A vector, a list or a row of maps such as
-//!   `{:process 0, :type :invoke, :f :write, :value 3}`; types are `:invoke`, `:ok`, `:fail` and `:info`. Where every value
-//!   is `[key value]`, each key is judged apart. Where the history does not tell (`start.rs`), a register's read that answers
-//!   nil did not learn the value, and registers hold 0 at the start.
-//! - `jepsen-log`: the same as lines of a log, `INFO  jepsen.util - 0  :invoke  :write  3`. Where the history does not tell,
-//!   nil means unset, which registers are at the start.
-//! - `porcupine-kv`: a map a line, with a key: `{:process 0, :type :invoke, :f :put, :key "a", :value "x"}`.
-//! - `jsonl`: an object a line: `{"process": 0, "type": "invoke", "f": "write", "value": 3}`, with "key" for stores; or one an
-//!   operation (`intervals.rs`). A "time" must not go backwards, unless an "index" tells the order; null means what nil does in a
-//!   log. What "value" holds is what it holds in the other formats: `[from, to]` for a cas, `[["r", "x", null], ["w", "y", 1]]`
-//!   for a txn, `{"from": "a", "to": "b", "amount": 5}` for a transfer, `["a-lock", 7]` for the token that an acquire was
-//!   answered with. Of a mutex's `acquire` and `release` a key names the lock, and any other value is passed over.
+//! - `jepsen-edn`: the histories of Jepsen and Knossos. A vector, list or sequence of maps such as
+//!   `{:process 0, :type :invoke, :f :write, :value 3}`; the types are `:invoke`, `:ok`, `:fail` and `:info`. If every value is
+//!   `[key value]`, each key is checked independently.
+//! - `jepsen-log`: the same as log lines, `INFO  jepsen.util - 0  :invoke  :write  3`.
+//! - `porcupine-kv`: one map per line, with a key: `{:process 0, :type :invoke, :f :put, :key "a", :value "x"}`.
+//! - `jsonl`: one object per event, `{"process": 0, "type": "invoke", "f": "write", "value": 3}`, with "key" for key-value
+//!   stores; or one per operation (`intervals.rs`). "time" must not go backwards, unless "index" defines the order. null is nil.
+//!   Values are as in the other formats: `[from, to]` for a cas, `[["r", "x", null], ["w", "y", 1]]` for a txn,
+//!   `{"from": "a", "to": "b", "amount": 5}` for a transfer, and `["a-lock", 7]` for the fencing token that an acquire returned.
+//!   For a mutex's `acquire` and `release`, the key names the lock and any other value is ignored.
 //!
-//! An answer need not repeat anything of its call (`calls.rs`).
+//! A completion need not repeat the fields of its invocation, and a transaction needs no function (`calls.rs`). `initial.rs` infers
+//! the initial value of registers and the meaning of nil. A `drain` counts as concurrent dequeues (`drain.rs`). A register whose
+//! values are `[version value]` is versioned.
 //!
-//! What a `drain` took out of a queue counts as so many dequeues that lasted as long (`drain.rs`). Registers whose values are
-//! `[version value]` count their changes.
+//! A process runs one operation at a time. An operation without a completion, or with `info`, is indeterminate: it may take effect
+//! at any later time, or never. A failed operation had no effect.
 //!
-//! A process does one thing at a time. What has no return, or an `info`, may have happened at any later time, or never;
-//! what failed did not happen. What the process `nemesis` does are faults (`nemesis.rs`): shown and not judged, from a line
-//! such as `{"process": "nemesis", "type": "info", "f": "kill", "value": ["n1"]}` to one whose `f` ends it. `stop` ends
-//! `start`, `stop-partition` and `heal` a partition, `resume` a pause, `start` and `restart` what was killed.
+//! The entries of the process `nemesis` are faults (`nemesis.rs`), which are displayed but not checked. A fault lasts from an entry
+//! such as `{"process": "nemesis", "type": "info", "f": "kill", "value": ["n1"]}` to one that ends it: `stop` ends `start`,
+//! `stop-partition` and `heal` end a partition, `resume` ends a pause, and `start` and `restart` end a kill.
 
 mod assumption;
 mod calls;
@@ -59,26 +58,26 @@ use worker_api::hearing::Terms;
 
 pub use self::assumption::Assumption;
 pub use self::encoding::decoded;
-pub use self::guess::guess;
+pub use self::guess::guess_model;
 pub use self::initial::NilReads;
 use self::initial::Overrides;
 pub use self::nemesis::Fault;
 use text::{Text, text};
 
-/// The format that a text looks like, and where its history begins: behind a title or remarks.
-fn format_of(text: &str) -> Option<(Format, usize)> {
-    let is_remark = |line: &str| ["; ", ";;", "# ", "//"].iter().any(|mark| line.starts_with(mark)) || line == ";";
-    let lines = text.lines().filter(|line| !line.trim().is_empty() && !is_remark(line.trim()));
-    let told = lines.take(2).find_map(|line| {
-        let begins = line.as_ptr() as usize - text.as_ptr() as usize;
-        Some((format_of_line(line.trim(), &text[begins..])?, begins))
+/// Returns the format, and the offset at which the history starts, after any title or comments.
+fn detect_format(text: &str) -> Option<(Format, usize)> {
+    let is_comment = |line: &str| ["; ", ";;", "# ", "//"].iter().any(|mark| line.starts_with(mark)) || line == ";";
+    let lines = text.lines().filter(|line| !line.trim().is_empty() && !is_comment(line.trim()));
+    let detected = lines.take(2).find_map(|line| {
+        let offset = line.as_ptr() as usize - text.as_ptr() as usize;
+        Some((detect_format_at(line.trim(), &text[offset..])?, offset))
     });
-    told.or_else(|| text.lines().any(jepsen_log::is_line).then_some((Format::JepsenLog, 0)))
+    detected.or_else(|| text.lines().any(jepsen_log::is_operation_line).then_some((Format::JepsenLog, 0)))
 }
 
-/// Of the first line, and all that comes from there on.
-fn format_of_line(first: &str, text: &str) -> Option<Format> {
-    if jepsen_log::is_line(first) {
+/// `text` is the rest of the file, starting with the line `first`.
+fn detect_format_at(first: &str, text: &str) -> Option<Format> {
+    if jepsen_log::is_operation_line(first) {
         return Some(Format::JepsenLog);
     }
     let inside = text.trim_start_matches(|c: char| c.is_whitespace() || ['[', '(', '{'].contains(&c));
@@ -90,74 +89,77 @@ fn format_of_line(first: &str, text: &str) -> Option<Format> {
     }
 }
 
-/// The lines of a recording.
+/// The events of a file, before invocations are paired with completions.
 #[derive(Default)]
-struct Lines {
-    /// The clients' calls and returns, and which entries of the recording they are.
+struct Events {
+    /// The clients' invocations and completions.
     entries: Vec<Entry>,
+    /// The position of each of those among all entries of the file, counted from 1.
     numbers: Vec<u32>,
-    deeds: Vec<nemesis::Deed>,
+    nemesis_events: Vec<nemesis::NemesisEvent>,
 }
 
-/// What a recording tells.
+/// The clients' operations and the faults of a history file.
 pub struct ParsedHistory {
     pub history: History,
     pub faults: Vec<Fault>,
     pub format: Format,
 }
 
-/// Reads a recording.
+/// Parses a history. The format is detected if it is `None`.
 ///
 /// # Errors
-/// The first mistake, with its place.
+/// The first error in the text, or that it has neither an operation nor a fault.
 pub fn read(text: &str, format: Option<Format>) -> Result<ParsedHistory, Problem> {
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     let text = &*encoding::replace_lone_cr(text.into());
-    // It is wrong from its first line on.
-    let wrong = |message: Text| {
+    // An error about the whole file points at its first non-blank line.
+    let file_error = |message: Text| {
         let blank = text.lines().take_while(|line| line.trim().is_empty()).count() as u32;
         let line = if text.trim().is_empty() { 1 } else { 1 + blank };
         let hint = format_hint();
         Problem { line, column: 1, message, hint }
     };
-    // As it was copied from a page.
+    // The end of a Markdown code block. Its start is skipped as a title.
     let text = text.trim_end().strip_suffix("\n```").unwrap_or(text);
-    let told = format_of(text);
-    let format = format.or(told.map(|(format, _)| format)).ok_or_else(|| wrong(text!("unrecognised file format")))?;
-    // What stands before it leaves its lines empty.
-    let (title, history) = text.split_at(told.map_or(0, |(_, begins)| begins));
+    let detected = detect_format(text);
+    let format =
+        format.or(detected.map(|(format, _)| format)).ok_or_else(|| file_error(text!("unrecognised file format")))?;
+    // Blank the title, so that line numbers are preserved.
+    let (title, history) = text.split_at(detected.map_or(0, |(_, offset)| offset));
     let text = if title.trim().is_empty() {
         Cow::from(text)
     } else {
         Cow::from("\n".repeat(title.matches('\n').count()) + history)
     };
     let text = &*text;
-    let lines = match format {
-        Format::JepsenEdn | Format::PorcupineKv => edn::lines(text),
-        Format::JepsenLog => jepsen_log::lines(text),
-        Format::JsonLines => json_lines::lines(text),
+    let events = match format {
+        Format::JepsenEdn | Format::PorcupineKv => edn::parse(text),
+        Format::JepsenLog => jepsen_log::parse(text),
+        Format::JsonLines => json_lines::parse(text),
     };
-    let Lines { mut entries, numbers, deeds } = lines.map_err(problem)?;
-    calls::number(&mut entries, &numbers);
+    let Events { mut entries, numbers, nemesis_events } = events.map_err(problem)?;
+    calls::number_entries(&mut entries, &numbers);
     let history = History::from_entries(drain::as_dequeues(entries)).map_err(problem)?;
-    if history.operations.is_empty() && deeds.is_empty() {
-        return Err(wrong(text!(
+    if history.operations.is_empty() && nemesis_events.is_empty() {
+        return Err(file_error(text!(
             "no operations found when reading it as {format}",
             format = Text::verbatim(format.name())
         )));
     }
-    Ok(ParsedHistory { history, faults: nemesis::faults(&deeds), format })
+    Ok(ParsedHistory { history, faults: nemesis::faults(&nemesis_events), format })
 }
 
-/// What a format and a model take for granted, unless somebody or the history itself says otherwise.
+/// Returns the assumptions for [`judge`]: `initial` if it is given, and otherwise those inferred from the history.
 pub fn premises(format: Format, kind: ModelKind, initial: Option<Value>, history: &History) -> Premises {
     initial::premises(format, kind, &Overrides { initial, nil_reads: None }, history)
 }
 
-/// Says whether a history is linearizable; `keep_going` is asked now and then, with the number of configurations tried.
+/// Checks whether a history is linearizable. `keep_going` is called periodically with the number of states explored; returning
+/// false gives the verdict "unknown".
 ///
 /// # Errors
-/// The first operation that the model does not understand.
+/// The first operation that the model does not support.
 pub fn judge(
     history: &History,
     kind: ModelKind,
@@ -167,11 +169,11 @@ pub fn judge(
     models::judge(history, kind, premises, Property::Linearizable, keep_going).map_err(problem)
 }
 
-/// [`Terms`] by name, if they exist.
+/// Looks up the model and the format by name.
 ///
 /// # Errors
 /// There is no such model or format.
-pub fn named(terms: &Terms) -> Result<(Option<ModelKind>, Option<Format>), Problem> {
+pub fn resolve_names(terms: &Terms) -> Result<(Option<ModelKind>, Option<Format>), Problem> {
     let kind = terms
         .model
         .as_deref()
@@ -194,38 +196,38 @@ fn format_hint() -> Text {
     )
 }
 
-/// Reads what there is at the start as EDN writes it: numbers, nil, "texts", [lists], {maps}.
+/// Parses an initial value, written in EDN.
 ///
 /// # Errors
-/// What is wrong with it, or that the model cannot start so.
-pub fn initial(text: &str, kind: ModelKind) -> Result<Value, Problem> {
+/// The text is not one EDN value, or the model cannot start with that value.
+pub fn parse_initial(text: &str, kind: ModelKind) -> Result<Value, Problem> {
     let value = edn::only_value(text).map_err(problem)?;
-    let unsuited = |message: Text, hint: Text| Problem { line: 1, column: 1, message, hint };
+    let invalid = |message: Text, hint: Text| Problem { line: 1, column: 1, message, hint };
     match kind {
         ModelKind::KeyValue if !value.is_nil() && value.as_map().is_none() => {
-            return Err(unsuited(text!("expected a map of keys to values, found {value}"), example("{\"x\" 1}")));
+            return Err(invalid(text!("expected a map of keys to values, found {value}"), example("{\"x\" 1}")));
         }
         ModelKind::Queue if !value.is_nil() && value.as_list().is_none() => {
-            return Err(unsuited(text!("expected a list of queued values, found {value}"), example("[1 2]")));
+            return Err(invalid(text!("expected a list of queued values, found {value}"), example("[1 2]")));
         }
         ModelKind::Set if !value.is_nil() && value.as_list().is_none() => {
-            return Err(unsuited(text!("expected a set, found {value}"), example("#{1 2}")));
+            return Err(invalid(text!("expected a set, found {value}"), example("#{1 2}")));
         }
         ModelKind::ListAppend if !value.is_nil() && value.as_map().is_none() => {
-            return Err(unsuited(text!("expected a map of keys to lists, found {value}"), example("{x [1 2]}")));
+            return Err(invalid(text!("expected a map of keys to lists, found {value}"), example("{x [1 2]}")));
         }
         ModelKind::FencedLock if !value.is_nil() => {
-            return Err(unsuited(
+            return Err(invalid(
                 text!("a fenced lock cannot start with {value}"),
                 text!("omit the initial value: no fencing token has been issued at the start"),
             ));
         }
         _ => {}
     }
-    // What the model says by itself.
+    // Checking an empty history lets the model validate the value.
     let premises = Premises { initial: Some(value.clone()), ..Premises::default() };
     let empty = judge(&History::default(), kind, &premises, &mut |_| true);
-    empty.map_err(|Problem { message, hint, .. }| unsuited(message, hint))?;
+    empty.map_err(|Problem { message, hint, .. }| invalid(message, hint))?;
     Ok(value)
 }
 
@@ -234,8 +236,8 @@ fn example(input: &'static str) -> Text {
     text!("for example: {input}", input = Text::verbatim(input))
 }
 
-/// What there is at the start if nobody says so; none where a recording's first answer does.
-pub fn usual(format: Format, kind: ModelKind, history: &History) -> Option<Value> {
+/// The initial value that applies if none is given. `None` for a bank, whose balances follow from its reads.
+pub fn default_initial(format: Format, kind: ModelKind, history: &History) -> Option<Value> {
     match kind {
         ModelKind::Bank => None,
         ModelKind::KeyValue | ModelKind::ListAppend => Some(Value::map([])),
@@ -244,7 +246,7 @@ pub fn usual(format: Format, kind: ModelKind, history: &History) -> Option<Value
     }
 }
 
-/// A complaint as what the laboratory shows.
+/// Converts a checker's diagnostic to the type that the page and the command line display.
 pub fn problem(complaint: Complaint) -> Problem {
     let Complaint { place, message, hint } = complaint;
     Problem { line: place.line, column: place.column, message, hint }

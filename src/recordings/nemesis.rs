@@ -1,119 +1,120 @@
-//! What was done to the system while clients were at work: the lines of the process `nemesis`. They are not judged, so none
-//! of them is an error: what cannot be understood is left out.
+//! Derives faults from the entries of the process `nemesis`. They are not checked, so a malformed one is skipped.
 
 use checkers::history::EventNumber;
 use checkers::value::Value;
 
-/// A line of the nemesis.
+/// An entry of the nemesis.
 #[derive(Clone, Debug)]
-pub(super) struct Deed {
+pub(super) struct NemesisEvent {
     pub function: String,
     pub value: Value,
-    /// How many calls and returns come before it.
+    /// The number of client events before it.
     pub at: EventNumber,
     pub line: u32,
 }
 
-/// Something that was broken for a while.
+/// A fault, and the part of the history during which it was active.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fault {
-    /// As the nemesis told it.
-    pub words: String,
+    /// The nemesis's function and value.
+    pub description: String,
     pub line: u32,
-    /// It began after so many calls and returns and ended after so many; none where nothing ended it.
+    /// The numbers of client events before its start and before its end; `to` is `None` if it never ended.
     pub from: EventNumber,
     pub to: Option<EventNumber>,
 }
 
-/// What ends something, and the beginnings that it ends. What has none of those in its name is over at once.
+/// Each word that ends a fault, with the words that start such a fault. A fault without any of them is instantaneous.
 const ENDS: &[(&str, &[&str])] = &[
     ("stop", &["start"]),
     ("heal", &["start", "partition", "split", "cut", "isolate"]),
     ("resume", &["pause", "suspend"]),
-    ("start", KILLED),
-    ("restart", KILLED),
-    ("recover", KILLED),
+    ("start", KILLS),
+    ("restart", KILLS),
+    ("recover", KILLS),
     ("fast", &["slow"]),
     ("reset", &["bump", "strobe", "skew"]),
 ];
-const KILLED: &[&str] = &["kill", "crash"];
-/// Letters of a fault's words.
-const WORDY: usize = 160;
+const KILLS: &[&str] = &["kill", "crash"];
+const MAX_DESCRIPTION_CHARS: usize = 160;
 
-/// Whether an operation that cannot be read is the nemesis's.
+/// Whether the text of a malformed entry is the nemesis's.
 pub(super) fn is_nemesis(text: &str) -> bool {
-    let says = |rest: &str| rest.trim_start_matches(|char: char| !char.is_alphanumeric()).starts_with("nemesis");
-    text.split("process").skip(1).any(says)
+    let names_nemesis =
+        |rest: &str| rest.trim_start_matches(|char: char| !char.is_alphanumeric()).starts_with("nemesis");
+    text.split("process").skip(1).any(names_nemesis)
 }
 
-/// What was broken from when to when.
-pub(super) fn faults(deeds: &[Deed]) -> Vec<Fault> {
-    // Where something is killed, `start` starts it again; elsewhere it starts a fault.
-    let restarts = deeds.iter().any(|deed| any(&deed.function, KILLED));
+/// Pairs the events that start faults with those that end them.
+pub(super) fn faults(events: &[NemesisEvent]) -> Vec<Fault> {
+    // In a history with kills, `start` is a restart; otherwise it starts a fault.
+    let restarts = events.iter().any(|event| has_any_word(&event.function, KILLS));
     let mut faults: Vec<Fault> = Vec::new();
-    let mut open: Vec<(usize, &Deed)> = Vec::new();
-    let mut deeds = deeds.iter().peekable();
-    while let Some(deed) = deeds.next() {
-        // As a rule it is told twice: that it is to be done, and how it was.
-        let done = deeds.next_if(|next| next.function == deed.function).unwrap_or(deed);
-        if let Some(end) = End::of(&deed.function, restarts) {
-            let same = |begun: &Deed| end.ends(&begun.function) && begun.value == deed.value;
-            let one = !deed.value.is_nil() && open.iter().any(|(_, begun)| same(begun));
-            open.retain(|&(fault, begun)| {
-                let ends = if one { same(begun) } else { end.ends(&begun.function) };
+    let mut open: Vec<(usize, &NemesisEvent)> = Vec::new();
+    let mut events = events.iter().peekable();
+    while let Some(event) = events.next() {
+        // Jepsen usually logs each action twice: its invocation and its result.
+        let completion = events.next_if(|next| next.function == event.function).unwrap_or(event);
+        if let Some(end) = FaultEnd::of(&event.function, restarts) {
+            let same = |start: &NemesisEvent| end.ends(&start.function) && start.value == event.value;
+            let has_matching_value = !event.value.is_nil() && open.iter().any(|(_, start)| same(start));
+            open.retain(|&(fault, start)| {
+                let ends = if has_matching_value { same(start) } else { end.ends(&start.function) };
                 if ends {
-                    faults[fault].to = Some(done.at);
+                    faults[fault].to = Some(completion.at);
                 }
                 !ends
             });
             continue;
         }
-        let lasts = ENDS.iter().any(|(_, begun)| any(&deed.function, begun));
+        let lasts = ENDS.iter().any(|(_, starts)| has_any_word(&event.function, starts));
         if lasts {
-            open.push((faults.len(), deed));
+            open.push((faults.len(), event));
         }
-        let to = (!lasts).then_some(done.at);
-        faults.push(Fault { words: words(deed, done), line: deed.line, from: deed.at, to });
+        let to = (!lasts).then_some(completion.at);
+        faults.push(Fault { description: describe(event, completion), line: event.line, from: event.at, to });
     }
     faults
 }
 
-struct End<'f> {
-    begun: &'static [&'static str],
-    /// What else its name says, which what it ends says, too: `stop-partition`.
+struct FaultEnd<'f> {
+    starts: &'static [&'static str],
+    /// The other words of its name, which the fault must have too: `partition` in `stop-partition`.
     rest: Vec<&'f str>,
 }
 
-impl End<'_> {
-    fn of(function: &str, restarts: bool) -> Option<End<'_>> {
+impl FaultEnd<'_> {
+    fn of(function: &str, restarts: bool) -> Option<FaultEnd<'_>> {
         let is_end = |name: &str| name != "start" || restarts && function == "start";
-        let (end, begun) = names(function).find_map(|name| ENDS.iter().find(|(end, _)| *end == name && is_end(end)))?;
-        Some(End { begun, rest: names(function).filter(|name| name != end).collect() })
+        let (end, starts) =
+            name_words(function).find_map(|name| ENDS.iter().find(|(end, _)| *end == name && is_end(end)))?;
+        Some(FaultEnd { starts, rest: name_words(function).filter(|name| name != end).collect() })
     }
 
     fn ends(&self, function: &str) -> bool {
-        self.rest.iter().all(|name| any(function, &[name])) && (!self.rest.is_empty() || any(function, self.begun))
+        self.rest.iter().all(|name| has_any_word(function, &[name]))
+            && (!self.rest.is_empty() || has_any_word(function, self.starts))
     }
 }
 
-fn names(function: &str) -> impl Iterator<Item = &str> {
+fn name_words(function: &str) -> impl Iterator<Item = &str> {
     function.split(|char: char| !char.is_alphanumeric()).filter(|name| !name.is_empty())
 }
 
-fn any(function: &str, of: &[&str]) -> bool {
-    names(function).any(|name| of.contains(&name))
+fn has_any_word(function: &str, of: &[&str]) -> bool {
+    name_words(function).any(|name| of.contains(&name))
 }
 
-fn words(deed: &Deed, done: &Deed) -> String {
-    let value = if done.value.is_nil() { &deed.value } else { &done.value };
-    let words = match value {
-        Value::Nil => deed.function.clone(),
-        Value::Text(text) => format!("{} {text}", deed.function),
-        value => format!("{} {value}", deed.function),
+fn describe(event: &NemesisEvent, completion: &NemesisEvent) -> String {
+    let value = if completion.value.is_nil() { &event.value } else { &completion.value };
+    let description = match value {
+        Value::Nil => event.function.clone(),
+        Value::Text(text) => format!("{} {text}", event.function),
+        value => format!("{} {value}", event.function),
     };
-    match words.char_indices().nth(WORDY) {
-        Some((end, _)) => format!("{} …", &words[..end]),
-        None => words,
+    match description.char_indices().nth(MAX_DESCRIPTION_CHARS) {
+        Some((end, _)) => format!("{} …", &description[..end]),
+        None => description,
     }
 }
 
@@ -121,22 +122,22 @@ fn words(deed: &Deed, done: &Deed) -> String {
 mod tests {
     use super::*;
 
-    /// Deeds as `function`, or `function value`, one call or return between two of them.
-    fn told(deeds: &[&str]) -> Vec<(String, u32, Option<u32>)> {
-        let deed = |(at, deed): (u32, &&str)| {
-            let (function, value) = deed.split_once(' ').map_or((*deed, Value::Nil), |(f, v)| (f, Value::text(v)));
-            Deed { function: function.to_owned(), value, at, line: at + 1 }
+    /// Events are written `function` or `function value`, with one client event between any two.
+    fn faults_of(events: &[&str]) -> Vec<(String, u32, Option<u32>)> {
+        let event = |(at, event): (u32, &&str)| {
+            let (function, value) = event.split_once(' ').map_or((*event, Value::Nil), |(f, v)| (f, Value::text(v)));
+            NemesisEvent { function: function.to_owned(), value, at, line: at + 1 }
         };
-        let deeds: Vec<Deed> = (0..).zip(deeds).map(deed).collect();
-        faults(&deeds).into_iter().map(|fault| (fault.words, fault.from, fault.to)).collect()
+        let events: Vec<NemesisEvent> = (0..).zip(events).map(event).collect();
+        faults(&events).into_iter().map(|fault| (fault.description, fault.from, fault.to)).collect()
     }
 
     #[test]
-    fn what_begins_and_what_ends() {
-        type Bands = &'static [(&'static str, u32, Option<u32>)];
-        let table: [(&[&str], Bands); 11] = [
+    fn starts_are_paired_with_ends() {
+        type Expected = &'static [(&'static str, u32, Option<u32>)];
+        let table: [(&[&str], Expected); 11] = [
             (&[], &[]),
-            // Each is told when it is to be done and when it was.
+            // Each action is logged twice.
             (&["start", "start Cut off n1", "stop", "stop whole"], &[("start Cut off n1", 0, Some(3))]),
             (&["start", "stop", "start"], &[("start", 0, Some(1)), ("start", 2, None)]),
             (&["stop", "heal", "resume"], &[]),
@@ -146,7 +147,7 @@ mod tests {
             ),
             (&["partition n1", "stop-kill", "heal"], &[("partition n1", 0, Some(2))]),
             (&["kill n1", "pause n2", "resume", "restart"], &[("kill n1", 0, Some(3)), ("pause n2", 1, Some(2))]),
-            // One of two, by its name.
+            // The value selects which kill ends.
             (
                 &["kill n1", "bump-clock", "kill n2", "start n1"],
                 &[("kill n1", 0, Some(3)), ("bump-clock", 1, None), ("kill n2", 2, None)],
@@ -155,22 +156,23 @@ mod tests {
                 &["bump-clock", "strobe-clock", "reset-clock"],
                 &[("bump-clock", 0, Some(2)), ("strobe-clock", 1, Some(2))],
             ),
-            // What nobody ends is over at once.
+            // Faults that have no ending word are instantaneous.
             (
                 &["truncate-file", "truncate-file n3", "leave"],
                 &[("truncate-file n3", 0, Some(1)), ("leave", 2, Some(2))],
             ),
             (&["--", "start-"], &[("--", 0, Some(0)), ("start-", 1, None)]),
         ];
-        for (deeds, bands) in table {
-            let bands: Vec<_> = bands.iter().map(|&(words, from, to)| (words.to_owned(), from, to)).collect();
-            assert_eq!(told(deeds), bands, "{deeds:?}");
+        for (events, expected) in table {
+            let expected: Vec<_> =
+                expected.iter().map(|&(description, from, to)| (description.to_owned(), from, to)).collect();
+            assert_eq!(faults_of(events), expected, "{events:?}");
         }
-        assert!(told(&[&format!("start {}", "é".repeat(300))])[0].0.chars().count() < 170);
+        assert!(faults_of(&[&format!("start {}", "é".repeat(300))])[0].0.chars().count() < 170);
     }
 
     #[test]
-    fn whose_line_it_is() {
+    fn malformed_nemesis_entries_are_recognised() {
         for line in [r#"{"process": "nemesis", x"#, "{:type :info :process :nemesis :f", "{:process nemesis-2"] {
             assert!(is_nemesis(line), "{line}");
         }

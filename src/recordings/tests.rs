@@ -6,7 +6,10 @@ use proptest::test_runner::RngSeed;
 use worker_api::hearing::Terms;
 
 use crate::judging::{CheckReport, check};
-use crate::{Format, History, ModelKind, NilReads, Recorded, Ruling, Value, decoded, initial, named, read, usual};
+use crate::{
+    Format, History, ModelKind, NilReads, Recorded, Ruling, Value, decoded, default_initial, parse_initial, read,
+    resolve_names,
+};
 
 /// Process, type, function and value. The value is valid EDN.
 type Event<'a> = (usize, &'a str, &'a str, String);
@@ -130,7 +133,7 @@ fn initial_values_are_parsed_and_validated() {
         (ModelKind::Queue, "[1 2]", "[1 2]"),
         (ModelKind::Bank, "{0 10, 1 20}", "{0 10, 1 20}"),
     ] {
-        assert_eq!(initial(text, kind).map(|value| value.to_string()), Ok(shown.to_owned()), "{text}");
+        assert_eq!(parse_initial(text, kind).map(|value| value.to_string()), Ok(shown.to_owned()), "{text}");
     }
     for (kind, text, column, message) in [
         (ModelKind::Register, "", 1, "unexpected end"),
@@ -142,7 +145,7 @@ fn initial_values_are_parsed_and_validated() {
         (ModelKind::Bank, "7", 1, "account balances"),
         (ModelKind::FencedLock, "99", 1, "cannot start with 99"),
     ] {
-        let problem = initial(text, kind).expect_err(text);
+        let problem = parse_initial(text, kind).expect_err(text);
         assert!(problem.message.contains(message) && !problem.hint.is_empty(), "{text}: {problem:?}");
         assert_eq!((problem.line, problem.column), (1, column), "{text}");
     }
@@ -152,8 +155,8 @@ fn initial_values_are_parsed_and_validated() {
 fn the_default_initial_value_can_be_passed_explicitly() {
     for format in Format::ALL {
         for kind in ModelKind::ALL {
-            let Some(value) = usual(format, kind, &History::default()) else { continue };
-            assert_eq!(initial(&value.to_string(), kind), Ok(value), "{kind:?}");
+            let Some(value) = default_initial(format, kind, &History::default()) else { continue };
+            assert_eq!(parse_initial(&value.to_string(), kind), Ok(value), "{kind:?}");
         }
     }
 }
@@ -174,10 +177,10 @@ fn an_unknown_model_or_format_lists_the_known_ones() {
         format: Some(format.to_owned()),
         initial: None,
     };
-    assert_eq!(named(&terms("kv", "jsonl")), Ok((Some(ModelKind::KeyValue), Some(Format::JsonLines))));
-    assert!(named(&terms("kv", "xml")).is_err_and(|problem| problem.hint.contains("jepsen-log")));
-    assert!(named(&terms("tree", "jsonl")).is_err_and(|problem| problem.hint.contains("mutex")));
-    assert_eq!(named(&Terms::default()), Ok((None, None)));
+    assert_eq!(resolve_names(&terms("kv", "jsonl")), Ok((Some(ModelKind::KeyValue), Some(Format::JsonLines))));
+    assert!(resolve_names(&terms("kv", "xml")).is_err_and(|problem| problem.hint.contains("jepsen-log")));
+    assert!(resolve_names(&terms("tree", "jsonl")).is_err_and(|problem| problem.hint.contains("mutex")));
+    assert_eq!(resolve_names(&Terms::default()), Ok((None, None)));
 }
 
 /// A well-formed history of up to three concurrent processes. It need not be linearizable.

@@ -14,9 +14,9 @@ use worker_api::hearing::Terms;
 use crate::error::BadInput;
 use crate::terminal::{BAD, GOOD, UNDECIDED, print, styled, time_limit_bar};
 
-/// Larger files are refused, and said to be: they would not fit into memory many times over.
-const BYTES_AT_MOST: u64 = 1 << 30;
-const UNKNOWN: u8 = 3;
+/// The parsed history takes many times as much memory as the file.
+const MAX_FILE_BYTES: u64 = 1 << 30;
+const EXIT_UNKNOWN: u8 = 3;
 
 #[derive(Args)]
 pub struct CheckArgs {
@@ -54,11 +54,11 @@ enum NilReadsArg {
 pub fn check(args: &CheckArgs) -> Result<ExitCode, BadInput> {
     let bad = |problem| BadInput::of(args.file.clone(), problem);
     let terms = Terms { model: args.model.clone(), format: args.format.clone(), initial: args.initial.clone() };
-    if let (Some(kind), Some(text)) = (recordings::named(&terms).map_err(bad)?.0, &terms.initial) {
-        // What is wrong there has no place in the file.
-        recordings::initial(text, kind).map_err(|problem| BadInput::of(format!("--initial {text}"), problem))?;
+    if let (Some(kind), Some(text)) = (recordings::resolve_names(&terms).map_err(bad)?.0, &terms.initial) {
+        // Report an error in the flag as such, not as a position in the file.
+        recordings::parse_initial(text, kind).map_err(|problem| BadInput::of(format!("--initial {text}"), problem))?;
     }
-    let text = recordings::decoded(bytes(&args.file)?).map_err(bad)?;
+    let text = recordings::decoded(read_bytes(&args.file)?).map_err(bad)?;
 
     let start = Instant::now();
     let limit = Duration::from_secs(args.limit);
@@ -71,13 +71,13 @@ pub fn check(args: &CheckArgs) -> Result<ExitCode, BadInput> {
         NilReadsArg::Empty => NilReads::Empty,
         NilReadsArg::Unknown => NilReads::Unknown,
     });
-    let examined = recordings::judging::check(&text, &terms, nil_reads, &mut keep_going);
+    let report = recordings::judging::check(&text, &terms, nil_reads, &mut keep_going);
     drop(progress);
-    let examined = examined.map_err(|problem| BadInput::in_file(&args.file, &text, problem))?;
+    let report = report.map_err(|problem| BadInput::in_file(&args.file, &text, problem))?;
     let CheckReport { parsed: ParsedHistory { history, faults, format }, kind, verdict, conflict, assumption, notes } =
-        examined;
+        report;
     let seconds = start.elapsed().as_secs_f64();
-    let (words, style) = match verdict.ruling {
+    let (label, style) = match verdict.ruling {
         Ruling::Holds => ("linearizable", GOOD),
         Ruling::Violated => ("not linearizable", BAD),
         Ruling::Unknown => ("unknown", UNDECIDED),
@@ -91,7 +91,7 @@ pub fn check(args: &CheckArgs) -> Result<ExitCode, BadInput> {
             json!({"initial": initial, "nil_reads": nil_reads, "flag": assumption.flag, "says": assumption.clause()})
         });
         let report = json!({
-            "verdict": words, "operations": operations, "seconds": seconds, "first_illegal": first, "conflict": conflict,
+            "verdict": label, "operations": operations, "seconds": seconds, "first_illegal": first, "conflict": conflict,
             "assumption": assumption, "notes": notes,
         });
         print(&format!("{report}\n"));
@@ -99,35 +99,35 @@ pub fn check(args: &CheckArgs) -> Result<ExitCode, BadInput> {
         let assuming = assumption.map(|assumption| format!(", {}", assumption.clause())).unwrap_or_default();
         print(&format!(
             "{}: {} operations, model {}, format {}{assuming}; {} states searched in {seconds:.3} s\n",
-            styled(style, words),
+            styled(style, label),
             history.operations.len(),
             kind.name(),
             format.name(),
             verdict.explored
         ));
         if let Some(illegal) = &verdict.illegal {
-            print(&explained(&history, illegal, conflict.as_ref(), &faults));
+            print(&explain_violation(&history, illegal, conflict.as_ref(), &faults));
         }
         notes.iter().for_each(|note| print(&format!("{note}\n")));
     }
     Ok(match verdict.ruling {
         Ruling::Holds => ExitCode::SUCCESS,
         Ruling::Violated => ExitCode::FAILURE,
-        Ruling::Unknown => ExitCode::from(UNKNOWN),
+        Ruling::Unknown => ExitCode::from(EXIT_UNKNOWN),
     })
 }
 
-fn bytes(file: &str) -> Result<Vec<u8>, BadInput> {
+fn read_bytes(file: &str) -> Result<Vec<u8>, BadInput> {
     let unreadable = |error: std::io::Error| BadInput::io("read", file, &error);
     let mut bytes = Vec::new();
-    let read = |from: &mut dyn Read, bytes: &mut Vec<u8>| from.take(BYTES_AT_MOST + 1).read_to_end(bytes);
+    let read = |from: &mut dyn Read, bytes: &mut Vec<u8>| from.take(MAX_FILE_BYTES + 1).read_to_end(bytes);
     if file == "-" {
         read(&mut std::io::stdin().lock(), &mut bytes).map_err(unreadable)?;
     } else {
         read(&mut File::open(file).map_err(unreadable)?, &mut bytes).map_err(unreadable)?;
     }
-    if bytes.len() as u64 > BYTES_AT_MOST {
-        let message = format!("the history is larger than the limit of {BYTES_AT_MOST} bytes");
+    if bytes.len() as u64 > MAX_FILE_BYTES {
+        let message = format!("the history is larger than the limit of {MAX_FILE_BYTES} bytes");
         return Err(BadInput::new(file, message, "check a part of it: a prefix, or one key"));
     }
     Ok(bytes)
@@ -152,37 +152,37 @@ fn first_illegal(history: &History, illegal: &Illegal) -> Json {
     })
 }
 
-/// How many operations of an order are shown.
-const SHOWN: usize = 8;
+/// The number of operations shown of the longest linearization.
+const SHOWN_OPERATIONS: usize = 8;
 
-fn explained(history: &History, illegal: &Illegal, conflict: Option<&Conflict>, faults: &[Fault]) -> String {
-    let say = |index: u32| {
+fn explain_violation(history: &History, illegal: &Illegal, conflict: Option<&Conflict>, faults: &[Fault]) -> String {
+    let describe = |index: u32| {
         let operation = &history.operations[index as usize];
         format!("{}, {operation}\n", operation.place)
     };
-    let mut text = format!("cannot linearize {}", say(illegal.operation));
+    let mut text = format!("cannot linearize {}", describe(illegal.operation));
     if let Some(conflict) = conflict {
         conflict.says.iter().for_each(|says| text += &format!("{says}\n"));
     }
-    let fewer = if illegal.is_shortest { " (the shortest such prefix)" } else { "" };
-    text += &format!("the first {} calls and returns are not linearizable{fewer}\n", illegal.prefix);
+    let shortest = if illegal.is_shortest { " (the shortest such prefix)" } else { "" };
+    text += &format!("the first {} calls and returns are not linearizable{shortest}\n", illegal.prefix);
     let called = history.operations[illegal.operation as usize].called;
-    let meanwhile = |fault: &&Fault| fault.from < illegal.prefix && fault.to.is_none_or(|to| to > called);
-    for fault in faults.iter().filter(meanwhile) {
-        text += &format!("concurrent fault, from line {}: {}\n", fault.line, fault.words);
+    let is_concurrent = |fault: &&Fault| fault.from < illegal.prefix && fault.to.is_none_or(|to| to > called);
+    for fault in faults.iter().filter(is_concurrent) {
+        text += &format!("concurrent fault, from line {}: {}\n", fault.line, fault.description);
     }
     if let Some(anomaly) = &illegal.anomaly {
         text += &format!("{}:\n", anomaly.name);
         for step in &anomaly.steps {
-            text += &format!("  {}    {}\n", say(step.operation), step.says);
+            text += &format!("  {}    {}\n", describe(step.operation), step.says);
         }
     }
     if let Some(longest) = illegal.partial.first() {
-        let hidden = longest.len().saturating_sub(SHOWN);
+        let hidden = longest.len().saturating_sub(SHOWN_OPERATIONS);
         text += &format!("the longest linearization without it has {} operations", longest.len());
         text += if hidden > 0 { ", ending with\n" } else { "\n" };
         for &index in &longest[hidden..] {
-            text += &format!("  {}", say(index));
+            text += &format!("  {}", describe(index));
         }
     }
     text

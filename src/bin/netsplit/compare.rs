@@ -1,4 +1,4 @@
-//! `netsplit compare`: what differs between two runs, or what one partition does to the stores of some systems.
+//! `netsplit compare`: compares two runs, or the data stores under one network partition.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -17,7 +17,7 @@ use crate::millis;
 use crate::run::{duration, find_system, read_input, read_text};
 use crate::terminal::{BAD, GOOD, UNDECIDED, columns, print, progress_bar, styled};
 
-const THEOREM: &str = "\n\nCAP: during a partition, a system cannot be both available on every side and linearizable.\n\
+const CAP_FOOTER: &str = "\n\nCAP: during a partition, a system cannot be both available on every side and linearizable.\n\
                        Each row is one run with one seed: it shows observed behaviour, not a guarantee.\n";
 
 /// The JSON keys of the outcomes of calls, in their order. They are released, so they do not follow the labels.
@@ -28,7 +28,7 @@ pub struct CompareArgs {
     /// Two runs (script files or SYSTEM/SCENARIO), one file with two runs saved from the page, or systems for the CAP comparison
     /// [default: all systems that store data]
     #[arg(value_name = "RUN|SYSTEM")]
-    what: Vec<String>,
+    targets: Vec<String>,
     /// Compare two runs up to this time, such as `20s` [default: the end of the longer run]
     #[arg(long, value_name = "TIME")]
     until: Option<String>,
@@ -39,91 +39,91 @@ pub struct CompareArgs {
 
 pub fn compare(args: &CompareArgs) -> Result<ExitCode, BadInput> {
     let is_run = |name: &String| name.contains('/') || Path::new(name).exists();
-    match &args.what[..] {
+    match &args.targets[..] {
         [left, right] if is_run(left) && is_run(right) => {
             let scripts = [read_input(left)?.script.source, read_input(right)?.script.source];
-            differ([left, right], &scripts, args)
+            compare_runs([left, right], &scripts, args)
         }
         [both] if Path::new(both).exists() => {
             let text = read_text(both)?;
             let hint = "separate the two runs by a line `beside`, or give two files";
             let one = || BadInput::new(both, "the file contains only one run", hint);
             let scripts = beside::two(&text).ok_or_else(one)?.map(str::to_owned);
-            differ([&"left".to_owned(), &"right".to_owned()], &scripts, args)
+            compare_runs([&"left".to_owned(), &"right".to_owned()], &scripts, args)
         }
-        systems => partition(systems, args.json),
+        systems => compare_stores(systems, args.json),
     }
 }
 
-fn differ(runs: [&String; 2], scripts: &[String; 2], args: &CompareArgs) -> Result<ExitCode, BadInput> {
+fn compare_runs(runs: [&String; 2], scripts: &[String; 2], args: &CompareArgs) -> Result<ExitCode, BadInput> {
     let until = args.until.as_deref().map(|text| duration("until", text)).transpose()?;
     let until = until.map_or(Time::MAX, |until| Time::ZERO + until);
-    let found = lab::comparison::differ(SYSTEMS, scripts, until);
-    let found = found.map_err(|problem| BadInput::of(runs.map(String::as_str).join(" "), problem))?;
-    print(&if args.json { format!("{}\n", as_json(&found)) } else { as_text(&found, runs) });
+    let difference = lab::comparison::differ(SYSTEMS, scripts, until);
+    let difference = difference.map_err(|problem| BadInput::of(runs.map(String::as_str).join(" "), problem))?;
+    print(&if args.json { format!("{}\n", as_json(&difference)) } else { as_text(&difference, runs) });
     Ok(ExitCode::SUCCESS)
 }
 
-fn as_text(found: &Difference, runs: [&String; 2]) -> String {
+fn as_text(difference: &Difference, runs: [&String; 2]) -> String {
     let mut lines = vec![("".to_owned(), runs.map(Clone::clone))];
     let mut row = |label: String, cell: &dyn Fn(&Account) -> String| {
-        lines.push((label, [cell(&found.accounts[0]), cell(&found.accounts[1])]));
+        lines.push((label, [cell(&difference.accounts[0]), cell(&difference.accounts[1])]));
     };
-    row("time without a leader".into(), &|account| {
-        account.leaderless.map_or_else(|| "no leader role".to_owned(), |span| span.to_string())
+    row("time without a leader".into(), &|summary| {
+        summary.leaderless.map_or_else(|| "no leader role".to_owned(), |span| span.to_string())
     });
-    let counted = |operations: [u32; 3]| operations.map(|count| count.to_string()).join(", ");
-    row("ok, failed, indeterminate".into(), &|account| counted(account.operations));
-    let sides = found.accounts.iter().map(|account| account.sides.len()).max().unwrap_or_default();
+    let counts = |operations: [u32; 3]| operations.map(|count| count.to_string()).join(", ");
+    row("ok, failed, indeterminate".into(), &|summary| counts(summary.operations));
+    let sides = difference.accounts.iter().map(|summary| summary.sides.len()).max().unwrap_or_default();
     for side in 0..sides {
-        row("  during the partition".into(), &|account| {
-            let side = account.sides.get(side);
-            side.map_or_else(String::new, |side| format!("{} at {}", counted(side.operations), side.members.join(" ")))
+        row("  during the partition".into(), &|summary| {
+            let side = summary.sides.get(side);
+            side.map_or_else(String::new, |side| format!("{} at {}", counts(side.operations), side.members.join(" ")))
         });
     }
-    row("writes lost".into(), &|account| {
-        account.lost.map_or_else(String::new, |(lost, all)| format!("{lost} of {all}"))
+    row("writes lost".into(), &|summary| {
+        summary.lost.map_or_else(String::new, |(lost, all)| format!("{lost} of {all}"))
     });
-    row("stale reads".into(), &|account| old(account.reads));
-    for (place, (part, _)) in found.accounts[0].calls.iter().enumerate() {
-        row(format!("calls {part}"), &|account| {
-            account.calls.get(place).map_or_else(String::new, |(_, count)| count.to_string())
+    row("stale reads".into(), &|summary| stale_reads_cell(summary.reads));
+    for (index, (part, _)) in difference.accounts[0].calls.iter().enumerate() {
+        row(format!("calls {part}"), &|summary| {
+            summary.calls.get(index).map_or_else(String::new, |(_, count)| count.to_string())
         });
     }
-    row("violated invariants".into(), &|account| {
-        account.violated.iter().map(ToString::to_string).collect::<Vec<_>>().join("; ")
+    row("violated invariants".into(), &|summary| {
+        summary.violated.iter().map(ToString::to_string).collect::<Vec<_>>().join("; ")
     });
-    let mut text = match &found.parted {
+    let mut text = match &difference.parted {
         Some(parted) => {
             let end = |end: &Option<End>| {
                 end.as_ref().map_or_else(
                     || "never sent".to_owned(),
-                    |end| format!("{}, after {} ({} s)", said(end), end.took, end.at),
+                    |end| format!("{}, after {} ({} s)", outcome_text(end), end.took, end.at),
                 )
             };
             let [left, right] = [end(&parted.ends[0]), end(&parted.ends[1])];
             format!("First operation that differs: {} {}\n  {left}\n  {right}\n\n", parted.client, parted.asked)
         }
-        None if found.calls.is_some() => String::new(),
-        None => format!("Clients saw the same results up to {} s\n\n", found.until),
+        None if difference.calls.is_some() => String::new(),
+        None => format!("Clients saw the same results up to {} s\n\n", difference.until),
     };
-    if let Some(CallsParted { at, answered: [left, right] }) = found.calls {
+    if let Some(CallsParted { at, answered: [left, right] }) = difference.calls {
         text.push_str(&format!("Calls differ from {at} s:\n  {left} % ok\n  {right} % ok\n\n"));
     }
-    if let Some(happened) = &found.happened {
-        let told = |happened: &Option<Happened>| {
+    if let Some(happened) = &difference.happened {
+        let describe = |happened: &Option<Happened>| {
             happened
                 .as_ref()
                 .map_or_else(|| "no further event".to_owned(), |one| format!("{} ({} s)", one.words, one.at))
         };
-        let [left, right] = happened.each_ref().map(told);
+        let [left, right] = happened.each_ref().map(describe);
         text.push_str(&format!("First event that differs:\n  {left}\n  {right}\n\n"));
     }
     let rows = lines.into_iter().filter(|(_, cells)| !cells.concat().is_empty());
     text + &columns("", &rows.map(|(label, [left, right])| vec![label, left, right]).collect::<Vec<_>>())
 }
 
-fn said(end: &End) -> String {
+fn outcome_text(end: &End) -> String {
     match end.outcome {
         Outcome::Pending => "pending".to_owned(),
         Outcome::Done => end.answered.to_string(),
@@ -132,7 +132,7 @@ fn said(end: &End) -> String {
     }
 }
 
-fn old(reads: Reads) -> String {
+fn stale_reads_cell(reads: Reads) -> String {
     match reads {
         Reads { all: 0, .. } => String::new(),
         Reads { old: 0, all, .. } => format!("0 of {all}"),
@@ -140,46 +140,47 @@ fn old(reads: Reads) -> String {
     }
 }
 
-fn reads(reads: Reads) -> Value {
+fn reads_json(reads: Reads) -> Value {
     json!({"all": reads.all, "old": reads.old, "oldest_ms": millis(reads.oldest.0)})
 }
 
-fn as_json(found: &Difference) -> Value {
+fn as_json(difference: &Difference) -> Value {
     let operations =
         |[answered, refused, unknown]: [u32; 3]| json!({"answered": answered, "refused": refused, "unknown": unknown});
     let side = |side: &SideAccount| json!({"members": side.members, "operations": operations(side.operations)});
-    let account = |account: &Account| {
+    let summary = |summary: &Account| {
         json!({
-            "system": account.system,
-            "leaderless_ms": account.leaderless.map(|span| millis(span.0)),
-            "operations": operations(account.operations),
-            "sides": account.sides.iter().map(side).collect::<Vec<_>>(),
-            "lost": account.lost.map(|(lost, _)| lost),
-            "acknowledged": account.lost.map(|(_, all)| all),
-            "reads": reads(account.reads),
-            "calls": CALL_KEYS.iter().zip(account.calls.iter().map(|(_, count)| count)).collect::<BTreeMap<_, _>>(),
-            "violated": account.violated,
+            "system": summary.system,
+            "leaderless_ms": summary.leaderless.map(|span| millis(span.0)),
+            "operations": operations(summary.operations),
+            "sides": summary.sides.iter().map(side).collect::<Vec<_>>(),
+            "lost": summary.lost.map(|(lost, _)| lost),
+            "acknowledged": summary.lost.map(|(_, all)| all),
+            "reads": reads_json(summary.reads),
+            "calls": CALL_KEYS.iter().zip(summary.calls.iter().map(|(_, count)| count)).collect::<BTreeMap<_, _>>(),
+            "violated": summary.violated,
         })
     };
-    let parted = found.parted.as_ref().map(|parted| {
+    let parted = difference.parted.as_ref().map(|parted| {
         let end = |end: &Option<End>| {
-            end.as_ref().map(|end| json!({"at_ms": millis(end.at.0), "took_ms": millis(end.took.0), "says": said(end)}))
+            end.as_ref()
+                .map(|end| json!({"at_ms": millis(end.at.0), "took_ms": millis(end.took.0), "says": outcome_text(end)}))
         };
         json!({"client": parted.client, "asked": parted.asked, "ends": [end(&parted.ends[0]), end(&parted.ends[1])]})
     });
-    let happened = found.happened.as_ref().map(|happened| {
+    let happened = difference.happened.as_ref().map(|happened| {
         happened.each_ref().map(|one| one.as_ref().map(|one| json!({"at_ms": millis(one.at.0), "says": one.words})))
     });
     json!({
-        "until_ms": millis(found.until.0),
+        "until_ms": millis(difference.until.0),
         "parted": parted,
-        "calls_parted": found.calls.map(|calls| json!({"at_ms": millis(calls.at.0), "answered_percent": calls.answered})),
+        "calls_parted": difference.calls.map(|calls| json!({"at_ms": millis(calls.at.0), "answered_percent": calls.answered})),
         "happened": happened,
-        "runs": found.accounts.iter().map(account).collect::<Vec<_>>(),
+        "runs": difference.accounts.iter().map(summary).collect::<Vec<_>>(),
     })
 }
 
-fn partition(systems: &[String], as_json: bool) -> Result<ExitCode, BadInput> {
+fn compare_stores(systems: &[String], as_json: bool) -> Result<ExitCode, BadInput> {
     for name in systems {
         if find_system(name)?.stores().is_empty() {
             let with_data = SYSTEMS.iter().filter(|system| !system.stores().is_empty());
@@ -190,25 +191,25 @@ fn partition(systems: &[String], as_json: bool) -> Result<ExitCode, BadInput> {
     let is_chosen = |name: &str| systems.is_empty() || systems.iter().any(|chosen| chosen == name);
     let stores: Vec<_> = lab::comparison::stores(SYSTEMS).filter(|(system, _)| is_chosen(system.name())).collect();
     let progress = progress_bar(stores.len() as u64, "stores");
-    let mut found = Vec::new();
+    let mut results = Vec::new();
     for (system, store) in progress.wrap_iter(stores.into_iter()) {
-        found.push(lab::comparison::measure(system, store).map_err(|problem| BadInput::of(system.name(), problem))?);
+        results.push(lab::comparison::measure(system, store).map_err(|problem| BadInput::of(system.name(), problem))?);
     }
     drop(progress);
     if as_json {
-        let found: Vec<Value> = found.iter().map(measured).collect();
-        print(&format!("{}\n", json!(found)));
+        let results: Vec<Value> = results.iter().map(store_json).collect();
+        print(&format!("{}\n", json!(results)));
     } else {
-        print(&table(&found));
+        print(&stores_table(&results));
     }
     Ok(ExitCode::SUCCESS)
 }
 
-fn share((answered, all): (u32, u32)) -> String {
+fn percent((answered, all): (u32, u32)) -> String {
     (answered * 100).checked_div(all).map_or_else(|| "-".to_owned(), |share| format!("{share} %"))
 }
 
-fn table(found: &[Measured]) -> String {
+fn stores_table(results: &[Measured]) -> String {
     let name = |measured: &Measured| match measured.manner.is_empty() {
         true => measured.title.to_string(),
         false => format!("{}, {}", measured.title, measured.manner),
@@ -218,12 +219,12 @@ fn table(found: &[Measured]) -> String {
         header(["", "writes ok", "reads ok", "writes", "stale", "time to", "latency", "history"]),
         header(["", "major/minor", "major/minor", "lost", "reads", "converge", "write, read", "linearizable"]),
     ];
-    for measured in found {
+    for measured in results {
         let Measured { sides: [majority, minority], lost, reads, agreed, latency, .. } = measured;
         rows.push(vec![
             name(measured),
-            format!("{} / {}", share(majority.writes), share(minority.writes)),
-            format!("{} / {}", share(majority.reads), share(minority.reads)),
+            format!("{} / {}", percent(majority.writes), percent(minority.writes)),
+            format!("{} / {}", percent(majority.reads), percent(minority.reads)),
             format!("{} of {}", lost.0, lost.1),
             format!("{} of {}", reads.old, reads.all),
             agreed.map_or_else(|| "not yet".to_owned(), |span| span.to_string()),
@@ -238,15 +239,15 @@ fn table(found: &[Measured]) -> String {
     let setup =
         "Five servers, partitioned into a majority of three and a minority of two, with two clients on each side";
     let mut text = format!("{setup}\n\n{}", columns("", &rows));
-    for measured in found {
+    for measured in results {
         if let Some(against) = &measured.judged.against {
             text.push_str(&format!("\n{}: cannot linearize {against}", name(measured)));
         }
     }
-    text + THEOREM
+    text + CAP_FOOTER
 }
 
-fn measured(measured: &Measured) -> Value {
+fn store_json(measured: &Measured) -> Value {
     let Measured { system, manner, sides, judged, lost, copies, agreed, script, .. } = measured;
     let [larger, smaller] = sides.map(|side| {
         let part = |(answered, asked): (u32, u32)| json!({"answered": answered, "asked": asked});
@@ -262,7 +263,7 @@ fn measured(measured: &Measured) -> Value {
         "against": judged.against,
         "lost": lost.0,
         "acknowledged": lost.1,
-        "reads": reads(measured.reads),
+        "reads": reads_json(measured.reads),
         "copies": copies,
         "agreed_after_ms": agreed.map(|span| millis(span.0)),
         "latency_ms": {"write": write, "read": read},

@@ -11,10 +11,10 @@ use worker_api::Problem;
 const EXIT_BAD_INPUT: u8 = 2;
 
 pub struct BadInput {
-    /// The file or argument that is wrong.
+    /// The file or argument that has the error.
     pub source: String,
     problem: Box<Problem>,
-    /// The line of the file that the problem is on.
+    /// The source line to display.
     line: Option<String>,
 }
 

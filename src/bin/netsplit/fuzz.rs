@@ -48,30 +48,31 @@ pub fn fuzz(args: &FuzzArgs) -> Result<ExitCode, BadInput> {
     let fixed =
         args.overrides.options.iter().filter_map(|option| option.split_once('=')).map(|(name, _)| name.to_owned());
     let hunt = Hunt { system, settings, fixed: fixed.collect() };
-    let (from, to) = shard(args.shard.as_deref(), seeds(&args.seeds)?)?;
-    let began = Instant::now();
-    let (from, before) = match &args.resume {
-        Some(path) => resumed(path, &key(args), from)?,
-        None => (from, Before::default()),
+    let (from, to) = select_shard(args.shard.as_deref(), parse_seeds(&args.seeds)?)?;
+    let started = Instant::now();
+    let (from, earlier) = match &args.resume {
+        Some(path) => load_resume_file(path, &resume_key(args), from)?,
+        None => (from, Totals::default()),
     };
-    let seconds = || before.seconds + began.elapsed().as_secs_f64();
-    let keep = |path: &str, next: u64, runs: u64, counted: u64| {
-        let state = json!({"hunt": key(args), "next": next, "runs": runs, "counted": counted, "seconds": seconds()});
+    let seconds = || earlier.seconds + started.elapsed().as_secs_f64();
+    let save = |path: &str, next: u64, runs: u64, counted: u64| {
+        let state =
+            json!({"hunt": resume_key(args), "next": next, "runs": runs, "counted": counted, "seconds": seconds()});
         std::fs::write(path, format!("{state}\n")).map_err(|error| BadInput::io("write", path, &error))
     };
-    // What cannot be written is said before it is missed.
-    args.resume.as_deref().map_or(Ok(()), |path| keep(path, from, before.runs, before.counted))?;
-    let mut kept = Ok(());
+    // Fail early if the resume file cannot be written.
+    args.resume.as_deref().map_or(Ok(()), |path| save(path, from, earlier.runs, earlier.counted))?;
+    let mut saved = Ok(());
     let progress = progress_bar(to.saturating_sub(from), "seeds");
-    let sought = seek(&hunt, from, to, jobs(args.jobs), &mut |Sound { runs, counted, next }| {
+    let outcome = run_seeds(&hunt, from, to, jobs(args.jobs), &mut |Sound { runs, counted, next }| {
         progress.set_position(runs);
-        let (runs, counted) = (before.runs + runs, before.counted + counted);
-        kept = args.resume.as_deref().map_or(Ok(()), |path| keep(path, next, runs, counted));
+        let (runs, counted) = (earlier.runs + runs, earlier.counted + counted);
+        saved = args.resume.as_deref().map_or(Ok(()), |path| save(path, next, runs, counted));
     });
     drop(progress);
-    let (runs, counted) = (before.runs + sought.tally.runs, before.counted + sought.tally.counted);
+    let (runs, counted) = (earlier.runs + outcome.tally.runs, earlier.counted + outcome.tally.counted);
     let seconds = seconds();
-    let found = sought.seed.and_then(|seed| shrink_seed(&hunt, seed));
+    let found = outcome.seed.and_then(|seed| shrink_seed(&hunt, seed));
     if args.json {
         let violation = found.as_ref().map(|found| {
             json!({
@@ -96,18 +97,18 @@ pub fn fuzz(args: &FuzzArgs) -> Result<ExitCode, BadInput> {
             print(&format!("\n{}", found.script(&hunt)));
         }
     }
-    // What was found is worth more than where to go on.
-    if found.is_some() { Ok(ExitCode::FAILURE) } else { kept.map(|()| ExitCode::SUCCESS) }
+    // A counterexample takes precedence over a failure to save progress.
+    if found.is_some() { Ok(ExitCode::FAILURE) } else { saved.map(|()| ExitCode::SUCCESS) }
 }
 
-pub struct Sought {
+pub struct FuzzOutcome {
     pub tally: Tally,
-    /// The smallest seed that violates something.
+    /// The smallest seed that violates a property.
     pub seed: Option<u64>,
 }
 
-/// Runs the seeds in their order, several at once, until one violates something; all before that one are run too.
-pub fn seek(hunt: &Hunt, from: u64, to: u64, jobs: u64, progress: &mut dyn FnMut(Sound)) -> Sought {
+/// Runs the seeds on `jobs` threads until one violates a property. All smaller seeds are run too, so the result is deterministic.
+pub fn run_seeds(hunt: &Hunt, from: u64, to: u64, jobs: u64, progress: &mut dyn FnMut(Sound)) -> FuzzOutcome {
     let shared = Mutex::new(Seeds::new(from..to));
     let locked = || shared.lock().unwrap_or_else(PoisonError::into_inner);
     std::thread::scope(|scope| {
@@ -119,19 +120,19 @@ pub fn seek(hunt: &Hunt, from: u64, to: u64, jobs: u64, progress: &mut dyn FnMut
             }
         };
         let workers: Vec<_> = (0..jobs).map(|_| scope.spawn(work)).collect();
-        let mut told = Instant::now();
+        let mut last_progress = Instant::now();
         while workers.iter().any(|worker| !worker.is_finished()) {
             std::thread::sleep(Duration::from_millis(2));
-            if told.elapsed() > Duration::from_millis(500) {
-                told = Instant::now();
-                let sound = locked().sound();
-                progress(sound);
+            if last_progress.elapsed() > Duration::from_millis(500) {
+                last_progress = Instant::now();
+                let checkpoint = locked().sound();
+                progress(checkpoint);
             }
         }
     });
     let seeds = locked();
     progress(seeds.sound());
-    Sought { tally: seeds.tally().clone(), seed: seeds.answer() }
+    FuzzOutcome { tally: seeds.tally().clone(), seed: seeds.answer() }
 }
 
 /// Shrinks the run of a seed to a minimal counterexample.
@@ -141,52 +142,52 @@ pub fn shrink_seed(hunt: &Hunt, seed: u64) -> Option<Found> {
     shrink::shrink(hunt.system, seed, plan, tried, &mut |_| true)
 }
 
-fn seeds(text: &str) -> Result<(u64, u64), BadInput> {
+fn parse_seeds(text: &str) -> Result<(u64, u64), BadInput> {
     let range = text.split_once("..").and_then(|(from, to)| Some((from.parse::<u64>().ok()?, to.parse::<u64>().ok()?)));
     range.filter(|(from, to)| from < to).ok_or_else(|| {
         BadInput::new(format!("--seeds {text}"), "invalid range of seeds", "write --seeds 1..1001 for a thousand seeds")
     })
 }
 
-fn shard(text: Option<&str>, (from, to): (u64, u64)) -> Result<(u64, u64), BadInput> {
+fn select_shard(text: Option<&str>, (from, to): (u64, u64)) -> Result<(u64, u64), BadInput> {
     let Some(text) = text else { return Ok((from, to)) };
     let parts = text.split_once('/').and_then(|(i, n)| Some((i.parse::<u64>().ok()?, n.parse::<u64>().ok()?)));
     let (index, count) = parts.filter(|(index, count)| *count > 0 && index <= count).ok_or_else(|| {
         let hint = "write --shard 0/4, 1/4, 2/4 and 3/4 for four shards";
         BadInput::new(format!("--shard {text}"), "invalid shard", hint)
     })?;
-    let place = |index: u64| from + ((u128::from(to - from) * u128::from(index)) / u128::from(count)) as u64;
+    let boundary = |index: u64| from + ((u128::from(to - from) * u128::from(index)) / u128::from(count)) as u64;
     let index = index % count;
-    Ok((place(index), place(index + 1)))
+    Ok((boundary(index), boundary(index + 1)))
 }
 
-/// What a file of `--resume` belongs to.
-fn key(args: &FuzzArgs) -> String {
+/// Identifies the arguments that a resume file belongs to.
+fn resume_key(args: &FuzzArgs) -> String {
     let (options, flaws) = (args.overrides.options.join(" "), args.overrides.flaws.join(" "));
     let shard = args.shard.as_deref().unwrap_or("0/1");
     format!("{} {options} {flaws} {} {shard}", args.system, args.seeds)
 }
 
-/// What was counted before it was stopped.
+/// The totals of earlier invocations, from the resume file.
 #[derive(Default)]
-struct Before {
+struct Totals {
     runs: u64,
     counted: u64,
     seconds: f64,
 }
 
-/// Where to go on, and what was counted before.
-fn resumed(path: &str, key: &str, from: u64) -> Result<(u64, Before), BadInput> {
+/// Returns the next seed and the totals so far. A missing file means a fresh start.
+fn load_resume_file(path: &str, resume_key: &str, from: u64) -> Result<(u64, Totals), BadInput> {
     let text = match std::fs::read_to_string(path) {
-        Err(error) if error.kind() == ErrorKind::NotFound => return Ok((from, Before::default())),
+        Err(error) if error.kind() == ErrorKind::NotFound => return Ok((from, Totals::default())),
         read => read.map_err(|error| BadInput::io("read", path, &error))?,
     };
-    let wrong = |message: &'static str| BadInput::new(path, message, "give another file, or remove this one");
-    let state: serde_json::Value = serde_json::from_str(&text).map_err(|_| wrong("not a fuzzer resume file"))?;
-    if state["hunt"].as_str() != Some(key) {
-        return Err(wrong("this resume file is for another system, settings or seeds"));
+    let invalid = |message: &'static str| BadInput::new(path, message, "give another file, or remove this one");
+    let state: serde_json::Value = serde_json::from_str(&text).map_err(|_| invalid("not a fuzzer resume file"))?;
+    if state["hunt"].as_str() != Some(resume_key) {
+        return Err(invalid("this resume file is for another system, settings or seeds"));
     }
-    let number = |name: &str| state[name].as_u64().ok_or_else(|| wrong("not a fuzzer resume file"));
+    let number = |name: &str| state[name].as_u64().ok_or_else(|| invalid("not a fuzzer resume file"));
     let seconds = state["seconds"].as_f64().unwrap_or_default();
-    Ok((number("next")?.max(from), Before { runs: number("runs")?, counted: number("counted")?, seconds }))
+    Ok((number("next")?.max(from), Totals { runs: number("runs")?, counted: number("counted")?, seconds }))
 }

@@ -1,4 +1,4 @@
-//! `netsplit open`: the page, from this program to a browser of this machine.
+//! `netsplit open`: serves the page and opens it in a browser.
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr, TcpListener};
 use std::path::{Path, PathBuf};
@@ -18,7 +18,7 @@ use crate::terminal::print;
 pub struct OpenArgs {
     /// A script file, a zoo.cfg, a recorded history, SYSTEM/SCENARIO, or a shared link
     #[arg(value_name = "FILE|SCENARIO|LINK")]
-    what: Option<String>,
+    target: Option<String>,
     /// The port to listen on; 0 picks a free one [default: 8080, or a free one if that is taken]
     #[arg(long)]
     port: Option<u16>,
@@ -33,18 +33,18 @@ pub struct OpenArgs {
     site: Option<PathBuf>,
 }
 
-const USUAL: u16 = 8080;
+const DEFAULT_PORT: u16 = 8080;
 
-/// The built site, gzipped. Empty where the program was built without.
-static INSIDE: &[(&str, &[u8])] = include!(concat!(env!("OUT_DIR"), "/site.rs"));
+/// The built site, gzipped. Empty if the program was built without it.
+static EMBEDDED_SITE: &[(&str, &[u8])] = include!(concat!(env!("OUT_DIR"), "/site.rs"));
 
 pub fn open(args: &OpenArgs) -> Result<ExitCode, BadInput> {
-    let mut site = site(args.site.as_deref())?;
-    let rest = args.what.as_deref().map_or(Ok(String::new()), |what| begin(what, &mut site))?;
+    let mut site = load_site(args.site.as_deref())?;
+    let suffix = args.target.as_deref().map_or(Ok(String::new()), |target| url_suffix(target, &mut site))?;
     let listener = listen(args)?;
     let local = listener.local_addr().map_err(|error| BadInput::io("serve", "the page", &error))?;
     let host = if local.ip().is_unspecified() { SocketAddr::from((Ipv4Addr::LOCALHOST, local.port())) } else { local };
-    let page = format!("http://{host}/{rest}");
+    let page = format!("http://{host}/{suffix}");
     print(&format!("Netsplit is at {page} (Ctrl-C to stop)\n"));
     if !args.no_browser
         && let Err(error) = open::that_detached(&page)
@@ -55,13 +55,13 @@ pub fn open(args: &OpenArgs) -> Result<ExitCode, BadInput> {
     Ok(ExitCode::SUCCESS)
 }
 
-fn site(folder: Option<&Path>) -> Result<Site, BadInput> {
+fn load_site(folder: Option<&Path>) -> Result<Site, BadInput> {
     let Some(folder) = folder else {
-        if INSIDE.is_empty() {
+        if EMBEDDED_SITE.is_empty() {
             let hint = "run `cargo xtask serve`, build a release with `cargo xtask package`, or pass --site FOLDER";
             return Err(BadInput::new("netsplit open", "this program was built without the page", hint));
         }
-        return Ok(Site::packed(INSIDE));
+        return Ok(Site::packed(EMBEDDED_SITE));
     };
     let name = folder.display().to_string();
     let site = Site::of(folder).map_err(|error| BadInput::io("read", &name, &error))?;
@@ -72,24 +72,24 @@ fn site(folder: Option<&Path>) -> Result<Site, BadInput> {
     }
 }
 
-/// What follows the page's address, so that it opens on that.
-fn begin(what: &str, site: &mut Site) -> Result<String, BadInput> {
-    let bad = |problem| BadInput::of(what.to_owned(), problem);
-    if Path::new(what).is_file() {
-        let mut bytes = std::fs::read(what).map_err(|error| BadInput::io("read", what, &error))?;
+/// Returns the query or fragment that makes the page open `target`. A file is added to the site.
+fn url_suffix(target: &str, site: &mut Site) -> Result<String, BadInput> {
+    let bad = |problem| BadInput::of(target.to_owned(), problem);
+    if Path::new(target).is_file() {
+        let mut bytes = std::fs::read(target).map_err(|error| BadInput::io("read", target, &error))?;
         // The page cannot read the dynamic file of a zoo.cfg, so it gets the generated script.
         if bytes.len() <= LONGEST_SCRIPT
-            && let Ok(text) = read_text(what)
-            && let Some(imported) = import_zoo_cfg(what, &text)?
+            && let Ok(text) = read_text(target)
+            && let Some(imported) = import_zoo_cfg(target, &text)?
         {
             bytes = imported.cluster.script.into_bytes();
         }
-        let name = Path::new(what).file_name().unwrap_or_default().to_string_lossy().into_owned();
-        site.add(format!("given/{name}"), &bytes).map_err(|error| BadInput::io("read", what, &error))?;
+        let name = Path::new(target).file_name().unwrap_or_default().to_string_lossy().into_owned();
+        site.add(format!("given/{name}"), &bytes).map_err(|error| BadInput::io("read", target, &error))?;
         return Ok(format!("?given={}", utf8_percent_encode(&name, NON_ALPHANUMERIC)));
     }
-    let fragment = what.rsplit_once('#').map_or(what, |(_, fragment)| fragment);
-    if let Some((name, scenario)) = fragment.split_once('/').filter(|_| !what.starts_with(['.', '/'])) {
+    let fragment = target.rsplit_once('#').map_or(target, |(_, fragment)| fragment);
+    if let Some((name, scenario)) = fragment.split_once('/').filter(|_| !target.starts_with(['.', '/'])) {
         system::scenario(catalogue::find(name).map_err(bad)?, scenario).map_err(bad)?;
     } else if fragment.starts_with("v1.") {
         share::unpack(fragment).map_err(bad)?;
@@ -97,7 +97,7 @@ fn begin(what: &str, site: &mut Site) -> Result<String, BadInput> {
         recorded::unpack(fragment).map_err(bad)?;
     } else {
         let hint = "give a script, a recorded history, a link, or SYSTEM/SCENARIO as shown by `netsplit list SYSTEM`";
-        return Err(BadInput::new(what, "no such file", hint));
+        return Err(BadInput::new(target, "no such file", hint));
     }
     Ok(format!("#{fragment}"))
 }
@@ -106,8 +106,8 @@ fn listen(args: &OpenArgs) -> Result<TcpListener, BadInput> {
     let at = |port| TcpListener::bind((args.address, port));
     let listener = match args.port {
         Some(port) => at(port),
-        None => at(USUAL).or_else(|_| at(0)),
+        None => at(DEFAULT_PORT).or_else(|_| at(0)),
     };
-    let place = format!("{}:{}", args.address, args.port.unwrap_or(USUAL));
-    listener.map_err(|error| BadInput::io("listen", &place, &error))
+    let address = format!("{}:{}", args.address, args.port.unwrap_or(DEFAULT_PORT));
+    listener.map_err(|error| BadInput::io("listen", &address, &error))
 }

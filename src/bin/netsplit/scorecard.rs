@@ -10,7 +10,7 @@ use engine::system::{self, Settings, System};
 use lab::hunt::Hunt;
 
 use crate::error::BadInput;
-use crate::fuzz::{Sought, seek, shrink_seed};
+use crate::fuzz::{FuzzOutcome, run_seeds, shrink_seed};
 use crate::jobs;
 use crate::run::find_system;
 use crate::terminal::{print, progress_bar};
@@ -23,7 +23,7 @@ pub struct ScorecardArgs {
     #[arg(long, default_value_t = 20, value_parser = value_parser!(u64).range(1..=1_000))]
     starts: u64,
     /// Maximum runs per attempt
-    #[arg(long, default_value_t = 10_000, value_parser = value_parser!(u64).range(1..=APART))]
+    #[arg(long, default_value_t = 10_000, value_parser = value_parser!(u64).range(1..=SEEDS_PER_ATTEMPT))]
     runs: u64,
     /// Runs per system without any seeded bug
     #[arg(long, default_value_t = 10_000, value_parser = value_parser!(u64).range(..=1_000_000_000))]
@@ -36,10 +36,10 @@ pub struct ScorecardArgs {
     file: Option<String>,
 }
 
-/// Where the seeds of a start begin: starts share none.
-const APART: u64 = 1_000_000;
+/// The distance between the first seeds of two attempts, so that they share no seed.
+const SEEDS_PER_ATTEMPT: u64 = 1_000_000;
 
-fn head(args: &ScorecardArgs) -> String {
+fn introduction(args: &ScorecardArgs) -> String {
     let ScorecardArgs { starts, runs, .. } = args;
     format!(
         "\
@@ -61,7 +61,7 @@ pub fn scorecard(args: &ScorecardArgs) -> Result<ExitCode, BadInput> {
         systems.extend(SYSTEMS);
     }
     let jobs = jobs(args.jobs);
-    let mut text = head(args);
+    let mut text = introduction(args);
     let mut missed = false;
     for system in systems {
         let _ = write!(
@@ -70,25 +70,25 @@ pub fn scorecard(args: &ScorecardArgs) -> Result<ExitCode, BadInput> {
             system.title()
         );
         for flaw in system.flaws() {
-            let (line, found_by_all) = flaw_line(system, flaw.name, args, jobs);
+            let (line, found_by_all) = seeded_bug_row(system, flaw.name, args, jobs);
             missed |= !found_by_all;
             let _ = writeln!(text, "{line}");
             eprintln!("{}: {line}", system.name());
         }
         let hunt = Hunt { system, settings: Settings::defaults(system.options()), fixed: Vec::new() };
-        let (sought, seconds) = timed(&hunt, 1, 1 + args.clean, jobs);
-        let clean = match sought.seed {
+        let (outcome, seconds) = timed_run(&hunt, 1, 1 + args.clean, jobs);
+        let clean = match outcome.seed {
             None => "no property violated".to_owned(),
             Some(seed) => format!("seed {seed} violates a property"),
         };
-        let tally = sought.tally;
+        let tally = outcome.tally;
         let line = format!(
             "\nWithout a seeded bug: {} runs ({} non-trivial) in {seconds:.0} s; {clean}.\n",
             tally.runs, tally.counted
         );
         text += &line;
         eprintln!("{}: {}", system.name(), line.trim());
-        missed |= sought.seed.is_some();
+        missed |= outcome.seed.is_some();
     }
     match &args.file {
         None => print(&text),
@@ -97,41 +97,41 @@ pub fn scorecard(args: &ScorecardArgs) -> Result<ExitCode, BadInput> {
     Ok(if missed { ExitCode::FAILURE } else { ExitCode::SUCCESS })
 }
 
-fn timed(hunt: &Hunt, from: u64, to: u64, jobs: u64) -> (Sought, f64) {
-    let began = Instant::now();
+fn timed_run(hunt: &Hunt, from: u64, to: u64, jobs: u64) -> (FuzzOutcome, f64) {
+    let started = Instant::now();
     let progress = progress_bar(to - from, "seeds");
-    let sought = seek(hunt, from, to, jobs, &mut |sound| progress.set_position(sound.runs));
-    (sought, began.elapsed().as_secs_f64())
+    let outcome = run_seeds(hunt, from, to, jobs, &mut |checkpoint| progress.set_position(checkpoint.runs));
+    (outcome, started.elapsed().as_secs_f64())
 }
 
-/// A flaw's row, and whether every search found it.
-fn flaw_line(system: &'static dyn System, flaw: &str, args: &ScorecardArgs, jobs: u64) -> (String, bool) {
+/// Returns a seeded bug's table row, and whether every attempt found it.
+fn seeded_bug_row(system: &'static dyn System, flaw: &str, args: &ScorecardArgs, jobs: u64) -> (String, bool) {
     let mut settings = Settings::defaults(system.options());
-    // It is one of the system's own.
-    let _known = system::set_flaw(system, &mut settings, flaw, true);
+    // Cannot fail: the name comes from the system's own list.
+    let _infallible = system::set_flaw(system, &mut settings, flaw, true);
     let hunt = Hunt { system, settings, fixed: Vec::new() };
     let (mut runs, mut seconds, mut first, mut found) = (Vec::new(), Vec::new(), None, 0);
     for start in 1..=args.starts {
-        let from = start * APART;
-        let (sought, took) = timed(&hunt, from, from + args.runs, jobs);
-        found += u64::from(sought.seed.is_some());
-        runs.push(sought.tally.runs);
+        let from = start * SEEDS_PER_ATTEMPT;
+        let (outcome, took) = timed_run(&hunt, from, from + args.runs, jobs);
+        found += u64::from(outcome.seed.is_some());
+        runs.push(outcome.tally.runs);
         seconds.push(took);
-        first = first.or(sought.seed);
+        first = first.or(outcome.seed);
     }
     runs.sort_unstable();
     seconds.sort_by(f64::total_cmp);
-    let [least, most] = [runs[0], runs[runs.len() - 1]];
-    let middle = runs[runs.len() / 2];
+    let [min, max] = [runs[0], runs[runs.len() - 1]];
+    let median = runs[runs.len() / 2];
     let took = seconds[seconds.len() / 2];
-    let shown = first.and_then(|seed| shrink_seed(&hunt, seed));
-    let (claim, entries) =
-        shown.map_or(("—", "—".to_owned()), |found| (found.violated.property, found.entries().to_string()));
+    let counterexample = first.and_then(|seed| shrink_seed(&hunt, seed));
+    let (property, entries) = counterexample
+        .map_or(("—", "—".to_owned()), |found| (found.violated.property, found.entries().to_string()));
     let missed = if found < args.starts {
         format!(" (missed in {} of {} attempts)", args.starts - found, args.starts)
     } else {
         String::new()
     };
-    let row = format!("| `{flaw}` | {middle}{missed} | {least} | {most} | {took:.2} | {claim} | {entries} |");
+    let row = format!("| `{flaw}` | {median}{missed} | {min} | {max} | {took:.2} | {property} | {entries} |");
     (row, found == args.starts)
 }

@@ -1,4 +1,4 @@
-//! `netsplit trace`: every event of a run, for people and for the tools of others.
+//! `netsplit trace`: prints every event of a run, as text or in the format of another tool.
 
 use std::io::{self, BufWriter, Write};
 use std::process::ExitCode;
@@ -12,9 +12,9 @@ use crate::error::BadInput;
 use crate::millis;
 use crate::run::RunArgs;
 
-/// Added to the numbers of lines, so that all are as long.
-const FIRST: u64 = 1_000_000_000;
-const TLA: &str = "tla=on";
+/// Added to event numbers, so that all timestamps have the same number of digits.
+const TIMESTAMP_BASE: u64 = 1_000_000_000;
+const TLA_OPTION: &str = "tla=on";
 
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum Format {
@@ -31,19 +31,19 @@ pub enum Format {
 pub fn trace(run: &RunArgs, format: Format) -> Result<ExitCode, BadInput> {
     let mut run = run.clone();
     if format == Format::EtcdRaft {
-        // The specification knows neither preliminary votes nor what a leader is told that was deposed meanwhile.
-        run.overrides.options.extend([TLA, "pre_vote=off", "check_quorum=off"].map(str::to_owned));
+        // The specification has no PreVote or CheckQuorum.
+        run.overrides.options.extend([TLA_OPTION, "pre_vote=off", "check_quorum=off"].map(str::to_owned));
     }
     let (played, _) = run.play(Keep { trace: true, ..Keep::default() }).map_err(|bad| {
-        if bad.source.ends_with(TLA) {
+        if bad.source.ends_with(TLA_OPTION) {
             return BadInput::new(&run.script, "the etcd-raft format is only for Raft runs", "try `raft/opening`");
         }
         bad
     })?;
     let name = |line: &TraceLine| played.engine.node_name(line.node);
     let mut out = BufWriter::new(io::stdout().lock());
-    let mut clocks = Clocks::default();
-    let mut say = |line: &TraceLine| match format {
+    let mut clocks = VectorClocks::default();
+    let mut write_event = |line: &TraceLine| match format {
         Format::Text => {
             let TraceLine { number, cause, at, code, words, .. } = line;
             let (time, word) = (at.time.to_string(), code.word());
@@ -61,8 +61,8 @@ pub fn trace(run: &RunArgs, format: Format) -> Result<ExitCode, BadInput> {
             writeln!(out, "{} {} {} {}", name(line), Value::Object(clock), line.code.word(), line.words)
         }
         Format::EtcdRaft if line.code == Code::Output && line.words.starts_with("{\"name\"") => {
-            // Its script sorts lines by their text behind the second colon.
-            let order = FIRST + u64::from(line.number);
+            // Its validation script sorts lines as text, from the second colon on.
+            let order = TIMESTAMP_BASE + u64::from(line.number);
             writeln!(
                 out,
                 "{{\"level\":\"debug\",\"ts\":{order},\"msg\":\"trace\",\"tag\":\"trace\",\"event\":{}}}",
@@ -72,35 +72,36 @@ pub fn trace(run: &RunArgs, format: Format) -> Result<ExitCode, BadInput> {
         Format::EtcdRaft => Ok(()),
     };
     // A reader that has gone away is not an error.
-    let _closed = played.engine.trace().iter().try_for_each(&mut say).and_then(|()| out.flush());
+    let _closed = played.engine.trace().iter().try_for_each(&mut write_event).and_then(|()| out.flush());
     Ok(ExitCode::SUCCESS)
 }
 
-/// Vector clocks: what each node has heard of, directly or not.
+/// Assigns vector clocks to the events of a trace.
 #[derive(Default)]
-struct Clocks {
-    /// Of the newest line of each node, and of every line.
-    newest: Vec<(String, Vec<u32>)>,
-    lines: Vec<Vec<u32>>,
+struct VectorClocks {
+    /// Each node's name and current clock.
+    nodes: Vec<(String, Vec<u32>)>,
+    /// The clock of each event so far.
+    events: Vec<Vec<u32>>,
 }
 
-impl Clocks {
-    /// The clock of the next line, which comes after its cause and after whatever its node did before.
+impl VectorClocks {
+    /// Returns the clock of the next event, which follows its cause and its node's earlier events.
     fn tick(&mut self, line: &TraceLine, name: &str) -> Map<String, Value> {
-        let place = self.newest.iter().position(|(other, _)| other == name).unwrap_or_else(|| {
-            self.newest.push((name.to_owned(), Vec::new()));
-            self.newest.len() - 1
+        let index = self.nodes.iter().position(|(other, _)| other == name).unwrap_or_else(|| {
+            self.nodes.push((name.to_owned(), Vec::new()));
+            self.nodes.len() - 1
         });
-        let mut clock = self.newest[place].1.clone();
-        let cause = (line.cause as usize).checked_sub(1).and_then(|cause| self.lines.get(cause));
-        clock.resize(clock.len().max(cause.map_or(0, Vec::len)).max(place + 1), 0);
-        for (own, heard) in clock.iter_mut().zip(cause.into_iter().flatten()) {
-            *own = (*own).max(*heard);
+        let mut clock = self.nodes[index].1.clone();
+        let cause = (line.cause as usize).checked_sub(1).and_then(|cause| self.events.get(cause));
+        clock.resize(clock.len().max(cause.map_or(0, Vec::len)).max(index + 1), 0);
+        for (own, inherited) in clock.iter_mut().zip(cause.into_iter().flatten()) {
+            *own = (*own).max(*inherited);
         }
-        clock[place] += 1;
-        self.newest[place].1.clone_from(&clock);
-        self.lines.push(clock.clone());
-        let heard = self.newest.iter().zip(clock).filter(|(_, count)| *count > 0);
-        heard.map(|((name, _), count)| (name.clone(), count.into())).collect()
+        clock[index] += 1;
+        self.nodes[index].1.clone_from(&clock);
+        self.events.push(clock.clone());
+        let nonzero = self.nodes.iter().zip(clock).filter(|(_, count)| *count > 0);
+        nonzero.map(|((name, _), count)| (name.clone(), count.into())).collect()
     }
 }

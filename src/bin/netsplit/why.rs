@@ -86,31 +86,31 @@ fn question(args: &WhyArgs, frame: &Frame) -> Result<Question, BadInput> {
     })
 }
 
-/// `cut n1 n2 at 6 s`
-fn named(cause: &Cause) -> String {
+/// For example `cut n1 n2 at 6 s`.
+fn cause_label(cause: &Cause) -> String {
     cause.at.map_or_else(|| cause.line.clone(), |at| format!("{} at {}", cause.line, Span(at.0)))
 }
 
 fn as_text(answer: &Answer) -> String {
     let Answer { story, lacks, proofs, told_by, .. } = answer;
     let mut text = format!("{}\n", answer.cause());
-    let mut part = |title: &str, lines: Vec<String>| {
+    let mut section = |title: &str, lines: Vec<String>| {
         if !lines.is_empty() {
             text.push_str(&format!("\n{}\n", styled(HEADING, title)));
             lines.into_iter().for_each(|line| text.push_str(&format!("  {line}\n")));
         }
     };
-    part(
+    section(
         "Unmet requirements",
         lacks.iter().map(|lack| format!("{}, since {}", lack.says, Span(lack.since.0))).collect(),
     );
-    part("Timeline", story.iter().map(|told| format!("{:<10} {}", told.at.to_string(), told.words)).collect());
-    let names = |causes: &[Cause]| causes.iter().map(named).collect::<Vec<_>>().join(" and ");
+    section("Timeline", story.iter().map(|event| format!("{:<10} {}", event.at.to_string(), event.words)).collect());
+    let names = |causes: &[Cause]| causes.iter().map(cause_label).collect::<Vec<_>>().join(" and ");
     let decisive = proofs.iter().filter(|proof| proof.decides);
-    part("Changed the outcome when removed (same seed)", decisive.map(|proof| proof.says.to_string()).collect());
+    section("Changed the outcome when removed (same seed)", decisive.map(|proof| proof.says.to_string()).collect());
     let others = proofs.iter().filter(|proof| !proof.decides);
-    part("Did not change the outcome when removed", others.map(|proof| names(&proof.without)).collect());
-    part("Related scenario", told_by.iter().map(|(name, title)| format!("{name}: {title}")).collect());
+    section("Did not change the outcome when removed", others.map(|proof| names(&proof.without)).collect());
+    section("Related scenario", told_by.iter().map(|(name, title)| format!("{name}: {title}")).collect());
     text
 }
 
@@ -120,7 +120,7 @@ fn as_json(answer: &Answer) -> String {
     let report = json!({
         "cause": answer.cause(),
         "missing": answer.lacks.iter().map(|lack| json!({"says": lack.says, "since_ms": millis(lack.since.0)})).collect::<Vec<_>>(),
-        "story": answer.story.iter().map(|told| json!({"at_ms": millis(told.at.0), "says": told.words})).collect::<Vec<_>>(),
+        "story": answer.story.iter().map(|event| json!({"at_ms": millis(event.at.0), "says": event.words})).collect::<Vec<_>>(),
         "proofs": answer.proofs.iter().map(|proof| json!({
             "without": proof.without.iter().map(cause).collect::<Vec<_>>(), "comes_to": proof.comes_to, "says": proof.says, "decides": proof.decides,
         })).collect::<Vec<_>>(),
