@@ -3,14 +3,14 @@
 use checkers::models::{self, ModelKind, Property};
 use checkers::value::Value;
 use checkers::verdict::{Ruling, Verdict};
-use recordings::{Account, Format};
+use recordings::{Format, ParsedHistory};
 
 use crate::command_line::{json, netsplit};
 
 fn judge(file: &str, kind: ModelKind, initial: Option<Value>) -> (Verdict, Format) {
     let path = format!("{}/tests/data/histories/{file}", env!("CARGO_MANIFEST_DIR"));
     let text = std::fs::read_to_string(&path).expect(file);
-    let Account { history, format, .. } = recordings::read(&text, None).expect(file);
+    let ParsedHistory { history, format, .. } = recordings::read(&text, None).expect(file);
     let premises = recordings::premises(format, kind, initial, &history);
     (models::judge(&history, kind, &premises, Property::Linearizable, &mut |_| true).expect(file), format)
 }
@@ -70,7 +70,7 @@ fn a_lock_of_etcd() {
 fn check_faults(file: &str, expected: &[(&str, u32, Option<u32>)]) {
     let path = format!("{}/tests/data/histories/{file}", env!("CARGO_MANIFEST_DIR"));
     let account = recordings::read(&std::fs::read_to_string(&path).expect(file), None).expect(file);
-    let faults: Vec<_> = account.faults.iter().map(|fault| (fault.words.as_str(), fault.from, fault.to)).collect();
+    let faults: Vec<_> = account.faults.iter().map(|fault| (fault.description.as_str(), fault.from, fault.to)).collect();
     assert_eq!(faults, expected, "{file}");
 }
 
