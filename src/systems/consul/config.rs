@@ -88,7 +88,7 @@ const OWN_OPTIONS: [OptionSpec; 21] = [
     OptionSpec::choice(
         "pre_vote",
         "on",
-        "Raft pre-vote (since Consul 1.20): a server raises its term only if it could win the election",
+        "Raft pre-vote (since 2024): a server raises its term only if it could win the election",
         &["on", "off"],
     ),
     OptionSpec::choice(

@@ -1,9 +1,94 @@
-//! Runs through the world itself.
+//! Simulation tests. Times in comments that say "measured" are from Consul 1.7.3.
 
+mod catalog;
 mod locks;
+mod requests;
 mod seeds;
+mod servers;
 mod services;
 
-use super::Consul;
+use sim::trial::Told;
+use sim::{Completion, NodeId, Span};
+
+use crate::client::Client;
+use crate::server::Server;
+use crate::{Consul, Node, Outcome};
 
 pub type Run = sim::trial::Run<Consul>;
+
+const FAST: (&str, &str) = ("raft_multiplier", "1");
+/// Keeps a silent connection open as long as Linux does, so that only a keep-alive ends it.
+const LINUX_TCP: (&str, &str) = ("transport_timeout", "900s");
+const C1: u16 = 3;
+const C2: u16 = 4;
+const C3: u16 = 5;
+
+/// A cluster that has had a leader for 5 s.
+fn cluster(seed: u64, options: &[(&str, &str)]) -> Run {
+    let mut run = Run::new(seed, options, &[]);
+    wait(&mut run, |run| leader(run).is_some());
+    run.run(Span::seconds(5));
+    run
+}
+
+fn leader(run: &Run) -> Option<u16> {
+    raft::replicated::leader(&run.world).map(|leader| leader.me.0)
+}
+
+fn followers(run: &Run) -> Vec<u16> {
+    (0..3).filter(|id| Some(*id) != leader(run)).collect()
+}
+
+fn server(run: &Run, id: u16) -> &Server {
+    let Some(Node::Server(server)) = run.world.node(NodeId(id)) else { panic!("{id} is no running server") };
+    server
+}
+
+fn client(run: &Run, id: u16) -> &Client {
+    let Some(Node::Client(client)) = run.world.node(NodeId(id)) else { panic!("{id} is no running client") };
+    client
+}
+
+/// Runs until a condition holds. Returns the time that this took, in milliseconds, to the next 10.
+#[track_caller]
+fn wait(run: &mut Run, condition: impl Fn(&Run) -> bool) -> u64 {
+    let mut millis = 0;
+    while !condition(run) {
+        assert!(millis < 400_000, "the condition never held\n{run}");
+        run.run(Span::millis(10));
+        millis += 10;
+    }
+    millis
+}
+
+/// The completion of a client's last operation.
+fn completion(run: &Run, client: u16) -> Option<&Completion<Outcome>> {
+    let own = || run.seen.told.iter().filter(|(operation, _)| operation.client == NodeId(client));
+    let last = own().map(|(operation, _)| operation.number).max()?;
+    own().find_map(|(operation, event)| match event {
+        Told::Ended(completion) if operation.number == last => Some(completion),
+        _ => None,
+    })
+}
+
+/// Sends a command. Returns its answer or its completion, and its duration in milliseconds.
+#[track_caller]
+fn call(run: &mut Run, client: u16, command: &str) -> (Completion<String>, u64) {
+    run.say(client, command);
+    let millis = wait(run, |run| completion(run, client).is_some());
+    let result = match completion(run, client).expect("it has completed") {
+        Completion::Done(outcome) => Completion::Done(outcome.to_string()),
+        Completion::Refused(error) => Completion::Refused(error),
+        Completion::Unknown(error) => Completion::Unknown(error),
+    };
+    (result, millis)
+}
+
+fn ok(answer: &str) -> Completion<String> {
+    Completion::Done(answer.to_owned())
+}
+
+#[track_caller]
+fn assert_within(millis: u64, range: std::ops::RangeInclusive<u64>) {
+    assert!(range.contains(&millis), "{millis} ms is not in {range:?}");
+}

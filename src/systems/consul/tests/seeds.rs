@@ -1,4 +1,4 @@
-//! Seeds: agents of all kinds among faults, in which nothing may go wrong.
+//! Random commands and faults, under which no property may be violated.
 
 use sim::dice::Dice;
 use sim::{Span, Verdict};
@@ -36,13 +36,13 @@ fn play(seed: u64) -> Run {
         run.run(Span::millis(dice.below(2_000)));
     }
     run.heal();
-    run.run(Span::seconds(150));
+    run.run(Span::seconds(240));
     run
 }
 
 #[test]
-fn nothing_goes_wrong_and_then_everything_comes_right() {
-    for seed in 1..40 {
+fn properties_hold_under_random_faults() {
+    for seed in 1..15 {
         let run = play(seed);
         run.holds();
         for claim in

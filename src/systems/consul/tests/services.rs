@@ -1,13 +1,13 @@
-//! Instances and callers with this registry.
+//! Service instances and callers with Consul as their registry.
 
 use ::services::trial;
 use sim::{Crash, Span};
 
 use crate::Consul;
 
-/// No lease decides here: members notice, and confirm each other's word.
+/// Gossip, not a lease, decides how long a dead instance stays listed.
 #[test]
-fn the_dead_are_remembered_until_gossip_has_found_out() {
+fn dead_instance_is_listed_until_gossip_detects_it() {
     let mut run = trial::run::<Consul>(1, &[], &[]);
     run.run(Span::seconds(20));
     assert_eq!(trial::total(&run).dead, 0, "{run}");
@@ -21,16 +21,16 @@ fn the_dead_are_remembered_until_gossip_has_found_out() {
 }
 
 #[test]
-fn the_drained_lose_nothing() {
+fn draining_loses_no_requests() {
     trial::the_drained_lose_nothing::<Consul>();
 }
 
 #[test]
-fn promises_hold() {
+fn properties_hold() {
     trial::promises_hold::<Consul>(20);
 }
 
 #[test]
-fn mistakes_are_found() {
-    trial::mistakes_are_found::<Consul>(20);
+fn seeded_bugs_are_found() {
+    trial::mistakes_are_found::<Consul>(60);
 }
