@@ -62,7 +62,7 @@ fn a_person_breaks_a_cluster_by_clicking_and_sends_the_link() {
     };
     assert_eq!(also(&here, &there), also(&there, &here));
     assert!(also(&here, &there).len() > 3, "{here:?} and {there:?}");
-    assert!(other.has("button", "link n2 n3, cut"));
+    other.find("button", "link n2 n3, cut");
     assert!(other.has("button", "Play"), "a link opens paused");
     other.screenshot("5-the-same-instant-elsewhere");
 }
@@ -114,7 +114,7 @@ fn a_mistake_has_a_place_and_a_hint_and_the_run_is_kept() {
     page.press("Space");
     page.press("6");
     let script = page.find("textbox", "Script of this branch");
-    assert!(script.value().contains("system "), "{}", script.value());
+    page.wait_until("the script is shown", |_| script.value().contains("system "));
     page.fill("textbox", "Script of this branch", "system replication\ncrsh n1\n");
     page.click("button", "Run");
     page.wait_for_text("Line 2, column 1");

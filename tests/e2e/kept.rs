@@ -44,7 +44,7 @@ fn undo_leads_back_to_ones_own_run() {
     page.find("button", "n2, …").focus();
     page.press("k");
     page.wait_for_text("n2 crashes");
-    assert!(!page.find("button", "Undo").is_disabled());
+    page.wait_until("the crash can be undone", |page| !page.find("button", "Undo").is_disabled());
     page.press("s");
     page.find("searchbox", "Search scenarios").focus();
     page.type_text("two primaries");

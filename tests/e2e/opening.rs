@@ -29,7 +29,9 @@ fn the_page_opens_and_its_worker_answers() {
     let page = Page::open(View::DESKTOP);
     page.find("heading", "Netsplit");
     page.find("button", "n1, …");
-    assert!(!page.text().contains("Starting the simulator") && !page.text().contains("Loading Netsplit"));
+    page.wait_until("the loading notices are gone", |page| {
+        !page.text().contains("Starting the simulator") && !page.text().contains("Loading Netsplit")
+    });
 }
 
 #[test]

@@ -34,12 +34,14 @@ fn a_stale_write_is_refused_and_without_fencing_it_gets_in() {
     page.wait_for_text("Two clients claim the lock");
     page.screenshot("lock-1-c1-is-paused");
     page.press("End");
+    page.wait_until("the stale write is rejected", |page| figure(page, "Stale writes rejected") == "1");
     page.wait_for_text("No invariant violated");
-    assert_eq!(figure(&page, "Stale writes rejected"), "1");
     assert_eq!(figure(&page, "Stale writes accepted"), "0");
     let tracks = page.text();
     assert!(tracks.contains("Writes to r1") && tracks.contains("printer waiters"), "{tracks}");
-    assert_eq!(page.run("return document.querySelectorAll('.arrivals .refused path').length"), 1);
+    page.wait_until("the timeline marks the rejected write", |page| {
+        page.run("return document.querySelectorAll('.arrivals .refused path').length") == 1
+    });
     page.screenshot("lock-2-the-stale-write-is-refused");
 
     // The same run with a resource that looks at no token.
@@ -48,7 +50,7 @@ fn a_stale_write_is_refused_and_without_fencing_it_gets_in() {
     page.wait_for_text("invariants violated");
     page.press("Escape");
     page.wait_for_text("a write with token 1 was accepted after one with token 2");
-    assert_eq!(figure(&page, "Stale writes accepted"), "1");
+    page.wait_until("the stale write is accepted", |page| figure(page, "Stale writes accepted") == "1");
     assert!(page.text().contains("the previous run is kept"), "the run with fencing is a branch of its own");
     page.screenshot("lock-3-without-fencing-it-got-in");
 }
@@ -65,7 +67,7 @@ fn figure(page: &Page, label: &str) -> String {
 fn a_blocked_transaction_says_who_could_free_it() {
     let page = opened(View::DESKTOP.dark(), commands(BLOCKED), 8_000_000);
     page.wait_for_text("n1, n2 voted yes on tx1 and cannot decide unilaterally; coordinator t1 has decided but is down, n3 knows the outcome but is unreachable");
-    assert!(page.has("image", "tx2 → tx1 at n1, tx1 at n1 → t1, tx1 at n1 → n3, tx1 at n2 → t1, tx1 at n2 → n3"));
+    page.find("image", "tx2 → tx1 at n1, tx1 at n1 → t1, tx1 at n1 → n3, tx1 at n2 → t1, tx1 at n2 → n3");
     page.screenshot("commit-1-blocked");
     page.click("button", "n1, tx1 in doubt…");
     page.wait_for_text("How to unblock");
@@ -87,8 +89,8 @@ fn a_majority_is_not_everybody() {
     page.press("End");
     page.wait_for_text("tx1 was committed without a yes vote from n3");
     page.wait_for_text("invariants violated");
-    assert!(page.has("button", "n3, tx1 aborted, no locks"), "and n1 has committed:\n{}", page.text());
-    assert!(page.has("button", "n1, tx1 committed, no locks"));
+    page.find("button", "n3, tx1 aborted, no locks");
+    page.find("button", "n1, tx1 committed, no locks");
     page.screenshot("commit-3-a-majority");
 }
 

@@ -44,7 +44,8 @@ fn a_story_has_an_end() {
     let end = page.clock();
     page.press("PageDown");
     page.wait_for_text("End of the scenario.");
-    assert!(page.clock() < end + 60.0 && page.has("button", "Play"), "it stands still at {}", page.clock());
+    page.find("button", "Play");
+    assert!(page.clock() < end + 60.0, "it is paused at {}", page.clock());
     page.press("r");
     page.wait_until("the scene is as it was opened", |page| page.clock() < 0.001);
     page.press("PageDown");
@@ -61,7 +62,7 @@ fn the_future_is_not_told() {
     page.press("Space");
     page.press("Home");
     page.wait_until("it is at the start", |page| page.clock() < 0.001);
-    assert!(page.text().contains("primary ready"), "outside of present mode the marks are there");
+    page.wait_until("outside of present mode the marks are there", |page| page.text().contains("primary ready"));
     page.press("p");
     page.find("button", "Exit");
     let bars = page.run("return document.querySelectorAll('.present-dock .leader').length");

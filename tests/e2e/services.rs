@@ -26,7 +26,7 @@ fn servers_that_differ_are_marked_and_a_judge_says_what_a_client_missed() {
     let script = "system nacos\noption judged on\nrun 1s\nc1 register a\nrun 3s\nc1 register b\nrun 100ms\nc2 instance b c1\nrun 100ms\n";
     let page = Page::open_script(View::DESKTOP, script).patient(40);
     page.wait_for_text("no valid order of the operations explains");
-    assert_eq!(page.run(FIRST_ROW), "≠ b c1|✓|–|–|n1");
+    page.wait_until("the differing instance is first", |page| page.run(FIRST_ROW) == "≠ b c1|✓|–|–|n1");
 }
 
 #[test]

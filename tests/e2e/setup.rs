@@ -100,8 +100,9 @@ fn clients_are_told_what_to_ask_for() {
     page.click("button", "Apply from now");
     page.press("Escape");
     page.press("6");
-    let script = page.find("textbox", "Script of this branch").value();
-    assert!(script.contains("workload c1 reads every 500ms"), "{script}");
+    page.wait_until("the script has the workload", |page| {
+        page.find("textbox", "Script of this branch").value().contains("workload c1 reads every 500ms")
+    });
 }
 
 #[test]

@@ -14,7 +14,7 @@ fn what_is_missing_is_said_first_and_mended_by_a_button() {
         page.wait_for_text("No leader: n1 and n2 would be a quorum but cannot reach each other; n3 is down");
         page.wait_for_text("The link between n1 and n2 is cut");
         page.wait_until("it is known what a mend brings", |page| page.text().contains("leader after"));
-        assert!(page.has("button", "Restart"), "who is down can be started");
+        page.find("button", "Restart");
         page.screenshot(picture);
         page.click("button", "Heal");
         page.press("Space");
