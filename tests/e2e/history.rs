@@ -193,7 +193,7 @@ fn format_and_initial_value_are_chosen() {
         page.type_text(text);
         page.press("Enter");
     };
-    assert_eq!(page.find("textbox", "Initial value").attribute("placeholder").as_deref(), Some("initial value: 0"));
+    assert_eq!(page.find("textbox", "Initial value").attribute("placeholder").as_deref(), Some("initial value: nil"));
     initial(&page, "3");
     page.wait_for_text("Linearizable: one order explains all");
     // What is wrong is told, with its place, and the last verdict stays.

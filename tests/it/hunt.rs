@@ -55,7 +55,9 @@ fn without_a_flaw_nothing_is_violated() {
 }
 
 /// They may take hundreds or thousands of runs, which the score card counts.
-const RARE: [&str; 21] = [
+const RARE: &[&str] = &[
+    "stale_leader_expires",
+    "snapshot_over_own",
     "index_lost",
     "session_without_checks",
     "lock_index_anew",
