@@ -165,8 +165,7 @@ pub const WORKLOADS: &[(&str, &str)] = &[
     ("reads", "reads one of three znodes, setting a watch half of the time"),
     ("mixed", "half puts, half gets"),
     ("watchers", "watches a shared znode and sets it with every fourth request"),
-    ("pairs", "caches znodes, and creates or deletes two of them in one multi"),
-    ("subtree", "adds a persistent recursive watch, and writes below it"),
+    ("batches", "watches the whole tree, sends large multi requests, and switches servers"),
     ("locks", "acquires a lock, writes to the resource four times, and releases the lock"),
     ("members", "joins and leaves a group (an ephemeral znode)"),
     ("numbered", "creates sequential znodes, deletes some, and lists them"),
@@ -194,17 +193,18 @@ pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<I
             0 => call(Request::Set { path: "/x".into(), data: value, version: None }),
             _ => call(Request::Get { path: "/x".into(), watch: true }),
         },
-        "pairs" => {
-            let both = |request: &dyn Fn(&str) -> Request| call(Request::Multi(vec![request("/x"), request("/y")]));
-            match ordinal % 4 {
-                0 => both(&|path| Request::create(path, &value, Life::Persistent)),
-                1 => both(&|path| Request::Delete { path: path.into(), version: None }),
-                _ => Input::Cache { path: ["/", "/x", "/y"][below(bits, 3) as usize].into(), children: true },
+        "batches" => match ordinal % 6 {
+            0 => call(Request::AddWatch { path: "/".into(), is_recursive: true }),
+            1 => Input::Cache { path: "/".into(), children: false },
+            2 | 4 => Input::Use(NodeId(below(bits, 3) as u16)),
+            // One transaction with many events, so that a connection can end between two of them.
+            _ => {
+                let pair =
+                    [Request::create(&own, "", Life::Persistent), Request::Delete { path: own.into(), version: None }];
+                let mut batch: Vec<Request> = pair.iter().cycle().take(10).cloned().collect();
+                batch.push(Request::Set { path: "/".into(), data: value, version: None });
+                call(Request::Multi(batch))
             }
-        }
-        "subtree" => match ordinal % 4 {
-            1 => call(Request::AddWatch { path: "/".into(), is_recursive: true }),
-            _ => Input::Put { path: node, data: value },
         },
         "locks" => match ordinal % 6 {
             1 => Input::Acquire(Kind::Lock, "printer".into()),
