@@ -120,7 +120,7 @@ const OWN_OPTIONS: [OptionSpec; 21] = [
 pub const OPTIONS: [OptionSpec; OWN_OPTIONS.len() + services::config::OPTIONS.len()] =
     joined(&OWN_OPTIONS, &services::config::OPTIONS);
 
-const OWN_FLAWS: [Flaw; 6] = [
+const OWN_FLAWS: [Flaw; 7] = [
     Flaw {
         name: "no_lock_delay",
         title: "No lock-delay: a key can be acquired as soon as its session is invalidated",
@@ -144,6 +144,12 @@ const OWN_FLAWS: [Flaw; 6] = [
         title: "Session renewals always go to the agent's first server, even after it has failed",
         violates: "healthy_clients_keep_sessions",
         scenario: "renews_at_one_server",
+    },
+    Flaw {
+        name: "renewal_not_forwarded",
+        title: "A follower acknowledges session renewals without forwarding them to the leader",
+        violates: "healthy_clients_keep_sessions",
+        scenario: "renewal_not_forwarded",
     },
     Flaw {
         name: "watch_skips_changes",
@@ -224,6 +230,7 @@ pub struct Flaws {
     pub session_without_checks: bool,
     pub lock_index_anew: bool,
     pub renews_at_one_server: bool,
+    pub renewal_not_forwarded: bool,
     pub watch_skips_changes: bool,
     pub stale_read_after_restart: bool,
 }
@@ -325,6 +332,7 @@ impl Config {
                 session_without_checks: settings.has_flaw("session_without_checks"),
                 lock_index_anew: settings.has_flaw("lock_index_anew"),
                 renews_at_one_server: settings.has_flaw("renews_at_one_server"),
+                renewal_not_forwarded: settings.has_flaw("renewal_not_forwarded"),
                 watch_skips_changes: settings.has_flaw("watch_skips_changes"),
                 stale_read_after_restart: settings.has_flaw("stale_read_after_restart"),
             },

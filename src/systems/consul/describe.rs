@@ -60,6 +60,7 @@ const SCENARIOS: &[(&str, &str)] = &[
     ("lock_index_anew", scenario!("scenarios/lock_index_anew.txt")),
     ("new_holder_refused", scenario!("scenarios/new_holder_refused.txt")),
     ("renews_at_one_server", scenario!("scenarios/renews_at_one_server.txt")),
+    ("renewal_not_forwarded", scenario!("scenarios/renewal_not_forwarded.txt")),
     ("watch_skips_changes", scenario!("scenarios/watch_skips_changes.txt")),
     ("stale_read_after_restart", scenario!("scenarios/stale_read_after_restart.txt")),
     ("instance_dies", scenario!("scenarios/instance_dies.txt")),
