@@ -13,20 +13,6 @@ pub const GROUPS: OptionSpec = OptionSpec::number(
     "Number of groups in a hierarchical quorum, which needs a majority within a majority of the groups (group)",
 );
 
-pub const TCP_KEEP_ALIVE: OptionSpec = OptionSpec::choice(
-    "tcp_keep_alive",
-    "off",
-    "tcpKeepAlive: enable TCP keepalive on election connections, which are idle between elections",
-    &["off", "on"],
-);
-
-pub const KEEPALIVE_TIME: OptionSpec = OptionSpec {
-    name: "keepalive_time",
-    title: "Idle time after which TCP keepalive detects a dead connection (net.ipv4.tcp_keepalive_time)",
-    default: "2h",
-    range: Range::Span { from: Span::seconds(1), to: Span::seconds(4 * 3_600) },
-};
-
 pub const OPTIONS: &[OptionSpec] = &[
     OptionSpec::number("voters", "5", 1, 9, "Number of voting servers"),
     OptionSpec::number("observers", "0", 0, 40, "Number of observers (non-voting servers)"),
@@ -122,8 +108,6 @@ pub const OPTIONS: &[OptionSpec] = &[
         "Number of voters, counted from the last, that have weight 0 and never become leader",
     ),
     GROUPS,
-    TCP_KEEP_ALIVE,
-    KEEPALIVE_TIME,
 ];
 
 pub const FLAWS: &[Flaw] = &[
@@ -278,7 +262,7 @@ pub struct Config {
     pub outstanding_limit: u64,
     pub session_timeout: Span,
     pub pipeline: u64,
-    /// The keepalive time of election connections; None without `tcpKeepAlive`.
+    /// The keepalive time of election connections; None without `tcpKeepAlive`. Only an embedding system sets it.
     pub keep_alive: Option<Span>,
     pub flaws: Flaws,
 }
@@ -315,7 +299,7 @@ impl Config {
             outstanding_limit: settings.number("outstanding_limit"),
             session_timeout: settings.span("session_timeout"),
             pipeline: settings.number("pipeline"),
-            keep_alive: settings.is("tcp_keep_alive", "on").then(|| settings.span("keepalive_time")),
+            keep_alive: None,
             flaws: Flaws {
                 ack_before_flush: flaw("ack_before_flush"),
                 epoch_before_log: flaw("epoch_before_log"),

@@ -1,7 +1,7 @@
 //! Options, seeded bugs and milestones.
 
 use sim::joined;
-use sim::{Flaw, Milestone, NodeId, OptionSpec, Protocol, Settings, Span};
+use sim::{Flaw, Milestone, NodeId, OptionSpec, Protocol, Range, Settings, Span};
 use zab::Zab;
 
 use super::tree::Rules;
@@ -66,8 +66,18 @@ const OWN_OPTIONS: [OptionSpec; 18] = [
         &["3.9.3", "3.9.2"],
     ),
     OptionSpec::choice("extended_types", "off", "extendedTypesEnabled: allow TTL znodes", &["off", "on"]),
-    zab::config::TCP_KEEP_ALIVE,
-    zab::config::KEEPALIVE_TIME,
+    OptionSpec::choice(
+        "tcp_keep_alive",
+        "off",
+        "tcpKeepAlive: enable TCP keepalive on election connections, which are idle between elections",
+        &["off", "on"],
+    ),
+    OptionSpec {
+        name: "keepalive_time",
+        title: "Idle time after which TCP keepalive detects a dead connection (net.ipv4.tcp_keepalive_time)",
+        default: "2h",
+        range: Range::Span { from: Span::seconds(1), to: Span::seconds(4 * 3_600) },
+    },
 ];
 
 pub const OPTIONS: [OptionSpec; OWN_OPTIONS.len() + services::config::OPTIONS.len()] =
@@ -250,12 +260,11 @@ impl Config {
                 ("tick_time", "tick_time"),
                 ("init_limit", "init_limit"),
                 ("sync_limit", "sync_limit"),
-                ("tcp_keep_alive", "tcp_keep_alive"),
-                ("keepalive_time", "keepalive_time"),
             ],
         );
         let flaw = |name| settings.has_flaw(name);
-        let zab = zab::Config::new(&inner);
+        let keep_alive = settings.is("tcp_keep_alive", "on").then(|| settings.span("keepalive_time"));
+        let zab = zab::Config { keep_alive, ..zab::Config::new(&inner) };
         let clients = settings.number("clients") as u16;
         Config {
             services: services::Config::new(settings, zab.servers() + clients + u16::from(clients > 0)),
