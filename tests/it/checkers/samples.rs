@@ -70,7 +70,8 @@ fn a_lock_of_etcd() {
 fn check_faults(file: &str, expected: &[(&str, u32, Option<u32>)]) {
     let path = format!("{}/tests/data/histories/{file}", env!("CARGO_MANIFEST_DIR"));
     let account = recordings::read(&std::fs::read_to_string(&path).expect(file), None).expect(file);
-    let faults: Vec<_> = account.faults.iter().map(|fault| (fault.description.as_str(), fault.from, fault.to)).collect();
+    let faults: Vec<_> =
+        account.faults.iter().map(|fault| (fault.description.as_str(), fault.from, fault.to)).collect();
     assert_eq!(faults, expected, "{file}");
 }
 
