@@ -42,3 +42,30 @@ fn a_lease_outlives_its_leader_and_a_watch_is_compacted_away() {
         page.screenshot(if scenario.contains("lease") { "etcd-1-lease" } else { "etcd-2-watch" });
     }
 }
+
+#[test]
+#[ignore = "needs the built page: `cargo xtask e2e`"]
+fn an_outage_is_repaired_with_force_new_cluster() {
+    let script = "system etcd\nfire n1 election\nuntil elected\nrun 1s\ncrash n2 power\ncrash n3 power\nrun 3s";
+    let page = Page::open_script(View::DESKTOP, script).patient(60);
+    page.wait_until("the run is open", |page| page.has("button", "r1, …"));
+    page.click("button", "n1, …");
+    page.click("button", "Crash");
+    page.wait_until("n1 is down", |page| is_said(page, "n1", "down"));
+    page.click("button", "More");
+    page.screenshot("etcd-3-start-flags");
+    page.click("button", "Restart with --force-new-cluster");
+    page.press("Escape");
+    page.click("button", "Play");
+    page.wait_until("n1 leads alone", |page| is_said(page, "n1", "leading"));
+    page.click("button", "Pause");
+
+    page.click("button", "Options");
+    let timeout = page.all("textbox").into_iter().find(|field| field.name.contains("election-timeout"));
+    timeout.expect("a field for the election timeout").focus();
+    page.press("Control+a");
+    page.type_text("400ms");
+    page.press("Enter");
+    page.wait_for_text("should be at least as 5 times as --heartbeat-interval[100ms]");
+    page.screenshot("etcd-4-refused-option");
+}

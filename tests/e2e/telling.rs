@@ -90,3 +90,25 @@ fn a_dropped_zoo_cfg_is_a_cluster() {
     let script = page.find("textbox", "Script of this branch").value();
     assert!(script.contains("option tick_time 2000ms") && script.contains("Ignored settings: dataDir"), "{script}");
 }
+
+#[test]
+#[ignore = "needs the built page: `cargo xtask e2e`"]
+fn a_zoo_cfg_needs_its_dynamic_file() {
+    let page = Page::standing(View::DESKTOP);
+    let drop_files = |count: usize| {
+        page.run(&format!(
+            "const files = [
+                 new File(['tickTime=2000\\rdynamicConfigFile=/etc/zk/servers.cfg\\r'], 'zoo.cfg'),
+                 new File([[1, 2, 3, 4, 5].map((id) => `server.${{id}}=zk${{id}}:2888:3888\\n`).join('')], 'servers.cfg'),
+             ];
+             const data = new DataTransfer();
+             files.slice(0, {count}).forEach((file) => data.items.add(file));
+             window.dispatchEvent(new DragEvent('drop', {{ dataTransfer: data, cancelable: true }}))"
+        ));
+    };
+    drop_files(1);
+    page.wait_for_text("/etc/zk/servers.cfg");
+    page.screenshot("zoo-cfg-without-its-dynamic-file");
+    drop_files(2);
+    page.wait_for_text("ZooKeeper as configured, 5 servers");
+}
