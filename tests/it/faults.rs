@@ -130,3 +130,22 @@ fn nobody_has_to_know_who_has_left_and_finds_no_seed_to_come_back_by() {
                 expect n4 has left 3\nexpect the_living_are_known holds\n";
     assert!(netsplit(&["play", &script("no seed", text)]).status.success());
 }
+
+#[test]
+fn a_server_that_rejoins_through_an_outdated_peer_overrides_its_forced_leave() {
+    let text = "system consul\noption clients 0\noption servers 5\ncrash n4\ncrash n1\nrun 10s\ncrash n3\ncrash n2\nrun 10s\n\
+                restart n3\nrestart n2\nrun 20s\ncrash n5\nrestart n1\nrestart n4\nrestart n5\nrun 60s\n\
+                n2 members\nexpect n2 ok 5 alive, 0 failed, 0 left\nexpect gossip_reaches_the_catalog holds\n";
+    let played = catalogue::play(&Script::parse(text).expect("a script"), Keep::default()).expect("a run");
+    assert!(played.ok(), "{:?}", played.failures);
+}
+
+#[test]
+fn a_link_that_still_drains_its_backlog_is_not_healthy() {
+    let text = "system etcd\nseed 3\noption clients 1\noption heartbeat 25ms\noption members 4\nrun 10s\nbandwidth n2 n1 500\n\
+                c1 get y\nc1 put z e5\nc1 put x e9\nrun 10s\nc1 put x e1\nheal\nrun 10s\nc1 put z e1001\nc1 get x\nrun 10s\n\
+                c1 lock printer\nuntil session expired within 10s\n";
+    let played = catalogue::play(&Script::parse(text).expect("a script"), Keep::default()).expect("a run");
+    assert!(played.ok(), "{:?}", played.failures);
+    assert!(played.engine.claims().iter().all(|claim| claim.violation.is_none()));
+}

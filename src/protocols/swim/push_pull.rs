@@ -119,6 +119,7 @@ impl Agent {
         if push_pull.is_join {
             self.event_min_time = self.event_min_time.max(state.event_clock);
         }
+        let is_clock_behind = self.clock < state.clock;
         self.merge(&state, ctx);
         if self.lifecycle == Lifecycle::Joining && push_pull.is_join {
             self.lifecycle = Lifecycle::Member;
@@ -131,6 +132,9 @@ impl Agent {
                 ctx.mark_as("joins", "joins through {0}", [from.into()]);
             }
             ctx.note("{0} joins the cluster through {1}", [self.me.into(), from.into()]);
+            self.broadcast_join(ctx);
+        } else if self.lifecycle == Lifecycle::Member && push_pull.is_join && is_clock_behind {
+            // `Serf.Join` broadcasts after all seeds have answered, so its intent is later than any leave intent that they know.
             self.broadcast_join(ctx);
         }
     }
