@@ -149,3 +149,11 @@ fn a_link_that_still_drains_its_backlog_is_not_healthy() {
     assert!(played.ok(), "{:?}", played.failures);
     assert!(played.engine.claims().iter().all(|claim| claim.violation.is_none()));
 }
+
+#[test]
+fn a_server_that_serf_keeps_as_leaving_need_not_be_in_the_catalog() {
+    let text = "system consul\nseed 5\noption clients 0\npause n1\nrun 30s\ncrash n2\nrestart n2\nrun 10s\nresume n1\nrun 60s\n\
+                n2 members\nexpect n2 ok 2 alive, 0 failed, 1 left\nexpect gossip_reaches_the_catalog holds\n";
+    let played = catalogue::play(&Script::parse(text).expect("a script"), Keep::default()).expect("a run");
+    assert!(played.ok(), "{:?}", played.failures);
+}

@@ -31,6 +31,12 @@ fn gossip_reaches_the_catalog(world: &World<Consul>) -> Verdict {
         if world.config().datacenter(id) == Datacenter::Dc2 || world.node(id).is_some_and(|node| node.lan().is_none()) {
             continue;
         }
+        // Serf lists a new member as leaving if it has buffered a leave intent for it (`handleNodeJoin`). Unless the member
+        // sends a later join intent, that lasts, and the leader does not reconcile it.
+        let status = world.node(leader.me).and_then(Node::lan).map(|lan| lan.peer(id).status);
+        if status == Some(swim::Status::Leaving) && world.slot(id).is_up() {
+            continue;
+        }
         let listed = leader.machine.catalog.nodes.get(name).is_some_and(|node| node.is_alive);
         if listed != world.slot(id).is_up() {
             let says = match listed {
