@@ -6,6 +6,7 @@ use std::fmt::Display;
 
 use crate::Text;
 
+/// A borrowed argument of `text!`.
 pub struct Argument<'a, T: ?Sized>(pub &'a T);
 
 /// A [`Text`] behind any number of references.
@@ -31,6 +32,7 @@ impl<T: IsText> IsText for &mut T {
     }
 }
 
+/// The preferred conversion, for arguments that are already a [`Text`].
 pub trait FromText {
     fn to_text(&self) -> Text;
 }
@@ -41,6 +43,7 @@ impl<T: IsText> FromText for Argument<'_, T> {
     }
 }
 
+/// The fallback conversion, for any other `Display` argument.
 pub trait FromDisplay {
     fn to_text(&self) -> Text;
 }

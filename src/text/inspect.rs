@@ -10,6 +10,7 @@ pub trait Inspect {
     fn inspect(&self) -> Inspected;
 }
 
+/// The structure of an inspected value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Inspected {
     None,
@@ -67,12 +68,12 @@ impl Inspected {
                     _ => Some(format!("{label} {}", value.render_in(Some(label), node_name))),
                 });
                 let shown = shown.collect::<Vec<_>>().join(", ");
-                let repeats =
+                let repeats_field_name =
                     |field: &str| !field.is_empty() && name.to_lowercase().starts_with(&field.replace('_', ""));
                 match field {
                     _ if shown.is_empty() => (*name).to_owned(),
                     None => format!("{name}: {shown}"),
-                    Some(field) if repeats(field) => format!("({shown})"),
+                    Some(field) if repeats_field_name(field) => format!("({shown})"),
                     Some(_) => format!("{name} ({shown})"),
                 }
             }

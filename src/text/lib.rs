@@ -1,7 +1,10 @@
-//! Text for users, kept as a template with arguments so that it can be translated.
+//! User-visible text, kept as a template with arguments so that it can be translated.
 //!
-//! [`text!`] builds a [`Text`]. A [`Catalog`] maps English templates to another wording, and [`Text::translate`] looks the
-//! template up before formatting it; finished sentences are never parsed. [`Inspect`] shows the fields of a message.
+//! [`text!`] builds a [`Text`]. A [`Catalog`] maps English templates to their translations. [`Inspect`] lists the fields
+//! of a message for the trace.
+//!
+//! [`Text::translate`] looks a template up before formatting it; formatted sentences are never parsed. A `Text` is
+//! compared and hashed by its English form, so the display language never affects a run.
 
 extern crate self as text;
 
@@ -15,6 +18,6 @@ pub mod template;
 
 pub use catalog::Catalog;
 pub use inspect::{Inspect, Inspected};
-pub use message::{Part, Text};
-pub use serialize::{rewrite_while, translate_while};
+pub use message::{Text, TextPart};
+pub use serialize::{with_rewrite, with_translation};
 pub use text_macros::{Inspect, text};

@@ -1,6 +1,6 @@
 //! Serialization. A binary format carries a text's structure, so that the receiver can translate it; JSON gets the English.
 //!
-//! Serializing a value is also the one way to reach every text in it, however deeply nested, so translation hooks in here.
+//! Serialization visits every text in a value, however deeply nested, so translation of whole values hooks in here.
 
 use std::borrow::Cow;
 use std::cell::RefCell;
@@ -8,7 +8,7 @@ use std::rc::Rc;
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use crate::message::{Composed, Form};
+use crate::message::{Composed, Repr};
 use crate::{Catalog, Text};
 
 #[derive(Serialize, Deserialize)]
@@ -22,12 +22,12 @@ enum Encoded<'t> {
 type Rewrite = Rc<dyn Fn(&Text) -> String>;
 
 thread_local! {
-    /// serde has no way to pass context to a nested value. This is set only during a call of `rewrite_while`.
+    /// serde cannot pass context to a nested value. This is set only during a call of `with_rewrite`.
     static REWRITE: RefCell<Option<Rewrite>> = const { RefCell::new(None) };
 }
 
 /// Runs `serialize`. Every text that it serializes is written as the verbatim result of `rewrite`.
-pub fn rewrite_while<T>(rewrite: impl Fn(&Text) -> String + 'static, serialize: impl FnOnce() -> T) -> T {
+pub fn with_rewrite<T>(rewrite: impl Fn(&Text) -> String + 'static, serialize: impl FnOnce() -> T) -> T {
     let outer = REWRITE.replace(Some(Rc::new(rewrite)));
     let result = serialize();
     REWRITE.set(outer);
@@ -35,9 +35,9 @@ pub fn rewrite_while<T>(rewrite: impl Fn(&Text) -> String + 'static, serialize: 
 }
 
 /// Runs `serialize`. Every text that it serializes is written in the catalog's language.
-pub fn translate_while<T>(catalog: &Rc<Catalog>, serialize: impl FnOnce() -> T) -> T {
+pub fn with_translation<T>(catalog: &Rc<Catalog>, serialize: impl FnOnce() -> T) -> T {
     let catalog = Rc::clone(catalog);
-    rewrite_while(move |text| text.translate(&catalog), serialize)
+    with_rewrite(move |text| text.translate(&catalog), serialize)
 }
 
 impl Serialize for Text {
@@ -48,10 +48,10 @@ impl Serialize for Text {
         }
         let encoded = match (rewritten, &self.0) {
             (Some(rewritten), _) => Encoded::Verbatim(rewritten.into()),
-            (None, Form::Data(_)) => Encoded::Data(self.as_str().into()),
-            (None, Form::Verbatim(_)) => Encoded::Verbatim(self.as_str().into()),
-            (None, Form::Key(_) | Form::StaticKey(_)) => Encoded::Key(self.as_str().into()),
-            (None, Form::Composed(composed)) => Encoded::Composed(Cow::Borrowed(&composed.0)),
+            (None, Repr::Data(_)) => Encoded::Data(self.as_str().into()),
+            (None, Repr::Verbatim(_)) => Encoded::Verbatim(self.as_str().into()),
+            (None, Repr::Key(_) | Repr::StaticKey(_)) => Encoded::Key(self.as_str().into()),
+            (None, Repr::Composed(composed)) => Encoded::Composed(Cow::Borrowed(&composed.0)),
         };
         encoded.serialize(serializer)
     }
@@ -64,7 +64,7 @@ impl<'de> Deserialize<'de> for Text {
         }
         Ok(match Encoded::deserialize(deserializer)? {
             Encoded::Data(data) => Text::from(data.into_owned()),
-            Encoded::Verbatim(words) => Text::verbatim(words),
+            Encoded::Verbatim(text) => Text::verbatim(text),
             Encoded::Key(key) => Text::key(key),
             Encoded::Composed(composed) => Text::composed(composed.into_owned()),
         })
@@ -75,7 +75,7 @@ impl<'de> Deserialize<'de> for Text {
 mod tests {
     use std::rc::Rc;
 
-    use crate::{Catalog, Text, text, translate_while};
+    use crate::{Catalog, Text, text, with_translation};
 
     #[test]
     fn a_received_text_can_be_translated_and_json_is_plain() {
@@ -84,7 +84,7 @@ mod tests {
         let round_trip = |bytes: Vec<u8>| postcard::from_bytes::<Vec<Option<Text>>>(&bytes).unwrap();
         let received = round_trip(postcard::to_allocvec(&sent).unwrap());
         assert_eq!(received, sent);
-        let translated = round_trip(translate_while(&catalog, || postcard::to_allocvec(&received).unwrap()));
+        let translated = round_trip(with_translation(&catalog, || postcard::to_allocvec(&received).unwrap()));
         assert_eq!(translated[0].as_deref(), Some("n1 已宕机"));
         assert_eq!(serde_json::to_string(&received).unwrap(), r#"["n1 is down"]"#);
     }

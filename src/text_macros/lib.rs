@@ -1,10 +1,13 @@
 //! The procedural macros of the `text` crate. Use them through that crate.
 
 use proc_macro2::TokenStream;
-use quote::{format_ident, quote};
+use quote::{ToTokens, format_ident, quote};
 use syn::ext::IdentExt;
 use syn::parse::{Parse, ParseStream};
-use syn::{Data, DeriveInput, Error, Expr, Fields, Ident, LitStr, Token, parse_macro_input, parse_quote};
+use syn::{
+    Attribute, Data, DeriveInput, Error, Expr, Fields, Ident, LitStr, MetaNameValue, Token, Variant, parse_macro_input,
+    parse_quote,
+};
 
 /// Builds a `Text` from a template with named placeholders, like `format!`.
 ///
@@ -64,14 +67,19 @@ fn expand_text(TextInput { template, args }: TextInput) -> syn::Result<TokenStre
 }
 
 /// Implements `text::Inspect` for a struct or an enum whose fields all implement it.
-#[proc_macro_derive(Inspect)]
+///
+/// `#[inspect(name = "...")]` on a struct, variant or field sets its name in traces. These names are part of the trace
+/// hash, so a renamed item keeps its released name this way.
+#[proc_macro_derive(Inspect, attributes(inspect))]
 pub fn derive_inspect(input: proc_macro::TokenStream) -> proc_macro::TokenStream {
-    let DeriveInput { ident, mut generics, data, .. } = parse_macro_input!(input);
+    let DeriveInput { attrs, ident, mut generics, data, .. } = parse_macro_input!(input);
     let arms: Vec<TokenStream> = match &data {
-        Data::Struct(data) => vec![inspect_arm(quote!(Self), &ident, &data.fields)],
+        Data::Struct(data) => vec![inspect_arm(quote!(Self), trace_name(&ident, &attrs), &data.fields)],
         Data::Enum(data) => {
-            let variants = data.variants.iter().map(|variant| (&variant.ident, &variant.fields));
-            variants.map(|(name, fields)| inspect_arm(quote!(Self::#name), name, fields)).collect()
+            let arm = |Variant { attrs, ident, fields, .. }: &Variant| {
+                inspect_arm(quote!(Self::#ident), trace_name(ident, attrs), fields)
+            };
+            data.variants.iter().map(arm).collect()
         }
         Data::Union(_) => return Error::new(ident.span(), "a union cannot be inspected").into_compile_error().into(),
     };
@@ -87,15 +95,25 @@ pub fn derive_inspect(input: proc_macro::TokenStream) -> proc_macro::TokenStream
     .into()
 }
 
-fn inspect_arm(path: TokenStream, name: &Ident, fields: &Fields) -> TokenStream {
-    let name = name.to_string();
+fn inspect_arm(path: TokenStream, name: TokenStream, fields: &Fields) -> TokenStream {
     let members = fields.members();
     let bindings: Vec<Ident> = (0..fields.len()).map(|index| format_ident!("field_{index}")).collect();
     let value = if let Fields::Named(_) = fields {
-        let labels = fields.iter().filter_map(|field| Some(field.ident.as_ref()?.unraw().to_string()));
+        let labels = fields.iter().filter_map(|field| Some(trace_name(field.ident.as_ref()?, &field.attrs)));
         quote!(::text::Inspected::record(#name, &[#((#labels, #bindings)),*]))
     } else {
         quote!(::text::Inspected::tuple(#name, &[#(#bindings),*]))
     };
     quote!(#path { #(#members: ref #bindings),* } => #value,)
+}
+
+/// The expression for an item's name in traces: its `#[inspect(name = "...")]`, or else its identifier.
+fn trace_name(ident: &Ident, attributes: &[Attribute]) -> TokenStream {
+    let Some(attribute) = attributes.iter().find(|attribute| attribute.path().is_ident("inspect")) else {
+        return ident.unraw().to_string().into_token_stream();
+    };
+    match attribute.parse_args::<MetaNameValue>() {
+        Ok(argument) if argument.path.is_ident("name") => argument.value.into_token_stream(),
+        _ => Error::new_spanned(attribute, "expected `#[inspect(name = \"...\")]`").into_compile_error(),
+    }
 }

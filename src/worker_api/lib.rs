@@ -557,6 +557,6 @@ pub fn decode<'a, T: Deserialize<'a>>(bytes: &'a [u8]) -> Option<T> {
 
 /// Returns a copy of `value` in which every [`Text`] is in the catalog's language.
 pub fn translated<T: Serialize + DeserializeOwned>(value: &T, catalog: &Rc<Catalog>) -> T {
-    let bytes = text::translate_while(catalog, || encode(value));
+    let bytes = text::with_translation(catalog, || encode(value));
     decode(&bytes).expect("a value decodes from its own encoding")
 }

@@ -18,7 +18,7 @@ use recordings::decoded;
 use recordings::judging::examine;
 use serde::Serialize;
 use text::template::{literals, placeholders};
-use text::{Catalog, Part, Text};
+use text::{Catalog, Text, TextPart};
 use worker_api::frame::Position;
 use worker_api::hearing::Terms;
 use worker_api::why::Question;
@@ -71,14 +71,14 @@ impl Audit {
             collected.borrow_mut().push(text.clone());
             String::new()
         };
-        text::rewrite_while(collect, || worker_api::encode(value));
+        text::with_rewrite(collect, || worker_api::encode(value));
         for text in texts.take().into_iter().filter(|text| self.seen.insert(text.clone())) {
             text.visit(&mut |part| {
                 let finding = match part {
-                    Part::Key(key) if needs_translation(key) && self.catalog.get(key).is_none() => {
+                    TextPart::Key(key) if needs_translation(key) && self.catalog.get(key).is_none() => {
                         format!("no entry: {key}")
                     }
-                    Part::Data(data) if is_prose(data, script_words) => {
+                    TextPart::Data(data) if is_prose(data, script_words) => {
                         format!("English as data: {}", without_digits(data))
                     }
                     _ => return,
