@@ -3,9 +3,9 @@
 
 use checkers::drawn::{Run, spoil};
 use checkers::history::{Entry, History, Phase};
-use checkers::models::{self, ModelKind, Premises, Property};
+use checkers::models::{self, ModelKind, Assumptions, Property};
 use checkers::value::Value;
-use checkers::verdict::Ruling;
+use checkers::verdict::Verdict;
 use stateright::semantics::register::{Register, RegisterOp, RegisterRet};
 use stateright::semantics::{ConsistencyTester, LinearizabilityTester};
 
@@ -32,9 +32,9 @@ pub fn compare() {
 
 fn judge(entries: &[Entry]) -> bool {
     let history = History::from_entries(entries.to_vec()).expect("well formed");
-    let premises = Premises { initial: Some(Value::Int(0)), ..Premises::default() };
+    let premises = Assumptions { initial: Some(Value::Int(0)), ..Assumptions::default() };
     let verdict = models::judge(&history, ModelKind::Register, &premises, Property::Linearizable, &mut |_| true);
-    verdict.expect("understood").ruling == Ruling::Holds
+    verdict.expect("understood").ruling == Verdict::Holds
 }
 
 fn test(entries: &[Entry]) -> bool {

@@ -2,7 +2,7 @@
 
 use checkers::drawn::{crowd, spoil};
 use checkers::history::{Entry, History};
-use checkers::models::{self, ModelKind, Premises, Property};
+use checkers::models::{self, Assumptions, ConsistencyModel, ModelKind};
 use checkers::value::Value;
 
 use super::{Clock, Figure, Unit};
@@ -23,8 +23,9 @@ pub fn figures(clock: Clock<'_>) -> Vec<Figure> {
 
 fn judging(clock: Clock<'_>, entries: Vec<Entry>) -> u64 {
     let Ok(history) = History::from_entries(entries) else { return 0 };
-    let premises = Premises { initial: Some(Value::Int(0)), ..Premises::default() };
+    let premises = Assumptions { initial: Some(Value::Int(0)), ..Assumptions::default() };
     let began = clock();
-    let _verdict = models::judge(&history, ModelKind::Register, &premises, Property::Linearizable, &mut |_| true);
+    let _verdict =
+        models::judge(&history, ModelKind::Register, &premises, ConsistencyModel::Linearizable, &mut |_| true);
     (clock() - began) * 1_000
 }

@@ -3,7 +3,7 @@
 use checkers::drawn::Run;
 use checkers::history::Phase;
 use checkers::models::{Checker, ModelKind};
-use describe::{Guarantee, Premises, Property};
+use describe::{Assumptions, ConsistencyModel, Guarantee};
 use engine::testimony::{Testimony, Watch, hear};
 
 use super::{Clock, Figure, Unit};
@@ -14,8 +14,11 @@ pub fn figures(clock: Clock<'_>) -> Vec<Figure> {
     let run = Run { kind: ModelKind::KeyValue, clients: 5, operations: OPERATIONS, unknown: 1, size: 5 };
     let checker = Checker::of(run.kind);
     let entries = run.entries(1);
-    let guarantee =
-        Guarantee { model: ModelKind::KeyValue, property: Property::Linearizable, premises: Premises::default() };
+    let guarantee = Guarantee {
+        model: ModelKind::KeyValue,
+        property: ConsistencyModel::Linearizable,
+        premises: Assumptions::default(),
+    };
     let began = clock();
     let (mut testimony, mut watch) = (Testimony::default(), Watch::default());
     for (entry, at) in entries.iter().zip(0..) {

@@ -33,6 +33,7 @@ impl ModelKind {
         ModelKind::ListAppend,
     ];
 
+    /// Returns the name used by `--model`, such as `cas-register`.
     pub fn name(self) -> &'static str {
         match self {
             ModelKind::Register => "register",
@@ -48,25 +49,29 @@ impl ModelKind {
         }
     }
 
-    pub fn named(name: &str) -> Option<ModelKind> {
+    /// The inverse of [`ModelKind::name`]. Also accepts `kv`.
+    pub fn from_name(name: &str) -> Option<ModelKind> {
         let name = if name == "kv" { "key-value" } else { name };
         ModelKind::ALL.into_iter().find(|kind| kind.name() == name)
     }
 }
 
-/// What must be known beside the history.
+/// The facts that a check needs in addition to the history.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Premises {
-    /// What there is at the start; for models that have a start of their own, `None` means that.
+pub struct Assumptions {
+    /// The initial state. `None` selects the model's default.
     pub initial: Option<Value>,
-    /// A register's read that answered nil did not learn the value, and says nothing.
-    pub nil_says_nothing: bool,
-    /// A lock may be taken again by its owner, and has to be released as often.
+    /// A register read that returned nil did not learn the value (Knossos' convention), so it constrains nothing.
+    pub ignores_nil_reads: bool,
+    /// A lock's owner may acquire it again, and must release it as many times.
     pub is_reentrant: bool,
 }
 
+/// The ordering constraint that a history must satisfy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Property {
+pub enum ConsistencyModel {
+    /// The order respects real time (Herlihy and Wing, 1990).
     Linearizable,
+    /// The order respects only each process's own order (Lamport, 1979).
     SequentiallyConsistent,
 }

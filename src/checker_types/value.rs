@@ -1,16 +1,17 @@
-//! What operations are asked and answer, whatever system recorded them.
+//! The inputs and outputs of operations, independent of the system that recorded them.
 
 use std::fmt;
 use std::sync::Arc;
 
+/// A dynamically typed value: the common subset of EDN and JSON.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Value {
     #[default]
     Nil,
     Bool(bool),
     Int(i64),
-    /// A keyword, a symbol, or anything else that stands for itself.
-    Word(Arc<str>),
+    /// An EDN keyword or symbol, or any other atom that is compared by its spelling.
+    Symbol(Arc<str>),
     Text(Arc<str>),
     List(Arc<[Value]>),
     /// Sorted by key.
@@ -26,6 +27,7 @@ impl Value {
         Value::List(items.into_iter().collect())
     }
 
+    /// Builds a map, sorting the pairs by key.
     pub fn map(pairs: impl IntoIterator<Item = (Value, Value)>) -> Value {
         let mut pairs: Vec<_> = pairs.into_iter().collect();
         pairs.sort();
@@ -43,9 +45,10 @@ impl Value {
         }
     }
 
+    /// Returns the elements of a list of length two.
     pub fn as_pair(&self) -> Option<(&Value, &Value)> {
         match self.as_list() {
-            Some([one, other]) => Some((one, other)),
+            Some([first, second]) => Some((first, second)),
             _ => None,
         }
     }
@@ -64,15 +67,15 @@ impl Value {
         }
     }
 
-    /// What a word or a text says.
+    /// Returns the text of a symbol or string.
     pub fn as_name(&self) -> Option<&str> {
         match self {
-            Value::Word(name) | Value::Text(name) => Some(name),
+            Value::Symbol(name) | Value::Text(name) => Some(name),
             _ => None,
         }
     }
 
-    /// What is under a name in a map.
+    /// Looks up a symbol or string key in a map.
     pub fn field(&self, name: &str) -> Option<&Value> {
         self.as_map()?.iter().find(|(key, _)| key.as_name() == Some(name)).map(|(_, value)| value)
     }
@@ -82,9 +85,9 @@ impl fmt::Display for Value {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Value::Nil => f.write_str("nil"),
-            Value::Bool(truth) => write!(f, "{truth}"),
+            Value::Bool(boolean) => write!(f, "{boolean}"),
             Value::Int(number) => write!(f, "{number}"),
-            Value::Word(word) => f.write_str(word),
+            Value::Symbol(symbol) => f.write_str(symbol),
             Value::Text(text) => write!(f, "{text:?}"),
             Value::List(items) => {
                 f.write_str("[")?;

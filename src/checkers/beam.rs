@@ -223,7 +223,7 @@ mod tests {
     use super::*;
     use crate::linearizability;
     use crate::model::{Case, Model, explains};
-    use crate::verdict::Ruling;
+    use crate::report::Verdict;
 
     const ACCOUNTS: usize = 4;
     type Balances = [i64; ACCOUNTS];
@@ -332,7 +332,7 @@ mod tests {
             if case.parts[0].iter().all(|task| task.until.is_some()) {
                 continue;
             }
-            let holds = linearizability::judge(&case, &mut |_| true).ruling == Ruling::Holds;
+            let holds = linearizability::judge(&case, &mut |_| true).verdict == Verdict::Holds;
             assert!(holds || order.is_none(), "seed {seed}: {order:?}");
             *(if holds { &mut legal } else { &mut illegal }) += 1;
             found += u32::from(order.is_some());

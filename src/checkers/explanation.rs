@@ -8,13 +8,13 @@ use litemap::LiteMap;
 
 use super::history::EventNumber;
 use super::model::Model;
-use super::models::Property;
+use super::models::ConsistencyModel;
 
 /// How many of the newest operations another may be put before, and how many with unknown outcome are tried as its cause.
 const REACH: usize = 32;
 
 pub(super) struct Explanation<M: Model> {
-    property: Property,
+    property: ConsistencyModel,
     /// The newest of the order, and what there is behind them.
     placed: VecDeque<Placed<M>>,
     state: M::State,
@@ -41,7 +41,7 @@ struct Placed<M: Model> {
 }
 
 impl<M: Model> Explanation<M> {
-    pub fn new(model: &M, property: Property) -> Explanation<M> {
+    pub fn new(model: &M, property: ConsistencyModel) -> Explanation<M> {
         Explanation {
             property,
             placed: VecDeque::new(),
@@ -66,7 +66,7 @@ impl<M: Model> Explanation<M> {
 
     /// It returned, and this is what it was, now that its answer is known; false if no place is found for it.
     pub fn returned(&mut self, model: &M, asked: Asked<M::Op>, at: EventNumber) -> bool {
-        let in_sessions = self.property == Property::SequentiallyConsistent;
+        let in_sessions = self.property == ConsistencyModel::SequentiallyConsistent;
         let newest = self.newest.entry(asked.session).or_default();
         if in_sessions && asked.called < *newest {
             return false;
@@ -114,8 +114,8 @@ impl<M: Model> Explanation<M> {
     fn places(&self, asked: &Asked<M::Op>) -> impl Iterator<Item = usize> + use<M> {
         let has_to_precede = |placed: &&Placed<M>| match (self.property, placed.returned) {
             (_, None) => false,
-            (Property::Linearizable, Some(at)) => at < asked.called,
-            (Property::SequentiallyConsistent, Some(_)) => placed.asked.session == asked.session,
+            (ConsistencyModel::Linearizable, Some(at)) => at < asked.called,
+            (ConsistencyModel::SequentiallyConsistent, Some(_)) => placed.asked.session == asked.session,
         };
         let free = self.placed.iter().rev().take_while(|placed| !has_to_precede(placed)).count();
         (self.placed.len() - free..=self.placed.len()).rev()

@@ -21,4 +21,4 @@ mod places;
 pub mod sequential;
 mod sweep;
 
-pub use checker_types::{value, verdict};
+pub use checker_types::{report, value};

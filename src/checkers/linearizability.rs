@@ -23,8 +23,8 @@ use super::beam;
 use super::linked::Waiting;
 use super::memory::{Memory, ROOM};
 use super::model::{Insight, Nature, OpId, Parts, StateId, Table, Task};
+use super::report::{CheckReport, HistoryViolation, Verdict};
 use super::sweep::{End as Swept, sweep};
-use super::verdict::{Illegal, Ruling, Verdict};
 
 /// Asked now and then, with the number of configurations tried so far; false stops the search.
 pub type KeepGoing<'a> = &'a mut dyn FnMut(u64) -> bool;
@@ -42,12 +42,12 @@ const OPEN_ORDERS: usize = 64;
 const WIDTHS: [usize; 4] = [8, 64, 512, 2048];
 
 /// Judges every part; the whole is linearizable if each is.
-pub fn judge(case: &dyn Parts, keep_going: KeepGoing) -> Verdict {
+pub fn judge(case: &dyn Parts, keep_going: KeepGoing) -> CheckReport {
     judge_with(case, by_other_means, keep_going)
 }
 
 /// By the search alone: the same rulings from less code, and later ones where a history is hard.
-pub fn search(case: &dyn Parts, keep_going: KeepGoing) -> Verdict {
+pub fn search(case: &dyn Parts, keep_going: KeepGoing) -> CheckReport {
     judge_with(case, |_, _, _, _| Swept::Declined, keep_going)
 }
 
@@ -62,12 +62,12 @@ fn by_other_means(case: &dyn Parts, part: usize, explored: &mut u64, keep_going:
     }
 }
 
-fn judge_with(case: &dyn Parts, means: Means, keep_going: KeepGoing) -> Verdict {
-    let mut verdict = Verdict { ruling: Ruling::Holds, explored: 0, orders: Vec::new(), illegal: None };
+fn judge_with(case: &dyn Parts, means: Means, keep_going: KeepGoing) -> CheckReport {
+    let mut verdict = CheckReport { verdict: Verdict::Holds, explored: 0, orders: Vec::new(), violation: None };
     let mut first: Option<(usize, u32)> = None;
     let mut turn: Vec<usize> = (0..case.count()).collect();
     verdict.orders.resize(case.count(), Vec::new());
-    let mut illegal: Option<Illegal> = None;
+    let mut illegal: Option<HistoryViolation> = None;
     let mut is_shortest = true;
     for limit in [FIRST_TURN, u64::MAX] {
         let mut unfinished = Vec::new();
@@ -81,14 +81,14 @@ fn judge_with(case: &dyn Parts, means: Means, keep_going: KeepGoing) -> Verdict 
                     first = first.filter(|&(_, least)| least <= prefix).or(Some((part, prefix)));
                     is_shortest &= it_is;
                 }
-                End::Stopped => verdict.ruling = Ruling::Unknown,
+                End::Stopped => verdict.verdict = Verdict::Unknown,
                 End::Limit => match means(case, part, &mut verdict.explored, keep_going) {
                     Swept::Order(order) => verdict.orders[part] = order,
                     Swept::Illegal(other) => {
                         is_shortest &= other.is_shortest;
                         illegal = illegal.filter(|least| least.prefix <= other.prefix).or(Some(other));
                     }
-                    Swept::Stopped => verdict.ruling = Ruling::Unknown,
+                    Swept::Stopped => verdict.verdict = Verdict::Unknown,
                     Swept::Declined => unfinished.push(part),
                 },
             }
@@ -108,20 +108,20 @@ fn judge_with(case: &dyn Parts, means: Means, keep_going: KeepGoing) -> Verdict 
         search.exact(limit, verdict.explored, keep_going);
         let culprit = search.known.iter().find(|known| known.until == prefix).expect("the prefix ends with a return");
         let operation = culprit.operation;
-        illegal = Some(Illegal {
+        illegal = Some(HistoryViolation {
             operation,
             prefix: prefix + 1,
             is_shortest,
-            partial: search.longest.orders(),
+            partial_orders: search.longest.orders(),
             anomaly: None,
         });
     }
     if let Some(illegal) = illegal {
         // Of a part that nobody knows about, fewer events may be illegal.
-        let is_shortest = is_shortest && verdict.ruling == Ruling::Holds;
-        verdict.ruling = Ruling::Violated;
+        let is_shortest = is_shortest && verdict.verdict == Verdict::Holds;
+        verdict.verdict = Verdict::Violated;
         verdict.orders.retain(|order| !order.is_empty());
-        verdict.illegal = Some(Illegal { is_shortest, ..illegal });
+        verdict.violation = Some(HistoryViolation { is_shortest, ..illegal });
     }
     verdict
 }
@@ -142,11 +142,11 @@ fn beamed(case: &dyn Parts, part: usize, explored: &mut u64, keep_going: KeepGoi
 fn insight(case: &dyn Parts, part: usize, keep_going: &mut dyn FnMut() -> bool) -> Option<Swept> {
     Some(match case.insight(part, keep_going)? {
         Insight::Order(order) => Swept::Order(order),
-        Insight::Illegal(operation, last, before) => Swept::Illegal(Illegal {
+        Insight::Illegal(operation, last, before) => Swept::Illegal(HistoryViolation {
             operation,
             prefix: last + 1,
             is_shortest: before.is_some(),
-            partial: before.into_iter().collect(),
+            partial_orders: before.into_iter().collect(),
             anomaly: None,
         }),
     })

@@ -5,29 +5,29 @@
 use super::linearizability::{ASK_EVERY, KeepGoing};
 use super::memory::{Memory, ROOM};
 use super::model::{OpId, Parts, StateId, Table, Task};
-use super::verdict::{Illegal, Ruling, Verdict};
+use super::report::{CheckReport, HistoryViolation, Verdict};
 
 /// Judges a case as a whole.
-pub fn judge(case: &dyn Parts, keep_going: KeepGoing) -> Verdict {
+pub fn judge(case: &dyn Parts, keep_going: KeepGoing) -> CheckReport {
     let (mut tasks, table) = case.numbered(None);
     tasks.sort_by_key(|task| task.call);
     let mut search = Search::new(&tasks, table);
     let ruling = search.run(keep_going);
-    let mut verdict = Verdict { ruling, explored: search.explored, orders: Vec::new(), illegal: None };
+    let mut verdict = CheckReport { verdict: ruling, explored: search.explored, orders: Vec::new(), violation: None };
     match ruling {
-        Ruling::Holds => verdict.orders = vec![search.order()],
-        Ruling::Violated => {
+        Verdict::Holds => verdict.orders = vec![search.order()],
+        Verdict::Violated => {
             let stuck = |task: &&Task<OpId>| task.until.is_some() && !search.longest.contains(&task.operation);
             let culprit = tasks.iter().filter(stuck).min_by_key(|task| task.until).expect("something is stuck");
-            verdict.illegal = Some(Illegal {
+            verdict.violation = Some(HistoryViolation {
                 operation: culprit.operation,
                 prefix: culprit.until.map_or(0, |until| until + 1),
                 is_shortest: false,
-                partial: vec![search.longest],
+                partial_orders: vec![search.longest],
                 anomaly: None,
             });
         }
-        Ruling::Unknown => (),
+        Verdict::Unknown => (),
     }
     verdict
 }
@@ -109,11 +109,11 @@ impl<'m> Search<'m> {
         }
     }
 
-    fn run(&mut self, keep_going: KeepGoing) -> Ruling {
+    fn run(&mut self, keep_going: KeepGoing) -> Verdict {
         self.enter(None, Table::START);
         while let Some(step) = self.path.last_mut() {
             if self.left == 0 {
-                return Ruling::Holds;
+                return Verdict::Holds;
             }
             let Some(&(way, state)) = self.moves.get(step.next) else {
                 if self.path.len() > self.longest.len() + 1 {
@@ -130,7 +130,7 @@ impl<'m> Search<'m> {
             if self.explored.is_multiple_of(ASK_EVERY)
                 && (!keep_going(self.explored) || self.memory.words() + self.table.words() > ROOM)
             {
-                return Ruling::Unknown;
+                return Verdict::Unknown;
             }
             self.key.clear();
             self.key.push(u64::from(state));
@@ -145,7 +145,7 @@ impl<'m> Search<'m> {
                 self.undo(way);
             }
         }
-        Ruling::Violated
+        Verdict::Violated
     }
 
     fn enter(&mut self, came: Option<Move>, state: StateId) {

@@ -16,7 +16,7 @@ mod waiting;
 use std::fmt::Display;
 
 use checker_types::Value;
-pub use checker_types::{ModelKind, Premises, Property};
+pub use checker_types::{Assumptions, ConsistencyModel, ModelKind};
 use serde::{Deserialize, Serialize};
 
 pub use self::needs::{Deadline, Limit, Need, deadlines};
@@ -386,8 +386,8 @@ pub struct Trap {
 pub struct Guarantee {
     /// The machine that they believe to be talking to.
     pub model: ModelKind,
-    pub property: Property,
-    pub premises: Premises,
+    pub property: ConsistencyModel,
+    pub premises: Assumptions,
 }
 
 /// An operation in a judge's words: its function, and what was asked or, once it ended, what was answered.

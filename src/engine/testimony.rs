@@ -4,9 +4,9 @@
 use std::collections::BTreeMap;
 
 use checkers::history::{self, Entry, EventNumber, History, Operation, Phase, Place};
-use checkers::models::{Checker, Follow, Property};
+use checkers::models::{Checker, ConsistencyModel, Follow};
+use checkers::report::{CheckReport, Verdict};
 use checkers::value::Value;
-use checkers::verdict::{Ruling, Verdict};
 use describe::{Guarantee, Said};
 use litemap::LiteMap;
 use sim::ChunkedLog;
@@ -176,7 +176,7 @@ impl Watch {
             }
         }
         // What broke it in real time breaks it for good, and at the same place.
-        let is_broken = self.found.is_some() && guarantee.property == Property::Linearizable;
+        let is_broken = self.found.is_some() && guarantee.property == ConsistencyModel::Linearizable;
         if !follows && !is_broken && testimony.length() >= self.rests_until {
             self.judge_all(testimony, guarantee, checker);
         }
@@ -189,10 +189,10 @@ impl Watch {
         self.found = None;
         self.rests_until = 0;
         let Some(verdict) = Testimony::verdict(history, guarantee, checker) else { return };
-        if verdict.ruling == Ruling::Unknown {
+        if verdict.verdict == Verdict::Unknown {
             self.rests_until = testimony.length() / 2 * 3;
         }
-        if verdict.ruling == Ruling::Holds {
+        if verdict.verdict == Verdict::Holds {
             let follower = checker.follow(&guarantee.premises, guarantee.property);
             self.follower = follower.and_then(|mut it| it.begin(history, &verdict.orders).then_some(it));
         }
@@ -268,7 +268,7 @@ impl Testimony {
         account
     }
 
-    fn verdict(history: &History, guarantee: &Guarantee, checker: Checker) -> Option<Verdict> {
+    fn verdict(history: &History, guarantee: &Guarantee, checker: Checker) -> Option<CheckReport> {
         let goes_on = &mut |tried| tried < EFFORT;
         // What a system says of itself is understood by the model that it names.
         checker.check(history, &guarantee.premises, guarantee.property, goes_on).ok()
@@ -279,8 +279,8 @@ impl Testimony {
         self.heard.get(self.heard.first_index() + u64::from(prefix.saturating_sub(1)))
     }
 
-    fn contradiction(&self, history: &History, verdict: Verdict) -> Option<Contradiction> {
-        let illegal = verdict.illegal.filter(|_| verdict.ruling == Ruling::Violated)?;
+    fn contradiction(&self, history: &History, verdict: CheckReport) -> Option<Contradiction> {
+        let illegal = verdict.violation.filter(|_| verdict.verdict == Verdict::Violated)?;
         let operation = &history.operations[illegal.operation as usize];
         let heard = self.end_of(illegal.prefix)?;
         let answer = match &operation.outcome {
@@ -368,7 +368,7 @@ pub fn hear(testimony: &mut Testimony, entry: &Entry, at: u32) {
 #[cfg(test)]
 mod tests {
     use checkers::drawn::Run;
-    use checkers::models::{ModelKind, Premises};
+    use checkers::models::{Assumptions, ModelKind};
     use checkers::value::Value;
 
     use super::*;
@@ -388,8 +388,8 @@ mod tests {
         assert_ne!(entries[one].value, entries[other].value);
         let value = entries[one].value.clone();
         entries[one].value = std::mem::replace(&mut entries[other].value, value);
-        let property = Property::SequentiallyConsistent;
-        let guarantee = Guarantee { model: run.kind, property, premises: Premises::default() };
+        let property = ConsistencyModel::SequentiallyConsistent;
+        let guarantee = Guarantee { model: run.kind, property, premises: Assumptions::default() };
         let (mut testimony, mut watch) = (Testimony::default(), Watch::default());
         entries.iter().zip(0..).for_each(|(entry, at)| hear(&mut testimony, entry, at));
         let heard = testimony.length();

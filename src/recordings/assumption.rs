@@ -1,10 +1,10 @@
 //! Finds out whether the verdict on a register history depends on an inferred assumption, by checking again without it.
 
-use checkers::verdict::{Ruling, Verdict};
+use checkers::report::{CheckReport, Verdict};
 use text::{Text, text};
 
 use crate::initial::{self, Evidence, NilReads, Overrides};
-use crate::{ModelKind, ParsedHistory, Premises, Value};
+use crate::{Assumptions, ModelKind, ParsedHistory, Value};
 
 /// A repeated check may explore this many states, plus four times as many as the first check did.
 const RECHECK_STATES: u64 = 200_000;
@@ -17,7 +17,7 @@ pub struct Assumption {
     /// The flag that selects the alternative.
     pub flag: String,
     /// The verdict with that flag.
-    pub alternative: Ruling,
+    pub alternative: Verdict,
 }
 
 impl Assumption {
@@ -36,9 +36,11 @@ impl Assumption {
     pub(crate) fn note(&self) -> Text {
         let (assuming, flag) = (self.clause(), Text::verbatim(&self.flag));
         match self.alternative {
-            Ruling::Holds => text!("the verdict depends on {assuming}; with {flag} the history is linearizable"),
-            Ruling::Violated => text!("the verdict depends on {assuming}; with {flag} the history is not linearizable"),
-            Ruling::Unknown => text!("the verdict may depend on {assuming}; to find out, check it with {flag}"),
+            Verdict::Holds => text!("the verdict depends on {assuming}; with {flag} the history is linearizable"),
+            Verdict::Violated => {
+                text!("the verdict depends on {assuming}; with {flag} the history is not linearizable")
+            }
+            Verdict::Unknown => text!("the verdict may depend on {assuming}; to find out, check it with {flag}"),
         }
     }
 }
@@ -48,14 +50,14 @@ pub(crate) fn decisive(
     ParsedHistory { history, format, .. }: &ParsedHistory,
     kind: ModelKind,
     overrides: &Overrides,
-    premises: &Premises,
-    verdict: &Verdict,
+    premises: &Assumptions,
+    verdict: &CheckReport,
     keep_going: &mut dyn FnMut(u64) -> bool,
 ) -> Option<Assumption> {
     let nil_reads = NilReads::of(premises);
     let initial = premises.initial.clone().unwrap_or_default();
-    let needs_no_assumption = verdict.ruling == Ruling::Holds && nil_reads == NilReads::Empty && initial.is_nil();
-    if !initial::is_register(kind) || verdict.ruling == Ruling::Unknown || needs_no_assumption {
+    let needs_no_assumption = verdict.verdict == Verdict::Holds && nil_reads == NilReads::Empty && initial.is_nil();
+    if !initial::is_register(kind) || verdict.verdict == Verdict::Unknown || needs_no_assumption {
         return None;
     }
     let mut alternatives = Vec::new();
@@ -65,7 +67,7 @@ pub(crate) fn decisive(
         alternatives.push((flag, Overrides { nil_reads: Some(other), ..overrides.clone() }));
     }
     if overrides.initial.is_none()
-        && verdict.ruling == Ruling::Holds
+        && verdict.verdict == Verdict::Holds
         && initial::evidence(history) == Some(Evidence::ZeroRead)
     {
         alternatives.push(("--initial nil".to_owned(), Overrides { initial: Some(Value::Nil), ..overrides.clone() }));
@@ -77,7 +79,7 @@ pub(crate) fn decisive(
             return None;
         }
         let mut within_budget = |explored| explored < budget && keep_going(explored);
-        let alternative = crate::judge(history, kind, &other, &mut within_budget).ok()?.ruling;
-        (alternative != verdict.ruling).then(|| Assumption { initial: initial.clone(), nil_reads, flag, alternative })
+        let alternative = crate::judge(history, kind, &other, &mut within_budget).ok()?.verdict;
+        (alternative != verdict.verdict).then(|| Assumption { initial: initial.clone(), nil_reads, flag, alternative })
     })
 }

@@ -152,7 +152,7 @@ fn read_value(form: &Edn, place: Place, depth: u32) -> Result<Value, Complaint> 
         Edn::Nil => Value::Nil,
         Edn::Bool(boolean) => Value::Bool(*boolean),
         Edn::Int(number) => Value::Int(*number),
-        Edn::Key(name) => Value::Word(format!(":{name}").into()),
+        Edn::Key(name) => Value::Symbol(format!(":{name}").into()),
         Edn::Str(text) => Value::text(text),
         Edn::Vector(items) | Edn::List(items) => Value::List(items.iter().map(inside).collect::<Result<_, _>>()?),
         Edn::Set(items) => Value::List(items.iter().map(inside).collect::<Result<_, _>>()?),
@@ -162,7 +162,7 @@ fn read_value(form: &Edn, place: Place, depth: u32) -> Result<Value, Complaint> 
             Value::map(pairs?)
         }
         Edn::Tagged(_, form) => inside(form)?,
-        other => Value::Word(other.to_string().into()),
+        other => Value::Symbol(other.to_string().into()),
     })
 }
 

@@ -10,7 +10,7 @@ use checkers::models;
 use checkers::value::Value;
 
 use crate::transaction::{is_transaction, micro_operation};
-use crate::{Format, History, ModelKind, Premises};
+use crate::{Assumptions, Format, History, ModelKind};
 
 const ZERO: Value = Value::Int(0);
 /// The key of the only register in a history without keys.
@@ -26,8 +26,8 @@ pub enum NilReads {
 }
 
 impl NilReads {
-    pub fn of(premises: &Premises) -> NilReads {
-        if premises.nil_says_nothing { NilReads::Unknown } else { NilReads::Empty }
+    pub fn of(premises: &Assumptions) -> NilReads {
+        if premises.ignores_nil_reads { NilReads::Unknown } else { NilReads::Empty }
     }
 
     /// The value of `--nil-reads`.
@@ -50,10 +50,10 @@ pub(crate) fn is_register(kind: ModelKind) -> bool {
     matches!(kind, ModelKind::Register | ModelKind::CasRegister | ModelKind::MultiRegister)
 }
 
-pub(crate) fn premises(format: Format, kind: ModelKind, overrides: &Overrides, history: &History) -> Premises {
+pub(crate) fn premises(format: Format, kind: ModelKind, overrides: &Overrides, history: &History) -> Assumptions {
     let Overrides { initial, nil_reads } = overrides;
     if !is_register(kind) {
-        return Premises { initial: initial.clone(), ..Premises::default() };
+        return Assumptions { initial: initial.clone(), ..Assumptions::default() };
     }
     let evidence = evidence(history);
     let is_knossos = match (nil_reads, initial, evidence) {
@@ -71,7 +71,7 @@ pub(crate) fn premises(format: Format, kind: ModelKind, overrides: &Overrides, h
         _ => Value::Nil,
     };
     let initial = initial.as_ref().map(|given| per_key(given, &default, history).unwrap_or_else(|| given.clone()));
-    Premises { initial: Some(initial.unwrap_or(default)), nil_says_nothing: is_knossos, is_reentrant: false }
+    Assumptions { initial: Some(initial.unwrap_or(default)), ignores_nil_reads: is_knossos, is_reentrant: false }
 }
 
 /// An operation that reveals the initial value.

@@ -215,7 +215,7 @@ pub(super) fn value(json: &Json, place: Place) -> Result<Value, Complaint> {
             // Some tools write 50 as 50.0.
             let integer = || number.as_f64().filter(|number| number.fract() == 0.0 && number.abs() < MAX_EXACT_INTEGER);
             let integer = number.as_i64().or_else(|| integer().map(|number| number as i64));
-            integer.map_or_else(|| Value::Word(number.to_string().into()), Value::Int)
+            integer.map_or_else(|| Value::Symbol(number.to_string().into()), Value::Int)
         }
         Json::String(text) => Value::text(text),
         Json::Array(items) => Value::list(items.iter().map(|item| value(item, place)).collect::<Result<Vec<_>, _>>()?),

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use checkers::models::{self, Property};
-use checkers::verdict::{Conflict, Verdict};
+use checkers::models::{self, ConsistencyModel};
+use checkers::report::{CheckReport, Conflict};
 use sim::Time;
 use text::{Text, text};
 use worker_api::frame::{Outcome, Position};
@@ -22,7 +22,7 @@ const PROGRESS_INTERVAL_MICROS: u64 = 200_000;
 pub struct CheckReport {
     pub parsed: ParsedHistory,
     pub kind: ModelKind,
-    pub verdict: Verdict,
+    pub verdict: CheckReport,
     /// The operations that certainly conflict with the one that cannot be linearized.
     pub conflict: Option<Conflict>,
     /// Set if the verdict depends on an inferred initial value or meaning of nil.
@@ -73,7 +73,7 @@ pub fn check(
     let operations = history.operations.len() as u32;
     let verdict = crate::judge(history, kind, &premises, &mut |explored| keep_going(operations, explored))?;
     let mut keep_going = |more| keep_going(operations, verdict.explored + more);
-    let illegal = verdict.illegal.as_ref();
+    let illegal = verdict.violation.as_ref();
     let conflict = illegal.and_then(|illegal| models::conflict(history, kind, &premises, illegal, &mut keep_going));
     let assumption = assumption::decisive(&parsed, kind, &overrides, &premises, &verdict, &mut keep_going);
     let notes = notes(history, kind, &overrides, &premises, &verdict, assumption.as_ref());
@@ -104,8 +104,10 @@ pub fn judge(recording: Recording, clock: &dyn Fn() -> u64, send: &mut dyn FnMut
     let CheckReport { parsed: ParsedHistory { history, faults, format }, kind, verdict, conflict, notes, .. } = report;
     // A history need not have timestamps, so its time axis counts events.
     let end = |prefix: u32| Some(event_position(prefix.saturating_sub(1)));
-    let judgement =
-        Judgement { conflict, ..Judgement::of(verdict, kind, Property::Linearizable, end, |operation| operation) };
+    let judgement = Judgement {
+        conflict,
+        ..Judgement::of(verdict, kind, ConsistencyModel::Linearizable, end, |operation| operation)
+    };
     let faults = faults.into_iter().map(fault_bar).collect();
     let hearing = Hearing { judgement: Some(judgement), faults, ..history_view(&history) };
     let initial = crate::default_initial(format, kind, &history).map(|value| value.to_string()).unwrap_or_default();
@@ -195,8 +197,8 @@ mod tests {
         let terms = Terms { model: Some(model.to_owned()), format: None, initial: initial.map(str::to_owned) };
         let text = history(lines);
         let report = examine(&text, &terms, &mut |_, _| true).unwrap_or_else(|problem| panic!("{problem:?}\n{text}"));
-        assert!(report.verdict.illegal.is_some(), "{text}");
-        let says = report.conflict.map(|conflict| conflict.says).unwrap_or_default();
+        assert!(report.verdict.violation.is_some(), "{text}");
+        let says = report.conflict.map(|conflict| conflict.messages).unwrap_or_default();
         let chinese = Catalog::parse(include_str!("../checkers/chinese.txt"));
         for says in &says {
             let translation = says.translate(&chinese);

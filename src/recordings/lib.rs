@@ -45,13 +45,13 @@ use std::borrow::Cow;
 
 use checkers::history::{Complaint, Entry};
 pub use checkers::history::{History, Operation, Outcome as Recorded};
+pub use checkers::models::Assumptions;
 pub use checkers::models::ModelKind;
 /// The name under which [`ModelKind`] was first released.
 pub use checkers::models::ModelKind as Kind;
-pub use checkers::models::Premises;
-use checkers::models::{self, Property};
+use checkers::models::{self, ConsistencyModel};
+pub use checkers::report::{CheckReport, Conflict, HistoryViolation, Verdict};
 pub use checkers::value::Value;
-pub use checkers::verdict::{Conflict, Illegal, Ruling, Verdict};
 use worker_api::Problem;
 pub use worker_api::hearing::Format;
 use worker_api::hearing::Terms;
@@ -151,7 +151,7 @@ pub fn read(text: &str, format: Option<Format>) -> Result<ParsedHistory, Problem
 }
 
 /// Returns the assumptions for [`judge`]: `initial` if it is given, and otherwise those inferred from the history.
-pub fn premises(format: Format, kind: ModelKind, initial: Option<Value>, history: &History) -> Premises {
+pub fn premises(format: Format, kind: ModelKind, initial: Option<Value>, history: &History) -> Assumptions {
     initial::premises(format, kind, &Overrides { initial, nil_reads: None }, history)
 }
 
@@ -163,10 +163,10 @@ pub fn premises(format: Format, kind: ModelKind, initial: Option<Value>, history
 pub fn judge(
     history: &History,
     kind: ModelKind,
-    premises: &Premises,
+    premises: &Assumptions,
     keep_going: &mut dyn FnMut(u64) -> bool,
-) -> Result<Verdict, Problem> {
-    models::judge(history, kind, premises, Property::Linearizable, keep_going).map_err(problem)
+) -> Result<CheckReport, Problem> {
+    models::judge(history, kind, premises, ConsistencyModel::Linearizable, keep_going).map_err(problem)
 }
 
 /// Looks up the model and the format by name.
@@ -174,10 +174,9 @@ pub fn judge(
 /// # Errors
 /// There is no such model or format.
 pub fn resolve_names(terms: &Terms) -> Result<(Option<ModelKind>, Option<Format>), Problem> {
-    let kind = terms
-        .model
-        .as_deref()
-        .map(|name| ModelKind::named(name).ok_or_else(|| Problem::new(text!("unknown model `{name}`"), model_hint())));
+    let kind = terms.model.as_deref().map(|name| {
+        ModelKind::from_name(name).ok_or_else(|| Problem::new(text!("unknown model `{name}`"), model_hint()))
+    });
     let format = terms.format.as_deref().map(|name| {
         let format = Format::ALL.into_iter().find(|format| format.name() == name);
         format.ok_or_else(|| Problem::new(text!("unknown format `{name}`"), format_hint()))
@@ -225,7 +224,7 @@ pub fn parse_initial(text: &str, kind: ModelKind) -> Result<Value, Problem> {
         _ => {}
     }
     // Checking an empty history lets the model validate the value.
-    let premises = Premises { initial: Some(value.clone()), ..Premises::default() };
+    let premises = Assumptions { initial: Some(value.clone()), ..Assumptions::default() };
     let empty = judge(&History::default(), kind, &premises, &mut |_| true);
     empty.map_err(|Problem { message, hint, .. }| invalid(message, hint))?;
     Ok(value)

@@ -1,18 +1,18 @@
 //! Notes that accompany a verdict: the assumptions behind it, and warnings that it is vacuous.
 
 use checkers::history::Outcome;
-use checkers::verdict::Verdict;
+use checkers::report::CheckReport;
 use text::{Text, text};
 
 use crate::initial::{self, NilReads, Overrides};
-use crate::{Assumption, History, ModelKind, Premises};
+use crate::{Assumption, Assumptions, History, ModelKind};
 
 pub(crate) fn notes(
     history: &History,
     kind: ModelKind,
     overrides: &Overrides,
-    premises: &Premises,
-    verdict: &Verdict,
+    premises: &Assumptions,
+    verdict: &CheckReport,
     assumption: Option<&Assumption>,
 ) -> Vec<Text> {
     let mut notes: Vec<Text> = assumption.map(Assumption::note).into_iter().collect();
@@ -41,7 +41,7 @@ fn vacuity_warning(history: &History, kind: ModelKind) -> Option<&'static str> {
 }
 
 /// Names the convention for registers, if any operation observes the initial value or reads nil.
-fn inferred_convention(history: &History, kind: ModelKind, premises: &Premises) -> Option<Text> {
+fn inferred_convention(history: &History, kind: ModelKind, premises: &Assumptions) -> Option<Text> {
     if !initial::is_register(kind) || !initial::has_nil_read(history) && initial::evidence(history).is_none() {
         return None;
     }
@@ -57,11 +57,11 @@ fn inferred_convention(history: &History, kind: ModelKind, premises: &Premises) 
 }
 
 /// Suggests `--initial` if the illegal operation read a value that was never written.
-fn initial_value_hint(history: &History, kind: ModelKind, verdict: &Verdict) -> Option<Text> {
+fn initial_value_hint(history: &History, kind: ModelKind, verdict: &CheckReport) -> Option<Text> {
     if !initial::is_register(kind) && kind != ModelKind::KeyValue {
         return None;
     }
-    let operation = &history.operations[verdict.illegal.as_ref()?.operation as usize];
+    let operation = &history.operations[verdict.violation.as_ref()?.operation as usize];
     let before = initial::suggestion(history, operation)?;
     Some(text!("the value read was never written; if it is the initial value, pass --initial '{before}'"))
 }

@@ -7,7 +7,7 @@ use worker_api::hearing::Terms;
 
 use crate::judging::{CheckReport, check};
 use crate::{
-    Format, History, ModelKind, NilReads, Recorded, Ruling, Value, decoded, default_initial, parse_initial, read,
+    Format, History, ModelKind, NilReads, Recorded, Value, Verdict, decoded, default_initial, parse_initial, read,
     resolve_names,
 };
 
@@ -45,7 +45,7 @@ fn a_lost_write_is_found_in_every_format() {
     for operations in ["write 4; read nil", "write [0 4]; read [0 nil]", "write 4; cas [4 5]; read nil"] {
         for format in [Format::JepsenEdn, Format::JepsenLog, Format::JsonLines] {
             let report = report(&sequential(operations, format), None, None, None);
-            assert_eq!(report.verdict.ruling, Ruling::Violated, "{operations} as {format:?}");
+            assert_eq!(report.verdict.verdict, Verdict::Violated, "{operations} as {format:?}");
         }
     }
 }
@@ -53,7 +53,7 @@ fn a_lost_write_is_found_in_every_format() {
 #[test]
 fn a_verdict_that_depends_on_the_convention_names_the_flag() {
     use NilReads::{Empty, Unknown};
-    use Ruling::{Holds, Violated};
+    use Verdict::{Holds, Violated};
     for (operations, initial, nil_reads, ruling, flag) in [
         ("write 4; read nil", None, None, Violated, Some("--nil-reads unknown")),
         ("write 4; read nil", None, Some(Unknown), Holds, None),
@@ -72,7 +72,7 @@ fn a_verdict_that_depends_on_the_convention_names_the_flag() {
     ] {
         let report = report(&sequential(operations, Format::JepsenEdn), None, initial, nil_reads);
         let found = report.assumption.as_ref().map(|assumption| assumption.flag.as_str());
-        assert_eq!((report.verdict.ruling, found), (ruling, flag), "{operations}, {initial:?}, {nil_reads:?}");
+        assert_eq!((report.verdict.verdict, found), (ruling, flag), "{operations}, {initial:?}, {nil_reads:?}");
         assert!(flag.is_none_or(|flag| report.notes[0].contains(flag)), "{:?}", report.notes);
     }
 }
@@ -87,14 +87,14 @@ fn a_list_of_micro_operations_is_a_transaction() {
         (Format::JsonLines, r#""f": "txn", "#, ""),
     ];
     for (operations, kind, ruling) in [
-        (r#"txn [["w" 1 8] ["w" 2 9]]; txn [["r" 2 9]]"#, ModelKind::MultiRegister, Ruling::Holds),
-        (r#"txn [["w" 1 8] ["w" 2 9]]; txn [["r" 2 8]]"#, ModelKind::MultiRegister, Ruling::Violated),
-        (r#"txn [["append" 1 8]]; txn [["r" 1 [8]]]"#, ModelKind::ListAppend, Ruling::Holds),
+        (r#"txn [["w" 1 8] ["w" 2 9]]; txn [["r" 2 9]]"#, ModelKind::MultiRegister, Verdict::Holds),
+        (r#"txn [["w" 1 8] ["w" 2 9]]; txn [["r" 2 8]]"#, ModelKind::MultiRegister, Verdict::Violated),
+        (r#"txn [["append" 1 8]]; txn [["r" 1 [8]]]"#, ModelKind::ListAppend, Verdict::Holds),
     ] {
         for (format, function, replacement) in spellings {
             let text = sequential(operations, format).replace(function, replacement);
             let report = report(&text, None, None, None);
-            assert_eq!((report.kind, report.verdict.ruling), (kind, ruling), "{text}");
+            assert_eq!((report.kind, report.verdict.verdict), (kind, ruling), "{text}");
         }
     }
     for text in ["{:process 0, :type :invoke, :value [1 2]}", "0 :invoke nil [1 2]"] {
@@ -111,7 +111,7 @@ fn a_history_of_only_faults_passes_with_a_warning() {
     ] {
         for model in ModelKind::ALL.map(|kind| Some(kind.name())).into_iter().chain([None]) {
             let report = report(text, model, None, None);
-            assert_eq!((report.verdict.ruling, report.parsed.faults.len()), (Ruling::Holds, 1), "{text} {model:?}");
+            assert_eq!((report.verdict.verdict, report.parsed.faults.len()), (Verdict::Holds, 1), "{text} {model:?}");
             assert!(matches!(&report.notes[..], [note] if note.contains("no client operation")), "{:?}", report.notes);
         }
     }

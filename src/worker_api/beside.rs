@@ -1,6 +1,6 @@
 //! Runs beside each other: what is asked about two of them, or about all stores under one partition, and what comes of it.
 
-use checker_types::Ruling;
+use checker_types::Verdict;
 use describe::{Span, Time};
 use serde::{Deserialize, Serialize};
 use text::Text;
@@ -152,14 +152,14 @@ pub struct Served {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Judged {
-    pub ruling: Ruling,
+    pub ruling: Verdict,
     /// The operation that no order explains: who asked what, and got which answer.
     pub against: Option<String>,
 }
 
 impl Default for Judged {
     fn default() -> Judged {
-        Judged { ruling: Ruling::Unknown, against: None }
+        Judged { ruling: Verdict::Unknown, against: None }
     }
 }
 

@@ -1,12 +1,12 @@
 //! A history and what a judge makes of it, as plain data to be drawn: who asked what and when, what came back, and in
 //! which orders that makes sense.
 
+use checker_types::CheckReport;
+pub use checker_types::ConsistencyModel;
 use checker_types::EventNumber;
 use checker_types::ModelKind;
-pub use checker_types::Property;
-pub use checker_types::Ruling;
-use checker_types::Verdict;
-pub use checker_types::{Anomaly, Conflict, Step};
+pub use checker_types::Verdict;
+pub use checker_types::{Anomaly, AnomalyStep, Conflict};
 use serde::{Deserialize, Serialize};
 use sim::NodeId;
 use text::Text;
@@ -55,10 +55,10 @@ pub struct Told {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Judgement {
-    pub property: Property,
+    pub property: ConsistencyModel,
     /// The machine that clients believe to be talking to.
     pub model: String,
-    pub ruling: Ruling,
+    pub ruling: Verdict,
     /// Configurations tried.
     pub explored: u64,
     /// Orders that explain what they have, by the places of operations: of each part that holds a whole one, and of what
@@ -85,13 +85,13 @@ impl Judgement {
     /// A verdict in the places and times of what is drawn: `end` says when a prefix ends, `place` which operation it is
     /// that the judge calls by a number.
     pub fn of(
-        verdict: Verdict,
+        verdict: CheckReport,
         model: ModelKind,
-        property: Property,
+        property: ConsistencyModel,
         end: impl Fn(EventNumber) -> Option<Position>,
         place: impl Fn(u32) -> u32,
     ) -> Judgement {
-        let illegal = verdict.illegal.as_ref();
+        let illegal = verdict.violation.as_ref();
         let broken =
             illegal.and_then(|illegal| Some(Broken { operation: place(illegal.operation), at: end(illegal.prefix)? }));
         let mut anomaly = illegal.and_then(|illegal| illegal.anomaly.clone());
@@ -99,14 +99,14 @@ impl Judgement {
             .iter_mut()
             .flat_map(|anomaly| &mut anomaly.steps)
             .for_each(|step| step.operation = place(step.operation));
-        let mut orders = verdict.illegal.map(|illegal| illegal.partial).unwrap_or_default();
+        let mut orders = verdict.violation.map(|illegal| illegal.partial_orders).unwrap_or_default();
         orders.retain(|order| !order.is_empty());
         let nearest = orders.len() as u32;
         orders.extend(verdict.orders);
         Judgement {
             property,
             model: model.name().to_owned(),
-            ruling: verdict.ruling,
+            ruling: verdict.verdict,
             explored: verdict.explored,
             orders: orders.into_iter().map(|order| order.into_iter().map(&place).collect()).collect(),
             nearest,

@@ -9,7 +9,7 @@ use catalogue::SYSTEMS;
 use lab::session::Session;
 use recordings::judging;
 use worker_api::frame::Outcome;
-use worker_api::hearing::{Hearing, Judged, Judgement, Recording, Ruling, Terms};
+use worker_api::hearing::{Hearing, Judged, Judgement, Recording, Terms, Verdict};
 use worker_api::{Problem, Reply, Request, Source};
 
 /// A scenario, known to its end.
@@ -55,7 +55,7 @@ fn a_lost_write_makes_a_read_that_cannot_be_placed() {
     assert_eq!(words(&hearing), ["c1 put x 1 Done ok", "c2 get x Done not found"]);
     let judgement = hearing.judgement.as_ref().expect("clients are promised something");
     is_sound(&hearing, judgement);
-    assert_eq!((judgement.ruling, &*judgement.model), (Ruling::Violated, "key-value"));
+    assert_eq!((judgement.ruling, &*judgement.model), (Verdict::Violated, "key-value"));
     let broken = judgement.broken.expect("it is broken");
     assert_eq!((broken.operation, Some(broken.at)), (1, hearing.operations[1].ended));
     assert_eq!(judgement.orders, [[0]]);
@@ -72,7 +72,7 @@ fn what_holds_has_an_order_of_all_that_was_answered() {
     let hearing = hear(&mut session);
     let judgement = hearing.judgement.as_ref().expect("clients are promised something");
     is_sound(&hearing, judgement);
-    assert_eq!((judgement.ruling, judgement.broken, judgement.nearest), (Ruling::Holds, None, 0));
+    assert_eq!((judgement.ruling, judgement.broken, judgement.nearest), (Verdict::Holds, None, 0));
     // A sync tells nothing of what is stored.
     let tells = |told: &worker_api::hearing::Told| told.outcome == Outcome::Done && told.asked != "sync";
     for (told, operation) in hearing.operations.iter().zip(0..).filter(|(told, _)| tells(told)) {
@@ -101,12 +101,12 @@ fn the_threads_of_a_machine_have_rows_of_their_own() {
     assert!(hearing.rows.iter().all(|row| row.node == hearing.rows[0].node));
     let judgement = hearing.judgement.as_ref().expect("threads are promised something");
     is_sound(&hearing, judgement);
-    assert_eq!((judgement.ruling, &*judgement.model), (Ruling::Violated, "mutex"));
+    assert_eq!((judgement.ruling, &*judgement.model), (Verdict::Violated, "mutex"));
     assert_eq!(judgement.broken.expect("it is broken").operation, 1);
 
     let hearing = hear(&mut open("mutex", "first_come"));
     let judgement = hearing.judgement.as_ref().expect("threads are promised something");
-    assert_eq!(judgement.ruling, Ruling::Holds);
+    assert_eq!(judgement.ruling, Verdict::Holds);
     let waits = hearing.operations.iter().filter(|told| told.ended.is_some_and(|ended| ended.time > told.called.time));
     assert!(waits.count() > 1);
     let overlap = |one: &worker_api::hearing::Told, other: &worker_api::hearing::Told| {
@@ -172,12 +172,12 @@ fn judge_by(text: String, terms: Terms, microseconds: u64) -> (Result<Judged, Pr
 #[test]
 fn recordings_are_judged_as_their_functions_say() {
     for (name, format, model, ruling) in [
-        ("knossos/cas-register-bad-cas-failure.edn", "jepsen-edn", "cas-register", Ruling::Violated),
-        ("knossos/cas-register-good-memstress3-0.edn", "jepsen-edn", "cas-register", Ruling::Holds),
-        ("knossos/mutex-bad-etcd.edn", "jepsen-edn", "mutex", Ruling::Violated),
-        ("porcupine/c01-ok.txt", "porcupine-kv", "key-value", Ruling::Holds),
-        ("porcupine/c10-bad.txt", "porcupine-kv", "key-value", Ruling::Violated),
-        ("porcupine/etcd_000.log", "jepsen-log", "cas-register", Ruling::Violated),
+        ("knossos/cas-register-bad-cas-failure.edn", "jepsen-edn", "cas-register", Verdict::Violated),
+        ("knossos/cas-register-good-memstress3-0.edn", "jepsen-edn", "cas-register", Verdict::Holds),
+        ("knossos/mutex-bad-etcd.edn", "jepsen-edn", "mutex", Verdict::Violated),
+        ("porcupine/c01-ok.txt", "porcupine-kv", "key-value", Verdict::Holds),
+        ("porcupine/c10-bad.txt", "porcupine-kv", "key-value", Verdict::Violated),
+        ("porcupine/etcd_000.log", "jepsen-log", "cas-register", Verdict::Violated),
     ] {
         let judged = judge(sample(name), None, 0).0.unwrap_or_else(|problem| panic!("{name}: {problem:?}"));
         let hearing = &judged.hearing;
@@ -206,9 +206,9 @@ fn format_and_initial_value_can_be_said() {
     let usual = judge(None, None).expect("it is a history");
     assert_eq!((usual.format.as_str(), usual.initial.as_str()), ("jepsen-edn", "nil"));
     assert_eq!(judge(Some("jepsen-edn"), None), Ok(usual.clone()));
-    assert_eq!(ruling(usual), Some(Ruling::Violated));
-    assert_eq!(judge(None, Some(" 3 ")).map(ruling), Ok(Some(Ruling::Holds)));
-    assert_eq!(judge(None, Some("nil")).map(ruling), Ok(Some(Ruling::Violated)));
+    assert_eq!(ruling(usual), Some(Verdict::Violated));
+    assert_eq!(judge(None, Some(" 3 ")).map(ruling), Ok(Some(Verdict::Holds)));
+    assert_eq!(judge(None, Some("nil")).map(ruling), Ok(Some(Verdict::Violated)));
     for (format, initial, line, column, says) in [
         (None, Some("[1 2x]"), 1, 4, "invalid initial value: invalid number"),
         (Some("jsonl"), None, 1, 2, "invalid JSON"),
@@ -252,7 +252,7 @@ fn what_takes_long_says_how_far_it_is_and_gives_up() {
     // Whenever the judge asks the clock, a quarter of a second has passed.
     let (answer, told) = judge(hard(), None, 250_000);
     let judgement = answer.expect("it can be read").hearing.judgement.expect("it was judged");
-    assert_eq!((judgement.ruling, judgement.broken), (Ruling::Unknown, None));
+    assert_eq!((judgement.ruling, judgement.broken), (Verdict::Unknown, None));
     let explored: Vec<u64> = told
         .iter()
         .map(|reply| match reply {

@@ -1,7 +1,7 @@
 //! What docs/library.md shows: engines and judges in the tests of others.
 
 use engine::{script::Script, system::Keep};
-use recordings::{Kind, Ruling};
+use recordings::{Kind, Verdict};
 
 #[test]
 fn our_register_is_linearizable() {
@@ -14,7 +14,7 @@ fn our_register_is_linearizable() {
     let account = recordings::read(recorded, None).expect("it is a history");
     let premises = recordings::premises(account.format, Kind::Register, None, &account.history);
     let verdict = recordings::judge(&account.history, Kind::Register, &premises, &mut |_| true).expect("understood");
-    assert_eq!(verdict.ruling, Ruling::Holds);
+    assert_eq!(verdict.verdict, Verdict::Holds);
 }
 
 #[test]

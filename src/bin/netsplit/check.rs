@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use clap::{Args, ValueEnum};
 use recordings::judging::CheckReport;
-use recordings::{Conflict, Fault, History, Illegal, NilReads, ParsedHistory, Ruling};
+use recordings::{Conflict, Fault, History, HistoryViolation, NilReads, ParsedHistory, Verdict};
 use serde_json::{Value as Json, json};
 use worker_api::hearing::Terms;
 
@@ -77,15 +77,15 @@ pub fn check(args: &CheckArgs) -> Result<ExitCode, BadInput> {
     let CheckReport { parsed: ParsedHistory { history, faults, format }, kind, verdict, conflict, assumption, notes } =
         report;
     let seconds = start.elapsed().as_secs_f64();
-    let (label, style) = match verdict.ruling {
-        Ruling::Holds => ("linearizable", GOOD),
-        Ruling::Violated => ("not linearizable", BAD),
-        Ruling::Unknown => ("unknown", UNDECIDED),
+    let (label, style) = match verdict.verdict {
+        Verdict::Holds => ("linearizable", GOOD),
+        Verdict::Violated => ("not linearizable", BAD),
+        Verdict::Unknown => ("unknown", UNDECIDED),
     };
     if args.json {
-        let first = verdict.illegal.as_ref().map(|illegal| first_illegal(&history, illegal));
+        let first = verdict.violation.as_ref().map(|illegal| first_illegal(&history, illegal));
         let operations = history.operations.len();
-        let conflict = conflict.map(|conflict| json!({"says": conflict.says, "operations": conflict.operations}));
+        let conflict = conflict.map(|conflict| json!({"says": conflict.messages, "operations": conflict.operations}));
         let assumption = assumption.map(|assumption| {
             let (initial, nil_reads) = (assumption.initial.to_string(), assumption.nil_reads.name());
             json!({"initial": initial, "nil_reads": nil_reads, "flag": assumption.flag, "says": assumption.clause()})
@@ -105,15 +105,15 @@ pub fn check(args: &CheckArgs) -> Result<ExitCode, BadInput> {
             format.name(),
             verdict.explored
         ));
-        if let Some(illegal) = &verdict.illegal {
+        if let Some(illegal) = &verdict.violation {
             print(&explain_violation(&history, illegal, conflict.as_ref(), &faults));
         }
         notes.iter().for_each(|note| print(&format!("{note}\n")));
     }
-    Ok(match verdict.ruling {
-        Ruling::Holds => ExitCode::SUCCESS,
-        Ruling::Violated => ExitCode::FAILURE,
-        Ruling::Unknown => ExitCode::from(EXIT_UNKNOWN),
+    Ok(match verdict.verdict {
+        Verdict::Holds => ExitCode::SUCCESS,
+        Verdict::Violated => ExitCode::FAILURE,
+        Verdict::Unknown => ExitCode::from(EXIT_UNKNOWN),
     })
 }
 
@@ -133,11 +133,11 @@ fn read_bytes(file: &str) -> Result<Vec<u8>, BadInput> {
     Ok(bytes)
 }
 
-fn first_illegal(history: &History, illegal: &Illegal) -> Json {
+fn first_illegal(history: &History, illegal: &HistoryViolation) -> Json {
     let operation = &history.operations[illegal.operation as usize];
     let anomaly = illegal.anomaly.as_ref().map(|anomaly| {
         let operations: Vec<u32> = anomaly.steps.iter().map(|step| step.operation).collect();
-        let says: Vec<&str> = anomaly.steps.iter().map(|step| &*step.says).collect();
+        let says: Vec<&str> = anomaly.steps.iter().map(|step| &*step.description).collect();
         json!({"name": anomaly.name, "operations": operations, "says": says})
     });
     json!({
@@ -147,7 +147,7 @@ fn first_illegal(history: &History, illegal: &Illegal) -> Json {
         "process": operation.process.to_string(),
         "says": operation.to_string(),
         "events": illegal.prefix,
-        "longest_partial": illegal.partial.first(),
+        "longest_partial": illegal.partial_orders.first(),
         "anomaly": anomaly,
     })
 }
@@ -155,14 +155,19 @@ fn first_illegal(history: &History, illegal: &Illegal) -> Json {
 /// The number of operations shown of the longest linearization.
 const SHOWN_OPERATIONS: usize = 8;
 
-fn explain_violation(history: &History, illegal: &Illegal, conflict: Option<&Conflict>, faults: &[Fault]) -> String {
+fn explain_violation(
+    history: &History,
+    illegal: &HistoryViolation,
+    conflict: Option<&Conflict>,
+    faults: &[Fault],
+) -> String {
     let describe = |index: u32| {
         let operation = &history.operations[index as usize];
         format!("{}, {operation}\n", operation.place)
     };
     let mut text = format!("cannot linearize {}", describe(illegal.operation));
     if let Some(conflict) = conflict {
-        conflict.says.iter().for_each(|says| text += &format!("{says}\n"));
+        conflict.messages.iter().for_each(|says| text += &format!("{says}\n"));
     }
     let shortest = if illegal.is_shortest { " (the shortest such prefix)" } else { "" };
     text += &format!("the first {} calls and returns are not linearizable{shortest}\n", illegal.prefix);
@@ -174,10 +179,10 @@ fn explain_violation(history: &History, illegal: &Illegal, conflict: Option<&Con
     if let Some(anomaly) = &illegal.anomaly {
         text += &format!("{}:\n", anomaly.name);
         for step in &anomaly.steps {
-            text += &format!("  {}    {}\n", describe(step.operation), step.says);
+            text += &format!("  {}    {}\n", describe(step.operation), step.description);
         }
     }
-    if let Some(longest) = illegal.partial.first() {
+    if let Some(longest) = illegal.partial_orders.first() {
         let hidden = longest.len().saturating_sub(SHOWN_OPERATIONS);
         text += &format!("the longest linearization without it has {} operations", longest.len());
         text += if hidden > 0 { ", ending with\n" } else { "\n" };

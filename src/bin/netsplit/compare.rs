@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use sim::Time;
 use worker_api::beside::{self, Account, CallsParted, Difference, End, Happened, Measured, Reads, SideAccount};
 use worker_api::frame::Outcome;
-use worker_api::hearing::Ruling;
+use worker_api::hearing::Verdict;
 
 use crate::error::BadInput;
 use crate::millis;
@@ -230,9 +230,9 @@ fn stores_table(results: &[Measured]) -> String {
             agreed.map_or_else(|| "not yet".to_owned(), |span| span.to_string()),
             latency.map(|took| took.map_or_else(|| "-".to_owned(), |took| took.to_string())).join(", "),
             match measured.judged.ruling {
-                Ruling::Holds => styled(GOOD, "yes"),
-                Ruling::Violated => styled(BAD, "no"),
-                Ruling::Unknown => styled(UNDECIDED, "unknown"),
+                Verdict::Holds => styled(GOOD, "yes"),
+                Verdict::Violated => styled(BAD, "no"),
+                Verdict::Unknown => styled(UNDECIDED, "unknown"),
             },
         ]);
     }
@@ -259,7 +259,7 @@ fn store_json(measured: &Measured) -> Value {
         "manner": manner,
         "larger_side": larger,
         "smaller_side": smaller,
-        "linearizable": match judged.ruling { Ruling::Holds => Some(true), Ruling::Violated => Some(false), Ruling::Unknown => None },
+        "linearizable": match judged.ruling { Verdict::Holds => Some(true), Verdict::Violated => Some(false), Verdict::Unknown => None },
         "against": judged.against,
         "lost": lost.0,
         "acknowledged": lost.1,

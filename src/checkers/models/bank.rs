@@ -11,7 +11,7 @@ use super::conflict::Cells;
 use super::following::Reads;
 use super::multi_register::{self, Part};
 use super::sums;
-use super::{Premises, Seen, parts};
+use super::{Assumptions, Seen, parts};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Op {
@@ -164,11 +164,11 @@ impl Reads for Accounts {
     }
 }
 
-pub(super) fn case(history: &History, premises: &Premises) -> Result<Case<Accounts>, Complaint> {
+pub(super) fn case(history: &History, premises: &Assumptions) -> Result<Case<Accounts>, Complaint> {
     Ok(Case { model: model(premises)?, parts: parts(history, |seen| Ok(read(seen)?.map(|op| ((), op))))? })
 }
 
-pub(super) fn model(premises: &Premises) -> Result<Accounts, Complaint> {
+pub(super) fn model(premises: &Assumptions) -> Result<Accounts, Complaint> {
     let initial = match &premises.initial {
         None | Some(Value::Nil) => Ledger::unknown(),
         Some(value) => Ledger::new(balances(value).ok_or_else(|| {
@@ -302,14 +302,14 @@ mod tests {
     fn what_balances_tell_is_what_a_search_finds() {
         use crate::linearizability;
         use crate::model::explains;
-        use crate::verdict::Ruling;
+        use crate::report::Verdict;
 
         let (mut legal, mut illegal, mut told) = (0, 0, 0);
         for seed in 0..3_000 {
             let known = Ledger::new((0..3).map(|account| (Value::Int(account), 6)));
             let initial = if seed % 2 == 0 { known } else { Ledger::unknown() };
             let case = Case { model: Accounts { initial }, parts: vec![history(seed, 4 + seed % 14, seed % 3 > 0)] };
-            let holds = linearizability::judge(&case, &mut |_| true).ruling == Ruling::Holds;
+            let holds = linearizability::judge(&case, &mut |_| true).verdict == Verdict::Holds;
             *(if holds { &mut legal } else { &mut illegal }) += 1;
             match sums::insight(&case.model, &case.parts[0], &mut || true) {
                 Some(Insight::Order(order)) => {

@@ -3,15 +3,15 @@
 use super::comparing;
 use super::following::{Follow, Following};
 use super::{
-    ModelKind, Premises, Property, bank, fenced_lock, key_value, list_append, multi_register, mutex, queue, register,
-    rule, set, shortest_prefix, versioned,
+    Assumptions, ConsistencyModel, ModelKind, bank, fenced_lock, key_value, list_append, multi_register, mutex, queue,
+    register, rule, set, shortest_prefix, versioned,
 };
 use crate::history::{Complaint, History};
 use crate::linearizability::KeepGoing;
-use crate::verdict::Verdict;
+use crate::report::CheckReport;
 
-pub(super) type Judge = fn(&History, &Premises, Property, KeepGoing) -> Result<Verdict, Complaint>;
-type Compare = fn(&History, &Premises, KeepGoing) -> Result<Verdict, Complaint>;
+pub(super) type Judge = fn(&History, &Assumptions, ConsistencyModel, KeepGoing) -> Result<CheckReport, Complaint>;
+type Compare = fn(&History, &Assumptions, KeepGoing) -> Result<CheckReport, Complaint>;
 
 /// The checker of one model. A program that gets its checkers from [`Checker::of`] in constants links only those.
 #[derive(Clone, Copy, Debug)]
@@ -25,7 +25,7 @@ struct Algorithms {
     search: Judge,
     /// Checks linearizability without a search.
     compare: Option<Compare>,
-    follow: fn(&Premises, Property) -> Option<Box<dyn Follow>>,
+    follow: fn(&Assumptions, ConsistencyModel) -> Option<Box<dyn Follow>>,
 }
 
 impl Checker {
@@ -44,41 +44,41 @@ impl Checker {
     pub fn check(
         &self,
         history: &History,
-        premises: &Premises,
-        property: Property,
+        premises: &Assumptions,
+        property: ConsistencyModel,
         keep_going: KeepGoing,
-    ) -> Result<Verdict, Complaint> {
+    ) -> Result<CheckReport, Complaint> {
         let Algorithms { search, compare, .. } = self.algorithms;
-        if let (Some(compare), Property::Linearizable) = (compare, property) {
+        if let (Some(compare), ConsistencyModel::Linearizable) = (compare, property) {
             return compare(history, premises, keep_going);
         }
         let verdict = search(history, premises, property, keep_going)?;
         // These use later responses, and so may stop before the prefix is illegal by itself.
         let looks_ahead =
             matches!(self.kind, ModelKind::MultiRegister | ModelKind::KeyValue | ModelKind::Queue | ModelKind::Bank);
-        if !looks_ahead || property != Property::Linearizable || verdict.illegal.is_none() {
+        if !looks_ahead || property != ConsistencyModel::Linearizable || verdict.violation.is_none() {
             return Ok(verdict);
         }
         shortest_prefix(history, search, premises, verdict, keep_going)
     }
 
     /// Returns an incremental checker for a growing history, or `None` if the model has none.
-    pub fn follow(&self, premises: &Premises, property: Property) -> Option<Box<dyn Follow>> {
+    pub fn follow(&self, premises: &Assumptions, property: ConsistencyModel) -> Option<Box<dyn Follow>> {
         (self.algorithms.follow)(premises, property)
     }
 }
 
-fn apart(property: Property) -> bool {
-    property == Property::Linearizable
+fn apart(property: ConsistencyModel) -> bool {
+    property == ConsistencyModel::Linearizable
 }
 
 fn one_register(
     history: &History,
-    premises: &Premises,
+    premises: &Assumptions,
     has_cas: bool,
-    property: Property,
+    property: ConsistencyModel,
     keep_going: KeepGoing,
-) -> Result<Verdict, Complaint> {
+) -> Result<CheckReport, Complaint> {
     match versioned::keyed(history) {
         Some(keyed) => Ok(rule(&versioned::case(history, keyed)?, property, keep_going)),
         None => Ok(rule(&register::case(history, premises, has_cas, apart(property))?, property, keep_going)),

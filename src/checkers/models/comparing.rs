@@ -1,23 +1,27 @@
 //! Queues without a search through what happened when: values that are put once each are compared, others are placed.
 
 use super::queue;
-use super::{PREFIX_TURN, Premises, returns};
+use super::{Assumptions, PREFIX_TURN, returns};
 use crate::fifo::{Act, Line, Stay};
 use crate::history::{Complaint, EventNumber, History};
 use crate::linearizability::{self, KeepGoing};
 use crate::model::Task;
 use crate::places::{self, Deed, End, ValueId};
-use crate::verdict::{Illegal, Ruling, Verdict};
+use crate::report::{CheckReport, HistoryViolation, Verdict};
 
-pub(super) fn judge(history: &History, premises: &Premises, keep_going: KeepGoing) -> Result<Verdict, Complaint> {
+pub(super) fn judge(
+    history: &History,
+    premises: &Assumptions,
+    keep_going: KeepGoing,
+) -> Result<CheckReport, Complaint> {
     let (end, explored) = order(history, premises, None, keep_going)?;
-    let mut verdict = Verdict { ruling: Ruling::Holds, explored, orders: Vec::new(), illegal: None };
+    let mut verdict = CheckReport { verdict: Verdict::Holds, explored, orders: Vec::new(), violation: None };
     match end {
         End::Order(order) => verdict.orders.push(order),
-        End::Stopped => verdict.ruling = Ruling::Unknown,
+        End::Stopped => verdict.verdict = Verdict::Unknown,
         End::None => {
-            verdict.ruling = Ruling::Violated;
-            verdict.illegal = Some(first_violation(history, premises, &mut |more| keep_going(explored + more))?);
+            verdict.verdict = Verdict::Violated;
+            verdict.violation = Some(first_violation(history, premises, &mut |more| keep_going(explored + more))?);
         }
     }
     Ok(verdict)
@@ -26,7 +30,7 @@ pub(super) fn judge(history: &History, premises: &Premises, keep_going: KeepGoin
 /// Whether some order explains a history, or all of it but an operation.
 fn order(
     history: &History,
-    premises: &Premises,
+    premises: &Assumptions,
     without: Option<u32>,
     keep_going: KeepGoing,
 ) -> Result<(End, u64), Complaint> {
@@ -82,7 +86,11 @@ fn matched(initial: &[ValueId], deeds: &[Task<Deed>]) -> Matching {
 }
 
 /// The shortest prefix that no order explains, as far as that can be told with a little effort.
-fn first_violation(history: &History, premises: &Premises, keep_going: KeepGoing) -> Result<Illegal, Complaint> {
+fn first_violation(
+    history: &History,
+    premises: &Assumptions,
+    keep_going: KeepGoing,
+) -> Result<HistoryViolation, Complaint> {
     let mut left = 2 * PREFIX_TURN;
     let mut order = |events: EventNumber, without: Option<u32>| {
         let mut effort = |tried| tried < left / 2 && keep_going(tried);
@@ -111,7 +119,7 @@ fn first_violation(history: &History, premises: &Premises, keep_going: KeepGoing
     {
         partial.insert(0, before);
     }
-    Ok(Illegal { operation, prefix, is_shortest, partial, anomaly: None })
+    Ok(HistoryViolation { operation, prefix, is_shortest, partial_orders: partial, anomaly: None })
 }
 
 #[cfg(test)]
@@ -139,8 +147,8 @@ mod tests {
             line(2, Phase::Ok, "dequeue", one()),
             line(1, Phase::Ok, "dequeue", one()),
         ]);
-        let verdict = judge(&history.expect("well formed"), &Premises::default(), &mut |_| true);
-        let illegal = verdict.expect("understood").illegal.expect("taken twice");
+        let verdict = judge(&history.expect("well formed"), &Assumptions::default(), &mut |_| true);
+        let illegal = verdict.expect("understood").violation.expect("taken twice");
         assert_eq!((illegal.operation, illegal.prefix, illegal.is_shortest), (1, 6, true));
     }
 }

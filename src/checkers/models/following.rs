@@ -6,7 +6,7 @@ use super::super::explanation::{Asked, Explanation};
 use super::super::history::{History, Outcome};
 use super::super::model::Model;
 use super::super::value::Value;
-use super::{Property, Seen};
+use super::{ConsistencyModel, Seen};
 
 /// Hears of each call and return in turn. As long as it can follow, one order explains the history; where it cannot,
 /// another order still may.
@@ -28,13 +28,13 @@ pub(super) trait Reads: Model {
 
 pub(super) struct Following<M: Model> {
     model: M,
-    property: Property,
+    property: ConsistencyModel,
     parts: BTreeMap<Value, Explanation<M>>,
     sessions: BTreeMap<Value, u32>,
 }
 
 impl<M: Reads> Following<M> {
-    pub(super) fn new(model: M, property: Property) -> Following<M> {
+    pub(super) fn new(model: M, property: ConsistencyModel) -> Following<M> {
         Following { model, property, parts: BTreeMap::new(), sessions: BTreeMap::new() }
     }
 
@@ -43,7 +43,7 @@ impl<M: Reads> Following<M> {
         let (part, op) = M::read(&Seen { operation, answered })?;
         let next = self.sessions.len() as u32;
         let session = *self.sessions.entry(operation.process.clone()).or_insert(next);
-        let part = if self.property == Property::Linearizable { part } else { Value::Nil };
+        let part = if self.property == ConsistencyModel::Linearizable { part } else { Value::Nil };
         Some((part, Asked { operation: index, session, op, called: operation.called }))
     }
 

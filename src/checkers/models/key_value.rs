@@ -16,7 +16,7 @@ use super::following::Reads;
 use super::narrowing::{Deed, narrow};
 use super::spelling::Spelling;
 use super::text::Text;
-use super::{Premises, Seen, parts};
+use super::{Assumptions, Seen, parts};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Op {
@@ -148,7 +148,7 @@ fn there(text: &Word) -> Value {
 
 const HINT: &str = "the key-value model supports get, put, append, delete and cas, each with a key";
 
-pub(super) fn case(history: &History, premises: &Premises, apart: bool) -> Result<Case<Store>, Complaint> {
+pub(super) fn case(history: &History, premises: &Assumptions, apart: bool) -> Result<Case<Store>, Complaint> {
     let plain = plain(premises);
     let mut parts = parts(history, |seen| {
         let op = read(seen)?;
@@ -184,7 +184,7 @@ pub(super) fn case(history: &History, premises: &Premises, apart: bool) -> Resul
 }
 
 /// By key, without what answers give away.
-pub(super) fn unguided(history: &History, premises: &Premises) -> Result<Case<Store>, Complaint> {
+pub(super) fn unguided(history: &History, premises: &Assumptions) -> Result<Case<Store>, Complaint> {
     let parts = parts(history, |seen| {
         let op = read(seen)?;
         let key = Arc::clone(op.request.key());
@@ -205,7 +205,7 @@ fn told<'s>(tasks: &[Task<Op>], spellings: &'s BTreeMap<Word, Spelling>) -> Opti
 }
 
 /// The store by itself, without what answers give away.
-pub(super) fn plain(premises: &Premises) -> Store {
+pub(super) fn plain(premises: &Assumptions) -> Store {
     let mut initial = Texts::default();
     for (key, value) in premises.initial.as_ref().and_then(Value::as_map).unwrap_or_default() {
         put(&mut initial, &word(key), &word(value));
@@ -274,7 +274,7 @@ fn read(seen: &Seen) -> Result<Op, Complaint> {
     let (key, value) = match (asked.as_pair(), asked.as_list(), asked) {
         (Some((key, value)), ..) => (key, value),
         (_, Some([key]), _) => (key, &Value::Nil),
-        (_, _, Value::Text(_) | Value::Word(_) | Value::Int(_)) => (asked, &Value::Nil),
+        (_, _, Value::Text(_) | Value::Symbol(_) | Value::Int(_)) => (asked, &Value::Nil),
         _ => return Err(seen.complains(text!("missing key in {asked}"), HINT)),
     };
     let key = word(key);

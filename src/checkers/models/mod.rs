@@ -28,12 +28,12 @@ use ::text::{Text, text};
 use super::history::{Complaint, EventNumber, History, Operation, Outcome};
 use super::linearizability::KeepGoing;
 use super::model::{Parts, Task};
+use super::report::{CheckReport, HistoryViolation, Verdict};
 use super::value::Value;
-use super::verdict::{Illegal, Ruling, Verdict};
 use super::{linearizability, sequential};
 pub use checker::Checker;
 use checker::Judge;
-pub use checker_types::{ModelKind, Premises, Property};
+pub use checker_types::{Assumptions, ConsistencyModel, ModelKind};
 pub use conflict::conflict;
 pub use following::Follow;
 
@@ -49,15 +49,15 @@ pub fn starts_with_nothing(history: &History) -> bool {
 pub fn judge(
     history: &History,
     kind: ModelKind,
-    premises: &Premises,
-    property: Property,
+    premises: &Assumptions,
+    property: ConsistencyModel,
     keep_going: KeepGoing,
-) -> Result<Verdict, Complaint> {
+) -> Result<CheckReport, Complaint> {
     Checker::of(kind).check(history, premises, property, keep_going)
 }
 
 /// Hears a history while it grows; none for kinds that promise nothing to clients here.
-pub fn follow(kind: ModelKind, premises: &Premises, property: Property) -> Option<Box<dyn Follow>> {
+pub fn follow(kind: ModelKind, premises: &Assumptions, property: ConsistencyModel) -> Option<Box<dyn Follow>> {
     Checker::of(kind).follow(premises, property)
 }
 
@@ -79,11 +79,11 @@ const PREFIX_TURN: u64 = 200_000;
 fn shortest_prefix(
     history: &History,
     search: Judge,
-    premises: &Premises,
-    mut verdict: Verdict,
+    premises: &Assumptions,
+    mut verdict: CheckReport,
     keep_going: KeepGoing,
-) -> Result<Verdict, Complaint> {
-    let Some(illegal) = &mut verdict.illegal else { return Ok(verdict) };
+) -> Result<CheckReport, Complaint> {
+    let Some(illegal) = &mut verdict.violation else { return Ok(verdict) };
     let mut returns = returns(history);
     returns.retain(|&(events, _)| events >= illegal.prefix);
     // What had to happen by then may have another name.
@@ -91,34 +91,37 @@ fn shortest_prefix(
     let tried = verdict.explored;
     let mut ruling = |events| {
         let part = history.prefix(events);
-        search(&part, premises, Property::Linearizable, &mut |more| more < PREFIX_TURN && keep_going(tried + more))
+        search(&part, premises, ConsistencyModel::Linearizable, &mut |more| {
+            more < PREFIX_TURN && keep_going(tried + more)
+        })
     };
     let (mut legal, mut first) = (0, returns.len() - 1);
-    let begins = ruling(illegal.prefix)?.ruling;
-    if begins != Ruling::Holds {
-        illegal.is_shortest &= begins == Ruling::Violated;
+    let begins = ruling(illegal.prefix)?.verdict;
+    if begins != Verdict::Holds {
+        illegal.is_shortest &= begins == Verdict::Violated;
         return Ok(verdict);
     }
     illegal.is_shortest = false;
     while first - legal > 1 {
         let middle = legal.midpoint(first);
-        match ruling(returns[middle].0)?.ruling {
-            Ruling::Violated => first = middle,
-            Ruling::Holds => legal = middle,
-            Ruling::Unknown => return Ok(verdict),
+        match ruling(returns[middle].0)?.verdict {
+            Verdict::Violated => first = middle,
+            Verdict::Holds => legal = middle,
+            Verdict::Unknown => return Ok(verdict),
         }
     }
     let (events, operation) = returns[first];
     let mut partial: Vec<Vec<u32>> = ruling(events - 1)?.orders;
     partial.retain(|order| !order.contains(&operation));
-    *illegal = Illegal { operation, prefix: events, is_shortest: true, partial, anomaly: None };
+    *illegal =
+        HistoryViolation { operation, prefix: events, is_shortest: true, partial_orders: partial, anomaly: None };
     Ok(verdict)
 }
 
-fn rule(case: &dyn Parts, property: Property, keep_going: KeepGoing) -> Verdict {
+fn rule(case: &dyn Parts, property: ConsistencyModel, keep_going: KeepGoing) -> CheckReport {
     match property {
-        Property::Linearizable => linearizability::judge(case, keep_going),
-        Property::SequentiallyConsistent => sequential::judge(case, keep_going),
+        ConsistencyModel::Linearizable => linearizability::judge(case, keep_going),
+        ConsistencyModel::SequentiallyConsistent => sequential::judge(case, keep_going),
     }
 }
 

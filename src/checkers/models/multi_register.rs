@@ -11,7 +11,7 @@ use super::super::model::{Case, Model, Task};
 use super::super::value::Value;
 use super::conflict::Cells;
 use super::precedence;
-use super::{Premises, Seen, parts};
+use super::{Assumptions, Seen, parts};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Part<V> {
@@ -97,9 +97,9 @@ impl Cells for Registers {
 const HINT: &str =
     "a transaction is `:f :txn, :value [[:read x 1] [:write y 2]]`, or `:f :read` or `:f :write` with a map";
 
-pub(super) fn case(history: &History, premises: &Premises, apart: bool) -> Result<Case<Registers>, Complaint> {
+pub(super) fn case(history: &History, premises: &Assumptions, apart: bool) -> Result<Case<Registers>, Complaint> {
     let mut parts = parts(history, |seen| {
-        let op = read(seen, premises.nil_says_nothing)?;
+        let op = read(seen, premises.ignores_nil_reads)?;
         Ok((!op.is_empty()).then_some(((), op)))
     })?;
     if apart {

@@ -8,7 +8,7 @@ use super::super::model::{Case, Model};
 use super::super::value::Value;
 use super::conflict::Cells;
 use super::following::Reads;
-use super::{Premises, Seen, parts};
+use super::{Assumptions, Seen, parts};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 enum Deed {
@@ -96,11 +96,11 @@ impl Reads for Locks {
     }
 }
 
-pub(super) fn model(premises: &Premises) -> Locks {
+pub(super) fn model(premises: &Assumptions) -> Locks {
     Locks { owner: premises.initial.clone().unwrap_or_default(), is_reentrant: premises.is_reentrant }
 }
 
-pub(super) fn case(history: &History, premises: &Premises) -> Result<Case<Locks>, Complaint> {
+pub(super) fn case(history: &History, premises: &Assumptions) -> Result<Case<Locks>, Complaint> {
     let parts = parts(history, |seen| read(seen).map(|op| Some((op.lock.clone(), op))))?;
     Ok(Case { model: model(premises), parts })
 }

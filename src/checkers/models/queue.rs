@@ -10,7 +10,7 @@ use super::super::history::{Complaint, History};
 use super::super::model::{Case, Lookup, Model, Task};
 use super::super::places::{Deed, ValueId};
 use super::super::value::Value;
-use super::{Premises, parts};
+use super::{Assumptions, parts};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Op {
@@ -141,7 +141,7 @@ impl Hash for Waiting {
     }
 }
 
-fn initial(premises: &Premises) -> &[Value] {
+fn initial(premises: &Assumptions) -> &[Value] {
     premises.initial.as_ref().and_then(Value::as_list).unwrap_or_default()
 }
 
@@ -159,7 +159,7 @@ fn tasks(history: &History) -> Result<Vec<Vec<Task<Op>>>, Complaint> {
 }
 
 /// What was there at the start and what was done, values by number.
-pub(super) fn deeds(history: &History, premises: &Premises) -> Result<(Vec<ValueId>, Vec<Task<Deed>>), Complaint> {
+pub(super) fn deeds(history: &History, premises: &Assumptions) -> Result<(Vec<ValueId>, Vec<Task<Deed>>), Complaint> {
     let mut numbers: Lookup<Value, ValueId> = Lookup::default();
     let mut number = |value: &Value| {
         let next = numbers.len() as ValueId;
@@ -180,7 +180,7 @@ pub(super) fn deeds(history: &History, premises: &Premises) -> Result<(Vec<Value
     Ok((initial, deeds))
 }
 
-pub(super) fn case(history: &History, premises: &Premises, in_real_time: bool) -> Result<Case<Line>, Complaint> {
+pub(super) fn case(history: &History, premises: &Assumptions, in_real_time: bool) -> Result<Case<Line>, Complaint> {
     let initial = initial(premises).to_vec();
     let mut parts = tasks(history)?;
     let mut line = Line { initial, taken: None, anything_taken: false };

@@ -8,7 +8,7 @@ use super::super::history::{Complaint, History, Operation, Outcome};
 use super::super::model::{Case, Model};
 use super::super::value::Value;
 use super::conflict::Cells;
-use super::{Premises, Seen, parts, under_key};
+use super::{Assumptions, Seen, parts, under_key};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Op {
@@ -115,7 +115,7 @@ const HINT: &str = "the register model supports read and write; --model cas-regi
 
 pub(super) fn case(
     history: &History,
-    premises: &Premises,
+    premises: &Assumptions,
     has_cas: bool,
     apart: bool,
 ) -> Result<Case<Register>, Complaint> {
@@ -134,7 +134,7 @@ pub(super) fn case(
     let parts = parts(history, |seen| {
         let (key, value) = split(keyed, seen)?;
         let Some(op) = read(seen, value, has_cas)? else { return Ok(None) };
-        if matches!(&op, Op::Read(value) if value.is_nil() && premises.nil_says_nothing) {
+        if matches!(&op, Op::Read(value) if value.is_nil() && premises.ignores_nil_reads) {
             return Ok(None);
         }
         if keyed && key.is_none() {
@@ -154,11 +154,11 @@ pub(super) fn case(
 
 /// What each register held at the start has one name in all of them, where that is told by key.
 fn what_was_there() -> Value {
-    Value::Word("what was there".into())
+    Value::Symbol("what was there".into())
 }
 
 /// What the register of a key held at the start.
-pub(super) fn start(premises: &Premises, key: Option<&Value>) -> Value {
+pub(super) fn start(premises: &Assumptions, key: Option<&Value>) -> Value {
     let initial = premises.initial.clone().unwrap_or_default();
     let by_key = initial.as_map().unwrap_or_default().iter().find(|(name, _)| Some(name) == key);
     by_key.map_or(initial.clone(), |(_, start)| start.clone())
@@ -268,11 +268,11 @@ fn is_keyed(history: &History) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{ModelKind, Premises, Property, judge};
+    use super::super::{Assumptions, ConsistencyModel, ModelKind, judge};
     use super::*;
-    use crate::verdict::Ruling;
+    use crate::report::Verdict;
 
-    fn ruling(operations: &[(&str, Value, Option<Value>)], nil_says_nothing: bool) -> Result<Ruling, Complaint> {
+    fn ruling(operations: &[(&str, Value, Option<Value>)], nil_says_nothing: bool) -> Result<Verdict, Complaint> {
         let mut history = History::default();
         for (function, asked, answered) in operations {
             let called = history.events;
@@ -287,8 +287,8 @@ mod tests {
                 place: Default::default(),
             });
         }
-        let premises = Premises { nil_says_nothing, ..Premises::default() };
-        Ok(judge(&history, ModelKind::CasRegister, &premises, Property::Linearizable, &mut |_| true)?.ruling)
+        let premises = Assumptions { ignores_nil_reads: nil_says_nothing, ..Assumptions::default() };
+        Ok(judge(&history, ModelKind::CasRegister, &premises, ConsistencyModel::Linearizable, &mut |_| true)?.verdict)
     }
 
     #[test]
@@ -299,12 +299,12 @@ mod tests {
         let both = [wrote(1, 5), wrote(2, 7), read(Value::Nil, keyed(1, Value::Int(5)))];
         let with = |more: (&'static str, Value, Option<Value>)| [both.to_vec(), vec![more]].concat();
         let asked_for = |key| keyed(key, Value::Nil);
-        assert_eq!(ruling(&both, true), Ok(Ruling::Holds));
-        assert_eq!(ruling(&with(read(asked_for(1), Value::Nil)), true), Ok(Ruling::Holds));
-        assert_eq!(ruling(&with(read(asked_for(1), Value::Nil)), false), Ok(Ruling::Violated), "nil is a value here");
-        assert_eq!(ruling(&with(read(Value::Nil, Value::Nil)), true), Ok(Ruling::Holds));
+        assert_eq!(ruling(&both, true), Ok(Verdict::Holds));
+        assert_eq!(ruling(&with(read(asked_for(1), Value::Nil)), true), Ok(Verdict::Holds));
+        assert_eq!(ruling(&with(read(asked_for(1), Value::Nil)), false), Ok(Verdict::Violated), "nil is a value here");
+        assert_eq!(ruling(&with(read(Value::Nil, Value::Nil)), true), Ok(Verdict::Holds));
         assert!(ruling(&with(read(Value::Nil, Value::Nil)), false).is_err(), "of which key");
-        assert_eq!(ruling(&with(("read", Value::Nil, None)), true), Ok(Ruling::Holds), "it did not happen");
-        assert_eq!(ruling(&with(read(Value::Nil, keyed(2, Value::Int(5)))), true), Ok(Ruling::Violated));
+        assert_eq!(ruling(&with(("read", Value::Nil, None)), true), Ok(Verdict::Holds), "it did not happen");
+        assert_eq!(ruling(&with(read(Value::Nil, keyed(2, Value::Int(5)))), true), Ok(Verdict::Violated));
     }
 }

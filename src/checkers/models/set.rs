@@ -7,9 +7,9 @@ use text::text;
 
 use super::super::history::{Complaint, EventNumber, History, Outcome};
 use super::super::linearizability::KeepGoing;
+use super::super::report::{Anomaly, CheckReport, HistoryViolation, Verdict};
 use super::super::value::Value;
-use super::super::verdict::{Anomaly, Illegal, Ruling, Verdict};
-use super::{Premises, Seen, under_key};
+use super::{Assumptions, Seen, under_key};
 
 const HINT: &str = "the set model supports add (one element) and read (all elements)";
 
@@ -36,9 +36,13 @@ struct Deeds<'h> {
     reads: Vec<Read<'h>>,
 }
 
-pub(super) fn judge(history: &History, premises: &Premises, keep_going: KeepGoing) -> Result<Verdict, Complaint> {
+pub(super) fn judge(
+    history: &History,
+    premises: &Assumptions,
+    keep_going: KeepGoing,
+) -> Result<CheckReport, Complaint> {
     let initial: BTreeSet<&Value> = premises.initial.iter().filter_map(Value::as_list).flatten().collect();
-    let mut verdict = Verdict { ruling: Ruling::Holds, explored: 0, orders: Vec::new(), illegal: None };
+    let mut verdict = CheckReport { verdict: Verdict::Holds, explored: 0, orders: Vec::new(), violation: None };
     for deeds in deeds(history)?.into_values() {
         // By size: each is part of the next.
         let mut chain: Vec<&Read> = Vec::new();
@@ -46,7 +50,7 @@ pub(super) fn judge(history: &History, premises: &Premises, keep_going: KeepGoin
         for read in &deeds.reads {
             verdict.explored += 1;
             if !keep_going(verdict.explored) {
-                return Ok(Verdict { ruling: Ruling::Unknown, orders: Vec::new(), illegal: None, ..verdict });
+                return Ok(CheckReport { verdict: Verdict::Unknown, orders: Vec::new(), violation: None, ..verdict });
             }
             let place = chain.partition_point(|other| other.has.len() < read.has.len());
             let anomaly = deeds.contradicts(read, &initial).or_else(|| disagrees(read, &chain, place));
@@ -62,10 +66,11 @@ pub(super) fn judge(history: &History, premises: &Premises, keep_going: KeepGoin
             continue;
         };
         let prefix = read.until + 1;
-        if verdict.illegal.as_ref().is_none_or(|illegal| prefix < illegal.prefix) {
-            verdict.ruling = Ruling::Violated;
+        if verdict.violation.as_ref().is_none_or(|illegal| prefix < illegal.prefix) {
+            verdict.verdict = Verdict::Violated;
             let (operation, anomaly) = (read.operation, Some(anomaly));
-            verdict.illegal = Some(Illegal { operation, prefix, is_shortest: true, partial: vec![order], anomaly });
+            verdict.violation =
+                Some(HistoryViolation { operation, prefix, is_shortest: true, partial_orders: vec![order], anomaly });
         }
     }
     Ok(verdict)

@@ -18,7 +18,7 @@ mod tests;
 
 use super::linearizability::{ASK_EVERY, KeepGoing};
 use super::model::{OpId, Parts, StateId, Table, Task};
-use super::verdict::Illegal;
+use super::report::HistoryViolation;
 use facts::{Event, Facts, Role};
 use front::{Configuration, Front, Kinds, Slots, StepId, slots, without};
 
@@ -32,7 +32,7 @@ const REMEMBERED: usize = 1 << 20;
 
 pub(super) enum End {
     Order(Vec<u32>),
-    Illegal(Illegal),
+    Illegal(HistoryViolation),
     Stopped,
     /// Not all operations are of the kinds that it knows, or there are too many configurations.
     Declined,

@@ -5,7 +5,7 @@ use super::front::{Configuration, Front, StepId};
 use super::{Step, Sweep};
 use crate::linearizability::PARTIAL_ORDERS;
 use crate::model::{OpId, Table, Task};
-use crate::verdict::Illegal;
+use crate::report::HistoryViolation;
 
 /// A step of an order, what it covers, and what observes it.
 #[derive(Default)]
@@ -46,7 +46,7 @@ impl Sweep {
         })
     }
 
-    pub(super) fn illegal(&self, slot: usize, tried: &Front) -> Illegal {
+    pub(super) fn illegal(&self, slot: usize, tried: &Front) -> HistoryViolation {
         let kinds = &self.kinds;
         let mut all: Vec<&Configuration> = tried.all().collect();
         all.sort_by_key(|one| std::cmp::Reverse(one.length(kinds)));
@@ -66,7 +66,13 @@ impl Sweep {
         }
         let task = &self.facts.tasks[self.facts.events[self.place].task as usize];
         let prefix = task.until.expect("it returned") + 1;
-        Illegal { operation: task.operation, prefix, is_shortest: false, partial, anomaly: None }
+        HistoryViolation {
+            operation: task.operation,
+            prefix,
+            is_shortest: false,
+            partial_orders: partial,
+            anomaly: None,
+        }
     }
 
     /// The order that steps stand for, up to an event: observations as soon as they fit, and what is covered directly

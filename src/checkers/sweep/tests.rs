@@ -5,7 +5,7 @@ use sim::random::fold;
 use super::{End, sweep};
 use crate::linearizability;
 use crate::model::{Case, Model, Task};
-use crate::verdict::Ruling;
+use crate::report::Verdict;
 
 /// A register of small numbers.
 struct Register;
@@ -130,15 +130,15 @@ fn rules_as_the_depth_first_search_does() {
         let expected = linearizability::judge(&case, &mut |_| true);
         match sweep(&case, 0, &mut 0, &mut |_| true) {
             End::Order(order) => {
-                assert_eq!(expected.ruling, Ruling::Holds, "seed {seed}");
+                assert_eq!(expected.verdict, Verdict::Holds, "seed {seed}");
                 assert!(explains(&case.parts[0], &order, u32::MAX), "seed {seed}: {order:?}");
                 legal += 1;
             }
             End::Illegal(found) => {
-                let expected = expected.illegal.unwrap_or_else(|| panic!("seed {seed}: legal, but {found:?}"));
+                let expected = expected.violation.unwrap_or_else(|| panic!("seed {seed}: legal, but {found:?}"));
                 assert_eq!((found.operation, found.prefix), (expected.operation, expected.prefix), "seed {seed}");
-                assert!(!found.partial.is_empty());
-                for order in &found.partial {
+                assert!(!found.partial_orders.is_empty());
+                for order in &found.partial_orders {
                     assert!(!order.contains(&found.operation), "seed {seed}: {order:?}");
                     assert!(explains(&case.parts[0], order, found.prefix), "seed {seed}: {found:?}");
                 }

@@ -1,6 +1,6 @@
 //! What is so of this run: its claims, the guarantee to its clients, and the conditions of scripts.
 
-use describe::{Describe, Guarantee, Property};
+use describe::{ConsistencyModel, Describe, Guarantee};
 use sim::{Expectation, Health, Kind, NodeId, Time, Verdict};
 use text::{Text, text};
 use worker_api::MarkKind;
@@ -18,13 +18,13 @@ use crate::words::{example, unknown};
 use crate::{Claim, Engine, Promise, Reached};
 
 /// A property as a claim: its name, and what it says.
-pub fn claim_of(property: Property) -> (&'static str, &'static str) {
+pub fn claim_of(property: ConsistencyModel) -> (&'static str, &'static str) {
     match property {
-        Property::Linearizable => (
+        ConsistencyModel::Linearizable => (
             "linearizable",
             "Linearizability: each operation appears to take effect at one instant between its call and its return",
         ),
-        Property::SequentiallyConsistent => (
+        ConsistencyModel::SequentiallyConsistent => (
             "sequentially_consistent",
             "Sequential consistency: all results fit one order of operations that keeps each client's own order",
         ),

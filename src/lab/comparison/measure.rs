@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use checkers::history::{Operation, Outcome};
-use checkers::models::{self, ModelKind, Premises, Property};
+use checkers::models::{self, Assumptions, ConsistencyModel, ModelKind};
 use checkers::value::Value;
 use describe::{NodeId, Span, Store, Time};
 use engine::Engine;
@@ -118,12 +118,13 @@ fn client(operation: &Operation) -> Option<NodeId> {
 fn judged(statement: &Statement, name: impl Fn(NodeId) -> String) -> (Judged, Position) {
     let Statement { history, times, .. } = statement;
     let goes_on = &mut |tried| tried < EFFORT;
-    let verdict = models::judge(history, ModelKind::KeyValue, &Premises::default(), Property::Linearizable, goes_on);
+    let verdict =
+        models::judge(history, ModelKind::KeyValue, &Assumptions::default(), ConsistencyModel::Linearizable, goes_on);
     let Ok(verdict) = verdict else { return Default::default() };
-    let illegal = verdict.illegal.as_ref();
+    let illegal = verdict.violation.as_ref();
     let at = illegal.and_then(|illegal| times.get(illegal.prefix.saturating_sub(1) as usize)).copied();
     let against = illegal.map(|illegal| told(&history.operations[illegal.operation as usize], &name));
-    (Judged { ruling: verdict.ruling, against }, at.unwrap_or(Position::at(HEALED)))
+    (Judged { ruling: verdict.verdict, against }, at.unwrap_or(Position::at(HEALED)))
 }
 
 /// `c3: get x, 1`

@@ -4,7 +4,7 @@
 use std::fmt::Write as _;
 
 use worker_api::beside::Measured;
-use worker_api::hearing::Ruling;
+use worker_api::hearing::Verdict;
 
 use super::words::Words as Own;
 use crate::words::digits;
@@ -45,11 +45,11 @@ fn bar(svg: &mut String, at: (u32, u32), fill: &str, (answered, all): (u32, u32)
     rect(svg, at, ((BAR * answered).checked_div(all).unwrap_or_default(), 15), fill);
 }
 
-pub fn ruling(own: &Own, ruling: Ruling) -> &'static str {
+pub fn ruling(own: &Own, ruling: Verdict) -> &'static str {
     own.rulings[match ruling {
-        Ruling::Holds => 0,
-        Ruling::Violated => 1,
-        Ruling::Unknown => 2,
+        Verdict::Holds => 0,
+        Verdict::Violated => 1,
+        Verdict::Unknown => 2,
     }]
 }
 

@@ -23,7 +23,7 @@ pub fn report(words: &'static Words, name: &str, verdict: &Verdict) -> String {
     let _ = writeln!(text, "{}", finding_says(words, hearing, found, false));
     let judgement = hearing.judgement.as_ref();
     let conflict = judgement.and_then(|judgement| judgement.conflict.as_ref());
-    for line in conflict.iter().flat_map(|conflict| &conflict.says).chain(notes) {
+    for line in conflict.iter().flat_map(|conflict| &conflict.messages).chain(notes) {
         let _ = writeln!(text, "{line}");
     }
     if let Found::Broken(operation) = found {

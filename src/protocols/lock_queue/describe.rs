@@ -8,8 +8,8 @@ pub mod tags;
 use checker_types::ModelKind;
 use checker_types::Value;
 use describe::{
-    Deadline, Describe, Epoch, Figure, Guarantee, LegendLine, Need, NodeView, OwnVerb, Premises, Property, Said, Tag,
-    Tenure, Trap, WaitsFor, deadlines, scenario,
+    Assumptions, ConsistencyModel, Deadline, Describe, Epoch, Figure, Guarantee, LegendLine, Need, NodeView, OwnVerb,
+    Said, Tag, Tenure, Trap, WaitsFor, deadlines, scenario,
 };
 use sim::{NodeId, World};
 use text::Text;
@@ -19,7 +19,11 @@ use super::{Answer, LockQueue, Message, Operation};
 
 /// A lease may end without its holder's knowledge, so what clients may rely on is the order of tokens.
 pub fn guarantee() -> Guarantee {
-    Guarantee { model: ModelKind::FencedLock, property: Property::Linearizable, premises: Premises::default() }
+    Guarantee {
+        model: ModelKind::FencedLock,
+        property: ConsistencyModel::Linearizable,
+        premises: Assumptions::default(),
+    }
 }
 
 pub fn said(operation: &Operation, answer: Option<&Answer>) -> Option<Said> {

@@ -5,8 +5,8 @@ mod ownership;
 use checker_types::ModelKind;
 use checker_types::Value;
 use describe::{
-    Deadline, Describe, Epoch, Figure, Fill, Guarantee, LegendLine, Limit, NodeView, OwnVerb, Party, Premises, Program,
-    Property, Row, Said, Shape, Tag, Tenure, WaitsFor, deadlines, scenario,
+    Assumptions, ConsistencyModel, Deadline, Describe, Epoch, Figure, Fill, Guarantee, LegendLine, Limit, NodeView,
+    OwnVerb, Party, Program, Row, Said, Shape, Tag, Tenure, WaitsFor, deadlines, scenario,
 };
 use sim::{NodeId, Settings, Time, World};
 use text::{Text, text};
@@ -161,8 +161,8 @@ impl Describe for Mutex {
     /// comes back is taken for who it was.
     fn guarantee(world: &World<Self>) -> Option<Guarantee> {
         let config = world.config();
-        let premises = Premises { is_reentrant: config.rules.is_reentrant, ..Premises::default() };
-        let guarantee = Guarantee { model: ModelKind::Mutex, property: Property::Linearizable, premises };
+        let premises = Assumptions { is_reentrant: config.rules.is_reentrant, ..Assumptions::default() };
+        let guarantee = Guarantee { model: ModelKind::Mutex, property: ConsistencyModel::Linearizable, premises };
         (config.machines == 1 || !config.shares_locks).then_some(guarantee)
     }
 
@@ -182,7 +182,7 @@ impl Describe for Mutex {
         if (*machine, *boot_time) != (0, Time::ZERO) {
             lock += &format!(" of n{} since {boot_time}", machine + 1);
         }
-        let lock = Value::Word(lock.into());
+        let lock = Value::Symbol(lock.into());
         // Whoever asks names it; the answer has only to be seen.
         let value = if answer.is_none() { Value::list([lock, Value::Nil]) } else { lock };
         Some(Said { function, value })

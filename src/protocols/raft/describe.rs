@@ -7,8 +7,8 @@ pub mod tags;
 use checker_types::ModelKind;
 use describe::key_value_operation;
 use describe::{
-    Deadline, Describe, Epoch, Guarantee, Ledger, LegendLine, Need, NodeView, OwnVerb, Premises, Property, Reign, Said,
-    Tag, Territory, WaitsFor, deadlines, scenario,
+    Assumptions, ConsistencyModel, Deadline, Describe, Epoch, Guarantee, Ledger, LegendLine, Need, NodeView, OwnVerb,
+    Reign, Said, Tag, Territory, WaitsFor, deadlines, scenario,
 };
 use sim::{NodeId, Settings, World};
 use text::{Text, text};
@@ -162,7 +162,11 @@ impl Describe for Raft {
     }
 
     fn guarantee(_world: &World<Self>) -> Option<Guarantee> {
-        Some(Guarantee { model: ModelKind::KeyValue, property: Property::Linearizable, premises: Premises::default() })
+        Some(Guarantee {
+            model: ModelKind::KeyValue,
+            property: ConsistencyModel::Linearizable,
+            premises: Assumptions::default(),
+        })
     }
 
     /// Lease reads can be stale by design. A lease that is checked by the time of last contact must outlast two heartbeats.

@@ -8,8 +8,8 @@ mod tags;
 use checker_types::ModelKind;
 use describe::key_value_operation;
 use describe::{
-    Deadline, Describe, Epoch, Guarantee, Ledger, LedgerEntry, LegendLine, Need, NodeView, OwnVerb, Premises, Property,
-    Reign, Said, Store, Tag, Territory, WaitsFor, deadlines, scenario,
+    Assumptions, ConsistencyModel, Deadline, Describe, Epoch, Guarantee, Ledger, LedgerEntry, LegendLine, Need,
+    NodeView, OwnVerb, Reign, Said, Store, Tag, Territory, WaitsFor, deadlines, scenario,
 };
 use machines::key_value::{Answer, Op};
 use sim::{NodeId, World};
@@ -158,14 +158,14 @@ impl Describe for Replication {
     fn guarantee(world: &World<Self>) -> Option<Guarantee> {
         let config = world.config();
         let property = match config.reads {
-            Reads::Primary => Property::Linearizable,
-            Reads::Anywhere if config.sessions => Property::SequentiallyConsistent,
+            Reads::Primary => ConsistencyModel::Linearizable,
+            Reads::Anywhere if config.sessions => ConsistencyModel::SequentiallyConsistent,
             Reads::Anywhere => return None,
         };
         (!may_have_lost(world)).then_some(Guarantee {
             model: ModelKind::KeyValue,
             property,
-            premises: Premises::default(),
+            premises: Assumptions::default(),
         })
     }
 

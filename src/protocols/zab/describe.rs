@@ -10,8 +10,8 @@ pub mod tags;
 use checker_types::ModelKind;
 use describe::key_value_operation;
 use describe::{
-    Deadline, Describe, Epoch, Guarantee, Ledger, LegendLine, Need, NodeView, OwnVerb, Premises, Property, Reign, Said,
-    Tag, Territory, WaitsFor, deadlines, scenario,
+    Assumptions, ConsistencyModel, Deadline, Describe, Epoch, Guarantee, Ledger, LegendLine, Need, NodeView, OwnVerb,
+    Reign, Said, Tag, Territory, WaitsFor, deadlines, scenario,
 };
 use sim::{NodeId, Settings, World};
 use text::Text;
@@ -167,8 +167,8 @@ impl Describe for Zab {
     fn guarantee(_world: &World<Self>) -> Option<Guarantee> {
         Some(Guarantee {
             model: ModelKind::KeyValue,
-            property: Property::SequentiallyConsistent,
-            premises: Premises::default(),
+            property: ConsistencyModel::SequentiallyConsistent,
+            premises: Assumptions::default(),
         })
     }
 

@@ -7,8 +7,8 @@ mod registry;
 use checker_types::ModelKind;
 use describe::key_value_operation;
 use describe::{
-    Course, Deadline, Describe, Epoch, Fill, Guarantee, Ledger, LegendLine, Limit, Need, NodeView, OwnVerb, Premises,
-    Property, Row, Said, Shape, Store, Table, Tag, Territory, WaitsFor, deadlines, scenario,
+    Assumptions, ConsistencyModel, Course, Deadline, Describe, Epoch, Fill, Guarantee, Ledger, LegendLine, Limit, Need,
+    NodeView, OwnVerb, Row, Said, Shape, Store, Table, Tag, Territory, WaitsFor, deadlines, scenario,
 };
 use machines::key_value;
 use raft::describe::{has_room, sides, tags as raft_tags, term};
@@ -196,8 +196,11 @@ impl Describe for Nacos {
 
     /// Nacos does not guarantee linearizability. `option judged on` checks it anyway, to show where it fails.
     fn guarantee(world: &World<Self>) -> Option<Guarantee> {
-        let guarantee =
-            Guarantee { model: ModelKind::KeyValue, property: Property::Linearizable, premises: Premises::default() };
+        let guarantee = Guarantee {
+            model: ModelKind::KeyValue,
+            property: ConsistencyModel::Linearizable,
+            premises: Assumptions::default(),
+        };
         world.config().is_checked.then_some(guarantee)
     }
 

@@ -2,9 +2,9 @@
 
 use checkers::drawn::Run;
 use checkers::history::{Entry, History, Phase};
-use checkers::models::{self, ModelKind, Premises, Property};
+use checkers::models::{self, Assumptions, ConsistencyModel, ModelKind};
+use checkers::report::Verdict;
 use checkers::value::Value;
-use checkers::verdict::Ruling;
 use recordings::judging::examine;
 use worker_api::hearing::Terms;
 
@@ -41,8 +41,8 @@ fn run(lines: &[&str]) -> String {
 fn anomaly(text: &str) -> Option<(String, Vec<u32>)> {
     let examined =
         examine(text, &Terms::default(), &mut |_, _| true).unwrap_or_else(|problem| panic!("{problem:?}\n{text}"));
-    let anomaly = examined.verdict.illegal.and_then(|illegal| illegal.anomaly);
-    assert_eq!(anomaly.is_some(), examined.verdict.ruling == Ruling::Violated, "{text}");
+    let anomaly = examined.verdict.violation.and_then(|illegal| illegal.anomaly);
+    assert_eq!(anomaly.is_some(), examined.verdict.verdict == Verdict::Violated, "{text}");
     let mut operations: Vec<u32> =
         anomaly.iter().flat_map(|anomaly| &anomaly.steps).map(|step| step.operation).collect();
     operations.sort_unstable();
@@ -141,14 +141,14 @@ fn long_runs_are_judged_at_once() {
             let ruling = |entries| {
                 let history = History::from_entries(entries).expect("well formed");
                 let model = kind;
-                models::judge(&history, model, &Premises::default(), Property::Linearizable, &mut |tried| {
+                models::judge(&history, model, &Assumptions::default(), ConsistencyModel::Linearizable, &mut |tried| {
                     tried < 100_000
                 })
                 .expect("understood")
-                .ruling
+                .verdict
             };
-            assert_eq!(ruling(entries.clone()), Ruling::Holds, "{kind:?} {seed}");
-            assert_eq!(ruling(spoiled(entries)), Ruling::Violated, "{kind:?} {seed}");
+            assert_eq!(ruling(entries.clone()), Verdict::Holds, "{kind:?} {seed}");
+            assert_eq!(ruling(spoiled(entries)), Verdict::Violated, "{kind:?} {seed}");
         }
     }
 }

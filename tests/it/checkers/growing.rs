@@ -2,9 +2,9 @@
 
 use checkers::drawn::{Draw, Run, START};
 use checkers::history::{History, Operation, Outcome};
-use checkers::models::{self, ModelKind, Premises, Property, follow};
+use checkers::models::{self, Assumptions, ConsistencyModel, ModelKind, follow};
+use checkers::report::Verdict;
 use checkers::value::Value;
-use checkers::verdict::Ruling;
 
 use super::draw::anything;
 
@@ -18,7 +18,14 @@ struct Work {
 }
 
 /// Tells a history event by event, as long as it holds.
-fn tell(whole: &History, kind: ModelKind, premises: &Premises, property: Property, checks: bool, work: &mut Work) {
+fn tell(
+    whole: &History,
+    kind: ModelKind,
+    premises: &Assumptions,
+    property: ConsistencyModel,
+    checks: bool,
+    work: &mut Work,
+) {
     let judge =
         |history: &History| models::judge(history, kind, premises, property, &mut |_| true).expect("understood");
     let mut follower = follow(kind, premises, property).expect("can be followed");
@@ -37,12 +44,12 @@ fn tell(whole: &History, kind: ModelKind, premises: &Premises, property: Propert
         told.operations[index as usize].outcome = operation.outcome.clone();
         work.followed += 1;
         if follower.ended(&told, index) {
-            assert!(!checks || judge(&told).ruling == Ruling::Holds, "{kind:?} {property:?}: {:#?}", told.operations);
+            assert!(!checks || judge(&told).verdict == Verdict::Holds, "{kind:?} {property:?}: {:#?}", told.operations);
             continue;
         }
         work.judged += 1;
         let verdict = judge(&told);
-        if verdict.ruling != Ruling::Holds {
+        if verdict.verdict != Verdict::Holds {
             return;
         }
         assert!(follower.begin(&told, &verdict.orders), "{kind:?} {property:?}: {:#?}", told.operations);
@@ -59,12 +66,12 @@ fn ended(operation: &Operation) -> Option<u32> {
 #[test]
 fn what_is_followed_holds() {
     for kind in KINDS {
-        for property in [Property::Linearizable, Property::SequentiallyConsistent] {
+        for property in [ConsistencyModel::Linearizable, ConsistencyModel::SequentiallyConsistent] {
             let mut work = Work::default();
             for seed in 1..3_000 {
                 let draw = &mut Draw::new(seed);
                 let operations = 1 + draw.below(9);
-                let premises = Premises::default();
+                let premises = Assumptions::default();
                 tell(&anything(draw, kind, operations), kind, &premises, property, true, &mut work);
             }
             assert!(work.followed > 2_000 && work.judged > 100, "{kind:?} {property:?}: {work:?}");
@@ -78,11 +85,11 @@ fn what_holds_is_mostly_followed() {
         for unknown in [0, 5] {
             let run = Run { kind, clients: 5, operations: 400, unknown, size: 5 };
             let initial = (kind == ModelKind::Bank).then(|| Value::list((0..run.size).map(|_| Value::Int(START))));
-            let premises = Premises { initial, ..Premises::default() };
+            let premises = Assumptions { initial, ..Assumptions::default() };
             let mut work = Work::default();
             for seed in 1..5 {
                 let history = History::from_entries(run.entries(seed)).expect("well formed");
-                tell(&history, kind, &premises, Property::Linearizable, false, &mut work);
+                tell(&history, kind, &premises, ConsistencyModel::Linearizable, false, &mut work);
             }
             println!("{kind:?} {unknown}: {work:?}");
             assert!(work.judged * 10 < work.followed, "{kind:?}, {unknown} % unknown: {work:?}");

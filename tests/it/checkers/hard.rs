@@ -2,39 +2,39 @@
 
 use checkers::drawn::{Run, START, crowd, entry, spoil};
 use checkers::history::{Entry, History, Phase};
-use checkers::models::{self, ModelKind, Premises, Property};
+use checkers::models::{self, Assumptions, ConsistencyModel, ModelKind};
+use checkers::report::{CheckReport, Verdict};
 use checkers::value::Value;
-use checkers::verdict::{Ruling, Verdict};
 
-fn judge(run: &Run, entries: Vec<Entry>) -> Verdict {
+fn judge(run: &Run, entries: Vec<Entry>) -> CheckReport {
     let initial = match run.kind {
         ModelKind::Register | ModelKind::CasRegister | ModelKind::MultiRegister => Some(Value::Int(0)),
         ModelKind::Bank => Some(Value::list((0..run.size).map(|_| Value::Int(START)))),
         _ => None,
     };
     let history = History::from_entries(entries).expect("well formed");
-    let premises = Premises { initial, ..Premises::default() };
+    let premises = Assumptions { initial, ..Assumptions::default() };
     let limit = if std::env::var("FAR").is_ok() { 4_000_000 } else { u64::MAX };
-    models::judge(&history, run.kind, &premises, Property::Linearizable, &mut |tried| tried < limit)
+    models::judge(&history, run.kind, &premises, ConsistencyModel::Linearizable, &mut |tried| tried < limit)
         .expect("understood")
 }
 
 #[track_caller]
 fn check(run: &Run, seeds: std::ops::Range<u64>, at_most: u64) {
     for seed in seeds {
-        for (good, ruling) in [(true, Ruling::Holds), (false, Ruling::Violated)] {
+        for (good, ruling) in [(true, Verdict::Holds), (false, Verdict::Violated)] {
             let entries = run.entries(seed);
             let start = std::time::Instant::now();
             let verdict = judge(run, if good { entries } else { spoil(run.kind, entries) });
             let told = format!(
                 "{:?} {} clients, {} operations, {} % unknown, size {}, seed {seed}: {:?}, {} tried",
-                run.kind, run.clients, run.operations, run.unknown, run.size, verdict.ruling, verdict.explored
+                run.kind, run.clients, run.operations, run.unknown, run.size, verdict.verdict, verdict.explored
             );
             if std::env::var("FAR").is_ok() {
                 println!("{told}, {:?}", start.elapsed());
                 continue;
             }
-            assert_eq!(verdict.ruling, ruling, "{told}");
+            assert_eq!(verdict.verdict, ruling, "{told}");
             assert!(verdict.explored <= at_most, "{told}");
         }
     }
@@ -98,8 +98,8 @@ fn an_answer_that_nobody_wrote() {
     let all = append(Phase::Invoke).chain(append(Phase::Ok)).chain(read);
     let entries = all.map(|(process, phase, function, value)| entry(process, phase, function, value)).collect();
     let verdict = judge(&Run { kind: ModelKind::KeyValue, clients: 0, operations: 0, unknown: 0, size: 0 }, entries);
-    assert!(verdict.ruling == Ruling::Violated && verdict.explored < 100_000, "{verdict:?}");
-    let illegal = verdict.illegal.expect("violated");
+    assert!(verdict.verdict == Verdict::Violated && verdict.explored < 100_000, "{verdict:?}");
+    let illegal = verdict.violation.expect("violated");
     assert_eq!((illegal.operation, illegal.prefix, illegal.is_shortest), (12, 26, false));
 }
 
@@ -128,11 +128,11 @@ fn queues_into_which_a_value_is_put_again() {
         entry.value = entry.value.as_int().map_or(Value::Nil, |number| Value::Int(number % 20));
     }
     let good = judge(&run, entries.clone());
-    assert!(good.ruling == Ruling::Holds && good.explored <= 2_000, "{good:?}");
+    assert!(good.verdict == Verdict::Holds && good.explored <= 2_000, "{good:?}");
     entries.push(entry(-1, Phase::Invoke, "dequeue", Value::Nil));
     entries.push(entry(-1, Phase::Ok, "dequeue", Value::Int(20)));
     let bad = judge(&run, entries);
-    assert!(bad.ruling == Ruling::Violated && bad.explored <= 400_000, "{:?}, {}", bad.ruling, bad.explored);
+    assert!(bad.verdict == Verdict::Violated && bad.explored <= 400_000, "{:?}, {}", bad.verdict, bad.explored);
 }
 
 /// Pending for ever and never seen: two to the power of their number orders, if one tried them all.
@@ -146,14 +146,14 @@ fn dozens_of_unknown_writes() {
     }
     let run = Run { kind: ModelKind::Register, clients: 0, operations: 0, unknown: 0, size: 0 };
     let good = judge(&run, entries.clone());
-    assert!(good.ruling == Ruling::Holds && good.explored < 200, "{good:?}");
+    assert!(good.verdict == Verdict::Holds && good.explored < 200, "{good:?}");
     for (value, process) in [(4, 104), (3, 105)] {
         entries.push(entry(process, Phase::Invoke, "read", Value::Nil));
         entries.push(entry(process, Phase::Ok, "read", Value::Int(value)));
     }
     let bad = judge(&run, entries);
-    assert!(bad.ruling == Ruling::Violated && bad.explored < 5_000, "{bad:?}");
-    assert_eq!(bad.illegal.expect("violated").operation, 65, "3 was written twice, and seen for the third time");
+    assert!(bad.verdict == Verdict::Violated && bad.explored < 5_000, "{bad:?}");
+    assert_eq!(bad.violation.expect("violated").operation, 65, "3 was written twice, and seen for the third time");
 }
 
 #[test]
@@ -167,11 +167,11 @@ fn crowds_at_one_register() {
             let good = judge(&run, entries.clone());
             let told = format!("{clients} clients, {unknown} % unknown, seed {seed}: {} tried", good.explored);
             println!("{told}");
-            assert!(good.ruling == Ruling::Holds && good.explored < at_most, "{:?}, {told}", good.ruling);
+            assert!(good.verdict == Verdict::Holds && good.explored < at_most, "{:?}, {told}", good.verdict);
             let bad = judge(&run, spoil(run.kind, entries));
             let told = format!("spoiled, {clients} clients, {unknown} % unknown, seed {seed}: {} tried", bad.explored);
             println!("{told}");
-            assert!(bad.ruling == Ruling::Violated && bad.explored < at_most, "{:?}, {told}", bad.ruling);
+            assert!(bad.verdict == Verdict::Violated && bad.explored < at_most, "{:?}, {told}", bad.verdict);
         }
     }
 }
@@ -192,7 +192,7 @@ fn tens_of_thousands_in_a_row() {
         (ModelKind::KeyValue, appends.flatten().collect::<Vec<Entry>>()),
     ] {
         let verdict = judge(&Run { kind, clients: 0, operations: 0, unknown: 0, size: 0 }, entries);
-        assert_eq!(verdict.ruling, Ruling::Holds, "{kind:?}");
+        assert_eq!(verdict.verdict, Verdict::Holds, "{kind:?}");
     }
 }
 
@@ -200,9 +200,9 @@ fn tens_of_thousands_in_a_row() {
 fn told_to_stop_it_does_not_know() {
     let run = Run { kind: ModelKind::CasRegister, clients: 40, operations: 4_000, unknown: 2, size: 10 };
     let history = History::from_entries(run.entries(5)).expect("well formed");
-    let premises = Premises { initial: Some(Value::Int(0)), ..Premises::default() };
-    let verdict = models::judge(&history, run.kind, &premises, Property::Linearizable, &mut |_| false);
-    assert_eq!(verdict.expect("understood").ruling, Ruling::Unknown);
+    let premises = Assumptions { initial: Some(Value::Int(0)), ..Assumptions::default() };
+    let verdict = models::judge(&history, run.kind, &premises, ConsistencyModel::Linearizable, &mut |_| false);
+    assert_eq!(verdict.expect("understood").verdict, Verdict::Unknown);
 }
 
 /// By hand, for one kind of history: `FAR="register 20 2000 3 10" cargo test --release --test it checkers::hard::far --
@@ -212,7 +212,7 @@ fn far() {
     let Ok(settings) = std::env::var("FAR") else { return };
     for setting in settings.split(',') {
         let mut words = setting.split_whitespace();
-        let kind = words.next().and_then(ModelKind::named).expect("a model");
+        let kind = words.next().and_then(ModelKind::from_name).expect("a model");
         let numbers: Vec<u64> = words.map(|word| word.parse().expect("a number")).collect();
         let [clients, operations, unknown, size] = numbers[..] else { panic!("{setting}: four numbers") };
         check(&Run { kind, clients, operations, unknown, size }, 1..4, 0);

@@ -1,16 +1,16 @@
 //! What is read, and what is said about what cannot be.
 
 use checkers::drawn::Draw;
-use checkers::models::{self, ModelKind, Property};
-use checkers::verdict::Ruling;
+use checkers::models::{self, ConsistencyModel, ModelKind};
+use checkers::report::Verdict;
 use recordings::{Format, ParsedHistory};
 use worker_api::Problem;
 
-fn judge(text: &str, kind: ModelKind) -> Result<(Ruling, Format), Problem> {
+fn judge(text: &str, kind: ModelKind) -> Result<(Verdict, Format), Problem> {
     let ParsedHistory { history, format, .. } = recordings::read(text, None)?;
     let premises = recordings::premises(format, kind, None, &history);
-    let verdict = models::judge(&history, kind, &premises, Property::Linearizable, &mut |_| true);
-    Ok((verdict.map_err(recordings::problem)?.ruling, format))
+    let verdict = models::judge(&history, kind, &premises, ConsistencyModel::Linearizable, &mut |_| true);
+    Ok((verdict.map_err(recordings::problem)?.verdict, format))
 }
 
 #[test]
@@ -19,7 +19,7 @@ fn an_answer_is_about_the_key_that_was_asked_for() {
 {"process":0,"type":"ok","f":"write"}
 {"process":0,"type":"invoke","f":"read","key":"x"}
 "#;
-    for (value, ruling) in [("\"1\"", Ruling::Holds), ("\"2\"", Ruling::Violated)] {
+    for (value, ruling) in [("\"1\"", Verdict::Holds), ("\"2\"", Verdict::Violated)] {
         let text = format!("{written}{{\"process\":0,\"type\":\"ok\",\"f\":\"read\",\"value\":{value}}}");
         assert_eq!(judge(&text, ModelKind::Register), Ok((ruling, Format::JsonLines)), "{value}");
     }
@@ -31,13 +31,13 @@ fn numbers_that_would_be_rounded_are_refused() {
     let refused = judge(line, ModelKind::Register).expect_err("it is no 64-bit number");
     assert!((refused.line, refused.hint.contains("quote numbers")) == (1, true), "{refused:?}");
     let list = format!("[{}]", line.replace("99999999999999999999", "1"));
-    assert_eq!(judge(&list, ModelKind::Register), Ok((Ruling::Holds, Format::JsonLines)), "a list will do as well");
+    assert_eq!(judge(&list, ModelKind::Register), Ok((Verdict::Holds, Format::JsonLines)), "a list will do as well");
 }
 
 #[test]
 fn written_in_many_ways() {
     use Format::{JepsenEdn, JepsenLog, JsonLines, PorcupineKv};
-    use Ruling::{Holds, Violated};
+    use Verdict::{Holds, Violated};
     for (text, kind, format, ruling) in [
         (
             "; a comment\n({:process 0 :type :invoke :f :read} {:process 0, :type :ok, :f :read, :value 0})",
@@ -311,8 +311,9 @@ fn damaged_recordings() {
             let text = String::from_utf8_lossy(&mutant);
             if let Ok(ParsedHistory { history, format, .. }) = recordings::read(&text, None) {
                 let premises = recordings::premises(format, kind, None, &history);
-                let _judged =
-                    models::judge(&history, kind, &premises, Property::Linearizable, &mut |tried| tried < 10_000);
+                let _judged = models::judge(&history, kind, &premises, ConsistencyModel::Linearizable, &mut |tried| {
+                    tried < 10_000
+                });
             }
         }
     }

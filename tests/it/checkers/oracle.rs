@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use checkers::drawn::Draw;
 use checkers::history::{History, Operation, Outcome};
-use checkers::models::{self, ModelKind, Premises, Property};
+use checkers::models::{self, Assumptions, ConsistencyModel, ModelKind};
+use checkers::report::Verdict;
 use checkers::value::Value;
-use checkers::verdict::Ruling;
 
 use super::draw::anything;
 
@@ -35,11 +35,11 @@ fn step(
     state: &State,
     operation: &Operation,
     answered: Option<&Value>,
-    premises: &Premises,
+    premises: &Assumptions,
 ) -> Option<State> {
     let asked = &operation.asked;
     let same = || Some(state.clone());
-    let learnt = |value: &Value| answered.is_some() && !(premises.nil_says_nothing && value.is_nil());
+    let learnt = |value: &Value| answered.is_some() && !(premises.ignores_nil_reads && value.is_nil());
     match (kind, &*operation.function) {
         (ModelKind::Register | ModelKind::CasRegister, "read") => {
             let value = answered.unwrap_or(&Value::Nil);
@@ -175,15 +175,21 @@ fn balances(history: &History) -> Vec<State> {
 
 struct Oracle<'h> {
     kind: ModelKind,
-    premises: &'h Premises,
-    property: Property,
+    premises: &'h Assumptions,
+    property: ConsistencyModel,
     /// Operations that may have happened, with their answers, and whether they must have.
     tasks: Vec<(&'h Operation, Option<&'h Value>, Option<u32>)>,
 }
 
 impl<'h> Oracle<'h> {
     /// The history up to an event; what returned later is unknown.
-    fn new(history: &'h History, kind: ModelKind, premises: &'h Premises, property: Property, end: u32) -> Oracle<'h> {
+    fn new(
+        history: &'h History,
+        kind: ModelKind,
+        premises: &'h Assumptions,
+        property: ConsistencyModel,
+        end: u32,
+    ) -> Oracle<'h> {
         let tasks = history
             .operations
             .iter()
@@ -201,8 +207,8 @@ impl<'h> Oracle<'h> {
     fn may_precede(&self, later: usize, earlier: usize) -> bool {
         let ((one, _, until), (other, _, _)) = (self.tasks[earlier], self.tasks[later]);
         match self.property {
-            Property::Linearizable => until.is_some_and(|until| until < other.called),
-            Property::SequentiallyConsistent => {
+            ConsistencyModel::Linearizable => until.is_some_and(|until| until < other.called),
+            ConsistencyModel::SequentiallyConsistent => {
                 until.is_some() && one.process == other.process && one.called < other.called
             }
         }
@@ -287,30 +293,30 @@ fn compare(kind: ModelKind, seeds: u64) {
         let history = anything(draw, kind, operations);
         let (nil_says_nothing, is_reentrant) = (draw.chance(50), draw.chance(50));
         let (initial, states) = start(draw, kind, &history);
-        let premises = Premises { initial, nil_says_nothing, is_reentrant };
+        let premises = Assumptions { initial, ignores_nil_reads: nil_says_nothing, is_reentrant };
         let has_sessions = !matches!(kind, ModelKind::Set | ModelKind::ListAppend);
-        let properties = [Property::Linearizable, Property::SequentiallyConsistent];
+        let properties = [ConsistencyModel::Linearizable, ConsistencyModel::SequentiallyConsistent];
         for property in properties.into_iter().take(if has_sessions { 2 } else { 1 }) {
             let verdict = models::judge(&history, kind, &premises, property, &mut |_| true).expect("understood");
             let oracle = |end| Oracle::new(&history, kind, &premises, property, end);
             let holds = oracle(history.events).explains(0, &states);
-            let expected = if holds { Ruling::Holds } else { Ruling::Violated };
+            let expected = if holds { Verdict::Holds } else { Verdict::Violated };
             let told = || format!("{kind:?} {property:?} seed {seed}: {verdict:?} of {:#?}", history.operations);
-            assert_eq!(verdict.ruling, expected, "{}", told());
+            assert_eq!(verdict.verdict, expected, "{}", told());
             *(if holds { &mut legal } else { &mut illegal }) += 1;
-            if property == Property::SequentiallyConsistent {
+            if property == ConsistencyModel::SequentiallyConsistent {
                 continue;
             }
             for order in &verdict.orders {
                 assert!(oracle(history.events).accepts(&history, order, &states, u32::MAX), "{}", told());
             }
-            if let Some(found) = &verdict.illegal {
+            if let Some(found) = &verdict.violation {
                 assert!(!oracle(found.prefix).explains(0, &states), "{}", told());
                 assert!(found.is_shortest, "{}", told());
                 let culprit = &history.operations[found.operation as usize].outcome;
                 assert!(matches!(culprit, Outcome::Done { at, .. } if at + 1 == found.prefix), "{}", told());
                 assert!(oracle(found.prefix - 1).explains(0, &states), "{}", told());
-                for order in &found.partial {
+                for order in &found.partial_orders {
                     assert!(!order.contains(&found.operation), "{}", told());
                     assert!(oracle(history.events).accepts(&history, order, &states, found.prefix), "{}", told());
                 }

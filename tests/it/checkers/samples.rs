@@ -1,31 +1,31 @@
 //! Recordings of real systems, with verdicts known from where they come from: tests/data/histories.
 
-use checkers::models::{self, ModelKind, Property};
+use checkers::models::{self, ConsistencyModel, ModelKind};
+use checkers::report::{CheckReport, Verdict};
 use checkers::value::Value;
-use checkers::verdict::{Ruling, Verdict};
 use recordings::{Format, ParsedHistory};
 
 use crate::command_line::{json, netsplit};
 
-fn judge(file: &str, kind: ModelKind, initial: Option<Value>) -> (Verdict, Format) {
+fn judge(file: &str, kind: ModelKind, initial: Option<Value>) -> (CheckReport, Format) {
     let path = format!("{}/tests/data/histories/{file}", env!("CARGO_MANIFEST_DIR"));
     let text = std::fs::read_to_string(&path).expect(file);
     let ParsedHistory { history, format, .. } = recordings::read(&text, None).expect(file);
     let premises = recordings::premises(format, kind, initial, &history);
-    (models::judge(&history, kind, &premises, Property::Linearizable, &mut |_| true).expect(file), format)
+    (models::judge(&history, kind, &premises, ConsistencyModel::Linearizable, &mut |_| true).expect(file), format)
 }
 
 #[track_caller]
-fn check(file: &str, kind: ModelKind, format: Format, ruling: Ruling, explored_at_most: u64) {
+fn check(file: &str, kind: ModelKind, format: Format, ruling: Verdict, explored_at_most: u64) {
     let (verdict, told) = judge(file, kind, None);
-    assert_eq!((verdict.ruling, told), (ruling, format), "{file}");
+    assert_eq!((verdict.verdict, told), (ruling, format), "{file}");
     assert!(verdict.explored <= explored_at_most, "{file}: {} configurations", verdict.explored);
 }
 
 #[test]
 fn etcd_under_jepsen() {
     for (name, ruling) in
-        [("000", Ruling::Violated), ("001", Ruling::Violated), ("002", Ruling::Holds), ("005", Ruling::Holds)]
+        [("000", Verdict::Violated), ("001", Verdict::Violated), ("002", Verdict::Holds), ("005", Verdict::Holds)]
     {
         check(&format!("porcupine/etcd_{name}.log"), ModelKind::CasRegister, Format::JepsenLog, ruling, 200);
     }
@@ -34,11 +34,11 @@ fn etcd_under_jepsen() {
 #[test]
 fn a_store_by_its_keys() {
     for (name, ruling) in [
-        ("c01-ok", Ruling::Holds),
-        ("c01-bad", Ruling::Violated),
-        ("c10-bad", Ruling::Violated),
+        ("c01-ok", Verdict::Holds),
+        ("c01-bad", Verdict::Violated),
+        ("c10-bad", Verdict::Violated),
         // Some texts are written twice, which says nothing against what the others tell.
-        ("c50-bad-key-9", Ruling::Violated),
+        ("c50-bad-key-9", Verdict::Violated),
     ] {
         check(&format!("porcupine/{name}.txt"), ModelKind::KeyValue, Format::PorcupineKv, ruling, 1_000);
     }
@@ -47,22 +47,22 @@ fn a_store_by_its_keys() {
 #[test]
 fn registers_of_knossos() {
     for (name, ruling) in [
-        ("good-cas-register-bug", Ruling::Holds),
-        ("good-memstress3-0", Ruling::Holds),
-        ("bad-cas-failure", Ruling::Violated),
-        ("bad-rethink-fail-minimal", Ruling::Violated),
+        ("good-cas-register-bug", Verdict::Holds),
+        ("good-memstress3-0", Verdict::Holds),
+        ("bad-cas-failure", Verdict::Violated),
+        ("bad-rethink-fail-minimal", Verdict::Violated),
     ] {
         check(&format!("knossos/cas-register-{name}.edn"), ModelKind::CasRegister, Format::JepsenEdn, ruling, 1_000);
     }
     let (verdict, _) =
         judge("knossos/cas-register-bad-rethink-fail-minimal.edn", ModelKind::CasRegister, Some(Value::Nil));
-    let illegal = verdict.illegal.expect("it is bad from nil, too");
+    let illegal = verdict.violation.expect("it is bad from nil, too");
     assert_eq!((illegal.operation, illegal.prefix), (1, 5), "the read of 3 beside a write of 4");
 }
 
 #[test]
 fn a_lock_of_etcd() {
-    check("knossos/mutex-bad-etcd.edn", ModelKind::Mutex, Format::JepsenEdn, Ruling::Violated, 2_000);
+    check("knossos/mutex-bad-etcd.edn", ModelKind::Mutex, Format::JepsenEdn, Verdict::Violated, 2_000);
 }
 
 /// What was broken from which call or return to which.

@@ -1,7 +1,7 @@
 //! Recordings as people and their tools write them: whatever the spelling, a run has one verdict.
 
 use checkers::drawn::Draw;
-use checkers::verdict::Ruling;
+use checkers::report::Verdict;
 use recordings::judging::{CheckReport, examine};
 use worker_api::Problem;
 use worker_api::hearing::Terms;
@@ -16,10 +16,10 @@ fn judge_from(text: &str, model: &str, initial: Option<&str>) -> Result<CheckRep
 }
 
 #[track_caller]
-fn check(text: &str, model: &str, ruling: Ruling, operations: usize) -> CheckReport {
+fn check(text: &str, model: &str, ruling: Verdict, operations: usize) -> CheckReport {
     let examined = judge(text, model).unwrap_or_else(|problem| panic!("{text}\n{problem:?}"));
     let count = examined.parsed.history.operations.len();
-    assert_eq!((examined.verdict.ruling, count), (ruling, operations), "{text}");
+    assert_eq!((examined.verdict.verdict, count), (ruling, operations), "{text}");
     examined
 }
 
@@ -35,10 +35,10 @@ fn accounts_are_numbers_in_json_too() {
 {{"process":1,"type":"ok","f":"read","value":{{{after}}}}}"#
         )
     };
-    check(&run("7", r#""7":5,"8":5"#), "bank", Ruling::Holds, 3);
-    check(&run("7", r#""7":9,"8":5"#), "bank", Ruling::Violated, 3);
+    check(&run("7", r#""7":5,"8":5"#), "bank", Verdict::Holds, 3);
+    check(&run("7", r#""7":9,"8":5"#), "bank", Verdict::Violated, 3);
     let texts = run("7", r#""7":5,"8":5"#).replace(":7,", ":\"7\",").replace("\"to\":8", "\"to\":\"8\"");
-    check(&texts, "bank", Ruling::Holds, 3);
+    check(&texts, "bank", Verdict::Holds, 3);
 }
 
 #[test]
@@ -50,12 +50,12 @@ fn marks_before_a_line_say_nothing() {
                 if place == marked { format!("{mark}{line}") } else { (*line).to_owned() }
             };
             let text: Vec<String> = lines.iter().enumerate().map(line).collect();
-            check(&text.join("\n"), "register", Ruling::Violated, 2);
+            check(&text.join("\n"), "register", Verdict::Violated, 2);
         }
     }
     // What a log's verdict quotes is not the run.
     let logged = lines.map(|line| format!("INFO  jepsen.util - {line}")).join("\n");
-    check(&format!("{logged}\nThat is wrong:\n2 :ok :read 5\n"), "register", Ruling::Violated, 2);
+    check(&format!("{logged}\nThat is wrong:\n2 :ok :read 5\n"), "register", Verdict::Violated, 2);
 }
 
 /// Process, phase, function and value.
@@ -109,10 +109,10 @@ fn a_run_has_one_verdict_in_all_spellings() {
             format!("{{\"nodes\": 3, \"history\": [\n{}\n], \"seed\": 5}}", json.join(",\n")),
         ];
         let rulings = texts.map(|text| {
-            judge(&text, "register").unwrap_or_else(|problem| panic!("{text}\n{problem:?}")).verdict.ruling
+            judge(&text, "register").unwrap_or_else(|problem| panic!("{text}\n{problem:?}")).verdict.verdict
         });
         assert!(rulings.iter().all(|ruling| *ruling == rulings[0]), "seed {seed}: {rulings:?}\n{}", edn.join("\n"));
-        *(if rulings[0] == Ruling::Holds { &mut legal } else { &mut illegal }) += 1;
+        *(if rulings[0] == Verdict::Holds { &mut legal } else { &mut illegal }) += 1;
     }
     assert!(legal > 50 && illegal > 50, "{legal} legal, {illegal} illegal");
 }
@@ -125,13 +125,13 @@ fn what_registers_held_at_the_start_is_said() {
             "0 :invoke :read nil\n0 :ok :read {first}\n0 :invoke :write 5\n0 :ok :write 5\n0 :invoke :read nil\n0 :ok :read {last}"
         )
     };
-    let zero = check(&log(["0", "nil"]), "register", Ruling::Holds, 3);
+    let zero = check(&log(["0", "nil"]), "register", Verdict::Holds, 3);
     assert!(
         zero.notes[0].contains("initial value is 0") && zero.notes[0].contains("nil means unknown"),
         "{:?}",
         zero.notes
     );
-    let empty = check(&log(["nil", "nil"]), "register", Ruling::Violated, 3);
+    let empty = check(&log(["nil", "nil"]), "register", Verdict::Violated, 3);
     assert!(empty.notes[0].contains("initial value is nil"), "{:?}", empty.notes);
 }
 
@@ -145,13 +145,13 @@ fn numbers_of_entries_outweigh_clocks() {
         let lines = [line(&index(4), 90, 0, "invoke"), line(&index(5), 70, 1, "invoke"), line(&index(6), 80, 0, "ok")];
         lines.join("\n")
     };
-    check(&run(true), "mutex", Ruling::Holds, 2);
+    check(&run(true), "mutex", Verdict::Holds, 2);
     let refused = judge(&run(false), "mutex").err().expect("whose clock is right?");
     assert!(refused.message.contains("time goes backwards") && refused.hint.contains("index"), "{refused:?}");
     // Lines that were sorted by something else.
     let mut lines: Vec<String> = run(true).lines().map(str::to_owned).collect();
     lines.rotate_left(1);
-    check(&lines.join("\n"), "mutex", Ruling::Holds, 2);
+    check(&lines.join("\n"), "mutex", Verdict::Holds, 2);
 }
 
 #[test]
@@ -163,8 +163,8 @@ fn a_cas_may_have_its_key_beside_its_values() {
 {{:process 0 :type :invoke :f :read :value [:a nil]}} {{:process 0 :type :ok :f :read :value [:a {seen}]}}"
         )
     };
-    check(&run(2), "cas-register", Ruling::Holds, 3);
-    check(&run(1), "cas-register", Ruling::Violated, 3);
+    check(&run(2), "cas-register", Verdict::Holds, 3);
+    check(&run(1), "cas-register", Verdict::Violated, 3);
 }
 
 #[test]
@@ -177,11 +177,11 @@ fn an_entry_may_tell_a_whole_operation() {
 {{"ClientId":3,"Input":{{"Op":"get","Key":"a"}},"Call":60,"Output":{{"Value":"xy"}},"Return":60}}"#
         )
     };
-    check(&run("x", 30), "key-value", Ruling::Holds, 4);
-    check(&run("", 30), "key-value", Ruling::Violated, 4);
-    check(&run("", 20), "key-value", Ruling::Holds, 4);
+    check(&run("x", 30), "key-value", Verdict::Holds, 4);
+    check(&run("", 30), "key-value", Verdict::Violated, 4);
+    check(&run("", 20), "key-value", Verdict::Holds, 4);
     let plain = r#"[{"process":0,"f":"write","value":3,"start":1.5,"end":2.5},{"process":1,"f":"read","output":4,"start":2.6,"end":3}]"#;
-    check(plain, "register", Ruling::Violated, 2);
+    check(plain, "register", Verdict::Violated, 2);
     let late = judge(&run("x", 50), "kv").err().expect("it returned before it was called");
     assert_eq!((late.line, late.hint.is_empty()), (2, false), "{late:?}");
 }
@@ -192,10 +192,10 @@ fn an_answer_repeats_nothing() {
 {"process":"a","type":"ok"}
 {"process":"b","type":"invoke","f":"read","key":"k"}
 {"process":"b","type":"ok","value":3}"#;
-    check(json, "register", Ruling::Violated, 2);
+    check(json, "register", Verdict::Violated, 2);
     let edn = "{:process 0 :type :invoke :f :txn :value [[:w 1 5] [:r 2 nil]]} {:process 0 :type :ok}
 {:process 0 :type :invoke :f :txn :value [[:r 1 nil]]} {:process 0 :type :ok :value [[:r 1 5]]}";
-    check(edn, "multi-register", Ruling::Holds, 2);
+    check(edn, "multi-register", Verdict::Holds, 2);
     let alone = judge(r#"{"process":1,"type":"ok"}"#, "register").err().expect("of what?");
     assert!(alone.message.contains("missing function"), "{alone:?}");
 }
@@ -205,22 +205,22 @@ fn what_was_there_before_can_be_said_by_key() {
     let run = "{:process 0 :type :invoke :f :read :value [:a nil]} {:process 0 :type :ok :f :read :value [:a \"old\"]}
 {:process 0 :type :invoke :f :read :value [:b nil]} {:process 0 :type :ok :f :read :value [:b 0]}
 {:process 0 :type :invoke :f :write :value [:a 1]} {:process 0 :type :ok :f :write :value [:a 1]}";
-    let cold = check(run, "cas-register", Ruling::Violated, 3);
+    let cold = check(run, "cas-register", Verdict::Violated, 3);
     let hint = cold.notes.iter().find_map(|note| note.split_once("--initial '")).expect("a hint").1;
     let warm = judge_from(run, "cas-register", Some(hint.trim_end_matches('\''))).expect("as it was said");
-    assert_eq!(warm.verdict.ruling, Ruling::Holds, "{hint}");
+    assert_eq!(warm.verdict.verdict, Verdict::Holds, "{hint}");
     let warm = judge_from(run, "cas-register", Some("{a \"old\"}")).expect("in other words");
-    assert_eq!(warm.verdict.ruling, Ruling::Holds);
+    assert_eq!(warm.verdict.verdict, Verdict::Holds);
     let other = judge_from(run, "cas-register", Some("{:a \"older\"}")).expect("a value");
-    assert_eq!(other.verdict.ruling, Ruling::Violated);
+    assert_eq!(other.verdict.verdict, Verdict::Violated);
 }
 
 #[test]
 fn where_nothing_was_answered_the_verdict_says_nothing() {
     let call = "{:process 0 :type :invoke :f :write :value 1}\n{:process 0 :type :info :f :write :value 1}\n";
-    let silent = check(call, "register", Ruling::Holds, 1);
+    let silent = check(call, "register", Verdict::Holds, 1);
     assert!(silent.notes.iter().any(|note| note.contains("no operation succeeded")), "{:?}", silent.notes);
-    let blind = check(&call.replace(":info", ":ok"), "register", Ruling::Holds, 1);
+    let blind = check(&call.replace(":info", ":ok"), "register", Verdict::Holds, 1);
     assert!(blind.notes.iter().any(|note| note.contains("no read succeeded")), "{:?}", blind.notes);
 }
 
@@ -230,7 +230,7 @@ fn on_one_line_entries_are_numbered() {
     let place = judge(line, "register").err().map(|problem| (problem.line, problem.column));
     let column = 1 + line.find("{\"process\":5").expect("it is there") as u32;
     assert_eq!(place, Some((1, column)), "the column of what is wrong");
-    let examined = check(&line.replace(r#", {"process":5,"type":"okay"}"#, ""), "register", Ruling::Violated, 1);
+    let examined = check(&line.replace(r#", {"process":5,"type":"okay"}"#, ""), "register", Verdict::Violated, 1);
     assert_eq!(examined.parsed.history.operations[0].place.to_string(), "entry 1");
 }
 

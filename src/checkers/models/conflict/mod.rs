@@ -13,9 +13,9 @@ use text::{Text, text};
 use super::super::history::{History, Operation, Outcome};
 use super::super::linearizability::KeepGoing;
 use super::super::model::{Case, Task};
+use super::super::report::{Anomaly, Conflict, HistoryViolation};
 use super::super::value::Value;
-use super::super::verdict::{Anomaly, Conflict, Illegal};
-use super::{ModelKind, Premises, bank, fenced_lock, key_value, multi_register, mutex, register, versioned};
+use super::{Assumptions, ModelKind, bank, fenced_lock, key_value, multi_register, mutex, register, versioned};
 use cells::{Against, against};
 use words::{Words, key_name};
 
@@ -23,8 +23,8 @@ use words::{Words, key_name};
 pub fn conflict(
     history: &History,
     kind: ModelKind,
-    premises: &Premises,
-    illegal: &Illegal,
+    premises: &Assumptions,
+    illegal: &HistoryViolation,
     keep_going: KeepGoing,
 ) -> Option<Conflict> {
     let before = history.prefix(illegal.prefix);
@@ -102,7 +102,7 @@ impl<'h> Scene<'h, '_> {
         words.end()
     }
 
-    fn register(&mut self, premises: &Premises, has_cas: bool) -> Option<Conflict> {
+    fn register(&mut self, premises: &Assumptions, has_cas: bool) -> Option<Conflict> {
         let (case, key) = match versioned::keyed(self.history) {
             Some(keyed) => {
                 let key = self.operation().asked.as_pair().filter(|_| keyed).map(|(key, _)| key.clone());
@@ -118,7 +118,7 @@ impl<'h> Scene<'h, '_> {
         self.store(case, |_| name.clone(), |value| if register::is_start(value) { &start } else { value }.to_string())
     }
 
-    fn bank(&mut self, premises: &Premises) -> Option<Conflict> {
+    fn bank(&mut self, premises: &Assumptions) -> Option<Conflict> {
         let case = bank::case(self.history, premises).ok()?;
         let mut words = self.words();
         if let Some((sum, by, read)) = case.model.other_sum(case.parts.first()?, self.culprit) {
@@ -130,7 +130,7 @@ impl<'h> Scene<'h, '_> {
         words.end()
     }
 
-    fn mutex(&mut self, premises: &Premises) -> Option<Conflict> {
+    fn mutex(&mut self, premises: &Assumptions) -> Option<Conflict> {
         let found = self.against(mutex::case(self.history, premises).ok()?)?;
         let mut words = self.words();
         words.held(&found);
@@ -148,10 +148,10 @@ impl<'h> Scene<'h, '_> {
     fn contradiction(&self, anomaly: &Anomaly) -> Option<Conflict> {
         let own = anomaly.steps.iter().position(|step| step.operation == self.culprit)?;
         let mut words = self.words();
-        words.say(&anomaly.steps[own].says);
+        words.say(&anomaly.steps[own].description);
         for step in anomaly.steps[own + 1..].iter().chain(&anomaly.steps[..own]) {
             self.history.operations.get(step.operation as usize)?;
-            words.part(step.operation, &step.says);
+            words.part(step.operation, &step.description);
         }
         words.end()
     }

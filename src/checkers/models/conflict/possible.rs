@@ -3,8 +3,8 @@
 
 use super::super::super::linearizability::{self, KeepGoing};
 use super::super::super::model::{Case, Model, Task};
+use super::super::super::report::Verdict;
 use super::super::super::value::Value;
-use super::super::super::verdict::Ruling;
 use super::Cells;
 
 /// What more would say too little.
@@ -78,16 +78,16 @@ pub(super) fn values<M: Cells>(
     while known.len() <= VALUES {
         let case = Case { model: Doubting { model, cell, known: &known }, parts: vec![asked.clone()] };
         let verdict = linearizability::judge(&case, &mut |tried| tried < EFFORT && keep_going(tried));
-        match verdict.ruling {
-            Ruling::Holds => {
+        match verdict.verdict {
+            Verdict::Holds => {
                 known.push(held(model, tasks, culprit, cell, verdict.orders.first()?)?);
                 if known.last() == needed {
                     return Some(known);
                 }
             }
             // Without any, the operation is not all that is wrong.
-            Ruling::Violated => return (!known.is_empty()).then_some(known),
-            Ruling::Unknown => return None,
+            Verdict::Violated => return (!known.is_empty()).then_some(known),
+            Verdict::Unknown => return None,
         }
     }
     None

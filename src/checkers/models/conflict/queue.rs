@@ -6,9 +6,9 @@ use std::collections::BTreeMap;
 use super::super::super::history::EventNumber;
 use super::super::super::model::Task;
 use super::super::super::places::{Deed, ValueId};
+use super::super::super::report::Conflict;
 use super::super::super::value::Value;
-use super::super::super::verdict::Conflict;
-use super::super::{Premises, queue};
+use super::super::{Assumptions, queue};
 use super::Scene;
 
 /// A value's way through the queue.
@@ -31,7 +31,7 @@ impl Stay<'_> {
     }
 }
 
-pub(super) fn conflict(scene: &Scene, premises: &Premises) -> Option<Conflict> {
+pub(super) fn conflict(scene: &Scene, premises: &Assumptions) -> Option<Conflict> {
     let (initial, tasks) = queue::deeds(scene.history, premises).ok()?;
     let mut stays: BTreeMap<ValueId, Stay> = BTreeMap::new();
     let mut takes_anything = false;

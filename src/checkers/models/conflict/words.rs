@@ -3,8 +3,8 @@
 use text::{Text, text};
 
 use super::super::super::history::History;
+use super::super::super::report::Conflict;
 use super::super::super::value::Value;
-use super::super::super::verdict::Conflict;
 use super::cells::{Against, Author, Held};
 
 /// What is longer is shown by its ends.
@@ -47,7 +47,7 @@ impl<'h> Words<'h> {
     }
 
     pub fn end(self) -> Option<Conflict> {
-        (!self.says.is_empty()).then_some(Conflict { says: self.says, operations: self.operations })
+        (!self.says.is_empty()).then_some(Conflict { messages: self.says, operations: self.operations })
     }
 
     pub fn say(&mut self, words: &Text) {

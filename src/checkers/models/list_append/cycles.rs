@@ -5,7 +5,7 @@ use std::collections::{BinaryHeap, VecDeque};
 
 use text::{Text, text};
 
-use super::super::super::verdict::{Anomaly, Step};
+use super::super::super::report::{Anomaly, AnomalyStep};
 use super::dependencies::{Edge, Graph, Why};
 
 /// From how many transactions a short circle is looked for.
@@ -179,7 +179,7 @@ fn told(graph: &Graph, circle: &[Link]) -> Anomaly {
             Why::Rw => text!("rw: read {key} before the next transaction appended {element}"),
             Why::Realtime | Why::Later => text!("realtime: completed before the next transaction started"),
         };
-        Step { operation: graph.operations[*node], says }
+        AnomalyStep { operation: graph.operations[*node], description: says }
     });
     Anomaly { name: Text::verbatim(name), steps: steps.collect() }
 }

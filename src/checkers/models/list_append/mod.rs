@@ -12,9 +12,9 @@ use text::text;
 
 use super::super::history::{Complaint, EventNumber, History, Operation, Outcome};
 use super::super::linearizability::KeepGoing;
+use super::super::report::{Anomaly, CheckReport, HistoryViolation, Verdict};
 use super::super::value::Value;
-use super::super::verdict::{Anomaly, Illegal, Ruling, Verdict};
-use super::{Premises, Seen, returns};
+use super::{Assumptions, Seen, returns};
 use dependencies::Graph;
 
 const HINT: &str =
@@ -47,7 +47,11 @@ enum Finding<'h> {
     Unknown,
 }
 
-pub(super) fn judge(history: &History, premises: &Premises, keep_going: KeepGoing) -> Result<Verdict, Complaint> {
+pub(super) fn judge(
+    history: &History,
+    premises: &Assumptions,
+    keep_going: KeepGoing,
+) -> Result<CheckReport, Complaint> {
     let pairs = premises.initial.as_ref().and_then(Value::as_map).unwrap_or_default();
     let initial: Initial = pairs.iter().filter_map(|(key, list)| Some((key, list.as_list()?))).collect();
     let mut explored = 0;
@@ -62,13 +66,13 @@ pub(super) fn judge(history: &History, premises: &Premises, keep_going: KeepGoin
         Finding::Order(_) | Finding::Unknown => None,
     };
     let (ruling, orders, illegal) = match found {
-        Finding::Order(order) => (Ruling::Holds, vec![order], None),
-        Finding::Unknown => (Ruling::Unknown, Vec::new(), None),
+        Finding::Order(order) => (Verdict::Holds, vec![order], None),
+        Finding::Unknown => (Verdict::Unknown, Vec::new(), None),
         Finding::Anomaly(_) | Finding::Circle(_) => {
-            (Ruling::Violated, Vec::new(), Some(first(history, &initial, anomaly, &mut goes_on)?))
+            (Verdict::Violated, Vec::new(), Some(first(history, &initial, anomaly, &mut goes_on)?))
         }
     };
-    Ok(Verdict { ruling, explored, orders, illegal })
+    Ok(CheckReport { verdict: ruling, explored, orders, violation: illegal })
 }
 
 /// The shortest prefix that is illegal, with what is wrong in all.
@@ -77,7 +81,7 @@ fn first(
     initial: &Initial,
     anomaly: Option<Anomaly>,
     goes_on: &mut dyn FnMut() -> bool,
-) -> Result<Illegal, Complaint> {
+) -> Result<HistoryViolation, Complaint> {
     let returns = returns(history);
     let (mut legal, mut illegal) = (0, returns.len());
     let mut partial = Vec::new();
@@ -98,7 +102,7 @@ fn first(
     // Some cannot do without what it appended.
     let is_without = !partial.is_empty() && !partial.contains(&operation);
     let partial = if is_without { vec![partial] } else { Vec::new() };
-    Ok(Illegal { operation, prefix, is_shortest, partial, anomaly })
+    Ok(HistoryViolation { operation, prefix, is_shortest, partial_orders: partial, anomaly })
 }
 
 fn examine<'h>(

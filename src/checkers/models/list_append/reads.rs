@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use text::{Text, text};
 
 use super::super::super::history::{Complaint, History};
+use super::super::super::report::Anomaly;
 use super::super::super::value::Value;
-use super::super::super::verdict::Anomaly;
 use super::{Initial, Part, Transaction};
 
 /// A list as far as anybody saw it, and who appended to it.

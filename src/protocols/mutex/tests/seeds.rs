@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 
 use checkers::history::{History, Operation, Outcome, Place};
 use checkers::models;
+use checkers::report::Verdict;
 use checkers::value::Value;
-use checkers::verdict::Ruling;
 use describe::Describe;
 use sim::dice::Dice;
 use sim::trial::Told;
@@ -103,11 +103,11 @@ fn history(run: &Run) -> (History, usize) {
     (history, asked.values().flatten().count())
 }
 
-fn ruling(run: &Run) -> Ruling {
+fn ruling(run: &Run) -> Verdict {
     let guarantee = Mutex::guarantee(&run.world).expect("one machine's locks are promised");
     let goes_on = &mut |tried| tried < 200_000;
     let verdict = models::judge(&history(run).0, guarantee.model, &guarantee.premises, guarantee.property, goes_on);
-    verdict.expect("it understands what it is told").ruling
+    verdict.expect("it understands what it is told").verdict
 }
 
 fn check(seeds: std::ops::Range<u64>) {
@@ -115,7 +115,7 @@ fn check(seeds: std::ops::Range<u64>) {
     for seed in seeds {
         let run = play(seed, 1);
         run.holds();
-        assert_eq!((ruling(&run), history(&run).1), (Ruling::Holds, 0), "{run}");
+        assert_eq!((ruling(&run), history(&run).1), (Verdict::Holds, 0), "{run}");
         let served = run.claim("every_waiter_is_served");
         assert!(!matches!(served, Verdict::Violated { .. }), "{served:?}\n{run}");
         let Some(Node(machine)) = run.world.node(NodeId(0)) else { panic!("it is up") };
@@ -132,7 +132,7 @@ fn check(seeds: std::ops::Range<u64>) {
 #[test]
 fn each_machine_keeps_its_own_promise() {
     for seed in 0..100 {
-        assert_eq!(ruling(&play(seed, 2)), Ruling::Holds, "seed {seed}");
+        assert_eq!(ruling(&play(seed, 2)), Verdict::Holds, "seed {seed}");
     }
     let shared = Run::new(1, &[("machines", "2"), ("locks", "first")], &[]);
     assert_eq!(Mutex::guarantee(&shared.world), None);
@@ -173,7 +173,7 @@ fn the_judge_finds_what_is_no_mutex() {
         ("test_then_set", ["lock a; add; unlock a", "lock a; add; unlock a"]),
         ("unlock_by_anyone", ["lock a; work 20ms; unlock a", "work 5ms; unlock a"]),
     ] {
-        for (flaws, ruled) in [(&[flaw][..], Ruling::Violated), (&[], Ruling::Holds)] {
+        for (flaws, ruled) in [(&[flaw][..], Verdict::Violated), (&[], Verdict::Holds)] {
             let mut run = Run::new(1, &[], flaws);
             run.say(0, &format!("t1 {}", programs[0]));
             run.say(0, &format!("t2 {}", programs[1]));

@@ -9,8 +9,8 @@ mod waiting;
 use checker_types::ModelKind;
 use checker_types::Value;
 use describe::{
-    Deadline, Describe, Epoch, Figure, Guarantee, LegendLine, NodeView, OwnVerb, Premises, Property, Said, Tag, Tenure,
-    Territory, Trap, WaitsFor, deadlines, scenario,
+    Assumptions, ConsistencyModel, Deadline, Describe, Epoch, Figure, Guarantee, LegendLine, NodeView, OwnVerb, Said,
+    Tag, Tenure, Territory, Trap, WaitsFor, deadlines, scenario,
 };
 use machines::bank::{Account, INITIAL, Order};
 use sim::{Kind, NodeId, World};
@@ -177,8 +177,8 @@ impl Describe for TwoPhaseCommit {
     /// Locks are kept until the end, so transactions are serializable, and in the order in which clients saw them end.
     fn guarantee(_world: &World<Self>) -> Option<Guarantee> {
         let accounts = (b'a'..=b'z').map(|letter| (account(Account(letter - b'a')), Value::Int(INITIAL)));
-        let premises = Premises { initial: Some(Value::map(accounts)), ..Premises::default() };
-        Some(Guarantee { model: ModelKind::Bank, property: Property::Linearizable, premises })
+        let premises = Assumptions { initial: Some(Value::map(accounts)), ..Assumptions::default() };
+        Some(Guarantee { model: ModelKind::Bank, property: ConsistencyModel::Linearizable, premises })
     }
 
     fn said(order: &Order, answer: Option<&Answer>) -> Option<Said> {

@@ -1,7 +1,7 @@
 //! The verdict above a history, and what is to be said of one operation below it.
 
 use worker_api::frame::Position;
-use worker_api::hearing::{Anomaly, Hearing, Property, Told};
+use worker_api::hearing::{Anomaly, ConsistencyModel, Hearing, Told};
 use yew::{Callback, Html, html};
 
 use super::order::{Found, Standing};
@@ -31,7 +31,7 @@ pub fn finding_says(words: &'static Words, hearing: &Hearing, found: Found, is_r
 }
 
 fn is_linearizable(hearing: &Hearing) -> bool {
-    hearing.judgement.as_ref().is_some_and(|judgement| judgement.property == Property::Linearizable)
+    hearing.judgement.as_ref().is_some_and(|judgement| judgement.property == ConsistencyModel::Linearizable)
 }
 
 /// What the judge asks of the history, which may be more than its system promises.
@@ -70,7 +70,7 @@ pub fn finding(
             <div>
                 <p>{ finding_says(words, hearing, found, is_run) }</p>
                 if let Some(conflict) = conflict {
-                    { for conflict.says.iter().map(|says| linked(words, hearing, says, &conflict.operations, go)) }
+                    { for conflict.messages.iter().map(|says| linked(words, hearing, says, &conflict.operations, go)) }
                 }
                 <p class="dim">{ held_to.map(|held_to| format!("{held_to} · ")) }{ counts }</p>
             </div>
@@ -102,7 +102,7 @@ pub fn anomaly(words: &'static Words, hearing: &Hearing, anomaly: &Anomaly) -> H
                 { for anomaly.steps.iter().filter_map(|step| {
                     let told = hearing.operations.get(step.operation as usize)?;
                     let place = in_recording(words, hearing, told);
-                    Some(html! { <li><span class="dim">{ place }</span>{ " " }<code>{ label(told) }</code>{ " " }{ &step.says }</li> })
+                    Some(html! { <li><span class="dim">{ place }</span>{ " " }<code>{ label(told) }</code>{ " " }{ &step.description }</li> })
                 }) }
             </ol>
         </div>

@@ -1,7 +1,7 @@
 //! In which order an operation is shown, and where in it each takes effect. Pure.
 
 use worker_api::frame::{Outcome, Position};
-use worker_api::hearing::{Hearing, Ruling};
+use worker_api::hearing::{Hearing, Verdict};
 
 /// For each operation the order that it is shown in.
 #[derive(Debug, Default, PartialEq)]
@@ -69,12 +69,12 @@ impl Choice {
             return Standing::Placed { place: place as u32 + 1, of: order.len() as u32 };
         }
         match (judgement.ruling, judgement.broken) {
-            (Ruling::Violated, Some(broken))
+            (Verdict::Violated, Some(broken))
                 if told.called > broken.at || told.ended.is_some_and(|at| at > broken.at) =>
             {
                 Standing::Later
             }
-            (Ruling::Unknown, _) => Standing::Unjudged,
+            (Verdict::Unknown, _) => Standing::Unjudged,
             _ if matches!(told.outcome, Outcome::Unknown | Outcome::Pending) => Standing::Dispensable,
             _ => Standing::Unjudged,
         }
@@ -109,10 +109,10 @@ impl Found {
     pub fn of(hearing: &Hearing, now: Option<Position>) -> Found {
         let Some(judgement) = &hearing.judgement else { return Found::Nothing };
         match (judgement.ruling, judgement.broken, now) {
-            (Ruling::Violated, Some(broken), Some(now)) if now < broken.at => Found::HoldsUntil(broken.at),
-            (Ruling::Violated, Some(broken), _) => Found::Broken(broken.operation),
-            (Ruling::Holds, ..) => Found::Holds,
-            (Ruling::Violated | Ruling::Unknown, ..) => Found::Unknown,
+            (Verdict::Violated, Some(broken), Some(now)) if now < broken.at => Found::HoldsUntil(broken.at),
+            (Verdict::Violated, Some(broken), _) => Found::Broken(broken.operation),
+            (Verdict::Holds, ..) => Found::Holds,
+            (Verdict::Violated | Verdict::Unknown, ..) => Found::Unknown,
         }
     }
 }
@@ -120,7 +120,7 @@ impl Found {
 #[cfg(test)]
 pub(super) mod tests {
     use describe::Time;
-    use worker_api::hearing::{Broken, Judgement, Property, Row, Told};
+    use worker_api::hearing::{Broken, ConsistencyModel, Judgement, Row, Told};
 
     use super::*;
 
@@ -145,9 +145,9 @@ pub(super) mod tests {
         ];
         let row = |name: &str| Row { name: name.to_owned(), node: None };
         let judgement = Judgement {
-            property: Property::Linearizable,
+            property: ConsistencyModel::Linearizable,
             model: "register".to_owned(),
-            ruling: Ruling::Violated,
+            ruling: Verdict::Violated,
             explored: 9,
             orders: vec![vec![1, 0], vec![0, 1, 4]],
             nearest: 2,
