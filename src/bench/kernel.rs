@@ -1,6 +1,6 @@
 //! The kernel alone: a ball to and fro, with and without somebody who looks, and what a copy of a world costs.
 
-use sim::{Action, Due, Entry, Observer, PHYSICS, Protocol, Settings, What, World};
+use sim::{Action, NETWORK_OPTIONS, Observer, Protocol, QueuedEvent, Settings, TraceEntry, TraceEvent, World};
 
 use super::volley::{Datagrams, PatientStreams, Streams, Style, Volley};
 use super::{Clock, Figure, Unit, time};
@@ -40,10 +40,10 @@ const PIECE: usize = 1 << 16;
 impl<P: Protocol> Observer<P> for Tape {
     const READS_NOTES: bool = true;
 
-    fn see(&mut self, entry: Entry<'_, P>) {
-        let (kind, subject) = match entry.what {
-            What::Sent { flight, .. } => (0, flight.packed()),
-            What::Delivered { flight, .. } => (1, flight.packed()),
+    fn observe(&mut self, entry: TraceEntry<'_, P>) {
+        let (kind, subject) = match entry.event {
+            TraceEvent::Sent { packet_id: flight, .. } => (0, flight.packed()),
+            TraceEvent::Delivered { packet_id: flight, .. } => (1, flight.packed()),
             _ => (2, 0),
         };
         if self.entries.len() == PIECE {
@@ -58,7 +58,7 @@ fn world<S: Style>(players: &str, balls: &str, observer: &mut impl Observer<Voll
     let specs = Volley::<S>::options();
     let mut settings = Settings::defaults(specs);
     for (name, value) in [("players", players), ("balls", balls), ("connections", "given")] {
-        let spec = PHYSICS.iter().chain(specs).find(|spec| spec.name == name).expect("a known option");
+        let spec = NETWORK_OPTIONS.iter().chain(specs).find(|spec| spec.name == name).expect("a known option");
         settings.set(spec, value).expect("a fitting value");
     }
     World::new(&settings, observer)
@@ -67,8 +67,8 @@ fn world<S: Style>(players: &str, balls: &str, observer: &mut impl Observer<Voll
 fn deliver<S: Style>(world: &mut World<Volley<S>>, messages: u32, observer: &mut impl Observer<Volley<S>>) {
     let mut delivered = 0;
     while delivered < messages {
-        let action = world.pop().expect("a ball is in the air");
-        delivered += u32::from(matches!(action, Action::Happen(Due::Arrive(_))));
+        let action = world.pop_event().expect("a ball is in the air");
+        delivered += u32::from(matches!(action, Action::Queued(QueuedEvent::Arrive(_))));
         world.apply(action, observer).expect("what is due happens");
     }
 }
@@ -116,7 +116,7 @@ mod tests {
         let mut tape = Tape::default();
         let mut world = world::<PatientStreams>("5", "17", &mut tape);
         deliver(&mut world, 1_000, &mut tape);
-        assert_eq!(world.flying().count(), 3 * 17);
+        assert_eq!(world.in_flight().count(), 3 * 17);
         let delivered = tape.entries.iter().filter(|entry| entry.kind == 1).count();
         assert_eq!(delivered, 1_000);
     }

@@ -1,12 +1,12 @@
 //! The smallest protocol with something to do: neighbours who send a ball to and fro.
 
 use sim::{
-    Claim, Context, Event, Flaw, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Range, Roster, Route, Settings,
-    Setup, Span, Value,
+    BootInfo, Context, Event, Milestone, NodeId, NodeKind, OptionRange, OptionSpec, Property, Protocol, ProtocolTypes,
+    Roster, Route, SeededBug, Settings, Span, StateValue,
 };
 
 /// What a hit asks of the world beside the ball.
-pub trait Style: Value + Copy {
+pub trait Style: StateValue + Copy {
     /// A timer is set again with each hit.
     const PATIENT: bool;
     const ROUTE: Route;
@@ -50,17 +50,17 @@ pub struct Player {
     serves: Option<(NodeId, u32)>,
 }
 
-impl<S: Style> Kinds for Volley<S> {
+impl<S: Style> ProtocolTypes for Volley<S> {
     type Message = Ball;
     type Timer = ();
     type Record = ();
     type Input = String;
     type Output = ();
     type Operation = String;
-    type Answer = String;
+    type Response = String;
     const MESSAGES: &'static [&'static str] = &["Ball"];
 
-    fn kind(_: &Ball) -> u8 {
+    fn message_kind(_: &Ball) -> u8 {
         0
     }
 
@@ -94,19 +94,19 @@ impl<S: Style> Protocol for Volley<S> {
                     name: "players",
                     title: "Players",
                     default: "2",
-                    range: Range::Number { from: 2, to: 50 },
+                    range: OptionRange::Number { from: 2, to: 50 },
                 },
                 OptionSpec {
                     name: "balls",
                     title: "Balls of each pair",
                     default: "1",
-                    range: Range::Number { from: 1, to: 1_000 },
+                    range: OptionRange::Number { from: 1, to: 1_000 },
                 },
             ]
         }
     }
 
-    fn flaws() -> &'static [Flaw] {
+    fn seeded_bugs() -> &'static [SeededBug] {
         &[]
     }
 
@@ -114,7 +114,7 @@ impl<S: Style> Protocol for Volley<S> {
         &[]
     }
 
-    fn claims() -> &'static [Claim<Self>] {
+    fn properties() -> &'static [Property<Self>] {
         &[]
     }
 
@@ -125,13 +125,13 @@ impl<S: Style> Protocol for Volley<S> {
     fn roster((players, _): &(u16, u32)) -> Roster<()> {
         let mut roster = Roster::default();
         for _ in 0..*players {
-            roster.add(Kind::Server, ());
+            roster.add(NodeKind::Server, ());
         }
         roster
     }
 
     /// The players of a pair are next to one another; where their number is odd, the last plays against the first.
-    fn boot(setup: Setup<'_, Self>, (): &(), ctx: &mut Context<'_, Self>) -> Player {
+    fn boot(setup: BootInfo<'_, Self>, (): &(), ctx: &mut Context<'_, Self>) -> Player {
         let (players, balls) = *setup.config;
         let serves = ctx.me().0.is_multiple_of(2).then_some((NodeId((ctx.me().0 + 1) % players), balls));
         if let Some((peer, _)) = serves {

@@ -6,12 +6,12 @@ use std::collections::HashSet;
 use std::hash::{BuildHasherDefault, Hash};
 use std::rc::Rc;
 
-use sim::fingerprint::Stable;
+use sim::fingerprint::StableHasher;
 
 use super::history::EventNumber;
 
 /// A map that is only ever asked, never walked: its order does not matter.
-pub(super) type Lookup<K, V> = HashMap<K, V, BuildHasherDefault<Stable>>;
+pub(super) type Lookup<K, V> = HashMap<K, V, BuildHasherDefault<StableHasher>>;
 
 /// A sequential specification.
 pub trait Model {

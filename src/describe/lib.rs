@@ -27,7 +27,7 @@ pub use self::tenure::{Figure, Reading, Tenure, Viewpoint};
 pub use self::traffic::{Course, Load, Stream, Table};
 pub use self::waiting::{Party, WaitsFor};
 /// Who and when: nouns of the kernel that a viewer uses too.
-pub use sim::{Kind, NodeId, OperationId, Span, Time};
+pub use sim::{NodeId, NodeKind, OperationId, Span, Time};
 use sim::{Protocol, Settings, World};
 use text::Text;
 
@@ -211,9 +211,10 @@ pub fn gauges<P: Protocol>(
     id: NodeId,
     label: impl Fn(&P::Timer) -> Option<&'static str>,
 ) -> Vec<Gauge> {
-    let timers = world.slot(id).timers();
-    let gauges = timers
-        .filter_map(|(timer, armed)| Some(Gauge { label: label(timer)?.into(), ends: armed.ends, span: armed.span }));
+    let timers = world.host(id).timers();
+    let gauges = timers.filter_map(|(timer, armed)| {
+        Some(Gauge { label: label(timer)?.into(), ends: armed.fires_at, span: armed.span })
+    });
     gauges.take(2).collect()
 }
 
@@ -535,11 +536,11 @@ pub trait Describe: Protocol {
         None
     }
     /// An answer as users see it. Override this if answers contain words that need translation.
-    fn answer(answer: &Self::Answer) -> Text {
+    fn answer(answer: &Self::Response) -> Text {
         Text::data(answer)
     }
     /// An operation as a judge reads it; none if it neither changes anything nor tells anything.
-    fn said(_operation: &Self::Operation, _answer: Option<&Self::Answer>) -> Option<Said> {
+    fn said(_operation: &Self::Operation, _answer: Option<&Self::Response>) -> Option<Said> {
         None
     }
 }

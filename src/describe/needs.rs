@@ -79,7 +79,7 @@ impl Limit {
 /// When set timers go off, of those that are for something.
 pub fn deadlines<P: Protocol>(world: &World<P>, limit: impl Fn(&P::Timer) -> Option<Limit>) -> Vec<Deadline> {
     let of = |node: NodeId| {
-        let limits = world.slot(node).timers().filter_map(|(timer, armed)| Some((limit(timer)?, armed.ends)));
+        let limits = world.host(node).timers().filter_map(|(timer, armed)| Some((limit(timer)?, armed.fires_at)));
         let deadline = move |(Limit { does, option, frees }, ends)| Deadline {
             node,
             does,
@@ -89,5 +89,5 @@ pub fn deadlines<P: Protocol>(world: &World<P>, limit: impl Fn(&P::Timer) -> Opt
         };
         limits.map(deadline).collect::<Vec<_>>()
     };
-    world.roster().ids().filter(|id| world.slot(*id).is_up()).flat_map(of).collect()
+    world.roster().ids().filter(|id| world.host(*id).is_up()).flat_map(of).collect()
 }

@@ -49,7 +49,7 @@ impl<'a> Nearness<'a> {
         is_server: &'a dyn Fn(NodeId) -> bool,
         home: &'a dyn Fn(NodeId) -> Option<NodeId>,
     ) -> Nearness<'a> {
-        let is_whole = Box::new(|a, b| world.network().is_whole(a, b));
+        let is_whole = Box::new(|a, b| world.network().is_connected(a, b));
         Nearness { nodes: world.roster().len() as u16, is_server, home, is_whole }
     }
 
@@ -90,14 +90,14 @@ pub fn first_reached<P: Protocol>(
     client: NodeId,
     mut servers: impl Iterator<Item = NodeId>,
 ) -> Option<NodeId> {
-    servers.find(|server| world.network().is_whole(client, *server))
+    servers.find(|server| world.network().is_connected(client, *server))
 }
 
 /// Where a client stands that has no server of its own: with those that it can reach, unless they are apart from each other.
 pub fn among<P: Protocol>(world: &World<P>, client: NodeId, servers: impl Iterator<Item = NodeId>) -> Option<NodeId> {
-    let reached: Vec<NodeId> = servers.filter(|server| world.network().is_whole(client, *server)).collect();
+    let reached: Vec<NodeId> = servers.filter(|server| world.network().is_connected(client, *server)).collect();
     let first = *reached.first()?;
-    reached[1..].iter().all(|other| world.network().is_whole(first, *other)).then_some(first)
+    reached[1..].iter().all(|other| world.network().is_connected(first, *other)).then_some(first)
 }
 
 #[cfg(test)]

@@ -10,9 +10,9 @@ use describe::{Describe, Epoch, Guarantee, Said};
 use itertools::Itertools;
 use litemap::LiteMap;
 use sim::ChunkedLog;
-use sim::fingerprint::Stable;
-use sim::observer::{Arg, fill};
-use sim::{Completion, Fault, FlightId, Kind, NodeId, OperationId, Roster, Span, Time};
+use sim::fingerprint::StableHasher;
+use sim::trace::{NoteArg, format_note};
+use sim::{Completion, Fault, NodeId, NodeKind, OperationId, PacketId, Roster, Span, Time};
 use text::Text;
 use worker_api::TraceLine;
 use worker_api::frame::{OperationFrame, Outcome, Position, Violation};
@@ -49,7 +49,7 @@ pub struct Chronicle {
     pub believing: Vec<LeaderBar>,
     pub story: Story,
     /// Messages of interest and syncs that began in this step: how long they take is known at its end.
-    pub(super) departed: Vec<(FlightId, u8)>,
+    pub(super) departed: Vec<(PacketId, u8)>,
     pub(super) writing: Vec<(NodeId, u8)>,
     /// Nodes of which a thread has performed an instruction in this step.
     pub(super) stepped: Vec<NodeId>,
@@ -101,7 +101,7 @@ pub struct Chronicle {
 /// A mark of the timeline. A long run has many milestones, so they are stored compactly and worded on demand.
 #[derive(Clone, Debug)]
 pub enum StoredMark {
-    Milestone { at: Position, node: NodeId, template: &'static str, args: Box<[Arg]> },
+    Milestone { at: Position, node: NodeId, template: &'static str, args: Box<[NoteArg]> },
     Other(Box<Mark>),
 }
 
@@ -153,7 +153,7 @@ const RECENT: usize = 3;
 
 impl Chronicle {
     pub fn new<P: Describe>(roster: &Roster<P::Role>) -> Chronicle {
-        let has_instances = roster.ids().any(|id| roster.get(id).kind == Kind::Instance);
+        let has_instances = roster.ids().any(|id| roster.get(id).kind == NodeKind::Instance);
         Chronicle {
             names: Arc::new(Names::of::<P>(roster)),
             tells_operations: P::TELLS_OPERATIONS,
@@ -178,7 +178,7 @@ impl Chronicle {
             testimony: Testimony::default(),
             notes: Notes::default(),
             reached: LiteMap::new(),
-            verdicts: P::claims().iter().map(|_| Verdicts::default()).collect(),
+            verdicts: P::properties().iter().map(|_| Verdicts::default()).collect(),
             broken: None,
             promised: None,
             unpromised: None,
@@ -203,8 +203,8 @@ impl Chronicle {
         self.names.node(id)
     }
 
-    pub fn sentence(&self, template: &'static str, args: &[Arg]) -> Text {
-        fill(template, args, &self.names.roster)
+    pub fn sentence(&self, template: &'static str, args: &[NoteArg]) -> Text {
+        format_note(template, args, &self.names.roster)
     }
 
     /// Prefixes a sentence with the node's name, unless it starts with that name already.
@@ -235,7 +235,7 @@ impl Chronicle {
         }
     }
 
-    fn note(&mut self, at: Time, template: &'static str, args: Vec<Arg>) {
+    fn note(&mut self, at: Time, template: &'static str, args: Vec<NoteArg>) {
         self.notes.put(at, template, args, &self.marks, self.order.is_some());
     }
 
@@ -303,15 +303,15 @@ impl Chronicle {
         let Some(mut ended) = self.operations.end(operation) else { return };
         let which = Which { operation, process: ended.process.clone() };
         let (outcome, answer) = match completion {
-            Completion::Done(answer) => {
+            Completion::Ok(answer) => {
                 self.testimony.answered(when, which, answer.clone(), said.cloned());
                 (Outcome::Done, answer.clone())
             }
-            Completion::Refused(why) => {
+            Completion::Failed(why) => {
                 self.testimony.refused(when, which, why);
                 (Outcome::Refused, Text::from(*why))
             }
-            Completion::Unknown(why) => {
+            Completion::Indeterminate(why) => {
                 self.testimony.given_up(when, which, why);
                 (Outcome::Unknown, Text::from(*why))
             }
@@ -327,13 +327,13 @@ impl Chronicle {
                 let told = self.tells_operations && self.notes.newest().is_some_and(|newest| newest >= ended.invoked);
                 if ended.invoked < time && !told {
                     let (words, answer) = (ended.words.clone(), ended.answer.clone().unwrap_or_default());
-                    let args = vec![Arg::Node(operation.client), Text::verbatim(words).into(), answer.into()];
+                    let args = vec![NoteArg::Node(operation.client), Text::verbatim(words).into(), answer.into()];
                     self.notes.put_routine(time, "{0}: `{1}` returned {2}", args, &self.marks);
                 }
             }
             Outcome::Refused => self.story.news(time),
             Outcome::Unknown if !self.tells_operations => {
-                let args = vec![Arg::Node(operation.client), Text::verbatim(&ended.words).into()];
+                let args = vec![NoteArg::Node(operation.client), Text::verbatim(&ended.words).into()];
                 self.note(time, "{0}: `{1}` may or may not have been applied", args);
             }
             Outcome::Unknown | Outcome::Pending => {}
@@ -370,7 +370,7 @@ impl Chronicle {
                 if body.flows() {
                     self.story.flowed(time);
                 }
-                if self.is_shown && self.names.roster.get(entry.node).kind == Kind::Client {
+                if self.is_shown && self.names.roster.get(entry.node).kind == NodeKind::Client {
                     self.operations.sent_to.insert(entry.node, *to);
                 }
                 if self.is_shown && !body.routine() {
@@ -384,14 +384,14 @@ impl Chronicle {
             }
             Plain::Delivered { body, .. } => {
                 self.travels(time, *body);
-                if self.is_shown && self.names.roster.get(entry.node).kind == Kind::Resource {
+                if self.is_shown && self.names.roster.get(entry.node).kind == NodeKind::Resource {
                     self.visited.push(entry.node);
                 }
             }
             Plain::Fired { name, is_step: true } => {
                 self.last_of_interest = time;
                 if self.order.take().is_some() {
-                    let words = vec![Text::verbatim(name()).into(), Arg::Node(entry.node)];
+                    let words = vec![Text::verbatim(name()).into(), NoteArg::Node(entry.node)];
                     self.note(time, "{0} on {1} runs one step", words);
                 }
                 if self.is_shown {
@@ -460,8 +460,8 @@ impl Chronicle {
                 let was_stopping = self.stopping.contains(&entry.node);
                 self.stopping.retain(|node| *node != entry.node);
                 match (&self.order, was_stopping) {
-                    (None, true) => self.note(time, "{0} exits", vec![Arg::Node(entry.node)]),
-                    (None, false) => self.note(time, "{0} goes down", vec![Arg::Node(entry.node)]),
+                    (None, true) => self.note(time, "{0} exits", vec![NoteArg::Node(entry.node)]),
+                    (None, false) => self.note(time, "{0} goes down", vec![NoteArg::Node(entry.node)]),
                     (Some(_), _) => {}
                 }
             }
@@ -469,7 +469,7 @@ impl Chronicle {
                 self.unsettled = true;
                 self.faults.paused(time, self.names.node(entry.node));
                 if self.order.is_none() {
-                    self.note(time, "{0} pauses at the chosen step", vec![Arg::Node(entry.node)]);
+                    self.note(time, "{0} pauses at the chosen step", vec![NoteArg::Node(entry.node)]);
                 }
             }
             Plain::Booted | Plain::Offered { .. } | Plain::Resumed => self.unsettled = true,
@@ -487,7 +487,7 @@ impl Chronicle {
         }
         let line = trace_line(entry, Position { time: entry.time, k: self.k }, &self.names);
         if let Some(hash) = &mut self.hash {
-            let mut hasher = Stable::default();
+            let mut hasher = StableHasher::default();
             let TraceLine { number, cause, at, node, code, words, .. } = &line;
             (*hash, number, cause, at.time, node, code.word(), words).hash(&mut hasher);
             *hash = hasher.finish();

@@ -5,7 +5,7 @@
 
 use std::fmt;
 
-use sim::{Crash, Kind, Span, Time};
+use sim::{CrashKind, NodeKind, Span, Time};
 use text::{Text, text};
 use worker_api::closest;
 
@@ -37,7 +37,7 @@ pub struct LinkPick {
 pub enum Command {
     Crash {
         node: Pick,
-        how: Crash,
+        how: CrashKind,
     },
     /// Orderly shutdown (SIGTERM).
     Stop {
@@ -137,7 +137,7 @@ pub enum Command {
     Arm {
         node: Pick,
         pause: bool,
-        how: Crash,
+        how: CrashKind,
         before: String,
         nth: u32,
     },
@@ -235,7 +235,7 @@ impl Command {
             "pause" => {
                 let node = pick(line)?;
                 match before(line)? {
-                    Some((before, nth)) => Command::Arm { node, pause: true, how: Crash::Process, before, nth },
+                    Some((before, nth)) => Command::Arm { node, pause: true, how: CrashKind::Process, before, nth },
                     None => Command::Pause { node },
                 }
             }
@@ -393,7 +393,7 @@ impl Pick {
     /// A letter of a kind and a number: `n1`, `c12`.
     pub fn looks_like_node(text: &str) -> bool {
         let mut chars = text.chars();
-        let is_letter = |c: char| Kind::ALL.iter().any(|kind| kind.letter() == c);
+        let is_letter = |c: char| NodeKind::ALL.iter().any(|kind| kind.letter() == c);
         chars.next().is_some_and(is_letter) && text.len() > 1 && chars.all(|c| c.is_ascii_digit())
     }
 }
@@ -479,11 +479,11 @@ fn before(line: &mut Line<'_>) -> Result<Option<(String, u32)>, Wrong> {
 fn parse_crash(line: &mut Line<'_>) -> Result<Command, Wrong> {
     let node = pick(line)?;
     let how = if line.skip("power") {
-        Crash::Power
+        CrashKind::PowerLoss
     } else if line.skip("torn") {
-        Crash::Torn
+        CrashKind::TornWrite
     } else {
-        Crash::Process
+        CrashKind::Process
     };
     Ok(match before(line)? {
         Some((before, nth)) => Command::Arm { node, pause: false, how, before, nth },
@@ -595,10 +595,10 @@ impl fmt::Display for MessagePick {
 /// Writes the form that [`Command::parse`] reads.
 impl fmt::Display for Command {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let how_word = |how: &Crash| match how {
-            Crash::Process => "",
-            Crash::Power => " power",
-            Crash::Torn => " torn",
+        let how_word = |how: &CrashKind| match how {
+            CrashKind::Process => "",
+            CrashKind::PowerLoss => " power",
+            CrashKind::TornWrite => " torn",
         };
         match self {
             Command::Crash { node, how } => write!(f, "crash {node}{}", how_word(how)),

@@ -1,6 +1,6 @@
 //! What was done to the cluster, as a sentence for people: the line of script says it for the program.
 
-use sim::{Crash, Fault, Interrupt, NodeId, Span};
+use sim::{CrashKind, Fault, Interrupt, NodeId, Span};
 use text::{Text, text};
 
 use crate::command::{Command, LinkPick, MessagePick, Pick};
@@ -18,7 +18,7 @@ pub(crate) fn fault_sentence(fault: &Fault, names: &Names) -> Text {
     let pick = |id: NodeId| Pick::new(names.node(id));
     let link = |from, to| LinkPick { a: pick(from), b: pick(to), one_way: true };
     let command = match *fault {
-        Fault::Crash { node, how } => Command::Crash { node: pick(node), how },
+        Fault::Crash { node, kind: how } => Command::Crash { node: pick(node), how },
         Fault::Restart { node } => Command::Restart { node: pick(node) },
         Fault::RestartWithFlags { node, ref flags } => {
             Command::RestartWithFlags { node: pick(node), flags: flags.clone() }
@@ -27,13 +27,13 @@ pub(crate) fn fault_sentence(fault: &Fault, names: &Names) -> Text {
         Fault::Pause { node } => Command::Pause { node: pick(node) },
         Fault::Resume { node } => Command::Resume { node: pick(node) },
         Fault::Cut { from, to } => Command::Cut(link(from, to)),
-        Fault::Mend { from, to } => Command::Mend(link(from, to)),
-        Fault::Slow { from, to, by } => Command::Slow { link: link(from, to), by },
-        Fault::Lose { from, to, percent } => Command::Lose { link: link(from, to), percent },
-        Fault::Double { from, to, percent } => Command::Double { link: link(from, to), percent },
-        Fault::Narrow { from, to, bandwidth } => Command::Narrow { link: link(from, to), bandwidth },
+        Fault::Heal { from, to } => Command::Mend(link(from, to)),
+        Fault::Delay { from, to, by } => Command::Slow { link: link(from, to), by },
+        Fault::PacketLoss { from, to, percent } => Command::Lose { link: link(from, to), percent },
+        Fault::Duplication { from, to, percent } => Command::Double { link: link(from, to), percent },
+        Fault::LimitBandwidth { from, to, bandwidth } => Command::Narrow { link: link(from, to), bandwidth },
         Fault::Reset { a, b } => Command::Reset { a: pick(a), b: pick(b) },
-        Fault::Forget { a, b } => Command::Forget { a: pick(a), b: pick(b) },
+        Fault::Blackhole { a, b } => Command::Forget { a: pick(a), b: pick(b) },
         Fault::Drop(flight) | Fault::Duplicate(flight) => {
             let name = format!("#{}", flight.number);
             let message = MessagePick { from: pick(flight.from), to: pick(flight.to), name, nth: 1 };
@@ -41,8 +41,8 @@ pub(crate) fn fault_sentence(fault: &Fault, names: &Names) -> Text {
         }
         Fault::Hold => Command::Hold(None),
         Fault::Release => Command::Release(None),
-        Fault::HoldLane { from, to } => Command::Hold(Some(link(from, to))),
-        Fault::ReleaseLane { from, to } => Command::Release(Some(link(from, to))),
+        Fault::HoldLink { from, to } => Command::Hold(Some(link(from, to))),
+        Fault::ReleaseLink { from, to } => Command::Release(Some(link(from, to))),
         Fault::StepClock { node, by_micros } => Command::StepClock { node: pick(node), by_micros },
         Fault::SkewClock { node, ppm } => Command::SkewClock { node: pick(node), ppm },
         Fault::SlowDisk { node, by } => Command::SlowDisk { node: pick(node), by },
@@ -51,20 +51,22 @@ pub(crate) fn fault_sentence(fault: &Fault, names: &Names) -> Text {
             let file = file.and_then(|file| names.files.get(usize::from(file)));
             Command::Wipe { node: pick(node), file: file.map(ToString::to_string) }
         }
-        Fault::Arm { node, before, nth, interrupt } => {
+        Fault::SetFailpoint { node, before, nth, interrupt } => {
             let pause = interrupt == Interrupt::Pause;
-            Command::Arm { node: pick(node), pause, how: Crash::Process, before: before.to_owned(), nth }
+            Command::Arm { node: pick(node), pause, how: CrashKind::Process, before: before.to_owned(), nth }
         }
-        Fault::Disarm => return text!("Pending crashes and pauses are cancelled"),
+        Fault::ClearFailpoints => return text!("Pending crashes and pauses are cancelled"),
     };
     sentence(&command).unwrap_or_default()
 }
 
 fn sentence(command: &Command) -> Option<Text> {
     Some(match command {
-        Command::Crash { node, how: Crash::Process } => text!("{node} crashes", node = who(node)),
-        Command::Crash { node, how: Crash::Power } => text!("{node} loses power", node = who(node)),
-        Command::Crash { node, how: Crash::Torn } => text!("{node} loses power during a write", node = who(node)),
+        Command::Crash { node, how: CrashKind::Process } => text!("{node} crashes", node = who(node)),
+        Command::Crash { node, how: CrashKind::PowerLoss } => text!("{node} loses power", node = who(node)),
+        Command::Crash { node, how: CrashKind::TornWrite } => {
+            text!("{node} loses power during a write", node = who(node))
+        }
         Command::Restart { node } => text!("{node} restarts", node = who(node)),
         Command::RestartWithFlags { node, flags } => {
             text!("{node} restarts with `{flags}`", node = who(node), flags = Text::verbatim(flags))

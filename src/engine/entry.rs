@@ -6,9 +6,10 @@ use std::marker::PhantomData;
 
 use describe::{Describe, Said};
 use litemap::LiteMap;
-use sim::observer::Arg;
+use sim::trace::NoteArg;
 use sim::{
-    Completion, Crash, Entry, Fault, FlightId, Kinds, Loss, NodeId, Observer, OperationId, Protocol, Roster, Time, What,
+    Completion, CrashKind, DisconnectReason, Fault, NodeId, Observer, OperationId, PacketId, Protocol, ProtocolTypes,
+    Roster, Time, TraceEntry, TraceEvent,
 };
 use text::{Inspect, Inspected, Text};
 
@@ -26,23 +27,23 @@ pub struct PlainEntry<'a> {
 /// What happened: [`What`], with all that is asked of a protocol's types.
 pub enum Plain<'a> {
     Booted,
-    Sent { flight: FlightId, to: NodeId, body: &'a dyn Body },
+    Sent { flight: PacketId, to: NodeId, body: &'a dyn Body },
     Unsent { to: NodeId, body: &'a dyn Body },
-    Delivered { flight: FlightId, from: NodeId, body: &'a dyn Body },
-    Dropped { flight: FlightId, to: NodeId, body: &'a dyn Body, why: &'static str },
+    Delivered { flight: PacketId, from: NodeId, body: &'a dyn Body },
+    Dropped { flight: PacketId, to: NodeId, body: &'a dyn Body, why: &'static str },
     Fired { name: &'a dyn Fn() -> String, is_step: bool },
     Wrote { file: u8, record: &'a dyn Inspect },
     Synced { file: u8 },
     Durable { file: u8, upto: u64 },
     Connected { peer: NodeId, channel: u8 },
-    Lost { peer: NodeId, channel: u8, why: Loss },
+    Lost { peer: NodeId, channel: u8, why: DisconnectReason },
     Offered { input: &'a dyn Display },
     Invoked { operation: OperationId, process: Option<String>, words: String, said: Option<Said> },
     Completed { operation: OperationId, completion: Completion<Text>, said: Option<Said> },
     Output { output: &'a dyn Inspect, says: Option<Text> },
-    Marked { milestone: &'static str, sentence: Option<(&'static str, &'a [Arg])> },
-    Noted { template: &'static str, args: &'a [Arg], is_report: bool },
-    Crashed { how: Crash },
+    Marked { milestone: &'static str, sentence: Option<(&'static str, &'a [NoteArg])> },
+    Noted { template: &'static str, args: &'a [NoteArg], is_report: bool },
+    Crashed { how: CrashKind },
     Paused,
     Resumed,
     Faulted { fault: &'a Fault },
@@ -71,15 +72,15 @@ impl<P: Protocol> Inspect for Carried<'_, P> {
 
 impl<P: Protocol> Body for Carried<'_, P> {
     fn kind(&self) -> u8 {
-        P::kind(self.message)
+        P::message_kind(self.message)
     }
 
     fn routine(&self) -> bool {
-        P::routine(self.message)
+        P::is_routine(self.message)
     }
 
     fn flows(&self) -> bool {
-        P::flows(self.message)
+        P::is_bulk_traffic(self.message)
     }
 
     fn size(&self) -> u32 {
@@ -101,7 +102,7 @@ pub struct Names {
 
 impl Names {
     pub fn of<P: Protocol>(roster: &Roster<P::Role>) -> Names {
-        Names { roster: roster.plain(), messages: P::MESSAGES, files: P::FILES }
+        Names { roster: roster.without_roles(), messages: P::MESSAGES, files: P::FILES }
     }
 
     pub fn node(&self, id: NodeId) -> &str {
@@ -119,7 +120,7 @@ impl Names {
 }
 
 /// What was asked and is not answered yet.
-pub type Unanswered<P> = LiteMap<OperationId, <P as Kinds>::Operation>;
+pub type Unanswered<P> = LiteMap<OperationId, <P as ProtocolTypes>::Operation>;
 
 /// Tells a chronicle what happens in a world.
 pub struct Listener<'a, P: Protocol> {
@@ -130,53 +131,55 @@ pub struct Listener<'a, P: Protocol> {
 impl<P: Describe> Observer<P> for Listener<'_, P> {
     const READS_NOTES: bool = true;
 
-    fn see(&mut self, entry: Entry<'_, P>) {
-        let Entry { number, cause, time, node, what } = entry;
+    fn observe(&mut self, entry: TraceEntry<'_, P>) {
+        let TraceEntry { number, cause, time, node, event: what } = entry;
         let mut tell = |what: Plain| self.chronicle.see(&PlainEntry { number, cause, time, node, what });
         match what {
-            What::Booted => tell(Plain::Booted),
-            What::Sent { flight, to, body } => tell(Plain::Sent { flight, to, body: &carried::<P>(body) }),
-            What::Unsent { to, body } => tell(Plain::Unsent { to, body: &carried::<P>(body) }),
-            What::Delivered { flight, from, body } => {
+            TraceEvent::Booted => tell(Plain::Booted),
+            TraceEvent::Sent { packet_id: flight, to, body } => {
+                tell(Plain::Sent { flight, to, body: &carried::<P>(body) })
+            }
+            TraceEvent::Unsent { to, body } => tell(Plain::Unsent { to, body: &carried::<P>(body) }),
+            TraceEvent::Delivered { packet_id: flight, from, body } => {
                 tell(Plain::Delivered { flight, from, body: &carried::<P>(body) });
             }
-            What::Dropped { flight, to, body, why } => {
+            TraceEvent::Dropped { packet_id: flight, to, body, reason: why } => {
                 tell(Plain::Dropped { flight, to, body: &carried::<P>(body), why });
             }
-            What::Fired { timer } => {
+            TraceEvent::TimerFired { timer } => {
                 tell(Plain::Fired { name: &|| P::timer_name(timer), is_step: P::is_step(timer) });
             }
-            What::Wrote { file, record } => tell(Plain::Wrote { file, record }),
-            What::Synced { file } => tell(Plain::Synced { file }),
-            What::Durable { file, upto } => tell(Plain::Durable { file, upto }),
-            What::Connected { peer, channel } => tell(Plain::Connected { peer, channel }),
-            What::Lost { peer, channel, why } => tell(Plain::Lost { peer, channel, why }),
-            What::Offered { input } => tell(Plain::Offered { input }),
-            What::Invoked { operation, body } => {
+            TraceEvent::Wrote { file, record } => tell(Plain::Wrote { file, record }),
+            TraceEvent::SyncRequested { file } => tell(Plain::Synced { file }),
+            TraceEvent::Durable { file, upto } => tell(Plain::Durable { file, upto }),
+            TraceEvent::Connected { peer, channel } => tell(Plain::Connected { peer, channel }),
+            TraceEvent::Disconnected { peer, channel, reason: why } => tell(Plain::Lost { peer, channel, why }),
+            TraceEvent::Input { input } => tell(Plain::Offered { input }),
+            TraceEvent::Invoked { operation, body } => {
                 let (process, words, said) = (P::process(body), requote(body.to_string()), P::said(body, None));
                 tell(Plain::Invoked { operation, process, words, said });
                 self.unanswered.insert(operation, body.clone());
             }
-            What::Completed { operation, completion } => {
+            TraceEvent::Completed { operation, completion } => {
                 let asked = self.unanswered.remove(&operation);
                 let (completion, said) = match completion {
-                    Completion::Done(answer) => {
+                    Completion::Ok(answer) => {
                         let said = asked.and_then(|asked| P::said(&asked, Some(answer)));
-                        (Completion::Done(P::answer(answer)), said)
+                        (Completion::Ok(P::answer(answer)), said)
                     }
-                    Completion::Refused(why) => (Completion::Refused(why), None),
-                    Completion::Unknown(why) => (Completion::Unknown(why), None),
+                    Completion::Failed(why) => (Completion::Failed(why), None),
+                    Completion::Indeterminate(why) => (Completion::Indeterminate(why), None),
                 };
                 tell(Plain::Completed { operation, completion, said });
             }
-            What::Output { output } => tell(Plain::Output { output, says: P::says(output) }),
-            What::Marked { milestone, sentence } => tell(Plain::Marked { milestone, sentence }),
-            What::Noted { template, args, is_report } => tell(Plain::Noted { template, args, is_report }),
-            What::Crashed { how } => tell(Plain::Crashed { how }),
-            What::Paused => tell(Plain::Paused),
-            What::Resumed => tell(Plain::Resumed),
-            What::Faulted { fault } => tell(Plain::Faulted { fault }),
-            What::Broken { why } => tell(Plain::Broken { why }),
+            TraceEvent::Output { output } => tell(Plain::Output { output, says: P::says(output) }),
+            TraceEvent::Milestone { milestone, sentence } => tell(Plain::Marked { milestone, sentence }),
+            TraceEvent::Note { template, args, is_report } => tell(Plain::Noted { template, args, is_report }),
+            TraceEvent::Crashed { kind: how } => tell(Plain::Crashed { how }),
+            TraceEvent::Paused => tell(Plain::Paused),
+            TraceEvent::Resumed => tell(Plain::Resumed),
+            TraceEvent::Fault { fault } => tell(Plain::Faulted { fault }),
+            TraceEvent::AssertionFailed { reason: why } => tell(Plain::Broken { why }),
         }
     }
 }

@@ -169,27 +169,27 @@ fn part(fault: &Fault, name: Name<'_>) -> Option<(Part, bool)> {
         Fault::Pause { node } => (at(node, paused), true),
         Fault::Resume { node } => (at(node, paused), false),
         Fault::Cut { from, to } => (lane("cut", from, to), true),
-        Fault::Mend { from, to } => (lane("cut", from, to), false),
-        Fault::Slow { from, to, by } => (lane("slow", from, to), *by > Span::ZERO),
-        Fault::Lose { from, to, percent } => (lane("loss", from, to), *percent > 0),
-        Fault::Double { from, to, percent } => (lane("doubling", from, to), *percent > 0),
-        Fault::Narrow { from, to, bandwidth } => (lane("narrow", from, to), bandwidth.is_some()),
+        Fault::Heal { from, to } => (lane("cut", from, to), false),
+        Fault::Delay { from, to, by } => (lane("slow", from, to), *by > Span::ZERO),
+        Fault::PacketLoss { from, to, percent } => (lane("loss", from, to), *percent > 0),
+        Fault::Duplication { from, to, percent } => (lane("doubling", from, to), *percent > 0),
+        Fault::LimitBandwidth { from, to, bandwidth } => (lane("narrow", from, to), bandwidth.is_some()),
         Fault::SlowDisk { node, by } => {
             (at(node, |name| Text::verbatim(format!("slow-disk {name}"))), *by > Span::ZERO)
         }
         Fault::FailDisk { node, fails } => (at(node, |name| Text::verbatim(format!("disk-error {name}"))), *fails),
         Fault::Hold => (held(), true),
         Fault::Release => (held(), false),
-        Fault::HoldLane { from, to } => (lane("held", from, to), true),
-        Fault::ReleaseLane { from, to } => (lane("held", from, to), false),
+        Fault::HoldLink { from, to } => (lane("held", from, to), true),
+        Fault::ReleaseLink { from, to } => (lane("held", from, to), false),
         Fault::SkewClock { node, ppm } => (at(node, |name| Text::verbatim(format!("clock {name}"))), *ppm != 0),
         Fault::StepClock { .. }
         | Fault::Wipe { .. }
         | Fault::Reset { .. }
-        | Fault::Forget { .. }
+        | Fault::Blackhole { .. }
         | Fault::Drop(_)
         | Fault::Duplicate(_)
-        | Fault::Arm { .. }
-        | Fault::Disarm => return None,
+        | Fault::SetFailpoint { .. }
+        | Fault::ClearFailpoints => return None,
     })
 }

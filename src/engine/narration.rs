@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 
 use sim::ChunkedLog;
-use sim::{Arg, Span, Time};
+use sim::{NoteArg, Span, Time};
 use text::{Text, text};
 use worker_api::{MarkKind, Sentence, SentenceKind};
 
@@ -14,7 +14,7 @@ use crate::deed::deed;
 pub struct Note {
     pub at: Time,
     pub template: &'static str,
-    pub args: Vec<Arg>,
+    pub args: Vec<NoteArg>,
     /// How many marks came before it.
     after: u64,
     /// It follows from the line that is being carried out, whose mark is made when that is done.
@@ -31,7 +31,13 @@ const MARKS: u64 = 64;
 
 impl Notes {
     /// One after the other of what is `routine` is told by the last alone.
-    pub fn put_routine(&mut self, at: Time, template: &'static str, args: Vec<Arg>, marks: &ChunkedLog<StoredMark>) {
+    pub fn put_routine(
+        &mut self,
+        at: Time,
+        template: &'static str,
+        args: Vec<NoteArg>,
+        marks: &ChunkedLog<StoredMark>,
+    ) {
         if self.0.back().is_some_and(|last| last.template == template) {
             self.0.pop_back();
         }
@@ -42,7 +48,7 @@ impl Notes {
         &mut self,
         at: Time,
         template: &'static str,
-        args: Vec<Arg>,
+        args: Vec<NoteArg>,
         marks: &ChunkedLog<StoredMark>,
         by_line: bool,
     ) {
@@ -62,7 +68,7 @@ impl Notes {
         &self,
         marks: &ChunkedLog<StoredMark>,
         newest: usize,
-        say: &dyn Fn(&'static str, &[Arg]) -> Text,
+        say: &dyn Fn(&'static str, &[NoteArg]) -> Text,
     ) -> Vec<Sentence> {
         let mut all: Vec<((u64, u8), Topic)> = Vec::new();
         for (place, mark) in marks.iter_from(marks.next_index().saturating_sub(MARKS)) {
@@ -107,7 +113,7 @@ enum Topic<'n> {
 }
 
 impl Topic<'_> {
-    fn sentence(self, say: &dyn Fn(&'static str, &[Arg]) -> Text) -> Sentence {
+    fn sentence(self, say: &dyn Fn(&'static str, &[NoteArg]) -> Text) -> Sentence {
         let notes = match self {
             Topic::Marked(sentence) => return sentence,
             Topic::Noted(notes) => notes,
@@ -140,7 +146,7 @@ fn differing(one: &Note, other: &Note) -> Option<usize> {
     }
     let mut places = one.args.iter().zip(&other.args).enumerate().filter(|(_, (one, other))| one != other);
     let (place, pair) = places.next()?;
-    (matches!(pair, (Arg::Node(_), Arg::Node(_))) && places.next().is_none()).then_some(place)
+    (matches!(pair, (NoteArg::Node(_), NoteArg::Node(_))) && places.next().is_none()).then_some(place)
 }
 
 #[cfg(test)]
@@ -155,7 +161,7 @@ mod tests {
     fn what_several_nodes_do_is_one_sentence() {
         let (mut notes, mut marks) = (Notes::default(), ChunkedLog::default());
         let follows = |at, who: u16, whom: u16| {
-            (Time(at), "{0} follows {1}", vec![Arg::Node(NodeId(who)), Arg::Node(NodeId(whom))])
+            (Time(at), "{0} follows {1}", vec![NoteArg::Node(NodeId(who)), NoteArg::Node(NodeId(whom))])
         };
         let mut put = |(at, template, args), marks: &ChunkedLog<StoredMark>| {
             notes.put(Time::clone(&at), template, args, marks, false)
@@ -170,11 +176,11 @@ mod tests {
         put(follows(106, 1, 4), &marks);
         put(follows(107, 2, 4), &marks);
         put(follows(108, 3, 4), &marks);
-        put((Time(109), "{0} leads", vec![Arg::Node(NodeId(4))]), &marks);
+        put((Time(109), "{0} leads", vec![NoteArg::Node(NodeId(4))]), &marks);
         put(follows(110 + TOGETHER.0, 5, 4), &marks);
-        let say = |template: &'static str, args: &[Arg]| {
+        let say = |template: &'static str, args: &[NoteArg]| {
             Text::data(args.iter().enumerate().fold(template.to_owned(), |words, (place, arg)| match arg {
-                Arg::Node(id) => words.replace(&format!("{{{place}}}"), &format!("n{}", id.0)),
+                NoteArg::Node(id) => words.replace(&format!("{{{place}}}"), &format!("n{}", id.0)),
                 _ => words,
             }))
         };

@@ -56,7 +56,7 @@ impl<P: Describe> Net<'_, P> {
 
     /// Why somebody reaches too few of those who could help.
     fn unreached(&self, who: NodeId, need: &Need) -> Option<Text> {
-        let reaches = |id| id == who || self.world.network().is_whole(who, id);
+        let reaches = |id| id == who || self.world.network().is_connected(who, id);
         let weight = self.weight(need, |id| self.is_up(id) && reaches(id));
         if weight >= need.enough || !self.is_up(who) {
             return None;
@@ -71,7 +71,7 @@ impl<P: Describe> Net<'_, P> {
     /// Why none of them has enough of the others around it.
     fn apart(&self, need: &Need) -> Option<Text> {
         let up: Vec<NodeId> = need.voices.iter().map(|(id, _)| *id).filter(|id| self.is_up(*id)).collect();
-        let near = |a: NodeId, b: NodeId| a == b || self.world.network().is_whole(a, b);
+        let near = |a: NodeId, b: NodeId| a == b || self.world.network().is_connected(a, b);
         let around = |center: NodeId| self.weight(need, |id| up.contains(&id) && near(center, id));
         if up.iter().any(|id| around(*id) >= need.enough) {
             return None;
@@ -96,7 +96,7 @@ impl<P: Describe> Net<'_, P> {
     /// Appends the needed nodes that are down or paused to a reason.
     fn with_stopped(&self, reason: Option<Text>, need: &Need) -> Text {
         let stopped = need.voices.iter().map(|(id, _)| *id).filter(|id| !self.is_up(*id));
-        let (paused, down): (Vec<NodeId>, _) = stopped.partition(|id| self.world.slot(*id).health == Health::Paused);
+        let (paused, down): (Vec<NodeId>, _) = stopped.partition(|id| self.world.host(*id).health == Health::Paused);
         let down = match down.len() {
             0 => None,
             1 => Some(text!("{node} is down", node = self.names(&down))),
@@ -111,7 +111,7 @@ impl<P: Describe> Net<'_, P> {
     }
 
     fn is_up(&self, id: NodeId) -> bool {
-        self.world.slot(id).health == Health::Up
+        self.world.host(id).health == Health::Up
     }
 
     fn weight(&self, need: &Need, counts: impl Fn(NodeId) -> bool) -> u32 {

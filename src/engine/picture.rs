@@ -3,7 +3,7 @@
 use describe::sides::joined;
 use describe::{Deadline, Describe, Standing, WaitsFor};
 use litemap::LiteMap;
-use sim::{End, Expectation, Health as WorldHealth, Kind, LaneFaults, NodeId, World};
+use sim::{ConnectionState, Expectation, Health as WorldHealth, LinkFaults, NodeId, NodeKind, World};
 use text::{Text, text};
 use worker_api::frame::{
     ClaimFrame, ClaimKind, Flight, Frame, Health, Lane, LinkFrame, LinkState, NodeFrame, Position, Readout, Side, Verb,
@@ -97,7 +97,7 @@ fn node<P: Describe>(world: &World<P>, id: NodeId, leads: Option<NodeId>) -> Nod
             view.detail = text!("not backed by a quorum");
         }
     }
-    let slot = world.slot(id);
+    let slot = world.host(id);
     let member = world.roster().get(id);
     NodeFrame {
         id,
@@ -110,10 +110,10 @@ fn node<P: Describe>(world: &World<P>, id: NodeId, leads: Option<NodeId>) -> Nod
             WorldHealth::PowerLost => Health::PowerLost,
         },
         view,
-        clock_offset: slot.clock.error(world.now()),
+        clock_offset: slot.clock.wall_error_micros(world.now()),
         clock_ppm: slot.clock.ppm,
         inbox: slot.inbox_len(),
-        unsynced: slot.disk.unsynced(),
+        unsynced: slot.disk.unsynced_count(),
         verbs: node_verbs(world, id),
     }
 }
@@ -124,7 +124,7 @@ fn verb(word: &'static str, line: String, refused: Option<Text>, primary: bool) 
 
 fn node_verbs<P: Describe>(world: &World<P>, id: NodeId) -> Vec<Verb> {
     let name = world.roster().name(id);
-    let health = world.slot(id).health;
+    let health = world.host(id).health;
     let down = matches!(health, WorldHealth::Crashed | WorldHealth::PowerLost);
     let mut verbs = if down {
         vec![verb("Restart", format!("restart {name}"), None, true)]
@@ -164,17 +164,17 @@ fn node_verbs<P: Describe>(world: &World<P>, id: NodeId) -> Vec<Verb> {
             verbs.push(Verb { word, line: format!("restart {name} {flags}"), refused: None, primary: false });
         }
     } else {
-        let is_stopping = world.slot(id).is_stopping().then(|| text!("{node} is already shutting down", node = name));
+        let is_stopping = world.host(id).is_stopping().then(|| text!("{node} is already shutting down", node = name));
         verbs.push(verb("Orderly shutdown", format!("stop {name}"), is_stopping, false));
     }
     verbs.push(verb("Power loss", format!("crash {name} power"), is_down.clone(), false));
     verbs.push(verb("Power loss with a torn write", format!("crash {name} torn"), is_down, false));
-    verbs.push(if world.slot(id).slow_disk().0 > 0 {
+    verbs.push(if world.host(id).extra_sync_latency().0 > 0 {
         verb("Restore disk speed", format!("slow-disk {name} 0s"), None, false)
     } else {
         verb("Slow down the disk", format!("slow-disk {name} 200ms"), None, false)
     });
-    verbs.push(if world.slot(id).disk_fails() {
+    verbs.push(if world.host(id).is_disk_failing() {
         verb("Stop disk errors", format!("disk-error {name} off"), None, false)
     } else {
         verb("Fail disk writes", format!("disk-error {name}"), None, false)
@@ -182,7 +182,7 @@ fn node_verbs<P: Describe>(world: &World<P>, id: NodeId) -> Vec<Verb> {
     let runs = world.node(id).is_some().then(|| text!("crash the node first"));
     verbs.push(verb("Wipe the disk", format!("wipe {name}"), runs, false));
     verbs.extend(Some(step_clock).filter(|_| !believes));
-    let skewed = world.slot(id).clock.ppm != 0;
+    let skewed = world.host(id).clock.ppm != 0;
     let rate = if skewed { 0 } else { 100_000 };
     let word = if skewed { "Stop clock drift" } else { "Clock drift +10%" };
     verbs.push(verb(word, format!("clock {name} rate {rate}ppm"), None, false));
@@ -216,12 +216,12 @@ fn links<P: Describe>(world: &World<P>, ids: &[NodeId], has_opinions: bool) -> V
         for &b in &ids[index + 1..] {
             let faulty = [world.network().faults(a, b), world.network().faults(b, a)]
                 .iter()
-                .any(|faults| *faults != LaneFaults::default());
+                .any(|faults| *faults != LinkFaults::default());
             if is_crowd && !faulty {
                 continue;
             }
             let between_servers = [a, b].iter().all(|id| is_server(world.roster().get(*id).kind));
-            let is_up = [a, b].iter().all(|id| world.slot(*id).is_up());
+            let is_up = [a, b].iter().all(|id| world.host(*id).is_up());
             let state = match link_state(world, a, b) {
                 LinkState::Idle if between_servers && !is_up => LinkState::Lost,
                 state => state,
@@ -245,12 +245,14 @@ fn link_state<P: Describe>(world: &World<P>, a: NodeId, b: NodeId) -> LinkState 
     };
     for (channel, here, there) in world.network().channels(a, b) {
         let state = match (here, there) {
-            (End::Open(_), End::Open(_)) if world.network().is_forgotten(a, b, channel) => LinkState::HalfOpen,
-            (End::Open(x), End::Open(y)) if x == y => LinkState::Open,
-            (End::Opening(_), _) | (_, End::Opening(_)) => LinkState::Opening,
-            (End::Open(_), _) | (_, End::Open(_)) => LinkState::HalfOpen,
-            (End::Closed, End::Closed) => {
-                let lost = world.network().lost(a, b).or(world.network().lost(b, a));
+            (ConnectionState::Open(_), ConnectionState::Open(_)) if world.network().is_blackholed(a, b, channel) => {
+                LinkState::HalfOpen
+            }
+            (ConnectionState::Open(x), ConnectionState::Open(y)) if x == y => LinkState::Open,
+            (ConnectionState::Opening(_), _) | (_, ConnectionState::Opening(_)) => LinkState::Opening,
+            (ConnectionState::Open(_), _) | (_, ConnectionState::Open(_)) => LinkState::HalfOpen,
+            (ConnectionState::Closed, ConnectionState::Closed) => {
+                let lost = world.network().last_disconnect(a, b).or(world.network().last_disconnect(b, a));
                 if lost.is_some() { LinkState::Lost } else { LinkState::Idle }
             }
         };
@@ -265,10 +267,10 @@ fn lane<P: Describe>(world: &World<P>, from: NodeId, to: NodeId) -> Lane {
     let faults = world.network().faults(from, to);
     Lane {
         cut: faults.cut,
-        stalled: world.network().in_flight(from, to).filter(|flight| flight.arrives.is_none()).count() as u32,
+        stalled: world.network().in_flight(from, to).filter(|flight| flight.arrives_at.is_none()).count() as u32,
         extra_delay: faults.extra_delay,
-        loss: faults.loss,
-        doubled: faults.doubled,
+        loss: faults.loss_percent,
+        doubled: faults.duplicate_percent,
         bandwidth: faults.bandwidth,
         held: faults.held,
     }
@@ -281,10 +283,10 @@ fn flights<P: Describe>(world: &World<P>, ids: &[NodeId]) -> Vec<Flight> {
             let mut stalled = 0;
             let mut names: LiteMap<&str, u32> = LiteMap::new();
             for flying in world.network().in_flight(from, to) {
-                let name = P::MESSAGES[usize::from(P::kind(flying.body))];
+                let name = P::MESSAGES[usize::from(P::message_kind(flying.body))];
                 let nth = names.entry(name).or_default();
                 *nth += 1;
-                let place = flying.arrives.is_none().then(|| {
+                let place = flying.arrives_at.is_none().then(|| {
                     stalled += 1;
                     stalled - 1
                 });
@@ -292,8 +294,8 @@ fn flights<P: Describe>(world: &World<P>, ids: &[NodeId]) -> Vec<Flight> {
                     number: flying.id.packed(),
                     from,
                     to,
-                    sent: flying.sent,
-                    arrives: if world.is_held() { None } else { flying.arrives },
+                    sent: flying.sent_at,
+                    arrives: if world.is_held() { None } else { flying.arrives_at },
                     stalled: place,
                     bytes: flying.bytes,
                     tag: P::tag(world, from, flying.body),
@@ -328,12 +330,13 @@ fn readout<P: Describe>(run: &Run<P>, ids: &[NodeId]) -> Readout {
 fn sides<P: Describe>(world: &World<P>, ids: &[NodeId], counts: &LiteMap<NodeId, Counts>) -> Vec<Side> {
     let kind = |id: &NodeId| world.roster().get(*id).kind;
     let servers: Vec<NodeId> = ids.iter().copied().filter(|id| is_server(kind(id))).collect();
-    let whole = |a, b| world.network().is_whole(a, b);
+    let whole = |a, b| world.network().is_connected(a, b);
     let sides = joined(&servers, &whole);
     let mut result: Vec<Side> =
         sides.into_iter().map(|members| Side { members, answered: 0, refused: 0, unknown: 0 }).collect();
     for (&asked, count) in counts {
-        let stands_for = |server: &NodeId| *server == asked || kind(&asked) == Kind::Client && whole(asked, *server);
+        let stands_for =
+            |server: &NodeId| *server == asked || kind(&asked) == NodeKind::Client && whole(asked, *server);
         let home = servers.iter().find(|server| stands_for(server));
         let side = result.iter_mut().find(|side| home.is_some_and(|home| side.members.contains(home)));
         if let Some(side) = side {

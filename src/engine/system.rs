@@ -5,7 +5,7 @@ use std::marker::PhantomData;
 pub use checkers::models::Checker;
 use describe::{Describe, ModelKind, OwnVerb, Store};
 pub use sim::Settings;
-use sim::{Flaw, InvalidSetting, NodeId, OptionSpec, PHYSICS, Range, World};
+use sim::{InvalidSetting, NETWORK_OPTIONS, NodeId, OptionRange, OptionSpec, SeededBug, World};
 use text::{Text, text};
 use worker_api::naming::no_system;
 use worker_api::{Problem, ScenarioCard, SystemCard, Vocabulary, nearest};
@@ -28,7 +28,7 @@ pub trait System: Sync {
     fn summary(&self) -> &'static str;
     fn sample_input(&self) -> &'static str;
     fn options(&self) -> &'static [OptionSpec];
-    fn flaws(&self) -> &'static [Flaw];
+    fn flaws(&self) -> &'static [SeededBug];
     fn stores(&self) -> &'static [Store];
     fn scenarios(&self) -> &'static [(&'static str, &'static str)];
     fn workloads(&self) -> &'static [(&'static str, &'static str)];
@@ -128,8 +128,8 @@ impl<P: Describe> System for Entry<P> {
         P::options()
     }
 
-    fn flaws(&self) -> &'static [Flaw] {
-        P::flaws()
+    fn flaws(&self) -> &'static [SeededBug] {
+        P::seeded_bugs()
     }
 
     fn stores(&self) -> &'static [Store] {
@@ -149,7 +149,7 @@ impl<P: Describe> System for Entry<P> {
     }
 
     fn claims(&self) -> Vec<&'static str> {
-        P::claims().iter().map(|claim| claim.name).collect()
+        P::properties().iter().map(|claim| claim.name).collect()
     }
 
     fn names(&self) -> &'static [(&'static str, &'static str)] {
@@ -177,7 +177,7 @@ impl<P: Describe> System for Entry<P> {
     }
 
     fn says(&self, claim: &str) -> Option<&'static str> {
-        P::claims().iter().find(|known| known.name == claim).map(|known| known.says)
+        P::properties().iter().find(|known| known.name == claim).map(|known| known.description)
     }
 
     fn leads_by(&self) -> &'static str {
@@ -204,8 +204,8 @@ impl<P: Describe> System for Entry<P> {
             }
         }
         let guarantee = P::guarantee(&world).map(|guarantee| claim_of(guarantee.property));
-        let claims = P::claims().iter().map(|claim| (claim.name, claim.says)).chain(guarantee);
-        let options = P::options().iter().chain(PHYSICS);
+        let claims = P::properties().iter().map(|claim| (claim.name, claim.description)).chain(guarantee);
+        let options = P::options().iter().chain(NETWORK_OPTIONS);
         Vocabulary {
             asks,
             commands: self.commands().into_iter().map(|(line, description)| pair(line, description)).collect(),
@@ -313,7 +313,7 @@ pub fn set_option(system: &dyn System, settings: &mut Settings, name: &str, valu
 }
 
 fn option(system: &dyn System, name: &str) -> Result<&'static OptionSpec, Problem> {
-    let mut known = system.options().iter().chain(PHYSICS);
+    let mut known = system.options().iter().chain(NETWORK_OPTIONS);
     known.clone().find(|spec| spec.name == name).ok_or_else(|| {
         let hint = nearest(name, known.by_ref().map(|spec| spec.name));
         Problem::new(text!("{system} has no option `{name}`", system = system.name()), hint)
@@ -347,7 +347,7 @@ pub fn set_flaw(system: &dyn System, settings: &mut Settings, name: &str, on: bo
             ..Problem::default()
         });
     };
-    settings.set_flaw(flaw, on);
+    settings.set_bug(flaw, on);
     Ok(())
 }
 
@@ -378,7 +378,7 @@ pub fn change(system: &dyn System, settings: &mut Settings, line: &str) -> Resul
 
 /// A system's options begin with those that say how many there are of each: so many do.
 pub fn sizes(system: &dyn System) -> usize {
-    system.options().iter().take_while(|spec| matches!(spec.range, Range::Number { .. })).count()
+    system.options().iter().take_while(|spec| matches!(spec.range, OptionRange::Number { .. })).count()
 }
 
 /// What a menu shows of a system.

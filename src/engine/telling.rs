@@ -1,6 +1,6 @@
 //! What happened, in words: entries of the trace, and operations.
 
-use sim::observer::fill;
+use sim::trace::format_note;
 use sim::{Completion, NodeId};
 use text::{Text, text};
 use worker_api::TraceLine;
@@ -75,7 +75,7 @@ fn entry_words(entry: &PlainEntry, names: &Names) -> Text {
         Plain::Durable { file: number, upto } => text!("{file} up to record {upto}", file = file(*number)),
         Plain::Connected { peer, channel } => text!("{peer} on channel {channel}", peer = name(*peer)),
         Plain::Lost { peer, channel, why } => {
-            text!("{peer} on channel {channel}: {why}", peer = name(*peer), why = Text::from(why.words()))
+            text!("{peer} on channel {channel}: {why}", peer = name(*peer), why = Text::from(why.as_str()))
         }
         Plain::Offered { input } => Text::verbatim(requote(input.to_string())),
         Plain::Invoked { operation, process, words, .. } => {
@@ -84,15 +84,15 @@ fn entry_words(entry: &PlainEntry, names: &Names) -> Text {
         Plain::Completed { operation, completion, .. } => {
             let number = operation.number;
             match completion {
-                Completion::Done(answer) => text!("#{number} ok: {answer}"),
-                Completion::Refused(why) => text!("#{number} failed: {why}", why = Text::from(*why)),
-                Completion::Unknown(why) => text!("#{number} indeterminate: {why}", why = Text::from(*why)),
+                Completion::Ok(answer) => text!("#{number} ok: {answer}"),
+                Completion::Failed(why) => text!("#{number} failed: {why}", why = Text::from(*why)),
+                Completion::Indeterminate(why) => text!("#{number} indeterminate: {why}", why = Text::from(*why)),
             }
         }
         Plain::Output { says: Some(says), .. } => says.clone(),
         Plain::Output { output, .. } => names.render(*output),
         Plain::Marked { milestone, .. } => Text::from(*milestone),
-        Plain::Noted { template, args, .. } => fill(template, args, &names.roster),
+        Plain::Noted { template, args, .. } => format_note(template, args, &names.roster),
         Plain::Crashed { how } => how.text(),
         Plain::Faulted { fault } => fault_sentence(fault, names),
         Plain::Broken { why } => Text::from(*why),

@@ -38,9 +38,9 @@ impl Short {
             Plain::Invoked { operation, .. } => (operation.number, 0),
             Plain::Completed { operation, completion, .. } => {
                 let ended = match completion {
-                    Completion::Done(_) => 0,
-                    Completion::Refused(_) => 1,
-                    Completion::Unknown(_) => 2,
+                    Completion::Ok(_) => 0,
+                    Completion::Failed(_) => 1,
+                    Completion::Indeterminate(_) => 2,
                 };
                 (operation.number, ended)
             }

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use engine::Record;
 use engine::schedule::{Entry, Schedule};
 use engine::system::System;
-use sim::{PHYSICS, Settings, Time};
+use sim::{NETWORK_OPTIONS, Settings, Time};
 use text::{Text, text};
 use worker_api::frame::{Position, Violation};
 use worker_api::{Mark, MarkKind};
@@ -168,13 +168,13 @@ impl Branch {
             .find(|title| !title.is_empty())
             .map_or("Untitled run", String::as_str);
         let _infallible = write!(text, "# {title}\n\nsystem {}\n", system.name());
-        for spec in system.options().iter().chain(PHYSICS) {
+        for spec in system.options().iter().chain(NETWORK_OPTIONS) {
             let value = self.settings.text(spec.name);
             if value != spec.default {
                 let _infallible = writeln!(text, "option {} {value}", spec.name);
             }
         }
-        for flaw in self.settings.flaws() {
+        for flaw in self.settings.bugs() {
             let _infallible = writeln!(text, "flaw {flaw}");
         }
         let _infallible = writeln!(text, "seed {}\n", self.settings.seed);

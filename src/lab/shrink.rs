@@ -5,7 +5,7 @@
 use engine::command::{Command, Pick};
 use engine::system::{self, System};
 use engine::words::Line;
-use sim::{Crash, Expectation, Range, Settings, Span};
+use sim::{CrashKind, Expectation, OptionRange, Settings, Span};
 
 use crate::hunt::{Cue, Found, Part, Plan, Tried, Violated};
 
@@ -181,7 +181,7 @@ impl Shrinker<'_> {
     fn fewer_nodes(&mut self) {
         let system = self.system;
         for spec in system.options() {
-            let Range::Number { from, .. } = spec.range else { continue };
+            let OptionRange::Number { from, .. } = spec.range else { continue };
             let present = self.plan.settings.number(spec.name);
             for fewer in (from..present).take(8) {
                 let mut plan = self.plan.clone();
@@ -311,7 +311,7 @@ fn simpler(command: &Command, names: &[Pick]) -> Vec<Command> {
         Command::Arm { node, pause: true, .. } => named(node).into_iter().map(|node| Command::Pause { node }).collect(),
         Command::Arm { node, how, .. } => {
             let mut simpler: Vec<Command> =
-                named(node).into_iter().map(|node| Command::Crash { node, how: Crash::Process }).collect();
+                named(node).into_iter().map(|node| Command::Crash { node, how: CrashKind::Process }).collect();
             simpler.extend(named(node).into_iter().map(|node| Command::Crash { node, how: *how }));
             if let Command::Arm { node, pause, how, before, nth: 2.. } = command {
                 let (node, before) = (node.clone(), before.clone());
@@ -319,15 +319,15 @@ fn simpler(command: &Command, names: &[Pick]) -> Vec<Command> {
             }
             simpler
         }
-        Command::Crash { node, how } if *how != Crash::Process || !names.contains(node) => {
+        Command::Crash { node, how } if *how != CrashKind::Process || !names.contains(node) => {
             let mut simpler: Vec<Command> =
-                named(node).into_iter().map(|node| Command::Crash { node, how: Crash::Process }).collect();
-            simpler.extend(named(node).into_iter().map(|node| Command::Crash { node, how: Crash::Power }));
+                named(node).into_iter().map(|node| Command::Crash { node, how: CrashKind::Process }).collect();
+            simpler.extend(named(node).into_iter().map(|node| Command::Crash { node, how: CrashKind::PowerLoss }));
             simpler.retain(|other| other != command);
             simpler
         }
         Command::Stop { node } => {
-            let crashes = named(node).into_iter().map(|node| Command::Crash { node, how: Crash::Process });
+            let crashes = named(node).into_iter().map(|node| Command::Crash { node, how: CrashKind::Process });
             let stops = named(node).into_iter().map(|node| Command::Stop { node });
             crashes.chain(stops).filter(|other| other != command).collect()
         }

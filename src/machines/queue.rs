@@ -15,7 +15,7 @@ impl<V: Clone> Queue<V> {
 
     pub fn dequeue(&mut self) -> Option<V> {
         let front = self.front().cloned();
-        self.waiting.forget_upto(self.waiting.first_index());
+        self.waiting.compact_through(self.waiting.first_index());
         front
     }
 

@@ -159,7 +159,7 @@ impl Caller {
             }
             Event::Input(Input::Rate(rate)) => self.set_rate(rate, ctx),
             Event::Connected { peer, .. } => self.on_link(peer, Link::Connected, ctx),
-            Event::Lost { peer, .. } => self.on_link(peer, Link::Closed, ctx),
+            Event::Disconnected { peer, .. } => self.on_link(peer, Link::Closed, ctx),
             _ => {}
         }
     }
@@ -257,7 +257,7 @@ impl Caller {
         }
         let draw = |bound| ctx.random("balancer", bound);
         let Some(index) = self.balancer.choose(&mut self.endpoints, &eligible, u64::from(key), draw) else {
-            self.fail(operation, Completion::Refused("no instances available"), ctx);
+            self.fail(operation, Completion::Failed("no instances available"), ctx);
             return;
         };
         if has_choice {
@@ -339,7 +339,7 @@ impl Caller {
             if link == Link::Connected && is_known {
                 self.send(number, ctx);
             } else if let Some(attempt) = self.end_attempt(number, Ending::Failed, ctx) {
-                self.retry_or_fail(attempt, Completion::Unknown("connection lost"), ctx);
+                self.retry_or_fail(attempt, Completion::Indeterminate("connection lost"), ctx);
             }
         }
     }
@@ -379,11 +379,11 @@ impl Caller {
             Status::Done => {
                 self.answered += 1;
                 if let Some(operation) = attempt.operation {
-                    ctx.complete(operation, Completion::Done(Answer(attempt.address)));
+                    ctx.complete(operation, Completion::Ok(Answer(attempt.address)));
                 }
             }
-            Status::Overloaded => self.retry_or_fail(attempt, Completion::Refused("overloaded"), ctx),
-            Status::NotFound => self.retry_or_fail(attempt, Completion::Refused("instance not found"), ctx),
+            Status::Overloaded => self.retry_or_fail(attempt, Completion::Failed("overloaded"), ctx),
+            Status::NotFound => self.retry_or_fail(attempt, Completion::Failed("instance not found"), ctx),
         }
     }
 
@@ -400,7 +400,7 @@ impl Caller {
             .take_while(|(attempt, _)| attempt.started_at + limit <= now);
         for number in expired.map(|(_, number)| number).collect::<Vec<u64>>() {
             if let Some(attempt) = self.end_attempt(number, Ending::TimedOut, ctx) {
-                self.retry_or_fail(attempt, Completion::Unknown("timed out"), ctx);
+                self.retry_or_fail(attempt, Completion::Indeterminate("timed out"), ctx);
             }
         }
         self.is_timer_set = false;

@@ -39,8 +39,8 @@ pub trait Carrier {
             Event::Timer(timer) => Self::System::timed(timer).map(|timer| Event::Timer(*timer)),
             Event::Input(input) => Self::System::asked(input).map(|input| Event::Input(input.clone())),
             Event::Connected { peer, channel: CHANNEL } => Some(Event::Connected { peer: *peer, channel: CHANNEL }),
-            Event::Lost { peer, channel: CHANNEL, why } => {
-                Some(Event::Lost { peer: *peer, channel: CHANNEL, why: *why })
+            Event::Disconnected { peer, channel: CHANNEL, reason: why } => {
+                Some(Event::Disconnected { peer: *peer, channel: CHANNEL, reason: *why })
             }
             _ => None,
         };

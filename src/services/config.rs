@@ -1,6 +1,6 @@
 //! Options, seeded bugs and milestones.
 
-use sim::{Flaw, Kind, Milestone, NodeId, OptionSpec, Settings, Span};
+use sim::{Milestone, NodeId, NodeKind, OptionSpec, SeededBug, Settings, Span};
 
 use super::Role;
 use super::balancer::Policy;
@@ -47,32 +47,32 @@ pub const OPTIONS: [OptionSpec; 16] = [
     ),
 ];
 
-pub const FLAWS: [Flaw; 5] = [
-    Flaw {
+pub const FLAWS: [SeededBug; 5] = [
+    SeededBug {
         name: "registers_for_good",
         title: "Instances register without a lease, so dead instances stay registered",
         violates: "only_the_living_are_known",
         scenario: "known_for_ever",
     },
-    Flaw {
+    SeededBug {
         name: "balancer_remembers",
         title: "The load balancer caches the instance list and refreshes it every 30 seconds (Ribbon's default)",
         violates: "nobody_calls_who_has_left",
         scenario: "two_lists",
     },
-    Flaw {
+    SeededBug {
         name: "stops_at_once",
         title: "No graceful shutdown: a draining instance stops with requests in flight",
         violates: "the_drained_finish",
         scenario: "rolling_restart_loses",
     },
-    Flaw {
+    SeededBug {
         name: "no_retry_budget",
         title: "No retry budget: callers retry every failed request",
         violates: "retries_are_few",
         scenario: "retry_storm",
     },
-    Flaw {
+    SeededBug {
         name: "no_slow_start",
         title: "No slow start: a new instance gets its full share of traffic at once",
         violates: "newcomers_are_spared",
@@ -135,7 +135,7 @@ impl Config {
     /// `first` is the number of nodes that stand before them in the roster.
     pub fn new(settings: &Settings, first: u16) -> Config {
         let number = |name| settings.number(name) as u32;
-        let flaw = |name| settings.has_flaw(name);
+        let flaw = |name| settings.has_bug(name);
         Config {
             first,
             running: number("instances") as u16,
@@ -169,12 +169,12 @@ impl Config {
     }
 
     /// The roles and their node counts, in roster order.
-    pub fn parts(&self) -> [(Role, Kind, u16); 4] {
+    pub fn parts(&self) -> [(Role, NodeKind, u16); 4] {
         [
-            (Role::Instance, Kind::Instance, self.instances()),
-            (Role::Database, Kind::Resource, u16::from(self.has_database())),
-            (Role::Caller, Kind::Client, self.callers),
-            (Role::Scaler, Kind::Client, u16::from(self.instances() > 0 && self.scaling != Scaling::ByHand)),
+            (Role::Instance, NodeKind::Instance, self.instances()),
+            (Role::Database, NodeKind::Resource, u16::from(self.has_database())),
+            (Role::Caller, NodeKind::Client, self.callers),
+            (Role::Scaler, NodeKind::Client, u16::from(self.instances() > 0 && self.scaling != Scaling::ByHand)),
         ]
     }
 

@@ -25,7 +25,7 @@ pub const NAMES: [(&str, &str); 5] = [
 
 /// The view of the node's part, if it has one, followed by the rows of the registry's client.
 pub fn view<P: Served>(world: &World<P>, id: NodeId, own: NodeView) -> NodeView {
-    let now = world.slot(id).clock.monotonic(world.now());
+    let now = world.host(id).clock.monotonic(world.now());
     let mut view = match world.node(id).and_then(P::part) {
         Some(Part::Instance(instance)) => instance_view(world, instance, now),
         Some(Part::Caller(caller)) => caller_view(world, caller, now),

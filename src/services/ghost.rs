@@ -1,6 +1,6 @@
 //! Ghost state: request outcomes per instance, and how long each stage took to remove a dead instance.
 
-use sim::{Judgements, NodeId, Span, Time, What, Witness};
+use sim::{NodeId, Observation, PropertyChecks, Span, Time, TraceEvent};
 use text::text;
 
 use super::course::{Bar, Course};
@@ -26,7 +26,7 @@ pub struct Ghost {
     /// Each caller's instance list.
     lists: Vec<(NodeId, Vec<Address>)>,
     pub deaths: Vec<Death>,
-    pub judgements: Judgements,
+    pub judgements: PropertyChecks,
 }
 
 /// An instance that crashed, and when each stage removed it.
@@ -68,21 +68,21 @@ impl Death {
 }
 
 impl Ghost {
-    pub fn witness<P: Served>(&mut self, seen: &Witness<'_, P>) {
-        match seen.what {
-            What::Sent { to, body, .. } => {
+    pub fn witness<P: Served>(&mut self, seen: &Observation<'_, P>) {
+        match seen.event {
+            TraceEvent::Sent { to, body, .. } => {
                 if let Some(Message::Call { incarnation, .. }) = P::said(body) {
                     let instance = self.first.and_then(|first| to.0.checked_sub(first));
                     let address = instance.map(|instance| Address { instance, incarnation: *incarnation });
                     address.into_iter().for_each(|address| self.on_called(seen.node, address, seen.now));
                 }
             }
-            What::Output { output } => {
+            TraceEvent::Output { output } => {
                 if let Some(output) = P::told(output) {
                     self.on_output(seen.node, output, seen.now);
                 }
             }
-            What::Crashed { .. } => {
+            TraceEvent::Crashed { .. } => {
                 self.lists.retain(|(caller, _)| *caller != seen.node);
                 let instance = self.first.and_then(|first| seen.node.0.checked_sub(first));
                 let died = self.alive.iter().position(|address| Some(address.instance) == instance);
@@ -109,7 +109,7 @@ impl Ghost {
         // Database queries come from instances, which have no list.
         let Some((_, list)) = self.lists.iter().find(|(node, _)| *node == caller) else { return };
         let is_known = list.contains(&address);
-        self.judgements.judge(Invariant::Gone as u8, is_known, &[caller], || {
+        self.judgements.check(Invariant::Gone as u8, is_known, &[caller], || {
             text!("sent a request to {address} after learning that it was removed")
         });
         for death in self.deaths.iter_mut().filter(|death| death.address == address) {
@@ -127,17 +127,17 @@ impl Ghost {
             Output::Down(_) => {}
             Output::Left { address, unfinished } => {
                 self.alive.retain(|other| other != address);
-                self.judgements.judge(Invariant::Drained as u8, *unfinished == 0, &[node], || {
+                self.judgements.check(Invariant::Drained as u8, *unfinished == 0, &[node], || {
                     text!("stopped with requests in flight: {unfinished}")
                 });
             }
             Output::SentToNewInstance { address, respects_warm_up } => {
-                self.judgements.judge(Invariant::Newcomers as u8, *respects_warm_up, &[node], || {
+                self.judgements.check(Invariant::Newcomers as u8, *respects_warm_up, &[node], || {
                     text!("sent a full share of traffic to {address}, which has just started")
                 });
             }
             Output::Retried { retries, calls, is_within_budget } => {
-                self.judgements.judge(Invariant::Retries as u8, *is_within_budget, &[node], || {
+                self.judgements.check(Invariant::Retries as u8, *is_within_budget, &[node], || {
                     text!("sent {again} retries for {calls} requests", again = retries)
                 });
             }

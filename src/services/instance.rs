@@ -129,7 +129,7 @@ impl Instance {
                 self.peers.push(peer);
                 self.query_database(ctx);
             }
-            Event::Lost { peer, .. } => {
+            Event::Disconnected { peer, .. } => {
                 self.peers.retain(|other| *other != peer);
                 if self.config.database() == Some(peer) {
                     self.on_database_lost(ctx);

@@ -29,7 +29,7 @@ pub mod trial;
 
 use std::fmt;
 
-use sim::{Context, Event, Kinds, NodeId, Protocol, Roster, Route, World};
+use sim::{Context, Event, NodeId, Protocol, ProtocolTypes, Roster, Route, World};
 use text::Inspect;
 
 pub use address::Address;
@@ -130,18 +130,18 @@ impl fmt::Display for Answer {
     }
 }
 
-impl Kinds for Services {
+impl ProtocolTypes for Services {
     type Message = Message;
     type Timer = Timer;
     type Record = Nothing;
     type Input = Input;
     type Output = Output;
     type Operation = Operation;
-    type Answer = Answer;
+    type Response = Answer;
 
     const MESSAGES: &'static [&'static str] = &message::MESSAGES;
 
-    fn kind(message: &Message) -> u8 {
+    fn message_kind(message: &Message) -> u8 {
         message.kind()
     }
 
@@ -153,7 +153,7 @@ impl Kinds for Services {
         }
     }
 
-    fn routine(message: &Message) -> bool {
+    fn is_routine(message: &Message) -> bool {
         message.is_traffic()
     }
 

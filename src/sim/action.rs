@@ -1,157 +1,157 @@
-//! What can happen: the one vocabulary of scheduler, person and search.
+//! The inputs of [`World::apply`](crate::World::apply), shared by the scheduler, the user and the model checker.
 
 use super::id::NodeId;
-use super::network::FlightId;
+use super::network::PacketId;
 use super::protocol::Protocol;
 use super::time::Span;
 
-/// Something that happens. The world changes by these and by nothing else.
+/// A state transition of the world. Nothing else changes it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Action<P: Protocol> {
-    /// Something the world has waiting.
-    Happen(Due<P>),
-    /// A client, an operator or a workload asks something of a node.
-    Offer {
+    /// Runs a pending event, at its scheduled time or manually.
+    Queued(QueuedEvent<P>),
+    /// Gives a node an input from a script, an operator or a workload.
+    Input {
         node: NodeId,
         input: P::Input,
     },
     Fault(Fault),
 }
 
-/// Something that waits for its time.
+/// An event that is scheduled in the event queue.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Due<P: Protocol> {
-    Arrive(FlightId),
-    Fire {
-        node: NodeId,
-        timer: P::Timer,
-    },
-    Persist {
-        node: NodeId,
-        file: u8,
-    },
-    /// The transport of `node` gives up on a connection.
-    Expire {
-        node: NodeId,
-        peer: NodeId,
-        channel: u8,
-    },
+pub enum QueuedEvent<P: Protocol> {
+    /// A packet arrives.
+    Arrive(PacketId),
+    /// A timer fires.
+    Fire { node: NodeId, timer: P::Timer },
+    /// A file sync completes.
+    Persist { node: NodeId, file: u8 },
+    /// The connect timeout or the transport timeout of a connection expires at `node`.
+    TransportTimeout { node: NodeId, peer: NodeId, channel: u8 },
     /// The TCP keepalive of `node` checks a connection.
-    Probe {
-        node: NodeId,
-        peer: NodeId,
-        channel: u8,
-    },
+    KeepAliveProbe { node: NodeId, peer: NodeId, channel: u8 },
 }
 
 /// How a node goes down.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Crash {
-    /// The process dies: its host closes the connections, so peers are told.
+pub enum CrashKind {
+    /// The process dies. Its host closes the connections, so peers are notified.
     Process,
-    /// The power goes: nobody is told.
-    Power,
-    /// The power goes amid a write: of each file's unsynced records the first half survives.
-    Torn,
+    /// The host loses power. Peers are not notified.
+    PowerLoss,
+    /// Power loss during a write: the first half of each file's unsynced records survives.
+    TornWrite,
 }
 
-/// What a person or a schedule does to the world.
+/// A fault to inject or to heal. Faults with `from` and `to` affect only that direction.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Fault {
     Crash {
         node: NodeId,
-        how: Crash,
+        kind: CrashKind,
     },
     /// Boots a node that is down. A node that is still shutting down is killed first.
     Restart {
         node: NodeId,
     },
+    /// Suspends the process. Its host still accepts packets; events are buffered until `Resume`.
     Pause {
         node: NodeId,
     },
     Resume {
         node: NodeId,
     },
+    /// Drops datagrams and stalls streams, without notifying either end.
     Cut {
         from: NodeId,
         to: NodeId,
     },
-    Mend {
+    /// Undoes `Cut`.
+    Heal {
         from: NodeId,
         to: NodeId,
     },
-    Slow {
+    /// Sets the extra latency; zero heals it.
+    Delay {
         from: NodeId,
         to: NodeId,
         by: Span,
     },
-    Lose {
+    PacketLoss {
         from: NodeId,
         to: NodeId,
         percent: u8,
     },
-    Double {
+    /// Sets the probability that a datagram is delivered twice.
+    Duplication {
         from: NodeId,
         to: NodeId,
         percent: u8,
     },
-    /// Bytes a second; none takes the limit away.
-    Narrow {
+    /// Limits the bandwidth, in bytes per second; `None` removes the limit.
+    LimitBandwidth {
         from: NodeId,
         to: NodeId,
         bandwidth: Option<u64>,
     },
-    /// Both ends are told at once that their connections are gone.
+    /// Resets all connections between two nodes; both ends are notified immediately.
     Reset {
         a: NodeId,
         b: NodeId,
     },
-    Drop(FlightId),
-    Duplicate(FlightId),
-    /// Nothing happens by itself until released.
+    /// Drops a packet in flight. A stream retransmits it.
+    Drop(PacketId),
+    /// Duplicates a datagram in flight.
+    Duplicate(PacketId),
+    /// Freezes the event queue until `Release`. Events can still be applied manually.
     Hold,
     Release,
-    HoldLane {
+    /// Holds the packets of one direction for manual delivery until `ReleaseLink`.
+    HoldLink {
         from: NodeId,
         to: NodeId,
     },
-    ReleaseLane {
+    ReleaseLink {
         from: NodeId,
         to: NodeId,
     },
+    /// Steps the wall clock. The monotonic clock and timers are unaffected.
     StepClock {
         node: NodeId,
         by_micros: i64,
     },
+    /// Sets the clock's rate error in parts per million, from -900,000 to 9,000,000.
     SkewClock {
         node: NodeId,
         ppm: i32,
     },
-    /// Every sync takes this much longer; zero mends it.
+    /// Sets the extra latency of every sync; zero heals it.
     SlowDisk {
         node: NodeId,
         by: Span,
     },
-    /// What is written from now on is refused, as by a full disk or a broken one.
+    /// Makes syncs fail, as on a full or broken disk, or heals the disk.
     FailDisk {
         node: NodeId,
         fails: bool,
     },
-    /// The disk of a node that is down is lost, or one file of it.
+    /// Erases one file, or the whole disk, of a node that is down.
     Wipe {
         node: NodeId,
         file: Option<u8>,
     },
-    /// The next effect of this name, or the `nth`, is not performed: the node goes down or pauses before it.
-    Arm {
+    /// Crashes or pauses the node just before its `nth` effect named `before`: a message name, `write`, `sync` or
+    /// `answer`. A failpoint triggers once.
+    SetFailpoint {
         node: NodeId,
         before: &'static str,
         /// Counted from 1.
         nth: u32,
         interrupt: Interrupt,
     },
-    /// What was armed and has not struck will not strike.
-    Disarm,
+    /// Removes all failpoints that have not triggered.
+    ClearFailpoints,
     /// Like `Restart`; the node's first event is the input that [`Protocol::parse_start_flags`] makes of `flags`.
     RestartWithFlags {
         node: NodeId,
@@ -162,14 +162,15 @@ pub enum Fault {
         node: NodeId,
     },
     /// A firewall silently drops the existing connections between two nodes. New connections and datagrams pass.
-    Forget {
+    Blackhole {
         a: NodeId,
         b: NodeId,
     },
 }
 
+/// The action of a failpoint.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Interrupt {
-    Crash(Crash),
+    Crash(CrashKind),
     Pause,
 }

@@ -1,8 +1,7 @@
-//! A log in chunks that copies share.
+//! An append-only log that is cheap to clone.
 //!
-//! A run keeps many copies of a world, and a log only grows at its end: a copy clones one pointer per chunk, and a push
-//! after it copies one chunk at most. Entries are numbered from 1 (or from where the log begins), and keep their numbers
-//! when the beginning is forgotten.
+//! A run keeps many copies of a world. Cloning a log copies one pointer per chunk, and the next push copies at most
+//! one chunk. Indexes start at 1 by default and are stable across compaction.
 
 use std::collections::VecDeque;
 use std::fmt;
@@ -11,15 +10,16 @@ use std::sync::Arc;
 
 use text::{Inspect, Inspected};
 
-const CHUNK: usize = 64;
+const CHUNK_LEN: usize = 64;
 
+/// A log stored in copy-on-write chunks. Equality and hashing ignore the chunk boundaries.
 #[derive(Clone)]
 pub struct ChunkedLog<T> {
-    /// The number of the first entry of the first chunk. Every chunk but the last is full.
+    /// The index of the first entry of the first chunk. Every chunk but the last is full.
     origin: u64,
-    /// The number of the first entry that is still part of the log.
+    /// The index of the first entry that is not compacted.
     first: u64,
-    /// The number that the next entry gets.
+    /// The index of the next entry to be pushed.
     next: u64,
     chunks: VecDeque<Arc<Vec<T>>>,
 }
@@ -31,12 +31,12 @@ impl<T> Default for ChunkedLog<T> {
 }
 
 impl<T> ChunkedLog<T> {
-    /// An empty log whose first entry will have this number.
+    /// Creates an empty log whose first entry will have index `first`.
     pub fn starting_at(first: u64) -> ChunkedLog<T> {
         ChunkedLog { origin: first, first, next: first, chunks: VecDeque::new() }
     }
 
-    /// How many entries there are.
+    /// Returns the number of entries that are not compacted.
     pub fn len(&self) -> u64 {
         self.next - self.first
     }
@@ -45,12 +45,12 @@ impl<T> ChunkedLog<T> {
         self.next == self.first
     }
 
-    /// The number of the first entry, or of the next one if there is none.
+    /// Returns the index of the first entry, or the next index if the log is empty.
     pub fn first_index(&self) -> u64 {
         self.first
     }
 
-    /// The number that the next entry gets.
+    /// Returns the index of the next entry to be pushed.
     pub fn next_index(&self) -> u64 {
         self.next
     }
@@ -59,15 +59,15 @@ impl<T> ChunkedLog<T> {
         if index < self.first || index >= self.next {
             return None;
         }
-        let place = (index - self.origin) as usize;
-        self.chunks.get(place / CHUNK)?.get(place % CHUNK)
+        let offset = (index - self.origin) as usize;
+        self.chunks.get(offset / CHUNK_LEN)?.get(offset % CHUNK_LEN)
     }
 
     pub fn last(&self) -> Option<&T> {
         self.get(self.next.checked_sub(1)?)
     }
 
-    /// The entries from this number on, with their numbers.
+    /// Iterates over the entries from `index` on, with their indexes.
     pub fn iter_from(&self, index: u64) -> impl Iterator<Item = (u64, &T)> {
         (index.max(self.first)..self.next).filter_map(|index| Some((index, self.get(index)?)))
     }
@@ -76,19 +76,19 @@ impl<T> ChunkedLog<T> {
         self.iter_from(self.first)
     }
 
-    /// Forgets the entries up to and including this number; the others keep their numbers.
-    pub fn forget_upto(&mut self, index: u64) {
+    /// Discards the entries up to and including `index`. The others keep their indexes.
+    pub fn compact_through(&mut self, index: u64) {
         self.first = self.first.max(index.saturating_add(1).min(self.next));
-        while self.first - self.origin >= CHUNK as u64 && self.chunks.pop_front().is_some() {
-            self.origin += CHUNK as u64;
+        while self.first - self.origin >= CHUNK_LEN as u64 && self.chunks.pop_front().is_some() {
+            self.origin += CHUNK_LEN as u64;
         }
     }
 }
 
 impl<T: Clone> ChunkedLog<T> {
-    /// Appends an entry and returns its number.
+    /// Appends an entry and returns its index.
     pub fn push(&mut self, entry: T) -> u64 {
-        match self.chunks.back_mut().filter(|chunk| chunk.len() < CHUNK) {
+        match self.chunks.back_mut().filter(|chunk| chunk.len() < CHUNK_LEN) {
             Some(chunk) => Arc::make_mut(chunk).push(entry),
             None => self.chunks.push_back(Arc::new(vec![entry])),
         }
@@ -96,7 +96,7 @@ impl<T: Clone> ChunkedLog<T> {
         self.next - 1
     }
 
-    /// Removes the entries after this number.
+    /// Removes the entries after `index`.
     pub fn truncate_after(&mut self, index: u64) {
         let next = index.saturating_add(1).max(self.first);
         if next >= self.next {
@@ -104,9 +104,9 @@ impl<T: Clone> ChunkedLog<T> {
         }
         self.next = next;
         let kept = (next - self.origin) as usize;
-        self.chunks.truncate(kept.div_ceil(CHUNK));
-        if let Some(last) = self.chunks.back_mut().filter(|_| !kept.is_multiple_of(CHUNK)) {
-            Arc::make_mut(last).truncate(kept % CHUNK);
+        self.chunks.truncate(kept.div_ceil(CHUNK_LEN));
+        if let Some(last) = self.chunks.back_mut().filter(|_| !kept.is_multiple_of(CHUNK_LEN)) {
+            Arc::make_mut(last).truncate(kept % CHUNK_LEN);
         }
     }
 }
@@ -151,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn entries_are_numbered_from_where_the_log_begins() {
+    fn indexes_start_at_the_first_index() {
         for (first, count) in [(1, 0), (1, 1), (1, 64), (1, 65), (500, 200)] {
             let log = log(first, first..first + count);
             assert_eq!((log.len(), log.first_index(), log.next_index()), (count, first, first + count));
@@ -161,36 +161,36 @@ mod tests {
         }
     }
 
-    /// Against a plain vector: every pair of a place to forget up to and a place to cut after, then a push.
+    /// Compares with a plain vector for every pair of compaction and truncation points, followed by a push.
     #[test]
-    fn forgetting_and_cutting_keep_the_numbers() {
-        for forgotten in [0, 1, 63, 64, 65, 130, 200] {
+    fn compaction_and_truncation_preserve_indexes() {
+        for compacted in [0, 1, 63, 64, 65, 130, 200] {
             for cut in [0, 1, 62, 63, 64, 65, 127, 128, 129, 150, 199, 300] {
                 let mut log = log(1, 1..=200);
-                log.forget_upto(forgotten);
+                log.compact_through(compacted);
                 log.truncate_after(cut);
                 let pushed = log.push(7);
-                let mut kept: Vec<(u64, u64)> = (forgotten + 1..=cut.min(200)).map(|i| (i, i)).collect();
-                let expected = cut.min(200).max(forgotten) + 1;
+                let mut kept: Vec<(u64, u64)> = (compacted + 1..=cut.min(200)).map(|i| (i, i)).collect();
+                let expected = cut.min(200).max(compacted) + 1;
                 kept.push((expected, 7));
-                assert_eq!(pushed, expected, "forgotten {forgotten}, cut {cut}");
+                assert_eq!(pushed, expected, "forgotten {compacted}, cut {cut}");
                 assert_eq!(log.iter().map(|(i, e)| (i, *e)).collect::<Vec<_>>(), kept);
             }
         }
     }
 
     #[test]
-    fn equality_is_of_contents_and_not_of_chunks() {
+    fn equality_ignores_chunk_boundaries() {
         let whole = log(101, 101..=200);
         let mut shortened = log(1, 1..=200);
-        shortened.forget_upto(100);
+        shortened.compact_through(100);
         assert_eq!(whole, shortened);
         shortened.truncate_after(199);
         assert_ne!(whole, shortened);
     }
 
     #[test]
-    fn a_copy_shares_what_it_does_not_change() {
+    fn a_clone_shares_unchanged_chunks() {
         let mut log = log(1, 1..=200);
         let copy = log.clone();
         log.truncate_after(150);

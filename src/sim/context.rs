@@ -1,4 +1,4 @@
-//! What a node may ask of the world. It asks; the world performs, in order, after the step.
+//! The API that a node calls during a step. Calls are recorded as effects and applied in order after the step.
 
 use std::sync::Arc;
 
@@ -7,14 +7,14 @@ use text::Inspect;
 
 use super::clock::Clock;
 use super::id::NodeId;
-use super::observer::Arg;
-use super::protocol::{Kinds, Protocol};
-use super::random::{self, Draws};
+use super::protocol::{Protocol, ProtocolTypes};
+use super::random::{self, KeyedRng};
 use super::time::{Span, Time};
+use super::trace::NoteArg;
 
-/// What a node wants, in the order it wants it.
+/// A side effect requested by a node. See the [`Context`] method that records it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Effect<K: Kinds> {
+pub enum Effect<K: ProtocolTypes> {
     Send { to: NodeId, body: Arc<K::Message> },
     Connect { peer: NodeId, channel: u8 },
     Close { peer: NodeId, channel: u8 },
@@ -24,96 +24,105 @@ pub enum Effect<K: Kinds> {
     Sync { file: u8 },
     Output(K::Output),
     Invoke { operation: OperationId, body: K::Operation },
-    Complete { operation: OperationId, completion: Completion<K::Answer> },
+    Complete { operation: OperationId, completion: Completion<K::Response> },
     Mark(&'static str),
-    Note { template: &'static str, args: Vec<Arg> },
-    Broken { why: &'static str },
+    Note { template: &'static str, args: Vec<NoteArg> },
+    AssertionFailed { reason: &'static str },
     Exit,
-    MarkAs { milestone: &'static str, template: &'static str, args: Vec<Arg> },
-    Report { template: &'static str, args: Vec<Arg> },
+    MarkAs { milestone: &'static str, template: &'static str, args: Vec<NoteArg> },
+    Report { template: &'static str, args: Vec<NoteArg> },
     KeepAlive { peer: NodeId, channel: u8, after: Span },
 }
 
-/// An operation of the history: the client's process and its number there.
+/// Identifies an operation in the client history. Numbers are per client and survive restarts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Inspect)]
 pub struct OperationId {
     pub client: NodeId,
     pub number: u64,
 }
 
+/// The result of an operation, like Jepsen's `:ok`, `:fail` and `:info`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Completion<A> {
-    Done(A),
-    /// It did not and will not happen.
-    Refused(&'static str),
-    /// It may have happened, or may yet.
-    Unknown(&'static str),
+    #[inspect(name = "Done")]
+    Ok(A),
+    /// The operation did not and will not take effect.
+    #[inspect(name = "Refused")]
+    Failed(&'static str),
+    /// The operation may have taken effect, or may still do so.
+    #[inspect(name = "Unknown")]
+    Indeterminate(&'static str),
 }
 
-/// What all contexts of one step share.
-pub(super) struct Core<'a> {
+/// The state shared by a step's context and the contexts of its embedded children.
+pub(super) struct StepState<'a> {
     pub me: NodeId,
     pub now: Time,
     pub clock: Clock,
     pub seed: u64,
-    /// Draws give their lowest value, for exploring.
-    pub lowest: bool,
-    /// Notes are worth making.
-    pub observed: bool,
-    pub draws: &'a mut Draws,
-    pub operations: &'a mut u64,
-    /// Records written by this incarnation, by file.
-    pub written: &'a mut Vec<u64>,
-    /// What the host has not taken of what was said on a connection.
-    pub unsent: &'a dyn Fn(NodeId, u8) -> u64,
+    /// Whether `random` always returns 0, as in model checking.
+    pub always_lowest: bool,
+    /// Whether the observer reads notes.
+    pub notes_enabled: bool,
+    pub rng: &'a mut KeyedRng,
+    pub last_operation: &'a mut u64,
+    /// The number of records written by this incarnation, per file.
+    pub records_written: &'a mut Vec<u64>,
+    /// Returns the bytes queued on a connection beyond the send window.
+    pub unsent_bytes: &'a dyn Fn(NodeId, u8) -> u64,
 }
 
-pub struct Context<'a, K: Kinds> {
-    core: Core<'a>,
+/// A node's only interface to the world: clocks, randomness, network, timers, disk and trace.
+pub struct Context<'a, K: ProtocolTypes> {
+    state: StepState<'a>,
     effects: Vec<Effect<K>>,
     file_base: u8,
     channel_base: u8,
 }
 
-/// How a parent's types hold a child's.
-pub trait Embeds<C: Kinds>: Kinds {
-    /// The child's files and channels are numbered from here on.
+/// Implemented by a parent protocol that runs the protocol `C` inside its nodes; see [`Context::embed`].
+pub trait Embeds<C: ProtocolTypes>: ProtocolTypes {
+    /// The offsets added to the child's file and channel numbers.
     const FILE_BASE: u8 = 0;
     const CHANNEL_BASE: u8 = 0;
-    fn message(child: C::Message) -> Self::Message;
-    fn timer(child: C::Timer) -> Self::Timer;
-    fn record(child: C::Record) -> Self::Record;
-    fn operation(child: C::Operation) -> Self::Operation;
-    fn answer(child: C::Answer) -> Self::Answer;
+    fn wrap_message(child: C::Message) -> Self::Message;
+    fn wrap_timer(child: C::Timer) -> Self::Timer;
+    fn wrap_record(child: C::Record) -> Self::Record;
+    fn wrap_operation(child: C::Operation) -> Self::Operation;
+    fn wrap_response(child: C::Response) -> Self::Response;
 }
 
-impl<'a, K: Kinds> Context<'a, K> {
-    pub(super) fn new(core: Core<'a>, buffer: Vec<Effect<K>>) -> Self {
-        Context { core, effects: buffer, file_base: 0, channel_base: 0 }
+impl<'a, K: ProtocolTypes> Context<'a, K> {
+    pub(super) fn new(state: StepState<'a>, buffer: Vec<Effect<K>>) -> Self {
+        Context { state, effects: buffer, file_base: 0, channel_base: 0 }
     }
 
     pub(super) fn into_effects(self) -> Vec<Effect<K>> {
         self.effects
     }
 
+    /// Returns this node's id.
     pub fn me(&self) -> NodeId {
-        self.core.me
+        self.state.me
     }
 
-    /// This node's monotonic clock: timers run on it.
+    /// Returns this node's monotonic clock, on which its timers run.
     pub fn monotonic(&self) -> Time {
-        self.core.clock.monotonic(self.core.now)
+        self.state.clock.monotonic(self.state.now)
     }
 
-    /// This node's wall clock, in microseconds; it may be off, and may step.
+    /// Returns this node's wall clock in microseconds. It can be offset and can step.
     pub fn wall(&self) -> i64 {
-        self.core.clock.wall(self.core.now)
+        self.state.clock.wall(self.state.now)
     }
 
+    /// Sends a message by its [`ProtocolTypes::route`]. It is dropped if it is addressed to this node, or if it is a
+    /// stream message and the connection is not open.
     pub fn send(&mut self, to: NodeId, body: K::Message) {
         self.effects.push(Effect::Send { to, body: Arc::new(body) });
     }
 
+    /// Sends a message to each of the given nodes, in order.
     pub fn broadcast(&mut self, to: impl IntoIterator<Item = NodeId>, body: K::Message) {
         let body = Arc::new(body);
         for to in to {
@@ -121,13 +130,14 @@ impl<'a, K: Kinds> Context<'a, K> {
         }
     }
 
-    /// Seeks a connection; answered by `Connected` or `Lost`. Does nothing where one is open or being opened.
+    /// Opens a connection; the result is `Event::Connected` or `Event::Disconnected`. Does nothing if the connection is
+    /// already open or opening.
     pub fn connect(&mut self, peer: NodeId, channel: u8) {
         let channel = self.channel_base + channel;
         self.effects.push(Effect::Connect { peer, channel });
     }
 
-    /// Closes this end; what was sent before still arrives, and the peer is then told.
+    /// Closes this end. Data within the send window is still delivered, and then the peer is notified.
     pub fn close(&mut self, peer: NodeId, channel: u8) {
         let channel = self.channel_base + channel;
         self.effects.push(Effect::Close { peer, channel });
@@ -135,91 +145,96 @@ impl<'a, K: Kinds> Context<'a, K> {
 
     /// Turns on TCP keepalive at this end of an open connection, until it closes; call it on `Event::Connected`.
     ///
-    /// A dead connection is reported as `Event::Lost` this long after its last traffic. While it is alive and idle, it is probed
-    /// at this period, and an answered probe counts as traffic.
+    /// A dead connection is reported as `Event::Disconnected` this long after its last traffic. While it is alive and
+    /// idle, it is probed at this period, and an answered probe counts as traffic.
     pub fn keep_alive(&mut self, peer: NodeId, channel: u8, after: Span) {
         let channel = self.channel_base + channel;
         self.effects.push(Effect::KeepAlive { peer, channel, after });
     }
 
-    /// Bytes said on a connection that the host has not taken yet: a thread that writes them stands still.
-    pub fn unsent(&self, peer: NodeId, channel: u8) -> u64 {
-        (self.core.unsent)(peer, self.channel_base + channel)
+    /// Returns the bytes queued on a connection beyond the send window. While this is positive, a real `write` blocks.
+    pub fn unsent_bytes(&self, peer: NodeId, channel: u8) -> u64 {
+        (self.state.unsent_bytes)(peer, self.channel_base + channel)
     }
 
-    /// Sets a timer on the monotonic clock; the same timer set again is moved.
+    /// Sets a timer on the monotonic clock. Setting a pending timer again reschedules it.
     pub fn set_timer(&mut self, timer: K::Timer, after: Span) {
         self.effects.push(Effect::SetTimer { timer, after });
     }
 
+    /// Cancels a timer, if it is pending.
     pub fn cancel_timer(&mut self, timer: K::Timer) {
         self.effects.push(Effect::CancelTimer { timer });
     }
 
-    /// Appends a record to its file; it survives a crash once a later `sync` of the file is answered by `Durable`.
-    /// Returns the record's number among those that this incarnation wrote to the file, the first being 1.
+    /// Appends a record to its file. It survives a crash once a later [`Context::sync`] completes.
+    ///
+    /// Returns the record's number among this incarnation's writes to the file, from 1, to compare with `Event::Durable`.
     pub fn write(&mut self, record: K::Record) -> u64 {
         let file = self.file_base + K::file(&record);
         self.effects.push(Effect::Write { file, record });
         let index = usize::from(file);
-        if self.core.written.len() <= index {
-            self.core.written.resize(index + 1, 0);
+        if self.state.records_written.len() <= index {
+            self.state.records_written.resize(index + 1, 0);
         }
-        self.core.written[index] += 1;
-        self.core.written[index]
+        self.state.records_written[index] += 1;
+        self.state.records_written[index]
     }
 
+    /// Requests an fsync of a file; `Event::Durable` reports completion. Requests during a sync are coalesced.
     pub fn sync(&mut self, file: u8) {
         let file = self.file_base + file;
         self.effects.push(Effect::Sync { file });
     }
 
+    /// Emits an output to the parent protocol or, from a root protocol, to the trace and the ghost state.
     pub fn output(&mut self, output: K::Output) {
         self.effects.push(Effect::Output(output));
     }
 
-    /// An even draw from `0..bound`, of the stream of this node and purpose.
+    /// Returns a uniform sample from `0..bound`. Each node and `purpose` has its own random stream.
     pub fn random(&mut self, purpose: &'static str, bound: u64) -> u64 {
-        if self.core.lowest {
+        if self.state.always_lowest {
             return 0;
         }
-        let name = random::name(purpose);
-        let stream = || random::fold(&[2, u64::from(self.core.me.0), name]);
-        random::below(self.core.draws.draw(self.core.seed, name, stream, self.core.now), bound)
+        let name = random::hash_name(purpose);
+        let stream = || random::fold(&[2, u64::from(self.state.me.0), name]);
+        random::below(self.state.rng.sample(self.state.seed, name, stream, self.state.now), bound)
     }
 
-    /// Begins an operation of the history.
+    /// Records the invocation of an operation in the client history.
     pub fn invoke(&mut self, body: K::Operation) -> OperationId {
-        self.invoke_as(*self.core.operations + 1, body)
+        self.invoke_as(*self.state.last_operation + 1, body)
     }
 
-    /// The same under a number that this client has not given yet. Where several processes of one client ask side by side,
-    /// numbers that do not tell who was first keep the same states the same.
+    /// Like [`Context::invoke`], with a number that this client has not used yet. If several processes of one client run
+    /// concurrently, numbers that do not depend on their order keep equivalent states equal for the model checker.
     pub fn invoke_as(&mut self, number: u64, body: K::Operation) -> OperationId {
-        *self.core.operations = number.max(*self.core.operations);
-        let operation = OperationId { client: self.core.me, number };
+        *self.state.last_operation = number.max(*self.state.last_operation);
+        let operation = OperationId { client: self.state.me, number };
         self.effects.push(Effect::Invoke { operation, body });
         operation
     }
 
-    /// The highest number that this client has given to an operation, in all its lives.
-    pub fn operations(&self) -> u64 {
-        *self.core.operations
+    /// Returns the highest operation number that this client has used, across restarts.
+    pub fn last_operation_number(&self) -> u64 {
+        *self.state.last_operation
     }
 
-    pub fn complete(&mut self, operation: OperationId, completion: Completion<K::Answer>) {
+    /// Records the result of an operation in the client history.
+    pub fn complete(&mut self, operation: OperationId, completion: Completion<K::Response>) {
         self.effects.push(Effect::Complete { operation, completion });
     }
 
-    /// Says that a milestone of the protocol was reached.
+    /// Records that a milestone from [`Protocol::MILESTONES`] was reached.
     pub fn mark(&mut self, milestone: &'static str) {
         self.effects.push(Effect::Mark(milestone));
     }
 
     /// Like [`Context::mark`]; the transcript and the timeline show this sentence instead of the milestone's name.
     #[inline(never)]
-    pub fn mark_as<const N: usize>(&mut self, milestone: &'static str, template: &'static str, args: [Arg; N]) {
-        if self.core.observed {
+    pub fn mark_as<const N: usize>(&mut self, milestone: &'static str, template: &'static str, args: [NoteArg; N]) {
+        if self.state.notes_enabled {
             self.effects.push(Effect::MarkAs { milestone, template, args: args.to_vec() });
         } else {
             self.mark(milestone);
@@ -228,55 +243,55 @@ impl<'a, K: Kinds> Context<'a, K> {
 
     /// Like [`Context::note`], but always shown in the transcript. For events that a scripted client receives.
     #[inline(never)]
-    pub fn report<const N: usize>(&mut self, template: &'static str, args: [Arg; N]) {
-        if self.core.observed {
+    pub fn report<const N: usize>(&mut self, template: &'static str, args: [NoteArg; N]) {
+        if self.state.notes_enabled {
             self.effects.push(Effect::Report { template, args: args.to_vec() });
         }
     }
 
-    /// One sentence for people. `{0}`, `{1}` stand for the arguments; the template is never formatted unless read.
+    /// Adds a sentence to the trace. `{0}`, `{1}` refer to the arguments; the template is formatted only when it is read.
     #[inline(never)]
-    pub fn note<const N: usize>(&mut self, template: &'static str, args: [Arg; N]) {
-        if self.core.observed {
+    pub fn note<const N: usize>(&mut self, template: &'static str, args: [NoteArg; N]) {
+        if self.state.notes_enabled {
             self.effects.push(Effect::Note { template, args: args.to_vec() });
         }
     }
 
-    /// Records a violation where a condition that can never be false is false.
-    pub fn expect(&mut self, condition: bool, why: &'static str) {
+    /// Asserts a condition. A failure is recorded as a violation; it does not panic.
+    pub fn expect(&mut self, condition: bool, reason: &'static str) {
         if !condition {
-            self.effects.push(Effect::Broken { why });
+            self.effects.push(Effect::AssertionFailed { reason });
         }
     }
 
-    /// Ends its process, once all before this is done: its host closes its connections, and nothing after it happens.
+    /// Exits the process after the earlier effects. The host closes its connections, and later effects are discarded.
     pub fn exit(&mut self) {
         self.effects.push(Effect::Exit);
     }
 
-    /// Lets a child step inside this step. Its messages, timers and records become the parent's, and each of its
-    /// outputs is handed over where it stands among the effects.
-    pub fn embed<C: Kinds>(
+    /// Runs a step of a child protocol. The child's effects are wrapped in the parent's types, in order. `on_output` is
+    /// called for each output at its position among those effects.
+    pub fn embed<C: ProtocolTypes>(
         &mut self,
         step: impl FnOnce(&mut Context<'_, C>),
         mut on_output: impl FnMut(C::Output, &mut Context<'_, K>),
     ) where
         K: Embeds<C>,
     {
-        let core = Core {
-            me: self.core.me,
-            now: self.core.now,
-            clock: self.core.clock,
-            seed: self.core.seed,
-            lowest: self.core.lowest,
-            observed: self.core.observed,
-            draws: self.core.draws,
-            operations: self.core.operations,
-            written: self.core.written,
-            unsent: self.core.unsent,
+        let state = StepState {
+            me: self.state.me,
+            now: self.state.now,
+            clock: self.state.clock,
+            seed: self.state.seed,
+            always_lowest: self.state.always_lowest,
+            notes_enabled: self.state.notes_enabled,
+            rng: self.state.rng,
+            last_operation: self.state.last_operation,
+            records_written: self.state.records_written,
+            unsent_bytes: self.state.unsent_bytes,
         };
         let mut child = Context {
-            core,
+            state,
             effects: Vec::new(),
             file_base: self.file_base + K::FILE_BASE,
             channel_base: self.channel_base + K::CHANNEL_BASE,
@@ -289,26 +304,26 @@ impl<'a, K: Kinds> Context<'a, K> {
                     continue;
                 }
                 Effect::Send { to, body } => {
-                    Effect::Send { to, body: Arc::new(K::message(Arc::unwrap_or_clone(body))) }
+                    Effect::Send { to, body: Arc::new(K::wrap_message(Arc::unwrap_or_clone(body))) }
                 }
                 Effect::Connect { peer, channel } => Effect::Connect { peer, channel },
                 Effect::Close { peer, channel } => Effect::Close { peer, channel },
-                Effect::SetTimer { timer, after } => Effect::SetTimer { timer: K::timer(timer), after },
-                Effect::CancelTimer { timer } => Effect::CancelTimer { timer: K::timer(timer) },
-                Effect::Write { file, record } => Effect::Write { file, record: K::record(record) },
+                Effect::SetTimer { timer, after } => Effect::SetTimer { timer: K::wrap_timer(timer), after },
+                Effect::CancelTimer { timer } => Effect::CancelTimer { timer: K::wrap_timer(timer) },
+                Effect::Write { file, record } => Effect::Write { file, record: K::wrap_record(record) },
                 Effect::Sync { file } => Effect::Sync { file },
-                Effect::Invoke { operation, body } => Effect::Invoke { operation, body: K::operation(body) },
+                Effect::Invoke { operation, body } => Effect::Invoke { operation, body: K::wrap_operation(body) },
                 Effect::Complete { operation, completion } => Effect::Complete {
                     operation,
                     completion: match completion {
-                        Completion::Done(answer) => Completion::Done(K::answer(answer)),
-                        Completion::Refused(why) => Completion::Refused(why),
-                        Completion::Unknown(why) => Completion::Unknown(why),
+                        Completion::Ok(response) => Completion::Ok(K::wrap_response(response)),
+                        Completion::Failed(reason) => Completion::Failed(reason),
+                        Completion::Indeterminate(reason) => Completion::Indeterminate(reason),
                     },
                 },
                 Effect::Mark(milestone) => Effect::Mark(milestone),
                 Effect::Note { template, args } => Effect::Note { template, args },
-                Effect::Broken { why } => Effect::Broken { why },
+                Effect::AssertionFailed { reason } => Effect::AssertionFailed { reason },
                 Effect::Exit => Effect::Exit,
                 Effect::KeepAlive { peer, channel, after } => Effect::KeepAlive { peer, channel, after },
                 Effect::MarkAs { milestone, template, args } => Effect::MarkAs { milestone, template, args },
@@ -320,10 +335,10 @@ impl<'a, K: Kinds> Context<'a, K> {
 }
 
 impl<P: Protocol> Effect<P> {
-    /// The name by which `crash n2 before NAME` finds this effect: a message's short name, or `write`, `sync`, `answer`.
+    /// Returns the name that `crash n2 before NAME` matches: a message name, `write`, `sync` or `answer`.
     pub(super) fn name(&self) -> Option<&'static str> {
         match self {
-            Effect::Send { body, .. } => P::MESSAGES.get(usize::from(P::kind(body))).copied(),
+            Effect::Send { body, .. } => P::MESSAGES.get(usize::from(P::message_kind(body))).copied(),
             Effect::Write { .. } => Some("write"),
             Effect::Sync { .. } => Some("sync"),
             Effect::Complete { .. } => Some("answer"),

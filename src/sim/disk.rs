@@ -1,53 +1,53 @@
-//! A node's disk: records in files, durable up to where each file was last synced.
+//! A node's disk: files of records, each durable up to its last completed sync.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
 use text::text;
 
-use super::action::{Crash, Due};
+use super::action::{CrashKind, QueuedEvent};
 use super::event::Event;
 use super::id::NodeId;
-use super::observer::{Observer, What};
 use super::protocol::Protocol;
-use super::queue::{Key, Rank};
+use super::queue::{EventKey, EventRank};
 use super::random;
+use super::trace::{Observer, TraceEvent};
 use super::world::{NoEffect, World};
 
+/// The durable state of a node and its unsynced writes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Disk<P: Protocol> {
-    /// What would be found after a crash now.
+    /// The state that would be recovered after a crash now.
     stable: Arc<P::Stable>,
     files: Vec<File<P>>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct File<P: Protocol> {
-    /// Counted since the node booted.
+    /// The number of durable records since the node booted.
     durable: u64,
     unsynced: VecDeque<P::Record>,
-    syncing: Option<Sync>,
-    /// Another sync is wanted after that one; this entry asked for it first.
-    again: Option<u32>,
+    syncing: Option<PendingSync>,
+    /// Set if another sync must follow the current one: the trace entry that first requested it.
+    next_sync_cause: Option<u32>,
 }
 
-/// A sync under way.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Sync {
-    /// It covers this many records.
+struct PendingSync {
+    /// The sync covers the records up to this number.
     upto: u64,
     cause: u32,
 }
 
 impl<P: Protocol> Default for File<P> {
     fn default() -> Self {
-        File { durable: 0, unsynced: VecDeque::new(), syncing: None, again: None }
+        File { durable: 0, unsynced: VecDeque::new(), syncing: None, next_sync_cause: None }
     }
 }
 
 impl<P: Protocol> File<P> {
-    fn begin(&mut self, cause: u32) {
-        self.syncing = Some(Sync { upto: self.durable + self.unsynced.len() as u64, cause });
+    fn start_sync(&mut self, cause: u32) {
+        self.syncing = Some(PendingSync { upto: self.durable + self.unsynced.len() as u64, cause });
     }
 }
 
@@ -58,173 +58,174 @@ impl<P: Protocol> Default for Disk<P> {
 }
 
 impl<P: Protocol> Disk<P> {
+    /// Returns the state that would be recovered after a crash now.
     pub fn stable(&self) -> &P::Stable {
         &self.stable
     }
 
-    /// A sync is under way: what nobody forces is not waited for.
+    /// Whether any sync is in progress. Unsynced records without a sync request do not count.
     pub fn is_syncing(&self) -> bool {
-        self.syncing().next().is_some()
+        self.syncing_files().next().is_some()
     }
 
-    pub fn unsynced(&self) -> u32 {
+    pub fn unsynced_count(&self) -> u32 {
         self.files.iter().map(|f| f.unsynced.len() as u32).sum()
     }
 
-    /// Records written to a file and not yet durable, oldest first.
-    pub fn pending(&self, file: u8) -> impl Iterator<Item = &P::Record> {
-        self.files.get(usize::from(file)).into_iter().flat_map(|f| f.unsynced.iter())
+    /// Returns the records of a file that are not yet durable, oldest first.
+    pub fn unsynced_records(&self, file_mut: u8) -> impl Iterator<Item = &P::Record> {
+        self.files.get(usize::from(file_mut)).into_iter().flat_map(|f| f.unsynced.iter())
     }
 
-    /// The files whose sync is under way.
-    pub fn syncing(&self) -> impl Iterator<Item = u8> + '_ {
-        self.files.iter().enumerate().filter(|(_, file)| file.syncing.is_some()).map(|(number, _)| number as u8)
+    /// Returns the files with a sync in progress.
+    pub fn syncing_files(&self) -> impl Iterator<Item = u8> + '_ {
+        self.files.iter().enumerate().filter(|(_, file_mut)| file_mut.syncing.is_some()).map(|(number, _)| number as u8)
     }
 
-    /// What the world's fingerprint takes from a file beside its records: counted from what is durable, so that two
-    /// histories that end alike are alike.
-    pub(super) fn progress(&self, file: u8) -> Option<(u64, bool)> {
-        let file = self.files.get(usize::from(file))?;
-        file.syncing.map(|sync| (sync.upto - file.durable, file.again.is_some()))
+    /// Returns the sync state for the fingerprint: the records that the current sync covers, and whether another follows.
+    /// The count is relative to the durable prefix, so that different paths to the same state hash equally.
+    pub(super) fn sync_progress(&self, file_mut: u8) -> Option<(u64, bool)> {
+        let file_mut = self.files.get(usize::from(file_mut))?;
+        file_mut.syncing.map(|request_sync| (request_sync.upto - file_mut.durable, file_mut.next_sync_cause.is_some()))
     }
 
-    /// How many records of each file this incarnation has made durable.
-    pub(super) fn durable(&self) -> Vec<u64> {
-        self.files.iter().map(|file| file.durable).collect()
+    /// Returns how many records this incarnation has made durable, per file.
+    pub(super) fn durable_counts(&self) -> Vec<u64> {
+        self.files.iter().map(|file_mut| file_mut.durable).collect()
     }
 
-    fn file(&mut self, file: u8) -> &mut File<P> {
-        let index = usize::from(file);
+    fn file_mut(&mut self, file_mut: u8) -> &mut File<P> {
+        let index = usize::from(file_mut);
         if self.files.len() <= index {
             self.files.resize(index + 1, File::default());
         }
         &mut self.files[index]
     }
 
-    pub(super) fn write(&mut self, file: u8, record: P::Record) {
-        self.file(file).unsynced.push_back(record);
+    pub(super) fn write(&mut self, file_mut: u8, record: P::Record) {
+        self.file_mut(file_mut).unsynced.push_back(record);
     }
 
-    /// Asks for a sync; true if it starts now, false if it follows the one under way.
-    fn sync(&mut self, file: u8, cause: u32) -> bool {
-        let file = self.file(file);
-        if file.syncing.is_some() {
-            file.again.get_or_insert(cause);
+    /// Returns true if the sync starts now, false if it is queued behind the current one.
+    fn request_sync(&mut self, file_mut: u8, cause: u32) -> bool {
+        let file_mut = self.file_mut(file_mut);
+        if file_mut.syncing.is_some() {
+            file_mut.next_sync_cause.get_or_insert(cause);
             return false;
         }
-        file.begin(cause);
+        file_mut.start_sync(cause);
         true
     }
 
-    /// The sync under way is done; gives it, and whether another one begins now.
-    fn persisted(&mut self, file: u8) -> Option<(Sync, bool)> {
+    /// Makes the current sync's records durable. Returns that sync, and whether another one starts now.
+    fn complete_sync(&mut self, file_mut: u8) -> Option<(PendingSync, bool)> {
         let stable = Arc::make_mut(&mut self.stable);
-        let file = self.files.get_mut(usize::from(file))?;
-        let done = file.syncing.take()?;
-        while file.durable < done.upto {
-            let Some(record) = file.unsynced.pop_front() else { break };
+        let file_mut = self.files.get_mut(usize::from(file_mut))?;
+        let done = file_mut.syncing.take()?;
+        while file_mut.durable < done.upto {
+            let Some(record) = file_mut.unsynced.pop_front() else { break };
             P::replay(stable, &record);
-            file.durable += 1;
+            file_mut.durable += 1;
         }
-        let again = file.again.take();
-        if let Some(cause) = again {
-            file.begin(cause);
+        let next_cause = file_mut.next_sync_cause.take();
+        if let Some(cause) = next_cause {
+            file_mut.start_sync(cause);
         }
-        Some((done, again.is_some()))
+        Some((done, next_cause.is_some()))
     }
 
-    /// The sync under way has failed, and what was written since the last one is not there; gives the entry that asked.
-    fn refused(&mut self, file: u8) -> Option<u32> {
-        let file = self.files.get_mut(usize::from(file))?;
-        let failed = file.syncing.take()?;
-        // Records keep the numbers that their writer has given them.
-        file.durable += file.unsynced.len() as u64;
-        file.unsynced.clear();
-        file.again = None;
+    /// Fails the current sync and discards all unsynced records. Returns the trace entry that requested the sync.
+    fn fail_sync(&mut self, file_mut: u8) -> Option<u32> {
+        let file_mut = self.files.get_mut(usize::from(file_mut))?;
+        let failed = file_mut.syncing.take()?;
+        // Skip the discarded numbers, so that later records keep the numbers that `write` returned.
+        file_mut.durable += file_mut.unsynced.len() as u64;
+        file_mut.unsynced.clear();
+        file_mut.next_sync_cause = None;
         Some(failed.cause)
     }
 
-    /// Nothing is left of a file, or of all.
-    pub(super) fn wipe(&mut self, file: Option<u8>) {
-        match file {
-            Some(file) => P::erase(Arc::make_mut(&mut self.stable), file),
+    /// Erases one file, or all with `None`.
+    pub(super) fn wipe(&mut self, file_mut: Option<u8>) {
+        match file_mut {
+            Some(file_mut) => P::erase(Arc::make_mut(&mut self.stable), file_mut),
             None => self.stable = Arc::default(),
         }
     }
 
-    /// Each file loses its own unsynced suffix; torn, only the later half of it.
+    /// Discards each file's unsynced suffix; with `torn`, only its second half.
     pub(super) fn crash(&mut self, torn: bool) {
         let stable = Arc::make_mut(&mut self.stable);
-        for file in &mut self.files {
+        for file_mut in &mut self.files {
             if torn {
-                let kept = file.unsynced.len().div_ceil(2);
-                for record in file.unsynced.drain(..kept) {
+                let kept = file_mut.unsynced.len().div_ceil(2);
+                for record in file_mut.unsynced.drain(..kept) {
                     P::replay(stable, &record);
                 }
             }
-            *file = File::default();
+            *file_mut = File::default();
         }
     }
 }
 
 impl<P: Protocol> World<P> {
     pub(super) fn sync(&mut self, node: NodeId, file: u8, cause: u32) {
-        if self.slot_mut(node).disk.sync(file, cause) {
+        if self.host_mut(node).disk.request_sync(file, cause) {
             self.schedule_sync(node, file);
         }
     }
 
     fn schedule_sync(&mut self, node: NodeId, file: u8) {
-        let (now, seed) = (self.now, self.physics.seed);
-        let latency = self.physics.disk;
-        let slot = Arc::make_mut(&mut self.slots[usize::from(node.0)]);
+        let (now, seed) = (self.now, self.network_config.seed);
+        let latency = self.network_config.disk_latency;
+        let host = Arc::make_mut(&mut self.hosts[usize::from(node.0)]);
         let stream = || random::fold(&[3, u64::from(node.0), u64::from(file)]);
-        let bits = slot.draws.draw(seed, u64::from(file), stream, now);
-        let at = now + latency.at(bits) + slot.slow_disk;
-        let key = Key::new(at, Rank::Persist, node, node, u32::from(file));
+        let bits = host.rng.sample(seed, u64::from(file), stream, now);
+        let at = now + latency.sample(bits) + host.extra_sync_latency;
+        let key = EventKey::new(at, EventRank::Persist, node, node, u32::from(file));
         let index = usize::from(file);
-        if slot.syncs.len() <= index {
-            slot.syncs.resize(index + 1, None);
+        if host.sync_keys.len() <= index {
+            host.sync_keys.resize(index + 1, None);
         }
-        slot.syncs[index] = Some(key);
-        self.queue.insert(key, Due::Persist { node, file });
+        host.sync_keys[index] = Some(key);
+        self.queue.insert(key, QueuedEvent::Persist { node, file });
     }
 
     pub(super) fn persist(&mut self, node: NodeId, file: u8, observer: &mut impl Observer<P>) -> Result<(), NoEffect> {
-        if self.slot(node).disk_fails {
-            return self.refuse(node, file, observer);
+        if self.host(node).is_disk_failing {
+            return self.handle_failed_sync(node, file, observer);
         }
-        let slot = self.slot_mut(node);
-        let Some((Sync { upto, cause }, again)) = slot.disk.persisted(file) else {
+        let host = self.host_mut(node);
+        let Some((PendingSync { upto, cause }, has_next_sync)) = host.disk.complete_sync(file) else {
             return Err(NoEffect(text!("no sync of that file is in progress")));
         };
-        if let Some(key) = slot.syncs[usize::from(file)].take() {
+        if let Some(key) = host.sync_keys[usize::from(file)].take() {
             self.queue.remove(key);
         }
-        if again {
+        if has_next_sync {
             self.schedule_sync(node, file);
         }
         self.cause = cause;
-        self.cause = self.see(node, What::Durable { file, upto }, observer);
-        self.perceive(node, Event::Durable { file, upto }, observer);
+        self.cause = self.record(node, TraceEvent::Durable { file, upto }, observer);
+        self.dispatch(node, Event::Durable { file, upto }, observer);
         Ok(())
     }
 
-    fn refuse(&mut self, node: NodeId, file: u8, observer: &mut impl Observer<P>) -> Result<(), NoEffect> {
-        let slot = self.slot_mut(node);
-        let Some(cause) = slot.disk.refused(file) else {
+    fn handle_failed_sync(&mut self, node: NodeId, file: u8, observer: &mut impl Observer<P>) -> Result<(), NoEffect> {
+        let host = self.host_mut(node);
+        let Some(cause) = host.disk.fail_sync(file) else {
             return Err(NoEffect(text!("no sync of that file is in progress")));
         };
-        if let Some(key) = slot.syncs[usize::from(file)].take() {
+        if let Some(key) = host.sync_keys[usize::from(file)].take() {
             self.queue.remove(key);
         }
         self.cause = cause;
-        if P::OUTLIVES_DISK_ERRORS && self.slot(node).is_up() {
-            self.suffer(node, observer);
+        if P::SURVIVES_DISK_ERRORS && self.host(node).is_up() {
+            self.report_disk_error(node, observer);
         } else {
             let template = "{0} exits after a disk write error";
-            self.see(node, What::Noted { template, args: &[node.into()], is_report: false }, observer);
-            self.crash(node, Crash::Process, observer);
+            self.record(node, TraceEvent::Note { template, args: &[node.into()], is_report: false }, observer);
+            self.crash(node, CrashKind::Process, observer);
         }
         Ok(())
     }

@@ -1,124 +1,125 @@
-//! What makes two worlds the same to a search: everything but time, draws, ordinals and trace.
+//! State hashing for the model checker. A fingerprint ignores time, random state, counters and the trace.
 
 use std::hash::{Hash, Hasher};
 
+use super::host::Host;
 use super::id::NodeId;
-use super::network::{Direction, End, Half, Load};
-use super::physics::Delivery;
+use super::network::{ConnectionState, Endpoint, Link, Payload};
+use super::network_config::Delivery;
 use super::protocol::Protocol;
 use super::random::mix;
-use super::slot::Slot;
 use super::world::World;
 
 /// A hasher whose values are the same on every platform.
 #[derive(Clone, Copy)]
-pub struct Stable(u64);
+pub struct StableHasher(u64);
 
-impl Default for Stable {
+impl Default for StableHasher {
     fn default() -> Self {
-        Stable(0x6669_6e67_6572_7072)
+        StableHasher(0x6669_6e67_6572_7072)
     }
 }
 
-impl Stable {
-    fn word(&mut self, word: u64) {
+impl StableHasher {
+    fn write_word(&mut self, word: u64) {
         self.0 = mix(self.0 ^ word).rotate_left(5);
     }
 }
 
-impl Hasher for Stable {
+impl Hasher for StableHasher {
     fn finish(&self) -> u64 {
         mix(self.0)
     }
 
     fn write(&mut self, bytes: &[u8]) {
-        self.word(bytes.len() as u64);
+        self.write_word(bytes.len() as u64);
         for chunk in bytes.chunks(8) {
             let mut word = [0; 8];
             word[..chunk.len()].copy_from_slice(chunk);
-            self.word(u64::from_le_bytes(word));
+            self.write_word(u64::from_le_bytes(word));
         }
     }
 
     fn write_u8(&mut self, n: u8) {
-        self.word(u64::from(n));
+        self.write_word(u64::from(n));
     }
 
     fn write_u16(&mut self, n: u16) {
-        self.word(u64::from(n));
+        self.write_word(u64::from(n));
     }
 
     fn write_u32(&mut self, n: u32) {
-        self.word(u64::from(n));
+        self.write_word(u64::from(n));
     }
 
     fn write_u64(&mut self, n: u64) {
-        self.word(n);
+        self.write_word(n);
     }
 
     fn write_usize(&mut self, n: usize) {
-        self.word(n as u64);
+        self.write_word(n as u64);
     }
 
     fn write_isize(&mut self, n: isize) {
-        self.word(n as i64 as u64);
+        self.write_word(n as i64 as u64);
     }
 }
 
-/// The stable hash of anything.
+/// Hashes a value with [`StableHasher`].
 pub fn hash_of(value: &impl Hash) -> u64 {
-    let mut hasher = Stable::default();
+    let mut hasher = StableHasher::default();
     value.hash(&mut hasher);
     hasher.finish()
 }
 
-/// A piece's share in the fingerprint of its world, which is the sum of all shares: a world that grew out of another one
-/// is compared where it changed.
-pub(super) fn share(place: Place, hash: u64) -> u64 {
-    mix(hash ^ hash_of(&place))
+/// Returns a component's term in the world's fingerprint. The fingerprint is the sum of these terms, so a successor
+/// state only rehashes the components that changed.
+pub(super) fn component_hash(component: Component, hash: u64) -> u64 {
+    mix(hash ^ hash_of(&component))
 }
 
-/// What a piece is, and whose.
+/// Identifies a component of a world.
 #[derive(Hash)]
-pub(super) enum Place {
-    Slot(NodeId),
+pub(super) enum Component {
+    Host(NodeId),
     Direction(NodeId, NodeId),
     Ghost,
-    Rest,
+    Global,
 }
 
 impl<P: Protocol> World<P> {
-    /// Equal for worlds that a search need not tell apart.
+    /// Returns a hash that is equal for worlds that the model checker treats as the same state.
     pub fn fingerprint(&self) -> u64 {
         let ids = || self.roster.ids();
-        let slots = ids().map(|id| self.slot(id).share(id));
+        let hosts = ids().map(|id| self.host(id).component_hash(id));
         let pairs = ids().flat_map(|a| ids().filter(move |b| a < *b).map(move |b| (a, b)));
-        let links = pairs.map(|(a, b)| Self::link_share(a, b, &self.outgoing(a), &self.outgoing(b), &self.physics));
-        let ghost = Self::ghost_share(self.ghost());
-        slots.chain(links).fold(ghost.wrapping_add(self.rest_share()), u64::wrapping_add)
+        let links = pairs
+            .map(|(a, b)| Self::link_component_hash(a, b, &self.outgoing(a), &self.outgoing(b), &self.network_config));
+        let ghost = Self::ghost_component_hash(self.ghost());
+        hosts.chain(links).fold(ghost.wrapping_add(self.global_component_hash()), u64::wrapping_add)
     }
 
-    pub(super) fn rest_share(&self) -> u64 {
-        let mut hasher = Stable::default();
-        hash_all(&self.armed, &mut hasher);
+    pub(super) fn global_component_hash(&self) -> u64 {
+        let mut hasher = StableHasher::default();
+        hash_all(&self.failpoints, &mut hasher);
         self.held.hash(&mut hasher);
-        share(Place::Rest, hasher.finish())
+        component_hash(Component::Global, hasher.finish())
     }
 }
 
-impl<P: Protocol> Slot<P> {
-    /// Equal for nodes in the same state, however they came to it.
+impl<P: Protocol> Host<P> {
+    /// Returns a hash that is equal for hosts in the same state, regardless of their history.
     pub fn fingerprint(&self) -> u64 {
-        let mut hasher = Stable::default();
+        let mut hasher = StableHasher::default();
         (self.health, &self.node, self.disk.stable()).hash(&mut hasher);
         for file in 0..P::FILES.len() as u8 {
-            self.disk.progress(file).hash(&mut hasher);
-            hash_all(self.disk.pending(file), &mut hasher);
+            self.disk.sync_progress(file).hash(&mut hasher);
+            hash_all(self.disk.unsynced_records(file), &mut hasher);
         }
         hash_all(self.timers.keys(), &mut hasher);
         hash_all(self.inbox.iter().map(|arrival| &arrival.event), &mut hasher);
-        hash_all(&self.unfinished.effects, &mut hasher);
-        (self.clock.ppm, self.clock.offset, self.slow_disk, &self.open).hash(&mut hasher);
+        hash_all(&self.suspended.effects, &mut hasher);
+        (self.clock.ppm, self.clock.offset, self.extra_sync_latency, &self.open_operations).hash(&mut hasher);
         // State that few runs have is hashed only when present, so that the digests in shared links stay valid.
         if self.is_stopping {
             "stopping".hash(&mut hasher);
@@ -126,74 +127,76 @@ impl<P: Protocol> Slot<P> {
         hasher.finish()
     }
 
-    /// Equal only where counts are equal too, on which the numbers of what comes next depend.
-    pub fn identity(&self) -> u64 {
-        hash_of(&(self.fingerprint(), self.operations, &self.written, self.disk.durable()))
+    /// Like the fingerprint, but includes the counters that determine future operation and record numbers.
+    pub fn exact_hash(&self) -> u64 {
+        hash_of(&(self.fingerprint(), self.last_operation, &self.records_written, self.disk.durable_counts()))
     }
 }
 
-impl<P: Protocol> Direction<P> {
-    /// Equal for directions in the same state, however often their connections were begun. The way back counts as well.
-    pub(super) fn fingerprint(&self, back: &Direction<P>, delivery: Delivery) -> u64 {
+impl<P: Protocol> Link<P> {
+    /// Hashes the link with incarnations relative to the newest one in either direction, so reconnects do not matter.
+    pub(super) fn fingerprint(&self, back: &Link<P>, delivery: Delivery) -> u64 {
         self.hash(delivery, |channel, half| {
-            let newest = half.newest.max(back.channels.get(channel).map_or(0, |half| half.newest));
-            (newest, newest - half.newest)
+            let newest =
+                half.newest_incarnation.max(back.channels.get(channel).map_or(0, |half| half.newest_incarnation));
+            (newest, newest - half.newest_incarnation)
         })
     }
 
-    /// Equal only where incarnations are equal too.
-    pub(super) fn identity(&self, delivery: Delivery) -> u64 {
-        self.hash(delivery, |_, half| (0, half.newest))
+    /// Like the fingerprint, but with absolute incarnations.
+    pub(super) fn exact_hash(&self, delivery: Delivery) -> u64 {
+        self.hash(delivery, |_, half| (0, half.newest_incarnation))
     }
 
-    /// Incarnations are told by their distance from the one given for their half.
-    fn hash(&self, delivery: Delivery, base: impl Fn(usize, &Half<P>) -> (u32, u32)) -> u64 {
-        let mut hasher = Stable::default();
+    /// Hashes each incarnation as its distance from the endpoint's `base`.
+    fn hash(&self, delivery: Delivery, base: impl Fn(usize, &Endpoint<P>) -> (u32, u32)) -> u64 {
+        let mut hasher = StableHasher::default();
         self.faults.hash(&mut hasher);
-        let mut bag: Vec<u64> = Vec::new();
-        let touched = |half: &Half<P>| half.newest > 0 || !half.queue.is_empty();
-        for (channel, half) in self.channels.iter().enumerate().filter(|(_, half)| touched(half)) {
+        let mut packet_hashes: Vec<u64> = Vec::new();
+        let is_used = |half: &Endpoint<P>| half.newest_incarnation > 0 || !half.queue.is_empty();
+        for (channel, half) in self.channels.iter().enumerate().filter(|(_, half)| is_used(half)) {
             let (base, newest) = base(channel, half);
-            let (state, incarnation) = match half.end {
-                End::Closed => (0_u8, base),
-                End::Opening(incarnation) => (1, incarnation),
-                End::Open(incarnation) => (2, incarnation),
+            let (state, incarnation) = match half.state {
+                ConnectionState::Closed => (0_u8, base),
+                ConnectionState::Opening(incarnation) => (1, incarnation),
+                ConnectionState::Open(incarnation) => (2, incarnation),
             };
-            (channel as u8, state, base.abs_diff(incarnation), newest, half.unacked).hash(&mut hasher);
-            if half.forgotten > 0 {
-                ("forgotten", base.abs_diff(half.forgotten)).hash(&mut hasher);
+            (channel as u8, state, base.abs_diff(incarnation), newest, half.unacked_bytes).hash(&mut hasher);
+            if half.blackholed_through > 0 {
+                ("forgotten", base.abs_diff(half.blackholed_through)).hash(&mut hasher);
             }
             if let Some(keep_alive) = half.keep_alive {
                 ("keepalive", keep_alive.after).hash(&mut hasher);
             }
-            bag.extend(half.queue.iter().map(|packet| packet.load.hash(base.abs_diff(packet.incarnation))));
+            packet_hashes
+                .extend(half.queue.iter().map(|packet| packet.payload.hash(base.abs_diff(packet.incarnation))));
             if delivery != Delivery::Fifo {
-                bag.sort_unstable();
+                packet_hashes.sort_unstable();
             }
-            bag.hash(&mut hasher);
-            bag.clear();
+            packet_hashes.hash(&mut hasher);
+            packet_hashes.clear();
         }
-        bag.extend(self.datagrams.values().map(|packet| packet.load.hash(0)));
-        bag.sort_unstable();
-        bag.hash(&mut hasher);
+        packet_hashes.extend(self.datagrams.values().map(|packet| packet.payload.hash(0)));
+        packet_hashes.sort_unstable();
+        packet_hashes.hash(&mut hasher);
         hasher.finish()
     }
 }
 
-impl<P: Protocol> Load<P> {
+impl<P: Protocol> Payload<P> {
     pub(super) fn hash(&self, incarnation: u32) -> u64 {
         match self {
-            Load::Syn => hash_of(&(1_u8, incarnation)),
-            Load::SynAck => hash_of(&(2_u8, incarnation)),
-            Load::Fin => hash_of(&(3_u8, incarnation)),
-            Load::Reset => hash_of(&(4_u8, incarnation)),
-            Load::Data(body) => hash_of(&(5_u8, incarnation, body)),
+            Payload::Syn => hash_of(&(1_u8, incarnation)),
+            Payload::SynAck => hash_of(&(2_u8, incarnation)),
+            Payload::Fin => hash_of(&(3_u8, incarnation)),
+            Payload::Reset => hash_of(&(4_u8, incarnation)),
+            Payload::Data(body) => hash_of(&(5_u8, incarnation, body)),
         }
     }
 }
 
-/// A list, told apart from what follows it.
-fn hash_all<T: Hash>(items: impl IntoIterator<Item = T>, hasher: &mut Stable) {
+/// Hashes the items and then their count, which delimits the list.
+fn hash_all<T: Hash>(items: impl IntoIterator<Item = T>, hasher: &mut StableHasher) {
     let mut count = 0;
     for item in items {
         item.hash(hasher);

@@ -1,38 +1,45 @@
-//! Who is who: nodes are numbered in the order of the roster and named by their role's letter.
+//! Node identity. Nodes are numbered in roster order and named by their kind's letter.
 
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
 use text::{Inspect, Inspected};
 
-/// A node's place in the roster. Names (`n1`, `c2`) belong to the [`Roster`].
+/// A node's index in the [`Roster`], which also has its name (`n1`, `c2`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct NodeId(pub u16);
 
-/// What a node is, before any protocol gives it a role: this is what its shape on the stage tells.
+/// The protocol-independent type of a node. It determines the node's name and its shape on the stage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub enum Kind {
+pub enum NodeKind {
     Server,
     Client,
     Broker,
     Resource,
     Coordinator,
-    /// One of many that offer the same service.
+    /// One of several instances of the same service.
     Instance,
 }
 
-impl Kind {
-    pub const ALL: [Kind; 6] =
-        [Kind::Server, Kind::Client, Kind::Broker, Kind::Resource, Kind::Coordinator, Kind::Instance];
+impl NodeKind {
+    pub const ALL: [NodeKind; 6] = [
+        NodeKind::Server,
+        NodeKind::Client,
+        NodeKind::Broker,
+        NodeKind::Resource,
+        NodeKind::Coordinator,
+        NodeKind::Instance,
+    ];
 
+    /// Returns the prefix of node names of this kind.
     pub fn letter(self) -> char {
         match self {
-            Kind::Server => 'n',
-            Kind::Client => 'c',
-            Kind::Broker => 'b',
-            Kind::Resource => 'r',
-            Kind::Coordinator => 't',
-            Kind::Instance => 'i',
+            NodeKind::Server => 'n',
+            NodeKind::Client => 'c',
+            NodeKind::Broker => 'b',
+            NodeKind::Resource => 'r',
+            NodeKind::Coordinator => 't',
+            NodeKind::Instance => 'i',
         }
     }
 }
@@ -43,10 +50,11 @@ pub struct Roster<R> {
     members: Vec<Member<R>>,
 }
 
+/// A node in the roster.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Member<R> {
     pub name: String,
-    pub kind: Kind,
+    pub kind: NodeKind,
     pub role: R,
 }
 
@@ -58,17 +66,16 @@ impl<R> Default for Roster<R> {
 
 impl<R> Roster<R> {
     /// Adds a node, named by its kind's letter and its number among nodes of that kind.
-    pub fn add(&mut self, kind: Kind, role: R) -> NodeId {
+    pub fn add(&mut self, kind: NodeKind, role: R) -> NodeId {
         let number = self.members.iter().filter(|m| m.kind == kind).count() + 1;
         let id = NodeId(self.members.len() as u16);
         self.members.push(Member { name: format!("{}{number}", kind.letter()), kind, role });
         id
     }
 
-    /// Without the protocol's roles.
-    pub fn plain(&self) -> Roster<()> {
-        let plain = |member: &Member<R>| Member { name: member.name.clone(), kind: member.kind, role: () };
-        Roster { members: self.members.iter().map(plain).collect() }
+    pub fn without_roles(&self) -> Roster<()> {
+        let strip_role = |member: &Member<R>| Member { name: member.name.clone(), kind: member.kind, role: () };
+        Roster { members: self.members.iter().map(strip_role).collect() }
     }
 
     pub fn len(&self) -> usize {
@@ -83,7 +90,7 @@ impl<R> Roster<R> {
         (0..self.members.len() as u16).map(NodeId)
     }
 
-    pub fn of_kind(&self, kind: Kind) -> impl Iterator<Item = NodeId> + '_ {
+    pub fn of_kind(&self, kind: NodeKind) -> impl Iterator<Item = NodeId> + '_ {
         self.ids().filter(move |&id| self.get(id).kind == kind)
     }
 
@@ -95,6 +102,7 @@ impl<R> Roster<R> {
         &self.get(id).name
     }
 
+    /// Looks up a node by name.
     pub fn find(&self, name: &str) -> Option<NodeId> {
         self.members.iter().position(|m| m.name == name).map(|i| NodeId(i as u16))
     }

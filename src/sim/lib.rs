@@ -1,11 +1,23 @@
-//! The kernel: what a world is, what can happen in it, and in which order. It knows no protocol.
+//! The kernel: a deterministic discrete-event simulator of nodes, links, disks and clocks. It knows no protocol.
 //!
-//! In reading order: `time` and `id` are the nouns; `protocol` is what a protocol brings; `event` and `context` are what
-//! a node perceives and may ask; `action` is everything that can happen; `world` is where it happens, with `step` for
-//! what nodes do, `timers` and `disk` for what they wait for, `transport` for packets and `faults` for what people do.
-//! `slot` and `network` hold the state of nodes and links. `random` draws without a generator, `queue` orders by content,
-//! `observer` is how a run is seen, `fingerprint` when two worlds are the same, `pieces` takes worlds apart for a search,
-//! `dice` draws schedules, `judgements` keeps what claims were judged on the way, `trial` drives a world in a test.
+//! # Main types
+//!
+//! - [`Protocol`]: the state machine that a system implements. A node handles an [`Event`] and requests [`Effect`]s
+//!   through its [`Context`].
+//! - [`World`]: the state of a run at one instant, with a [`Host`] per node, the network and the event queue.
+//! - [`Action`]: a queued event, an input or a [`Fault`].
+//! - [`Observer`]: receives each [`TraceEntry`].
+//! - [`Property`]: an invariant or a liveness property over a world.
+//! - [`testing::TestRun`]: drives a world in a unit test.
+//!
+//! # Invariants
+//!
+//! - Nodes, links and disks change only in [`World::apply`]. Effects are applied in order after the step, so a crash or
+//!   a pause can be injected between any two.
+//! - The same settings and actions give the same trace on every platform.
+//! - Randomness is keyed, not sequential ([`random`]), and simultaneous events are ordered by content, so an extra
+//!   message does not shift unrelated ones.
+//! - Cloning a world is cheap, because hosts and links are copy-on-write.
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
@@ -13,42 +25,44 @@ pub mod action;
 pub mod chunked_log;
 pub mod clock;
 pub mod context;
-pub mod dice;
+pub mod rng;
 pub mod disk;
 pub mod event;
 mod faults;
 pub mod fingerprint;
 pub mod id;
-mod joined;
-mod judgements;
+mod concat;
+mod property_checks;
 pub mod network;
-pub mod observer;
-mod physics;
-pub mod pieces;
+pub mod trace;
+mod network_config;
+pub mod components;
 pub mod protocol;
 mod queue;
 pub mod random;
 pub mod settings;
-pub mod slot;
+pub mod host;
 mod step;
 pub mod time;
 mod timers;
 mod transport;
 pub mod world;
-pub mod trial;
+pub mod testing;
 
-pub use action::{Action, Crash, Due, Fault, Interrupt};
+pub use action::{Action, CrashKind, Fault, Interrupt, QueuedEvent};
 pub use chunked_log::ChunkedLog;
+pub use concat::concat;
 pub use context::{Completion, Context, Effect, Embeds, OperationId};
-pub use event::{Event, Loss};
-pub use id::{Kind, Member, NodeId, Roster};
-pub use joined::joined;
-pub use judgements::Judgements;
-pub use network::{CONTROL, End, FlightId, InFlight, LaneFaults};
-pub use observer::{Arg, Entry, Observer, What};
-pub use physics::{Delivery, Physics};
-pub use protocol::{Claim, Expectation, Kinds, Milestone, Protocol, Route, Setup, Value, Verdict, Witness};
-pub use settings::{Flaw, InvalidSetting, OptionSpec, PHYSICS, Range, Settings};
-pub use slot::{Armed, Health, Slot};
+pub use event::{DisconnectReason, Event};
+pub use host::{Health, Host, PendingTimer};
+pub use id::{Member, NodeId, NodeKind, Roster};
+pub use network::{CONTROL_PACKETS, ConnectionState, InFlight, LinkFaults, PacketId};
+pub use network_config::{Delivery, NetworkConfig};
+pub use property_checks::PropertyChecks;
+pub use protocol::{
+    BootInfo, Expectation, Milestone, Observation, Property, PropertyResult, Protocol, ProtocolTypes, Route, StateValue,
+};
+pub use settings::{InvalidSetting, NETWORK_OPTIONS, OptionRange, OptionSpec, SeededBug, Settings};
 pub use time::{Span, Time};
+pub use trace::{NoteArg, Observer, TraceEntry, TraceEvent};
 pub use world::{NoEffect, World};

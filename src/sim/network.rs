@@ -1,63 +1,63 @@
-//! Links: two directions each, with faults, datagrams and connections of their own. State only; the rules by which it
-//! changes are in `transport`.
+//! The state of the network: one directed link per ordered pair of nodes, with its faults, datagrams and connection
+//! endpoints. The rules that change this state are in the `transport` module.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
 use litemap::LiteMap;
 
-use super::event::Loss;
+use super::event::DisconnectReason;
 use super::id::NodeId;
-use super::physics::Delivery;
+use super::network_config::Delivery;
 use super::protocol::Protocol;
-use super::queue::Key;
-use super::random::Draws;
+use super::queue::EventKey;
+use super::random::KeyedRng;
 use super::time::{Span, Time};
 
-/// A packet on its way: its direction and its number there. The same in every replay.
+/// Identifies a packet by its link and its sequence number on that link. Stable across replays.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct FlightId {
+pub struct PacketId {
     pub from: NodeId,
     pub to: NodeId,
     pub number: u32,
 }
 
-impl FlightId {
+impl PacketId {
+    /// Packs the id into one integer.
     pub fn packed(self) -> u64 {
         u64::from(self.from.0) << 48 | u64::from(self.to.0) << 32 | u64::from(self.number)
     }
 }
 
-/// What has been done to one direction of a link.
+/// The faults that are active on one direction of a link.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub struct LaneFaults {
+pub struct LinkFaults {
     pub cut: bool,
     pub held: bool,
     pub extra_delay: Span,
-    /// Hundredths.
-    pub loss: u8,
-    pub doubled: u8,
-    /// Bytes a second.
+    pub loss_percent: u8,
+    pub duplicate_percent: u8,
+    /// Bytes per second.
     pub bandwidth: Option<u64>,
 }
 
-/// One end's view of a connection, with the incarnation that it knows.
+/// The state of one end of a connection. The number is the connection's incarnation, which grows with each reconnect.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub enum End {
+pub enum ConnectionState {
     #[default]
     Closed,
     Opening(u32),
     Open(u32),
 }
 
-impl End {
+impl ConnectionState {
     pub(super) fn open_incarnation(self) -> Option<u32> {
-        if let End::Open(incarnation) = self { Some(incarnation) } else { None }
+        if let ConnectionState::Open(incarnation) = self { Some(incarnation) } else { None }
     }
 }
 
 #[derive(Clone, Debug)]
-pub(super) enum Load<P: Protocol> {
+pub(super) enum Payload<P: Protocol> {
     Syn,
     SynAck,
     Fin,
@@ -69,18 +69,18 @@ pub(super) enum Load<P: Protocol> {
 pub(super) struct Packet<P: Protocol> {
     pub number: u32,
     pub incarnation: u32,
-    pub load: Load<P>,
+    pub payload: Payload<P>,
     pub bytes: u32,
-    pub sent: Time,
-    /// None while stalled or held.
-    pub arrives: Option<Time>,
+    pub sent_at: Time,
+    /// `None` while stalled or held.
+    pub arrives_at: Option<Time>,
     pub cause: u32,
 }
 
-/// The transport of an end waits for an acknowledgement that cannot come, and will give up.
+/// The running connect timeout or transport timeout of an endpoint.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Waiting {
-    pub expiry: Key,
+pub(super) struct PendingTimeout {
+    pub expiry: EventKey,
     pub cause: u32,
 }
 
@@ -89,181 +89,185 @@ pub(super) struct Waiting {
 pub(super) struct KeepAlive {
     pub after: Span,
     pub last_traffic: Time,
-    /// When the queued [`Due::Probe`](super::Due::Probe) is due. Traffic does not move it; the probe reschedules itself.
+    /// When the queued keepalive probe is due. Traffic does not move it; the probe reschedules itself.
     pub probe_at: Time,
     pub cause: u32,
 }
 
-/// The sending half of a connection's channel, with this end's state.
+/// One end of a connection, with its send queue.
 #[derive(Clone, Debug)]
-pub(super) struct Half<P: Protocol> {
-    pub end: End,
-    /// The newest incarnation that either end began.
-    pub newest: u32,
+pub(super) struct Endpoint<P: Protocol> {
+    pub state: ConnectionState,
+    /// The newest incarnation that this end has started or accepted.
+    pub newest_incarnation: u32,
     pub queue: VecDeque<Packet<P>>,
     pub last_arrival: Time,
-    /// Bytes that arrived and whose acknowledgement cannot come back.
-    pub unacked: u64,
-    pub waiting: Option<Waiting>,
-    /// Why this end last lost its connection, until it opens again.
-    pub lost: Option<Loss>,
+    /// Bytes that arrived while acknowledgements were blocked.
+    pub unacked_bytes: u64,
+    pub timeout: Option<PendingTimeout>,
+    /// Why this end last disconnected; cleared when it opens again.
+    pub last_disconnect: Option<DisconnectReason>,
     /// A firewall drops the packets of this incarnation and all earlier ones. Incarnations start at 1, so 0 means none.
-    pub forgotten: u32,
+    pub blackholed_through: u32,
     pub keep_alive: Option<KeepAlive>,
 }
 
-impl<P: Protocol> Default for Half<P> {
+impl<P: Protocol> Default for Endpoint<P> {
     fn default() -> Self {
-        Half {
-            end: End::Closed,
-            newest: 0,
+        Endpoint {
+            state: ConnectionState::Closed,
+            newest_incarnation: 0,
             queue: VecDeque::new(),
             last_arrival: Time::ZERO,
-            unacked: 0,
-            waiting: None,
-            lost: None,
-            forgotten: 0,
+            unacked_bytes: 0,
+            timeout: None,
+            last_disconnect: None,
+            blackholed_through: 0,
             keep_alive: None,
         }
     }
 }
 
-impl<P: Protocol> Half<P> {
-    /// The first packet that stalls; all behind it do.
+impl<P: Protocol> Endpoint<P> {
+    /// Returns the index of the first stalled packet. All later packets are stalled too.
     pub fn first_stalled(&self) -> Option<usize> {
-        self.queue.back().filter(|packet| packet.arrives.is_none())?;
-        Some(self.queue.partition_point(|packet| packet.arrives.is_some()))
+        self.queue.back().filter(|packet| packet.arrives_at.is_none())?;
+        Some(self.queue.partition_point(|packet| packet.arrives_at.is_some()))
     }
 
-    /// Open, and nothing was ever in the way of its acknowledgements that is not mended and settled.
-    pub fn is_untroubled(&self) -> bool {
-        matches!(self.end, End::Open(_)) && self.unacked == 0 && self.waiting.is_none()
+    /// Whether this end is open, with no blocked acknowledgements and no running timeout.
+    pub fn is_healthy(&self) -> bool {
+        matches!(self.state, ConnectionState::Open(_)) && self.unacked_bytes == 0 && self.timeout.is_none()
     }
 
-    /// Whether this end is open on a connection that a firewall has forgotten.
-    pub fn is_forgotten(&self) -> bool {
-        matches!(self.end, End::Open(incarnation) if incarnation <= self.forgotten)
+    /// Whether this end is open on a connection whose packets a firewall drops.
+    pub fn is_blackholed(&self) -> bool {
+        matches!(self.state, ConnectionState::Open(incarnation) if incarnation <= self.blackholed_through)
     }
 
-    /// Bytes under way or arrived whose acknowledgement is not back.
-    pub fn outstanding(&self) -> u64 {
-        let flying = self.queue.iter().take_while(|packet| packet.arrives.is_some());
-        self.unacked + flying.map(|packet| u64::from(packet.bytes)).sum::<u64>()
+    /// Returns the bytes that count against the send window: in flight, or arrived but unacknowledged.
+    pub fn outstanding_bytes(&self) -> u64 {
+        let in_flight = self.queue.iter().take_while(|packet| packet.arrives_at.is_some());
+        self.unacked_bytes + in_flight.map(|packet| u64::from(packet.bytes)).sum::<u64>()
     }
 
-    /// How many packets from the front may be performed next. Where messages overtake one another, a handshake or a
-    /// close still keeps its place among them.
-    fn performable(&self, delivery: Delivery) -> usize {
+    /// Returns how many packets at the front of the queue may be delivered next. With unordered delivery, control packets
+    /// still keep their position among the messages.
+    fn deliverable_count(&self, delivery: Delivery) -> usize {
         if delivery == Delivery::Fifo {
             return self.queue.len().min(1);
         }
-        match self.queue.iter().position(|packet| !matches!(packet.load, Load::Data(_))) {
+        match self.queue.iter().position(|packet| !matches!(packet.payload, Payload::Data(_))) {
             Some(0) => 1,
             Some(_) if delivery == Delivery::Set => self.queue.len(),
-            Some(place) => place,
+            Some(index) => index,
             None => self.queue.len(),
         }
     }
 
-    pub fn may_perform(&self, index: usize, delivery: Delivery) -> bool {
-        index < self.performable(delivery)
+    pub fn is_deliverable(&self, index: usize, delivery: Delivery) -> bool {
+        index < self.deliverable_count(delivery)
     }
 }
 
 /// One direction of a link.
 #[derive(Clone, Debug)]
-pub(super) struct Direction<P: Protocol> {
-    pub faults: LaneFaults,
+pub(super) struct Link<P: Protocol> {
+    pub faults: LinkFaults,
     pub busy_until: Time,
-    pub sent: u32,
-    pub draws: Draws,
-    pub channels: Vec<Half<P>>,
+    pub packets_sent: u32,
+    pub rng: KeyedRng,
+    pub channels: Vec<Endpoint<P>>,
     pub datagrams: LiteMap<u32, Packet<P>>,
 }
 
-impl<P: Protocol> Default for Direction<P> {
+impl<P: Protocol> Default for Link<P> {
     fn default() -> Self {
-        Direction {
-            faults: LaneFaults::default(),
+        Link {
+            faults: LinkFaults::default(),
             busy_until: Time::ZERO,
-            sent: 0,
-            draws: Draws::default(),
+            packets_sent: 0,
+            rng: KeyedRng::default(),
             channels: Vec::new(),
             datagrams: LiteMap::new(),
         }
     }
 }
 
-impl<P: Protocol> Direction<P> {
-    pub fn half(&mut self, channel: u8) -> &mut Half<P> {
+impl<P: Protocol> Link<P> {
+    pub fn endpoint_mut(&mut self, channel: u8) -> &mut Endpoint<P> {
         let index = usize::from(channel);
         if self.channels.len() <= index {
-            self.channels.resize_with(index + 1, Half::default);
+            self.channels.resize_with(index + 1, Endpoint::default);
         }
         &mut self.channels[index]
     }
 
-    pub fn end(&self, channel: u8) -> End {
-        self.channels.get(usize::from(channel)).map_or(End::Closed, |half| half.end)
+    pub fn connection_state(&self, channel: u8) -> ConnectionState {
+        self.channels.get(usize::from(channel)).map_or(ConnectionState::Closed, |endpoint_mut| endpoint_mut.state)
     }
 
     pub fn keep_alive(&self, channel: u8) -> Option<KeepAlive> {
         self.channels.get(usize::from(channel))?.keep_alive
     }
 
-    /// The channel of a stream's packet, and its place there.
+    /// Returns the channel and queue index of a stream packet.
     pub fn find(&self, number: u32) -> Option<(u8, usize)> {
-        self.channels.iter().enumerate().find_map(|(channel, half)| {
-            Some((channel as u8, half.queue.binary_search_by_key(&number, |packet| packet.number).ok()?))
+        self.channels.iter().enumerate().find_map(|(channel, endpoint_mut)| {
+            Some((channel as u8, endpoint_mut.queue.binary_search_by_key(&number, |packet| packet.number).ok()?))
         })
     }
 
-    /// In a network that is a set, sending what was sent before changes nothing.
-    pub fn stands(&self, channel: u8, incarnation: u32, body: &Arc<P::Message>) -> bool {
-        self.channels[usize::from(channel)]
-            .queue
-            .iter()
-            .any(|packet| packet.incarnation == incarnation && matches!(&packet.load, Load::Data(sent) if sent == body))
+    /// Whether this message is already queued. With [`Delivery::Set`], sending it again changes nothing.
+    pub fn contains_message(&self, channel: u8, incarnation: u32, body: &Arc<P::Message>) -> bool {
+        self.channels[usize::from(channel)].queue.iter().any(|packet| {
+            packet.incarnation == incarnation
+                && matches!(&packet.payload, Payload::Data(packets_sent) if packets_sent == body)
+        })
     }
 
-    pub fn has(&self, number: u32) -> bool {
+    pub fn contains(&self, number: u32) -> bool {
         self.datagrams.contains_key(&number) || self.find(number).is_some()
     }
 
-    /// The packets that may be performed next, handshakes included, each with its channel unless it is a datagram.
+    /// Returns the packets that may be delivered next, including control packets, with their channel (`None` for datagrams).
     pub fn deliverable(&self, delivery: Delivery) -> impl Iterator<Item = (Option<u8>, &Packet<P>)> {
-        let LaneFaults { cut, held, .. } = self.faults;
-        let streams = self.channels.iter().enumerate().flat_map(move |(channel, half)| {
-            half.queue.iter().take(half.performable(delivery)).map(move |packet| (Some(channel as u8), packet))
+        let LinkFaults { cut, held, .. } = self.faults;
+        let streams = self.channels.iter().enumerate().flat_map(move |(channel, endpoint_mut)| {
+            endpoint_mut
+                .queue
+                .iter()
+                .take(endpoint_mut.deliverable_count(delivery))
+                .map(move |packet| (Some(channel as u8), packet))
         });
         let packets = streams.chain(self.datagrams.values().map(|packet| (None, packet)));
-        packets.filter(move |(_, packet)| !cut && (held || packet.arrives.is_some()))
+        packets.filter(move |(_, packet)| !cut && (held || packet.arrives_at.is_some()))
     }
 
     fn packets(&self) -> impl Iterator<Item = &Packet<P>> {
-        self.channels.iter().flat_map(|half| half.queue.iter()).chain(self.datagrams.values())
+        self.channels.iter().flat_map(|endpoint_mut| endpoint_mut.queue.iter()).chain(self.datagrams.values())
     }
 }
 
-/// The names of packets without content.
-pub const CONTROL: [&str; 4] = ["SYN", "SYNACK", "FIN", "RESET"];
+/// The names of control packets, as scripts spell them.
+pub const CONTROL_PACKETS: [&str; 4] = ["SYN", "SYNACK", "FIN", "RESET"];
 
-/// The directions of one sender.
-pub(super) type Row<P> = Arc<Vec<Arc<Direction<P>>>>;
+pub(super) type OutgoingLinks<P> = Arc<Vec<Arc<Link<P>>>>;
 
-/// All directions, by sender; each is copied when it is first changed after a checkpoint.
+/// All links, by sender. Each is copied on its first change after a clone.
 #[derive(Clone, Debug)]
 pub struct Network<P: Protocol> {
-    pub(super) rows: Vec<Row<P>>,
+    pub(super) rows: Vec<OutgoingLinks<P>>,
 }
 
-/// A message on its way, for those who look at the world.
+/// A read-only view of a message in flight.
 pub struct InFlight<'a, P: Protocol> {
-    pub id: FlightId,
+    pub id: PacketId,
     pub body: &'a Arc<P::Message>,
     pub bytes: u32,
-    pub sent: Time,
-    pub arrives: Option<Time>,
+    pub sent_at: Time,
+    /// `None` while stalled or held.
+    pub arrives_at: Option<Time>,
     pub held: bool,
 }
 
@@ -273,105 +277,106 @@ impl<P: Protocol> Network<P> {
         Network { rows: (0..nodes).map(|_| row()).collect() }
     }
 
-    pub(super) fn direction(&self, from: NodeId, to: NodeId) -> &Direction<P> {
+    pub(super) fn link(&self, from: NodeId, to: NodeId) -> &Link<P> {
         &self.rows[usize::from(from.0)][usize::from(to.0)]
     }
 
-    pub(super) fn direction_mut(&mut self, from: NodeId, to: NodeId) -> &mut Direction<P> {
+    pub(super) fn link_mut(&mut self, from: NodeId, to: NodeId) -> &mut Link<P> {
         let row = Arc::make_mut(&mut self.rows[usize::from(from.0)]);
         Arc::make_mut(&mut row[usize::from(to.0)])
     }
 
-    pub fn faults(&self, from: NodeId, to: NodeId) -> LaneFaults {
-        self.direction(from, to).faults
+    pub fn faults(&self, from: NodeId, to: NodeId) -> LinkFaults {
+        self.link(from, to).faults
     }
 
     /// Whether neither direction of a link is cut.
-    pub fn is_whole(&self, a: NodeId, b: NodeId) -> bool {
+    pub fn is_connected(&self, a: NodeId, b: NodeId) -> bool {
         !self.faults(a, b).cut && !self.faults(b, a).cut
     }
 
-    pub fn end(&self, at: NodeId, peer: NodeId, channel: u8) -> End {
-        self.direction(at, peer).end(channel)
+    /// Returns the state of the connection to `peer` at the node `at`.
+    pub fn connection_state(&self, at: NodeId, peer: NodeId, channel: u8) -> ConnectionState {
+        self.link(at, peer).connection_state(channel)
     }
 
-    /// Whether `at` still has a connection open on this channel that a firewall has forgotten.
-    pub fn is_forgotten(&self, at: NodeId, peer: NodeId, channel: u8) -> bool {
-        self.direction(at, peer).channels.get(usize::from(channel)).is_some_and(Half::is_forgotten)
+    /// Whether `at` still has a connection open on this channel whose packets a firewall drops.
+    pub fn is_blackholed(&self, at: NodeId, peer: NodeId, channel: u8) -> bool {
+        self.link(at, peer).channels.get(usize::from(channel)).is_some_and(Endpoint::is_blackholed)
     }
 
-    /// Bytes said on a connection beyond the window that the host takes.
-    pub fn unsent(&self, at: NodeId, peer: NodeId, channel: u8, window: u32) -> u64 {
-        let half = self.direction(at, peer).channels.get(usize::from(channel));
-        let bytes = half.map_or(0, |half| half.queue.iter().map(|packet| u64::from(packet.bytes)).sum());
+    /// Returns the bytes queued on a connection beyond a send window of `window` bytes.
+    pub fn unsent_bytes(&self, at: NodeId, peer: NodeId, channel: u8, window: u32) -> u64 {
+        let endpoint = self.link(at, peer).channels.get(usize::from(channel));
+        let bytes = endpoint.map_or(0, |endpoint| endpoint.queue.iter().map(|packet| u64::from(packet.bytes)).sum());
         bytes.saturating_sub(u64::from(window))
     }
 
     pub(super) fn channel_numbers(&self, from: NodeId, to: NodeId) -> std::ops::Range<u8> {
-        0..self.direction(from, to).channels.len() as u8
+        0..self.link(from, to).channels.len() as u8
     }
 
-    /// Channels on which either end of a pair has ever sought a connection, with both ends' state.
-    pub fn channels(&self, a: NodeId, b: NodeId) -> impl Iterator<Item = (u8, End, End)> + '_ {
-        let (out, back) = (self.direction(a, b), self.direction(b, a));
+    /// Returns the channels up to the highest that either node has used, with the state at `a` and at `b`.
+    pub fn channels(&self, a: NodeId, b: NodeId) -> impl Iterator<Item = (u8, ConnectionState, ConnectionState)> + '_ {
+        let (out, back) = (self.link(a, b), self.link(b, a));
         let count = out.channels.len().max(back.channels.len()) as u8;
-        (0..count).map(move |channel| (channel, out.end(channel), back.end(channel)))
+        (0..count).map(move |channel| (channel, out.connection_state(channel), back.connection_state(channel)))
     }
 
-    /// Why `at` last lost a connection to `peer` that has not been opened since.
-    pub fn lost(&self, at: NodeId, peer: NodeId) -> Option<Loss> {
-        self.direction(at, peer).channels.iter().find_map(|half| half.lost)
+    /// Returns why `at` last lost a connection to `peer` that has not been reopened.
+    pub fn last_disconnect(&self, at: NodeId, peer: NodeId) -> Option<DisconnectReason> {
+        self.link(at, peer).channels.iter().find_map(|endpoint| endpoint.last_disconnect)
     }
 
-    /// The messages of one direction, oldest first within each channel.
+    /// Returns the messages in flight in one direction, oldest first within each channel.
     pub fn in_flight(&self, from: NodeId, to: NodeId) -> impl Iterator<Item = InFlight<'_, P>> {
-        let direction = self.direction(from, to);
-        let held = direction.faults.held;
-        direction.packets().filter_map(move |packet| match &packet.load {
-            Load::Data(body) => Some(InFlight {
-                id: FlightId { from, to, number: packet.number },
+        let link = self.link(from, to);
+        let held = link.faults.held;
+        link.packets().filter_map(move |packet| match &packet.payload {
+            Payload::Data(body) => Some(InFlight {
+                id: PacketId { from, to, number: packet.number },
                 body,
                 bytes: packet.bytes,
-                sent: packet.sent,
-                arrives: packet.arrives,
+                sent_at: packet.sent_at,
+                arrives_at: packet.arrives_at,
                 held,
             }),
             _ => None,
         })
     }
 
-    /// When a message on its way arrives; none if it is stalled, held or gone.
-    pub fn arrival(&self, flight: FlightId) -> Option<Time> {
-        let direction = self.direction(flight.from, flight.to);
-        match direction.find(flight.number) {
-            Some((channel, index)) => direction.channels.get(usize::from(channel))?.queue.get(index)?.arrives,
-            None => direction.datagrams.get(&flight.number)?.arrives,
+    /// Returns when a packet arrives, or `None` if it is stalled, held or no longer in flight.
+    pub fn arrival_time(&self, packet_id: PacketId) -> Option<Time> {
+        let link = self.link(packet_id.from, packet_id.to);
+        match link.find(packet_id.number) {
+            Some((channel, index)) => link.channels.get(usize::from(channel))?.queue.get(index)?.arrives_at,
+            None => link.datagrams.get(&packet_id.number)?.arrives_at,
         }
     }
 
-    /// Packets without content on their way, with the names by which a script delivers them.
-    pub fn control(&self, from: NodeId, to: NodeId) -> impl Iterator<Item = (FlightId, &'static str)> {
-        let packets = self.direction(from, to).channels.iter().flat_map(|half| half.queue.iter());
+    /// Returns the control packets in flight, with their names from [`CONTROL_PACKETS`].
+    pub fn control_packets(&self, from: NodeId, to: NodeId) -> impl Iterator<Item = (PacketId, &'static str)> {
+        let packets = self.link(from, to).channels.iter().flat_map(|endpoint| endpoint.queue.iter());
         packets.filter_map(move |packet| {
-            let name = match packet.load {
-                Load::Syn => CONTROL[0],
-                Load::SynAck => CONTROL[1],
-                Load::Fin => CONTROL[2],
-                Load::Reset => CONTROL[3],
-                Load::Data(_) => return None,
+            let name = match packet.payload {
+                Payload::Syn => CONTROL_PACKETS[0],
+                Payload::SynAck => CONTROL_PACKETS[1],
+                Payload::Fin => CONTROL_PACKETS[2],
+                Payload::Reset => CONTROL_PACKETS[3],
+                Payload::Data(_) => return None,
             };
-            Some((FlightId { from, to, number: packet.number }, name))
+            Some((PacketId { from, to, number: packet.number }, name))
         })
     }
 
-    /// The packets that may be performed next, handshakes included.
+    /// Returns the packets that may be delivered next, including control packets.
     pub(super) fn deliverable(
         &self,
         from: NodeId,
         to: NodeId,
         delivery: Delivery,
-    ) -> impl Iterator<Item = FlightId> + '_ {
-        let packets = self.direction(from, to).deliverable(delivery);
-        packets.map(move |(_, packet)| FlightId { from, to, number: packet.number })
+    ) -> impl Iterator<Item = PacketId> + '_ {
+        let packets = self.link(from, to).deliverable(delivery);
+        packets.map(move |(_, packet)| PacketId { from, to, number: packet.number })
     }
 }

@@ -1,4 +1,4 @@
-//! What a protocol is to the world: types, how a node boots, steps and reads its disk.
+//! The traits that a protocol implements.
 
 use std::fmt::{Debug, Display};
 use std::hash::Hash;
@@ -7,90 +7,97 @@ use text::{Inspect, Text, text};
 
 use super::context::Context;
 use super::id::{NodeId, Roster};
-use super::observer::What;
-use super::settings::{Flaw, InvalidSetting, OptionSpec, Settings};
+use super::settings::{InvalidSetting, OptionSpec, SeededBug, Settings};
+use super::trace::TraceEvent;
 use super::world::World;
 
-/// Anything that is part of a world's state.
-pub trait Value: Clone + Eq + Hash + Debug + Send + Sync + 'static {}
-impl<T: Clone + Eq + Hash + Debug + Send + Sync + 'static> Value for T {}
+/// The bounds on everything that is stored in a world.
+pub trait StateValue: Clone + Eq + Hash + Debug + Send + Sync + 'static {}
+impl<T: Clone + Eq + Hash + Debug + Send + Sync + 'static> StateValue for T {}
 
-/// Which way a message takes.
+/// The transport of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Route {
-    /// Lost, doubled, reordered.
+    /// Like UDP: may be lost, duplicated or reordered.
     Datagram,
-    /// In order, over the connection of this channel number; lost only with the connection.
+    /// Like TCP: in order, over the connection with this channel number; lost only with the connection.
     Stream(u8),
 }
 
-/// The types that a node speaks. A child protocol has these alone; see [`Context::embed`].
-pub trait Kinds: Value {
-    type Message: Value + Inspect;
-    type Timer: Value + Ord;
+/// The types that a node exchanges with the world. An embedded protocol needs only these; see [`Context::embed`].
+pub trait ProtocolTypes: StateValue {
+    type Message: StateValue + Inspect;
+    type Timer: StateValue + Ord;
     /// One entry of a file on disk.
-    type Record: Value + Inspect;
-    /// What a client asks, as the script says it.
-    type Input: Value + Display;
-    /// What a child tells its parent, and a root protocol tells its ghost.
-    type Output: Value + Inspect;
-    /// An operation of the history, and its answer.
-    type Operation: Value + Display;
-    type Answer: Value + Display;
+    type Record: StateValue + Inspect;
+    /// A command to a node. It is displayed as a script spells it.
+    type Input: StateValue + Display;
+    /// An event for the parent protocol or, in a root protocol, for the ghost state.
+    type Output: StateValue + Inspect;
+    /// An operation in the client history.
+    type Operation: StateValue + Display;
+    /// The response to a successful operation.
+    type Response: StateValue + Display;
 
-    /// The short names of messages, indexed by [`Kinds::kind`].
+    /// The short names of messages, indexed by [`ProtocolTypes::message_kind`].
     const MESSAGES: &'static [&'static str];
-    /// The names of files, indexed by [`Kinds::file`].
+    /// The names of files, indexed by [`ProtocolTypes::file`].
     const FILES: &'static [&'static str] = &["log"];
 
-    fn kind(message: &Self::Message) -> u8;
+    /// Returns the message's index in [`ProtocolTypes::MESSAGES`].
+    fn message_kind(message: &Self::Message) -> u8;
     fn route(message: &Self::Message) -> Route;
-    /// Bytes on the wire.
+    /// Returns the size on the wire, in bytes.
     fn size(_message: &Self::Message) -> u32 {
         64
     }
-    /// Pings and renewals: never slows the clock, and nothing waits for it.
-    fn routine(_message: &Self::Message) -> bool {
+    /// Whether this is background traffic, such as a ping or a renewal. Playback neither slows down nor waits for it.
+    fn is_routine(_message: &Self::Message) -> bool {
         false
     }
-    /// One of so many that only their stream is drawn. Time goes evenly while they flow.
-    fn flows(_message: &Self::Message) -> bool {
+    /// Whether messages of this kind are so frequent that only their flow is drawn. Playback stays uniform meanwhile.
+    fn is_bulk_traffic(_message: &Self::Message) -> bool {
         false
     }
-    /// Records of different files never depend on one another's order: each file is recovered by itself.
+    /// Returns the file of a record. Files are recovered independently, so records must not depend on order across files.
     fn file(_record: &Self::Record) -> u8 {
         0
     }
-    /// A timer's name in scripts and on the stage.
+    /// Returns a timer's name in scripts and on the stage.
     fn timer_name(timer: &Self::Timer) -> String;
-    /// Its firing is work and not waiting: a thread's next instruction. It is of interest to a viewer, and a search does not
-    /// count it against its limit of timers.
+    /// Whether the timer represents work instead of waiting, such as a thread's next instruction. It is shown like a
+    /// message and does not count against the model checker's timer limit.
     fn is_step(_timer: &Self::Timer) -> bool {
         false
     }
 }
 
-/// A whole protocol: what a world runs.
-pub trait Protocol: Kinds {
+/// A complete protocol that a [`World`] can run. All methods must be deterministic.
+pub trait Protocol: ProtocolTypes {
+    /// The identifier in scripts, links and the command line.
     const NAME: &'static str;
+    /// The name in the menu.
     const TITLE: &'static str;
     /// One sentence for the menu.
     const SUMMARY: &'static str;
-    /// An input that any client understands: `put x 1`.
+    /// An example input that any client accepts, for error hints: `put x 1`.
     const SAMPLE_INPUT: &'static str;
 
-    type Role: Value + Copy;
-    type Config: Value;
-    type Node: Value;
-    /// What the disk holds, record by record.
-    type Stable: Value + Default;
-    /// Bounded history variables, for claims that one state cannot decide.
-    type Ghost: Value + Default;
+    /// Distinguishes the nodes of the roster at boot, such as server and client.
+    type Role: StateValue + Copy;
+    /// The parsed options and seeded bugs.
+    type Config: StateValue;
+    /// The volatile state of one process; a crash discards it.
+    type Node: StateValue;
+    /// The durable state: the result of replaying all synced records.
+    type Stable: StateValue + Default;
+    /// Bounded history variables for properties that a single state cannot decide. Nodes cannot read them.
+    type Ghost: StateValue + Default;
 
     fn options() -> &'static [OptionSpec];
-    fn flaws() -> &'static [Flaw];
+    fn seeded_bugs() -> &'static [SeededBug];
     fn milestones() -> &'static [Milestone];
-    fn claims() -> &'static [Claim<Self>];
+    fn properties() -> &'static [Property<Self>];
 
     /// Checks the constraints between options. Scripts, links and the page report the error; the fuzzer avoids such settings.
     ///
@@ -99,27 +106,34 @@ pub trait Protocol: Kinds {
     fn validate(_settings: &Settings) -> Result<(), InvalidSetting> {
         Ok(())
     }
+    /// Parses the settings, once per run.
     fn configure(settings: &Settings) -> Self::Config;
+    /// Lists the nodes of the run.
     fn roster(config: &Self::Config) -> Roster<Self::Role>;
 
-    /// First start and recovery are the same road.
-    fn boot(setup: Setup<'_, Self>, stable: &Self::Stable, ctx: &mut Context<'_, Self>) -> Self::Node;
+    /// Starts a process, both at time zero and after a crash.
+    fn boot(info: BootInfo<'_, Self>, stable: &Self::Stable, ctx: &mut Context<'_, Self>) -> Self::Node;
+    /// Handles one event. A step cannot fail: a rejection is a message or an output.
     fn step(node: &mut Self::Node, event: super::event::Event<Self>, ctx: &mut Context<'_, Self>);
+    /// Applies a record to the durable state when its sync completes.
     fn replay(stable: &mut Self::Stable, record: &Self::Record);
-    /// Whether a process takes connections there now; otherwise its host refuses them.
-    fn listens(_node: &Self::Node, _channel: u8) -> bool {
+    /// Whether the process accepts connections on this channel. Otherwise its host refuses them.
+    fn is_listening(_node: &Self::Node, _channel: u8) -> bool {
         true
     }
-    /// A file is lost. This is right where there is only one.
+    /// Erases one file from the durable state. The default erases everything, which is right for a single file.
     fn erase(stable: &mut Self::Stable, _file: u8) {
         *stable = Self::Stable::default();
     }
-    /// Whether a server goes on when its disk refuses a write. Most end their process, so that they never believe what is not
-    /// there.
-    const OUTLIVES_DISK_ERRORS: bool = false;
-    /// What was written and not yet durable is not there.
+    /// Whether a process keeps running after a failed sync. Most products exit, so that memory never diverges from disk.
+    const SURVIVES_DISK_ERRORS: bool = false;
+    /// Handles a failed sync if [`Protocol::SURVIVES_DISK_ERRORS`] is set. The file's unsynced records are lost.
     fn on_disk_error(_node: &mut Self::Node, _stable: &Self::Stable, _ctx: &mut Context<'_, Self>) {}
 
+    /// Parses the text after the node's name in a script line.
+    ///
+    /// # Errors
+    /// A message for the user.
     fn parse_input(text: &str) -> Result<Self::Input, Text>;
     /// Parses the flags of `restart n1 --flag ...`, from `--` on. The node boots as usual and gets the input as its first event.
     ///
@@ -133,64 +147,66 @@ pub trait Protocol: Kinds {
     fn stop_input() -> Option<Self::Input> {
         None
     }
-    /// The input a workload offers for its `ordinal`-th turn, from 64 even bits.
+    /// Generates a client's `ordinal`-th input in the workload `kind` from 64 uniform random bits.
     fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Self::Input>;
-    /// The workloads by name, with what they do.
+    /// The name and description of each workload.
     const WORKLOADS: &'static [(&'static str, &'static str)];
 
-    fn witness(_ghost: &mut Self::Ghost, _seen: Witness<'_, Self>) {}
+    /// Updates the ghost state. Called for every trace event.
+    fn observe(_ghost: &mut Self::Ghost, _observation: Observation<'_, Self>) {}
 }
 
-/// What a node knows when it boots.
-pub struct Setup<'a, P: Protocol> {
+/// The static information that a node gets at boot.
+pub struct BootInfo<'a, P: Protocol> {
     pub role: P::Role,
     pub config: &'a P::Config,
     pub roster: &'a Roster<P::Role>,
 }
 
-/// What the ghost is shown: something that just happened at a node.
-pub struct Witness<'a, P: Protocol> {
+/// A trace event as passed to [`Protocol::observe`].
+pub struct Observation<'a, P: Protocol> {
     pub now: super::time::Time,
     pub node: NodeId,
-    pub what: &'a What<'a, P>,
+    pub event: &'a TraceEvent<'a, P>,
 }
 
-/// A moment worth a mark on the timeline and an `until` in a script.
+/// A notable protocol event. It is marked on the timeline, and scripts can wait for it with `until`.
 #[derive(Clone, Copy, Debug)]
 pub struct Milestone {
     /// As in `until NAME`: `backup promoted`.
     pub name: &'static str,
-    /// For the reader.
+    /// The label shown to users.
     pub title: &'static str,
 }
 
-/// When a claim must hold.
+/// When a property must hold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Expectation {
-    /// In every state.
+    /// In every state: an invariant.
     Always,
-    /// In at least one state of the run: a witness that it was not empty.
+    /// In at least one state of the run, which shows that the run was not trivial.
     Sometimes,
-    /// Once faults have healed and the run has settled.
+    /// After faults have healed and the run has settled: a liveness property.
     Eventually,
 }
 
-/// A named property of a world.
-pub struct Claim<P: Protocol> {
+/// A named predicate over a world.
+pub struct Property<P: Protocol> {
     pub name: &'static str,
-    /// The claim as a sentence.
-    pub says: &'static str,
+    /// The property as a sentence.
+    pub description: &'static str,
     pub expectation: Expectation,
-    pub check: fn(&World<P>) -> Verdict,
+    pub check: fn(&World<P>) -> PropertyResult,
 }
 
+/// The result of checking a [`Property`] in one state.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Verdict {
-    /// Its premise does not hold here: there is nothing to judge.
+pub enum PropertyResult {
+    /// The precondition is not met, so there is nothing to check.
     Vacuous,
     Holds,
     Violated {
-        says: Text,
+        message: Text,
         nodes: Vec<NodeId>,
     },
 }

@@ -1,32 +1,33 @@
-//! What waits for its time, in an order given by content: never by a counter of the whole run, so that one thing more
-//! does not reorder the others.
+//! The event queue. Simultaneous events are ordered by content, not by a global counter, so that an extra event does
+//! not reorder the others.
 
 use std::collections::BTreeMap;
 
-use super::action::Due;
+use super::action::QueuedEvent;
 use super::id::NodeId;
 use super::protocol::Protocol;
 use super::time::Time;
 
-/// Time, then what kind of thing it is, then receiver, sender and ordinal there.
+/// Orders events by time, rank, receiver, sender and ordinal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Key(u128);
+pub struct EventKey(u128);
 
+/// The order of event kinds within one microsecond.
 #[derive(Clone, Copy, Debug)]
-pub enum Rank {
+pub enum EventRank {
     Persist = 0,
     Arrive = 1,
     Fire = 2,
-    Expire = 3,
-    Probe = 4,
+    TransportTimeout = 3,
+    KeepAliveProbe = 4,
 }
 
-impl Key {
+impl EventKey {
     #[inline]
-    pub fn new(time: Time, rank: Rank, receiver: NodeId, sender: NodeId, ordinal: u32) -> Key {
+    pub fn new(time: Time, rank: EventRank, receiver: NodeId, sender: NodeId, ordinal: u32) -> EventKey {
         let order =
             (rank as u128) << 60 | u128::from(receiver.0) << 46 | u128::from(sender.0) << 32 | u128::from(ordinal);
-        Key(u128::from(time.0) << 64 | order)
+        EventKey(u128::from(time.0) << 64 | order)
     }
 
     #[inline]
@@ -36,42 +37,42 @@ impl Key {
 }
 
 #[derive(Clone, Debug)]
-pub struct Queue<P: Protocol> {
-    waiting: BTreeMap<Key, Due<P>>,
-    /// Nothing is ever queued: whoever performs everything by hand needs no order.
-    is_off: bool,
+pub struct EventQueue<P: Protocol> {
+    events: BTreeMap<EventKey, QueuedEvent<P>>,
+    /// Set by the model checker, which applies all events manually and needs no order.
+    is_disabled: bool,
 }
 
-impl<P: Protocol> Default for Queue<P> {
+impl<P: Protocol> Default for EventQueue<P> {
     fn default() -> Self {
-        Queue { waiting: BTreeMap::new(), is_off: false }
+        EventQueue { events: BTreeMap::new(), is_disabled: false }
     }
 }
 
-impl<P: Protocol> Queue<P> {
-    pub fn insert(&mut self, key: Key, due: Due<P>) {
-        if !self.is_off {
-            self.waiting.insert(key, due);
+impl<P: Protocol> EventQueue<P> {
+    pub fn insert(&mut self, key: EventKey, event: QueuedEvent<P>) {
+        if !self.is_disabled {
+            self.events.insert(key, event);
         }
     }
 
-    pub fn switch_off(&mut self) {
-        self.waiting.clear();
-        self.is_off = true;
+    pub fn disable(&mut self) {
+        self.events.clear();
+        self.is_disabled = true;
     }
 
-    /// Takes out what may have been popped already, and is then before everything that waits.
-    pub fn remove(&mut self, key: Key) {
-        if self.waiting.first_key_value().is_some_and(|(first, _)| *first <= key) {
-            self.waiting.remove(&key);
+    /// Removes an event. A key before the head of the queue was already popped, so the lookup is skipped.
+    pub fn remove(&mut self, key: EventKey) {
+        if self.events.first_key_value().is_some_and(|(next_time, _)| *next_time <= key) {
+            self.events.remove(&key);
         }
     }
 
-    pub fn first(&self) -> Option<Time> {
-        self.waiting.first_key_value().map(|(key, _)| key.time())
+    pub fn next_time(&self) -> Option<Time> {
+        self.events.first_key_value().map(|(key, _)| key.time())
     }
 
-    pub fn pop(&mut self) -> Option<(Time, Due<P>)> {
-        self.waiting.pop_first().map(|(key, due)| (key.time(), due))
+    pub fn pop(&mut self) -> Option<(Time, QueuedEvent<P>)> {
+        self.events.pop_first().map(|(key, event)| (key.time(), event))
     }
 }

@@ -1,4 +1,4 @@
-//! Virtual time: whole microseconds, and nothing else.
+//! Simulated time, in whole microseconds. Arithmetic saturates.
 
 use std::fmt;
 use std::ops::{Add, AddAssign, Sub};
@@ -6,11 +6,11 @@ use std::ops::{Add, AddAssign, Sub};
 use serde::{Deserialize, Serialize};
 use text::{Inspect, Inspected, Text};
 
-/// An instant of the virtual clock, in microseconds since the run began.
+/// An instant, in microseconds since the start of the run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Time(pub u64);
 
-/// A length of virtual time, in microseconds.
+/// A duration, in microseconds.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Span(pub u64);
 
@@ -18,7 +18,7 @@ impl Time {
     pub const ZERO: Time = Time(0);
     pub const MAX: Time = Time(u64::MAX);
 
-    /// The time since an earlier instant; zero if that lies ahead.
+    /// Returns the time since `earlier`, or zero if that is later.
     #[inline]
     pub fn since(self, earlier: Time) -> Span {
         Span(self.0.saturating_sub(earlier.0))
@@ -45,7 +45,7 @@ impl Span {
         Span(self.0.saturating_mul(n))
     }
 
-    /// Reads `200ms`, `1.5s`, `300us`, `5min`, `1h`; at most six digits after the point, and never finer than a microsecond.
+    /// Parses `200ms`, `1.5s`, `300us`, `5min` or `1h`. Rejects more than six decimals and fractions of a microsecond.
     pub fn parse(text: &str) -> Option<Span> {
         let digits = text.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(text.len());
         let (number, unit) = text.split_at(digits);
@@ -157,7 +157,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn spans_read_back_as_written() {
+    fn spans_round_trip_through_text() {
         for micros in [0, 1, 999, 1_000, 1_500, 200_000, 1_000_000, 1_500_000, 8_200_001, 61_000_000] {
             let span = Span(micros);
             assert_eq!(Span::parse(&span.to_string()), Some(span), "{span}");
@@ -175,7 +175,7 @@ mod tests {
     }
 
     #[test]
-    fn malformed_spans_are_refused() {
+    fn malformed_spans_are_rejected() {
         for text in
             ["", "5", "ms", ".5s", "1.s", "1..2s", "1.2.3s", "-1s", "0.5us", "1.0000001s", "99999999999999999999s"]
         {

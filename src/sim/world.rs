@@ -1,87 +1,87 @@
-//! A world: nodes, links, disks and clocks at one instant, and the one place where it changes.
+//! The state of a run, and its transition function.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
 use text::{Text, text};
 
-use super::action::{Action, Due, Interrupt};
+use super::action::{Action, Interrupt, QueuedEvent};
 use super::context::Effect;
 use super::event::Event;
+use super::host::Host;
 use super::id::{NodeId, Roster};
 use super::network::{InFlight, Network};
-use super::observer::{Entry, Observer, What};
-use super::physics::Physics;
-use super::protocol::{Protocol, Witness};
-use super::queue::Queue;
+use super::network_config::NetworkConfig;
+use super::protocol::{Observation, Protocol};
+use super::queue::EventQueue;
 use super::settings::Settings;
-use super::slot::Slot;
-use super::step::News;
+use super::step::DeferredEvent;
 use super::time::Time;
+use super::trace::{Observer, TraceEntry, TraceEvent};
 
+/// All nodes, links, disks, clocks and pending events at one instant. Cloning is cheap.
 #[derive(Clone, Debug)]
 pub struct World<P: Protocol> {
     pub(super) now: Time,
-    pub(super) physics: Physics,
+    pub(super) network_config: NetworkConfig,
     pub(super) config: Arc<P::Config>,
     pub(super) roster: Arc<Roster<P::Role>>,
-    pub(super) slots: Vec<Arc<Slot<P>>>,
+    pub(super) hosts: Vec<Arc<Host<P>>>,
     pub(super) network: Network<P>,
-    pub(super) queue: Queue<P>,
+    pub(super) queue: EventQueue<P>,
     pub(super) ghost: Arc<P::Ghost>,
-    /// Nothing happens by itself.
+    /// Whether the event queue is frozen.
     pub(super) held: bool,
-    pub(super) armed: Vec<Trap>,
-    pub(super) entries: u32,
-    /// Connections sought.
-    pub(super) sought: u32,
-    /// The entry that whatever happens now follows from.
+    pub(super) failpoints: Vec<Failpoint>,
+    pub(super) trace_len: u32,
+    pub(super) connect_attempts: u32,
+    /// The trace entry that causes the entries being recorded now.
     pub(super) cause: u32,
-    pub(super) news: VecDeque<News<P>>,
-    /// Kept between steps for its room; always empty.
-    pub(super) buffer: Vec<Effect<P>>,
+    pub(super) deferred: VecDeque<DeferredEvent<P>>,
+    /// Always empty between steps; kept to reuse its allocation.
+    pub(super) effect_buffer: Vec<Effect<P>>,
 }
 
-/// What strikes a node before its `nth` effect of a name from now on.
+/// Interrupts a node before its `nth` next effect named `before`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(super) struct Trap {
+pub(super) struct Failpoint {
     pub node: NodeId,
     pub before: &'static str,
     pub nth: u32,
     pub interrupt: Interrupt,
 }
 
-/// Why an action changed nothing.
+/// The reason why an action changed nothing.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NoEffect(pub Text);
 
 impl<P: Protocol> World<P> {
-    /// A world at time zero in which every node has just booted.
+    /// Creates a world at time zero and boots every node.
     pub fn new(settings: &Settings, observer: &mut impl Observer<P>) -> World<P> {
         let config = P::configure(settings);
         let roster = P::roster(&config);
         let mut world = World {
             now: Time::ZERO,
-            physics: Physics::new(settings),
-            slots: roster.ids().map(|_| Arc::new(Slot::new())).collect(),
+            network_config: NetworkConfig::new(settings),
+            hosts: roster.ids().map(|_| Arc::new(Host::new())).collect(),
             network: Network::new(roster.len()),
             config: Arc::new(config),
             roster: Arc::new(roster),
-            queue: Queue::default(),
+            queue: EventQueue::default(),
             ghost: Arc::default(),
             held: false,
-            armed: Vec::new(),
-            entries: 0,
-            sought: 0,
+            failpoints: Vec::new(),
+            trace_len: 0,
+            connect_attempts: 0,
             cause: 0,
-            news: VecDeque::new(),
-            buffer: Vec::new(),
+            deferred: VecDeque::new(),
+            effect_buffer: Vec::new(),
         };
         for id in world.roster().ids() {
             world.cause = 0;
             world.boot(id, observer);
         }
-        world.spread_news(observer);
+        world.dispatch_deferred(observer);
         world
     }
 
@@ -97,25 +97,25 @@ impl<P: Protocol> World<P> {
         &self.config
     }
 
-    pub fn physics(&self) -> &Physics {
-        &self.physics
+    pub fn network_config(&self) -> &NetworkConfig {
+        &self.network_config
     }
 
-    pub fn slot(&self, id: NodeId) -> &Slot<P> {
-        &self.slots[usize::from(id.0)]
+    pub fn host(&self, id: NodeId) -> &Host<P> {
+        &self.hosts[usize::from(id.0)]
     }
 
-    /// The node, unless it is down.
+    /// Returns a node's volatile state, or `None` if it is down.
     pub fn node(&self, id: NodeId) -> Option<&P::Node> {
-        self.slot(id).node.as_ref()
+        self.host(id).node.as_ref()
     }
 
     pub fn network(&self) -> &Network<P> {
         &self.network
     }
 
-    /// All messages that are on their way, over every link.
-    pub fn flying(&self) -> impl Iterator<Item = InFlight<'_, P>> {
+    /// Returns the messages in flight on all links.
+    pub fn in_flight(&self) -> impl Iterator<Item = InFlight<'_, P>> {
         let ids = || self.roster.ids();
         ids().flat_map(move |from| ids().flat_map(move |to| self.network.in_flight(from, to)))
     }
@@ -124,109 +124,117 @@ impl<P: Protocol> World<P> {
         &self.ghost
     }
 
+    /// Whether the event queue is frozen.
     pub fn is_held(&self) -> bool {
         self.held
     }
 
-    /// Some crash or pause waits for its effect.
-    pub fn is_armed(&self) -> bool {
-        !self.armed.is_empty()
+    /// Whether any failpoint has yet to trigger.
+    pub fn has_failpoints(&self) -> bool {
+        !self.failpoints.is_empty()
     }
 
-    /// How many entries the trace has had so far.
-    pub fn entries(&self) -> u32 {
-        self.entries
+    /// Returns the number of trace entries so far.
+    pub fn trace_len(&self) -> u32 {
+        self.trace_len
     }
 
-    /// When the next thing happens by itself, if ever.
-    pub fn next(&self) -> Option<Time> {
-        if self.held { None } else { self.queue.first().map(|time| time.max(self.now)) }
+    /// Returns the time of the next queued event, or `None` if the queue is empty or frozen.
+    pub fn next_event_time(&self) -> Option<Time> {
+        if self.held { None } else { self.queue.next_time().map(|time| time.max(self.now)) }
     }
 
-    /// Takes the next thing out of the queue and moves the clock to it; [`World::apply`] then makes it happen.
-    pub fn pop(&mut self) -> Option<Action<P>> {
+    /// Removes the next queued event and advances the clock to it. Pass the result to [`World::apply`].
+    pub fn pop_event(&mut self) -> Option<Action<P>> {
         if self.held {
             return None;
         }
-        let (time, due) = self.queue.pop()?;
+        let (time, event) = self.queue.pop()?;
         self.now = self.now.max(time);
-        Some(Action::Happen(due))
+        Some(Action::Queued(event))
     }
 
-    /// Moves the clock where nothing happens. Never back, and never over something due.
-    pub fn advance(&mut self, to: Time) {
-        let limit = self.next().unwrap_or(Time::MAX);
+    /// Advances the clock, but never backwards and never past a queued event.
+    pub fn advance_to(&mut self, to: Time) {
+        let limit = self.next_event_time().unwrap_or(Time::MAX);
         self.now = self.now.max(to.min(limit));
     }
 
-    /// What can happen next, in a fixed order that does not depend on latencies: for exploring and for menus.
-    pub fn actions(&self) -> Vec<Action<P>> {
-        let mut actions = Vec::new();
+    /// Returns the syncs, timers and deliveries that can run next, in an order that does not depend on latencies.
+    pub fn enabled_actions(&self) -> Vec<Action<P>> {
+        let mut enabled_actions = Vec::new();
         for node in self.roster.ids() {
-            let slot = self.slot(node);
-            actions.extend(slot.disk.syncing().map(|file| Action::Happen(Due::Persist { node, file })));
-            actions.extend(slot.timers().map(|(timer, _)| Action::Happen(Due::Fire { node, timer: timer.clone() })));
+            let host = self.host(node);
+            enabled_actions
+                .extend(host.disk.syncing_files().map(|file| Action::Queued(QueuedEvent::Persist { node, file })));
+            enabled_actions.extend(
+                host.timers().map(|(timer, _)| Action::Queued(QueuedEvent::Fire { node, timer: timer.clone() })),
+            );
         }
         for to in self.roster.ids() {
             for from in self.roster.ids() {
-                let flights = self.network.deliverable(from, to, self.physics.delivery);
-                actions.extend(flights.map(|id| Action::Happen(Due::Arrive(id))));
+                let packets = self.network.deliverable(from, to, self.network_config.delivery);
+                enabled_actions.extend(packets.map(|id| Action::Queued(QueuedEvent::Arrive(id))));
             }
         }
-        actions
+        enabled_actions
     }
 
-    /// From now on nothing happens by itself, for good: a search performs everything by hand.
-    pub fn stop(&mut self) {
+    /// Disables the event queue permanently. The model checker applies all events manually.
+    pub fn disable_queue(&mut self) {
         self.held = true;
-        self.queue.switch_off();
+        self.queue.disable();
     }
 
-    /// The one place where the world changes.
+    /// Applies an action and reports the resulting trace entries to `observer`.
     ///
     /// # Errors
-    /// Actions are total: one that no longer applies changes nothing and says why.
+    /// An action that no longer applies changes nothing and returns the reason.
     pub fn apply(&mut self, action: Action<P>, observer: &mut impl Observer<P>) -> Result<(), NoEffect> {
         self.cause = 0;
         match action {
-            Action::Happen(Due::Arrive(flight)) => self.arrive(flight, observer),
-            Action::Happen(Due::Fire { node, timer }) => self.fire(node, timer, observer),
-            Action::Happen(Due::Persist { node, file }) => self.persist(node, file, observer),
-            Action::Happen(Due::Expire { node, peer, channel }) => self.expire(node, peer, channel, observer),
-            Action::Happen(Due::Probe { node, peer, channel }) => self.probe(node, peer, channel, observer),
-            Action::Offer { node, input } => self.offer(node, input, observer),
-            Action::Fault(fault) => self.fault(&fault, observer),
+            Action::Queued(QueuedEvent::Arrive(packet_id)) => self.arrive(packet_id, observer),
+            Action::Queued(QueuedEvent::Fire { node, timer }) => self.fire_timer(node, timer, observer),
+            Action::Queued(QueuedEvent::Persist { node, file }) => self.persist(node, file, observer),
+            Action::Queued(QueuedEvent::TransportTimeout { node, peer, channel }) => {
+                self.on_transport_timeout(node, peer, channel, observer)
+            }
+            Action::Queued(QueuedEvent::KeepAliveProbe { node, peer, channel }) => {
+                self.probe(node, peer, channel, observer)
+            }
+            Action::Input { node, input } => self.send_input(node, input, observer),
+            Action::Fault(fault) => self.inject_fault(&fault, observer),
         }?;
-        self.spread_news(observer);
+        self.dispatch_deferred(observer);
         Ok(())
     }
 
-    pub(super) fn offer(
+    pub(super) fn send_input(
         &mut self,
         node: NodeId,
         input: P::Input,
         observer: &mut impl Observer<P>,
     ) -> Result<(), NoEffect> {
-        if self.slot(node).node.is_none() {
+        if self.host(node).node.is_none() {
             return Err(NoEffect(text!("{node} is down", node = self.roster.name(node))));
         }
-        self.cause = self.see(node, What::Offered { input: &input }, observer);
-        self.perceive(node, Event::Input(input), observer);
+        self.cause = self.record(node, TraceEvent::Input { input: &input }, observer);
+        self.dispatch(node, Event::Input(input), observer);
         Ok(())
     }
 
-    pub(super) fn slot_mut(&mut self, id: NodeId) -> &mut Slot<P> {
-        Arc::make_mut(&mut self.slots[usize::from(id.0)])
+    pub(super) fn host_mut(&mut self, id: NodeId) -> &mut Host<P> {
+        Arc::make_mut(&mut self.hosts[usize::from(id.0)])
     }
 
-    /// Shows an entry to the ghost and to the observer; returns its number.
-    pub(super) fn see(&mut self, node: NodeId, what: What<'_, P>, observer: &mut impl Observer<P>) -> u32 {
-        self.entries += 1;
+    /// Passes an event to the ghost state and the observer. Returns its trace entry's number.
+    pub(super) fn record(&mut self, node: NodeId, event: TraceEvent<'_, P>, observer: &mut impl Observer<P>) -> u32 {
+        self.trace_len += 1;
         if size_of::<P::Ghost>() > 0 {
-            P::witness(Arc::make_mut(&mut self.ghost), Witness { now: self.now, node, what: &what });
+            P::observe(Arc::make_mut(&mut self.ghost), Observation { now: self.now, node, event: &event });
         }
-        let number = self.entries;
-        observer.see(Entry { number, cause: self.cause, time: self.now, node, what });
+        let number = self.trace_len;
+        observer.observe(TraceEntry { number, cause: self.cause, time: self.now, node, event });
         number
     }
 }

@@ -2,7 +2,7 @@
 
 use describe::{Course, Deadline, LedgerEntry, LegendLine, NodeView, Opinions, Table, Tag, Territory, WaitsFor};
 use serde::{Deserialize, Serialize};
-use sim::{Kind, NodeId, OperationId, Span, Time};
+use sim::{NodeId, NodeKind, OperationId, Span, Time};
 use text::Text;
 
 use crate::why::Outage;
@@ -53,7 +53,7 @@ impl Position {
 pub struct NodeFrame {
     pub id: NodeId,
     pub name: String,
-    pub kind: Kind,
+    pub kind: NodeKind,
     pub health: Health,
     /// As the protocol describes it; while the node is down, only what its disk would tell.
     pub view: NodeView,
@@ -271,7 +271,7 @@ impl Frame {
         let node = |id: u16| NodeFrame {
             id: NodeId(id),
             name: if id < servers { format!("n{}", id + 1) } else { format!("c{}", id - servers + 1) },
-            kind: if id < servers { Kind::Server } else { Kind::Client },
+            kind: if id < servers { NodeKind::Server } else { NodeKind::Client },
             health: Health::Up,
             view: Default::default(),
             clock_offset: 0,

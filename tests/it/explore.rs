@@ -58,7 +58,7 @@ fn the_report_is_the_same_for_any_number_of_threads() {
             let system = searched(system.name()).expect("it is there");
             let mut settings = searching(system, &[("delivery", delivery)]).expect("known options");
             if let Some(flaw) = flaw {
-                settings.set_flaw(flaw, true);
+                settings.set_bug(flaw, true);
             }
             let [one, two, three] = [1, 2, 3].map(|jobs| system.explore(&settings, &limits, jobs, &mut |_| {}));
             assert_eq!(one, two, "{} {delivery}", system.name());

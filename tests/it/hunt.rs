@@ -128,7 +128,7 @@ fn what_is_violated_without_the_flaw_as_well_is_no_find() {
         hunt.fixed.push(name.to_owned());
     }
     assert!((1..200).all(|seed| hunt.run(seed).violation.is_none()));
-    hunt.settings.clear_flaws();
+    hunt.settings.clear_bugs();
     assert!((1..200).any(|seed| hunt.run(seed).violation.is_some()));
 }
 

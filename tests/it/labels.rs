@@ -1,6 +1,6 @@
 //! The words about nodes while a leader is elected: each node has some, and none lie over others, on every usual screen.
 
-use describe::Kind;
+use describe::NodeKind;
 use engine::schedule::Schedule;
 use engine::system::{self, Keep};
 use lab::timeline::Timeline;
@@ -37,7 +37,7 @@ fn everybody_who_votes_has_words_and_none_lie_over_others() {
                         assert_eq!(area.shared(theirs), 0.0, "{place}: {node:?} and {other:?}");
                     }
                 }
-                let servers = frame.nodes.iter().filter(|node| node.kind != Kind::Client);
+                let servers = frame.nodes.iter().filter(|node| node.kind != NodeKind::Client);
                 for server in servers {
                     assert!(words.iter().any(|(node, _)| *node == server.id), "{place}: nothing of {}", server.name);
                 }

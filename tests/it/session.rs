@@ -1,7 +1,7 @@
 //! The page's side of the wire, by loopback: every request answered once, bytes and all.
 
 use catalogue::{OPENING, SYSTEMS};
-use describe::{Fill, Kind, NodeId};
+use describe::{Fill, NodeId, NodeKind};
 use engine::script::Script;
 use engine::system::Keep;
 use lab::session::Session;
@@ -599,7 +599,7 @@ fn a_client_stands_on_the_side_that_it_can_reach() {
         let mut stood = 0;
         for hundredth in 1..100 {
             let frame = page.view(Request::Seek { to: Position::at(Time(end / 100 * hundredth)) }).frame;
-            let is_client = |id: &NodeId| frame.nodes[usize::from(id.0)].kind == Kind::Client;
+            let is_client = |id: &NodeId| frame.nodes[usize::from(id.0)].kind == NodeKind::Client;
             for territory in &frame.territories {
                 let (clients, servers): (Vec<NodeId>, Vec<NodeId>) =
                     territory.members.iter().partition(|id| is_client(id));

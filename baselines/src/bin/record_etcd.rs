@@ -13,7 +13,7 @@ use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use etcd::store::{Body, Compare, Pair, Refusal, Request, Target};
 use serde_json::Value;
-use sim::dice::Dice;
+use sim::dice::Rng;
 
 const SEED: u64 = 1;
 const REQUESTS: u64 = 600;
@@ -194,7 +194,7 @@ fn word(text: &Value) -> std::sync::Arc<str> {
 }
 
 /// A request in words, most of them sensible.
-fn draw(dice: &mut Dice, revision: u64, leases: u64, turn: u64) -> String {
+fn draw(dice: &mut Rng, revision: u64, leases: u64, turn: u64) -> String {
     let keys = ["a", "ab", "b", "c"];
     let (key, other) = (*dice.one_of(&keys), *dice.one_of(&keys));
     let prefix = if dice.chance(30) { " --prefix" } else { "" };
@@ -224,7 +224,7 @@ fn main() -> Result<(), Error> {
     let version = server.ctl(&["version"], "", None)?.0;
     let mut table = format!("# What etcd answered to requests drawn from seed {SEED}, and at which revision.\n");
     let _ = writeln!(table, "# {}", version.lines().next().unwrap_or_default());
-    let (mut dice, mut revision) = (Dice::new(SEED), 1);
+    let (mut dice, mut revision) = (Rng::new(SEED), 1);
     for turn in 0..REQUESTS {
         // A short lease would end amid the rest.
         let words = match turn {

@@ -10,7 +10,7 @@ use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
 use machines::Machine;
-use sim::dice::Dice;
+use sim::dice::Rng;
 use zookeeper::tree::{Body, Life, Refusal, Request, Stat, Tree, Txn};
 use zookeeper_client::{Acls, AddWatchMode, Client, CreateMode, Error as ZooError, EventType, MultiWriteError};
 
@@ -157,7 +157,7 @@ async fn ask(client: &Client, request: &Request) -> Result<Body, String> {
     answer.or_else(|error| refused(&error).map(Body::Refused))
 }
 
-fn draw(dice: &mut Dice) -> String {
+fn draw(dice: &mut Rng) -> String {
     let path = *dice.one_of(&["/t/a", "/t/b", "/t/c", "/t/a/x", "/t/a/y", "/t/b/x"]);
     let other = *dice.one_of(&["/t/a", "/t/b", "/t/a/x"]);
     let (value, version) = (dice.below(100), dice.below(4));
@@ -185,7 +185,7 @@ async fn main() -> Result<(), Box<dyn Error>> {
     let mut table =
         "# Requests to ZooKeeper 3.8.0 (Debian), what it answered, and what a recursive watch was told.\n".to_owned();
     let mut watcher = client.watch("/t", AddWatchMode::PersistentRecursive).await?;
-    let (mut dice, mut ours) = (Dice::new(SEED), Tree::default());
+    let (mut dice, mut ours) = (Rng::new(SEED), Tree::default());
     let mut from = None;
     for turn in 0..REQUESTS {
         let words = if turn == 0 { "create /t".to_owned() } else { draw(&mut dice) };

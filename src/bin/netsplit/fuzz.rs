@@ -80,7 +80,7 @@ pub fn fuzz(args: &FuzzArgs) -> Result<ExitCode, BadInput> {
                 "script": found.script(&hunt), "entries": found.entries(),
             })
         });
-        let flaw: Vec<&str> = hunt.settings.flaws().collect();
+        let flaw: Vec<&str> = hunt.settings.bugs().collect();
         let flaw = (!flaw.is_empty()).then(|| flaw.join(","));
         let report = json!({
             "system": system.name(), "flaw": flaw, "runs": runs, "counted": counted,

@@ -6,7 +6,7 @@ use catalogue::SYSTEMS;
 use clap::Args;
 use engine::system::{self, System};
 use serde_json::json;
-use sim::{OptionSpec, PHYSICS};
+use sim::{NETWORK_OPTIONS, OptionSpec};
 use text::Text;
 use worker_api::Vocabulary;
 
@@ -48,7 +48,7 @@ fn details(system: &dyn System) -> String {
     let pairs =
         |pairs: Vec<(String, Text)>| pairs.into_iter().map(|(name, about)| vec![name, about.to_string()]).collect();
     let options = |options: &[OptionSpec]| {
-        let about = |option: &OptionSpec| format!("{} ({})", option.title, option.range.words());
+        let about = |option: &OptionSpec| format!("{} ({})", option.title, option.range.description());
         options.iter().map(|option| vec![option.name.to_owned(), option.default.to_owned(), about(option)]).collect()
     };
     let workloads = system.workloads().iter().map(|(name, about)| vec![(*name).to_owned(), (*about).to_owned()]);
@@ -61,7 +61,7 @@ fn details(system: &dyn System) -> String {
         ("Commands", pairs(commands)),
         ("Workloads (workload c1 NAME every TIME)", workloads.collect()),
         ("Options and their defaults (option NAME VALUE)", options(system.options())),
-        ("Network and disk options", options(PHYSICS)),
+        ("Network and disk options", options(NETWORK_OPTIONS)),
         ("Milestones (until NAME)", pairs(milestones)),
         ("Properties (expect NAME holds)", pairs(claims)),
         ("Seeded bugs (flaw NAME)", flaws.collect()),
@@ -75,7 +75,7 @@ fn details(system: &dyn System) -> String {
 }
 
 fn as_json(systems: &[&dyn System]) -> String {
-    let option = |option: &OptionSpec| json!({"name": option.name, "title": option.title, "default": option.default, "range": option.range.words()});
+    let option = |option: &OptionSpec| json!({"name": option.name, "title": option.title, "default": option.default, "range": option.range.description()});
     let pairs = |words: Vec<(String, Text)>| {
         words.iter().map(|(word, means)| json!({"word": word, "means": means})).collect::<Vec<_>>()
     };
@@ -88,7 +88,7 @@ fn as_json(systems: &[&dyn System]) -> String {
                 "title": system.title(),
                 "summary": system.summary(),
                 "options": system.options().iter().map(option).collect::<Vec<_>>(),
-                "shared_options": PHYSICS.iter().map(option).collect::<Vec<_>>(),
+                "shared_options": NETWORK_OPTIONS.iter().map(option).collect::<Vec<_>>(),
                 "asks": pairs(asks),
             "commands": pairs(commands),
                 "milestones": pairs(milestones),

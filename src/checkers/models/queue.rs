@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{Hash, Hasher};
 
 use machines::queue::Queue;
-use sim::fingerprint::Stable;
+use sim::fingerprint::StableHasher;
 
 use super::super::history::{Complaint, History};
 use super::super::model::{Case, Lookup, Model, Task};
@@ -115,7 +115,7 @@ impl Line {
 const PLACE: u64 = 0x9e37_79b9_7f4a_7c15;
 
 fn digest(value: &Value) -> u64 {
-    let mut hasher = Stable::default();
+    let mut hasher = StableHasher::default();
     value.hash(&mut hasher);
     hasher.finish()
 }

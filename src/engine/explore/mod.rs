@@ -17,7 +17,7 @@ use std::mem::take;
 
 use describe::Describe;
 use sim::fingerprint::hash_of;
-use sim::{Action, Crash, Fault, Kind, NodeId, Settings, World};
+use sim::{Action, CrashKind, Fault, NodeId, NodeKind, Settings, World};
 
 use self::frontier::{Reached, Wave};
 use self::pieces::Stock;
@@ -140,24 +140,24 @@ struct Search<'a, P: Describe> {
 
 fn start<P: Describe>(settings: &Settings) -> World<P> {
     let mut start = World::new(settings, &mut ());
-    start.stop();
+    start.disable_queue();
     start
 }
 
 impl<'a, P: Describe> Search<'a, P> {
     fn new(settings: &'a Settings, limits: &'a Limits) -> Self {
         let start = start::<P>(settings);
-        let stock = Stock::new(start.physics());
-        let clients = start.roster().of_kind(Kind::Client).take(CLIENTS);
+        let stock = Stock::new(start.network_config());
+        let clients = start.roster().of_kind(NodeKind::Client).take(CLIENTS);
         let offers = clients.map(|client| {
             let inputs = (0..limits.operations.min(255)).map_while(|ordinal| P::offer(start.config(), client, ordinal));
             inputs.map(|input| (stock.event(hash_of(&(client, &input))), input)).collect()
         });
         let offers = offers.collect();
-        let servers = start.roster().ids().filter(|id| start.roster().get(*id).kind != Kind::Client);
+        let servers = start.roster().ids().filter(|id| start.roster().get(*id).kind != NodeKind::Client);
         let event = |fault: Fault| stock.event(hash_of(&Action::<P>::Fault(fault)));
         let crashes = servers
-            .map(|node| (node, event(Fault::Crash { node, how: Crash::Process }), event(Fault::Restart { node })));
+            .map(|node| (node, event(Fault::Crash { node, kind: CrashKind::Process }), event(Fault::Restart { node })));
         let crashes = crashes.collect();
         let ids = || start.roster().ids();
         let pairs = ids().flat_map(|a| ids().filter(move |b| a < *b).map(move |b| (a, b)));
@@ -171,7 +171,11 @@ impl<'a, P: Describe> Search<'a, P> {
             offers,
             crashes,
             resets,
-            wanted: P::flaws().iter().filter(|flaw| settings.has_flaw(flaw.name)).map(|flaw| flaw.violates).collect(),
+            wanted: P::seeded_bugs()
+                .iter()
+                .filter(|flaw| settings.has_bug(flaw.name))
+                .map(|flaw| flaw.violates)
+                .collect(),
             start,
             stock,
         }
@@ -255,7 +259,7 @@ impl<'a, P: Describe> Search<'a, P> {
 
 /// Reports the first violation of each claim, with the way to it.
 fn find<P: Describe>(worker: &mut Worker<'_, P>, report: &mut Report, claim: usize, violation: Violation) {
-    let property = P::claims().get(claim).map_or(OWN_CODE, |claim| claim.name);
+    let property = P::properties().get(claim).map_or(OWN_CODE, |claim| claim.name);
     if report.violations.iter().all(|found| found.property != property) {
         let (script, says) = worker.script(claim, violation);
         let depth = report.depth + u32::from(violation.then.is_some());

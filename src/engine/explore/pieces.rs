@@ -4,9 +4,9 @@
 use std::sync::Arc;
 
 use describe::Describe;
+use sim::components::{DeliverablePacket, Outgoing};
 use sim::fingerprint::hash_of;
-use sim::pieces::{Outgoing, Ready};
-use sim::{Action, Due, End, NodeId, Physics, Slot, World};
+use sim::{Action, ConnectionState, Host, NetworkConfig, NodeId, QueuedEvent, World};
 
 use super::tables::{Numbered, Numbers, Table};
 
@@ -64,7 +64,7 @@ impl State {
 
 /// A node's slot, and what it can do of itself.
 struct SlotPiece<P: Describe> {
-    slot: Arc<Slot<P>>,
+    slot: Arc<Host<P>>,
     share: u64,
     own: Box<[(u32, Action<P>)]>,
 }
@@ -86,12 +86,12 @@ struct GhostPiece<P: Describe> {
 pub struct Packet {
     pub to: NodeId,
     pub event: u32,
-    pub ready: Ready,
+    pub ready: DeliverablePacket,
 }
 
 /// The pieces that all threads share.
 pub struct Stock<P: Describe> {
-    physics: Physics,
+    physics: NetworkConfig,
     slots: Numbered<SlotPiece<P>>,
     outgoing: Numbered<OutgoingPiece<P>>,
     ghosts: Numbered<GhostPiece<P>>,
@@ -108,7 +108,7 @@ pub struct Pieces<'a, P: Describe> {
 }
 
 impl<P: Describe> Stock<P> {
-    pub fn new(physics: &Physics) -> Self {
+    pub fn new(physics: &NetworkConfig) -> Self {
         Stock {
             physics: physics.clone(),
             slots: Numbered::default(),
@@ -133,10 +133,10 @@ impl<'a, P: Describe> Pieces<'a, P> {
     /// A world taken apart for the first time.
     pub fn state(&self, world: &World<P>) -> State {
         let ids: Vec<NodeId> = world.roster().ids().collect();
-        let slots: Vec<u32> = ids.iter().map(|id| self.slot_number(*id, world.slot_piece(*id))).collect();
+        let slots: Vec<u32> = ids.iter().map(|id| self.slot_number(*id, world.shared_host(*id))).collect();
         let outgoing: Vec<u32> =
             ids.iter().map(|id| self.outgoing_number(*id, world.outgoing(*id), ids.len(), None)).collect();
-        let ghost = self.ghost_number(world.ghost_piece());
+        let ghost = self.ghost_number(world.shared_ghost());
         let numbers = slots.into_iter().chain(outgoing).chain([ghost]).collect();
         State { numbers, fingerprint: world.fingerprint() }
     }
@@ -158,18 +158,18 @@ impl<'a, P: Describe> Pieces<'a, P> {
                 state.set_outgoing(node, outgoing);
                 continue;
             }
-            let slot = world.slot_piece(id);
-            if !Arc::ptr_eq(slot, earlier.slot_piece(id)) {
+            let slot = world.shared_host(id);
+            if !Arc::ptr_eq(slot, earlier.shared_host(id)) {
                 state.set_slot(node, self.slot_number(id, slot));
             }
             let outgoing = world.outgoing(id);
-            if !outgoing.is(&earlier.outgoing(id)) {
+            if !outgoing.ptr_eq(&earlier.outgoing(id)) {
                 let like = Some(before.outgoing(node));
                 state.set_outgoing(node, self.outgoing_number(id, outgoing, state.nodes(), like));
             }
         }
-        if !Arc::ptr_eq(world.ghost_piece(), earlier.ghost_piece()) {
-            state.set_ghost(self.ghost_number(world.ghost_piece()));
+        if !Arc::ptr_eq(world.shared_ghost(), earlier.shared_ghost()) {
+            state.set_ghost(self.ghost_number(world.shared_ghost()));
         }
         self.refresh(before, state);
     }
@@ -214,17 +214,18 @@ impl<'a, P: Describe> Pieces<'a, P> {
         let Stock { outgoing, physics, .. } = self.stock;
         let sent = |node: usize| &outgoing.get(state.outgoing(node)).outgoing;
         let (from, to) = (NodeId(a as u16), NodeId(b as u16));
-        *self.links.entry(link).or_insert_with(|| World::link_share(from, to, sent(a), sent(b), physics))
+        *self.links.entry(link).or_insert_with(|| World::link_component_hash(from, to, sent(a), sent(b), physics))
     }
 
-    fn slot_number(&self, id: NodeId, slot: &Arc<Slot<P>>) -> u32 {
-        self.stock.slots.number(hash_of(&(id, slot.identity())), || {
-            let syncs = slot.disk.syncing().map(|file| Action::Happen(Due::Persist { node: id, file }));
-            let timers = slot.timers().map(|(timer, _)| Action::Happen(Due::Fire { node: id, timer: timer.clone() }));
+    fn slot_number(&self, id: NodeId, slot: &Arc<Host<P>>) -> u32 {
+        self.stock.slots.number(hash_of(&(id, slot.exact_hash())), || {
+            let syncs = slot.disk.syncing_files().map(|file| Action::Queued(QueuedEvent::Persist { node: id, file }));
+            let timers =
+                slot.timers().map(|(timer, _)| Action::Queued(QueuedEvent::Fire { node: id, timer: timer.clone() }));
             let choices = slot.node.as_ref().map(P::choices).unwrap_or_default();
-            let choices = choices.into_iter().map(|input| Action::Offer { node: id, input });
+            let choices = choices.into_iter().map(|input| Action::Input { node: id, input });
             let own = syncs.chain(timers).chain(choices).map(|action| (self.event(hash_of(&action)), action));
-            SlotPiece { slot: Arc::clone(slot), share: slot.share(id), own: own.collect() }
+            SlotPiece { slot: Arc::clone(slot), share: slot.component_hash(id), own: own.collect() }
         })
     }
 
@@ -233,26 +234,27 @@ impl<'a, P: Describe> Pieces<'a, P> {
         let Stock { physics, directions: numbers, .. } = self.stock;
         let ids = || (0..nodes as u16).map(NodeId);
         let like = like.map(|like| self.stock.outgoing.get(like));
-        let directions = ids().map(|to| match like.filter(|like| like.outgoing.shares(&outgoing, to)) {
+        let directions = ids().map(|to| match like.filter(|like| like.outgoing.shares_link(&outgoing, to)) {
             Some(like) => like.directions[usize::from(to.0)],
-            None => numbers.number(hash_of(&(id, to, outgoing.identity(to, physics)))),
+            None => numbers.number(hash_of(&(id, to, outgoing.exact_hash(to, physics)))),
         });
         let directions: Box<[u32]> = directions.collect();
         self.stock.outgoing.number(hash_of(&(id, &directions)), || {
-            let ready = ids().flat_map(|to| outgoing.ready(to, physics).into_iter().map(move |ready| (to, ready)));
-            let packet = |(to, ready): (NodeId, Ready)| {
-                let event = self.event(hash_of(&(id, to, ready.content)));
+            let ready =
+                ids().flat_map(|to| outgoing.deliverable(to, physics).into_iter().map(move |ready| (to, ready)));
+            let packet = |(to, ready): (NodeId, DeliverablePacket)| {
+                let event = self.event(hash_of(&(id, to, ready.content_hash)));
                 Packet { to, event, ready }
             };
             let mut packets: Box<[Packet]> = ready.map(packet).collect();
             // Which of several equal ones was numbered must not tell in the order.
-            packets.sort_by_key(|packet| (packet.to, packet.ready.content));
+            packets.sort_by_key(|packet| (packet.to, packet.ready.content_hash));
             OutgoingPiece { outgoing, directions, packets }
         })
     }
 
     fn ghost_number(&self, ghost: &Arc<P::Ghost>) -> u32 {
-        let share = World::<P>::ghost_share(ghost);
+        let share = World::<P>::ghost_component_hash(ghost);
         self.stock.ghosts.number(share, || GhostPiece { ghost: Arc::clone(ghost), share })
     }
 
@@ -270,8 +272,8 @@ impl<'a, P: Describe> Pieces<'a, P> {
         &self.stock.outgoing.get(state.outgoing(from)).packets
     }
 
-    pub fn end(&self, state: &State, node: usize, peer: NodeId, channel: u8) -> End {
-        self.stock.outgoing.get(state.outgoing(node)).outgoing.end(peer, channel)
+    pub fn end(&self, state: &State, node: usize, peer: NodeId, channel: u8) -> ConnectionState {
+        self.stock.outgoing.get(state.outgoing(node)).outgoing.connection_state(peer, channel)
     }
 }
 
@@ -291,14 +293,14 @@ impl<P: Describe> Stage<P> {
         for node in 0..state.nodes() {
             let id = NodeId(node as u16);
             if self.shown.slot(node) != state.slot(node) {
-                self.world.put_slot(id, &slots.get(state.slot(node)).slot);
+                self.world.set_host(id, &slots.get(state.slot(node)).slot);
             }
             if self.shown.outgoing(node) != state.outgoing(node) {
-                self.world.put_outgoing(id, &outgoing.get(state.outgoing(node)).outgoing);
+                self.world.set_outgoing(id, &outgoing.get(state.outgoing(node)).outgoing);
             }
         }
         if self.shown.ghost() != state.ghost() {
-            self.world.put_ghost(&ghosts.get(state.ghost()).ghost);
+            self.world.set_ghost(&ghosts.get(state.ghost()).ghost);
         }
         self.shown.copy(state);
     }

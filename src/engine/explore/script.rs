@@ -2,7 +2,10 @@
 
 use checkers::models::Checker;
 use describe::Describe;
-use sim::{Action, CONTROL, Due, Expectation, Fault, FlightId, NodeId, PHYSICS, Settings, Verdict, World};
+use sim::{
+    Action, CONTROL_PACKETS, Expectation, Fault, NETWORK_OPTIONS, NodeId, PacketId, PropertyResult, QueuedEvent,
+    Settings, World,
+};
 
 use super::frontier::key;
 use super::pieces::Stage;
@@ -17,7 +20,7 @@ impl<P: Describe> Worker<'_, P> {
     /// Goes the way to a violation once more, with the pieces to find it and in a world of its own to name what is
     /// delivered; with what is said of it.
     pub fn script(&mut self, claim: usize, violation: Violation) -> (String, String) {
-        let claim = P::claims().get(claim);
+        let claim = P::properties().get(claim);
         let mut way = self.search.reached.way(violation.at);
         way.extend(violation.then.map(|(key, _)| key));
         let mut lines = header::<P>(self.search.settings, claim.map_or(OWN_CODE, |claim| claim.name));
@@ -58,7 +61,7 @@ impl<P: Describe> Worker<'_, P> {
         lines.push(String::new());
         let says = match (violation.then, claim.map(|claim| (claim.check)(&world))) {
             (Some((_, why)), _) => why.to_owned(),
-            (None, Some(Verdict::Violated { says, .. })) => says.to_string(),
+            (None, Some(PropertyResult::Violated { message: says, .. })) => says.to_string(),
             (None, _) => String::new(),
         };
         (lines.join("\n"), says)
@@ -67,8 +70,8 @@ impl<P: Describe> Worker<'_, P> {
 
 /// Other claims may be violated on the way.
 fn note_violations<P: Describe>(world: &World<P>, violated: &mut Vec<&'static str>) {
-    for claim in P::claims().iter().filter(|claim| claim.expectation == Expectation::Always) {
-        if !violated.contains(&claim.name) && matches!((claim.check)(world), Verdict::Violated { .. }) {
+    for claim in P::properties().iter().filter(|claim| claim.expectation == Expectation::Always) {
+        if !violated.contains(&claim.name) && matches!((claim.check)(world), PropertyResult::Violated { .. }) {
             violated.push(claim.name);
         }
     }
@@ -76,12 +79,12 @@ fn note_violations<P: Describe>(world: &World<P>, violated: &mut Vec<&'static st
 
 fn header<P: Describe>(settings: &Settings, claim: &str) -> Vec<String> {
     let mut lines = vec![format!("# Shortest counterexample to {claim}"), String::new(), format!("system {}", P::NAME)];
-    for spec in P::options().iter().chain(PHYSICS) {
+    for spec in P::options().iter().chain(NETWORK_OPTIONS) {
         if settings.text(spec.name) != spec.default {
             lines.push(format!("option {} {}", spec.name, settings.text(spec.name)));
         }
     }
-    lines.extend(settings.flaws().map(|flaw| format!("flaw {flaw}")));
+    lines.extend(settings.bugs().map(|flaw| format!("flaw {flaw}")));
     lines.extend([String::new(), "hold".to_owned()]);
     lines
 }
@@ -90,15 +93,17 @@ fn header<P: Describe>(settings: &Settings, claim: &str) -> Vec<String> {
 fn line<P: Describe>(world: &World<P>, action: &Action<P>) -> String {
     let name = |id: NodeId| world.roster().name(id);
     match action {
-        Action::Happen(Due::Arrive(flight)) => deliver_line(world, *flight),
-        Action::Happen(Due::Fire { node, timer }) => format!("fire {} {}", name(*node), P::timer_name(timer)),
-        Action::Happen(Due::Persist { node, file }) => {
+        Action::Queued(QueuedEvent::Arrive(flight)) => deliver_line(world, *flight),
+        Action::Queued(QueuedEvent::Fire { node, timer }) => format!("fire {} {}", name(*node), P::timer_name(timer)),
+        Action::Queued(QueuedEvent::Persist { node, file }) => {
             format!("persist {} {}", name(*node), P::FILES[usize::from(*file)])
         }
-        Action::Happen(Due::Expire { node, peer, .. } | Due::Probe { node, peer, .. }) => {
+        Action::Queued(
+            QueuedEvent::TransportTimeout { node, peer, .. } | QueuedEvent::KeepAliveProbe { node, peer, .. },
+        ) => {
             format!("reset {} {}", name(*node), name(*peer))
         }
-        Action::Offer { node, input } => format!("{} {input}", name(*node)),
+        Action::Input { node, input } => format!("{} {input}", name(*node)),
         Action::Fault(Fault::Restart { node }) => format!("restart {}", name(*node)),
         Action::Fault(Fault::Crash { node, .. }) => format!("crash {}", name(*node)),
         Action::Fault(Fault::Reset { a, b }) => format!("reset {} {}", name(*a), name(*b)),
@@ -106,13 +111,14 @@ fn line<P: Describe>(world: &World<P>, action: &Action<P>) -> String {
     }
 }
 
-fn deliver_line<P: Describe>(world: &World<P>, flight: FlightId) -> String {
-    let FlightId { from, to, number } = flight;
+fn deliver_line<P: Describe>(world: &World<P>, flight: PacketId) -> String {
+    let PacketId { from, to, number } = flight;
     let network = world.network();
-    let data = network.in_flight(from, to).map(|f| (f.id.number, P::MESSAGES[usize::from(P::kind(f.body))]));
-    let mut all: Vec<(u32, &str)> = data.chain(network.control(from, to).map(|(id, name)| (id.number, name))).collect();
+    let data = network.in_flight(from, to).map(|f| (f.id.number, P::MESSAGES[usize::from(P::message_kind(f.body))]));
+    let mut all: Vec<(u32, &str)> =
+        data.chain(network.control_packets(from, to).map(|(id, name)| (id.number, name))).collect();
     all.sort_unstable();
-    let name = all.iter().find(|(other, _)| *other == number).map_or(CONTROL[0], |(_, name)| *name);
+    let name = all.iter().find(|(other, _)| *other == number).map_or(CONTROL_PACKETS[0], |(_, name)| *name);
     let nth = all.iter().filter(|(other, same)| *same == name && *other <= number).count();
     let place = if nth > 1 { format!(" #{nth}") } else { String::new() };
     format!("deliver {} -> {} {name}{place}", world.roster().name(from), world.roster().name(to))

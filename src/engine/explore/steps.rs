@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use describe::Describe;
 use sim::fingerprint::hash_of;
-use sim::{Action, Due, End, Entry, FlightId, NodeId, Observer, What, World};
+use sim::{Action, ConnectionState, NodeId, Observer, PacketId, QueuedEvent, TraceEntry, TraceEvent, World};
 
 use super::pieces::{Packet, Pieces, Stage, State};
 use super::tables::{Glance, Grown, Shared, Table};
@@ -47,8 +47,8 @@ struct Watch(Broken);
 impl<P: Describe> Observer<P> for Watch {
     const READS_NOTES: bool = false;
 
-    fn see(&mut self, entry: Entry<'_, P>) {
-        if let What::Broken { why } = entry.what {
+    fn observe(&mut self, entry: TraceEntry<'_, P>) {
+        if let TraceEvent::AssertionFailed { reason: why } = entry.event {
             self.0.get_or_insert(why);
         }
     }
@@ -110,8 +110,8 @@ impl<'a> Steps<'a> {
     /// The number of a choice's event; with the sender's end, where the receiver looks at it.
     fn event<P: Describe>(&mut self, state: &State, choice: &Choice<P>, pieces: &Pieces<'_, P>) -> u32 {
         let Happening::Packet { from, packet } = &choice.what else { return choice.event };
-        let Some((channel, incarnation)) = packet.ready.needs else { return choice.event };
-        if pieces.end(state, usize::from(packet.to.0), *from, channel) == End::Open(incarnation) {
+        let Some((channel, incarnation)) = packet.ready.required_connection else { return choice.event };
+        if pieces.end(state, usize::from(packet.to.0), *from, channel) == ConnectionState::Open(incarnation) {
             return choice.event;
         }
         let key = (choice.event, state.outgoing(usize::from(from.0)));
@@ -168,7 +168,7 @@ impl<'a> Steps<'a> {
         after: &mut State,
     ) -> Option<Broken> {
         let action = choice.action(before, pieces);
-        if let (Action::Happen(Due::Arrive(flight)), None) = (&action, known)
+        if let (Action::Queued(QueuedEvent::Arrive(flight)), None) = (&action, known)
             && self.repeats
             && stage.world.would_ignore(*flight)
         {
@@ -203,10 +203,10 @@ fn is_local<P: Describe>(choice: &Choice<P>, before: &World<P>, after: &World<P>
         Happening::Packet { from, .. } => Some(*from),
         Happening::Own(_) | Happening::Other(_) => None,
     };
-    before.connections_sought() == after.connections_sought()
+    before.connect_attempts() == after.connect_attempts()
         && before.roster().ids().filter(|id| *id != choice.at).all(|id| {
-            Arc::ptr_eq(before.slot_piece(id), after.slot_piece(id))
-                && (sender == Some(id) || before.outgoing(id).is(&after.outgoing(id)))
+            Arc::ptr_eq(before.shared_host(id), after.shared_host(id))
+                && (sender == Some(id) || before.outgoing(id).ptr_eq(&after.outgoing(id)))
         })
 }
 
@@ -215,8 +215,8 @@ impl<P: Describe> Choice<P> {
         match &self.what {
             Happening::Own(place) => pieces.own(state, usize::from(self.at.0))[*place].1.clone(),
             Happening::Packet { from, packet } => {
-                let flight = FlightId { from: *from, to: packet.to, number: packet.ready.number };
-                Action::Happen(Due::Arrive(flight))
+                let flight = PacketId { from: *from, to: packet.to, number: packet.ready.number };
+                Action::Queued(QueuedEvent::Arrive(flight))
             }
             Happening::Other(action) => action.clone(),
         }
@@ -225,8 +225,8 @@ impl<P: Describe> Choice<P> {
     /// The same in a world that is in this state but came to it in another way.
     pub fn action_in(&self, world: &World<P>, state: &State, pieces: &Pieces<'_, P>) -> Option<Action<P>> {
         let Happening::Packet { from, packet } = &self.what else { return Some(self.action(state, pieces)) };
-        let ready = world.outgoing(*from).ready(packet.to, world.physics());
-        let same = ready.iter().find(|ready| ready.content == packet.ready.content)?;
-        Some(Action::Happen(Due::Arrive(FlightId { from: *from, to: packet.to, number: same.number })))
+        let ready = world.outgoing(*from).deliverable(packet.to, world.network_config());
+        let same = ready.iter().find(|ready| ready.content_hash == packet.ready.content_hash)?;
+        Some(Action::Queued(QueuedEvent::Arrive(PacketId { from: *from, to: packet.to, number: same.number })))
     }
 }

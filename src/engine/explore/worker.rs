@@ -5,7 +5,10 @@ use std::collections::btree_map::Entry;
 
 use describe::Describe;
 use sim::fingerprint::hash_of;
-use sim::{Action, Crash, Due, End, Expectation, Fault, Health, Kind, NodeId, Verdict, World};
+use sim::{
+    Action, ConnectionState, CrashKind, Expectation, Fault, Health, NodeId, NodeKind, PropertyResult, QueuedEvent,
+    World,
+};
 
 use super::frontier::{Found, Node, Wave, key};
 use super::pieces::{Pieces, Stage, State};
@@ -124,9 +127,9 @@ impl<'a, P: Describe> Worker<'a, P> {
     /// True where a claim is violated.
     fn judge(&mut self, node: &Node) -> bool {
         let mut is_violated = false;
-        for (place, claim) in P::claims().iter().enumerate() {
+        for (place, claim) in P::properties().iter().enumerate() {
             if claim.expectation == Expectation::Always
-                && let Verdict::Violated { .. } = (claim.check)(&self.stage.world)
+                && let PropertyResult::Violated { .. } = (claim.check)(&self.stage.world)
             {
                 is_violated = true;
                 self.seen.violate(place, Violation { at: node.key, then: None });
@@ -147,7 +150,7 @@ impl<'a, P: Describe> Worker<'a, P> {
             self.seen.transitions += 1;
             let key = key(&after, &spent);
             if let Some(why) = broken {
-                self.seen.violate(P::claims().len(), Violation { at: node.key, then: Some((key, why)) });
+                self.seen.violate(P::properties().len(), Violation { at: node.key, then: Some((key, why)) });
             }
             let mut projected = node.projected;
             let put = self.search.reached.reach((key, &after), node.key, wave, || {
@@ -179,7 +182,7 @@ impl<'a, P: Describe> Worker<'a, P> {
             let at = NodeId(node as u16);
             for (place, (event, action)) in self.pieces.own(state, node).iter().enumerate() {
                 let mut spent = *spent;
-                if matches!(action, Action::Happen(Due::Fire { timer, .. }) if !P::is_step(timer)) {
+                if matches!(action, Action::Queued(QueuedEvent::Fire { timer, .. }) if !P::is_step(timer)) {
                     if spent.timers >= self.search.limits.timers {
                         continue;
                     }
@@ -193,31 +196,31 @@ impl<'a, P: Describe> Worker<'a, P> {
             });
             choices.extend(packets);
         }
-        for (index, client) in self.search.start.roster().of_kind(Kind::Client).take(CLIENTS).enumerate() {
+        for (index, client) in self.search.start.roster().of_kind(NodeKind::Client).take(CLIENTS).enumerate() {
             let offer = self.search.offers[index].get(usize::from(spent.operations[index]));
             if let (Some((event, input)), true) = (offer, self.stage.world.node(client).is_some()) {
                 let mut spent = *spent;
                 spent.operations[index] += 1;
-                let what = Happening::Other(Action::Offer { node: client, input: input.clone() });
+                let what = Happening::Other(Action::Input { node: client, input: input.clone() });
                 choices.push((Choice { at: client, event: *event, what }, spent));
             }
         }
         for &(node, crash, restart) in &self.search.crashes {
             let other =
                 |event: u32, fault: Fault| Choice { at: node, event, what: Happening::Other(Action::Fault(fault)) };
-            if self.stage.world.slot(node).health != Health::Up {
+            if self.stage.world.host(node).health != Health::Up {
                 choices.push((other(restart, Fault::Restart { node }), *spent));
                 continue;
             }
             if spent.crashes < self.search.limits.crashes {
                 let spent = Spent { crashes: spent.crashes + 1, ..*spent };
-                choices.push((other(crash, Fault::Crash { node, how: Crash::Process }), spent));
+                choices.push((other(crash, Fault::Crash { node, kind: CrashKind::Process }), spent));
             }
             if spent.orders < self.search.limits.orders {
                 let spent = Spent { orders: spent.orders + 1, ..*spent };
                 for own in P::verbs(&self.stage.world, node).into_iter().filter(|own| own.refused.is_none()) {
                     if let Ok(input) = P::parse_input(&own.input) {
-                        let action = Action::Offer { node, input };
+                        let action = Action::Input { node, input };
                         let event = self.pieces.event(hash_of(&action));
                         choices.push((Choice { at: node, event, what: Happening::Other(action) }, spent));
                     }
@@ -229,7 +232,8 @@ impl<'a, P: Describe> Worker<'a, P> {
             for &(a, b, event) in &self.search.resets {
                 // Both ends change, so that no such step is taken for one of a single node.
                 let mut channels = self.stage.world.network().channels(a, b);
-                if channels.any(|(_, here, there)| here != End::Closed && there != End::Closed) {
+                if channels.any(|(_, here, there)| here != ConnectionState::Closed && there != ConnectionState::Closed)
+                {
                     let what = Happening::Other(Action::Fault(Fault::Reset { a, b }));
                     choices.push((Choice { at: a, event, what }, spent));
                 }
@@ -242,7 +246,7 @@ impl<'a, P: Describe> Worker<'a, P> {
     fn verify(&mut self, before: &State, choice: &Choice<P>, after: Option<&State>) {
         let mut world = self.stage.world.clone();
         let action = choice.action(before, &self.pieces);
-        if let (Action::Happen(Due::Arrive(flight)), None) = (&action, after) {
+        if let (Action::Queued(QueuedEvent::Arrive(flight)), None) = (&action, after) {
             assert!(world.would_ignore(*flight), "{action:?}");
         } else if let Some(after) = after {
             world.apply(action.clone(), &mut ()).expect("a step");

@@ -1,7 +1,7 @@
 //! What is so of this run: its claims, the guarantee to its clients, and the conditions of scripts.
 
 use describe::{ConsistencyModel, Describe, Guarantee};
-use sim::{Expectation, Health, Kind, NodeId, Time, Verdict};
+use sim::{Expectation, Health, NodeId, NodeKind, PropertyResult, Time};
 use text::{Text, text};
 use worker_api::MarkKind;
 use worker_api::frame::{Outcome, Violation};
@@ -41,14 +41,14 @@ impl<P: Describe> Run<P> {
         if self.chronicle.disk_lost.is_some() {
             return;
         }
-        for (index, claim) in P::claims().iter().enumerate() {
+        for (index, claim) in P::properties().iter().enumerate() {
             if claim.expectation == Expectation::Eventually || self.chronicle.verdicts[index].violation.is_some() {
                 continue;
             }
             match (claim.check)(&self.world) {
-                Verdict::Vacuous => {}
-                Verdict::Holds => self.chronicle.verdicts[index].premises += 1,
-                Verdict::Violated { says, nodes } => {
+                PropertyResult::Vacuous => {}
+                PropertyResult::Holds => self.chronicle.verdicts[index].premises += 1,
+                PropertyResult::Violated { message: says, nodes } => {
                     if claim.expectation == Expectation::Always {
                         let at = self.position();
                         self.chronicle.verdicts[index].premises += 1;
@@ -81,9 +81,9 @@ impl<P: Describe> Run<P> {
 
     /// The claims of the protocol, the guarantee to its clients, and what its code expects of itself once that was not so.
     pub(super) fn all_claims(&self) -> Vec<Claim> {
-        let own = P::claims().iter().zip(&self.chronicle.verdicts).map(|(claim, verdict)| Claim {
+        let own = P::properties().iter().zip(&self.chronicle.verdicts).map(|(claim, verdict)| Claim {
             name: claim.name,
-            says: claim.says,
+            says: claim.description,
             expectation: claim.expectation,
             premises: verdict.premises,
             violation: verdict.violation.clone(),
@@ -131,8 +131,8 @@ impl<P: Describe> Run<P> {
                 None => unless(self.contradiction()),
             });
         }
-        let index = P::claims().iter().position(|claim| claim.name == name)?;
-        let claim = &P::claims()[index];
+        let index = P::properties().iter().position(|claim| claim.name == name)?;
+        let claim = &P::properties()[index];
         if let Some(violation) = &self.chronicle.verdicts[index].violation {
             return Some(Promise::Broken(violation.says.clone()));
         }
@@ -145,8 +145,8 @@ impl<P: Describe> Run<P> {
             }
             Expectation::Sometimes | Expectation::Always => Promise::Kept,
             Expectation::Eventually => match (claim.check)(&self.world) {
-                Verdict::Violated { says, .. } => Promise::Broken(says),
-                Verdict::Holds | Verdict::Vacuous => Promise::Kept,
+                PropertyResult::Violated { message: says, .. } => Promise::Broken(says),
+                PropertyResult::Holds | PropertyResult::Vacuous => Promise::Kept,
             },
         })
     }
@@ -191,7 +191,7 @@ impl<P: Describe> Run<P> {
                 known("milestone or condition", name, P::milestones().iter().map(|milestone| milestone.name))
             }
             Condition::Claim { name, .. } | Condition::Over { name } => {
-                let claims = P::claims().iter().map(|claim| claim.name);
+                let claims = P::properties().iter().map(|claim| claim.name);
                 known("property", name, claims.chain([OWN_CODE]).chain(self.promised().map(|(name, _)| name)))
             }
             Condition::Leader { node } => self.check_pick(node).map_err(|(message, hint)| {
@@ -253,7 +253,7 @@ impl<P: Describe> Run<P> {
     pub(super) fn is_hopeless(&self, condition: &Condition) -> Option<Text> {
         let Condition::Last { client, outcome, .. } = condition else { return None };
         // Others than clients may ask of their own accord.
-        let id = self.find(client).ok().filter(|id| self.world.roster().get(*id).kind == Kind::Client)?;
+        let id = self.find(client).ok().filter(|id| self.world.roster().get(*id).kind == NodeKind::Client)?;
         let last = self.chronicle.operations.last(id);
         let waits = last.is_some_and(|last| last.outcome == Outcome::Pending);
         let asks = self.workloads.iter().any(|workload| workload.node == id);
@@ -313,7 +313,7 @@ impl<P: Describe> Run<P> {
     fn label(&self, id: NodeId) -> Text {
         let view = P::node(&self.world, id);
         let label = if view.detail.is_empty() { view.label } else { Text::clauses([view.label, view.detail]) };
-        match self.world.slot(id).health {
+        match self.world.host(id).health {
             Health::Up => label,
             Health::Paused => text!("paused {label}"),
             Health::Crashed | Health::PowerLost => text!("down {label}"),

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use describe::{Describe, Epoch, Standing};
 use sim::ChunkedLog;
 use sim::random;
-use sim::{Action, Kind, NoEffect, NodeId, Settings, Span, Time, World};
+use sim::{Action, NoEffect, NodeId, NodeKind, Settings, Span, Time, World};
 use text::Text;
 use worker_api::TraceLine;
 use worker_api::frame::{Frame, Position, Violation};
@@ -140,27 +140,27 @@ impl<P: Describe> Run<P> {
     fn tell(&mut self, now: Time) {
         let (network, story) = (self.world.network(), &mut self.chronicle.story);
         for (flight, kind) in self.chronicle.departed.drain(..) {
-            if let Some(arrives) = network.arrival(flight) {
+            if let Some(arrives) = network.arrival_time(flight) {
                 story.sent(now, kind, arrives.since(now));
             }
         }
         for (node, file) in self.chronicle.writing.drain(..) {
-            if let Some(due) = self.world.slot(node).sync_due(file) {
+            if let Some(due) = self.world.host(node).sync_due(file) {
                 story.written(now, due.since(now));
             }
         }
         for node in self.chronicle.stepped.drain(..) {
-            let steps = self.world.slot(node).timers().filter(|(timer, _)| P::is_step(timer));
+            let steps = self.world.host(node).timers().filter(|(timer, _)| P::is_step(timer));
             // What is due at this very instant tells by itself what it leads to.
-            if let Some(next) = steps.map(|(_, armed)| armed.ends).filter(|ends| *ends > now).min() {
+            if let Some(next) = steps.map(|(_, armed)| armed.fires_at).filter(|ends| *ends > now).min() {
                 story.stepped(now, next.since(now));
             }
         }
         if std::mem::take(&mut self.chronicle.disturbed) {
             // What stood in line behind a cut may be on its way now.
-            for flying in self.world.flying() {
-                if let Some(arrives) = flying.arrives.filter(|_| !P::routine(flying.body)) {
-                    story.sent(now, P::kind(flying.body), arrives.since(now));
+            for flying in self.world.in_flight() {
+                if let Some(arrives) = flying.arrives_at.filter(|_| !P::is_routine(flying.body)) {
+                    story.sent(now, P::message_kind(flying.body), arrives.since(now));
                 }
             }
         }
@@ -171,14 +171,14 @@ impl<P: Describe> Run<P> {
     }
 
     fn offer_turn(&mut self, index: usize, turn: u64) {
-        let seed = self.world.physics().seed;
+        let seed = self.world.network_config().seed;
         let workload = &mut Arc::make_mut(&mut self.workloads)[index];
         let node = workload.node;
         workload.turn = turn + 1;
-        let bits = random::fold(&[seed, 5, u64::from(node.0), random::name(&workload.kind), turn]);
+        let bits = random::fold(&[seed, 5, u64::from(node.0), random::hash_name(&workload.kind), turn]);
         if let Some(input) = P::workload(&workload.kind, node, turn, bits) {
             // A client that is down misses its turn.
-            let _missed = self.perform(Action::Offer { node, input });
+            let _missed = self.perform(Action::Input { node, input });
         }
     }
 }
@@ -200,11 +200,11 @@ impl<P: Describe> Engine for Run<P> {
     }
 
     fn next(&self) -> Option<Time> {
-        [self.world.next(), self.turn().map(|(at, ..)| at)].into_iter().flatten().min()
+        [self.world.next_event_time(), self.turn().map(|(at, ..)| at)].into_iter().flatten().min()
     }
 
     fn step(&mut self) -> bool {
-        let due = self.world.next();
+        let due = self.world.next_event_time();
         let turn = self.turn().filter(|(at, ..)| due.is_none_or(|due| *at < due));
         let Some(next) = turn.map(|(at, ..)| at).or(due) else { return false };
         if next > self.world.now() {
@@ -212,9 +212,9 @@ impl<P: Describe> Engine for Run<P> {
         }
         self.chronicle.k += 1;
         if let Some((_, index, turn)) = turn {
-            self.world.advance(next);
+            self.world.advance_to(next);
             self.offer_turn(index, turn);
-        } else if let Some(action) = self.world.pop() {
+        } else if let Some(action) = self.world.pop_event() {
             // Whatever waits in the queue still applies; an effect is not owed.
             let _stale = self.perform(action);
         }
@@ -225,7 +225,7 @@ impl<P: Describe> Engine for Run<P> {
 
     fn advance(&mut self, to: Time) {
         if to > self.world.now() {
-            self.world.advance(to);
+            self.world.advance_to(to);
             self.chronicle.k = 0;
         }
     }
@@ -320,12 +320,12 @@ impl<P: Describe> Engine for Run<P> {
 
     fn is_calm(&self) -> bool {
         self.chronicle.operations.open_count() == 0
-            && !self.world.roster().ids().any(|id| self.world.slot(id).disk.is_syncing())
-            && !self.world.flying().any(|flying| !P::routine(flying.body))
+            && !self.world.roster().ids().any(|id| self.world.host(id).disk.is_syncing())
+            && !self.world.in_flight().any(|flying| !P::is_routine(flying.body))
     }
 
     fn flight_time(&self) -> Span {
-        self.world.physics().latency.median()
+        self.world.network_config().latency.median()
     }
 
     fn claims(&self) -> Vec<Claim> {
@@ -373,7 +373,7 @@ impl<P: Describe> Engine for Run<P> {
     }
 
     fn begin_segment(&mut self) {
-        self.chronicle.segment = Segment::starting_at(u64::from(self.world.entries()) + 1);
+        self.chronicle.segment = Segment::starting_at(u64::from(self.world.trace_len()) + 1);
     }
 
     fn keep_trace(&mut self) {
@@ -405,6 +405,6 @@ impl<P: Describe> Engine for Run<P> {
     }
 }
 
-pub(super) fn is_server(kind: Kind) -> bool {
-    kind != Kind::Client
+pub(super) fn is_server(kind: NodeKind) -> bool {
+    kind != NodeKind::Client
 }

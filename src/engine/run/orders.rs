@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use describe::Describe;
-use sim::{Action, CONTROL, Due, Fault, FlightId, Interrupt, LaneFaults, NoEffect, NodeId, Span};
+use sim::{Action, CONTROL_PACKETS, Fault, Interrupt, LinkFaults, NoEffect, NodeId, PacketId, QueuedEvent, Span};
 use text::{Text, text};
 use worker_api::{MarkKind, closest, nearest};
 
@@ -71,7 +71,7 @@ impl<P: Describe> Run<P> {
 
     /// The current name of the message that a script calls `written`, or `written` itself if there is no such message.
     fn message_name<'a>(&self, written: &'a str) -> &'a str {
-        self.released.resolve(P::MESSAGES.iter().chain(&CONTROL).copied(), written).unwrap_or(written)
+        self.released.resolve(P::MESSAGES.iter().chain(&CONTROL_PACKETS).copied(), written).unwrap_or(written)
     }
 
     /// The message or step that `before` names. An exact match wins: the step `write` is not the message `WRITE`.
@@ -82,14 +82,14 @@ impl<P: Describe> Run<P> {
             .or_else(|| effects::<P>().find(|name| name.eq_ignore_ascii_case(written)))
     }
 
-    fn flight(&self, message: &MessagePick) -> Result<FlightId, NoEffect> {
+    fn flight(&self, message: &MessagePick) -> Result<PacketId, NoEffect> {
         let (from, to) = (self.find(&message.from)?, self.find(&message.to)?);
         let network = self.world.network();
         let wanted = self.message_name(&message.name);
         let named = network
             .in_flight(from, to)
-            .filter(|flight| P::MESSAGES[usize::from(P::kind(flight.body))].eq_ignore_ascii_case(wanted));
-        let control = network.control(from, to).filter(|(_, name)| name.eq_ignore_ascii_case(wanted));
+            .filter(|flight| P::MESSAGES[usize::from(P::message_kind(flight.body))].eq_ignore_ascii_case(wanted));
+        let control = network.control_packets(from, to).filter(|(_, name)| name.eq_ignore_ascii_case(wanted));
         let mut numbers: Vec<u32> =
             named.map(|flight| flight.id.number).chain(control.map(|(id, _)| id.number)).collect();
         numbers.sort();
@@ -97,7 +97,7 @@ impl<P: Describe> Run<P> {
         let number = numbers
             .get(index)
             .ok_or_else(|| NoEffect(text!("no message `{message}` is in flight", message = Text::verbatim(message))))?;
-        Ok(FlightId { from, to, number: *number })
+        Ok(PacketId { from, to, number: *number })
     }
 
     /// Performs faults of which at least one must have an effect.
@@ -118,12 +118,12 @@ impl<P: Describe> Run<P> {
     fn is_so_already(&self, fault: &Fault) -> bool {
         let lane = |from, to| self.world.network().faults(from, to);
         match *fault {
-            Fault::Slow { from, to, by } => lane(from, to).extra_delay == by,
-            Fault::Lose { from, to, percent } => lane(from, to).loss == percent,
-            Fault::Double { from, to, percent } => lane(from, to).doubled == percent,
-            Fault::Narrow { from, to, bandwidth } => lane(from, to).bandwidth == bandwidth,
-            Fault::SlowDisk { node, by } => self.world.slot(node).slow_disk() == by,
-            Fault::SkewClock { node, ppm } => self.world.slot(node).clock.ppm == ppm,
+            Fault::Delay { from, to, by } => lane(from, to).extra_delay == by,
+            Fault::PacketLoss { from, to, percent } => lane(from, to).loss_percent == percent,
+            Fault::Duplication { from, to, percent } => lane(from, to).duplicate_percent == percent,
+            Fault::LimitBandwidth { from, to, bandwidth } => lane(from, to).bandwidth == bandwidth,
+            Fault::SlowDisk { node, by } => self.world.host(node).extra_sync_latency() == by,
+            Fault::SkewClock { node, ppm } => self.world.host(node).clock.ppm == ppm,
             Fault::StepClock { by_micros, .. } => by_micros == 0,
             _ => false,
         }
@@ -139,7 +139,7 @@ impl<P: Describe> Run<P> {
     fn mend_between(&mut self, sides: &[Vec<NodeId>]) -> Result<(), NoEffect> {
         let mut lanes = between(sides);
         lanes.retain(|(from, to)| self.world.network().faults(*from, *to).cut);
-        self.faults(lanes.into_iter().map(|(from, to)| Fault::Mend { from, to }))
+        self.faults(lanes.into_iter().map(|(from, to)| Fault::Heal { from, to }))
     }
 
     fn sides(&self, sides: &[Vec<Pick>]) -> Result<Vec<Vec<NodeId>>, NoEffect> {
@@ -177,18 +177,18 @@ impl<P: Describe> Run<P> {
             faults.extend(
                 self.world.roster().ids().flat_map(|to| mending(self.world.network().faults(from, to), from, to)),
             );
-            if self.world.slot(from).slow_disk() > Span::ZERO {
+            if self.world.host(from).extra_sync_latency() > Span::ZERO {
                 faults.push(Fault::SlowDisk { node: from, by: Span::ZERO });
             }
-            if self.world.slot(from).disk_fails() {
+            if self.world.host(from).is_disk_failing() {
                 faults.push(Fault::FailDisk { node: from, fails: false });
             }
         }
         if self.world.is_held() {
             faults.push(Fault::Release);
         }
-        if self.world.is_armed() {
-            faults.push(Fault::Disarm);
+        if self.world.has_failpoints() {
+            faults.push(Fault::ClearFailpoints);
         }
         self.faults(faults).map_err(|_| NoEffect(text!("there is no fault to heal")))
     }
@@ -205,7 +205,7 @@ impl<P: Describe> Run<P> {
 
     fn dispatch(&mut self, command: &Command) -> Result<(), NoEffect> {
         match command {
-            Command::Crash { node, how } => self.fault_at(node, |node| Fault::Crash { node, how: *how }),
+            Command::Crash { node, how } => self.fault_at(node, |node| Fault::Crash { node, kind: *how }),
             Command::Restart { node } => self.fault_at(node, |node| Fault::Restart { node }),
             Command::RestartWithFlags { node, flags } => {
                 self.fault_at(node, |node| Fault::RestartWithFlags { node, flags: flags.clone() })
@@ -222,7 +222,7 @@ impl<P: Describe> Run<P> {
                 self.mend_between(&sides).map_err(|_| NoEffect(text!("no link of {node} is cut")))
             }
             Command::Cut(link) => self.each_way(link, |from, to| Fault::Cut { from, to }),
-            Command::Mend(link) => self.each_way(link, |from, to| Fault::Mend { from, to }),
+            Command::Mend(link) => self.each_way(link, |from, to| Fault::Heal { from, to }),
             Command::Partition(sides) => {
                 let sides = self.sides(sides)?;
                 self.cut_between(&sides)
@@ -232,15 +232,15 @@ impl<P: Describe> Run<P> {
                 self.mend_between(&sides).map_err(|_| NoEffect(text!("no link between these nodes is cut")))
             }
             Command::Heal => self.heal(),
-            Command::Slow { link, by } => self.each_way(link, |from, to| Fault::Slow { from, to, by: *by }),
+            Command::Slow { link, by } => self.each_way(link, |from, to| Fault::Delay { from, to, by: *by }),
             Command::Lose { link, percent } => {
-                self.each_way(link, |from, to| Fault::Lose { from, to, percent: *percent })
+                self.each_way(link, |from, to| Fault::PacketLoss { from, to, percent: *percent })
             }
             Command::Double { link, percent } => {
-                self.each_way(link, |from, to| Fault::Double { from, to, percent: *percent })
+                self.each_way(link, |from, to| Fault::Duplication { from, to, percent: *percent })
             }
             Command::Narrow { link, bandwidth } => {
-                self.each_way(link, |from, to| Fault::Narrow { from, to, bandwidth: *bandwidth })
+                self.each_way(link, |from, to| Fault::LimitBandwidth { from, to, bandwidth: *bandwidth })
             }
             Command::Reset { a, b } => {
                 let (a, b) = (self.find(a)?, self.find(b)?);
@@ -249,7 +249,7 @@ impl<P: Describe> Run<P> {
             Command::Forget { a, b } => {
                 // The fault covers both directions.
                 let link = LinkPick { a: a.clone(), b: b.clone(), one_way: true };
-                self.each_way(&link, |a, b| Fault::Forget { a, b })
+                self.each_way(&link, |a, b| Fault::Blackhole { a, b })
             }
             Command::Drop(message) => {
                 let flight = self.flight(message)?;
@@ -261,21 +261,21 @@ impl<P: Describe> Run<P> {
             }
             Command::Deliver(message) => {
                 let flight = self.flight(message)?;
-                self.perform(Action::Happen(Due::Arrive(flight)))
+                self.perform(Action::Queued(QueuedEvent::Arrive(flight)))
             }
             Command::Hold(None) => self.perform(Action::Fault(Fault::Hold)),
             Command::Release(None) => self.perform(Action::Fault(Fault::Release)),
-            Command::Hold(Some(link)) => self.each_way(link, |from, to| Fault::HoldLane { from, to }),
-            Command::Release(Some(link)) => self.each_way(link, |from, to| Fault::ReleaseLane { from, to }),
+            Command::Hold(Some(link)) => self.each_way(link, |from, to| Fault::HoldLink { from, to }),
+            Command::Release(Some(link)) => self.each_way(link, |from, to| Fault::ReleaseLink { from, to }),
             Command::Fire { node, timer } => {
                 let id = self.find(node)?;
                 let timer = self.timer(id, timer)?;
-                self.perform(Action::Happen(Due::Fire { node: id, timer }))
+                self.perform(Action::Queued(QueuedEvent::Fire { node: id, timer }))
             }
             Command::Persist { node, file } => {
                 let id = self.find(node)?;
                 let file = Self::file(file)?;
-                self.perform(Action::Happen(Due::Persist { node: id, file }))
+                self.perform(Action::Queued(QueuedEvent::Persist { node: id, file }))
             }
             Command::StepClock { node, by_micros } => {
                 self.fault_at(node, |node| Fault::StepClock { node, by_micros: *by_micros })
@@ -287,12 +287,12 @@ impl<P: Describe> Run<P> {
             Command::Arm { node, pause, how, before, nth } => {
                 let interrupt = if *pause { Interrupt::Pause } else { Interrupt::Crash(*how) };
                 let before = self.effect(before).ok_or_else(|| NoEffect(unknown("message or step", before)))?;
-                self.fault_at(node, |node| Fault::Arm { node, before, nth: *nth, interrupt })
+                self.fault_at(node, |node| Fault::SetFailpoint { node, before, nth: *nth, interrupt })
             }
             Command::Input { node, text } => {
                 let node = self.find(node)?;
                 let input = Self::parse_input(text).map_err(NoEffect)?;
-                self.perform(Action::Offer { node, input })
+                self.perform(Action::Input { node, input })
             }
             Command::Workload { node, kind, every, until } => {
                 let node = self.find(node)?;
@@ -328,7 +328,7 @@ impl<P: Describe> Run<P> {
 
     /// Finds a timer that is set by its current name, or else by its released one.
     fn timer(&self, id: NodeId, name: &str) -> Result<P::Timer, NoEffect> {
-        let timers = || self.world.slot(id).timers().map(|(timer, _)| timer);
+        let timers = || self.world.host(id).timers().map(|(timer, _)| timer);
         let current = timers().find(|timer| P::timer_name(timer) == name);
         let timer = current.or_else(|| timers().find(|timer| self.released.is_timer(&P::timer_name(timer), name)));
         let node = self.world.roster().name(id);
@@ -361,7 +361,7 @@ impl<P: Describe> Run<P> {
         command.clone().nodes().into_iter().filter(|node| !is_each(node)).try_for_each(|node| self.check_pick(node))?;
         match command {
             Command::Drop(message) | Command::Duplicate(message) | Command::Deliver(message) => {
-                known("message", self.message_name(&message.name), P::MESSAGES.iter().chain(&CONTROL).copied())
+                known("message", self.message_name(&message.name), P::MESSAGES.iter().chain(&CONTROL_PACKETS).copied())
             }
             Command::Persist { file, .. } | Command::Wipe { file: Some(file), .. } => {
                 known("file", file, P::FILES.iter().copied())
@@ -427,25 +427,25 @@ fn between(sides: &[Vec<NodeId>]) -> Vec<(NodeId, NodeId)> {
     lanes
 }
 
-fn mending(faults: LaneFaults, from: NodeId, to: NodeId) -> Vec<Fault> {
+fn mending(faults: LinkFaults, from: NodeId, to: NodeId) -> Vec<Fault> {
     let mut mending = Vec::new();
     if faults.extra_delay > Span::ZERO {
-        mending.push(Fault::Slow { from, to, by: Span::ZERO });
+        mending.push(Fault::Delay { from, to, by: Span::ZERO });
     }
-    if faults.loss > 0 {
-        mending.push(Fault::Lose { from, to, percent: 0 });
+    if faults.loss_percent > 0 {
+        mending.push(Fault::PacketLoss { from, to, percent: 0 });
     }
-    if faults.doubled > 0 {
-        mending.push(Fault::Double { from, to, percent: 0 });
+    if faults.duplicate_percent > 0 {
+        mending.push(Fault::Duplication { from, to, percent: 0 });
     }
     if faults.bandwidth.is_some() {
-        mending.push(Fault::Narrow { from, to, bandwidth: None });
+        mending.push(Fault::LimitBandwidth { from, to, bandwidth: None });
     }
     if faults.held {
-        mending.push(Fault::ReleaseLane { from, to });
+        mending.push(Fault::ReleaseLink { from, to });
     }
     if faults.cut {
-        mending.push(Fault::Mend { from, to });
+        mending.push(Fault::Heal { from, to });
     }
     mending
 }

@@ -3,7 +3,7 @@
 
 use std::fmt::Write as _;
 
-use describe::{Kind, NodeId, Store, Time};
+use describe::{NodeId, NodeKind, Store, Time};
 use engine::Engine;
 use engine::system::{self, Keep, Settings, System};
 use worker_api::Problem;
@@ -99,14 +99,14 @@ pub fn is_own(key: &str) -> bool {
 
 fn clients(engine: &dyn Engine) -> impl Iterator<Item = NodeId> {
     let nodes = engine.frame().nodes;
-    nodes.into_iter().filter(|node| node.kind == Kind::Client).map(|node| node.id)
+    nodes.into_iter().filter(|node| node.kind == NodeKind::Client).map(|node| node.id)
 }
 
 /// Whoever leads, its neighbour in the ring and half of the clients; and the others.
 fn sides(engine: &dyn Engine) -> (Vec<NodeId>, Vec<NodeId>) {
     let frame = engine.frame();
     let servers: Vec<NodeId> =
-        frame.nodes.iter().filter(|node| node.kind == Kind::Server).map(|node| node.id).collect();
+        frame.nodes.iter().filter(|node| node.kind == NodeKind::Server).map(|node| node.id).collect();
     let leader = frame.readout.leader.unwrap_or(servers[0]);
     let mut apart = vec![leader];
     apart.extend(servers.iter().cycle().skip_while(|id| **id != leader).skip(1).take(servers.len().div_ceil(2) - 2));

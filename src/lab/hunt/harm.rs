@@ -2,8 +2,8 @@
 
 use engine::command::{Command, Pick};
 use engine::system::System;
-use sim::dice::Dice;
-use sim::{Crash, Span};
+use sim::rng::Rng;
+use sim::{CrashKind, Span};
 
 use super::plan::Part;
 use super::stage::Stage;
@@ -11,7 +11,7 @@ use super::stage::Stage;
 /// Commands, each with how long after the harm it is given.
 pub type Drawn = Vec<(Span, Part, Command)>;
 
-type Draw = fn(&Stage, &mut Dice) -> Drawn;
+type Draw = fn(&Stage, &mut Rng) -> Drawn;
 
 /// Kinds of harm, with their weight in a run where they exist.
 const HARMS: &[(u64, Draw)] = &[
@@ -50,7 +50,7 @@ pub fn fault_kinds(system: &dyn System) -> Vec<(u64, Draw)> {
 const SOON: Span = Span::millis(1);
 
 /// How long something stays broken: a moment, or past any time-out.
-fn a_while(dice: &mut Dice) -> Span {
+fn a_while(dice: &mut Rng) -> Span {
     dice.span(SOON, Span::seconds(16))
 }
 
@@ -59,7 +59,7 @@ fn harm(command: Command) -> Drawn {
 }
 
 /// With what mends it, as a rule.
-fn mended(command: Command, relief: impl IntoIterator<Item = Command>, dice: &mut Dice) -> Drawn {
+fn mended(command: Command, relief: impl IntoIterator<Item = Command>, dice: &mut Rng) -> Drawn {
     let mut drawn = harm(command);
     if dice.chance(85) {
         let after = a_while(dice);
@@ -68,8 +68,8 @@ fn mended(command: Command, relief: impl IntoIterator<Item = Command>, dice: &mu
     drawn
 }
 
-fn how(dice: &mut Dice) -> Crash {
-    *dice.one_of(&[Crash::Process, Crash::Power, Crash::Power, Crash::Torn])
+fn how(dice: &mut Rng) -> CrashKind {
+    *dice.choose(&[CrashKind::Process, CrashKind::PowerLoss, CrashKind::PowerLoss, CrashKind::TornWrite])
 }
 
 /// Those whom a pick may turn out to be.
@@ -85,24 +85,24 @@ fn resumes(stage: &Stage, node: &Pick) -> Vec<Command> {
     candidates(stage, node).into_iter().map(|node| Command::Resume { node }).collect()
 }
 
-fn crash(stage: &Stage, dice: &mut Dice) -> Drawn {
+fn crash(stage: &Stage, dice: &mut Rng) -> Drawn {
     let node = stage.victim(dice);
     let relief = restarts(stage, &node);
     mended(Command::Crash { node, how: how(dice) }, relief, dice)
 }
 
-fn stop(stage: &Stage, dice: &mut Dice) -> Drawn {
+fn stop(stage: &Stage, dice: &mut Rng) -> Drawn {
     let node = stage.victim(dice);
     let relief = restarts(stage, &node);
     mended(Command::Stop { node }, relief, dice)
 }
 
 /// The next of its kind, mostly.
-fn nth(dice: &mut Dice) -> u32 {
-    *dice.one_of(&[1, 1, 1, 2, 3, 4])
+fn nth(dice: &mut Rng) -> u32 {
+    *dice.choose(&[1, 1, 1, 2, 3, 4])
 }
 
-fn crash_before(stage: &Stage, dice: &mut Dice) -> Drawn {
+fn crash_before(stage: &Stage, dice: &mut Rng) -> Drawn {
     let node = stage.victim(dice);
     let relief = restarts(stage, &node);
     let before = stage.effect(dice);
@@ -110,7 +110,7 @@ fn crash_before(stage: &Stage, dice: &mut Dice) -> Drawn {
 }
 
 /// The power goes everywhere, and comes back for one after the other.
-fn all_down(stage: &Stage, dice: &mut Dice) -> Drawn {
+fn all_down(stage: &Stage, dice: &mut Rng) -> Drawn {
     let how = how(dice);
     let crashes = stage.servers.iter().map(|node| (Span::ZERO, Part::Harm, Command::Crash { node: node.clone(), how }));
     let mut drawn: Drawn = crashes.collect();
@@ -124,7 +124,7 @@ fn all_down(stage: &Stage, dice: &mut Dice) -> Drawn {
 
 /// One server after the other goes down and comes back, as when all are upgraded; the next mostly goes before the one
 /// before it is back. Whoever comes back may be struck again while it catches up, or whoever it learns from.
-fn rolling(stage: &Stage, dice: &mut Dice) -> Drawn {
+fn rolling(stage: &Stage, dice: &mut Rng) -> Drawn {
     let how = how(dice);
     let away = dice.span(Span::millis(100), Span::seconds(8));
     let mut waiting = stage.servers.clone();
@@ -148,31 +148,31 @@ fn rolling(stage: &Stage, dice: &mut Dice) -> Drawn {
     drawn
 }
 
-fn pause(stage: &Stage, dice: &mut Dice) -> Drawn {
+fn pause(stage: &Stage, dice: &mut Rng) -> Drawn {
     let node = stage.victim(dice);
     let relief = resumes(stage, &node);
     mended(Command::Pause { node }, relief, dice)
 }
 
-fn pause_before(stage: &Stage, dice: &mut Dice) -> Drawn {
+fn pause_before(stage: &Stage, dice: &mut Rng) -> Drawn {
     let node = stage.victim(dice);
     let relief = resumes(stage, &node);
     let before = stage.effect(dice);
-    mended(Command::Arm { node, pause: true, how: Crash::Process, before, nth: nth(dice) }, relief, dice)
+    mended(Command::Arm { node, pause: true, how: CrashKind::Process, before, nth: nth(dice) }, relief, dice)
 }
 
-fn cut(stage: &Stage, dice: &mut Dice) -> Drawn {
+fn cut(stage: &Stage, dice: &mut Rng) -> Drawn {
     let link = stage.link(dice);
     mended(Command::Cut(link.clone()), [Command::Mend(link)], dice)
 }
 
-fn isolate(stage: &Stage, dice: &mut Dice) -> Drawn {
+fn isolate(stage: &Stage, dice: &mut Rng) -> Drawn {
     let node = stage.victim(dice);
     let relief = candidates(stage, &node).into_iter().map(|node| Command::Rejoin { node }).collect::<Vec<_>>();
     mended(Command::Isolate { node }, relief, dice)
 }
 
-fn partition(stage: &Stage, dice: &mut Dice) -> Drawn {
+fn partition(stage: &Stage, dice: &mut Rng) -> Drawn {
     let (one, other): (Vec<Pick>, Vec<Pick>) = stage.everyone().into_iter().partition(|_| dice.chance(50));
     if one.is_empty() || other.is_empty() {
         return Drawn::new();
@@ -180,23 +180,23 @@ fn partition(stage: &Stage, dice: &mut Dice) -> Drawn {
     mended(Command::Partition(vec![one, other]), [Command::Heal], dice)
 }
 
-fn reset(stage: &Stage, dice: &mut Dice) -> Drawn {
+fn reset(stage: &Stage, dice: &mut Rng) -> Drawn {
     let link = stage.link(dice);
     harm(Command::Reset { a: link.a, b: link.b })
 }
 
-fn forget(stage: &Stage, dice: &mut Dice) -> Drawn {
+fn forget(stage: &Stage, dice: &mut Rng) -> Drawn {
     let link = stage.link(dice);
     harm(Command::Forget { a: link.a, b: link.b })
 }
 
-fn slow(stage: &Stage, dice: &mut Dice) -> Drawn {
+fn slow(stage: &Stage, dice: &mut Rng) -> Drawn {
     let link = stage.link(dice);
     let by = dice.span(SOON, Span::seconds(4));
     mended(Command::Slow { link: link.clone(), by }, [Command::Slow { link, by: Span::ZERO }], dice)
 }
 
-fn lossy(stage: &Stage, dice: &mut Dice) -> Drawn {
+fn lossy(stage: &Stage, dice: &mut Rng) -> Drawn {
     let link = stage.link(dice);
     let percent = 10 + dice.below(90) as u8;
     if dice.chance(50) {
@@ -207,42 +207,43 @@ fn lossy(stage: &Stage, dice: &mut Dice) -> Drawn {
 }
 
 /// Mended with all else: a narrow link is so for long.
-fn narrow(stage: &Stage, dice: &mut Dice) -> Drawn {
+fn narrow(stage: &Stage, dice: &mut Rng) -> Drawn {
     let link = stage.link(dice);
-    let bandwidth = dice.magnitude(500, 50_000);
+    let bandwidth = dice.log_uniform(500, 50_000);
     let as_before = Command::Narrow { link: link.clone(), bandwidth: Some(1 << 40) };
     mended(Command::Narrow { link, bandwidth: Some(bandwidth) }, [as_before], dice)
 }
 
-fn hold(stage: &Stage, dice: &mut Dice) -> Drawn {
+fn hold(stage: &Stage, dice: &mut Rng) -> Drawn {
     let link = stage.link(dice);
     mended(Command::Hold(Some(link.clone())), [Command::Release(Some(link))], dice)
 }
 
-fn slow_disk(stage: &Stage, dice: &mut Dice) -> Drawn {
+fn slow_disk(stage: &Stage, dice: &mut Rng) -> Drawn {
     let node = stage.victim(dice);
     let by = dice.span(SOON, Span::seconds(4));
     let relief = candidates(stage, &node).into_iter().map(|node| Command::SlowDisk { node, by: Span::ZERO });
     mended(Command::SlowDisk { node: node.clone(), by }, relief.collect::<Vec<_>>(), dice)
 }
 
-fn clock(stage: &Stage, dice: &mut Dice) -> Drawn {
+fn clock(stage: &Stage, dice: &mut Rng) -> Drawn {
     let node = stage.anyone(dice);
     let faster = dice.chance(50);
     if dice.chance(50) {
         let by = dice.span(SOON, Span::seconds(60)).0 as i64;
         harm(Command::StepClock { node, by_micros: if faster { by } else { -by } })
     } else {
-        let ppm = if faster { dice.magnitude(100, 2_000_000) as i32 } else { -(dice.magnitude(100, 800_000) as i32) };
+        let ppm =
+            if faster { dice.log_uniform(100, 2_000_000) as i32 } else { -(dice.log_uniform(100, 800_000) as i32) };
         mended(Command::SkewClock { node: node.clone(), ppm }, [Command::SkewClock { node, ppm: 0 }], dice)
     }
 }
 
 /// The operator's word, where the system has one.
-fn order(stage: &Stage, dice: &mut Dice) -> Drawn {
+fn order(stage: &Stage, dice: &mut Rng) -> Drawn {
     if stage.orders.is_empty() {
         return Drawn::new();
     }
-    let (node, text) = dice.one_of(&stage.orders).clone();
+    let (node, text) = dice.choose(&stage.orders).clone();
     vec![(Span::ZERO, Part::Ask, Command::Input { node, text })]
 }

@@ -17,7 +17,7 @@ mod story;
 
 use engine::command::{Command, Pick};
 use engine::system::{self, Settings, System, Systems};
-use sim::dice::Dice;
+use sim::rng::Rng;
 use sim::{Span, Time};
 use worker_api::Problem;
 use worker_api::hunting::Quarry;
@@ -57,7 +57,7 @@ impl Hunt {
 
     /// The run that a seed stands for.
     pub fn plan(&self, seed: u64) -> Plan {
-        let mut dice = Dice::new(seed);
+        let mut dice = Rng::new(seed);
         let mut settings = self.settings.clone();
         settings.seed = seed;
         options::draw(self.system, &mut settings, &self.fixed, &mut dice);
@@ -107,8 +107,8 @@ impl Hunt {
 type Timed = Vec<(Time, Part, Command)>;
 
 /// Operations and harm, in no order of importance.
-fn troubles(system: &'static dyn System, stage: &Stage, dice: &mut Dice) -> Timed {
-    let swarm = dice.bits();
+fn troubles(system: &'static dyn System, stage: &Stage, dice: &mut Rng) -> Timed {
+    let swarm = dice.next_u64();
     let kinds = harm::fault_kinds(system);
     let weights: Vec<u64> = kinds
         .iter()
@@ -116,12 +116,12 @@ fn troubles(system: &'static dyn System, stage: &Stage, dice: &mut Dice) -> Time
         .map(|(place, (weight, _))| if swarm >> place & 1 == 1 { *weight } else { 0 })
         .collect();
     let all: u64 = weights.iter().sum();
-    let beat = *dice.one_of(&[1, 5, 20, 100, 400, 1_000, 3_000]);
-    let harms = if all == 0 { 0 } else { dice.magnitude(1, 16) };
-    let asks = dice.magnitude(2, 48);
-    let kind = dice.one_of(system.workloads()).0;
+    let beat = *dice.choose(&[1, 5, 20, 100, 400, 1_000, 3_000]);
+    let harms = if all == 0 { 0 } else { dice.log_uniform(1, 16) };
+    let asks = dice.log_uniform(2, 48);
+    let kind = dice.choose(system.workloads()).0;
     let mixed = dice.chance(50);
-    let mut at = Time::ZERO + *dice.one_of(&[Span::ZERO, Span::millis(300), Span::seconds(1), Span::seconds(5)]);
+    let mut at = Time::ZERO + *dice.choose(&[Span::ZERO, Span::millis(300), Span::seconds(1), Span::seconds(5)]);
     let mut timed = Timed::new();
     let mut left = (harms, asks);
     while left.0 + left.1 > 0 {
@@ -138,7 +138,7 @@ fn troubles(system: &'static dyn System, stage: &Stage, dice: &mut Dice) -> Time
             timed.extend(drawn.into_iter().map(|(after, part, command)| (at + after, part, command)));
         } else {
             left.1 -= 1;
-            let kind = if mixed { dice.one_of(system.workloads()).0 } else { kind };
+            let kind = if mixed { dice.choose(system.workloads()).0 } else { kind };
             // What breaks for long is asked something meanwhile.
             let last = timed.iter().map(|(at, ..)| *at).max().unwrap_or(at);
             let at = if dice.chance(50) { at + Span(dice.below(last.since(at).0)) } else { at };
@@ -154,10 +154,10 @@ fn ask(
     kind: &str,
     at: Time,
     ordinal: u64,
-    dice: &mut Dice,
+    dice: &mut Rng,
 ) -> Option<(Time, Part, Command)> {
-    let (id, node) = dice.one_of(&stage.askers).clone();
-    let text = system.ask(kind, id, ordinal, dice.bits())?;
+    let (id, node) = dice.choose(&stage.askers).clone();
+    let text = system.ask(kind, id, ordinal, dice.next_u64())?;
     Some((at, Part::Ask, Command::Input { node, text }))
 }
 
@@ -169,7 +169,7 @@ fn skewed(command: &Command) -> Option<Pick> {
 }
 
 /// All is mended and restarted, and every client goes on asking.
-fn healing(system: &'static dyn System, stage: &Stage, skewed: &[Pick], end: Time, dice: &mut Dice) -> Timed {
+fn healing(system: &'static dyn System, stage: &Stage, skewed: &[Pick], end: Time, dice: &mut Rng) -> Timed {
     let at = end + Span::seconds(1);
     let mut timed = vec![(at, Part::Healing, Command::Heal)];
     for node in skewed {
@@ -181,8 +181,8 @@ fn healing(system: &'static dyn System, stage: &Stage, skewed: &[Pick], end: Tim
     }
     for turn in 1..=4 {
         for (id, node) in &stage.askers {
-            let kind = dice.one_of(system.workloads()).0;
-            let text = system.ask(kind, *id, 1_000 + turn, dice.bits());
+            let kind = dice.choose(system.workloads()).0;
+            let text = system.ask(kind, *id, 1_000 + turn, dice.next_u64());
             let command = text.map(|text| Command::Input { node: node.clone(), text });
             timed.extend(command.map(|command| (at + Span::seconds(5 * turn), Part::Ask, command)));
         }

@@ -1,8 +1,8 @@
 //! What is drawn before a run: the options of the system within their ranges, and a physics that real networks have.
 
 use engine::system::{self, System};
-use sim::dice::Dice;
-use sim::{OptionSpec, Range, Settings, Span};
+use sim::rng::Rng;
+use sim::{OptionRange, OptionSpec, Settings, Span};
 
 /// What the physics is drawn from; what is listed twice is twice as likely. What only a search of all orders needs
 /// stays as it is.
@@ -30,7 +30,7 @@ const TIGHT: u64 = 25;
 const TRIES: u32 = 16;
 
 /// Draws every option that is not in `fixed`.
-pub fn draw(system: &dyn System, settings: &mut Settings, fixed: &[String], dice: &mut Dice) {
+pub fn draw(system: &dyn System, settings: &mut Settings, fixed: &[String], dice: &mut Rng) {
     for _ in 0..TRIES {
         let mut drawn = settings.clone();
         draw_once(system, &mut drawn, fixed, dice);
@@ -41,11 +41,11 @@ pub fn draw(system: &dyn System, settings: &mut Settings, fixed: &[String], dice
     }
 }
 
-fn draw_once(system: &dyn System, settings: &mut Settings, fixed: &[String], dice: &mut Dice) {
-    let shorter = *dice.one_of(SHORTER);
+fn draw_once(system: &dyn System, settings: &mut Settings, fixed: &[String], dice: &mut Rng) {
+    let shorter = *dice.choose(SHORTER);
     let is_tight = dice.chance(TIGHT);
     let own = system.options().iter().map(|spec| (spec.name, own(spec, shorter, is_tight, dice))).collect::<Vec<_>>();
-    let physics = PHYSICS.iter().map(|(name, values)| (*name, (*dice.one_of(values)).to_owned())).collect::<Vec<_>>();
+    let physics = PHYSICS.iter().map(|(name, values)| (*name, (*dice.choose(values)).to_owned())).collect::<Vec<_>>();
     for (name, value) in own.into_iter().chain(physics) {
         if !fixed.iter().any(|other| other == name) {
             // Drawn within the range.
@@ -54,25 +54,25 @@ fn draw_once(system: &dyn System, settings: &mut Settings, fixed: &[String], dic
     }
 }
 
-fn own(spec: &OptionSpec, shorter: u64, is_tight: bool, dice: &mut Dice) -> String {
+fn own(spec: &OptionSpec, shorter: u64, is_tight: bool, dice: &mut Rng) -> String {
     let as_it_is = dice.chance(50);
     let usual: u64 = spec.default.parse().unwrap_or_default();
     match spec.range {
-        Range::Span { from, to } => {
-            let own = if as_it_is { 4 } else { *dice.one_of(&[2, 4, 8]) };
+        OptionRange::Span { from, to } => {
+            let own = if as_it_is { 4 } else { *dice.choose(&[2, 4, 8]) };
             let usual = Span::parse(spec.default).unwrap_or_default();
             Span((usual.0 * own / 4 / shorter).clamp(from.0, to.0)).to_string()
         }
-        Range::Number { from, to } if is_tight && to > COUNTED && usual > COUNTED => {
-            dice.magnitude(from, usual.min(from.max(1) * 4)).to_string()
+        OptionRange::Number { from, to } if is_tight && to > COUNTED && usual > COUNTED => {
+            dice.log_uniform(from, usual.min(from.max(1) * 4)).to_string()
         }
         _ if as_it_is => spec.default.to_owned(),
-        Range::Choice(choices) => (*dice.one_of(choices)).to_owned(),
-        Range::Number { from, to } if to <= COUNTED || usual == 0 => {
+        OptionRange::Choice(choices) => (*dice.choose(choices)).to_owned(),
+        OptionRange::Number { from, to } if to <= COUNTED || usual == 0 => {
             (from + dice.below(to.min(usual + 2) - from + 1)).to_string()
         }
         // A limit that is small as it is would be none if it were much smaller.
-        Range::Number { .. } if usual <= COUNTED => (usual - dice.below(usual / 2 + 1)).to_string(),
-        Range::Number { from, .. } => dice.magnitude(from, usual).to_string(),
+        OptionRange::Number { .. } if usual <= COUNTED => (usual - dice.below(usual / 2 + 1)).to_string(),
+        OptionRange::Number { from, .. } => dice.log_uniform(from, usual).to_string(),
     }
 }

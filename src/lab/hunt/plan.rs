@@ -74,11 +74,11 @@ impl Plan {
     /// Runs until something is violated, or all has come right. A flaw has violated what is not violated without it.
     pub fn run(&self, system: &'static dyn System) -> Tried {
         let mut tried = self.run_as_it_is(system);
-        let Some(violated) = tried.violation.as_ref().filter(|_| self.settings.flaws().next().is_some()) else {
+        let Some(violated) = tried.violation.as_ref().filter(|_| self.settings.bugs().next().is_some()) else {
             return tried;
         };
         let mut without = self.clone();
-        without.settings.clear_flaws();
+        without.settings.clear_bugs();
         let other = without.run_as_it_is(system).violation;
         if other.is_some_and(|other| other.property == violated.property) {
             tried.violation = None;

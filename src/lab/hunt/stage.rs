@@ -2,8 +2,8 @@
 
 use engine::command::{LinkPick, Pick};
 use engine::system::{Keep, System};
-use sim::dice::Dice;
-use sim::{Kind, NodeId, Settings};
+use sim::rng::Rng;
+use sim::{NodeId, NodeKind, Settings};
 use worker_api::frame::NodeFrame;
 
 pub struct Stage {
@@ -21,7 +21,7 @@ impl Stage {
     pub fn new(system: &'static dyn System, settings: &Settings) -> Stage {
         let frame = system.start(settings, Keep::default()).frame();
         let pick = |name: &String| Pick(name.clone());
-        let (clients, servers): (Vec<_>, Vec<_>) = frame.nodes.iter().partition(|node| node.kind == Kind::Client);
+        let (clients, servers): (Vec<_>, Vec<_>) = frame.nodes.iter().partition(|node| node.kind == NodeKind::Client);
         let orders = servers.iter().flat_map(|node| {
             let own = |line: &String| line.strip_prefix(&format!("{} ", node.name)).map(str::to_owned);
             node.verbs.iter().filter_map(move |verb| Some((pick(&node.name), own(&verb.line)?)))
@@ -37,9 +37,9 @@ impl Stage {
     }
 
     /// What an interrupt can stand before: what is kept or answered, or a message.
-    pub fn effect(&self, dice: &mut Dice) -> String {
+    pub fn effect(&self, dice: &mut Rng) -> String {
         let choices = if dice.chance(50) { &["write", "sync", "answer"] } else { self.messages };
-        (*dice.one_of(choices)).to_owned()
+        (*dice.choose(choices)).to_owned()
     }
 
     pub fn everyone(&self) -> Vec<Pick> {
@@ -47,21 +47,21 @@ impl Stage {
     }
 
     /// Whoever leads then, a server, or anyone.
-    pub fn victim(&self, dice: &mut Dice) -> Pick {
+    pub fn victim(&self, dice: &mut Rng) -> Pick {
         match dice.below(10) {
             0..=2 => Pick("leader".to_owned()),
-            3..=6 => dice.one_of(&self.servers).clone(),
+            3..=6 => dice.choose(&self.servers).clone(),
             _ => self.anyone(dice),
         }
     }
 
-    pub fn anyone(&self, dice: &mut Dice) -> Pick {
+    pub fn anyone(&self, dice: &mut Rng) -> Pick {
         let place = dice.below((self.servers.len() + self.clients.len()) as u64) as usize;
         self.servers.get(place).unwrap_or_else(|| &self.clients[place - self.servers.len()]).clone()
     }
 
     /// Two different nodes, in one direction or both.
-    pub fn link(&self, dice: &mut Dice) -> LinkPick {
+    pub fn link(&self, dice: &mut Rng) -> LinkPick {
         let (a, b) = (self.victim(dice), self.anyone(dice));
         let b = if a == b { self.everyone().into_iter().find(|other| *other != a).unwrap_or(b) } else { b };
         LinkPick { a, b, one_way: dice.chance(50) }

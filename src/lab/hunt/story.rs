@@ -53,7 +53,7 @@ impl Found {
         for (name, value) in settings.values().filter(|(name, value)| usual.text(name) != *value) {
             let _ = writeln!(text, "option {name} {value}");
         }
-        for flaw in settings.flaws() {
+        for flaw in settings.bugs() {
             let _ = writeln!(text, "flaw {flaw}");
         }
         text.push('\n');

@@ -2,7 +2,7 @@
 
 use engine::deed::deed;
 use engine::schedule::Entry;
-use sim::{OptionSpec, PHYSICS, Range, Time};
+use sim::{NETWORK_OPTIONS, OptionRange, OptionSpec, Time};
 use text::{Text, text};
 use worker_api::{
     BranchView, EntryView, FaultBar, FlawView, MarkKind, OptionView, RunCard, Stretch, TimelineView, View,
@@ -59,12 +59,12 @@ impl OpenRun {
             value: settings.text(spec.name).to_owned(),
             default: spec.default.to_owned(),
             choices: match spec.range {
-                Range::Choice(choices) => {
+                OptionRange::Choice(choices) => {
                     choices.iter().map(|choice| ((*choice).to_owned(), choice_label(choice))).collect()
                 }
                 _ => Vec::new(),
             },
-            range: spec.range.words(),
+            range: spec.range.description(),
             is_size: place < sizes,
         };
         RunCard {
@@ -73,7 +73,7 @@ impl OpenRun {
             scenario: self.scenario.clone(),
             caption: self.branch().caption(),
             seed: settings.seed,
-            options: system.options().iter().chain(PHYSICS).enumerate().map(option).collect(),
+            options: system.options().iter().chain(NETWORK_OPTIONS).enumerate().map(option).collect(),
             flaws: system
                 .flaws()
                 .iter()
@@ -81,7 +81,7 @@ impl OpenRun {
                     name: flaw.name.to_owned(),
                     title: flaw.title.into(),
                     violates: flaw.violates.to_owned(),
-                    on: settings.has_flaw(flaw.name),
+                    on: settings.has_bug(flaw.name),
                 })
                 .collect(),
             workloads: system.workloads().iter().map(|(name, does)| ((*name).to_owned(), (*does).into())).collect(),

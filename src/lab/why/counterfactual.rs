@@ -2,7 +2,7 @@
 
 use engine::command::{Command, LinkPick, Pick};
 use engine::words::Line;
-use sim::{Crash, Span};
+use sim::{CrashKind, Span};
 use text::{Text, text};
 use worker_api::why::{Cause, Undo};
 
@@ -44,7 +44,7 @@ fn negated(command: &Command) -> Option<Text> {
         name => Pick::looks_like_node(name).then(|| Text::data(name)),
     };
     Some(match command {
-        Command::Crash { node, how: Crash::Process } => text!("{node} had not crashed", node = name(node)?),
+        Command::Crash { node, how: CrashKind::Process } => text!("{node} had not crashed", node = name(node)?),
         Command::Crash { node, .. } => text!("{node} had not lost power", node = name(node)?),
         Command::Restart { node } => text!("{node} had not restarted", node = name(node)?),
         Command::RestartWithFlags { node, flags } => {

@@ -1,7 +1,7 @@
 //! What is asked about: something that can be found again in another run, and compared.
 
 use engine::{Claim, Engine, Promise};
-use sim::{Expectation, Kind, NodeId, Span, Time};
+use sim::{Expectation, NodeId, NodeKind, Span, Time};
 use text::{Text, text};
 use worker_api::hearing::Told;
 use worker_api::{Code, TraceLine};
@@ -149,7 +149,7 @@ fn node(engine: &dyn Engine, id: NodeId) -> Finding {
     if let Some(outage) = frame.outages.iter().find(|outage| outage.who == Some(id)) {
         return Finding::quoting(&*outage.what, outage.says.clone());
     }
-    let wait = frame.waits.iter().find(|wait| wait.who.node == Some(id)).filter(|_| node.kind == Kind::Client);
+    let wait = frame.waits.iter().find(|wait| wait.who.node == Some(id)).filter(|_| node.kind == NodeKind::Client);
     if let Some(wait) = wait {
         let would = text!("{name} would be waiting for {what}", what = wait.what);
         return Finding::new(&*wait.what, waiting_for(name, &wait.what), would);

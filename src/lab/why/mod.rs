@@ -11,7 +11,7 @@ mod suspects;
 use engine::Engine;
 use engine::play::Played;
 use engine::schedule::Schedule;
-use sim::{Kind, NodeId, Span, Time};
+use sim::{NodeId, NodeKind, Span, Time};
 use text::{Text, text};
 use worker_api::frame::{OperationFrame, Outcome, Position};
 use worker_api::why::{Answer, Cause, Lack, Outage, Proof, Question, Undo};
@@ -88,8 +88,13 @@ impl Case {
     /// What could be the cause; not that somebody asked what is asked about.
     fn suspects(&self) -> Vec<Cause> {
         let engine = self.timeline.engine();
-        let clients: Vec<String> =
-            engine.frame().nodes.into_iter().filter(|node| node.kind == Kind::Client).map(|node| node.name).collect();
+        let clients: Vec<String> = engine
+            .frame()
+            .nodes
+            .into_iter()
+            .filter(|node| node.kind == NodeKind::Client)
+            .map(|node| node.name)
+            .collect();
         let mut suspects = self.inputs.suspects(&|name| clients.iter().any(|client| client == name));
         if let Fact::Operation { client, asked, nth } = &self.fact {
             let called = told(engine, *client, asked, *nth).map(|told| told.called.time);
@@ -247,7 +252,7 @@ impl Case {
         let mut lacks = self.since(missing);
         if let (Fact::Node(id), Some(leader)) = (&self.fact, frame.readout.leader)
             && leader != *id
-            && frame.nodes.get(usize::from(id.0)).is_some_and(|node| node.kind == Kind::Server)
+            && frame.nodes.get(usize::from(id.0)).is_some_and(|node| node.kind == NodeKind::Server)
         {
             let bars = engine.record().leaders;
             let since = bars.iter().rfind(|bar| bar.node == leader && !bar.believed).map_or(Time::ZERO, |bar| bar.from);

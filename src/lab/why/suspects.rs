@@ -5,7 +5,7 @@ use engine::command::Command;
 use engine::deed::deed;
 use engine::schedule::Schedule;
 use engine::system::{self, Keep, System};
-use sim::{PHYSICS, Settings, Span};
+use sim::{NETWORK_OPTIONS, Settings, Span};
 use text::{Text, text};
 use worker_api::frame::Position;
 use worker_api::why::{Cause, Kind, Undo};
@@ -36,7 +36,7 @@ impl Inputs {
 
     /// What a person would name rather comes first, and of that the newest. `is_client` says who asks for itself.
     pub fn suspects(&self, is_client: &dyn Fn(&str) -> bool) -> Vec<Cause> {
-        let flaws = self.system.flaws().iter().filter(|flaw| self.settings.has_flaw(flaw.name)).map(|flaw| Cause {
+        let flaws = self.system.flaws().iter().filter(|flaw| self.settings.has_bug(flaw.name)).map(|flaw| Cause {
             words: flaw.title.into(),
             line: format!("flaw {}", flaw.name),
             kind: Kind::Mistake,
@@ -45,7 +45,7 @@ impl Inputs {
         });
         // How many there are of each is the cluster, and no cause.
         let own = self.system.options().iter().skip(system::sizes(self.system));
-        let options = own.chain(PHYSICS).filter(|spec| self.settings.text(spec.name) != spec.default);
+        let options = own.chain(NETWORK_OPTIONS).filter(|spec| self.settings.text(spec.name) != spec.default);
         let options = options.map(|spec| Cause {
             words: text!(
                 "`{name}` is set to {value}",

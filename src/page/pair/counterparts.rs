@@ -1,6 +1,6 @@
 //! Who is in another run what a node is in this one: whoever leads for whoever leads, and the others of a kind by their order.
 
-use describe::Kind;
+use describe::NodeKind;
 use itertools::Itertools;
 use worker_api::frame::{Frame, Health, Lane};
 
@@ -21,7 +21,7 @@ pub fn is_calm(frame: &Frame) -> bool {
 
 impl Counterparts {
     pub fn of(frames: [&Frame; 2]) -> Counterparts {
-        let ordered = |frame: &Frame, kind: Kind| -> Vec<String> {
+        let ordered = |frame: &Frame, kind: NodeKind| -> Vec<String> {
             let leader = frame.readout.leader;
             let nodes = frame.nodes.iter().filter(|node| node.kind == kind);
             let nodes = nodes.sorted_by_key(|node| Some(node.id) != leader).collect_vec();
@@ -29,7 +29,7 @@ impl Counterparts {
         };
         let of_kind = |kind| ordered(frames[0], kind).into_iter().zip(ordered(frames[1], kind));
         Counterparts {
-            twins: Kind::ALL.into_iter().flat_map(of_kind).map(|(left, right)| [left, right]).collect(),
+            twins: NodeKind::ALL.into_iter().flat_map(of_kind).map(|(left, right)| [left, right]).collect(),
             names: frames.map(|frame| frame.nodes.iter().map(|node| node.name.clone()).collect()),
         }
     }

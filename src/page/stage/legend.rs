@@ -1,6 +1,6 @@
 //! What the signs now on stage mean. While the run plays, what comes and goes stays for some seconds, so that nothing flickers.
 
-use describe::{Admission, Certainty, Flow, Kind, Petal, Shape, Standing, Stream, Vote};
+use describe::{Admission, Certainty, Flow, NodeKind, Petal, Shape, Standing, Stream, Vote};
 use litemap::LiteMap;
 use worker_api::frame::{Frame, Health, NodeFrame, Outcome};
 use yew::{Html, Properties, component, html, use_mut_ref};
@@ -184,8 +184,8 @@ fn is_on_stage(frame: &Frame, line: Line) -> bool {
 /// Someone has, believes in or is offered what has a token.
 fn has_key(frame: &Frame, certainty: Certainty) -> bool {
     // Among instances only clients show their keys.
-    let is_service = frame.nodes.iter().any(|node| node.kind == Kind::Instance);
-    let shown = |node: &&NodeFrame| !is_service || node.kind == Kind::Client;
+    let is_service = frame.nodes.iter().any(|node| node.kind == NodeKind::Instance);
+    let shown = |node: &&NodeFrame| !is_service || node.kind == NodeKind::Client;
     let views = || frame.nodes.iter().filter(shown).map(|node| &node.view);
     let beliefs = views().flat_map(|view| &view.beliefs).map(|belief| belief.certainty);
     let holders = views().flat_map(|view| &view.queues).flat_map(|queue| &queue.holders);

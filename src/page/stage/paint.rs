@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use describe::{Kind, NodeId, Shape, Territory};
+use describe::{NodeId, NodeKind, Shape, Territory};
 use itertools::Itertools;
 use web_sys::HtmlCanvasElement;
 use worker_api::frame::{Flight, Frame, Health, LinkFrame, NodeFrame};
@@ -90,7 +90,7 @@ pub struct Painter {
     palette: Palette,
     layout: Layout,
     /// What the layout was made for.
-    kinds: Vec<Kind>,
+    kinds: Vec<NodeKind>,
     /// Who have opinions of each other.
     members: u16,
     arrangement: Arrangement,
@@ -192,7 +192,7 @@ impl Painter {
 
     /// Draws, and says whether something still settles and wants another frame.
     pub fn paint(&mut self, frame: &Frame, look: &Look, milliseconds: f64) -> bool {
-        let kinds: Vec<Kind> = frame.nodes.iter().map(|node| node.kind).collect();
+        let kinds: Vec<NodeKind> = frame.nodes.iter().map(|node| node.kind).collect();
         let members = frame.opinions.members;
         if kinds != self.kinds
             || members != self.members
@@ -264,7 +264,7 @@ impl Picture<'_> {
     fn sides<'a>(&'a self, territories: &'a [Territory]) -> Vec<(&'a Territory, Vec<&'a Place>)> {
         let mut sides: Vec<(&Territory, Vec<&Place>)> = territories.iter().map(|side| (side, Vec::new())).collect();
         for (node, place) in
-            self.frame.nodes.iter().zip(&self.layout.places).filter(|(_, place)| place.kind == Kind::Client)
+            self.frame.nodes.iter().zip(&self.layout.places).filter(|(_, place)| place.kind == NodeKind::Client)
         {
             let own = territory::side_of(territories, &self.frame.links, node.id);
             for (_, clients) in sides.iter_mut().filter(|(side, _)| own.is_some_and(|own| std::ptr::eq(own, *side))) {
@@ -327,8 +327,8 @@ impl Picture<'_> {
         for (node, place) in frame.nodes.iter().zip(&layout.places) {
             let selected = look.selection.is_some_and(|selection| selection.has_node(node.id));
             let node_look = NodeLook { selected, accused: accused.contains(&node.id) };
-            let is_agent = node.kind == Kind::Client && node.id.0 < frame.opinions.members;
-            if crowd && (is_agent || node.kind != Kind::Client) {
+            let is_agent = node.kind == NodeKind::Client && node.id.0 < frame.opinions.members;
+            if crowd && (is_agent || node.kind != NodeKind::Client) {
                 draw_dot(brush, place, node, &node_look);
             } else {
                 draw_node(brush, layout, place, node, now, &node_look);
@@ -355,7 +355,7 @@ impl Picture<'_> {
         if let Some(strip) = &node.view.strip {
             draw_strip(brush, layout, place, strip);
         }
-        if node.kind == Kind::Client {
+        if node.kind == NodeKind::Client {
             draw_standing(brush, layout, place, node, frame);
         }
     }
@@ -364,7 +364,7 @@ impl Picture<'_> {
     fn ownership(&self, place: &Place, node: &NodeFrame) -> Vec<Area> {
         let Picture { layout, frame, .. } = *self;
         let mut areas = holdings(layout, place, node);
-        if node.kind == Kind::Client {
+        if node.kind == NodeKind::Client {
             areas.extend(standing_areas(layout, place, node, frame));
         }
         areas
@@ -441,7 +441,7 @@ impl Picture<'_> {
         let is_inside = |id: NodeId| frame.territories.iter().any(|side| side.members.contains(&id));
         let wish = |((block, place), id): ((&Option<Block>, &Place), NodeId)| {
             // Words about a side's servers stand outside of its outline; a client's own keeps close to it.
-            let out = if place.kind != Kind::Client && is_inside(id) { far } else { 0.0 };
+            let out = if place.kind != NodeKind::Client && is_inside(id) { far } else { 0.0 };
             let clear = |half: f64| half + near + (out - half - near).max(0.0) * split;
             let reach = point(clear(place.half.x), clear(place.half.y));
             // Words that grow a little do not move.
@@ -458,10 +458,10 @@ impl Picture<'_> {
         let rim = 9.0 * layout.scale().max(0.7);
         for (node, place) in frame.nodes.iter().zip(&layout.places) {
             areas.push(match place.kind {
-                Kind::Client if frame.territories.len() > 1 && layout.pattern != Pattern::Columns => {
+                NodeKind::Client if frame.territories.len() > 1 && layout.pattern != Pattern::Columns => {
                     layout.client_area(place).joined(&territory::tag_area(place))
                 }
-                Kind::Client => layout.client_area(place),
+                NodeKind::Client => layout.client_area(place),
                 _ => Area::around(place.at, place.half.x + rim, place.half.y + rim),
             });
             areas.extend(inbox_area(layout, place, node));
@@ -471,7 +471,7 @@ impl Picture<'_> {
             let fan = Fan::of(layout, frame, selection, USUAL_ROWS, PITCH);
             areas.extend(fan.iter().flat_map(Fan::areas));
         }
-        let is_instance = |id: NodeId| layout.place(id).is_some_and(|place| place.kind == Kind::Instance);
+        let is_instance = |id: NodeId| layout.place(id).is_some_and(|place| place.kind == NodeKind::Instance);
         let drawn =
             frame.links.iter().filter(|link| is_drawn(frame, link) && !is_instance(link.a) && !is_instance(link.b));
         let mut lines: Vec<Segment> = drawn.filter_map(|link| layout.lane(link.a, link.b)).collect();

@@ -189,7 +189,7 @@ fn anchor(area: &Area, align: Align) -> Point {
 
 #[cfg(test)]
 mod tests {
-    use describe::Kind;
+    use describe::NodeKind;
 
     use super::*;
     use crate::stage::place::layout::Screen;
@@ -217,7 +217,7 @@ mod tests {
 
     #[test]
     fn nodes_glide_after_a_resize_and_only_then() {
-        let kinds = [Kind::Server; 3];
+        let kinds = [NodeKind::Server; 3];
         let (small, large) =
             (Layout::new(Screen::Desk, &kinds, 700.0, 500.0), Layout::new(Screen::Desk, &kinds, 1040.0, 620.0));
         let mut settling = Settling::default();

@@ -1,6 +1,6 @@
 //! Options, seeded bugs and milestones.
 
-use sim::{Flaw, Milestone, OptionSpec, Settings, Span};
+use sim::{Milestone, OptionSpec, SeededBug, Settings, Span};
 
 /// The timeout of a sync or a snapshot request, and the delay before a failed sync is retried.
 pub const SYNC_TIMEOUT: Span = Span::seconds(3);
@@ -25,20 +25,20 @@ pub const OPTIONS: [OptionSpec; 5] = [
     OptionSpec::span("report", "2s", "Member report interval: each report goes to the next peer in turn"),
 ];
 
-pub const FLAWS: [Flaw; 3] = [
-    Flaw {
+pub const FLAWS: [SeededBug; 3] = [
+    SeededBug {
         name: "snapshot_over_own",
         title: "Loading a snapshot overwrites the server's own clients (Nacos #15857)",
         violates: "only_its_server_changes_a_client",
         scenario: "whole_cluster_restarts",
     },
-    Flaw {
+    SeededBug {
         name: "no_verify",
         title: "Servers never verify client revisions",
         violates: "servers_agree_on_clients",
         scenario: "never_compared",
     },
-    Flaw {
+    SeededBug {
         name: "no_expiry",
         title: "A replicated client that no server verifies never expires",
         violates: "the_gone_are_forgotten",
@@ -86,9 +86,9 @@ impl Config {
             expiry: settings.span("client_expiry"),
             report: settings.span("report"),
             flaws: Flaws {
-                snapshot_over_own: settings.has_flaw("snapshot_over_own"),
-                no_verify: settings.has_flaw("no_verify"),
-                no_expiry: settings.has_flaw("no_expiry"),
+                snapshot_over_own: settings.has_bug("snapshot_over_own"),
+                no_verify: settings.has_bug("no_verify"),
+                no_expiry: settings.has_bug("no_expiry"),
             },
         }
     }

@@ -1,6 +1,6 @@
 //! Ghost state: whether a client's data was changed by anyone but the client.
 
-use sim::{Judgements, What, Witness};
+use sim::{Observation, PropertyChecks, TraceEvent};
 use text::text;
 
 use super::{DistroSystem, Output};
@@ -13,18 +13,18 @@ pub enum Invariant {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Ghost {
-    pub judgements: Judgements,
+    pub judgements: PropertyChecks,
 }
 
 impl Ghost {
-    pub fn witness<P: DistroSystem>(&mut self, seen: &Witness<'_, P>) {
-        let What::Output { output } = seen.what else { return };
+    pub fn witness<P: DistroSystem>(&mut self, seen: &Observation<'_, P>) {
+        let TraceEvent::Output { output } = seen.event else { return };
         let holds = match P::as_output(output) {
             Some(Output::Published(_)) => true,
             Some(Output::Overwritten(_)) => false,
             Some(Output::Changed(_)) | None => return,
         };
-        self.judgements.judge(Invariant::Writer as u8, holds, &[seen.node], || {
+        self.judgements.check(Invariant::Writer as u8, holds, &[seen.node], || {
             text!("overwrote the data of its own client with a replica from another server")
         });
     }

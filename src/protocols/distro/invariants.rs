@@ -1,6 +1,6 @@
 //! Distro's properties, for any system that embeds it.
 
-use sim::{Claim, Expectation, Verdict, World};
+use sim::{Expectation, Property, PropertyResult, World};
 use text::text;
 
 use super::ghost::Invariant;
@@ -8,23 +8,23 @@ use super::{DistroSystem, Id, Replica, replicas};
 
 pub const COUNT: usize = 3;
 
-pub const fn claims<P: DistroSystem>() -> [Claim<P>; COUNT] {
+pub const fn claims<P: DistroSystem>() -> [Property<P>; COUNT] {
     [
-        Claim {
+        Property {
             name: "servers_agree_on_clients",
-            says: "After faults heal, every server has the same data for a client as its responsible server",
+            description: "After faults heal, every server has the same data for a client as its responsible server",
             expectation: Expectation::Eventually,
             check: servers_agree_on_clients,
         },
-        Claim {
+        Property {
             name: "only_its_server_changes_a_client",
-            says: "A client's data is changed only by its responsible server, at the client's request",
+            description: "A client's data is changed only by its responsible server, at the client's request",
             expectation: Expectation::Always,
-            check: |world| P::ghost(world.ghost()).judgements.verdict(Invariant::Writer as u8, world.roster()),
+            check: |world| P::ghost(world.ghost()).judgements.result(Invariant::Writer as u8, world.roster()),
         },
-        Claim {
+        Property {
             name: "the_gone_are_forgotten",
-            says: "After faults heal, no server keeps a client that has no responsible server",
+            description: "After faults heal, no server keeps a client that has no responsible server",
             expectation: Expectation::Eventually,
             check: the_gone_are_forgotten,
         },
@@ -35,32 +35,32 @@ fn responsible_server<P: DistroSystem>(world: &World<P>, id: Id) -> Option<&Repl
     replicas(world).find(|server| server.is_responsible(id))
 }
 
-fn servers_agree_on_clients<P: DistroSystem>(world: &World<P>) -> Verdict {
-    let mut verdict = Verdict::Vacuous;
+fn servers_agree_on_clients<P: DistroSystem>(world: &World<P>) -> PropertyResult {
+    let mut verdict = PropertyResult::Vacuous;
     for server in replicas(world) {
         let published = server.clients.iter().filter(|(_, client)| client.has_published());
         for (id, client) in published.filter(|(id, _)| server.is_responsible(**id)) {
-            verdict = Verdict::Holds;
+            verdict = PropertyResult::Holds;
             let has = |other: &&Replica<P::Datum>| other.clients.get(id).is_none_or(|copy| copy.data != client.data);
             if let Some(other) = replicas(world).find(has) {
                 let (name, client) = (world.roster().name(other.me), world.roster().name(id.client));
                 let says = text!("{name} has stale or missing data for client {client}");
-                return Verdict::Violated { says, nodes: vec![other.me] };
+                return PropertyResult::Violated { message: says, nodes: vec![other.me] };
             }
         }
     }
     verdict
 }
 
-fn the_gone_are_forgotten<P: DistroSystem>(world: &World<P>) -> Verdict {
-    let mut verdict = Verdict::Vacuous;
+fn the_gone_are_forgotten<P: DistroSystem>(world: &World<P>) -> PropertyResult {
+    let mut verdict = PropertyResult::Vacuous;
     for server in replicas(world) {
         for id in server.clients.keys() {
-            verdict = Verdict::Holds;
+            verdict = PropertyResult::Holds;
             if responsible_server(world, *id).is_none() {
                 let (name, client) = (world.roster().name(server.me), world.roster().name(id.client));
                 let says = text!("{name} still keeps an old connection of client {client}");
-                return Verdict::Violated { says, nodes: vec![server.me] };
+                return PropertyResult::Violated { message: says, nodes: vec![server.me] };
             }
         }
     }

@@ -27,8 +27,8 @@ mod tests;
 use std::fmt;
 use std::marker::PhantomData;
 
-use sim::protocol::Value;
-use sim::{Context, Kinds, NodeId, Protocol, Route, World};
+use sim::protocol::StateValue;
+use sim::{Context, NodeId, Protocol, ProtocolTypes, Route, World};
 
 pub use config::Config;
 pub use ghost::Ghost;
@@ -42,8 +42,8 @@ pub struct Distro<D>(PhantomData<D>);
 pub type Ctx<'a, D> = Context<'a, Distro<D>>;
 
 /// The data that a client publishes.
-pub trait Datum: Value + Default + text::Inspect {}
-impl<D: Value + Default + text::Inspect> Datum for D {}
+pub trait Datum: StateValue + Default + text::Inspect {}
+impl<D: StateValue + Default + text::Inspect> Datum for D {}
 
 /// A client id: one connection of a client, or one incarnation of a client without a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, text::Inspect)]
@@ -99,18 +99,18 @@ pub enum Output {
     Published(Id),
 }
 
-impl<D: Datum> Kinds for Distro<D> {
+impl<D: Datum> ProtocolTypes for Distro<D> {
     type Message = Message<D>;
     type Timer = Timer;
     type Record = Nothing;
     type Input = Nothing;
     type Output = Output;
     type Operation = Nothing;
-    type Answer = Nothing;
+    type Response = Nothing;
 
     const MESSAGES: &'static [&'static str] = &message::MESSAGES;
 
-    fn kind(message: &Message<D>) -> u8 {
+    fn message_kind(message: &Message<D>) -> u8 {
         message.kind()
     }
 
@@ -123,7 +123,7 @@ impl<D: Datum> Kinds for Distro<D> {
         message.size()
     }
 
-    fn routine(message: &Message<D>) -> bool {
+    fn is_routine(message: &Message<D>) -> bool {
         message.is_routine()
     }
 

@@ -3,7 +3,7 @@
 use std::hash::{Hash, Hasher};
 
 use litemap::LiteMap;
-use sim::fingerprint::Stable;
+use sim::fingerprint::StableHasher;
 use sim::{Event, NodeId, Time};
 
 use super::config::{self, CLEAN_INTERVAL, UNHEALTHY_REPORT_INTERVAL};
@@ -286,7 +286,7 @@ impl<D: Datum> Replica<D> {
 }
 
 fn digest<D: Hash>(data: &D) -> u64 {
-    let mut hasher = Stable::default();
+    let mut hasher = StableHasher::default();
     data.hash(&mut hasher);
     hasher.finish()
 }

@@ -4,7 +4,7 @@
 
 use std::collections::VecDeque;
 
-use sim::{Event, Loss, NodeId, Span, Time};
+use sim::{DisconnectReason, Event, NodeId, Span, Time};
 use text::Text;
 
 use super::delivery::Delivery;
@@ -90,7 +90,7 @@ impl Broker {
             Event::Message { body: Message::Heartbeat, .. } => {}
             Event::Message { .. } => ctx.expect(false, "the broker received a message meant for another role"),
             Event::Durable { upto, .. } => self.on_durable(upto, ctx),
-            Event::Lost { peer, why, .. } => self.on_lost(peer, why, ctx),
+            Event::Disconnected { peer, reason: why, .. } => self.on_lost(peer, why, ctx),
             Event::Timer(Timer::Heartbeat) => self.on_heartbeats_missed(ctx),
             Event::Timer(Timer::Silence) => self.on_silence(ctx),
             Event::Timer(Timer::Acknowledgement) => self.on_unacknowledged(ctx),
@@ -186,14 +186,14 @@ impl Broker {
 
     /// A process that ends closes its connections. Anything else the broker learns from silence alone: TCP itself would take a
     /// quarter of an hour.
-    fn on_lost(&mut self, peer: NodeId, why: Loss, ctx: &mut Ctx<'_>) {
+    fn on_lost(&mut self, peer: NodeId, why: DisconnectReason, ctx: &mut Ctx<'_>) {
         let Some(Consumer { heard, unacked, .. }) = self.consumer.take_if(|consumer| consumer.node == peer) else {
             return;
         };
         self.forget_consumer(ctx);
         let count = unacked.len() as u64;
         let unacked = unacked.into_iter().map(|(number, _)| number).collect();
-        if why == Loss::Closed {
+        if why == DisconnectReason::Closed {
             ctx.note(
                 "{0} lost its consumer {1} (unacknowledged messages: {2})",
                 [ctx.me().into(), peer.into(), count.into()],
@@ -204,7 +204,7 @@ impl Broker {
             return;
         }
         let silent = Silent { until: heard + self.limits.heartbeat, unacked };
-        if why == Loss::Reset {
+        if why == DisconnectReason::Reset {
             self.reset = Some(silent);
         } else {
             self.await_silence(silent, ctx);

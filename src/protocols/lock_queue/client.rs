@@ -81,10 +81,10 @@ impl Client {
             }
             Event::Message { body: Message::PublishAck { request, kind }, .. } => self.on_stored(request, kind, ctx),
             Event::Message { body: Message::Written { id, token }, .. } if id.incarnation == self.life => {
-                self.end_write(id.number, Completion::Done(Answer::Written(token)), ctx);
+                self.end_write(id.number, Completion::Ok(Answer::Written(token)), ctx);
             }
             Event::Message { body: Message::Refused { id, .. }, .. } if id.incarnation == self.life => {
-                self.end_write(id.number, Completion::Refused("stale fencing token"), ctx);
+                self.end_write(id.number, Completion::Failed("stale fencing token"), ctx);
             }
             Event::Message { body: Message::Written { .. } | Message::Refused { .. }, .. } => {
                 ctx.note("{0} ignores the response to a write from before its restart", [self.me.into()]);
@@ -92,7 +92,7 @@ impl Client {
             Event::Message { .. } => ctx.expect(false, "a client received a message meant for another role"),
             Event::Durable { .. } => self.on_ready(ctx),
             Event::Timer(timer) => self.on_timer(timer, ctx),
-            Event::Connected { .. } | Event::Lost { .. } => {}
+            Event::Connected { .. } | Event::Disconnected { .. } => {}
         }
     }
 
@@ -133,7 +133,9 @@ impl Client {
             Timer::Belief(resource) => self.on_belief_over(resource, ctx),
             Timer::Patience(resource) => self.on_patience_over(&resource, ctx),
             Timer::Work(resource) => self.on_write(resource, Word::from("done"), true, ctx),
-            Timer::Write(number) => self.end_write(number, Completion::Unknown("no response from the resource"), ctx),
+            Timer::Write(number) => {
+                self.end_write(number, Completion::Indeterminate("no response from the resource"), ctx)
+            }
             _ => {}
         }
     }
@@ -258,16 +260,16 @@ impl Client {
                 self.give_up(resource, ctx);
             }
             (News::Released { .. }, Stage::Releasing { operation, .. }) => {
-                ctx.complete(*operation, Completion::Done(Answer::Released));
+                ctx.complete(*operation, Completion::Ok(Answer::Released));
                 self.finish(resource, ctx);
             }
             (News::NotHolder { .. } | News::Lost { .. }, Stage::Releasing { operation, .. }) => {
-                ctx.complete(*operation, Completion::Refused("no longer the lock holder"));
+                ctx.complete(*operation, Completion::Failed("no longer the lock holder"));
                 self.finish(resource, ctx);
             }
             (News::TimedOut | News::Cancelled | News::Lost { .. }, Stage::Cancelling) => self.finish(resource, ctx),
             (News::TimedOut, Stage::Asking { operation } | Stage::Waiting { operation, .. }) => {
-                ctx.complete(*operation, Completion::Refused("timed out"));
+                ctx.complete(*operation, Completion::Failed("timed out"));
                 self.finish(resource, ctx);
             }
             (News::Lost { .. }, Stage::Asking { operation } | Stage::Waiting { operation, .. }) => {
@@ -309,7 +311,7 @@ impl Client {
             ctx.set_timer(Timer::Renew(resource.clone()), Span(lease.0 / 3));
         }
         self.order(resource, ctx);
-        ctx.complete(operation, Completion::Done(Answer::Granted(token)));
+        ctx.complete(operation, Completion::Ok(Answer::Granted(token)));
         if let Some(work) = work {
             ctx.set_timer(Timer::Work(resource.clone()), work);
         }
@@ -384,13 +386,13 @@ impl Client {
             ctx.note("{0} is not waiting for lock \"{1}\"", [self.me.into(), Text::verbatim(resource).into()]);
             return;
         };
-        ctx.complete(operation, Completion::Refused("cancelled"));
+        ctx.complete(operation, Completion::Failed("cancelled"));
         self.enter(resource, Stage::Cancelling, ctx);
     }
 
     fn on_patience_over(&mut self, resource: &Word, ctx: &mut Ctx<'_>) {
         let Some(operation) = self.acquisitions.get(resource).and_then(Acquisition::asks) else { return };
-        ctx.complete(operation, Completion::Refused("no response from the lock server; request cancelled"));
+        ctx.complete(operation, Completion::Failed("no response from the lock server; request cancelled"));
         self.enter(resource, Stage::Cancelling, ctx);
     }
 
@@ -433,7 +435,7 @@ impl Client {
         let held = held.and_then(|acquisition| Some((acquisition.believes(now)?, acquisition.overdue(now))));
         let operation = ctx.invoke(Operation::Write(resource.clone(), value.clone()));
         let Some((token, overdue)) = held else {
-            ctx.complete(operation, Completion::Refused("lock not held"));
+            ctx.complete(operation, Completion::Failed("lock not held"));
             return;
         };
         if overdue > Span::ZERO {

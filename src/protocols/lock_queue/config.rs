@@ -1,122 +1,127 @@
 //! What can be chosen before a run: options, flaws, and the milestones that scripts wait for.
 
 use machines::lock_table::Rules;
-use sim::joined;
-use sim::{Flaw, Milestone, NodeId, OptionSpec, Range, Settings, Span};
+use sim::concat;
+use sim::{Milestone, NodeId, OptionRange, OptionSpec, SeededBug, Settings, Span};
 
 use super::delivery::{self, Delivery};
 
 /// What concerns locks, whoever keeps them.
 pub const LOCKS: &[OptionSpec] = &[
-    OptionSpec { name: "clients", title: "Number of clients", default: "3", range: Range::Number { from: 2, to: 12 } },
+    OptionSpec {
+        name: "clients",
+        title: "Number of clients",
+        default: "3",
+        range: OptionRange::Number { from: 2, to: 12 },
+    },
     OptionSpec {
         name: "resources",
         title: "Number of resources: printer, scanner, ledger, orders",
         default: "1",
-        range: Range::Number { from: 1, to: 4 },
+        range: OptionRange::Number { from: 1, to: 4 },
     },
     OptionSpec {
         name: "wait",
         title: "Default lock wait timeout",
         default: "30s",
-        range: Range::Span { from: Span::millis(1), to: Span::seconds(3_600) },
+        range: OptionRange::Span { from: Span::millis(1), to: Span::seconds(3_600) },
     },
     OptionSpec {
         name: "lease",
         title: "Default lease duration",
         default: "10s",
-        range: Range::Span { from: Span::millis(10), to: Span::seconds(3_600) },
+        range: OptionRange::Span { from: Span::millis(10), to: Span::seconds(3_600) },
     },
     OptionSpec {
         name: "margin",
         title: "Safety margin: a client treats its lease as expired this much earlier",
         default: "500ms",
-        range: Range::Span { from: Span::ZERO, to: Span::seconds(60) },
+        range: OptionRange::Span { from: Span::ZERO, to: Span::seconds(60) },
     },
     OptionSpec {
         name: "renewal",
         title: "Lease renewal: holders renew every third of the lease duration",
         default: "on",
-        range: Range::Choice(&["on", "off"]),
+        range: OptionRange::Choice(&["on", "off"]),
     },
     OptionSpec {
         name: "grant_timeout",
         title: "Grant timeout: an unacknowledged offer then goes to the next waiter",
         default: "3s",
-        range: Range::Span { from: Span::millis(1), to: Span::seconds(600) },
+        range: OptionRange::Span { from: Span::millis(1), to: Span::seconds(600) },
     },
     OptionSpec {
         name: "retry",
         title: "Client retry interval",
         default: "1s",
-        range: Range::Span { from: Span::millis(1), to: Span::seconds(600) },
+        range: OptionRange::Span { from: Span::millis(1), to: Span::seconds(600) },
     },
     OptionSpec {
         name: "write_timeout",
         title: "Timeout for a write to the resource",
         default: "2s",
-        range: Range::Span { from: Span::millis(1), to: Span::seconds(600) },
+        range: OptionRange::Span { from: Span::millis(1), to: Span::seconds(600) },
     },
     OptionSpec {
         name: "notify",
         title: "On release, grant the lock to the next waiter, or wake all waiters to retry (thundering herd)",
         default: "next",
-        range: Range::Choice(&["next", "all"]),
+        range: OptionRange::Choice(&["next", "all"]),
     },
 ];
 
-pub const OPTIONS: [OptionSpec; LOCKS.len() + delivery::OPTIONS.len()] = joined(LOCKS, delivery::OPTIONS);
+pub const OPTIONS: [OptionSpec; LOCKS.len() + delivery::OPTIONS.len()] = concat(LOCKS, delivery::OPTIONS);
 
-pub const FLAWS: &[Flaw] = &[
-    Flaw {
+pub const FLAWS: &[SeededBug] = &[
+    SeededBug {
         name: "no_fencing",
         title: "The resource does not check fencing tokens",
         violates: "accepted_tokens_never_decrease",
         scenario: "paused_holder_no_fencing",
     },
-    Flaw {
+    SeededBug {
         name: "volatile_tokens",
         title: "The fencing token counter is not persisted and resets on restart",
         violates: "tokens_only_grow",
         scenario: "volatile_tokens",
     },
-    Flaw {
+    SeededBug {
         name: "release_unchecked",
         title: "Release does not check the lock's owner",
         violates: "stale_releases_change_nothing",
         scenario: "late_release_unchecked",
     },
-    Flaw {
+    SeededBug {
         name: "grant_unacknowledged",
         title: "Offers never time out, so a dead client at the head of the queue blocks all waiters",
         violates: "offers_are_passed_on",
         scenario: "dead_head_blocks_all",
     },
-    Flaw {
+    SeededBug {
         name: "no_deduplication",
         title: "Duplicate requests are not detected",
         violates: "a_request_is_served_once",
         scenario: "request_queued_twice",
     },
-    Flaw {
+    SeededBug {
         name: "timed_out_is_granted",
         title: "A request that timed out stays in the wait queue",
         violates: "timed_out_is_never_granted",
         scenario: "timed_out_is_granted",
     },
-    Flaw {
+    SeededBug {
         name: "redelivery_is_the_lock",
         title: "A redelivered request is treated as proof that the holder has died",
         violates: "one_grant_at_a_time",
         scenario: "redelivery_is_the_lock",
     },
-    Flaw {
+    SeededBug {
         name: "wall_clock_leases",
         title: "Leases expire by the wall clock, which can jump",
         violates: "leases_last_their_term",
         scenario: "wall_clock_stepped",
     },
-    Flaw {
+    SeededBug {
         name: "lease_ignored",
         title: "A client keeps working without checking whether its lease has expired",
         violates: "nobody_writes_past_its_lease",
@@ -228,17 +233,17 @@ impl Config {
             first_resource: settings.number("clients") as u16 + 2,
             rules: Rules {
                 wakes_all: settings.is("notify", "all"),
-                forgets_requests: settings.has_flaw("no_deduplication"),
-                trusts_releases: settings.has_flaw("release_unchecked"),
-                keeps_timed_out: settings.has_flaw("timed_out_is_granted"),
+                forgets_requests: settings.has_bug("no_deduplication"),
+                trusts_releases: settings.has_bug("release_unchecked"),
+                keeps_timed_out: settings.has_bug("timed_out_is_granted"),
             },
             flaws: Flaws {
-                no_fencing: settings.has_flaw("no_fencing"),
-                volatile_tokens: settings.has_flaw("volatile_tokens"),
-                grant_unacknowledged: settings.has_flaw("grant_unacknowledged"),
-                redelivery_is_the_lock: settings.has_flaw("redelivery_is_the_lock"),
-                wall_clock_leases: settings.has_flaw("wall_clock_leases"),
-                lease_ignored: settings.has_flaw("lease_ignored"),
+                no_fencing: settings.has_bug("no_fencing"),
+                volatile_tokens: settings.has_bug("volatile_tokens"),
+                grant_unacknowledged: settings.has_bug("grant_unacknowledged"),
+                redelivery_is_the_lock: settings.has_bug("redelivery_is_the_lock"),
+                wall_clock_leases: settings.has_bug("wall_clock_leases"),
+                lease_ignored: settings.has_bug("lease_ignored"),
             },
             delivery: Delivery::default(),
         }

@@ -1,31 +1,31 @@
 //! How the broker delivers: RabbitMQ's limits, with its defaults.
 
-use sim::{OptionSpec, Range, Settings, Span};
+use sim::{OptionRange, OptionSpec, Settings, Span};
 
 pub const OPTIONS: &[OptionSpec] = &[
     OptionSpec {
         name: "heartbeat",
         title: "Heartbeat timeout: the broker closes a consumer connection that is silent for this long",
         default: "60s",
-        range: Range::Span { from: Span::seconds(1), to: Span::seconds(3_600) },
+        range: OptionRange::Span { from: Span::seconds(1), to: Span::seconds(3_600) },
     },
     OptionSpec {
         name: "consumer_timeout",
         title: "Delivery acknowledgement timeout: the broker disconnects a consumer that does not ack in time",
         default: "30min",
-        range: Range::Span { from: Span::millis(1), to: Span::seconds(86_400) },
+        range: OptionRange::Span { from: Span::millis(1), to: Span::seconds(86_400) },
     },
     OptionSpec {
         name: "delivery_limit",
         title: "Delivery limit, as in a quorum queue: redeliveries after lost connections before a message is dropped",
         default: "20",
-        range: Range::Number { from: 1, to: 1_000 },
+        range: OptionRange::Number { from: 1, to: 1_000 },
     },
     OptionSpec {
         name: "publisher_confirms",
         title: "Publisher confirms: the broker confirms persisted messages, and clients republish unconfirmed ones",
         default: "off",
-        range: Range::Choice(&["off", "on"]),
+        range: OptionRange::Choice(&["off", "on"]),
     },
 ];
 

@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use litemap::LiteMap;
 use machines::key_value::Word;
 use machines::lock_table::{End, RequestId};
-use sim::{NodeId, Span, What, Witness};
+use sim::{NodeId, Observation, Span, TraceEvent};
 use text::{Text, text};
 
 use super::LockQueue;
@@ -114,8 +114,8 @@ pub struct Ghost {
 }
 
 impl Ghost {
-    pub fn witness(&mut self, witness: &Witness<'_, LockQueue>) {
-        if let What::Output { output } = witness.what {
+    pub fn witness(&mut self, witness: &Observation<'_, LockQueue>) {
+        if let TraceEvent::Output { output } = witness.event {
             self.on_output(witness.node, output);
         }
     }

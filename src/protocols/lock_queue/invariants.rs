@@ -1,6 +1,6 @@
 //! The claims: what is promised, and nothing more. Each says when it has nothing to judge.
 
-use sim::{Claim, Expectation, NodeId, Span, Verdict, World};
+use sim::{Expectation, NodeId, Property, PropertyResult, Span, World};
 use text::{Text, text};
 
 use super::leased::armed;
@@ -8,9 +8,9 @@ use super::node::Node;
 use super::promises;
 use super::{LockQueue, Timer};
 
-pub const CLAIMS: &[Claim<LockQueue>] = &promises::claims(Claim {
+pub const CLAIMS: &[Property<LockQueue>] = &promises::claims(Property {
     name: "offers_are_passed_on",
-    says: "An unacknowledged offer goes to the next waiter after the grant timeout",
+    description: "An unacknowledged offer goes to the next waiter after the grant timeout",
     expectation: Expectation::Always,
     check: offers_are_passed_on,
 });
@@ -18,11 +18,13 @@ pub const CLAIMS: &[Claim<LockQueue>] = &promises::claims(Claim {
 /// What the wait for an acknowledgement may exceed its time by: rounding of clocks.
 const ROUNDING: Span = Span::millis(1);
 
-fn offers_are_passed_on(world: &World<LockQueue>) -> Verdict {
+fn offers_are_passed_on(world: &World<LockQueue>) -> PropertyResult {
     let id = world.config().server();
-    let (Some(Node::Server(server)), true) = (world.node(id), world.slot(id).is_up()) else { return Verdict::Vacuous };
-    let now = world.slot(id).clock.monotonic(world.now());
-    let mut verdict = Verdict::Vacuous;
+    let (Some(Node::Server(server)), true) = (world.node(id), world.host(id).is_up()) else {
+        return PropertyResult::Vacuous;
+    };
+    let now = world.host(id).clock.monotonic(world.now());
+    let mut verdict = PropertyResult::Vacuous;
     for (resource, term) in &server.lessor.terms.offers {
         let is_standing = server.table.grant(resource).is_some_and(|grant| grant.token == term.token && !grant.is_held);
         if !is_standing || world.is_held() {
@@ -38,9 +40,9 @@ fn offers_are_passed_on(world: &World<LockQueue>) -> Verdict {
                 timeout = term.span
             );
             let nodes = vec![id, NodeId(term.request.client)];
-            return Verdict::Violated { says, nodes };
+            return PropertyResult::Violated { message: says, nodes };
         }
-        verdict = Verdict::Holds;
+        verdict = PropertyResult::Holds;
     }
     verdict
 }

@@ -2,7 +2,7 @@
 //! same table for the same clients.
 
 use machines::lock_table::LockTable;
-use sim::{Armed, Kind, NodeId, Protocol, Time, World};
+use sim::{NodeId, NodeKind, PendingTimer, Protocol, Time, World};
 
 use super::client::Client;
 use super::{Config, Ghost, Timer};
@@ -22,9 +22,9 @@ pub trait Leased: Protocol {
 pub type Seen<'a> = (NodeId, &'a Client, Time);
 
 pub fn clients<S: Leased>(world: &World<S>) -> impl Iterator<Item = Seen<'_>> {
-    world.roster().of_kind(Kind::Client).filter_map(|id| {
+    world.roster().of_kind(NodeKind::Client).filter_map(|id| {
         let client = S::client(world.node(id)?)?;
-        Some((id, client, world.slot(id).clock.monotonic(world.now())))
+        Some((id, client, world.host(id).clock.monotonic(world.now())))
     })
 }
 
@@ -36,7 +36,7 @@ pub fn believers<S: Leased>(world: &World<S>) -> Vec<(NodeId, &str, u64)> {
 }
 
 /// A node's timer, if it is set: how long a ticket or a lease has left.
-pub fn armed<S: Leased>(world: &World<S>, id: NodeId, timer: Timer) -> Option<&Armed> {
+pub fn armed<S: Leased>(world: &World<S>, id: NodeId, timer: Timer) -> Option<&PendingTimer> {
     let wanted = S::timer(timer);
-    world.slot(id).timers().find(|(timer, _)| **timer == wanted).map(|(_, armed)| armed)
+    world.host(id).timers().find(|(timer, _)| **timer == wanted).map(|(_, armed)| armed)
 }

@@ -68,8 +68,8 @@ pub mod trial;
 use machines::key_value::Word;
 use machines::lock_table::RequestId;
 use sim::{
-    Claim, Context, Event, Flaw, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Roster, Route, Settings, Setup,
-    Witness,
+    BootInfo, Context, Event, Milestone, NodeId, NodeKind, Observation, OptionSpec, Property, Protocol, ProtocolTypes,
+    Roster, Route, SeededBug, Settings,
 };
 use text::Text;
 
@@ -132,19 +132,19 @@ pub enum Timer {
 
 pub type Ctx<'a> = Context<'a, LockQueue>;
 
-impl Kinds for LockQueue {
+impl ProtocolTypes for LockQueue {
     type Message = Message;
     type Timer = Timer;
     type Record = Record;
     type Input = Input;
     type Output = Output;
     type Operation = Operation;
-    type Answer = Answer;
+    type Response = Answer;
 
     const MESSAGES: &'static [&'static str] = message::MESSAGES;
     const FILES: &'static [&'static str] = &["log"];
 
-    fn kind(message: &Message) -> u8 {
+    fn message_kind(message: &Message) -> u8 {
         message.kind()
     }
 
@@ -156,7 +156,7 @@ impl Kinds for LockQueue {
         message.size()
     }
 
-    fn routine(message: &Message) -> bool {
+    fn is_routine(message: &Message) -> bool {
         message.is_routine()
     }
 
@@ -199,7 +199,7 @@ impl Protocol for LockQueue {
         &config::OPTIONS
     }
 
-    fn flaws() -> &'static [Flaw] {
+    fn seeded_bugs() -> &'static [SeededBug] {
         config::FLAWS
     }
 
@@ -207,7 +207,7 @@ impl Protocol for LockQueue {
         config::MILESTONES
     }
 
-    fn claims() -> &'static [Claim<Self>] {
+    fn properties() -> &'static [Property<Self>] {
         invariants::CLAIMS
     }
 
@@ -218,17 +218,17 @@ impl Protocol for LockQueue {
     fn roster(config: &Config) -> Roster<Role> {
         let mut roster = Roster::default();
         for _ in 0..config.clients {
-            roster.add(Kind::Client, Role::Client);
+            roster.add(NodeKind::Client, Role::Client);
         }
-        roster.add(Kind::Broker, Role::Broker);
-        roster.add(Kind::Server, Role::Server);
+        roster.add(NodeKind::Broker, Role::Broker);
+        roster.add(NodeKind::Server, Role::Server);
         for _ in 0..config.resources {
-            roster.add(Kind::Resource, Role::Resource);
+            roster.add(NodeKind::Resource, Role::Resource);
         }
         roster
     }
 
-    fn boot(setup: Setup<'_, Self>, stable: &Stable, ctx: &mut Context<'_, Self>) -> Node {
+    fn boot(setup: BootInfo<'_, Self>, stable: &Stable, ctx: &mut Context<'_, Self>) -> Node {
         Node::boot(setup.role, *setup.config, stable, ctx)
     }
 
@@ -250,7 +250,7 @@ impl Protocol for LockQueue {
 
     const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
 
-    fn witness(ghost: &mut Ghost, seen: Witness<'_, Self>) {
+    fn observe(ghost: &mut Ghost, seen: Observation<'_, Self>) {
         ghost.witness(&seen);
     }
 }

@@ -67,7 +67,7 @@ impl Leased for LockQueue {
         let id = world.config().server();
         match world.node(id) {
             Some(Node::Server(server)) => Some(&server.table),
-            _ => Some(&world.slot(id).disk.stable().table),
+            _ => Some(&world.host(id).disk.stable().table),
         }
     }
 }

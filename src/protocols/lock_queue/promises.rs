@@ -1,7 +1,7 @@
 //! What a lock service promises, whoever keeps its table: each is decided by what the ghost remembers, or by what clients
 //! believe.
 
-use sim::{Claim, Expectation, Kind, NodeId, Verdict, World};
+use sim::{Expectation, NodeId, NodeKind, Property, PropertyResult, World};
 use text::{Text, text};
 
 use super::client::Stage;
@@ -18,28 +18,29 @@ struct Remembered {
 }
 
 impl Remembered {
-    const fn claim<S: Leased>(&self, check: fn(&World<S>) -> Verdict) -> Claim<S> {
-        Claim { name: self.name, says: self.says, expectation: Expectation::Always, check }
+    const fn claim<S: Leased>(&self, check: fn(&World<S>) -> PropertyResult) -> Property<S> {
+        Property { name: self.name, description: self.says, expectation: Expectation::Always, check }
     }
 
-    fn judge<S: Leased>(&self, world: &World<S>) -> Verdict {
+    fn judge<S: Leased>(&self, world: &World<S>) -> PropertyResult {
         let ghost = S::ghost(world.ghost());
         match (self.wrong)(ghost) {
-            Some(says) => {
-                Verdict::Violated { says: says.clone(), nodes: world.roster().of_kind(Kind::Server).collect() }
-            }
-            None if (self.premises)(ghost) == 0 => Verdict::Vacuous,
-            None => Verdict::Holds,
+            Some(says) => PropertyResult::Violated {
+                message: says.clone(),
+                nodes: world.roster().of_kind(NodeKind::Server).collect(),
+            },
+            None if (self.premises)(ghost) == 0 => PropertyResult::Vacuous,
+            None => PropertyResult::Holds,
         }
     }
 }
 
 /// What all of these systems promise, and what one of them promises besides.
-pub const fn claims<S: Leased>(own: Claim<S>) -> [Claim<S>; 12] {
+pub const fn claims<S: Leased>(own: Property<S>) -> [Property<S>; 12] {
     [
-        Claim {
+        Property {
             name: "accepted_tokens_never_decrease",
-            says: "Fencing: a resource never accepts a write with a lower token than one it has already accepted",
+            description: "Fencing: a resource never accepts a write with a lower token than one it has already accepted",
             expectation: Expectation::Always,
             check: accepted_tokens_never_decrease,
         },
@@ -50,22 +51,22 @@ pub const fn claims<S: Leased>(own: Claim<S>) -> [Claim<S>; 12] {
         SERVED_ONCE.claim(|world| SERVED_ONCE.judge(world)),
         OVER_IS_OVER.claim(|world| OVER_IS_OVER.judge(world)),
         // Where timers are fired by hand, or in every order, no clock says when.
-        LEASES_LAST.claim(|world| if world.is_held() { Verdict::Vacuous } else { LEASES_LAST.judge(world) }),
-        Claim {
+        LEASES_LAST.claim(|world| if world.is_held() { PropertyResult::Vacuous } else { LEASES_LAST.judge(world) }),
+        Property {
             name: "nobody_writes_past_its_lease",
-            says: "A client writes only while its lease is valid on its own clock",
+            description: "A client writes only while its lease is valid on its own clock",
             expectation: Expectation::Always,
             check: nobody_writes_past_its_lease,
         },
-        Claim {
+        Property {
             name: "two_may_believe",
-            says: "Two clients believe they hold the same lock at once; this is expected, and safe if fencing tokens are checked",
+            description: "Two clients believe they hold the same lock at once; this is expected, and safe if fencing tokens are checked",
             expectation: Expectation::Sometimes,
             check: two_may_believe,
         },
-        Claim {
+        Property {
             name: "every_waiter_is_served",
-            says: "After faults heal, no client waits for a free lock",
+            description: "After faults heal, no client waits for a free lock",
             expectation: Expectation::Eventually,
             check: every_waiter_is_served,
         },
@@ -122,36 +123,36 @@ const LEASES_LAST: Remembered = Remembered {
     wrong: |ghost| ghost.lease_cut_short.as_ref(),
 };
 
-fn accepted_tokens_never_decrease<S: Leased>(world: &World<S>) -> Verdict {
+fn accepted_tokens_never_decrease<S: Leased>(world: &World<S>) -> PropertyResult {
     let ghost = S::ghost(world.ghost());
     match &ghost.stale_write {
-        Some((says, stale, newest)) => Verdict::Violated { says: says.clone(), nodes: vec![*stale, *newest] },
-        None if ghost.accepted == 0 => Verdict::Vacuous,
-        None => Verdict::Holds,
+        Some((says, stale, newest)) => PropertyResult::Violated { message: says.clone(), nodes: vec![*stale, *newest] },
+        None if ghost.accepted == 0 => PropertyResult::Vacuous,
+        None => PropertyResult::Holds,
     }
 }
 
-fn nobody_writes_past_its_lease<S: Leased>(world: &World<S>) -> Verdict {
+fn nobody_writes_past_its_lease<S: Leased>(world: &World<S>) -> PropertyResult {
     let ghost = S::ghost(world.ghost());
     match &ghost.wrote_past_lease {
-        Some((says, client)) => Verdict::Violated { says: says.clone(), nodes: vec![*client] },
-        None if ghost.writes == 0 => Verdict::Vacuous,
-        None => Verdict::Holds,
+        Some((says, client)) => PropertyResult::Violated { message: says.clone(), nodes: vec![*client] },
+        None if ghost.writes == 0 => PropertyResult::Vacuous,
+        None => PropertyResult::Holds,
     }
 }
 
-fn two_may_believe<S: Leased>(world: &World<S>) -> Verdict {
+fn two_may_believe<S: Leased>(world: &World<S>) -> PropertyResult {
     let believers = believers(world);
     let two = believers
         .iter()
         .enumerate()
         .any(|(place, (_, what, _))| believers[place + 1..].iter().any(|(_, other, _)| what == other));
-    if two { Verdict::Holds } else { Verdict::Vacuous }
+    if two { PropertyResult::Holds } else { PropertyResult::Vacuous }
 }
 
-fn every_waiter_is_served<S: Leased>(world: &World<S>) -> Verdict {
-    if !world.roster().ids().all(|id| world.slot(id).is_up()) {
-        return Verdict::Vacuous;
+fn every_waiter_is_served<S: Leased>(world: &World<S>) -> PropertyResult {
+    if !world.roster().ids().all(|id| world.host(id).is_up()) {
+        return PropertyResult::Vacuous;
     }
     match unserved(world) {
         Some((id, resource)) => {
@@ -160,11 +161,11 @@ fn every_waiter_is_served<S: Leased>(world: &World<S>) -> Verdict {
                 resource = Text::verbatim(resource),
                 client = world.roster().name(id)
             );
-            let accused = [id].into_iter().chain(world.roster().of_kind(Kind::Server));
-            Verdict::Violated { says, nodes: accused.collect() }
+            let accused = [id].into_iter().chain(world.roster().of_kind(NodeKind::Server));
+            PropertyResult::Violated { message: says, nodes: accused.collect() }
         }
-        None if S::ghost(world.ghost()).offers == 0 => Verdict::Vacuous,
-        None => Verdict::Holds,
+        None if S::ghost(world.ghost()).offers == 0 => PropertyResult::Vacuous,
+        None => PropertyResult::Holds,
     }
 }
 

@@ -59,7 +59,7 @@ impl Resource {
                     [ctx.me().into(), Text::verbatim(input.to_string()).into()],
                 );
             }
-            Event::Connected { .. } | Event::Lost { .. } | Event::Timer(_) => {}
+            Event::Connected { .. } | Event::Disconnected { .. } | Event::Timer(_) => {}
         }
     }
 

@@ -78,7 +78,7 @@ impl Server {
             }
             Event::Message { .. } => ctx.expect(false, "the lock server received a message meant for another role"),
             Event::Connected { peer, .. } => self.on_connected(peer, ctx),
-            Event::Lost { peer, .. } => self.on_lost(peer, ctx),
+            Event::Disconnected { peer, .. } => self.on_lost(peer, ctx),
             Event::Durable { upto, .. } => self.on_durable(upto, ctx),
             Event::Timer(Timer::Beat) => self.on_beat(ctx),
             Event::Timer(Timer::Redial) => ctx.connect(self.config.broker(), 0),

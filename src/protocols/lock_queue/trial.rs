@@ -1,12 +1,12 @@
 //! What clients do with locks, whoever keeps them.
 
-use sim::dice::Dice;
-use sim::trial::Run;
-use sim::{Fault, NodeId, Protocol, Span, Verdict};
+use sim::rng::Rng;
+use sim::testing::TestRun;
+use sim::{Fault, NodeId, PropertyResult, Protocol, Span};
 
-pub fn ask<P: Protocol>(run: &mut Run<P>, clients: u16, dice: &mut Dice) {
+pub fn ask<P: Protocol>(run: &mut TestRun<P>, clients: u16, dice: &mut Rng) {
     let client = dice.below(u64::from(clients)) as u16;
-    let resource = *dice.one_of(&["printer", "printer", "scanner"]);
+    let resource = *dice.choose(&["printer", "printer", "scanner"]);
     let input = match dice.below(9) {
         0 | 1 => format!("lock {resource}"),
         2 => format!("lock {resource} wait 500ms lease 800ms"),
@@ -15,34 +15,34 @@ pub fn ask<P: Protocol>(run: &mut Run<P>, clients: u16, dice: &mut Dice) {
         5 | 6 => format!("write {resource} x"),
         _ => format!("use {resource} for {}ms", 1 + dice.below(400)),
     };
-    run.say(client, &input);
+    run.input(client, &input);
 }
 
 /// After healing all who wait are served, and whoever asks is; `granted` is how such an answer begins.
-pub fn come_right<P: Protocol>(run: &mut Run<P>, clients: u16, granted: &str) {
+pub fn come_right<P: Protocol>(run: &mut TestRun<P>, clients: u16, granted: &str) {
     for _ in 0..20 {
-        run.run(Span::seconds(5));
+        run.run_for(Span::seconds(5));
         for client in 0..clients {
             // An armed pause may strike late.
             run.fault(Fault::Resume { node: NodeId(client) });
-            run.say(client, "unlock printer");
-            run.say(client, "unlock scanner");
+            run.input(client, "unlock printer");
+            run.input(client, "unlock scanner");
         }
     }
-    let served = run.claim("every_waiter_is_served");
-    assert!(!matches!(served, Verdict::Violated { .. }), "{served:?}\n{run}");
+    let served = run.check_property("every_waiter_is_served");
+    assert!(!matches!(served, PropertyResult::Violated { .. }), "{served:?}\n{run}");
     for client in 0..clients {
         let granted = format!("#{client} Done({granted}");
         let before = run.count(&granted);
-        run.say(client, "lock printer wait forever");
+        run.input(client, "lock printer wait forever");
         for _ in 0..60 {
-            run.run(Span::seconds(2));
+            run.run_for(Span::seconds(2));
             if run.count(&granted) > before {
                 break;
             }
         }
         assert!(run.count(&granted) > before, "client {client}, {run}");
-        run.say(client, "unlock printer");
-        run.run(Span::seconds(10));
+        run.input(client, "unlock printer");
+        run.run_for(Span::seconds(10));
     }
 }

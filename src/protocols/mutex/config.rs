@@ -1,11 +1,11 @@
 //! What can be chosen before a run: options, flaws, and the milestones that scripts wait for.
 
-use sim::{Flaw, Milestone, OptionSpec, Range, Settings, Span};
+use sim::{Milestone, OptionRange, OptionSpec, SeededBug, Settings, Span};
 
 use super::line::{Line, parse_program};
 use super::memory::Rules;
 
-const SWITCH: Range = Range::Choice(&["on", "off"]);
+const SWITCH: OptionRange = OptionRange::Choice(&["on", "off"]);
 const MINUTES: Span = Span::seconds(600);
 
 pub const OPTIONS: &[OptionSpec] = &[
@@ -13,20 +13,25 @@ pub const OPTIONS: &[OptionSpec] = &[
         name: "machines",
         title: "Number of machines; the shared variable is on the first",
         default: "1",
-        range: Range::Number { from: 1, to: 2 },
+        range: OptionRange::Number { from: 1, to: 2 },
     },
-    OptionSpec { name: "threads", title: "Threads per machine", default: "3", range: Range::Number { from: 1, to: 6 } },
+    OptionSpec {
+        name: "threads",
+        title: "Threads per machine",
+        default: "3",
+        range: OptionRange::Number { from: 1, to: 6 },
+    },
     OptionSpec {
         name: "program",
         title: "Initial program of each thread: none, a locked increment, an unlocked increment, or two locks in opposite orders",
         default: "none",
-        range: Range::Choice(&["none", "counter", "unlocked", "inverted"]),
+        range: OptionRange::Choice(&["none", "counter", "unlocked", "inverted"]),
     },
     OptionSpec {
         name: "handover",
         title: "Fairness: hand a released lock to the first waiter (fair), or let any running thread take it (barging)",
         default: "fair",
-        range: Range::Choice(&["fair", "barging"]),
+        range: OptionRange::Choice(&["fair", "barging"]),
     },
     OptionSpec {
         name: "reentrant",
@@ -44,7 +49,7 @@ pub const OPTIONS: &[OptionSpec] = &[
         name: "processes",
         title: "Processes: one for all threads, or one per thread so that each can be killed separately",
         default: "one",
-        range: Range::Choice(&["one", "each"]),
+        range: OptionRange::Choice(&["one", "each"]),
     },
     OptionSpec {
         name: "robust",
@@ -56,67 +61,72 @@ pub const OPTIONS: &[OptionSpec] = &[
         name: "locks",
         title: "Locks used by the second machine: its own, or the first machine's over the network",
         default: "own",
-        range: Range::Choice(&["own", "first"]),
+        range: OptionRange::Choice(&["own", "first"]),
     },
     OptionSpec {
         name: "scheduling",
         title: "Instruction timing: constant (even), or random up to twice as long (drawn)",
         default: "even",
-        range: Range::Choice(&["even", "drawn"]),
+        range: OptionRange::Choice(&["even", "drawn"]),
     },
     OptionSpec {
         name: "instruction",
         title: "Time per instruction",
         default: "1ms",
-        range: Range::Span { from: Span::micros(1), to: MINUTES },
+        range: OptionRange::Span { from: Span::micros(1), to: MINUTES },
     },
     OptionSpec {
         name: "wake",
         title: "Wake-up latency of a blocked thread",
         default: "3ms",
-        range: Range::Span { from: Span::micros(1), to: MINUTES },
+        range: OptionRange::Span { from: Span::micros(1), to: MINUTES },
     },
     OptionSpec {
         name: "silence",
         title: "Timeout after which a silent remote owner is presumed dead (seeded bug `silence_is_death` only)",
         default: "2s",
-        range: Range::Span { from: Span::millis(1), to: MINUTES },
+        range: OptionRange::Span { from: Span::millis(1), to: MINUTES },
     },
 ];
 
-pub const FLAWS: &[Flaw] = &[
-    Flaw { name: "no_lock", title: "Lock and unlock do nothing", violates: "no_update_is_lost", scenario: "lock_off" },
-    Flaw {
+pub const FLAWS: &[SeededBug] = &[
+    SeededBug {
+        name: "no_lock",
+        title: "Lock and unlock do nothing",
+        violates: "no_update_is_lost",
+        scenario: "lock_off",
+    },
+    SeededBug {
         name: "test_then_set",
         title: "The lock is tested and set in two instructions instead of atomically",
         violates: "one_holder",
         scenario: "test_then_set",
     },
-    Flaw {
+    SeededBug {
         name: "unlock_by_anyone",
         title: "Unlock does not check the lock's owner",
         violates: "only_the_owner_unlocks",
         scenario: "unlock_by_anyone",
     },
-    Flaw {
+    SeededBug {
         name: "last_come_first_served",
         title: "The wait queue is LIFO, so a released lock goes to the newest waiter",
         violates: "first_come_first_served",
         scenario: "last_come_first_served",
     },
-    Flaw {
+    SeededBug {
         name: "wakeup_lost",
         title: "A woken waiter that gives up does not wake the next one (lost wakeup)",
         violates: "no_wakeup_is_lost",
         scenario: "wakeup_lost",
     },
-    Flaw {
+    SeededBug {
         name: "given_up_stays",
         title: "A waiter that timed out or was interrupted stays in the wait queue",
         violates: "given_up_is_never_granted",
         scenario: "given_up_stays",
     },
-    Flaw {
+    SeededBug {
         name: "silence_is_death",
         title: "A silent remote owner is presumed dead, and its lock goes to the next waiter without fencing",
         violates: "no_update_is_lost",
@@ -206,10 +216,10 @@ impl Config {
                 is_fair: settings.is("handover", "fair"),
                 is_reentrant: settings.is("reentrant", "on"),
                 is_robust: settings.is("robust", "on"),
-                trusts_unlocks: settings.has_flaw("unlock_by_anyone"),
-                serves_the_last: settings.has_flaw("last_come_first_served"),
-                keeps_given_up: settings.has_flaw("given_up_stays"),
-                loses_wakeups: settings.has_flaw("wakeup_lost"),
+                trusts_unlocks: settings.has_bug("unlock_by_anyone"),
+                serves_the_last: settings.has_bug("last_come_first_served"),
+                keeps_given_up: settings.has_bug("given_up_stays"),
+                loses_wakeups: settings.has_bug("wakeup_lost"),
             },
             detects: settings.is("detection", "on"),
             has_processes: settings.is("processes", "each"),
@@ -219,9 +229,9 @@ impl Config {
             wake: settings.span("wake"),
             silence: settings.span("silence"),
             flaws: Flaws {
-                no_lock: settings.has_flaw("no_lock"),
-                test_then_set: settings.has_flaw("test_then_set"),
-                silence_is_death: settings.has_flaw("silence_is_death"),
+                no_lock: settings.has_bug("no_lock"),
+                test_then_set: settings.has_bug("test_then_set"),
+                silence_is_death: settings.has_bug("silence_is_death"),
             },
         }
     }

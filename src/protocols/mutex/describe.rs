@@ -154,7 +154,7 @@ impl Describe for Mutex {
     fn is_proper(settings: &Settings) -> bool {
         let in_order = !settings.is("program", "unlocked") && !settings.is("program", "inverted");
         let is_shared = settings.number("machines") > 1 && settings.is("locks", "first");
-        in_order && if settings.has_flaw("silence_is_death") { is_shared } else { settings.number("machines") == 1 }
+        in_order && if settings.has_bug("silence_is_death") { is_shared } else { settings.number("machines") == 1 }
     }
 
     /// Where the first machine's locks are asked for by message, what a lost machine holds is nobody's knowledge, and one that
@@ -203,7 +203,7 @@ fn blocked(world: &World<Mutex>, machine: &Machine, name: Name, who: Owner) -> O
     let circle = machine.memory.circle(who).or_else(|| machine.memory.circle(owner?));
     let mut members = circle.into_iter().flatten().map(|(member, _)| member).chain([who]);
     let gives_up =
-        |at: Owner| world.slot(NodeId(at.machine)).timers().any(|(timer, _)| *timer == Timer::Patience(at.thread));
+        |at: Owner| world.host(NodeId(at.machine)).timers().any(|(timer, _)| *timer == Timer::Patience(at.thread));
     if members.any(gives_up) || owner.is_some_and(|owner| owner.machine != machine.me.0) {
         return None;
     }

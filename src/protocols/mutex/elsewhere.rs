@@ -157,7 +157,7 @@ impl Machine {
             (Reply::Released, Line::Consistent { .. }) => Answer::Consistent,
             _ => return ctx.expect(false, "a reply did not match the instruction"),
         };
-        self.answer(thread, Completion::Done(answer), ctx);
+        self.answer(thread, Completion::Ok(answer), ctx);
         self.go_on(thread, Span::ZERO, ctx);
     }
 
@@ -179,9 +179,9 @@ impl Machine {
             }
             ctx.cancel_timer(Timer::Patience(thread));
             let completion = if was_connected {
-                Completion::Unknown("connection to the other machine lost")
+                Completion::Indeterminate("connection to the other machine lost")
             } else {
-                Completion::Refused("the other machine is unreachable")
+                Completion::Failed("the other machine is unreachable")
             };
             self.answer(thread, completion, ctx);
             let at = self.thread(thread);

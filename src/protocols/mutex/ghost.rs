@@ -1,6 +1,6 @@
 //! What one state cannot tell, remembered for the claims.
 
-use sim::{What, Witness};
+use sim::{Observation, TraceEvent};
 use text::{Text, text};
 
 use super::Mutex;
@@ -38,8 +38,8 @@ pub struct Ghost {
 }
 
 impl Ghost {
-    pub fn witness(&mut self, witness: &Witness<'_, Mutex>) {
-        let What::Output { output } = witness.what else { return };
+    pub fn witness(&mut self, witness: &Observation<'_, Mutex>) {
+        let TraceEvent::Output { output } = witness.event else { return };
         match output {
             Output::Released { lock, by, owner } => {
                 self.has_released = true;

@@ -42,19 +42,19 @@ impl Machine {
             Line::Load => {
                 let value = self.memory.x;
                 self.thread(thread).register = value;
-                self.answer(thread, Completion::Done(Answer::Value(value)), ctx);
+                self.answer(thread, Completion::Ok(Answer::Value(value)), ctx);
                 self.go_on(thread, Span::ZERO, ctx);
             }
             Line::Store => {
                 let read = self.thread(thread).register;
                 let value = self.store(self.owner(thread), read, ctx);
-                self.answer(thread, Completion::Done(Answer::Value(value)), ctx);
+                self.answer(thread, Completion::Ok(Answer::Value(value)), ctx);
                 self.go_on(thread, Span::ZERO, ctx);
             }
             Line::Work(span) => self.go_on(thread, span, ctx),
             Line::Consistent { lock } => {
                 if self.make_consistent(lock, self.owner(thread), ctx) {
-                    self.answer(thread, Completion::Done(Answer::Consistent), ctx);
+                    self.answer(thread, Completion::Ok(Answer::Consistent), ctx);
                     self.go_on(thread, Span::ZERO, ctx);
                 } else {
                     self.refuse(thread, Errno::AlreadyConsistent, ctx);
@@ -134,7 +134,7 @@ impl Machine {
         }
         tell_taken(who, lock, was_given, owner_died, ctx);
         let answer = if owner_died { Answer::OwnerDied } else { Answer::Locked };
-        self.answer(thread, Completion::Done(answer), ctx);
+        self.answer(thread, Completion::Ok(answer), ctx);
         self.go_on(thread, Span::ZERO, ctx);
     }
 
@@ -143,7 +143,7 @@ impl Machine {
         match self.release(who, lock, ctx) {
             Ok(passed) => {
                 self.thread(thread).let_go(lock);
-                self.answer(thread, Completion::Done(Answer::Released), ctx);
+                self.answer(thread, Completion::Ok(Answer::Released), ctx);
                 self.go_on(thread, Span::ZERO, ctx);
                 self.follow(lock, passed, ctx);
             }

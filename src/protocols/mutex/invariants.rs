@@ -1,7 +1,7 @@
 //! The claims: M1 to M5, what they are for, and that everybody comes to their turn.
 
 use litemap::LiteMap;
-use sim::{Claim, Expectation, NodeId, Verdict, World};
+use sim::{Expectation, NodeId, Property, PropertyResult, World};
 use text::{Text, text};
 
 use super::ghost::Ghost;
@@ -11,66 +11,66 @@ use super::memory::{Memory, Owner, describe_cycle};
 use super::thread::{State, Thread};
 use super::{Mutex, Node};
 
-pub const CLAIMS: &[Claim<Mutex>] = &[
-    Claim {
+pub const CLAIMS: &[Property<Mutex>] = &[
+    Property {
         name: "one_holder",
-        says: "Mutual exclusion: at most one thread believes it holds a lock",
+        description: "Mutual exclusion: at most one thread believes it holds a lock",
         expectation: Expectation::Always,
         check: one_holder,
     },
-    Claim {
+    Property {
         name: "only_the_owner_unlocks",
-        says: "Only the owner releases a lock",
+        description: "Only the owner releases a lock",
         expectation: Expectation::Always,
         check: |world| judge(world.ghost().has_released, world.ghost(), |ghost| ghost.foreign_release.as_ref()),
     },
-    Claim {
+    Property {
         name: "first_come_first_served",
-        says: "FIFO fairness: waiters are served in arrival order (a thread that never waited may still barge)",
+        description: "FIFO fairness: waiters are served in arrival order (a thread that never waited may still barge)",
         expectation: Expectation::Always,
         check: |world| judge(somebody_waits(world), world.ghost(), |ghost| ghost.out_of_turn.as_ref()),
     },
-    Claim {
+    Property {
         name: "no_wakeup_is_lost",
-        says: "No lost wakeup: if a lock is free and has waiters, one of them has been woken",
+        description: "No lost wakeup: if a lock is free and has waiters, one of them has been woken",
         expectation: Expectation::Always,
         check: no_wakeup_is_lost,
     },
-    Claim {
+    Property {
         name: "given_up_is_never_granted",
-        says: "A waiter that timed out or was interrupted never gets the lock afterwards",
+        description: "A waiter that timed out or was interrupted never gets the lock afterwards",
         expectation: Expectation::Always,
         check: given_up_is_never_granted,
     },
-    Claim {
+    Property {
         name: "no_update_is_lost",
-        says: "No lost update: no thread overwrites a value that was stored after its own load",
+        description: "No lost update: no thread overwrites a value that was stored after its own load",
         expectation: Expectation::Always,
         check: |world| judge(world.ghost().has_stored, world.ghost(), |ghost| ghost.update_lost.as_ref()),
     },
-    Claim {
+    Property {
         name: "no_circle_of_waits",
-        says: "No deadlock: threads never wait for each other in a cycle",
+        description: "No deadlock: threads never wait for each other in a cycle",
         expectation: Expectation::Always,
         check: no_circle_of_waits,
     },
-    Claim {
+    Property {
         name: "every_waiter_is_served",
-        says: "Eventually, no thread waits for a lock that will never be released",
+        description: "Eventually, no thread waits for a lock that will never be released",
         expectation: Expectation::Eventually,
         check: every_waiter_is_served,
     },
 ];
 
-fn violated(says: Text, nodes: Vec<NodeId>) -> Verdict {
-    Verdict::Violated { says, nodes }
+fn violated(says: Text, nodes: Vec<NodeId>) -> PropertyResult {
+    PropertyResult::Violated { message: says, nodes }
 }
 
-fn judge(premise: bool, ghost: &Ghost, wrong: fn(&Ghost) -> Option<&Text>) -> Verdict {
+fn judge(premise: bool, ghost: &Ghost, wrong: fn(&Ghost) -> Option<&Text>) -> PropertyResult {
     match wrong(ghost) {
         Some(says) => violated(says.clone(), vec![FIRST]),
-        None if premise => Verdict::Holds,
-        None => Verdict::Vacuous,
+        None if premise => PropertyResult::Holds,
+        None => PropertyResult::Vacuous,
     }
 }
 
@@ -88,7 +88,7 @@ fn somebody_waits(world: &World<Mutex>) -> bool {
 }
 
 /// A belief counts in the life of the machine that it came from: memory that died took its locks with it.
-fn one_holder(world: &World<Mutex>) -> Verdict {
+fn one_holder(world: &World<Mutex>) -> PropertyResult {
     let mut holders: LiteMap<(NodeId, Name), Vec<Owner>> = LiteMap::new();
     for machine in machines(world) {
         let home = if machine.config.shares_locks { FIRST } else { machine.me };
@@ -112,15 +112,15 @@ fn one_holder(world: &World<Mutex>) -> Verdict {
                 nodes,
             )
         }
-        None if holders.is_empty() => Verdict::Vacuous,
-        None => Verdict::Holds,
+        None if holders.is_empty() => PropertyResult::Vacuous,
+        None => PropertyResult::Holds,
     }
 }
 
-fn no_wakeup_is_lost(world: &World<Mutex>) -> Verdict {
-    let mut verdict = Verdict::Vacuous;
+fn no_wakeup_is_lost(world: &World<Mutex>) -> PropertyResult {
+    let mut verdict = PropertyResult::Vacuous;
     for (machine, name, lock) in locks(world).filter(|(_, _, lock)| !lock.line.is_empty()) {
-        verdict = Verdict::Holds;
+        verdict = PropertyResult::Holds;
         if lock.owner.is_none() && !lock.woken.is_some_and(|woken| lock.line.contains(&woken)) {
             let says = text!(
                 "lock {name} is free and {who} is waiting for it, but no thread was woken",
@@ -133,11 +133,11 @@ fn no_wakeup_is_lost(world: &World<Mutex>) -> Verdict {
 }
 
 /// A thread that owns a lock has it, or is about to learn that it was given it.
-fn given_up_is_never_granted(world: &World<Mutex>) -> Verdict {
-    let mut verdict = Verdict::Vacuous;
+fn given_up_is_never_granted(world: &World<Mutex>) -> PropertyResult {
+    let mut verdict = PropertyResult::Vacuous;
     for (machine, name, lock) in locks(world) {
         let Some(owner) = lock.owner.filter(|owner| owner.machine == machine.me.0) else { continue };
-        verdict = Verdict::Holds;
+        verdict = PropertyResult::Holds;
         let thread: &Thread = &machine.threads[usize::from(owner.thread)];
         let is_told =
             matches!(thread.state, State::Given { .. }) && thread.line().and_then(|line| line.asks()) == Some(name);
@@ -152,12 +152,12 @@ fn given_up_is_never_granted(world: &World<Mutex>) -> Verdict {
     verdict
 }
 
-fn no_circle_of_waits(world: &World<Mutex>) -> Verdict {
-    let mut verdict = Verdict::Vacuous;
+fn no_circle_of_waits(world: &World<Mutex>) -> PropertyResult {
+    let mut verdict = PropertyResult::Vacuous;
     for machine in machines(world) {
         let memory: &Memory = &machine.memory;
         for who in memory.locks.values().flat_map(|lock| &lock.line) {
-            verdict = Verdict::Holds;
+            verdict = PropertyResult::Holds;
             if let Some(circle) = memory.circle(*who) {
                 return violated(describe_cycle(&circle), vec![machine.me]);
             }
@@ -167,11 +167,11 @@ fn no_circle_of_waits(world: &World<Mutex>) -> Verdict {
 }
 
 /// An owner that lives and waits for nothing may release yet; it is for its program to do so.
-fn every_waiter_is_served(world: &World<Mutex>) -> Verdict {
-    let mut verdict = Verdict::Vacuous;
+fn every_waiter_is_served(world: &World<Mutex>) -> PropertyResult {
+    let mut verdict = PropertyResult::Vacuous;
     for (machine, name, lock) in locks(world) {
         let Some(first) = lock.line.front() else { continue };
-        verdict = Verdict::Holds;
+        verdict = PropertyResult::Holds;
         if let Some(why) = hopeless(world, machine, name, *first) {
             return violated(why, vec![machine.me]);
         }

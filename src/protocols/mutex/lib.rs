@@ -68,8 +68,8 @@ mod tests;
 mod thread;
 
 use sim::{
-    Claim, Context, Event, Flaw, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Roster, Route, Settings, Setup,
-    Witness,
+    BootInfo, Context, Event, Milestone, NodeId, NodeKind, Observation, OptionSpec, Property, Protocol, ProtocolTypes,
+    Roster, Route, SeededBug, Settings,
 };
 use text::Text;
 
@@ -108,18 +108,18 @@ pub enum Record {}
 
 pub type Ctx<'a> = Context<'a, Mutex>;
 
-impl Kinds for Mutex {
+impl ProtocolTypes for Mutex {
     type Message = Message;
     type Timer = Timer;
     type Record = Record;
     type Input = Input;
     type Output = Output;
     type Operation = Operation;
-    type Answer = Answer;
+    type Response = Answer;
 
     const MESSAGES: &'static [&'static str] = message::MESSAGES;
 
-    fn kind(message: &Message) -> u8 {
+    fn message_kind(message: &Message) -> u8 {
         message.kind()
     }
 
@@ -157,7 +157,7 @@ impl Protocol for Mutex {
         config::OPTIONS
     }
 
-    fn flaws() -> &'static [Flaw] {
+    fn seeded_bugs() -> &'static [SeededBug] {
         config::FLAWS
     }
 
@@ -165,7 +165,7 @@ impl Protocol for Mutex {
         config::MILESTONES
     }
 
-    fn claims() -> &'static [Claim<Self>] {
+    fn properties() -> &'static [Property<Self>] {
         invariants::CLAIMS
     }
 
@@ -176,12 +176,12 @@ impl Protocol for Mutex {
     fn roster(config: &Config) -> Roster<Role> {
         let mut roster = Roster::default();
         for _ in 0..config.machines {
-            roster.add(Kind::Server, Role::Machine);
+            roster.add(NodeKind::Server, Role::Machine);
         }
         roster
     }
 
-    fn boot(setup: Setup<'_, Self>, _stable: &(), ctx: &mut Context<'_, Self>) -> Node {
+    fn boot(setup: BootInfo<'_, Self>, _stable: &(), ctx: &mut Context<'_, Self>) -> Node {
         Node(Box::new(Machine::boot(*setup.config, ctx)))
     }
 
@@ -203,7 +203,7 @@ impl Protocol for Mutex {
 
     const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
 
-    fn witness(ghost: &mut Ghost, seen: Witness<'_, Self>) {
+    fn observe(ghost: &mut Ghost, seen: Observation<'_, Self>) {
         ghost.witness(&seen);
     }
 }

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use sim::{Arg, Span};
+use sim::{NoteArg, Span};
 use text::{Text, text};
 
 /// A lock's name. There are three.
@@ -27,8 +27,8 @@ impl Name {
 
 text::inspect_as_display!(Name);
 
-impl From<Name> for Arg {
-    fn from(name: Name) -> Arg {
+impl From<Name> for NoteArg {
+    fn from(name: Name) -> NoteArg {
         Text::verbatim(name.to_string()).into()
     }
 }

@@ -36,7 +36,7 @@ impl Machine {
             me,
             config,
             boot_time: ctx.monotonic(),
-            base: ctx.operations(),
+            base: ctx.last_operation_number(),
             memory: Memory::of(me.0),
             threads: vec![Thread::default(); usize::from(config.threads)],
             is_connected: false,
@@ -64,7 +64,7 @@ impl Machine {
             }
             Event::Message { body: Message::Response { thread, reply }, .. } => self.on_answer(thread, reply, ctx),
             Event::Connected { .. } => self.on_connected(ctx),
-            Event::Lost { peer, .. } => self.on_lost(peer, ctx),
+            Event::Disconnected { peer, .. } => self.on_lost(peer, ctx),
             Event::Durable { .. } => {}
         }
     }
@@ -159,7 +159,7 @@ impl Machine {
     /// The line was refused; where it asked for a lock, what that guards is left out.
     pub fn refuse(&mut self, thread: u8, why: Errno, ctx: &mut Ctx<'_>) {
         let Some(line) = self.thread(thread).line() else { return };
-        self.answer(thread, Completion::Refused(why.reason()), ctx);
+        self.answer(thread, Completion::Failed(why.reason()), ctx);
         let who = self.owner(thread);
         ctx.note(
             "`{1}` fails in {0}: {2}",
@@ -225,7 +225,7 @@ impl Machine {
         ctx.cancel_timer(Timer::Patience(thread));
         ctx.mark_as(config::KILLED, "process of {0} killed", [who.into()]);
         if has_asked {
-            self.answer(thread, Completion::Unknown("the process died"), ctx);
+            self.answer(thread, Completion::Indeterminate("the process died"), ctx);
         }
         for (lock, passed) in self.memory.bury(who, rules) {
             self.follow(lock, passed, ctx);

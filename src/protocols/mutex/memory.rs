@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use std::fmt;
 
 use litemap::LiteMap;
-use sim::Arg;
+use sim::NoteArg;
 use text::{Text, text};
 
 use super::line::Name;
@@ -36,8 +36,8 @@ impl Owner {
 
 text::inspect_as_display!(Owner);
 
-impl From<Owner> for Arg {
-    fn from(owner: Owner) -> Arg {
+impl From<Owner> for NoteArg {
+    fn from(owner: Owner) -> NoteArg {
         owner.text().into()
     }
 }

@@ -56,7 +56,7 @@ impl<M: Machine> Client<M> {
                 self.send_all(ctx);
             }
             Event::Connected { peer, channel } => ctx.close(peer, channel),
-            Event::Lost { peer, .. } if peer == self.home => {
+            Event::Disconnected { peer, .. } if peer == self.home => {
                 self.abandon("connection lost", ctx);
                 self.turn_to(NodeId((self.home.0 + 1) % self.config.servers()));
                 if !self.requests.is_empty() {
@@ -65,7 +65,7 @@ impl<M: Machine> Client<M> {
             }
             Event::Timer(Timer::Request(number)) => self.on_overdue(number, ctx),
             Event::Timer(Timer::Retry) => self.send_all(ctx),
-            Event::Message { .. } | Event::Lost { .. } | Event::Timer(_) | Event::Durable { .. } => {}
+            Event::Message { .. } | Event::Disconnected { .. } | Event::Timer(_) | Event::Durable { .. } => {}
         }
     }
 
@@ -134,7 +134,7 @@ impl<M: Machine> Client<M> {
         let (answer, at) = match reply {
             Reply::Done { answer, at } => (answer, at),
             Reply::Failed { error, may_apply } => {
-                let failure = if may_apply { Completion::Unknown } else { Completion::Refused };
+                let failure = if may_apply { Completion::Indeterminate } else { Completion::Failed };
                 return ctx.complete(operation, failure(error.as_str()));
             }
         };
@@ -142,7 +142,7 @@ impl<M: Machine> Client<M> {
             let is_foreign = self.config.is_foreign(self.home);
             ctx.output(Output::Saw { at, operation, is_write: call.is_write(), is_foreign });
         }
-        ctx.complete(operation, Completion::Done(answer));
+        ctx.complete(operation, Completion::Ok(answer));
     }
 
     /// Nobody will answer what was sent. Writes may have happened; reads are asked again elsewhere.
@@ -150,7 +150,7 @@ impl<M: Machine> Client<M> {
         for mut asked in std::mem::take(&mut self.requests) {
             if asked.is_sent && asked.call.is_write() {
                 ctx.cancel_timer(Timer::Request(asked.operation.number));
-                ctx.complete(asked.operation, Completion::Unknown(why));
+                ctx.complete(asked.operation, Completion::Indeterminate(why));
             } else {
                 asked.is_sent = false;
                 self.requests.push(asked);
@@ -162,9 +162,9 @@ impl<M: Machine> Client<M> {
     fn on_overdue(&mut self, number: u64, ctx: &mut Ctx<'_, M>) {
         let Some(asked) = self.take(number, ctx) else { return };
         let completion = if asked.is_sent && asked.call.is_write() {
-            Completion::Unknown("timed out")
+            Completion::Indeterminate("timed out")
         } else {
-            Completion::Refused("timed out")
+            Completion::Failed("timed out")
         };
         ctx.complete(asked.operation, completion);
     }

@@ -1,6 +1,6 @@
 //! What can be chosen before a run: options with etcd's defaults, flaws, and the milestones that scripts wait for.
 
-use sim::{Flaw, InvalidSetting, Milestone, NodeId, OptionSpec, Range, Settings, Span};
+use sim::{InvalidSetting, Milestone, NodeId, OptionRange, OptionSpec, SeededBug, Settings, Span};
 use text::text;
 
 use crate::{Call, Machine};
@@ -40,13 +40,13 @@ pub const OPTIONS: &[OptionSpec] = &[
         name: "members",
         title: "When a membership change takes effect: once applied (etcd) or once appended (Consul)",
         default: "applied",
-        range: Range::Choice(&["applied", "appended"]),
+        range: OptionRange::Choice(&["applied", "appended"]),
     },
     OptionSpec {
         name: "reads",
         title: "Read mode: ReadIndex confirmed by a quorum, or lease reads that rely on the leader's clock",
         default: "quorum",
-        range: Range::Choice(&["quorum", "lease"]),
+        range: OptionRange::Choice(&["quorum", "lease"]),
     },
     OptionSpec::number("snapshot_count", "10000", 1, 1_000_000, "Entries applied between snapshots (snapshot-count)"),
     OptionSpec::number("catch_up", "5000", 0, 1_000_000, "Entries retained after a snapshot for lagging followers"),
@@ -58,7 +58,7 @@ pub const OPTIONS: &[OptionSpec] = &[
         name: "tla",
         title: "Log each step in the format of etcd's TLA+ trace validation",
         default: "off",
-        range: Range::Choice(&["on", "off"]),
+        range: OptionRange::Choice(&["on", "off"]),
     },
 ];
 
@@ -82,74 +82,74 @@ pub const AS_NACOS: &[(&str, &str)] = &[
     ("members", "appended"),
 ];
 
-pub const FLAWS: &[Flaw] = &[
-    Flaw {
+pub const FLAWS: &[SeededBug] = &[
+    SeededBug {
         name: "vote_not_persisted",
         title: "The vote is not persisted",
         violates: "one_vote",
         scenario: "vote_not_persisted",
     },
-    Flaw {
+    SeededBug {
         name: "vote_without_log_check",
         title: "Votes are granted without checking that the candidate's log is up to date",
         violates: "leader_completeness",
         scenario: "vote_without_log_check",
     },
-    Flaw {
+    SeededBug {
         name: "vote_reset",
         title: "A server clears its vote when it becomes a follower, even within the same term",
         violates: "one_vote",
         scenario: "vote_reset",
     },
-    Flaw {
+    SeededBug {
         name: "ack_before_disk",
         title: "Entries are acknowledged and counted toward the quorum before fsync (etcd #14370)",
         violates: "committed_on_a_quorum",
         scenario: "ack_before_disk",
     },
-    Flaw {
+    SeededBug {
         name: "commit_without_quorum",
         title: "The leader commits entries without waiting for a quorum",
         violates: "committed_on_a_quorum",
         scenario: "commit_without_quorum",
     },
-    Flaw {
+    SeededBug {
         name: "commit_of_old_terms",
         title: "Entries from earlier terms are committed by counting replicas, and a new leader appends no no-op entry",
         violates: "leader_completeness",
         scenario: "figure_8",
     },
-    Flaw {
+    SeededBug {
         name: "append_without_check",
         title: "Followers append entries without checking the previous entry's term",
         violates: "log_matching",
         scenario: "append_without_check",
     },
-    Flaw {
+    SeededBug {
         name: "truncate_always",
         title: "Followers truncate their log on every append, even without a conflict",
         violates: "committed_on_a_quorum",
         scenario: "truncate_always",
     },
-    Flaw {
+    SeededBug {
         name: "commit_beyond_match",
         title: "Followers advance their commit index beyond the match index",
         violates: "state_machine_safety",
         scenario: "commit_beyond_match",
     },
-    Flaw {
+    SeededBug {
         name: "change_before_own_commit",
         title: "A new leader changes membership before committing an entry in its own term (raft-dev, 2015)",
         violates: "leader_completeness",
         scenario: "change_before_own_commit",
     },
-    Flaw {
+    SeededBug {
         name: "applied_ahead",
         title: "The consistent index is saved before the entry is applied, so a crash skips the entry (etcd #13766)",
         violates: "state_machine_safety",
         scenario: "applied_ahead",
     },
-    Flaw {
+    SeededBug {
         name: "read_without_quorum",
         title: "The leader serves reads without confirming its leadership",
         violates: "linearizable",
@@ -258,7 +258,7 @@ pub struct Config {
 
 impl Config {
     pub fn new(settings: &Settings) -> Config {
-        let flaw = |name| settings.has_flaw(name);
+        let flaw = |name| settings.has_bug(name);
         let rules = match settings.text("rules") {
             "hashicorp" => Rules::Hashicorp,
             "jraft" => Rules::Jraft,

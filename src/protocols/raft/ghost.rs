@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use litemap::LiteMap;
 use sim::ChunkedLog;
-use sim::{Judgements, NodeId, OperationId, Time, What, Witness};
+use sim::{NodeId, Observation, OperationId, PropertyChecks, Time, TraceEvent};
 use text::{Inspect, Inspected, Text, text};
 
 use super::log::{Log, Place};
@@ -146,19 +146,19 @@ pub struct Ghost {
     forced_voters: Vec<NodeId>,
     /// After an unsafe recovery: the servers of the new cluster. The invariants say nothing about the others.
     survivors: Option<Vec<NodeId>>,
-    pub judgements: Judgements,
+    pub judgements: PropertyChecks,
 }
 
 impl Ghost {
-    pub fn witness<P: Replicated>(&mut self, seen: &Witness<'_, P>) {
+    pub fn witness<P: Replicated>(&mut self, seen: &Observation<'_, P>) {
         let node = seen.node;
-        match seen.what {
-            What::Output { output } => {
+        match seen.event {
+            TraceEvent::Output { output } => {
                 if let Some(output) = P::output(output) {
                     self.on_output(node, output, seen.now);
                 }
             }
-            What::Sent { to, body, .. } if self.is_in_cluster(node) => match P::message(body) {
+            TraceEvent::Sent { to, body, .. } if self.is_in_cluster(node) => match P::message(body) {
                 Some(Message::App { .. } | Message::Snap { .. }) if !self.is_in_cluster(*to) => {
                     self.survivors.get_or_insert_default().push(*to);
                 }
@@ -168,27 +168,27 @@ impl Ghost {
                 }
                 _ => {}
             },
-            What::Invoked { operation, .. } => {
+            TraceEvent::Invoked { operation, .. } => {
                 self.floors.insert(*operation, self.seen);
             }
-            What::Completed { operation, .. } => {
+            TraceEvent::Completed { operation, .. } => {
                 self.floors.remove(operation);
             }
-            What::Crashed { .. } => {
+            TraceEvent::Crashed { .. } => {
                 self.acks.clear();
                 self.applied.remove(&node);
             }
-            What::Delivered { .. }
-            | What::Fired { .. }
-            | What::Durable { .. }
-            | What::Offered { .. }
-            | What::Resumed => self.acks.clear(),
+            TraceEvent::Delivered { .. }
+            | TraceEvent::TimerFired { .. }
+            | TraceEvent::Durable { .. }
+            | TraceEvent::Input { .. }
+            | TraceEvent::Resumed => self.acks.clear(),
             _ => {}
         }
     }
 
     fn judge(&mut self, claim: Judged, holds: bool, nodes: &[NodeId], says: impl FnOnce() -> Text) {
-        self.judgements.judge(claim as u8, holds, nodes, says);
+        self.judgements.check(claim as u8, holds, nodes, says);
     }
 
     pub fn newest(&self) -> Option<&Reign> {

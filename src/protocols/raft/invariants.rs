@@ -1,6 +1,6 @@
 //! The claims: those of the TLA+ specification of etcd's library, and what clients may rely on.
 
-use sim::{Claim, Expectation, NodeId, Verdict, World};
+use sim::{Expectation, NodeId, Property, PropertyResult, World};
 use text::{Text, text};
 
 use super::Raft;
@@ -10,24 +10,28 @@ use super::machine::Machine;
 use super::replicated::{Replicated, leader, server, servers};
 use super::server::{Phase, Server};
 
-const fn always<P: Replicated>(name: &'static str, says: &'static str, check: fn(&World<P>) -> Verdict) -> Claim<P> {
-    Claim { name, says, expectation: Expectation::Always, check }
+const fn always<P: Replicated>(
+    name: &'static str,
+    says: &'static str,
+    check: fn(&World<P>) -> PropertyResult,
+) -> Property<P> {
+    Property { name, description: says, expectation: Expectation::Always, check }
 }
 
 /// A claim that the ghost judges as things happen.
 macro_rules! remembered {
     ($name:literal, $judged:expr, $says:literal) => {
-        always($name, $says, |world| P::remembered(world.ghost()).judgements.verdict($judged as u8, world.roster()))
+        always($name, $says, |world| P::remembered(world.ghost()).judgements.result($judged as u8, world.roster()))
     };
 }
 
-pub const CLAIMS: &[Claim<Raft>] = &claims();
+pub const CLAIMS: &[Property<Raft>] = &claims();
 
 /// How many there are.
 pub const COUNT: usize = 13;
 
 /// What all systems promise that replicate a machine by Raft.
-pub const fn claims<P: Replicated>() -> [Claim<P>; COUNT] {
+pub const fn claims<P: Replicated>() -> [Property<P>; COUNT] {
     [
         remembered!(
             "one_vote",
@@ -71,44 +75,54 @@ pub const fn claims<P: Replicated>() -> [Claim<P>; COUNT] {
             Judged::Linearizable,
             "Requests are linearizable, except for local (serializable) reads"
         ),
-        Claim {
+        Property {
             name: "a_leader_is_elected",
-            says: "A leader is elected",
+            description: "A leader is elected",
             expectation: Expectation::Sometimes,
             check: |world| {
-                if P::remembered(world.ghost()).reigns.is_empty() { Verdict::Vacuous } else { Verdict::Holds }
+                if P::remembered(world.ghost()).reigns.is_empty() {
+                    PropertyResult::Vacuous
+                } else {
+                    PropertyResult::Holds
+                }
             },
         },
-        Claim {
+        Property {
             name: "a_write_is_acknowledged",
-            says: "A write is acknowledged",
+            description: "A write is acknowledged",
             expectation: Expectation::Sometimes,
             check: |world| {
-                if P::remembered(world.ghost()).acknowledged.is_empty() { Verdict::Vacuous } else { Verdict::Holds }
+                if P::remembered(world.ghost()).acknowledged.is_empty() {
+                    PropertyResult::Vacuous
+                } else {
+                    PropertyResult::Holds
+                }
             },
         },
-        Claim {
+        Property {
             name: "everyone_catches_up",
-            says: "After faults heal, there is a leader and every member catches up with it",
+            description: "After faults heal, there is a leader and every member catches up with it",
             expectation: Expectation::Eventually,
             check: everyone_catches_up,
         },
     ]
 }
 
-fn violated(says: Text, nodes: Vec<NodeId>) -> Verdict {
-    Verdict::Violated { says, nodes }
+fn violated(says: Text, nodes: Vec<NodeId>) -> PropertyResult {
+    PropertyResult::Violated { message: says, nodes }
 }
 
 /// Whether a server would still have a committed entry after a crash now.
 pub fn is_held<P: Replicated>(world: &World<P>, id: NodeId, place: Place) -> bool {
-    P::disk(world.slot(id).disk.stable()).holds(place)
+    P::disk(world.host(id).disk.stable()).holds(place)
 }
 
-fn committed_on_a_quorum<P: Replicated>(world: &World<P>) -> Verdict {
-    let Some((place, members)) = P::remembered(world.ghost()).committed.as_ref() else { return Verdict::Vacuous };
+fn committed_on_a_quorum<P: Replicated>(world: &World<P>) -> PropertyResult {
+    let Some((place, members)) = P::remembered(world.ghost()).committed.as_ref() else {
+        return PropertyResult::Vacuous;
+    };
     if members.has_quorum(&|id| is_held(world, id, *place)) {
-        return Verdict::Holds;
+        return PropertyResult::Holds;
     }
     let voters = members.electorate();
     let missing: Vec<NodeId> = voters.iter().copied().filter(|id| !is_held(world, *id, *place)).collect();
@@ -123,8 +137,8 @@ fn committed_on_a_quorum<P: Replicated>(world: &World<P>) -> Verdict {
     )
 }
 
-fn recent_logs_have_all_committed<P: Replicated>(world: &World<P>) -> Verdict {
-    let mut verdict = Verdict::Vacuous;
+fn recent_logs_have_all_committed<P: Replicated>(world: &World<P>) -> PropertyResult {
+    let mut verdict = PropertyResult::Vacuous;
     // A recovered server counts once a leader has been elected under its configuration.
     let is_settled = |server: &&Server<P::Machine>| !server.is_installing() && !server.members.is_forced();
     for one in servers(world).filter(is_settled) {
@@ -136,7 +150,7 @@ fn recent_logs_have_all_committed<P: Replicated>(world: &World<P>) -> Verdict {
             if one.log.last() < other.log.last() || other.committed == 0 {
                 continue;
             }
-            verdict = Verdict::Holds;
+            verdict = PropertyResult::Holds;
             if own != committed {
                 let says = text!("the logs differ at committed entry {index}", index = other.committed);
                 return violated(says, vec![one.me, other.me]);
@@ -146,10 +160,10 @@ fn recent_logs_have_all_committed<P: Replicated>(world: &World<P>) -> Verdict {
     verdict
 }
 
-fn leaders_log_is_longest<P: Replicated>(world: &World<P>) -> Verdict {
-    let mut verdict = Verdict::Vacuous;
+fn leaders_log_is_longest<P: Replicated>(world: &World<P>) -> PropertyResult {
+    let mut verdict = PropertyResult::Vacuous;
     for leader in servers(world).filter(|server| server.is_leader()) {
-        verdict = Verdict::Holds;
+        verdict = PropertyResult::Holds;
         let last = leader.log.last();
         let beyond = |server: &&Server<P::Machine>| server.log.last().term == leader.term && server.log.last() > last;
         if let Some(other) = servers(world).find(beyond) {
@@ -164,10 +178,10 @@ fn leaders_log_is_longest<P: Replicated>(world: &World<P>) -> Verdict {
 }
 
 /// What was acknowledged to a leader that another has followed meanwhile may be cut off.
-fn acks_are_durable<P: Replicated>(world: &World<P>) -> Verdict {
+fn acks_are_durable<P: Replicated>(world: &World<P>) -> PropertyResult {
     let acks = &P::remembered(world.ghost()).acks;
     let is_kept = |id: NodeId, place: Place| {
-        let stable = P::disk(world.slot(id).disk.stable());
+        let stable = P::disk(world.host(id).disk.stable());
         let is_current = server(world, id).is_some_and(|server| server.term == place.term);
         !is_current || stable.log.last().index.max(stable.log.base().index) >= place.index
     };
@@ -176,12 +190,12 @@ fn acks_are_durable<P: Replicated>(world: &World<P>) -> Verdict {
             let name = world.roster().name(*id);
             violated(text!("{name} acknowledged entry {index} before it was on disk", index = place.index), vec![*id])
         }
-        None if acks.is_empty() => Verdict::Vacuous,
-        None => Verdict::Holds,
+        None if acks.is_empty() => PropertyResult::Vacuous,
+        None => PropertyResult::Holds,
     }
 }
 
-fn everyone_catches_up<P: Replicated>(world: &World<P>) -> Verdict {
+fn everyone_catches_up<P: Replicated>(world: &World<P>) -> PropertyResult {
     let Some(leader) = leader(world) else { return violated(text!("there is no leader"), Vec::new()) };
     for id in leader.members.everyone() {
         let applied = server(world, id).map_or(0, |server| server.applied);
@@ -193,7 +207,7 @@ fn everyone_catches_up<P: Replicated>(world: &World<P>) -> Verdict {
             );
         }
     }
-    Verdict::Holds
+    PropertyResult::Holds
 }
 
 /// Whether a candidate is asking, for those who wait for a leader.

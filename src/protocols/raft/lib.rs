@@ -47,8 +47,8 @@ use std::fmt;
 use std::marker::PhantomData;
 
 use sim::{
-    Claim, Context, Event, Flaw, InvalidSetting, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Roster, Route,
-    Settings, Setup, Witness,
+    BootInfo, Context, Event, InvalidSetting, Milestone, NodeId, NodeKind, Observation, OptionSpec, Property, Protocol,
+    ProtocolTypes, Roster, Route, SeededBug, Settings,
 };
 use text::{Inspect, Text};
 
@@ -131,19 +131,19 @@ pub enum Timer {
     Stop,
 }
 
-impl<M: Machine> Kinds for Raft<M> {
+impl<M: Machine> ProtocolTypes for Raft<M> {
     type Message = Message<M>;
     type Timer = Timer;
     type Record = Record<M>;
     type Input = Input<M>;
     type Output = Output<M>;
     type Operation = Call<M>;
-    type Answer = M::Answer;
+    type Response = M::Answer;
 
     const MESSAGES: &'static [&'static str] = message::MESSAGES;
     const FILES: &'static [&'static str] = storage::FILES;
 
-    fn kind(message: &Message<M>) -> u8 {
+    fn message_kind(message: &Message<M>) -> u8 {
         message.kind()
     }
 
@@ -155,7 +155,7 @@ impl<M: Machine> Kinds for Raft<M> {
         message.size()
     }
 
-    fn routine(message: &Message<M>) -> bool {
+    fn is_routine(message: &Message<M>) -> bool {
         message.is_routine()
     }
 
@@ -196,7 +196,7 @@ impl Protocol for Raft {
         config::OPTIONS
     }
 
-    fn flaws() -> &'static [Flaw] {
+    fn seeded_bugs() -> &'static [SeededBug] {
         config::FLAWS
     }
 
@@ -204,7 +204,7 @@ impl Protocol for Raft {
         config::MILESTONES
     }
 
-    fn claims() -> &'static [Claim<Self>] {
+    fn properties() -> &'static [Property<Self>] {
         invariants::CLAIMS
     }
 
@@ -219,15 +219,15 @@ impl Protocol for Raft {
     fn roster(config: &Config) -> Roster<Role> {
         let mut roster = Roster::default();
         for _ in 0..config.servers() {
-            roster.add(Kind::Server, Role::Server);
+            roster.add(NodeKind::Server, Role::Server);
         }
         for _ in 0..config.clients {
-            roster.add(Kind::Client, Role::Client);
+            roster.add(NodeKind::Client, Role::Client);
         }
         roster
     }
 
-    fn boot(setup: Setup<'_, Self>, stable: &Stable, ctx: &mut Context<'_, Self>) -> Node {
+    fn boot(setup: BootInfo<'_, Self>, stable: &Stable, ctx: &mut Context<'_, Self>) -> Node {
         Node::boot(setup.role, *setup.config, stable, ctx)
     }
 
@@ -257,7 +257,7 @@ impl Protocol for Raft {
 
     const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
 
-    fn witness(ghost: &mut Ghost, seen: Witness<'_, Self>) {
+    fn observe(ghost: &mut Ghost, seen: Observation<'_, Self>) {
         ghost.witness(&seen);
     }
 }

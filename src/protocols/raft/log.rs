@@ -123,7 +123,7 @@ impl<M: Machine> Log<M> {
         if let (Some(term), Some(prefix)) = (self.term_at(index), self.prefix(index)) {
             self.base = Place { term, index };
             self.prefix = prefix;
-            self.entries.forget_upto(index);
+            self.entries.compact_through(index);
         }
     }
 

@@ -172,10 +172,10 @@ impl<M: Machine> Server<M> {
             Event::Connected { peer, channel: LEADER } => self.on_link_connected(peer, ctx),
             Event::Connected { peer, .. } if self.config.is_server(peer) => ctx.close(peer, CLIENT),
             Event::Connected { peer, .. } => self.desk.add_client(peer),
-            Event::Lost { peer, channel: SNAPSHOT, why } => self.on_snapshot_lost(peer, why),
-            Event::Lost { peer, channel: LEADER, .. } => self.on_link_lost(peer, ctx),
-            Event::Lost { peer, .. } if self.config.is_server(peer) => {}
-            Event::Lost { peer, .. } => self.desk.forget(peer),
+            Event::Disconnected { peer, channel: SNAPSHOT, reason: why } => self.on_snapshot_lost(peer, why),
+            Event::Disconnected { peer, channel: LEADER, .. } => self.on_link_lost(peer, ctx),
+            Event::Disconnected { peer, .. } if self.config.is_server(peer) => {}
+            Event::Disconnected { peer, .. } => self.desk.forget(peer),
         }
         self.flush(ctx);
         if self.is_stopping && self.lead.is_some_and(|leader| leader != self.me) {

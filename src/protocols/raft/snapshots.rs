@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use sim::{Loss, NodeId};
+use sim::{DisconnectReason, NodeId};
 
 use super::config;
 use super::log::{Log, Place, Snapshot};
@@ -93,13 +93,13 @@ impl<M: Machine> Server<M> {
     }
 
     /// The follower closes the connection when it has everything; any other end is a failure, and it is probed again.
-    pub fn on_snapshot_lost(&mut self, peer: NodeId, why: Loss) {
+    pub fn on_snapshot_lost(&mut self, peer: NodeId, why: DisconnectReason) {
         self.incoming.take_if(|incoming| incoming.from == peer);
         let Some(outgoing) = self.outgoing.remove(&peer) else { return };
         let Phase::Leader(leader) = &mut self.phase else { return };
         let Some(progress) = leader.followers.get_mut(&peer) else { return };
         if matches!(progress.state, ProgressState::Snapshot(_)) {
-            if outgoing.is_sent && why == Loss::Closed {
+            if outgoing.is_sent && why == DisconnectReason::Closed {
                 progress.become_probe()
             } else {
                 progress.abandon_snapshot()

@@ -77,7 +77,7 @@ impl Client {
             Event::Message { from, body: Message::Reply { number, reply } } => self.on_reply(from, number, reply, ctx),
             Event::Message { .. } => ctx.expect(false, "a client received a message meant for servers"),
             Event::Connected { peer, .. } => self.on_connected(peer, ctx),
-            Event::Lost { peer, .. } => self.on_lost(peer, ctx),
+            Event::Disconnected { peer, .. } => self.on_lost(peer, ctx),
             Event::Timer(Timer::Request) => self.on_request_timeout(ctx),
             Event::Timer(Timer::Retry) => self.attempt(ctx),
             Event::Timer(_) | Event::Durable { .. } => {}
@@ -112,7 +112,7 @@ impl Client {
             Some(current) if current.is_sent => {
                 ctx.send(current.target, Message::Cancel { number: current.operation.number });
             }
-            Some(_) => self.finish(Completion::Refused("cancelled before sending"), ctx),
+            Some(_) => self.finish(Completion::Failed("cancelled before sending"), ctx),
         }
     }
 
@@ -153,7 +153,7 @@ impl Client {
         let Some(current) = self.current.as_ref().filter(|current| current.target == peer) else { return };
         if current.is_sent && !current.op.is_read() {
             self.primary = self.after(peer);
-            self.finish(Completion::Unknown("connection lost"), ctx);
+            self.finish(Completion::Indeterminate("connection lost"), ctx);
         } else {
             ctx.note("{0} cannot reach {1} and tries another server", [self.me.into(), peer.into()]);
             self.turn_to(self.after(peer), ctx);
@@ -170,7 +170,7 @@ impl Client {
         let Some(current) = &mut self.current else { return };
         current.hops += 1;
         if current.hops > limit {
-            self.finish(Completion::Refused("no server accepted the request"), ctx);
+            self.finish(Completion::Failed("no server accepted the request"), ctx);
             return;
         }
         current.target = target;
@@ -198,7 +198,7 @@ impl Client {
                     self.session_position = at;
                     ctx.output(Output::ClientObserved { position: at });
                 }
-                self.finish(Completion::Done(answer), ctx);
+                self.finish(Completion::Ok(answer), ctx);
             }
             Reply::Redirect { primary: Some(primary) } if current.hops == 0 => {
                 if let Some(current) = &mut self.current {
@@ -211,15 +211,15 @@ impl Client {
                 let next = primary.filter(|primary| *primary != from).unwrap_or(self.after(from));
                 self.turn_to(next, ctx);
             }
-            Reply::Refused(why) => self.finish(Completion::Refused(why.words()), ctx),
+            Reply::Refused(why) => self.finish(Completion::Failed(why.words()), ctx),
             Reply::Indeterminate(why) => {
                 self.primary = self.after(from);
-                self.finish(Completion::Unknown(why.words()), ctx);
+                self.finish(Completion::Indeterminate(why.words()), ctx);
             }
             Reply::SessionLost => {
                 self.session_position = Position::default();
                 ctx.output(Output::SessionEnded);
-                self.finish(Completion::Refused("session lost in a failover"), ctx);
+                self.finish(Completion::Failed("session lost in a failover"), ctx);
             }
         }
     }
@@ -231,9 +231,9 @@ impl Client {
         self.linked.remove(&target);
         self.primary = self.after(target);
         if is_sent {
-            self.finish(Completion::Unknown("timed out"), ctx);
+            self.finish(Completion::Indeterminate("timed out"), ctx);
         } else {
-            self.finish(Completion::Refused("timed out connecting to a server"), ctx);
+            self.finish(Completion::Failed("timed out connecting to a server"), ctx);
         }
     }
 

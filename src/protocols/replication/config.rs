@@ -1,98 +1,108 @@
 //! What can be chosen before a run: options, flaws, and the milestones that scripts wait for.
 
-use sim::{Flaw, Milestone, OptionSpec, Range, Settings, Span};
+use sim::{Milestone, OptionRange, OptionSpec, SeededBug, Settings, Span};
 
 pub const OPTIONS: &[OptionSpec] = &[
-    OptionSpec { name: "backups", title: "Number of backups", default: "2", range: Range::Number { from: 1, to: 8 } },
-    OptionSpec { name: "clients", title: "Number of clients", default: "2", range: Range::Number { from: 1, to: 8 } },
+    OptionSpec {
+        name: "backups",
+        title: "Number of backups",
+        default: "2",
+        range: OptionRange::Number { from: 1, to: 8 },
+    },
+    OptionSpec {
+        name: "clients",
+        title: "Number of clients",
+        default: "2",
+        range: OptionRange::Number { from: 1, to: 8 },
+    },
     OptionSpec {
         name: "mode",
         title: "Replication mode: a write waits for the primary only, for some backups, or for all",
         default: "semi_synchronous",
-        range: Range::Choice(&["asynchronous", "semi_synchronous", "synchronous"]),
+        range: OptionRange::Choice(&["asynchronous", "semi_synchronous", "synchronous"]),
     },
     OptionSpec {
         name: "acknowledgements",
         title: "Backup acknowledgements required per write in semi-synchronous mode",
         default: "1",
-        range: Range::Number { from: 1, to: 8 },
+        range: OptionRange::Number { from: 1, to: 8 },
     },
     OptionSpec {
         name: "reads",
         title: "Read routing: the primary only, or any server",
         default: "primary",
-        range: Range::Choice(&["primary", "anywhere"]),
+        range: OptionRange::Choice(&["primary", "anywhere"]),
     },
     OptionSpec {
         name: "sessions",
         title: "Session consistency: a read waits until the server has caught up with the client",
         default: "on",
-        range: Range::Choice(&["on", "off"]),
+        range: OptionRange::Choice(&["on", "off"]),
     },
     OptionSpec {
         name: "heartbeat",
         title: "Heartbeat interval",
         default: "500ms",
-        range: Range::Span { from: Span::millis(1), to: Span::seconds(60) },
+        range: OptionRange::Span { from: Span::millis(1), to: Span::seconds(60) },
     },
     OptionSpec {
         name: "failure_timeout",
         title: "Failure detection timeout",
         default: "2s",
-        range: Range::Span { from: Span::millis(2), to: Span::seconds(600) },
+        range: OptionRange::Span { from: Span::millis(2), to: Span::seconds(600) },
     },
     OptionSpec {
         name: "request_timeout",
         title: "Client request timeout",
         default: "1s",
-        range: Range::Span { from: Span::millis(1), to: Span::seconds(600) },
+        range: OptionRange::Span { from: Span::millis(1), to: Span::seconds(600) },
     },
     OptionSpec {
         name: "keep_entries",
         title: "Log retention in applied entries; a backup further behind needs a snapshot",
         default: "100",
-        range: Range::Number { from: 1, to: 100_000 },
+        range: OptionRange::Number { from: 1, to: 100_000 },
     },
     OptionSpec {
         name: "snapshot_chunk",
         title: "Snapshot chunk size in bytes",
         default: "256",
-        range: Range::Number { from: 4, to: 65_536 },
+        range: OptionRange::Number { from: 4, to: 65_536 },
     },
     OptionSpec {
         name: "data_durability",
         title: "With too few backups: reject writes (required) or fall back to asynchronous (preferred)",
         default: "required",
-        range: Range::Choice(&["required", "preferred"]),
+        range: OptionRange::Choice(&["required", "preferred"]),
     },
     OptionSpec {
         name: "semi_sync_timeout",
         title: "Timeout before falling back to asynchronous (MySQL: rpl_semi_sync_source_timeout)",
         default: "10s",
-        range: Range::Span { from: Span::millis(1), to: Span::seconds(600) },
+        range: OptionRange::Span { from: Span::millis(1), to: Span::seconds(600) },
     },
     OptionSpec {
         name: "wait_point",
         title: "Show a write after or before backups acknowledge it (MySQL: rpl_semi_sync_source_wait_point)",
         default: "after_sync",
-        range: Range::Choice(&["after_sync", "after_commit"]),
+        range: OptionRange::Choice(&["after_sync", "after_commit"]),
     },
 ];
 
-pub const FLAWS: &[Flaw] = &[
-    Flaw {
+pub const FLAWS: &[SeededBug] = &[
+    SeededBug {
         name: "ack_before_sync",
         title: "A server acknowledges a write before fsync",
         violates: "acknowledged_writes_survive",
         scenario: "ack_before_sync",
     },
-    Flaw {
+    SeededBug {
         name: "apply_out_of_order",
         title: "Parallel appliers on a backup apply entries out of order",
         violates: "prefixes_agree",
         scenario: "apply_out_of_order",
     },
-    Flaw {
+    SeededBug {
         name: "torn_snapshot_accepted",
         title: "A backup installs an incomplete snapshot",
         violates: "prefixes_agree",
@@ -230,9 +240,9 @@ impl Config {
                 WaitPoint::AfterSync
             },
             flaws: Flaws {
-                ack_before_sync: settings.has_flaw("ack_before_sync"),
-                apply_out_of_order: settings.has_flaw("apply_out_of_order"),
-                torn_snapshot_accepted: settings.has_flaw("torn_snapshot_accepted"),
+                ack_before_sync: settings.has_bug("ack_before_sync"),
+                apply_out_of_order: settings.has_bug("apply_out_of_order"),
+                torn_snapshot_accepted: settings.has_bug("torn_snapshot_accepted"),
             },
         }
     }

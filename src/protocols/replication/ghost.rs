@@ -5,7 +5,7 @@ use std::hash::{Hash, Hasher};
 
 use litemap::LiteMap;
 use sim::ChunkedLog;
-use sim::{NodeId, Time, What, Witness};
+use sim::{NodeId, Observation, Time, TraceEvent};
 use text::Inspect;
 
 use super::Replication;
@@ -79,13 +79,13 @@ pub struct Ghost {
 }
 
 impl Ghost {
-    pub fn witness(&mut self, witness: &Witness<'_, Replication>) {
+    pub fn witness(&mut self, witness: &Observation<'_, Replication>) {
         let node = witness.node;
-        if matches!(witness.what, What::Crashed { .. }) {
+        if matches!(witness.event, TraceEvent::Crashed { .. }) {
             // A client's session ends with its process.
             self.seen.remove(&node);
         }
-        let What::Output { output } = witness.what else { return };
+        let TraceEvent::Output { output } = witness.event else { return };
         match output {
             Output::BecamePrimary { promotion, runs } => self.on_leads(node, *promotion, runs),
             Output::Acknowledged { position, is_confirmed } => {

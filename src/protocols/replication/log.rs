@@ -134,7 +134,7 @@ impl Log {
 
     /// Lets go of entries that a snapshot covers.
     pub fn forget_upto(&mut self, index: u64) {
-        self.entries.forget_upto(index);
+        self.entries.compact_through(index);
     }
 }
 

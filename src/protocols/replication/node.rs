@@ -135,7 +135,7 @@ impl Server {
             Event::Durable { file: disk::PROMOTION, upto } => self.on_promotion_durable(upto, ctx),
             Event::Durable { upto, .. } => self.on_snapshot_durable(upto, ctx),
             Event::Connected { peer, .. } => self.on_connected(peer, ctx),
-            Event::Lost { peer, why, .. } => self.on_lost(peer, why.words(), ctx),
+            Event::Disconnected { peer, reason: why, .. } => self.on_lost(peer, why.as_str(), ctx),
         }
     }
 

@@ -123,7 +123,7 @@ impl Agent {
             Event::Timer(timer) => self.on_timer(timer, ctx),
             Event::Input(input) => self.on_input(input, ctx),
             Event::Connected { peer, channel } => self.on_connected(peer, channel, ctx),
-            Event::Lost { peer, channel, .. } => self.on_lost(peer, channel),
+            Event::Disconnected { peer, channel, .. } => self.on_lost(peer, channel),
             Event::Durable { .. } => {}
         }
     }

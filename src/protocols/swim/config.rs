@@ -1,16 +1,21 @@
 //! Options, seeded bugs, milestones, and the defaults of memberlist and Serf.
 
-use sim::{Flaw, Milestone, NodeId, OptionSpec, Range, Settings, Span};
+use sim::{Milestone, NodeId, OptionRange, OptionSpec, SeededBug, Settings, Span};
 
 const HOUR: Span = Span::seconds(3_600);
 
 /// A duration for which 0s selects the profile's value.
 const fn or_profile(name: &'static str, title: &'static str) -> OptionSpec {
-    OptionSpec { name, title, default: "0s", range: Range::Span { from: Span::ZERO, to: HOUR } }
+    OptionSpec { name, title, default: "0s", range: OptionRange::Span { from: Span::ZERO, to: HOUR } }
 }
 
 const fn retention(name: &'static str, title: &'static str) -> OptionSpec {
-    OptionSpec { name, title, default: "86400s", range: Range::Span { from: Span::seconds(1), to: Span(HOUR.0 * 240) } }
+    OptionSpec {
+        name,
+        title,
+        default: "86400s",
+        range: OptionRange::Span { from: Span::seconds(1), to: Span(HOUR.0 * 240) },
+    }
 }
 
 pub const OPTIONS: &[OptionSpec] = &[
@@ -53,56 +58,56 @@ pub const OPTIONS: &[OptionSpec] = &[
     retention("tombstone_timeout", "How long a member that left stays in the member list (TombstoneTimeout)"),
 ];
 
-pub const FLAWS: &[Flaw] = &[
-    Flaw {
+pub const FLAWS: &[SeededBug] = &[
+    SeededBug {
         name: "no_indirect_probes",
         title: "No indirect probes: one missed ack makes a member suspect",
         violates: "one_bad_link_accuses_nobody",
         scenario: "no_indirect_probes",
     },
-    Flaw {
+    SeededBug {
         name: "no_suspicion",
         title: "No suspicion period: a failed probe marks the member dead at once",
         violates: "the_accused_have_time",
         scenario: "no_suspicion",
     },
-    Flaw {
+    SeededBug {
         name: "no_incarnations",
         title: "No incarnation numbers: any alive or dead message is accepted, however old",
         violates: "word_of_an_incarnation_only_worsens",
         scenario: "no_incarnations",
     },
-    Flaw {
+    SeededBug {
         name: "old_death_counts",
         title: "A dead message for an old incarnation overrides a newer alive message",
         violates: "incarnations_only_grow",
         scenario: "old_death_counts",
     },
-    Flaw {
+    SeededBug {
         name: "no_refutation",
         title: "No refutation: a member ignores suspect and dead messages about itself",
         violates: "the_living_are_known",
         scenario: "no_refutation",
     },
-    Flaw {
+    SeededBug {
         name: "no_awareness",
         title: "No local health awareness: an isolated agent keeps probing at full speed",
         violates: "the_deaf_doubt_themselves",
         scenario: "no_awareness",
     },
-    Flaw {
+    SeededBug {
         name: "no_push_pull",
         title: "No push/pull sync, and no reconnection to failed members",
         violates: "the_living_are_known",
         scenario: "no_push_pull",
     },
-    Flaw {
+    SeededBug {
         name: "endless_rumours",
         title: "No retransmit limit: a broadcast is gossiped forever",
         violates: "rumours_end",
         scenario: "endless_rumours",
     },
-    Flaw {
+    SeededBug {
         name: "endless_suspicion",
         title: "No suspicion timeout: a suspect member is never declared dead",
         violates: "the_dead_are_known",
@@ -234,7 +239,7 @@ impl Config {
             _ => Config::lan(),
         };
         let or = |name, otherwise| Some(settings.span(name)).filter(|span| *span > Span::ZERO).unwrap_or(otherwise);
-        let has = |flaw| settings.has_flaw(flaw);
+        let has = |flaw| settings.has_bug(flaw);
         Config {
             agents: settings.number("agents") as u16,
             starts_together: settings.is("start", "together"),

@@ -1,6 +1,6 @@
 //! Ghost state for the properties and the statistics.
 
-use sim::{Judgements, NodeId, Span, Time, What, Witness};
+use sim::{NodeId, Observation, PropertyChecks, Span, Time, TraceEvent};
 use text::{Text, text};
 
 use super::Swim;
@@ -109,7 +109,7 @@ pub struct Ghost {
     /// How often a running member was declared dead.
     pub false_positives: u64,
     pub refuted: u64,
-    pub judgements: Judgements,
+    pub judgements: PropertyChecks,
 }
 
 impl Ghost {
@@ -121,23 +121,23 @@ impl Ghost {
         &mut self.agents[place]
     }
 
-    pub fn witness(&mut self, seen: &Witness<'_, Swim>) {
+    pub fn witness(&mut self, seen: &Observation<'_, Swim>) {
         let (now, node) = (seen.now, seen.node);
-        match seen.what {
-            What::Output { output } => self.on_output(now, node, output),
-            What::Delivered { body, .. } => {
+        match seen.event {
+            TraceEvent::Output { output } => self.on_output(now, node, output),
+            TraceEvent::Delivered { body, .. } => {
                 if matches!(body.body, Body::Ack { .. } | Body::Nack { .. } | Body::TcpAck { .. }) {
                     self.agent(node).missed_all_nacks = false;
                 }
             }
-            What::Offered { input: Input::Members | Input::Event(_) } => {}
-            What::Faulted { .. } | What::Offered { .. } => self.disturbed = now,
-            What::Booted | What::Resumed => {
+            TraceEvent::Input { input: Input::Members | Input::Event(_) } => {}
+            TraceEvent::Fault { .. } | TraceEvent::Input { .. } => self.disturbed = now,
+            TraceEvent::Booted | TraceEvent::Resumed => {
                 self.disturbed = now;
                 let known = self.agent(node);
                 (known.is_down, known.missed_all_nacks) = (false, false);
             }
-            What::Crashed { .. } | What::Paused => {
+            TraceEvent::Crashed { .. } | TraceEvent::Paused => {
                 self.disturbed = now;
                 self.agent(node).is_down = true;
                 self.failure = Some(Failure { who: node, at: now, accused: None, declared_dead: None, heard: None });
@@ -147,7 +147,7 @@ impl Ghost {
     }
 
     fn check(&mut self, claim: Invariant, holds: bool, nodes: &[NodeId], says: impl FnOnce() -> Text) {
-        self.judgements.judge(claim as u8, holds, nodes, says);
+        self.judgements.check(claim as u8, holds, nodes, says);
     }
 
     fn on_output(&mut self, now: Time, node: NodeId, output: &Output) {

@@ -25,12 +25,12 @@ impl Agent {
                     failed: of(Status::Failed),
                     left: of(Status::Left) + of(Status::Leaving),
                 };
-                ctx.complete(operation, Completion::Done(answer));
+                ctx.complete(operation, Completion::Ok(answer));
             }
             Input::Event(name) => {
                 let operation = ctx.invoke(Operation::Event(name));
                 self.send_user_event(name, ctx);
-                ctx.complete(operation, Completion::Done(Answer::Sent));
+                ctx.complete(operation, Completion::Ok(Answer::Sent));
             }
             Input::Join if self.lifecycle == Lifecycle::Shutdown => *self = Agent::boot(self.me, self.config, ctx),
             Input::Join => {}

@@ -1,6 +1,6 @@
 //! Invariants and liveness properties.
 
-use sim::{Claim, Expectation, LaneFaults, NodeId, Verdict, World};
+use sim::{Expectation, LinkFaults, NodeId, Property, PropertyResult, World};
 use text::{Text, text};
 
 use super::Swim;
@@ -11,11 +11,11 @@ use super::peer::{Health, NodeState, Status};
 /// An invariant that the ghost checks on events.
 macro_rules! invariant {
     ($name:literal, $judged:expr, $says:literal) => {
-        Claim {
+        Property {
             name: $name,
-            says: $says,
+            description: $says,
             expectation: Expectation::Always,
-            check: |world| world.ghost().judgements.verdict($judged as u8, world.roster()),
+            check: |world| world.ghost().judgements.result($judged as u8, world.roster()),
         }
     };
 }
@@ -23,19 +23,19 @@ macro_rules! invariant {
 /// An invariant about durations. It is vacuous in the model checker, where clocks do not advance.
 macro_rules! timed_invariant {
     ($name:literal, $judged:expr, $says:literal) => {
-        Claim {
+        Property {
             name: $name,
-            says: $says,
+            description: $says,
             expectation: Expectation::Always,
-            check: |world| match world.physics().lowest {
-                true => Verdict::Vacuous,
-                false => world.ghost().judgements.verdict($judged as u8, world.roster()),
+            check: |world| match world.network_config().always_lowest {
+                true => PropertyResult::Vacuous,
+                false => world.ghost().judgements.result($judged as u8, world.roster()),
             },
         }
     };
 }
 
-pub const CLAIMS: &[Claim<Swim>] = &[
+pub const CLAIMS: &[Property<Swim>] = &[
     invariant!(
         "incarnations_only_grow",
         Invariant::Incarnations,
@@ -61,27 +61,27 @@ pub const CLAIMS: &[Claim<Swim>] = &[
         Invariant::Rumours,
         "An agent gossips a broadcast no more often than the retransmit limit"
     ),
-    Claim {
+    Property {
         name: "one_bad_link_accuses_nobody",
-        says: "One broken link causes no suspicion while the other members can reach both ends",
+        description: "One broken link causes no suspicion while the other members can reach both ends",
         expectation: Expectation::Always,
         check: one_bad_link_accuses_nobody,
     },
-    Claim {
+    Property {
         name: "the_dead_are_known",
-        says: "Every member that crashed or left is eventually marked dead or left by all agents (completeness)",
+        description: "Every member that crashed or left is eventually marked dead or left by all agents (completeness)",
         expectation: Expectation::Eventually,
         check: the_dead_are_known,
     },
-    Claim {
+    Property {
         name: "the_living_are_known",
-        says: "Running members that have met and can reach each other eventually see each other as alive",
+        description: "Running members that have met and can reach each other eventually see each other as alive",
         expectation: Expectation::Eventually,
         check: the_living_are_known,
     },
-    Claim {
+    Property {
         name: "answered_suspicions_end",
-        says: "A suspicion that was refuted with a higher incarnation is eventually cleared on all agents",
+        description: "A suspicion that was refuted with a higher incarnation is eventually cleared on all agents",
         expectation: Expectation::Eventually,
         check: answered_suspicions_end,
     },
@@ -89,23 +89,23 @@ pub const CLAIMS: &[Claim<Swim>] = &[
 
 /// The running agents that are not leaving.
 pub fn members(world: &World<Swim>) -> impl Iterator<Item = &Agent> {
-    let up = world.roster().ids().filter(|id| world.slot(*id).is_up());
+    let up = world.roster().ids().filter(|id| world.host(*id).is_up());
     up.filter_map(|id| world.node(id)).filter(|agent| agent.lifecycle <= Lifecycle::Member)
 }
 
-fn one_bad_link_accuses_nobody(world: &World<Swim>) -> Verdict {
+fn one_bad_link_accuses_nobody(world: &World<Swim>) -> PropertyResult {
     let last_suspicion = world.ghost().last_suspicion.filter(|last_suspicion| last_suspicion.at == world.now());
-    let fine = if world.ghost().has_indirect_ack { Verdict::Holds } else { Verdict::Vacuous };
+    let fine = if world.ghost().has_indirect_ack { PropertyResult::Holds } else { PropertyResult::Vacuous };
     let Some(RaisedSuspicion { by, about, waited, .. }) = last_suspicion else { return fine };
     // The agent may have crashed in the same step.
     let Some(prober) = world.node(by) else { return fine };
-    let (physics, config) = (world.physics(), world.config());
+    let (physics, config) = (world.network_config(), world.config());
     // A skewed clock or a slow network explains a missed ack.
-    let is_quick = physics.loss == 0 && physics.bandwidth >= 1_000_000 && world.slot(by).clock.ppm == 0;
+    let is_quick = physics.loss_percent == 0 && physics.bandwidth >= 1_000_000 && world.host(by).clock.ppm == 0;
     let has_time = physics.latency.median().times(10) < config.probe_timeout && config.allows_indirect_probes();
-    let is_whole = |a, b| [(a, b), (b, a)].iter().all(|(a, b)| world.network().faults(*a, *b) == LaneFaults::default());
+    let is_whole = |a, b| [(a, b), (b, a)].iter().all(|(a, b)| world.network().faults(*a, *b) == LinkFaults::default());
     let can_help = |id| is_member(world, id) && is_whole(by, id) && is_whole(id, about);
-    let now = world.slot(by).clock.monotonic(world.now());
+    let now = world.host(by).clock.monotonic(world.now());
     let asked = |id: NodeId| {
         let peer = prober.peer(id);
         peer.state.health == Health::Alive || now.since(peer.since) < waited
@@ -120,7 +120,7 @@ fn one_bad_link_accuses_nobody(world: &World<Swim>) -> Verdict {
         agent = name(by),
         member = name(about)
     );
-    Verdict::Violated { says, nodes: vec![by, about] }
+    PropertyResult::Violated { message: says, nodes: vec![by, about] }
 }
 
 /// How an agent's view of a member differs from the member's real state.
@@ -144,24 +144,24 @@ impl Mismatch {
 }
 
 /// Reports the first pair of agent and member for which `mismatch` returns a value.
-fn find_mismatch(world: &World<Swim>, mismatch: impl Fn(&Agent, NodeId) -> Option<Mismatch>) -> Verdict {
+fn find_mismatch(world: &World<Swim>, mismatch: impl Fn(&Agent, NodeId) -> Option<Mismatch>) -> PropertyResult {
     for agent in members(world) {
         for id in world.roster().ids().filter(|id| *id != agent.me) {
             if let Some(mismatch) = mismatch(agent, id) {
                 let name = |id| world.roster().name(id);
                 let says = mismatch.text(name(agent.me), name(id));
-                return Verdict::Violated { says, nodes: vec![agent.me, id] };
+                return PropertyResult::Violated { message: says, nodes: vec![agent.me, id] };
             }
         }
     }
-    Verdict::Holds
+    PropertyResult::Holds
 }
 
 fn is_member(world: &World<Swim>, id: NodeId) -> bool {
-    world.slot(id).is_up() && world.node(id).is_some_and(|agent| agent.lifecycle <= Lifecycle::Member)
+    world.host(id).is_up() && world.node(id).is_some_and(|agent| agent.lifecycle <= Lifecycle::Member)
 }
 
-fn the_dead_are_known(world: &World<Swim>) -> Verdict {
+fn the_dead_are_known(world: &World<Swim>) -> PropertyResult {
     let is_gone = |id| world.node(id).is_none_or(|agent| agent.lifecycle == Lifecycle::Shutdown);
     find_mismatch(world, |agent, id| match agent.peer(id).state.health {
         Health::Alive if is_gone(id) => Some(Mismatch::Alive),
@@ -170,7 +170,7 @@ fn the_dead_are_known(world: &World<Swim>) -> Verdict {
     })
 }
 
-fn the_living_are_known(world: &World<Swim>) -> Verdict {
+fn the_living_are_known(world: &World<Swim>) -> PropertyResult {
     let has_met = |agent: &Agent, id: NodeId| {
         let takes_for_alive = |agent: &Agent, id| agent.peer(id).state.health == Health::Alive;
         // Serf reconnects only to failed members. A member that left rejoins through a seed.
@@ -178,7 +178,7 @@ fn the_living_are_known(world: &World<Swim>) -> Verdict {
         is_wanted || members(world).any(|other| takes_for_alive(agent, other.me) && takes_for_alive(other, id))
     };
     find_mismatch(world, |agent, id| {
-        let can_meet = || is_member(world, id) && world.network().is_whole(agent.me, id);
+        let can_meet = || is_member(world, id) && world.network().is_connected(agent.me, id);
         match agent.peer(id).state.health {
             Health::Alive => None,
             _ if !can_meet() => None,
@@ -189,7 +189,7 @@ fn the_living_are_known(world: &World<Swim>) -> Verdict {
     })
 }
 
-fn answered_suspicions_end(world: &World<Swim>) -> Verdict {
+fn answered_suspicions_end(world: &World<Swim>) -> PropertyResult {
     find_mismatch(world, |agent, id| {
         let NodeState { health, incarnation } = agent.peer(id).state;
         let own = world.node(id).filter(|_| is_member(world, id)).map(|other| other.peer(id).state.incarnation);

@@ -33,8 +33,8 @@ mod tests;
 mod state;
 
 use sim::{
-    Claim, Context, Event, Flaw, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Roster, Route, Settings, Setup,
-    Witness,
+    BootInfo, Context, Event, Milestone, NodeId, NodeKind, Observation, OptionSpec, Property, Protocol, ProtocolTypes,
+    Roster, Route, SeededBug, Settings,
 };
 use text::Text;
 
@@ -70,18 +70,18 @@ pub enum Timer {
     Reconnect,
 }
 
-impl Kinds for Swim {
+impl ProtocolTypes for Swim {
     type Message = Message;
     type Timer = Timer;
     type Record = ();
     type Input = Input;
     type Output = Output;
     type Operation = Operation;
-    type Answer = Answer;
+    type Response = Answer;
 
     const MESSAGES: &'static [&'static str] = message::MESSAGES;
 
-    fn kind(message: &Message) -> u8 {
+    fn message_kind(message: &Message) -> u8 {
         message.body.kind()
     }
 
@@ -94,7 +94,7 @@ impl Kinds for Swim {
     }
 
     /// Only suspect and dead messages are not routine.
-    fn routine(message: &Message) -> bool {
+    fn is_routine(message: &Message) -> bool {
         !message.rumours.iter().any(message::Rumour::is_failure)
     }
 
@@ -131,7 +131,7 @@ impl Protocol for Swim {
         config::OPTIONS
     }
 
-    fn flaws() -> &'static [Flaw] {
+    fn seeded_bugs() -> &'static [SeededBug] {
         config::FLAWS
     }
 
@@ -139,7 +139,7 @@ impl Protocol for Swim {
         config::MILESTONES
     }
 
-    fn claims() -> &'static [Claim<Self>] {
+    fn properties() -> &'static [Property<Self>] {
         invariants::CLAIMS
     }
 
@@ -150,12 +150,12 @@ impl Protocol for Swim {
     fn roster(config: &Config) -> Roster<()> {
         let mut roster = Roster::default();
         for _ in 0..config.agents {
-            roster.add(Kind::Server, ());
+            roster.add(NodeKind::Server, ());
         }
         roster
     }
 
-    fn boot(setup: Setup<'_, Self>, _stable: &(), ctx: &mut Context<'_, Self>) -> Agent {
+    fn boot(setup: BootInfo<'_, Self>, _stable: &(), ctx: &mut Context<'_, Self>) -> Agent {
         Agent::boot(ctx.me(), *setup.config, ctx)
     }
 
@@ -165,7 +165,7 @@ impl Protocol for Swim {
 
     fn replay(_stable: &mut (), _record: &()) {}
 
-    fn listens(agent: &Agent, _channel: u8) -> bool {
+    fn is_listening(agent: &Agent, _channel: u8) -> bool {
         agent.lifecycle < Lifecycle::Shutdown
     }
 
@@ -179,7 +179,7 @@ impl Protocol for Swim {
 
     const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
 
-    fn witness(ghost: &mut Ghost, seen: Witness<'_, Self>) {
+    fn observe(ghost: &mut Ghost, seen: Observation<'_, Self>) {
         ghost.witness(&seen);
     }
 }

@@ -73,7 +73,7 @@ impl Client {
                 self.linked.insert(peer);
                 self.attempt(ctx);
             }
-            Event::Lost { peer, .. } => self.on_lost(peer, ctx),
+            Event::Disconnected { peer, .. } => self.on_lost(peer, ctx),
             Event::Timer(Timer::Answer) => self.on_answer_timeout(ctx),
             Event::Timer(_) | Event::Durable { .. } => {}
         }
@@ -118,7 +118,7 @@ impl Client {
             ctx.set_timer(Timer::Answer, self.config.request_timeout);
             ctx.send(current.via, Message::Rollback { tx: current.tx });
         } else {
-            self.finish(Completion::Refused("rolled back"), ctx);
+            self.finish(Completion::Failed("rolled back"), ctx);
         }
     }
 
@@ -169,9 +169,9 @@ impl Client {
         self.linked.remove(&peer);
         let Some(current) = self.current.as_ref().filter(|current| current.via == peer) else { return };
         let completion = match (current.is_sent, current.goal) {
-            (false, _) => Completion::Refused("coordinator unreachable"),
-            (true, Goal::Work) => Completion::Refused("coordinator disconnected, open transaction lost"),
-            (true, _) => Completion::Unknown("coordinator disconnected before reporting the outcome"),
+            (false, _) => Completion::Failed("coordinator unreachable"),
+            (true, Goal::Work) => Completion::Failed("coordinator disconnected, open transaction lost"),
+            (true, _) => Completion::Indeterminate("coordinator disconnected before reporting the outcome"),
         };
         self.finish(completion, ctx);
     }
@@ -182,12 +182,12 @@ impl Client {
             return;
         };
         let completion = match outcome {
-            Ok(readings) if readings.is_empty() => Completion::Done(Answer::Committed),
+            Ok(readings) if readings.is_empty() => Completion::Ok(Answer::Committed),
             Ok(mut readings) => {
                 readings.sort();
-                Completion::Done(Answer::of(&readings))
+                Completion::Ok(Answer::of(&readings))
             }
-            Err(why) => Completion::Refused(why.words()),
+            Err(why) => Completion::Failed(why.words()),
         };
         self.finish(completion, ctx);
     }
@@ -199,9 +199,9 @@ impl Client {
         ctx.close(via, 0);
         self.linked.remove(&via);
         let completion = if may_happen {
-            Completion::Unknown("timed out")
+            Completion::Indeterminate("timed out")
         } else {
-            Completion::Refused("timed out connecting to the coordinator")
+            Completion::Failed("timed out connecting to the coordinator")
         };
         self.finish(completion, ctx);
     }
@@ -211,9 +211,9 @@ impl Client {
         ctx.cancel_timer(Timer::Answer);
         let (me, tx) = (self.me.into(), current.tx.to_string().into());
         match completion {
-            Completion::Done(_) => ctx.note("{0} learns that {1} committed", [me, tx]),
-            Completion::Refused(why) => ctx.note("{0} learns that {1} failed: {2}", [me, tx, Text::from(why).into()]),
-            Completion::Unknown(why) => {
+            Completion::Ok(_) => ctx.note("{0} learns that {1} committed", [me, tx]),
+            Completion::Failed(why) => ctx.note("{0} learns that {1} failed: {2}", [me, tx, Text::from(why).into()]),
+            Completion::Indeterminate(why) => {
                 ctx.note("{0} does not know the outcome of {1}: {2}", [me, tx, Text::from(why).into()])
             }
         }

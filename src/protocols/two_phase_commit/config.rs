@@ -1,10 +1,10 @@
 //! What can be chosen before a run: options, flaws, and the milestones that scripts wait for.
 
 use machines::bank::Account;
-use sim::{Flaw, Milestone, NodeId, OptionSpec, Range, Settings, Span};
+use sim::{Milestone, NodeId, OptionRange, OptionSpec, SeededBug, Settings, Span};
 
 const fn span(name: &'static str, title: &'static str, default: &'static str) -> OptionSpec {
-    OptionSpec { name, title, default, range: Range::Span { from: Span::millis(1), to: Span::seconds(3_600) } }
+    OptionSpec { name, title, default, range: OptionRange::Span { from: Span::millis(1), to: Span::seconds(3_600) } }
 }
 
 pub const OPTIONS: &[OptionSpec] = &[
@@ -12,14 +12,19 @@ pub const OPTIONS: &[OptionSpec] = &[
         name: "participants",
         title: "Number of participants",
         default: "3",
-        range: Range::Number { from: 1, to: 8 },
+        range: OptionRange::Number { from: 1, to: 8 },
     },
-    OptionSpec { name: "clients", title: "Number of clients", default: "2", range: Range::Number { from: 1, to: 8 } },
+    OptionSpec {
+        name: "clients",
+        title: "Number of clients",
+        default: "2",
+        range: OptionRange::Number { from: 1, to: 8 },
+    },
     OptionSpec {
         name: "termination",
         title: "Termination protocol: an in-doubt participant also asks its peers, or only the coordinator",
         default: "cooperative",
-        range: Range::Choice(&["cooperative", "coordinator"]),
+        range: OptionRange::Choice(&["cooperative", "coordinator"]),
     },
     span("vote_timeout", "Coordinator timeout for execution and votes", "2s"),
     span("work_timeout", "Participant timeout for locks and for PREPARE", "1s"),
@@ -28,44 +33,44 @@ pub const OPTIONS: &[OptionSpec] = &[
     span("request_timeout", "Client request timeout", "10s"),
 ];
 
-pub const FLAWS: &[Flaw] = &[
-    Flaw {
+pub const FLAWS: &[SeededBug] = &[
+    SeededBug {
         name: "majority",
         title: "The coordinator commits with only a majority of yes votes",
         violates: "all_or_nothing",
         scenario: "majority",
     },
-    Flaw {
+    SeededBug {
         name: "decision_not_forced",
         title: "The coordinator sends a commit decision before it is durable",
         violates: "commit_is_durable_before_it_leaves",
         scenario: "decision_not_forced",
     },
-    Flaw {
+    SeededBug {
         name: "prepared_not_forced",
         title: "A participant votes yes before its prepare record is durable",
         violates: "prepared_is_durable_before_yes_leaves",
         scenario: "prepared_not_forced",
     },
-    Flaw {
+    SeededBug {
         name: "timeout_decides",
         title: "An in-doubt participant aborts unilaterally after a timeout",
         violates: "all_or_nothing",
         scenario: "timeout_decides",
     },
-    Flaw {
+    SeededBug {
         name: "no_overlooked",
         title: "The coordinator counts a no vote as a yes",
         violates: "a_no_means_abort",
         scenario: "no_overlooked",
     },
-    Flaw {
+    SeededBug {
         name: "participants_not_logged",
         title: "The commit record omits the list of participants",
         violates: "all_or_nothing",
         scenario: "participants_not_logged",
     },
-    Flaw {
+    SeededBug {
         name: "late_yes_revives",
         title: "A late yes vote makes the coordinator commit a transaction that it has aborted",
         violates: "decisions_are_final",
@@ -149,13 +154,13 @@ impl Config {
             resend: settings.span("resend"),
             request_timeout: settings.span("request_timeout"),
             flaws: Flaws {
-                majority: settings.has_flaw("majority"),
-                decision_not_forced: settings.has_flaw("decision_not_forced"),
-                prepared_not_forced: settings.has_flaw("prepared_not_forced"),
-                timeout_decides: settings.has_flaw("timeout_decides"),
-                no_overlooked: settings.has_flaw("no_overlooked"),
-                participants_not_logged: settings.has_flaw("participants_not_logged"),
-                late_yes_revives: settings.has_flaw("late_yes_revives"),
+                majority: settings.has_bug("majority"),
+                decision_not_forced: settings.has_bug("decision_not_forced"),
+                prepared_not_forced: settings.has_bug("prepared_not_forced"),
+                timeout_decides: settings.has_bug("timeout_decides"),
+                no_overlooked: settings.has_bug("no_overlooked"),
+                participants_not_logged: settings.has_bug("participants_not_logged"),
+                late_yes_revives: settings.has_bug("late_yes_revives"),
             },
         }
     }

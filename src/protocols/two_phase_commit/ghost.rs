@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use litemap::LiteMap;
 use machines::bank::Account;
-use sim::{NodeId, What, Witness};
+use sim::{NodeId, Observation, TraceEvent};
 use text::Inspect;
 
 use super::TwoPhaseCommit;
@@ -109,16 +109,16 @@ pub struct Ghost {
 }
 
 impl Ghost {
-    pub fn witness(&mut self, seen: &Witness<'_, TwoPhaseCommit>) {
+    pub fn witness(&mut self, seen: &Observation<'_, TwoPhaseCommit>) {
         let node = seen.node;
-        match seen.what {
-            What::Output { output } => self.on_output(node, output),
-            What::Wrote { record, .. } => self.on_wrote(node, record),
-            What::Durable { upto, .. } => self.on_durable(node, *upto),
-            What::Crashed { .. } => {
+        match seen.event {
+            TraceEvent::Output { output } => self.on_output(node, output),
+            TraceEvent::Wrote { record, .. } => self.on_wrote(node, record),
+            TraceEvent::Durable { upto, .. } => self.on_durable(node, *upto),
+            TraceEvent::Crashed { .. } => {
                 self.tails.remove(&node);
             }
-            What::Sent { body, .. } => self.on_sent(node, body),
+            TraceEvent::Sent { body, .. } => self.on_sent(node, body),
             _ => {}
         }
     }

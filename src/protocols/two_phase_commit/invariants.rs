@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use machines::bank::{Account, INITIAL};
-use sim::{Claim, Expectation, Health, NodeId, Verdict, World};
+use sim::{Expectation, Health, NodeId, Property, PropertyResult, World};
 use text::{Text, text};
 
 use super::TwoPhaseCommit;
@@ -14,11 +14,15 @@ use super::node::Node;
 
 type TheWorld = World<TwoPhaseCommit>;
 
-const fn always(name: &'static str, says: &'static str, check: fn(&TheWorld) -> Verdict) -> Claim<TwoPhaseCommit> {
-    Claim { name, says, expectation: Expectation::Always, check }
+const fn always(
+    name: &'static str,
+    says: &'static str,
+    check: fn(&TheWorld) -> PropertyResult,
+) -> Property<TwoPhaseCommit> {
+    Property { name, description: says, expectation: Expectation::Always, check }
 }
 
-pub const CLAIMS: &[Claim<TwoPhaseCommit>] = &[
+pub const CLAIMS: &[Property<TwoPhaseCommit>] = &[
     always(
         "all_or_nothing",
         "Atomicity: no participant aborts or loses a transaction that another commits",
@@ -57,15 +61,15 @@ pub const CLAIMS: &[Claim<TwoPhaseCommit>] = &[
         "Isolation: a read sees all of a transaction's writes or none",
         no_half_transfer_is_read,
     ),
-    Claim {
+    Property {
         name: "a_transaction_commits",
-        says: "At least one transaction commits",
+        description: "At least one transaction commits",
         expectation: Expectation::Sometimes,
         check: a_transaction_commits,
     },
-    Claim {
+    Property {
         name: "every_transaction_ends",
-        says: "After faults heal, every transaction finishes on every node",
+        description: "After faults heal, every transaction finishes on every node",
         expectation: Expectation::Eventually,
         check: every_transaction_ends,
     },
@@ -76,13 +80,13 @@ fn stories(
     world: &TheWorld,
     premise: impl Fn(&Story) -> bool,
     wrong: impl Fn(Tx, &Story) -> Option<(Text, Vec<NodeId>)>,
-) -> Verdict {
-    let mut verdict = Verdict::Vacuous;
+) -> PropertyResult {
+    let mut verdict = PropertyResult::Vacuous;
     for (tx, story) in world.ghost().stories.iter().filter(|(_, story)| premise(story)) {
         if let Some((says, nodes)) = wrong(*tx, story) {
-            return Verdict::Violated { says, nodes };
+            return PropertyResult::Violated { message: says, nodes };
         }
-        verdict = Verdict::Holds;
+        verdict = PropertyResult::Holds;
     }
     verdict
 }
@@ -107,14 +111,14 @@ fn at_odds(
 /// Who has made the changes of this transaction: said so, or has them on its disk.
 fn committed(world: &TheWorld, tx: Tx, story: &Story) -> Nodes {
     let has_committed =
-        |id: &NodeId| world.slot(*id).disk.stable().outcomes.get(tx).is_some_and(Outcome::has_committed);
+        |id: &NodeId| world.host(*id).disk.stable().outcomes.get(tx).is_some_and(Outcome::has_committed);
     story.yes.iter().filter(has_committed).collect::<Nodes>().with(story.committed)
 }
 
 /// Who voted yes on this transaction, and has nothing of it any more: neither a promise nor how it ended.
 fn lost(world: &TheWorld, tx: Tx, story: &Story) -> Nodes {
     let has_lost = |id: &NodeId| {
-        let stable = world.slot(*id).disk.stable();
+        let stable = world.host(*id).disk.stable();
         let is_open = matches!(world.node(*id), Some(Node::Server(server)) if server.active.contains_key(&tx));
         let is_on_disk = stable.prepared.contains_key(&tx) || stable.outcomes.get(tx).is_some();
         !is_open && !is_on_disk && stable.outcomes.would_know(tx)
@@ -122,7 +126,7 @@ fn lost(world: &TheWorld, tx: Tx, story: &Story) -> Nodes {
     story.yes.iter().filter(has_lost).collect()
 }
 
-fn all_or_nothing(world: &TheWorld) -> Verdict {
+fn all_or_nothing(world: &TheWorld) -> PropertyResult {
     stories(
         world,
         |story| !story.committed.is_empty() || !story.aborted.is_empty(),
@@ -141,7 +145,7 @@ fn all_or_nothing(world: &TheWorld) -> Verdict {
     )
 }
 
-fn commits_are_obeyed(world: &TheWorld) -> Verdict {
+fn commits_are_obeyed(world: &TheWorld) -> PropertyResult {
     stories(
         world,
         |story| !story.decided_commit.is_empty(),
@@ -153,7 +157,7 @@ fn commits_are_obeyed(world: &TheWorld) -> Verdict {
     )
 }
 
-fn commit_needs_every_yes(world: &TheWorld) -> Verdict {
+fn commit_needs_every_yes(world: &TheWorld) -> PropertyResult {
     stories(
         world,
         |story| !story.decided_commit.is_empty(),
@@ -165,7 +169,7 @@ fn commit_needs_every_yes(world: &TheWorld) -> Verdict {
     )
 }
 
-fn a_no_means_abort(world: &TheWorld) -> Verdict {
+fn a_no_means_abort(world: &TheWorld) -> PropertyResult {
     stories(
         world,
         |story| !story.no.is_empty(),
@@ -175,7 +179,7 @@ fn a_no_means_abort(world: &TheWorld) -> Verdict {
     )
 }
 
-fn decisions_are_final(world: &TheWorld) -> Verdict {
+fn decisions_are_final(world: &TheWorld) -> PropertyResult {
     stories(
         world,
         |story| !story.decided_commit.is_empty() || !story.decided_abort.is_empty(),
@@ -189,7 +193,7 @@ fn decisions_are_final(world: &TheWorld) -> Verdict {
     )
 }
 
-fn all_yes_commits(world: &TheWorld) -> Verdict {
+fn all_yes_commits(world: &TheWorld) -> PropertyResult {
     stories(
         world,
         |story| !story.decided_commit.is_empty() || story.wasted,
@@ -200,7 +204,7 @@ fn all_yes_commits(world: &TheWorld) -> Verdict {
     )
 }
 
-fn prepared_is_durable_before_yes_leaves(world: &TheWorld) -> Verdict {
+fn prepared_is_durable_before_yes_leaves(world: &TheWorld) -> PropertyResult {
     stories(
         world,
         |story| story.said_yes,
@@ -212,7 +216,7 @@ fn prepared_is_durable_before_yes_leaves(world: &TheWorld) -> Verdict {
     )
 }
 
-fn commit_is_durable_before_it_leaves(world: &TheWorld) -> Verdict {
+fn commit_is_durable_before_it_leaves(world: &TheWorld) -> PropertyResult {
     stories(
         world,
         |story| story.said_commit,
@@ -225,11 +229,11 @@ fn commit_is_durable_before_it_leaves(world: &TheWorld) -> Verdict {
 }
 
 /// What the disks hold, as if every commit that stands had reached every participant.
-fn the_sum_is_kept(world: &TheWorld) -> Verdict {
+fn the_sum_is_kept(world: &TheWorld) -> PropertyResult {
     let config = world.config();
     let accounts = || (0..26).map(Account);
     let mut standing: BTreeSet<Tx> = BTreeSet::new();
-    let stables = || std::iter::once(NodeId(0)).chain(config.holders()).map(|id| (id, world.slot(id).disk.stable()));
+    let stables = || std::iter::once(NodeId(0)).chain(config.holders()).map(|id| (id, world.host(id).disk.stable()));
     for (_, stable) in stables() {
         standing.extend(stable.decided.keys());
         standing.extend(
@@ -254,38 +258,39 @@ fn the_sum_is_kept(world: &TheWorld) -> Verdict {
     }
     let should = INITIAL * 26 + written;
     match (changed, sum == should) {
-        (false, _) => Verdict::Vacuous,
-        (true, true) => Verdict::Holds,
-        (true, false) => Verdict::Violated {
-            says: text!("the total balance is {sum}, expected {should}"),
+        (false, _) => PropertyResult::Vacuous,
+        (true, true) => PropertyResult::Holds,
+        (true, false) => PropertyResult::Violated {
+            message: text!("the total balance is {sum}, expected {should}"),
             nodes: config.holders().collect(),
         },
     }
 }
 
-fn no_half_transfer_is_read(world: &TheWorld) -> Verdict {
+fn no_half_transfer_is_read(world: &TheWorld) -> PropertyResult {
     let ghost = world.ghost();
     match ghost.half_read {
-        Some((reader, writer)) => {
-            Verdict::Violated { says: text!("{reader} read only some of the writes of {writer}"), nodes: Vec::new() }
-        }
-        None if ghost.compared == 0 => Verdict::Vacuous,
-        None => Verdict::Holds,
+        Some((reader, writer)) => PropertyResult::Violated {
+            message: text!("{reader} read only some of the writes of {writer}"),
+            nodes: Vec::new(),
+        },
+        None if ghost.compared == 0 => PropertyResult::Vacuous,
+        None => PropertyResult::Holds,
     }
 }
 
-fn a_transaction_commits(world: &TheWorld) -> Verdict {
+fn a_transaction_commits(world: &TheWorld) -> PropertyResult {
     let some = world.ghost().stories.values().any(|story| !story.committed.is_empty());
-    if some { Verdict::Holds } else { Verdict::Vacuous }
+    if some { PropertyResult::Holds } else { PropertyResult::Vacuous }
 }
 
-fn every_transaction_ends(world: &TheWorld) -> Verdict {
+fn every_transaction_ends(world: &TheWorld) -> PropertyResult {
     if world.ghost().stories.is_empty() {
-        return Verdict::Vacuous;
+        return PropertyResult::Vacuous;
     }
     let open = |id: NodeId| -> Option<Tx> {
-        if world.slot(id).health != Health::Up {
-            let stable = world.slot(id).disk.stable();
+        if world.host(id).health != Health::Up {
+            let stable = world.host(id).disk.stable();
             return stable.prepared.keys().chain(stable.decided.keys()).chain(stable.settled.keys()).next().copied();
         }
         match world.node(id)? {
@@ -300,8 +305,8 @@ fn every_transaction_ends(world: &TheWorld) -> Verdict {
     match found {
         Some((id, tx)) => {
             let node = world.roster().name(id);
-            Verdict::Violated { says: text!("{tx} is still unfinished on {node}"), nodes: vec![id] }
+            PropertyResult::Violated { message: text!("{tx} is still unfinished on {node}"), nodes: vec![id] }
         }
-        None => Verdict::Holds,
+        None => PropertyResult::Holds,
     }
 }

@@ -113,7 +113,7 @@ impl Server {
             }
             Event::Durable { upto, .. } => self.on_durable(upto, ctx),
             Event::Connected { peer, .. } => self.on_connected(peer, ctx),
-            Event::Lost { peer, .. } => self.on_lost(peer, ctx),
+            Event::Disconnected { peer, .. } => self.on_lost(peer, ctx),
         }
         self.talk_to_itself(ctx);
     }

@@ -58,10 +58,10 @@ impl<M: Machine> Client<M> {
                 self.send_all(ctx);
             }
             Event::Connected { peer, channel } => ctx.close(peer, channel),
-            Event::Lost { peer, .. } if peer == self.home => self.on_lost(ctx),
+            Event::Disconnected { peer, .. } if peer == self.home => self.on_lost(ctx),
             Event::Timer(Timer::Request) => self.on_request_timeout(ctx),
             Event::Timer(Timer::Retry) => self.send_all(ctx),
-            Event::Lost { .. } | Event::Timer(_) | Event::Durable { .. } => {}
+            Event::Disconnected { .. } | Event::Timer(_) | Event::Durable { .. } => {}
         }
     }
 
@@ -121,8 +121,8 @@ impl<M: Machine> Client<M> {
             return;
         };
         match reply {
-            Reply::Done { answer, at } => self.complete_request(index, Completion::Done(answer), at, ctx),
-            Reply::Refused { why, at } => self.complete_request(index, Completion::Refused(why.words()), at, ctx),
+            Reply::Done { answer, at } => self.complete_request(index, Completion::Ok(answer), at, ctx),
+            Reply::Refused { why, at } => self.complete_request(index, Completion::Failed(why.words()), at, ctx),
             Reply::NotServing | Reply::ServerBehind => {
                 // Close the connection, so that later requests cannot overtake this one if the server recovers.
                 if let Some(request) = self.requests.get_mut(index) {
@@ -169,7 +169,7 @@ impl<M: Machine> Client<M> {
         let lost = self.requests.iter().rposition(is_lost);
         for (place, mut request) in std::mem::take(&mut self.requests).into_iter().enumerate() {
             if lost.is_some_and(|lost| place <= lost) {
-                ctx.complete(request.operation, Completion::Unknown(why));
+                ctx.complete(request.operation, Completion::Indeterminate(why));
             } else {
                 request.is_sent = false;
                 self.requests.push_back(request);
@@ -184,7 +184,7 @@ impl<M: Machine> Client<M> {
         ctx.close(self.home, CLIENT);
         self.fail_sent_requests("timed out", ctx);
         for request in std::mem::take(&mut self.requests) {
-            ctx.complete(request.operation, Completion::Refused("no server responded in time"));
+            ctx.complete(request.operation, Completion::Failed("no server responded in time"));
         }
         ctx.cancel_timer(Timer::Retry);
         self.try_next_server(ctx);

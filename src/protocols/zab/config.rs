@@ -1,6 +1,6 @@
 //! Options with ZooKeeper's defaults, seeded bugs and milestones.
 
-use sim::{Flaw, InvalidSetting, Milestone, NodeId, OptionSpec, Range, Settings, Span};
+use sim::{InvalidSetting, Milestone, NodeId, OptionRange, OptionSpec, SeededBug, Settings, Span};
 use text::text;
 
 use super::{Call, Machine};
@@ -38,14 +38,14 @@ pub const OPTIONS: &[OptionSpec] = &[
         title: "ZooKeeper release whose learner synchronization is modelled; older ones have known bugs \
                 (ZOOKEEPER-4643, 4646, 4394)",
         default: "3.9.3",
-        range: Range::Choice(&["3.9.3", "3.9.2", "3.9.0"]),
+        range: OptionRange::Choice(&["3.9.3", "3.9.2", "3.9.0"]),
     },
     OptionSpec {
         name: "election",
         title: "Election algorithm: FastLeaderElection, or an oracle that may name any leader at any time \
                 (for model checking)",
         default: "fast",
-        range: Range::Choice(&["fast", "oracle"]),
+        range: OptionRange::Choice(&["fast", "oracle"]),
     },
     OptionSpec::span(
         "finalize_wait",
@@ -72,7 +72,7 @@ pub const OPTIONS: &[OptionSpec] = &[
         name: "purge",
         title: "autopurge: delete the transaction log before the oldest retained snapshot",
         default: "off",
-        range: Range::Choice(&["on", "off"]),
+        range: OptionRange::Choice(&["on", "off"]),
     },
     OptionSpec::number(
         "retain",
@@ -110,58 +110,58 @@ pub const OPTIONS: &[OptionSpec] = &[
     GROUPS,
 ];
 
-pub const FLAWS: &[Flaw] = &[
-    Flaw {
+pub const FLAWS: &[SeededBug] = &[
+    SeededBug {
         name: "ack_before_flush",
         title: "A follower acknowledges NEWLEADER before the synchronized transactions are on disk \
                 (ZOOKEEPER-3911, and 4646 up to 3.9.1)",
         violates: "committed_on_a_quorum",
         scenario: "zookeeper_3911",
     },
-    Flaw {
+    SeededBug {
         name: "epoch_before_log",
         title: "A follower persists currentEpoch before the synchronized transactions (ZOOKEEPER-4643, up to 3.9.1)",
         violates: "leaders_have_all_committed",
         scenario: "epoch_before_log",
     },
-    Flaw {
+    SeededBug {
         name: "keep_database",
         title: "The in-memory database is kept across an election even if it differs from the log (ZOOKEEPER-2845)",
         violates: "prefix_consistency",
         scenario: "zookeeper_2845",
     },
-    Flaw {
+    SeededBug {
         name: "trunc_behind_snapshot",
         title: "After TRUNC a learner reloads a snapshot that is newer than the truncation point \
                 (ZKDatabase.truncateLog)",
         violates: "prefix_consistency",
         scenario: "trunc_behind_snapshot",
     },
-    Flaw {
+    SeededBug {
         name: "vote_by_id",
         title: "Votes are compared by server id only, ignoring epoch and zxid",
         violates: "elects_the_most_recent",
         scenario: "vote_by_id",
     },
-    Flaw {
+    SeededBug {
         name: "propose_to_synced_only",
         title: "Proposals are not sent to followers that are still synchronizing",
         violates: "zxids_contiguous",
         scenario: "propose_to_synced_only",
     },
-    Flaw {
+    SeededBug {
         name: "commit_without_quorum",
         title: "The leader commits a proposal once it is on its own disk, without a quorum",
         violates: "committed_on_a_quorum",
         scenario: "commit_without_quorum",
     },
-    Flaw {
+    SeededBug {
         name: "accepted_epoch_not_persisted",
         title: "acceptedEpoch is not persisted",
         violates: "one_established_leader_per_epoch",
         scenario: "accepted_epoch_not_persisted",
     },
-    Flaw {
+    SeededBug {
         name: "new_members_alone",
         title: "During a reconfig, proposals are committed by a quorum of the new configuration only",
         violates: "committed_on_a_quorum",
@@ -269,7 +269,7 @@ pub struct Config {
 
 impl Config {
     pub fn new(settings: &Settings) -> Config {
-        let flaw = |name| settings.has_flaw(name);
+        let flaw = |name| settings.has_bug(name);
         Config {
             first: 0,
             voters: settings.number("voters") as u16,

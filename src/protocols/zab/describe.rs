@@ -120,7 +120,7 @@ impl Describe for Zab {
         ),
     ];
 
-    fn answer(answer: &Self::Answer) -> Text {
+    fn answer(answer: &Self::Response) -> Text {
         answer.text()
     }
 
@@ -172,7 +172,7 @@ impl Describe for Zab {
         })
     }
 
-    fn said(call: &Call, answer: Option<&Self::Answer>) -> Option<Said> {
+    fn said(call: &Call, answer: Option<&Self::Response>) -> Option<Said> {
         let Call::Op(op) = call else { return None };
         let (function, value) = key_value_operation(op, answer);
         Some(Said { function, value })
@@ -209,7 +209,7 @@ fn highest(world: &World<Zab>) -> u32 {
 }
 
 fn is_up(world: &World<Zab>, id: NodeId) -> bool {
-    world.slot(id).is_up() && server(world, id).is_some()
+    world.host(id).is_up() && server(world, id).is_some()
 }
 
 fn up(world: &World<Zab>) -> impl Iterator<Item = NodeId> + '_ {

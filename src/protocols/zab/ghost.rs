@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use litemap::LiteMap;
 use sim::ChunkedLog;
-use sim::{NodeId, OperationId, Time, What, Witness};
+use sim::{NodeId, Observation, OperationId, Time, TraceEvent};
 use text::{Text, text};
 
 use super::Zab;
@@ -167,33 +167,33 @@ impl Ghost {
         self.checked >> place & 1 == 1
     }
 
-    pub fn witness(&mut self, seen: &Witness<'_, Zab>) {
+    pub fn witness(&mut self, seen: &Observation<'_, Zab>) {
         let node = seen.node;
-        match seen.what {
-            What::Output { output } => self.on_output(node, output, seen.now),
-            What::Sent { body, .. } => {
+        match seen.event {
+            TraceEvent::Output { output } => self.on_output(node, output, seen.now),
+            TraceEvent::Sent { body, .. } => {
                 if let Message::Ack { zxid } = ***body
                     && !zxid.opens_epoch()
                 {
                     self.acks.push((node, zxid));
                 }
             }
-            What::Invoked { operation, .. } => {
+            TraceEvent::Invoked { operation, .. } => {
                 self.floors.insert(*operation, self.written);
             }
-            What::Completed { operation, .. } => {
+            TraceEvent::Completed { operation, .. } => {
                 self.floors.remove(operation);
             }
-            What::Crashed { .. } => {
+            TraceEvent::Crashed { .. } => {
                 self.acks.clear();
                 self.delivered.remove(&node);
                 self.seen.remove(&node);
             }
-            What::Delivered { .. }
-            | What::Fired { .. }
-            | What::Durable { .. }
-            | What::Offered { .. }
-            | What::Resumed => {
+            TraceEvent::Delivered { .. }
+            | TraceEvent::TimerFired { .. }
+            | TraceEvent::Durable { .. }
+            | TraceEvent::Input { .. }
+            | TraceEvent::Resumed => {
                 self.acks.clear();
             }
             _ => {}

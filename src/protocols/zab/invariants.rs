@@ -1,6 +1,6 @@
 //! The properties of Zab's TLA+ specification, plus durability and client guarantees.
 
-use sim::{Claim, Expectation, NodeId, Verdict, World};
+use sim::{Expectation, NodeId, Property, PropertyResult, World};
 use text::{Text, text};
 
 use super::Zab;
@@ -10,8 +10,8 @@ use super::replicated::members;
 use super::server::{Node, Phase, Server};
 use super::zxid::Zxid;
 
-const fn always(name: &'static str, says: &'static str, check: fn(&World<Zab>) -> Verdict) -> Claim<Zab> {
-    Claim { name, says, expectation: Expectation::Always, check }
+const fn always(name: &'static str, says: &'static str, check: fn(&World<Zab>) -> PropertyResult) -> Property<Zab> {
+    Property { name, description: says, expectation: Expectation::Always, check }
 }
 
 /// An invariant that the ghost checks as events happen.
@@ -24,7 +24,7 @@ macro_rules! ghost_checked {
     };
 }
 
-pub const CLAIMS: &[Claim<Zab>] = &[
+pub const CLAIMS: &[Property<Zab>] = &[
     always("leadership", "No two servers act as leader in the same epoch", leadership),
     ghost_checked!("one_established_leader_per_epoch", "At most one leader is ever established per epoch"),
     ghost_checked!(
@@ -70,49 +70,53 @@ pub const CLAIMS: &[Claim<Zab>] = &[
         "sessions_monotonic",
         "Monotonic reads: a client never sees an older zxid than before, even after switching servers"
     ),
-    Claim {
+    Property {
         name: "a_leader_is_established",
-        says: "A leader is established at least once",
+        description: "A leader is established at least once",
         expectation: Expectation::Sometimes,
-        check: |world| if world.ghost().leaderships.is_empty() { Verdict::Vacuous } else { Verdict::Holds },
+        check: |world| {
+            if world.ghost().leaderships.is_empty() { PropertyResult::Vacuous } else { PropertyResult::Holds }
+        },
     },
-    Claim {
+    Property {
         name: "a_write_is_acknowledged",
-        says: "At least one write is acknowledged",
+        description: "At least one write is acknowledged",
         expectation: Expectation::Sometimes,
-        check: |world| if world.ghost().acknowledged.is_empty() { Verdict::Vacuous } else { Verdict::Holds },
+        check: |world| {
+            if world.ghost().acknowledged.is_empty() { PropertyResult::Vacuous } else { PropertyResult::Holds }
+        },
     },
-    Claim {
+    Property {
         name: "a_quorum_follows",
-        says: "Once faults have healed, a leader is established and a quorum follows it",
+        description: "Once faults have healed, a leader is established and a quorum follows it",
         expectation: Expectation::Eventually,
         check: a_quorum_follows,
     },
-    Claim {
+    Property {
         name: "everyone_catches_up",
-        says: "Once faults have healed, every server catches up with the leader, unless its acceptedEpoch is \
+        description: "Once faults have healed, every server catches up with the leader, unless its acceptedEpoch is \
                higher than the leader's epoch",
         expectation: Expectation::Eventually,
         check: everyone_catches_up,
     },
 ];
 
-fn ghost_checked(world: &World<Zab>, name: &str, place: usize) -> Verdict {
+fn ghost_checked(world: &World<Zab>, name: &str, place: usize) -> PropertyResult {
     let ghost = world.ghost();
     if !ghost.was_checked(place) {
-        return Verdict::Vacuous;
+        return PropertyResult::Vacuous;
     }
     match ghost.violated.get(name) {
         Some((says, nodes)) => {
             let names = Text::list(nodes.iter().map(|id| Text::data(world.roster().name(*id))));
             violated(text!("{names}: {says}", says = says.clone()), nodes.clone())
         }
-        None => Verdict::Holds,
+        None => PropertyResult::Holds,
     }
 }
 
-fn violated(says: Text, nodes: Vec<NodeId>) -> Verdict {
-    Verdict::Violated { says, nodes }
+fn violated(says: Text, nodes: Vec<NodeId>) -> PropertyResult {
+    PropertyResult::Violated { message: says, nodes }
 }
 
 pub fn servers(world: &World<Zab>) -> impl Iterator<Item = NodeId> + use<> {
@@ -128,10 +132,10 @@ pub fn server(world: &World<Zab>, id: NodeId) -> Option<&Server> {
 
 /// Whether a server would still have a committed transaction after a crash now.
 pub fn is_held(world: &World<Zab>, server: NodeId, zxid: Zxid) -> bool {
-    world.slot(server).disk.stable().holds(zxid)
+    world.host(server).disk.stable().holds(zxid)
 }
 
-fn leadership(world: &World<Zab>) -> Verdict {
+fn leadership(world: &World<Zab>) -> PropertyResult {
     let mut leaders: Vec<(u32, NodeId)> = servers(world)
         .filter_map(|id| match &server(world, id)?.phase {
             Phase::Leading(leader) if leader.step >= Step::Synchronization => Some((leader.epoch, id)),
@@ -143,8 +147,8 @@ fn leadership(world: &World<Zab>) -> Verdict {
         Some(pair) => {
             violated(text!("two servers are leaders of epoch {epoch}", epoch = pair[0].0), vec![pair[0].1, pair[1].1])
         }
-        None if leaders.is_empty() => Verdict::Vacuous,
-        None => Verdict::Holds,
+        None if leaders.is_empty() => PropertyResult::Vacuous,
+        None => PropertyResult::Holds,
     }
 }
 
@@ -152,11 +156,11 @@ fn leadership(world: &World<Zab>) -> Verdict {
 const EPOCHS: usize = 6;
 
 /// Checks only the last transaction of each epoch. By `zxids_contiguous`, a log that has it also has the earlier ones.
-fn committed_on_a_quorum(world: &World<Zab>) -> Verdict {
-    let mut verdict = Verdict::Vacuous;
+fn committed_on_a_quorum(world: &World<Zab>) -> PropertyResult {
+    let mut verdict = PropertyResult::Vacuous;
     let members = members(world);
     for (_, zxid) in world.ghost().last_of_epoch.iter().rev().take(EPOCHS) {
-        verdict = Verdict::Holds;
+        verdict = PropertyResult::Holds;
         if !members.has_quorum(&|id| is_held(world, id, *zxid)) {
             let voters = members.voters.len();
             let missing: Vec<NodeId> =
@@ -173,10 +177,10 @@ fn committed_on_a_quorum(world: &World<Zab>) -> Verdict {
     verdict
 }
 
-fn epochs_are_kept(world: &World<Zab>) -> Verdict {
+fn epochs_are_kept(world: &World<Zab>) -> PropertyResult {
     let ghost = world.ghost();
     for id in servers(world) {
-        let stable = world.slot(id).disk.stable();
+        let stable = world.host(id).disk.stable();
         let promised = ghost.promised.get(&id).copied().unwrap_or(0);
         let entered = ghost.entered.get(&id).copied().unwrap_or(0);
         let name = world.roster().name(id);
@@ -202,29 +206,29 @@ fn epochs_are_kept(world: &World<Zab>) -> Verdict {
             return violated(text!("the currentEpoch of {name} is higher than its acceptedEpoch"), vec![id]);
         }
     }
-    if ghost.promised.is_empty() { Verdict::Vacuous } else { Verdict::Holds }
+    if ghost.promised.is_empty() { PropertyResult::Vacuous } else { PropertyResult::Holds }
 }
 
-fn acks_are_durable(world: &World<Zab>) -> Verdict {
+fn acks_are_durable(world: &World<Zab>) -> PropertyResult {
     let acks = &world.ghost().acks;
     match acks.iter().find(|(id, zxid)| !is_held(world, *id, *zxid)) {
         Some((id, zxid)) => violated(
             text!("{name} acknowledged zxid {zxid}, which is not on its disk", name = world.roster().name(*id)),
             vec![*id],
         ),
-        None if acks.is_empty() => Verdict::Vacuous,
-        None => Verdict::Holds,
+        None if acks.is_empty() => PropertyResult::Vacuous,
+        None => PropertyResult::Holds,
     }
 }
 
 /// Checks only the end of each log, because only that can have changed in the last step.
-fn zxids_contiguous(world: &World<Zab>) -> Verdict {
-    let mut verdict = Verdict::Vacuous;
+fn zxids_contiguous(world: &World<Zab>) -> PropertyResult {
+    let mut verdict = PropertyResult::Vacuous;
     for id in servers(world) {
         let Some(log) = server(world, id).map(|server| server.journal.log()) else { continue };
         let last = log.last();
         let Some(before) = last.index.checked_sub(1).and_then(|index| log.zxid_at(index)) else { continue };
-        verdict = Verdict::Holds;
+        verdict = PropertyResult::Holds;
         let expected = if before.epoch == last.zxid.epoch { before.counter + 1 } else { 1 };
         if last.zxid < before || last.zxid.counter != expected {
             let says = text!(
@@ -257,9 +261,9 @@ fn is_following(world: &World<Zab>, id: NodeId, leader: NodeId) -> bool {
 }
 
 /// Does not apply with an oracle, which may name different leaders to different servers forever.
-fn a_quorum_follows(world: &World<Zab>) -> Verdict {
+fn a_quorum_follows(world: &World<Zab>) -> PropertyResult {
     if world.config().oracle {
-        return Verdict::Vacuous;
+        return PropertyResult::Vacuous;
     }
     let Some((leader, _)) = established(world) else {
         return violated(text!("there is no leader"), Vec::new());
@@ -267,7 +271,7 @@ fn a_quorum_follows(world: &World<Zab>) -> Verdict {
     let members = members(world);
     let follows = |id| is_following(world, id, leader);
     if members.has_quorum(&follows) {
-        Verdict::Holds
+        PropertyResult::Holds
     } else {
         let following = members.voters.keys().filter(|id| follows(**id)).count();
         violated(
@@ -277,9 +281,9 @@ fn a_quorum_follows(world: &World<Zab>) -> Verdict {
     }
 }
 
-fn everyone_catches_up(world: &World<Zab>) -> Verdict {
+fn everyone_catches_up(world: &World<Zab>) -> PropertyResult {
     if world.config().oracle {
-        return Verdict::Vacuous;
+        return PropertyResult::Vacuous;
     }
     let Some((leader, epoch)) = established(world) else {
         return violated(text!("there is no leader"), Vec::new());
@@ -299,5 +303,5 @@ fn everyone_catches_up(world: &World<Zab>) -> Verdict {
             return violated(says, vec![id]);
         }
     }
-    Verdict::Holds
+    PropertyResult::Holds
 }

@@ -320,7 +320,7 @@ impl<M: Machine> Server<M> {
         let (mut silent, mut pinged) = (Vec::new(), Vec::new());
         for (peer, handler) in &mut leader.learners {
             // The read timeout does not run while the leader is still writing a snapshot to the socket.
-            if !handler.has_acked_new_leader && ctx.unsent(*peer, QUORUM) > 0 {
+            if !handler.has_acked_new_leader && ctx.unsent_bytes(*peer, QUORUM) > 0 {
                 handler.heard = now;
             }
             let (limit, name) = if handler.has_acked_new_leader {

@@ -57,8 +57,8 @@ use std::fmt;
 use std::marker::PhantomData;
 
 use sim::{
-    Claim, Context, Event, Flaw, InvalidSetting, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Roster, Route,
-    Settings, Setup, Witness,
+    BootInfo, Context, Event, InvalidSetting, Milestone, NodeId, NodeKind, Observation, OptionSpec, Property, Protocol,
+    ProtocolTypes, Roster, Route, SeededBug, Settings,
 };
 use text::Text;
 
@@ -142,19 +142,19 @@ pub enum Timer {
     Retry,
 }
 
-impl<M: Machine> Kinds for Zab<M> {
+impl<M: Machine> ProtocolTypes for Zab<M> {
     type Message = Message<M>;
     type Timer = Timer;
     type Record = Record<M>;
     type Input = Input<M>;
     type Output = Output<M>;
     type Operation = Call<M>;
-    type Answer = M::Answer;
+    type Response = M::Answer;
 
     const MESSAGES: &'static [&'static str] = message::MESSAGES;
     const FILES: &'static [&'static str] = storage::FILES;
 
-    fn kind(message: &Message<M>) -> u8 {
+    fn message_kind(message: &Message<M>) -> u8 {
         message.kind()
     }
 
@@ -166,7 +166,7 @@ impl<M: Machine> Kinds for Zab<M> {
         message.size()
     }
 
-    fn routine(message: &Message<M>) -> bool {
+    fn is_routine(message: &Message<M>) -> bool {
         matches!(message, Message::Ping)
     }
 
@@ -207,7 +207,7 @@ impl Protocol for Zab {
         config::OPTIONS
     }
 
-    fn flaws() -> &'static [Flaw] {
+    fn seeded_bugs() -> &'static [SeededBug] {
         config::FLAWS
     }
 
@@ -215,7 +215,7 @@ impl Protocol for Zab {
         config::MILESTONES
     }
 
-    fn claims() -> &'static [Claim<Self>] {
+    fn properties() -> &'static [Property<Self>] {
         invariants::CLAIMS
     }
 
@@ -230,21 +230,21 @@ impl Protocol for Zab {
     fn roster(config: &Config) -> Roster<Role> {
         let mut roster = Roster::default();
         for _ in 0..config.voters {
-            roster.add(Kind::Server, Role::Voter);
+            roster.add(NodeKind::Server, Role::Voter);
         }
         for _ in 0..config.observers {
-            roster.add(Kind::Server, Role::Observer);
+            roster.add(NodeKind::Server, Role::Observer);
         }
         for _ in 0..config.spares {
-            roster.add(Kind::Server, Role::Spare);
+            roster.add(NodeKind::Server, Role::Spare);
         }
         for _ in 0..config.clients {
-            roster.add(Kind::Client, Role::Client);
+            roster.add(NodeKind::Client, Role::Client);
         }
         roster
     }
 
-    fn boot(setup: Setup<'_, Self>, stable: &Stable, ctx: &mut Context<'_, Self>) -> Node {
+    fn boot(setup: BootInfo<'_, Self>, stable: &Stable, ctx: &mut Context<'_, Self>) -> Node {
         Node::boot(setup.role, *setup.config, stable, ctx)
     }
 
@@ -256,7 +256,7 @@ impl Protocol for Zab {
         stable.replay(record);
     }
 
-    fn listens(node: &Node, channel: u8) -> bool {
+    fn is_listening(node: &Node, channel: u8) -> bool {
         match node {
             Node::Server(server) => server.listens(channel),
             Node::Client(_) => true,
@@ -268,7 +268,7 @@ impl Protocol for Zab {
     }
 
     /// A server whose log write fails goes back to LOOKING (`ZooKeeperCriticalThread`).
-    const OUTLIVES_DISK_ERRORS: bool = true;
+    const SURVIVES_DISK_ERRORS: bool = true;
 
     fn on_disk_error(node: &mut Node, stable: &Stable, ctx: &mut Context<'_, Self>) {
         node.on_disk_error(stable, ctx);
@@ -284,7 +284,7 @@ impl Protocol for Zab {
 
     const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
 
-    fn witness(ghost: &mut Ghost, seen: Witness<'_, Self>) {
+    fn observe(ghost: &mut Ghost, seen: Observation<'_, Self>) {
         ghost.witness(&seen);
     }
 }

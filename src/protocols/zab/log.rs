@@ -137,7 +137,7 @@ impl<M: Machine> Log<M> {
     pub fn forget_upto(&mut self, index: u64) {
         if let Some(zxid) = self.zxid_at(index) {
             self.base = Place { index, zxid };
-            self.txns.forget_upto(index);
+            self.txns.compact_through(index);
         }
     }
 }

@@ -29,7 +29,7 @@ impl Replicated for Zab {
 /// The newest configuration that is active on any server's disk.
 pub fn members<P: Replicated>(world: &World<P>) -> Arc<Members> {
     let config = P::zab(world.config());
-    let known = config.server_ids().filter_map(|id: NodeId| P::disk(world.slot(id).disk.stable()).members());
+    let known = config.server_ids().filter_map(|id: NodeId| P::disk(world.host(id).disk.stable()).members());
     let newest = known.max_by_key(|members| members.version).map(Arc::clone);
     newest.unwrap_or_else(|| Arc::new(Members::initial(config)))
 }

@@ -154,11 +154,11 @@ impl<M: Machine> Server<M> {
             Event::Connected { peer, channel: ELECTION } => self.on_election_connected(peer, ctx),
             Event::Connected { peer, channel: QUORUM } => self.on_quorum_connected(peer, ctx),
             Event::Connected { peer, .. } => self.on_client_connected(peer, ctx),
-            Event::Lost { peer, channel: ELECTION, .. } => {
+            Event::Disconnected { peer, channel: ELECTION, .. } => {
                 self.linked.remove(&peer);
             }
-            Event::Lost { peer, channel: QUORUM, why } => self.on_quorum_lost(peer, why.words(), ctx),
-            Event::Lost { peer, .. } => {
+            Event::Disconnected { peer, channel: QUORUM, reason: why } => self.on_quorum_lost(peer, why.as_str(), ctx),
+            Event::Disconnected { peer, .. } => {
                 self.sessions.remove(&peer);
             }
         }
@@ -374,7 +374,7 @@ impl<M: Machine> Server<M> {
             self.committed_log = ChunkedLog::starting_at(index);
         }
         self.committed_log.push(txn);
-        self.committed_log.forget_upto(index.saturating_sub(self.config.commit_log));
+        self.committed_log.compact_through(index.saturating_sub(self.config.commit_log));
     }
 
     /// Picks the next snapshot point between half and all of `snapCount`, so that servers do not take snapshots at the same

@@ -1,6 +1,6 @@
 //! Tests of the load balancers against published vectors and properties.
 
-use sim::dice::Dice;
+use sim::rng::Rng;
 
 use super::balancer::{Balancer, Endpoint, Policy};
 
@@ -14,7 +14,7 @@ fn chosen(policy: Policy, endpoints: &mut [Endpoint], calls: u64, kept: bool) ->
     let mut balancer = Balancer::new(policy);
     balancer.set_endpoints(endpoints);
     let eligible: Vec<u32> = (0..endpoints.len() as u32).collect();
-    let mut dice = Dice::new(7);
+    let mut dice = Rng::new(7);
     let choose = |key| {
         let index = balancer.choose(endpoints, &eligible, key, |bound| dice.below(bound)).expect("somebody");
         endpoints[index as usize].outstanding += u32::from(kept);

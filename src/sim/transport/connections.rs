@@ -1,215 +1,248 @@
-//! Connections: how they open, what their ends are told, and how they end.
+//! The connection state machine: handshake, close, reset and timeout.
 
 use text::text;
 
-use crate::event::{Event, Loss};
+use crate::event::{DisconnectReason, Event};
 use crate::id::NodeId;
-use crate::network::{End, FlightId, Load, Packet};
-use crate::observer::{Observer, What};
+use crate::network::{ConnectionState, Packet, PacketId, Payload};
 use crate::protocol::Protocol;
-use crate::step::News;
+use crate::step::DeferredEvent;
+use crate::trace::{Observer, TraceEvent};
 use crate::world::{NoEffect, World};
 
-/// Bytes of a packet without content.
-const BARE: u32 = 40;
+const CONTROL_PACKET_BYTES: u32 = 40;
 
 impl<P: Protocol> World<P> {
     pub(crate) fn connect(&mut self, at: NodeId, peer: NodeId, channel: u8, observer: &mut impl Observer<P>) {
-        let stranger = at == peer || usize::from(peer.0) >= self.slots.len();
-        if stranger || self.network.end(at, peer, channel) != End::Closed {
+        let is_invalid_peer = at == peer || usize::from(peer.0) >= self.hosts.len();
+        if is_invalid_peer || self.network.connection_state(at, peer, channel) != ConnectionState::Closed {
             return;
         }
-        self.sought += 1;
-        let reachable = self.network.is_whole(at, peer);
-        let theirs = self.network.direction_mut(peer, at).half(channel);
-        let (their_end, their_newest) = (theirs.end, theirs.newest);
-        let half = self.network.direction_mut(at, peer).half(channel);
-        half.newest = match their_end {
-            End::Opening(incarnation) if incarnation > half.forgotten => incarnation,
-            _ => half.newest.max(their_newest) + 1,
+        self.connect_attempts += 1;
+        let reachable = self.network.is_connected(at, peer);
+        let remote = self.network.link_mut(peer, at).endpoint_mut(channel);
+        let (remote_state, remote_newest) = (remote.state, remote.newest_incarnation);
+        let endpoint = self.network.link_mut(at, peer).endpoint_mut(channel);
+        endpoint.newest_incarnation = match remote_state {
+            ConnectionState::Opening(incarnation) if incarnation > endpoint.blackholed_through => incarnation,
+            _ => endpoint.newest_incarnation.max(remote_newest) + 1,
         };
-        let incarnation = half.newest;
-        if self.physics.connected && reachable && self.listens(peer, channel) {
+        let incarnation = endpoint.newest_incarnation;
+        if self.network_config.instant_connections && reachable && self.is_listening(peer, channel) {
             self.accept(peer, at, channel, incarnation, observer);
             self.open(at, peer, channel, incarnation, observer);
         } else {
-            self.enter(at, peer, channel, End::Opening(incarnation));
-            self.signal(at, peer, channel, incarnation, Load::Syn);
+            self.set_connection_state(at, peer, channel, ConnectionState::Opening(incarnation));
+            self.send_control(at, peer, channel, incarnation, Payload::Syn);
         }
     }
 
-    fn listens(&self, id: NodeId, channel: u8) -> bool {
-        let slot = self.slot(id);
-        slot.health.is_alive() && slot.node.as_ref().is_none_or(|node| P::listens(node, channel))
+    fn is_listening(&self, id: NodeId, channel: u8) -> bool {
+        let host = self.host(id);
+        host.health.is_alive() && host.node.as_ref().is_none_or(|node| P::is_listening(node, channel))
     }
 
-    pub(super) fn signal(&mut self, from: NodeId, to: NodeId, channel: u8, incarnation: u32, load: Load<P>) {
-        self.transmit(from, to, channel, incarnation, load, BARE, self.cause);
+    pub(super) fn send_control(
+        &mut self,
+        from: NodeId,
+        to: NodeId,
+        channel: u8,
+        incarnation: u32,
+        payload: Payload<P>,
+    ) {
+        self.transmit(from, to, channel, incarnation, payload, CONTROL_PACKET_BYTES, self.cause);
     }
 
-    /// A packet reaches a host that has power. An end that hears of a connection it does not know says so.
+    /// Handles a packet at a host that has power. Data for an unknown connection is answered with a reset.
     pub(super) fn receive(
         &mut self,
-        flight: FlightId,
+        packet_id: PacketId,
         channel: u8,
         packet: Packet<P>,
         observer: &mut impl Observer<P>,
     ) {
-        let FlightId { from, to, .. } = flight;
+        let PacketId { from, to, .. } = packet_id;
         let incarnation = packet.incarnation;
-        let here = self.network.direction(to, from);
-        let (open, opening) =
-            (here.end(channel) == End::Open(incarnation), here.end(channel) == End::Opening(incarnation));
-        let outdated = here.channels.get(usize::from(channel)).is_some_and(|half| incarnation < half.newest);
+        let here = self.network.link(to, from);
+        let (open, opening) = (
+            here.connection_state(channel) == ConnectionState::Open(incarnation),
+            here.connection_state(channel) == ConnectionState::Opening(incarnation),
+        );
+        let outdated =
+            here.channels.get(usize::from(channel)).is_some_and(|endpoint| incarnation < endpoint.newest_incarnation);
         if open {
             self.record_traffic(to, from, channel);
         }
-        match packet.load {
-            Load::Syn if !self.slot(to).health.is_alive() => self.signal(to, from, channel, incarnation, Load::Reset),
-            Load::Syn if open || outdated => {}
-            Load::Syn if !self.listens(to, channel) => self.signal(to, from, channel, incarnation, Load::Reset),
-            Load::Syn => {
-                self.accept(to, from, channel, incarnation, observer);
-                self.signal(to, from, channel, incarnation, Load::SynAck);
+        match packet.payload {
+            Payload::Syn if !self.host(to).health.is_alive() => {
+                self.send_control(to, from, channel, incarnation, Payload::Reset)
             }
-            Load::SynAck if opening => self.open(to, from, channel, incarnation, observer),
-            Load::SynAck if open => {}
-            Load::Fin if open || opening => self.lose(to, from, channel, Loss::Closed, observer),
-            Load::Reset if open => self.lose(to, from, channel, Loss::Reset, observer),
-            Load::Reset if opening => self.lose(to, from, channel, Loss::Refused, observer),
-            Load::Fin | Load::Reset => {}
-            Load::Data(body) if open => self.deliver(flight, body, observer),
-            Load::Data(_) | Load::SynAck => {
+            Payload::Syn if open || outdated => {}
+            Payload::Syn if !self.is_listening(to, channel) => {
+                self.send_control(to, from, channel, incarnation, Payload::Reset)
+            }
+            Payload::Syn => {
+                self.accept(to, from, channel, incarnation, observer);
+                self.send_control(to, from, channel, incarnation, Payload::SynAck);
+            }
+            Payload::SynAck if opening => self.open(to, from, channel, incarnation, observer),
+            Payload::SynAck if open => {}
+            Payload::Fin if open || opening => self.disconnect(to, from, channel, DisconnectReason::Closed, observer),
+            Payload::Reset if open => self.disconnect(to, from, channel, DisconnectReason::Reset, observer),
+            Payload::Reset if opening => self.disconnect(to, from, channel, DisconnectReason::Refused, observer),
+            Payload::Fin | Payload::Reset => {}
+            Payload::Data(body) if open => self.deliver(packet_id, body, observer),
+            Payload::Data(_) | Payload::SynAck => {
                 self.report_dropped(from, to, [packet], "the connection is closed", observer);
-                if self.network.end(from, to, channel) == End::Open(incarnation) {
-                    self.signal(to, from, channel, incarnation, Load::Reset);
+                if self.network.connection_state(from, to, channel) == ConnectionState::Open(incarnation) {
+                    self.send_control(to, from, channel, incarnation, Payload::Reset);
                 }
             }
         }
     }
 
     fn accept(&mut self, at: NodeId, peer: NodeId, channel: u8, incarnation: u32, observer: &mut impl Observer<P>) {
-        if let End::Open(_) = self.network.end(at, peer, channel) {
-            self.lose(at, peer, channel, Loss::Replaced, observer);
+        if let ConnectionState::Open(_) = self.network.connection_state(at, peer, channel) {
+            self.disconnect(at, peer, channel, DisconnectReason::Replaced, observer);
         }
         self.open(at, peer, channel, incarnation, observer);
     }
 
     fn open(&mut self, at: NodeId, peer: NodeId, channel: u8, incarnation: u32, observer: &mut impl Observer<P>) {
-        let half = self.network.direction_mut(at, peer).half(channel);
-        half.newest = half.newest.max(incarnation);
-        half.lost = None;
-        self.enter(at, peer, channel, End::Open(incarnation));
-        let cause = self.see(at, What::Connected { peer, channel }, observer);
-        self.news.push_back(News { node: at, event: Event::Connected { peer, channel }, cause });
+        let endpoint = self.network.link_mut(at, peer).endpoint_mut(channel);
+        endpoint.newest_incarnation = endpoint.newest_incarnation.max(incarnation);
+        endpoint.last_disconnect = None;
+        self.set_connection_state(at, peer, channel, ConnectionState::Open(incarnation));
+        let cause = self.record(at, TraceEvent::Connected { peer, channel }, observer);
+        self.deferred.push_back(DeferredEvent { node: at, event: Event::Connected { peer, channel }, cause });
     }
 
-    /// One end learns that its connection is gone. What it had not sent yet is lost.
-    pub(crate) fn lose(&mut self, at: NodeId, peer: NodeId, channel: u8, why: Loss, observer: &mut impl Observer<P>) {
-        self.shut(at, peer, channel, Some(why), observer);
-        let cause = self.see(at, What::Lost { peer, channel, why }, observer);
-        self.news.push_back(News { node: at, event: Event::Lost { peer, channel, why }, cause });
+    /// Closes one end, drops its stalled packets and notifies its node.
+    pub(crate) fn disconnect(
+        &mut self,
+        at: NodeId,
+        peer: NodeId,
+        channel: u8,
+        reason: DisconnectReason,
+        observer: &mut impl Observer<P>,
+    ) {
+        self.close_silently(at, peer, channel, Some(reason), observer);
+        let cause = self.record(at, TraceEvent::Disconnected { peer, channel, reason }, observer);
+        self.deferred.push_back(DeferredEvent {
+            node: at,
+            event: Event::Disconnected { peer, channel, reason },
+            cause,
+        });
     }
 
-    /// Closes one end in silence and drops what stalled there.
-    fn shut(&mut self, at: NodeId, peer: NodeId, channel: u8, why: Option<Loss>, observer: &mut impl Observer<P>) {
-        let half = self.network.direction_mut(at, peer).half(channel);
-        half.lost = why;
-        let stalled = half.first_stalled().map(|index| half.queue.split_off(index)).unwrap_or_default();
-        self.enter(at, peer, channel, End::Closed);
+    /// Closes one end and drops its stalled packets, without notifying either node.
+    fn close_silently(
+        &mut self,
+        at: NodeId,
+        peer: NodeId,
+        channel: u8,
+        reason: Option<DisconnectReason>,
+        observer: &mut impl Observer<P>,
+    ) {
+        let endpoint = self.network.link_mut(at, peer).endpoint_mut(channel);
+        endpoint.last_disconnect = reason;
+        let stalled = endpoint.first_stalled().map(|index| endpoint.queue.split_off(index)).unwrap_or_default();
+        self.set_connection_state(at, peer, channel, ConnectionState::Closed);
         self.report_dropped(at, peer, stalled, "the connection is closed", observer);
     }
 
-    /// A new state of an end has waited for nothing yet.
-    fn enter(&mut self, at: NodeId, peer: NodeId, channel: u8, end: End) {
+    /// Changes an endpoint's state and clears its keepalive, unacknowledged bytes and timeout.
+    fn set_connection_state(&mut self, at: NodeId, peer: NodeId, channel: u8, end: ConnectionState) {
         self.cancel_keep_alive(at, peer, channel);
-        let half = self.network.direction_mut(at, peer).half(channel);
-        half.end = end;
-        half.unacked = 0;
-        if let Some(waiting) = half.waiting.take() {
-            self.queue.remove(waiting.expiry);
+        let endpoint = self.network.link_mut(at, peer).endpoint_mut(channel);
+        endpoint.state = end;
+        endpoint.unacked_bytes = 0;
+        if let Some(timeout) = endpoint.timeout.take() {
+            self.queue.remove(timeout.expiry);
         }
-        self.watch(at, peer, channel);
+        self.update_timeout(at, peer, channel);
     }
 
-    /// The transport of an end gives up.
-    pub(crate) fn expire(
+    /// Handles the expiry of the connect timeout or the transport timeout.
+    pub(crate) fn on_transport_timeout(
         &mut self,
         node: NodeId,
         peer: NodeId,
         channel: u8,
         observer: &mut impl Observer<P>,
     ) -> Result<(), NoEffect> {
-        let half = self.network.direction_mut(node, peer).half(channel);
-        let Some(waiting) = half.waiting else {
+        let endpoint = self.network.link_mut(node, peer).endpoint_mut(channel);
+        let Some(timeout) = endpoint.timeout else {
             return Err(NoEffect(text!("that connection has no unacknowledged data")));
         };
-        let end = half.end;
-        self.cause = waiting.cause;
-        if end == End::Closed {
-            self.shut(node, peer, channel, None, observer);
+        let end = endpoint.state;
+        self.cause = timeout.cause;
+        if end == ConnectionState::Closed {
+            self.close_silently(node, peer, channel, None, observer);
         } else {
-            self.lose(node, peer, channel, Loss::TimedOut, observer);
+            self.disconnect(node, peer, channel, DisconnectReason::TimedOut, observer);
         }
         Ok(())
     }
 
-    /// Whether a process knows of the connection that its host has: after a pause it may still be at an earlier one,
-    /// and what it says there must not be heard on this.
-    pub(crate) fn has_heard(&self, id: NodeId, peer: NodeId, channel: u8) -> bool {
+    /// Whether the process has handled the `Connected` event of its host's current connection. After a pause it may still
+    /// be handling events of an earlier connection, and its replies to those must not use the new one.
+    pub(crate) fn has_seen_connection(&self, id: NodeId, peer: NodeId, channel: u8) -> bool {
         let connected = Event::Connected { peer, channel };
-        !self.slot(id).inbox.iter().any(|arrival| arrival.event == connected)
-            && !self.news.iter().any(|news| news.node == id && news.event == connected)
+        !self.host(id).inbox.iter().any(|arrival| arrival.event == connected)
+            && !self.deferred.iter().any(|deferred| deferred.node == id && deferred.event == connected)
     }
 
     pub(crate) fn close(&mut self, at: NodeId, peer: NodeId, channel: u8, observer: &mut impl Observer<P>) {
-        if let End::Open(incarnation) | End::Opening(incarnation) = self.network.end(at, peer, channel) {
-            self.forget_unsent(at, peer, channel, observer);
-            self.network.direction_mut(at, peer).half(channel).lost = None;
-            self.enter(at, peer, channel, End::Closed);
-            self.signal(at, peer, channel, incarnation, Load::Fin);
+        if let ConnectionState::Open(incarnation) | ConnectionState::Opening(incarnation) =
+            self.network.connection_state(at, peer, channel)
+        {
+            self.drop_unsent(at, peer, channel, observer);
+            self.network.link_mut(at, peer).endpoint_mut(channel).last_disconnect = None;
+            self.set_connection_state(at, peer, channel, ConnectionState::Closed);
+            self.send_control(at, peer, channel, incarnation, Payload::Fin);
         }
     }
 
-    /// The host still sends what it has taken from the process, a send window at most. The rest goes with the connection.
-    fn forget_unsent(&mut self, at: NodeId, peer: NodeId, channel: u8, observer: &mut impl Observer<P>) {
-        let mut room = u64::from(self.physics.send_window);
-        let half = self.network.direction_mut(at, peer).half(channel);
+    /// Drops queued data beyond the send window. The host still sends the data that it has already accepted.
+    fn drop_unsent(&mut self, at: NodeId, peer: NodeId, channel: u8, observer: &mut impl Observer<P>) {
+        let mut window_left = u64::from(self.network_config.send_window);
+        let endpoint = self.network.link_mut(at, peer).endpoint_mut(channel);
         let is_taken = |packet: &Packet<P>| {
-            let fits = room > 0;
-            room = room.saturating_sub(u64::from(packet.bytes));
+            let fits = window_left > 0;
+            window_left = window_left.saturating_sub(u64::from(packet.bytes));
             fits
         };
-        let taken = half.queue.iter().map(is_taken).take_while(|fits| *fits).count();
-        let unsent = half.queue.split_off(taken);
+        let taken = endpoint.queue.iter().map(is_taken).take_while(|fits| *fits).count();
+        let unsent = endpoint.queue.split_off(taken);
         for packet in &unsent {
-            self.queue.forget_arrival(FlightId { from: at, to: peer, number: packet.number }, packet.arrives);
+            self.queue.cancel_arrival(PacketId { from: at, to: peer, number: packet.number }, packet.arrives_at);
         }
         self.report_dropped(at, peer, unsent, "the connection was closed before it was sent", observer);
     }
 
-    /// The host of a dead process closes its connections; a host without power does nothing.
-    pub(crate) fn hang_up(&mut self, node: NodeId, politely: bool, observer: &mut impl Observer<P>) {
+    /// Closes all connections of a crashed node. A host without power sends no FIN.
+    pub(crate) fn close_all(&mut self, node: NodeId, sends_fin: bool, observer: &mut impl Observer<P>) {
         for peer in self.roster.ids() {
             for channel in self.network.channel_numbers(node, peer) {
-                if politely {
+                if sends_fin {
                     self.close(node, peer, channel, observer);
                 } else {
-                    self.shut(node, peer, channel, None, observer);
+                    self.close_silently(node, peer, channel, None, observer);
                 }
             }
         }
     }
 
-    /// After power has come back, peers that still wait for an acknowledgement are told that nobody knows them.
-    pub(crate) fn disown(&mut self, node: NodeId) {
+    /// After power returns, sends a reset to the peers that are still waiting for acknowledgements.
+    pub(crate) fn reset_stale_peers(&mut self, node: NodeId) {
         for peer in self.roster.ids() {
             for channel in self.network.channel_numbers(peer, node) {
-                let half = self.network.direction_mut(peer, node).half(channel);
-                if let (End::Open(incarnation), true) = (half.end, half.unacked > 0) {
-                    self.signal(node, peer, channel, incarnation, Load::Reset);
+                let endpoint = self.network.link_mut(peer, node).endpoint_mut(channel);
+                if let (ConnectionState::Open(incarnation), true) = (endpoint.state, endpoint.unacked_bytes > 0) {
+                    self.send_control(node, peer, channel, incarnation, Payload::Reset);
                 }
-                self.flow(peer, node, channel);
+                self.flush(peer, node, channel);
             }
         }
     }

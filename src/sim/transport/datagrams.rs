@@ -1,14 +1,14 @@
-//! Datagrams: each goes its own way, or gets lost.
+//! Datagrams, which are delayed, lost and duplicated independently.
 
 use std::sync::Arc;
 
 use text::text;
 
 use crate::id::NodeId;
-use crate::network::{FlightId, Load, Packet};
-use crate::observer::{Observer, What};
+use crate::network::{Packet, PacketId, Payload};
 use crate::protocol::Protocol;
 use crate::random;
+use crate::trace::{Observer, TraceEvent};
 use crate::world::{NoEffect, World};
 
 impl<P: Protocol> World<P> {
@@ -20,68 +20,75 @@ impl<P: Protocol> World<P> {
         observer: &mut impl Observer<P>,
     ) {
         let (now, bytes) = (self.now, P::size(&body));
-        let direction = self.network.direction_mut(from, to);
-        direction.sent += 1;
-        let flight = FlightId { from, to, number: direction.sent };
-        let faults = direction.faults;
-        let bits = direction.bits(self.physics.seed, now, from, to, u64::from(P::kind(&body)));
-        let cause = self.see(from, What::Sent { flight, to, body: &body }, observer);
-        let loss = faults.loss.max(self.physics.loss);
+        let link = self.network.link_mut(from, to);
+        link.packets_sent += 1;
+        let packet_id = PacketId { from, to, number: link.packets_sent };
+        let faults = link.faults;
+        let bits = link.sample(self.network_config.seed, now, from, to, u64::from(P::message_kind(&body)));
+        let cause = self.record(from, TraceEvent::Sent { packet_id, to, body: &body }, observer);
+        let loss = faults.loss_percent.max(self.network_config.loss_percent);
         let lost = loss > 0 && random::chance(random::fold(&[bits, 1]), loss);
         if faults.cut || lost {
-            let why = if faults.cut { "the link is cut" } else { "packet loss" };
+            let reason = if faults.cut { "the link is cut" } else { "packet loss" };
             self.cause = cause;
-            self.see(from, What::Dropped { flight, to, body: &body, why }, observer);
+            self.record(from, TraceEvent::Dropped { packet_id, to, body: &body, reason }, observer);
             return;
         }
-        let doubled = faults.doubled > 0 && random::chance(random::fold(&[bits, 2]), faults.doubled);
-        let direction = self.network.direction_mut(from, to);
-        for copy in 0..=u64::from(doubled) {
-            direction.sent += u32::from(copy > 0);
-            let flight = FlightId { number: direction.sent, ..flight };
-            let latency = self.physics.latency.at(random::fold(&[bits, 3, copy])) + faults.extra_delay;
-            let arrives = (!faults.held).then_some(direction.departs(now, bytes, self.physics.bandwidth) + latency);
-            let load = Load::Data(Arc::clone(&body));
-            let packet = Packet { number: flight.number, incarnation: 0, load, bytes, sent: now, arrives, cause };
-            direction.datagrams.insert(flight.number, packet);
-            if let Some(at) = arrives {
-                self.queue.expect_arrival(flight, at);
+        let duplicated =
+            faults.duplicate_percent > 0 && random::chance(random::fold(&[bits, 2]), faults.duplicate_percent);
+        let link = self.network.link_mut(from, to);
+        for copy in 0..=u64::from(duplicated) {
+            link.packets_sent += u32::from(copy > 0);
+            let packet_id = PacketId { number: link.packets_sent, ..packet_id };
+            let latency = self.network_config.latency.sample(random::fold(&[bits, 3, copy])) + faults.extra_delay;
+            let arrives_at =
+                (!faults.held).then_some(link.reserve_bandwidth(now, bytes, self.network_config.bandwidth) + latency);
+            let payload = Payload::Data(Arc::clone(&body));
+            let packet =
+                Packet { number: packet_id.number, incarnation: 0, payload, bytes, sent_at: now, arrives_at, cause };
+            link.datagrams.insert(packet_id.number, packet);
+            if let Some(at) = arrives_at {
+                self.queue.schedule_arrival(packet_id, at);
             }
         }
     }
 
-    pub(super) fn arrive_alone(&mut self, flight: FlightId, observer: &mut impl Observer<P>) -> Result<(), NoEffect> {
-        let FlightId { from, to, number } = flight;
-        let keeps = self.physics.delivery == super::Delivery::Set;
-        let direction = self.network.direction_mut(from, to);
-        let taken = if keeps { direction.datagrams.get(&number).cloned() } else { direction.datagrams.remove(&number) };
+    pub(super) fn receive_datagram(
+        &mut self,
+        packet_id: PacketId,
+        observer: &mut impl Observer<P>,
+    ) -> Result<(), NoEffect> {
+        let PacketId { from, to, number } = packet_id;
+        let keeps_packet = self.network_config.delivery == super::Delivery::Set;
+        let link = self.network.link_mut(from, to);
+        let taken = if keeps_packet { link.datagrams.get(&number).cloned() } else { link.datagrams.remove(&number) };
         let Some(packet) = taken else {
             return Err(NoEffect(text!("that message is no longer in flight")));
         };
-        let cut = direction.faults.cut;
-        self.queue.forget_arrival(flight, packet.arrives);
+        let cut = link.faults.cut;
+        self.queue.cancel_arrival(packet_id, packet.arrives_at);
         self.cause = packet.cause;
-        let Load::Data(body) = packet.load else { return Ok(()) };
-        if cut || !self.slot(to).health.is_alive() {
-            let why = if cut { "the link is cut" } else { "the receiver is down" };
-            self.see(to, What::Dropped { flight, to, body: &body, why }, observer);
+        let Payload::Data(body) = packet.payload else { return Ok(()) };
+        if cut || !self.host(to).health.is_alive() {
+            let reason = if cut { "the link is cut" } else { "the receiver is down" };
+            self.record(to, TraceEvent::Dropped { packet_id, to, body: &body, reason }, observer);
         } else {
-            self.deliver(flight, body, observer);
+            self.deliver(packet_id, body, observer);
         }
         Ok(())
     }
 
-    /// A second copy of a datagram, one median latency after the first.
-    pub(crate) fn duplicate_flight(&mut self, flight: FlightId) {
-        let later = self.physics.latency.median();
-        let direction = self.network.direction_mut(flight.from, flight.to);
-        let Some(packet) = direction.datagrams.get(&flight.number).cloned() else { return };
-        direction.sent += 1;
-        let copy = FlightId { number: direction.sent, ..flight };
-        let arrives = packet.arrives.map(|at| at + later);
-        direction.datagrams.insert(copy.number, Packet { number: copy.number, arrives, ..packet });
-        if let Some(at) = arrives {
-            self.queue.expect_arrival(copy, at);
+    /// Schedules a copy of a datagram one median latency after the original.
+    pub(crate) fn duplicate_packet(&mut self, packet_id: PacketId) {
+        let later = self.network_config.latency.median();
+        let link = self.network.link_mut(packet_id.from, packet_id.to);
+        let Some(packet) = link.datagrams.get(&packet_id.number).cloned() else { return };
+        link.packets_sent += 1;
+        let copy = PacketId { number: link.packets_sent, ..packet_id };
+        let arrives_at = packet.arrives_at.map(|at| at + later);
+        link.datagrams.insert(copy.number, Packet { number: copy.number, arrives_at, ..packet });
+        if let Some(at) = arrives_at {
+            self.queue.schedule_arrival(copy, at);
         }
     }
 }

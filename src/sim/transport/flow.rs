@@ -1,21 +1,19 @@
-//! How a stream flows: what a cut, a hold, a full send window and a narrow link do to it, and when its transport gives
-//! up.
+//! Flow control for streams: cuts, holds, the send window, bandwidth, retransmission and timeouts.
 
-use crate::action::Due;
+use crate::action::QueuedEvent;
+use crate::host::Health;
 use crate::id::NodeId;
-use crate::network::{Direction, End, FlightId, Half, Load, Packet, Waiting};
+use crate::network::{ConnectionState, Endpoint, Link, Packet, PacketId, Payload, PendingTimeout};
 use crate::protocol::Protocol;
-use crate::queue::{Key, Rank};
+use crate::queue::{EventKey, EventRank};
 use crate::random;
-use crate::slot::Health;
 use crate::time::{Span, Time};
 use crate::world::World;
 
-/// How long a stream waits before it sends a lost packet again.
-const RETRANSMIT: Span = Span::millis(200);
-/// After so many losses in a row a packet gets through.
-const ATTEMPTS: u64 = 8;
-/// The draw streams of packets without content follow those of the message kinds.
+const RETRANSMIT_DELAY: Span = Span::millis(200);
+/// After this many consecutive losses a packet gets through.
+const MAX_CONSECUTIVE_LOSSES: u64 = 8;
+/// The random stream of control packets, above all message kinds.
 const CONTROL_KIND: u64 = 256;
 
 impl<P: Protocol> World<P> {
@@ -26,178 +24,186 @@ impl<P: Protocol> World<P> {
         to: NodeId,
         channel: u8,
         incarnation: u32,
-        load: Load<P>,
+        payload: Payload<P>,
         bytes: u32,
         cause: u32,
     ) {
-        let sent = self.now;
-        let direction = self.network.direction_mut(from, to);
-        direction.sent += 1;
-        let number = direction.sent;
-        let packet = Packet { number, incarnation, load, bytes, sent, arrives: None, cause };
-        direction.half(channel).queue.push_back(packet);
-        self.flow(from, to, channel);
+        let sent_at = self.now;
+        let link = self.network.link_mut(from, to);
+        link.packets_sent += 1;
+        let number = link.packets_sent;
+        let packet = Packet { number, incarnation, payload, bytes, sent_at, arrives_at: None, cause };
+        link.endpoint_mut(channel).queue.push_back(packet);
+        self.flush(from, to, channel);
     }
 
-    /// No acknowledgement can come back to this sender.
-    pub(super) fn is_deaf(&self, from: NodeId, to: NodeId, channel: u8) -> bool {
+    /// Whether acknowledgements cannot reach the sender `from`.
+    pub(super) fn are_acks_blocked(&self, from: NodeId, to: NodeId, channel: u8) -> bool {
         self.network.faults(to, from).cut
-            || self.slot(to).health == Health::PowerLost
-            || self.network.is_forgotten(from, to, channel)
+            || self.host(to).health == Health::PowerLost
+            || self.network.is_blackholed(from, to, channel)
     }
 
-    /// Lets go what stalled, as far as the cut, the hold and the send window allow.
-    pub(super) fn flow(&mut self, from: NodeId, to: NodeId, channel: u8) {
-        let deaf = self.is_deaf(from, to, channel);
-        let (now, physics) = (self.now, &self.physics);
-        let direction = self.network.direction_mut(from, to);
-        let faults = direction.faults;
-        let loss = faults.loss.max(physics.loss);
-        let mut index = direction.half(channel).first_stalled().filter(|_| !faults.cut && !faults.held);
-        while let Some(packet) = index.and_then(|index| direction.channels[usize::from(channel)].queue.get(index)) {
+    /// Schedules the arrival of stalled packets, as far as cuts, holds and the send window allow.
+    pub(super) fn flush(&mut self, from: NodeId, to: NodeId, channel: u8) {
+        let acks_blocked = self.are_acks_blocked(from, to, channel);
+        let (now, network_config) = (self.now, &self.network_config);
+        let link = self.network.link_mut(from, to);
+        let faults = link.faults;
+        let loss = faults.loss_percent.max(network_config.loss_percent);
+        let mut index = link.endpoint_mut(channel).first_stalled().filter(|_| !faults.cut && !faults.held);
+        while let Some(packet) = index.and_then(|index| link.channels[usize::from(channel)].queue.get(index)) {
             let (bytes, number) = (packet.bytes, packet.number);
-            let kind = match &packet.load {
-                Load::Data(body) => u64::from(P::kind(body)),
+            let kind = match &packet.payload {
+                Payload::Data(body) => u64::from(P::message_kind(body)),
                 _ => CONTROL_KIND,
             };
-            if deaf && direction.half(channel).outstanding() + u64::from(bytes) > u64::from(physics.send_window) {
+            if acks_blocked
+                && link.endpoint_mut(channel).outstanding_bytes() + u64::from(bytes)
+                    > u64::from(network_config.send_window)
+            {
                 break;
             }
-            let bits = direction.bits(physics.seed, now, from, to, kind);
-            let mut latency = physics.latency.at(random::fold(&[bits, 3])) + faults.extra_delay;
+            let bits = link.sample(network_config.seed, now, from, to, kind);
+            let mut latency = network_config.latency.sample(random::fold(&[bits, 3])) + faults.extra_delay;
             if loss > 0 {
                 let lost = |attempt: &u64| random::chance(random::fold(&[bits, 4, *attempt]), loss);
-                latency = latency + RETRANSMIT.times((0..ATTEMPTS).take_while(lost).count() as u64);
+                latency = latency + RETRANSMIT_DELAY.times((0..MAX_CONSECUTIVE_LOSSES).take_while(lost).count() as u64);
             }
-            let arrives = direction.departs(now, bytes, physics.bandwidth) + latency;
-            let half = direction.half(channel);
-            half.last_arrival = arrives.max(half.last_arrival);
-            self.queue.expect_arrival(FlightId { from, to, number }, half.last_arrival);
+            let arrives = link.reserve_bandwidth(now, bytes, network_config.bandwidth) + latency;
+            let endpoint = link.endpoint_mut(channel);
+            endpoint.last_arrival = arrives.max(endpoint.last_arrival);
+            self.queue.schedule_arrival(PacketId { from, to, number }, endpoint.last_arrival);
             if let Some(index) = &mut index {
-                half.queue[*index].arrives = Some(half.last_arrival);
+                endpoint.queue[*index].arrives_at = Some(endpoint.last_arrival);
                 *index += 1;
             }
         }
-        self.watch(from, to, channel);
+        self.update_timeout(from, to, channel);
     }
 
-    /// Begins or ends the waiting of one end: for an answer to its opening, or for an acknowledgement that cannot come.
-    pub(super) fn watch(&mut self, from: NodeId, to: NodeId, channel: u8) {
-        let deaf = self.is_deaf(from, to, channel);
-        let direction = self.network.direction(from, to);
-        let blocked = deaf || direction.faults.cut;
-        if !blocked && direction.channels.get(usize::from(channel)).is_some_and(Half::is_untroubled) {
+    /// Starts or stops an endpoint's timeout. It runs while connecting, and while queued data cannot be acknowledged.
+    pub(super) fn update_timeout(&mut self, from: NodeId, to: NodeId, channel: u8) {
+        let acks_blocked = self.are_acks_blocked(from, to, channel);
+        let link = self.network.link(from, to);
+        let blocked = acks_blocked || link.faults.cut;
+        if !blocked && link.channels.get(usize::from(channel)).is_some_and(Endpoint::is_healthy) {
             return;
         }
-        let half = self.network.direction_mut(from, to).half(channel);
-        if !deaf {
-            half.unacked = 0;
+        let endpoint = self.network.link_mut(from, to).endpoint_mut(channel);
+        if !acks_blocked {
+            endpoint.unacked_bytes = 0;
         }
-        let (waits, limit) = match half.end {
-            End::Opening(_) => (true, self.physics.connect_timeout),
-            End::Open(_) => (blocked && (half.unacked > 0 || !half.queue.is_empty()), self.physics.transport_timeout),
-            // The host goes on sending what a process left behind.
-            End::Closed => (blocked && half.first_stalled().is_some(), self.physics.transport_timeout),
+        let (needs_timeout, limit) = match endpoint.state {
+            ConnectionState::Opening(_) => (true, self.network_config.connect_timeout),
+            ConnectionState::Open(_) => (
+                blocked && (endpoint.unacked_bytes > 0 || !endpoint.queue.is_empty()),
+                self.network_config.transport_timeout,
+            ),
+            // The host keeps sending data that a closed or dead process left in its buffer.
+            ConnectionState::Closed => {
+                (blocked && endpoint.first_stalled().is_some(), self.network_config.transport_timeout)
+            }
         };
-        if waits == half.waiting.is_some() {
+        if needs_timeout == endpoint.timeout.is_some() {
             return;
         }
-        if let Some(waiting) = half.waiting.take() {
-            self.queue.remove(waiting.expiry);
+        if let Some(timeout) = endpoint.timeout.take() {
+            self.queue.remove(timeout.expiry);
         } else {
-            let expiry = Key::new(self.now + limit, Rank::Expire, from, to, u32::from(channel));
-            let cause = half.queue.front().map_or(self.cause, |packet| packet.cause);
-            half.waiting = Some(Waiting { expiry, cause });
-            self.queue.insert(expiry, Due::Expire { node: from, peer: to, channel });
+            let expiry = EventKey::new(self.now + limit, EventRank::TransportTimeout, from, to, u32::from(channel));
+            let cause = endpoint.queue.front().map_or(self.cause, |packet| packet.cause);
+            endpoint.timeout = Some(PendingTimeout { expiry, cause });
+            self.queue.insert(expiry, QueuedEvent::TransportTimeout { node: from, peer: to, channel });
         }
     }
 
-    /// Nothing in flight is lost at a cut: it waits, and so do the acknowledgements of the other direction.
-    pub(crate) fn cut(&mut self, from: NodeId, to: NodeId) {
-        self.network.direction_mut(from, to).faults.cut = true;
+    /// Cuts one direction. Its stream packets stall instead of being lost, as do the other direction's acknowledgements.
+    pub(crate) fn cut_link(&mut self, from: NodeId, to: NodeId) {
+        self.network.link_mut(from, to).faults.cut = true;
         self.stall(from, to);
         for channel in self.network.channel_numbers(to, from) {
-            self.watch(to, from, channel);
+            self.update_timeout(to, from, channel);
         }
     }
 
-    pub(crate) fn mend(&mut self, from: NodeId, to: NodeId) {
-        self.network.direction_mut(from, to).faults.cut = false;
+    pub(crate) fn heal_link(&mut self, from: NodeId, to: NodeId) {
+        self.network.link_mut(from, to).faults.cut = false;
         for (a, b) in [(from, to), (to, from)] {
             for channel in self.network.channel_numbers(a, b) {
-                self.flow(a, b, channel);
+                self.flush(a, b, channel);
             }
         }
     }
 
-    /// Takes the packets of all streams back from the wire.
+    /// Cancels the scheduled arrival of every stream packet on a link.
     fn stall(&mut self, from: NodeId, to: NodeId) {
-        let direction = self.network.direction_mut(from, to);
-        direction.busy_until = direction.busy_until.min(self.now);
-        for half in &mut direction.channels {
-            half.last_arrival = Time::ZERO;
-            for packet in &mut half.queue {
-                self.queue.forget_arrival(FlightId { from, to, number: packet.number }, packet.arrives.take());
+        let link = self.network.link_mut(from, to);
+        link.busy_until = link.busy_until.min(self.now);
+        for endpoint in &mut link.channels {
+            endpoint.last_arrival = Time::ZERO;
+            for packet in &mut endpoint.queue {
+                self.queue.cancel_arrival(PacketId { from, to, number: packet.number }, packet.arrives_at.take());
             }
         }
         for channel in self.network.channel_numbers(from, to) {
-            self.watch(from, to, channel);
+            self.update_timeout(from, to, channel);
         }
     }
 
-    pub(crate) fn hold_lane(&mut self, from: NodeId, to: NodeId) {
-        let direction = self.network.direction_mut(from, to);
-        direction.faults.held = true;
-        for (_, packet) in direction.datagrams.iter_mut() {
-            self.queue.forget_arrival(FlightId { from, to, number: packet.number }, packet.arrives.take());
+    pub(crate) fn hold_link(&mut self, from: NodeId, to: NodeId) {
+        let link = self.network.link_mut(from, to);
+        link.faults.held = true;
+        for (_, packet) in link.datagrams.iter_mut() {
+            self.queue.cancel_arrival(PacketId { from, to, number: packet.number }, packet.arrives_at.take());
         }
         self.stall(from, to);
     }
 
-    /// Streams flow again, and datagrams that were held take a median latency from now.
-    pub(crate) fn release_lane(&mut self, from: NodeId, to: NodeId) {
-        let direction = self.network.direction_mut(from, to);
-        direction.faults.held = false;
-        let at = self.now + self.physics.latency.median() + direction.faults.extra_delay;
-        for (_, packet) in direction.datagrams.iter_mut().filter(|(_, packet)| packet.arrives.is_none()) {
-            packet.arrives = Some(at);
-            self.queue.expect_arrival(FlightId { from, to, number: packet.number }, at);
+    /// Resumes streams. Held datagrams arrive one median latency from now.
+    pub(crate) fn release_link(&mut self, from: NodeId, to: NodeId) {
+        let link = self.network.link_mut(from, to);
+        link.faults.held = false;
+        let at = self.now + self.network_config.latency.median() + link.faults.extra_delay;
+        for (_, packet) in link.datagrams.iter_mut().filter(|(_, packet)| packet.arrives_at.is_none()) {
+            packet.arrives_at = Some(at);
+            self.queue.schedule_arrival(PacketId { from, to, number: packet.number }, at);
         }
         for channel in self.network.channel_numbers(from, to) {
-            self.flow(from, to, channel);
+            self.flush(from, to, channel);
         }
     }
 
-    /// A packet of a stream went missing: it comes later, and what is behind it no earlier.
-    pub(super) fn resend(&mut self, flight: FlightId) {
-        let FlightId { from, to, number } = flight;
-        let again = self.now + RETRANSMIT;
-        let direction = self.network.direction_mut(from, to);
-        let Some((channel, index)) = direction.find(number) else { return };
-        let half = direction.half(channel);
-        for packet in half.queue.range_mut(index..) {
-            let Some(expected) = packet.arrives.filter(|at| *at < again) else { continue };
-            let flight = FlightId { from, to, number: packet.number };
-            packet.arrives = Some(again);
-            half.last_arrival = half.last_arrival.max(again);
-            self.queue.forget_arrival(flight, Some(expected));
-            self.queue.expect_arrival(flight, again);
+    /// Delays a dropped stream packet by one retransmission, along with the packets behind it.
+    pub(super) fn retransmit(&mut self, packet_id: PacketId) {
+        let PacketId { from, to, number } = packet_id;
+        let retransmit_at = self.now + RETRANSMIT_DELAY;
+        let link = self.network.link_mut(from, to);
+        let Some((channel, index)) = link.find(number) else { return };
+        let endpoint = link.endpoint_mut(channel);
+        for packet in endpoint.queue.range_mut(index..) {
+            let Some(expected) = packet.arrives_at.filter(|at| *at < retransmit_at) else { continue };
+            let packet_id = PacketId { from, to, number: packet.number };
+            packet.arrives_at = Some(retransmit_at);
+            endpoint.last_arrival = endpoint.last_arrival.max(retransmit_at);
+            self.queue.cancel_arrival(packet_id, Some(expected));
+            self.queue.schedule_arrival(packet_id, retransmit_at);
         }
     }
 }
 
-impl<P: Protocol> Direction<P> {
-    /// When the last byte is on the wire, given what is queued before it.
-    pub(super) fn departs(&mut self, now: Time, bytes: u32, limit: u64) -> Time {
+impl<P: Protocol> Link<P> {
+    /// Reserves the link for a packet and returns when its last byte is sent.
+    pub(super) fn reserve_bandwidth(&mut self, now: Time, bytes: u32, limit: u64) -> Time {
         let rate = self.faults.bandwidth.unwrap_or(limit).max(1);
-        let takes = Span(u64::from(bytes) * 1_000_000 / rate);
-        self.busy_until = now.max(self.busy_until) + takes;
+        let transmission_time = Span(u64::from(bytes) * 1_000_000 / rate);
+        self.busy_until = now.max(self.busy_until) + transmission_time;
         self.busy_until
     }
 
-    /// The bits that decide a packet's fate: of the stream of its link and message kind.
-    pub(super) fn bits(&mut self, seed: u64, now: Time, from: NodeId, to: NodeId, kind: u64) -> u64 {
+    /// Returns the random bits for a packet's latency and loss. Each link and message kind has its own stream.
+    pub(super) fn sample(&mut self, seed: u64, now: Time, from: NodeId, to: NodeId, kind: u64) -> u64 {
         let stream = || random::fold(&[1, u64::from(from.0), u64::from(to.0), kind]);
-        self.draws.draw(seed, kind, stream, now)
+        self.rng.sample(seed, kind, stream, now)
     }
 }

@@ -1,8 +1,8 @@
-//! How packets travel: datagrams that may be lost, doubled or overtaken, and connections that keep order, stall at a
-//! cut without telling anybody, and break only when an end closes, dies or gives up.
+//! Packet transport. Datagrams may be lost, duplicated or reordered. Connections deliver in order, stall silently at a
+//! cut, and break only when an end closes, crashes, resets or times out.
 //!
-//! Two simplifications, both harmless to what the nodes can know: an accepting end is open when it hears of the
-//! connection, and acknowledgements are not packets but are understood to flow back unless that direction is cut.
+//! TCP is simplified in two ways: the accepting end is open as soon as it receives the SYN, and acknowledgements are not
+//! packets but arrive implicitly unless the return direction is cut.
 
 mod connections;
 mod datagrams;
@@ -13,22 +13,22 @@ use std::sync::Arc;
 
 use text::text;
 
-use super::action::Due;
+use super::action::QueuedEvent;
 use super::event::Event;
+use super::host::Health;
 use super::id::NodeId;
-use super::network::{End, FlightId, Load, Packet};
-use super::observer::{Observer, What};
-use super::physics::Delivery;
+use super::network::{ConnectionState, Packet, PacketId, Payload};
+use super::network_config::Delivery;
 use super::protocol::{Protocol, Route};
-use super::queue::{Key, Queue, Rank};
-use super::slot::Health;
+use super::queue::{EventKey, EventQueue, EventRank};
 use super::time::Time;
+use super::trace::{Observer, TraceEvent};
 use super::world::{NoEffect, World};
 
 impl<P: Protocol> World<P> {
     pub(super) fn send(&mut self, from: NodeId, to: NodeId, body: Arc<P::Message>, observer: &mut impl Observer<P>) {
-        if from == to || usize::from(to.0) >= self.slots.len() {
-            self.see(from, What::Unsent { to, body: &body }, observer);
+        if from == to || usize::from(to.0) >= self.hosts.len() {
+            self.record(from, TraceEvent::Unsent { to, body: &body }, observer);
             return;
         }
         match P::route(&body) {
@@ -45,81 +45,87 @@ impl<P: Protocol> World<P> {
         body: Arc<P::Message>,
         observer: &mut impl Observer<P>,
     ) {
-        let direction = self.network.direction(from, to);
-        let heard = self.has_heard(from, to, channel);
-        let End::Open(incarnation) = (if heard { direction.end(channel) } else { End::Closed }) else {
-            self.see(from, What::Unsent { to, body: &body }, observer);
+        let link = self.network.link(from, to);
+        let is_known = self.has_seen_connection(from, to, channel);
+        let ConnectionState::Open(incarnation) =
+            (if is_known { link.connection_state(channel) } else { ConnectionState::Closed })
+        else {
+            self.record(from, TraceEvent::Unsent { to, body: &body }, observer);
             return;
         };
-        if self.physics.delivery == Delivery::Set && direction.stands(channel, incarnation, &body) {
+        if self.network_config.delivery == Delivery::Set && link.contains_message(channel, incarnation, &body) {
             return;
         }
-        let flight = FlightId { from, to, number: direction.sent + 1 };
-        let cause = self.see(from, What::Sent { flight, to, body: &body }, observer);
+        let packet_id = PacketId { from, to, number: link.packets_sent + 1 };
+        let cause = self.record(from, TraceEvent::Sent { packet_id, to, body: &body }, observer);
         let bytes = P::size(&body);
-        self.transmit(from, to, channel, incarnation, Load::Data(body), bytes, cause);
+        self.transmit(from, to, channel, incarnation, Payload::Data(body), bytes, cause);
     }
 
-    /// A packet arrives, or is performed by hand.
-    pub(super) fn arrive(&mut self, flight: FlightId, observer: &mut impl Observer<P>) -> Result<(), NoEffect> {
-        let FlightId { from, to, number } = flight;
-        match self.network.direction(from, to).find(number) {
-            Some((channel, index)) => self.arrive_in_stream(flight, channel, index, observer),
-            None => self.arrive_alone(flight, observer),
+    /// Handles a packet's arrival, scheduled or manual.
+    pub(super) fn arrive(&mut self, packet_id: PacketId, observer: &mut impl Observer<P>) -> Result<(), NoEffect> {
+        let PacketId { from, to, number } = packet_id;
+        match self.network.link(from, to).find(number) {
+            Some((channel, index)) => self.receive_stream_packet(packet_id, channel, index, observer),
+            None => self.receive_datagram(packet_id, observer),
         }
     }
 
-    fn arrive_in_stream(
+    fn receive_stream_packet(
         &mut self,
-        flight: FlightId,
+        packet_id: PacketId,
         channel: u8,
         index: usize,
         observer: &mut impl Observer<P>,
     ) -> Result<(), NoEffect> {
-        let FlightId { from, to, .. } = flight;
-        let delivery = self.physics.delivery;
-        let deaf = self.is_deaf(from, to, channel);
-        let direction = self.network.direction_mut(from, to);
-        let faults = direction.faults;
-        let half = direction.half(channel);
-        if !half.may_perform(index, delivery) {
+        let PacketId { from, to, .. } = packet_id;
+        let delivery = self.network_config.delivery;
+        let acks_blocked = self.are_acks_blocked(from, to, channel);
+        let link = self.network.link_mut(from, to);
+        let faults = link.faults;
+        let endpoint = link.endpoint_mut(channel);
+        if !endpoint.is_deliverable(index, delivery) {
             return Err(NoEffect(text!("a connection delivers in order, and an earlier message is still in flight")));
         }
-        if half.queue[index].arrives.is_none() && (faults.cut || !faults.held) {
-            let why = if faults.cut { "the link is cut" } else { "the send window is full" };
-            return Err(NoEffect(why.into()));
+        if endpoint.queue[index].arrives_at.is_none() && (faults.cut || !faults.held) {
+            let reason = if faults.cut { "the link is cut" } else { "the send window is full" };
+            return Err(NoEffect(reason.into()));
         }
-        let keeps = delivery == Delivery::Set && matches!(half.queue[index].load, Load::Data(_));
-        let taken = if keeps { half.queue.get(index).cloned() } else { half.queue.remove(index) };
+        let keeps_packet = delivery == Delivery::Set && matches!(endpoint.queue[index].payload, Payload::Data(_));
+        let taken = if keeps_packet { endpoint.queue.get(index).cloned() } else { endpoint.queue.remove(index) };
         let Some(packet) = taken else { return Ok(()) };
-        if deaf {
-            half.unacked += u64::from(packet.bytes);
+        if acks_blocked {
+            endpoint.unacked_bytes += u64::from(packet.bytes);
         }
-        let is_forgotten = packet.incarnation <= half.forgotten;
-        let is_acknowledged = !deaf && half.keep_alive.is_some() && half.end == End::Open(packet.incarnation);
-        self.queue.forget_arrival(flight, packet.arrives);
+        let is_blackholed = packet.incarnation <= endpoint.blackholed_through;
+        let is_acknowledged = !acks_blocked
+            && endpoint.keep_alive.is_some()
+            && endpoint.state == ConnectionState::Open(packet.incarnation);
+        self.queue.cancel_arrival(packet_id, packet.arrives_at);
         if is_acknowledged {
             self.record_traffic(from, to, channel);
         }
         self.cause = packet.cause;
-        match (&packet.load, self.slot(to).health) {
-            _ if is_forgotten => self.report_dropped(from, to, [packet], "a firewall dropped the connection", observer),
-            // Nobody answers, and the sender's transport begins to wonder.
-            (Load::Data(body), Health::PowerLost) => {
-                self.see(to, What::Dropped { flight, to, body, why: "the receiver is down" }, observer);
+        match (&packet.payload, self.host(to).health) {
+            _ if is_blackholed => {
+                self.report_dropped(from, to, [packet], "a firewall dropped the connection", observer)
+            }
+            // The packet is not acknowledged, so the sender's transport timeout starts.
+            (Payload::Data(body), Health::PowerLost) => {
+                self.record(to, TraceEvent::Dropped { packet_id, to, body, reason: "the receiver is down" }, observer);
             }
             (_, Health::PowerLost) => {}
-            _ => self.receive(flight, channel, packet, observer),
+            _ => self.receive(packet_id, channel, packet, observer),
         }
-        self.watch(from, to, channel);
+        self.update_timeout(from, to, channel);
         Ok(())
     }
 
-    fn deliver(&mut self, flight: FlightId, body: Arc<P::Message>, observer: &mut impl Observer<P>) {
-        let FlightId { from, to, .. } = flight;
-        self.cause = self.see(to, What::Delivered { flight, from, body: &body }, observer);
+    fn deliver(&mut self, packet_id: PacketId, body: Arc<P::Message>, observer: &mut impl Observer<P>) {
+        let PacketId { from, to, .. } = packet_id;
+        self.cause = self.record(to, TraceEvent::Delivered { packet_id, from, body: &body }, observer);
         let body = Arc::unwrap_or_clone(body);
-        self.perceive(to, Event::Message { from, body }, observer);
+        self.dispatch(to, Event::Message { from, body }, observer);
     }
 
     fn report_dropped(
@@ -127,47 +133,47 @@ impl<P: Protocol> World<P> {
         from: NodeId,
         to: NodeId,
         packets: impl IntoIterator<Item = Packet<P>>,
-        why: &'static str,
+        reason: &'static str,
         observer: &mut impl Observer<P>,
     ) {
         let cause = self.cause;
         for packet in packets {
-            if let Load::Data(body) = &packet.load {
+            if let Payload::Data(body) = &packet.payload {
                 self.cause = packet.cause;
-                let flight = FlightId { from, to, number: packet.number };
-                self.see(from, What::Dropped { flight, to, body, why }, observer);
+                let packet_id = PacketId { from, to, number: packet.number };
+                self.record(from, TraceEvent::Dropped { packet_id, to, body, reason }, observer);
             }
         }
         self.cause = cause;
     }
 
-    /// Somebody makes a packet go missing: a datagram is gone; a connection sends it again, and all behind it wait.
-    pub(super) fn drop_flight(&mut self, flight: FlightId, observer: &mut impl Observer<P>) {
-        let FlightId { from, to, number } = flight;
-        let direction = self.network.direction_mut(from, to);
-        if let Some(packet) = direction.datagrams.remove(&number) {
-            self.queue.forget_arrival(flight, packet.arrives);
+    /// Drops a packet manually. A datagram is lost; a stream packet is retransmitted and delays its successors.
+    pub(super) fn drop_packet(&mut self, packet_id: PacketId, observer: &mut impl Observer<P>) {
+        let PacketId { from, to, number } = packet_id;
+        let link = self.network.link_mut(from, to);
+        if let Some(packet) = link.datagrams.remove(&number) {
+            self.queue.cancel_arrival(packet_id, packet.arrives_at);
             self.report_dropped(from, to, [packet], "dropped manually", observer);
         } else {
-            self.resend(flight);
+            self.retransmit(packet_id);
         }
     }
 }
 
-impl<P: Protocol> Queue<P> {
-    fn expect_arrival(&mut self, flight: FlightId, at: Time) {
-        self.insert(Key::of_arrival(flight, at), Due::Arrive(flight));
+impl<P: Protocol> EventQueue<P> {
+    fn schedule_arrival(&mut self, packet_id: PacketId, at: Time) {
+        self.insert(EventKey::of_arrival(packet_id, at), QueuedEvent::Arrive(packet_id));
     }
 
-    fn forget_arrival(&mut self, flight: FlightId, expected: Option<Time>) {
+    fn cancel_arrival(&mut self, packet_id: PacketId, expected: Option<Time>) {
         if let Some(at) = expected {
-            self.remove(Key::of_arrival(flight, at));
+            self.remove(EventKey::of_arrival(packet_id, at));
         }
     }
 }
 
-impl Key {
-    fn of_arrival(flight: FlightId, at: Time) -> Key {
-        Key::new(at, Rank::Arrive, flight.to, flight.from, flight.number)
+impl EventKey {
+    fn of_arrival(packet_id: PacketId, at: Time) -> EventKey {
+        EventKey::new(at, EventRank::Arrive, packet_id.to, packet_id.from, packet_id.number)
     }
 }

@@ -2,8 +2,8 @@
 
 use machines::key_value::Word;
 use raft::Raft;
-use sim::joined;
-use sim::{Flaw, Milestone, NodeId, OptionSpec, Protocol, Range, Settings, Span};
+use sim::concat;
+use sim::{Milestone, NodeId, OptionRange, OptionSpec, Protocol, SeededBug, Settings, Span};
 use swim::Swim;
 
 use crate::rpc::Datacenter;
@@ -48,13 +48,13 @@ const OWN_OPTIONS: [OptionSpec; 21] = [
         name: "session_ttl",
         title: "Session TTL; the leader invalidates a session that is not renewed for twice this time",
         default: "15s",
-        range: Range::Span { from: Span::seconds(10), to: Span::seconds(86_400) },
+        range: OptionRange::Span { from: Span::seconds(10), to: Span::seconds(86_400) },
     },
     OptionSpec {
         name: "lock_delay",
         title: "How long a key cannot be acquired after its session is invalidated (LockDelay)",
         default: "15s",
-        range: Range::Span { from: Span::ZERO, to: Span::seconds(60) },
+        range: OptionRange::Span { from: Span::ZERO, to: Span::seconds(60) },
     },
     OptionSpec::choice(
         "behavior",
@@ -66,7 +66,7 @@ const OWN_OPTIONS: [OptionSpec; 21] = [
         name: "session_checks",
         title: "Health checks bound to a session: the node's serfHealth only, or also its service's check",
         default: "host",
-        range: Range::Choice(&["host", "service"]),
+        range: OptionRange::Choice(&["host", "service"]),
     },
     OptionSpec::span(
         "server_stabilization_time",
@@ -118,46 +118,46 @@ const OWN_OPTIONS: [OptionSpec; 21] = [
 ];
 
 pub const OPTIONS: [OptionSpec; OWN_OPTIONS.len() + services::config::OPTIONS.len()] =
-    joined(&OWN_OPTIONS, &services::config::OPTIONS);
+    concat(&OWN_OPTIONS, &services::config::OPTIONS);
 
-const OWN_FLAWS: [Flaw; 7] = [
-    Flaw {
+const OWN_FLAWS: [SeededBug; 7] = [
+    SeededBug {
         name: "no_lock_delay",
         title: "No lock-delay: a key can be acquired as soon as its session is invalidated",
         violates: "freed_keys_are_left_alone",
         scenario: "no_lock_delay",
     },
-    Flaw {
+    SeededBug {
         name: "session_without_checks",
         title: "Sessions are created without health checks or a TTL",
         violates: "no_lock_is_forgotten",
         scenario: "session_without_checks",
     },
-    Flaw {
+    SeededBug {
         name: "lock_index_anew",
         title: "LockIndex is used as the fencing token, but resets because keys are deleted with their session",
         violates: "earlier_holders_are_refused",
         scenario: "lock_index_anew",
     },
-    Flaw {
+    SeededBug {
         name: "renews_at_one_server",
         title: "Session renewals always go to the agent's first server, even after it has failed",
         violates: "healthy_clients_keep_sessions",
         scenario: "renews_at_one_server",
     },
-    Flaw {
+    SeededBug {
         name: "renewal_not_forwarded",
         title: "A follower acknowledges session renewals without forwarding them to the leader",
         violates: "healthy_clients_keep_sessions",
         scenario: "renewal_not_forwarded",
     },
-    Flaw {
+    SeededBug {
         name: "watch_skips_changes",
         title: "After an error, a watch resumes from the current index without delivering the current result",
         violates: "watches_miss_no_result",
         scenario: "watch_skips_changes",
     },
-    Flaw {
+    SeededBug {
         name: "stale_read_after_restart",
         title: "A restarted server serves stale reads before it has heard from a leader",
         violates: "stale_reads_need_leader_contact",
@@ -165,7 +165,8 @@ const OWN_FLAWS: [Flaw; 7] = [
     },
 ];
 
-pub const FLAWS: [Flaw; OWN_FLAWS.len() + services::config::FLAWS.len()] = joined(&OWN_FLAWS, &services::config::FLAWS);
+pub const FLAWS: [SeededBug; OWN_FLAWS.len() + services::config::FLAWS.len()] =
+    concat(&OWN_FLAWS, &services::config::FLAWS);
 
 pub const CATALOG_CORRECTED: &str = "catalog corrected";
 pub const SERF_CRITICAL: &str = "serfHealth critical";
@@ -218,11 +219,11 @@ const OWN: [Milestone; 14] = [
 
 const RAFT: &[Milestone] = raft::config::MILESTONES;
 const GOSSIP: &[Milestone] = swim::config::MILESTONES;
-const WITH_GOSSIP: [Milestone; RAFT.len() + GOSSIP.len()] = joined(RAFT, GOSSIP);
-const WITHOUT_SERVICES: [Milestone; WITH_GOSSIP.len() + OWN.len()] = joined(&WITH_GOSSIP, &OWN);
+const WITH_GOSSIP: [Milestone; RAFT.len() + GOSSIP.len()] = concat(RAFT, GOSSIP);
+const WITHOUT_SERVICES: [Milestone; WITH_GOSSIP.len() + OWN.len()] = concat(&WITH_GOSSIP, &OWN);
 
 pub const MILESTONES: [Milestone; WITHOUT_SERVICES.len() + services::config::MILESTONES.len()] =
-    joined(&WITHOUT_SERVICES, &services::config::MILESTONES);
+    concat(&WITHOUT_SERVICES, &services::config::MILESTONES);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Flaws {
@@ -274,7 +275,7 @@ impl Config {
     /// The roster has the servers first, then the client agents, the nodes of services, and the resource.
     pub fn new(settings: &Settings) -> Config {
         let names = [("voters", "servers"), ("spares", "spares"), ("pre_vote", "pre_vote")];
-        let mut raft = raft::Config::new(&settings.for_part(Raft::options(), &names));
+        let mut raft = raft::Config::new(&settings.for_child(Raft::options(), &names));
         raft.use_hashicorp_rules(settings.number("raft_multiplier"));
         raft.has_two_clusters = settings.number("datacenters") == 2;
         if raft.has_two_clusters {
@@ -292,7 +293,7 @@ impl Config {
             outsiders_form_cluster: raft.has_two_clusters,
             reconnect_timeout: RECONNECT_TIMEOUT,
             leave_propagate_delay: LEAVE_PROPAGATE_DELAY,
-            ..swim::Config::new(&settings.for_part(Swim::options(), &names))
+            ..swim::Config::new(&settings.for_child(Swim::options(), &names))
         };
         let wan = raft.has_two_clusters.then(|| swim::Config {
             agents: raft.servers(),
@@ -323,18 +324,18 @@ impl Config {
             session_ttl: seconds("session_ttl"),
             lock_delay: seconds("lock_delay"),
             checks_service: settings.is("session_checks", "service"),
-            deletes_keys: settings.is("behavior", "delete") || settings.has_flaw("lock_index_anew"),
+            deletes_keys: settings.is("behavior", "delete") || settings.has_bug("lock_index_anew"),
             monitor_retries: settings.number("monitor_retries"),
             monitor_retry_time: settings.span("monitor_retry_time"),
             has_lock_watchdog: settings.is("lock_watchdog", "on"),
             flaws: Flaws {
-                no_lock_delay: settings.has_flaw("no_lock_delay"),
-                session_without_checks: settings.has_flaw("session_without_checks"),
-                lock_index_anew: settings.has_flaw("lock_index_anew"),
-                renews_at_one_server: settings.has_flaw("renews_at_one_server"),
-                renewal_not_forwarded: settings.has_flaw("renewal_not_forwarded"),
-                watch_skips_changes: settings.has_flaw("watch_skips_changes"),
-                stale_read_after_restart: settings.has_flaw("stale_read_after_restart"),
+                no_lock_delay: settings.has_bug("no_lock_delay"),
+                session_without_checks: settings.has_bug("session_without_checks"),
+                lock_index_anew: settings.has_bug("lock_index_anew"),
+                renews_at_one_server: settings.has_bug("renews_at_one_server"),
+                renewal_not_forwarded: settings.has_bug("renewal_not_forwarded"),
+                watch_skips_changes: settings.has_bug("watch_skips_changes"),
+                stale_read_after_restart: settings.has_bug("stale_read_after_restart"),
             },
         }
     }

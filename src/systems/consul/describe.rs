@@ -11,7 +11,7 @@ use describe::{
 };
 use raft::describe::{has_room, sides, tags as raft_tags, term};
 use raft::replicated::{copies, leader};
-use sim::joined;
+use sim::concat;
 use sim::{NodeId, Settings, World};
 use text::{Text, text};
 
@@ -105,7 +105,7 @@ const OWN_NAMES: [(&str, &str); 18] = [
 ];
 
 const NAMES: [(&str, &str); OWN_NAMES.len() + services::describe::NAMES.len()] =
-    joined(&OWN_NAMES, &services::describe::NAMES);
+    concat(&OWN_NAMES, &services::describe::NAMES);
 
 impl Describe for Consul {
     const FUZZ_FORGET: bool = true;

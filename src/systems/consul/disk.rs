@@ -1,12 +1,12 @@
 //! The data directory: Raft's files on a server, and the registered services on a client agent.
 
-use sim::{Kinds, joined};
+use sim::{ProtocolTypes, concat};
 
 use crate::Log;
 use crate::store::{Registration, Store};
 
 pub const SERVICES_FILE: u8 = Log::FILES.len() as u8;
-pub const FILES: [&str; Log::FILES.len() + 1] = joined(Log::FILES, &["services"]);
+pub const FILES: [&str; Log::FILES.len() + 1] = concat(Log::FILES, &["services"]);
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Record {

@@ -1,6 +1,6 @@
 //! The gossip pools. Every agent is in its datacenter's LAN pool; with two datacenters, servers are also in the WAN pool.
 
-use sim::{Context, Embeds, Event, Kinds, NodeId, Route};
+use sim::{Context, Embeds, Event, NodeId, ProtocolTypes, Route};
 use swim::{Agent, Swim};
 
 use crate::{Config, Consul, Ctx, Input, Message, Operation, Outcome, Record, Timer};
@@ -47,9 +47,9 @@ pub fn classify(event: Event<Consul>, config: &Config) -> Result<(Pool, Event<Sw
             let (pool, channel) = split(channel);
             (pool, Event::Connected { peer, channel })
         }
-        Event::Lost { peer, channel: channel @ LAN_CHANNEL..END_CHANNEL, why } => {
+        Event::Disconnected { peer, channel: channel @ LAN_CHANNEL..END_CHANNEL, reason: why } => {
             let (pool, channel) = split(channel);
-            (pool, Event::Lost { peer, channel, why })
+            (pool, Event::Disconnected { peer, channel, reason: why })
         }
         event => return Err(event),
     })
@@ -92,19 +92,19 @@ pub fn exit(ctx: &mut Ctx<'_>) {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Wan;
 
-impl Kinds for Wan {
+impl ProtocolTypes for Wan {
     type Message = swim::Message;
     type Timer = swim::Timer;
     type Record = ();
     type Input = swim::Input;
     type Output = swim::Output;
     type Operation = swim::Operation;
-    type Answer = swim::Answer;
+    type Response = swim::Answer;
 
     const MESSAGES: &'static [&'static str] = Swim::MESSAGES;
 
-    fn kind(message: &swim::Message) -> u8 {
-        Swim::kind(message)
+    fn message_kind(message: &swim::Message) -> u8 {
+        Swim::message_kind(message)
     }
 
     fn route(message: &swim::Message) -> Route {
@@ -117,21 +117,21 @@ impl Kinds for Wan {
 }
 
 impl Embeds<Swim> for Wan {
-    fn message(child: swim::Message) -> swim::Message {
+    fn wrap_message(child: swim::Message) -> swim::Message {
         child
     }
 
-    fn timer(child: swim::Timer) -> swim::Timer {
+    fn wrap_timer(child: swim::Timer) -> swim::Timer {
         child
     }
 
-    fn record((): ()) {}
+    fn wrap_record((): ()) {}
 
-    fn operation(child: swim::Operation) -> swim::Operation {
+    fn wrap_operation(child: swim::Operation) -> swim::Operation {
         child
     }
 
-    fn answer(child: swim::Answer) -> swim::Answer {
+    fn wrap_response(child: swim::Answer) -> swim::Answer {
         child
     }
 }
@@ -142,23 +142,23 @@ macro_rules! embed_pool {
         impl Embeds<$pool> for Consul {
             const CHANNEL_BASE: u8 = $channel;
 
-            fn message(child: swim::Message) -> Message {
+            fn wrap_message(child: swim::Message) -> Message {
                 Message::$variant(child)
             }
 
-            fn timer(child: swim::Timer) -> Timer {
+            fn wrap_timer(child: swim::Timer) -> Timer {
                 Timer::$variant(child)
             }
 
-            fn record((): ()) -> Record {
+            fn wrap_record((): ()) -> Record {
                 unreachable!("gossip writes nothing to disk")
             }
 
-            fn operation(child: swim::Operation) -> Operation {
+            fn wrap_operation(child: swim::Operation) -> Operation {
                 Operation::Gossip(child)
             }
 
-            fn answer(child: swim::Answer) -> Outcome {
+            fn wrap_response(child: swim::Answer) -> Outcome {
                 Outcome::Gossip(child)
             }
         }

@@ -3,7 +3,7 @@
 
 use machines::Machine;
 use raft::replicated::{leader, servers};
-use sim::{Claim, Expectation, NodeId, Span, Verdict, World};
+use sim::{Expectation, NodeId, Property, PropertyResult, Span, World};
 use text::{Text, text};
 
 use super::client::Client;
@@ -20,12 +20,12 @@ fn clients(world: &World<Consul>) -> impl Iterator<Item = (NodeId, &Client)> {
     })
 }
 
-fn violated(says: Text, node: NodeId) -> Verdict {
-    Verdict::Violated { says, nodes: vec![node] }
+fn violated(says: Text, node: NodeId) -> PropertyResult {
+    PropertyResult::Violated { message: says, nodes: vec![node] }
 }
 
-fn gossip_reaches_the_catalog(world: &World<Consul>) -> Verdict {
-    let Some(leader) = leader(world) else { return Verdict::Vacuous };
+fn gossip_reaches_the_catalog(world: &World<Consul>) -> PropertyResult {
+    let Some(leader) = leader(world) else { return PropertyResult::Vacuous };
     for id in world.roster().ids() {
         let name = world.roster().name(id);
         if world.config().datacenter(id) == Datacenter::Dc2 || world.node(id).is_some_and(|node| node.lan().is_none()) {
@@ -34,11 +34,11 @@ fn gossip_reaches_the_catalog(world: &World<Consul>) -> Verdict {
         // Serf lists a new member as leaving if it has buffered a leave intent for it (`handleNodeJoin`). Unless the member
         // sends a later join intent, that lasts, and the leader does not reconcile it.
         let status = world.node(leader.me).and_then(Node::lan).map(|lan| lan.peer(id).status);
-        if status == Some(swim::Status::Leaving) && world.slot(id).is_up() {
+        if status == Some(swim::Status::Leaving) && world.host(id).is_up() {
             continue;
         }
         let listed = leader.machine.catalog.nodes.get(name).is_some_and(|node| node.is_alive);
-        if listed != world.slot(id).is_up() {
+        if listed != world.host(id).is_up() {
             let says = match listed {
                 true => text!("the catalog lists {name} as alive, but it is down"),
                 false => text!("the catalog does not list {name} as alive, but it is running"),
@@ -46,12 +46,12 @@ fn gossip_reaches_the_catalog(world: &World<Consul>) -> Verdict {
             return violated(says, id);
         }
     }
-    Verdict::Holds
+    PropertyResult::Holds
 }
 
-fn agents_are_right(world: &World<Consul>) -> Verdict {
-    let Some(leader) = leader(world) else { return Verdict::Vacuous };
-    let mut verdict = Verdict::Vacuous;
+fn agents_are_right(world: &World<Consul>) -> PropertyResult {
+    let Some(leader) = leader(world) else { return PropertyResult::Vacuous };
+    let mut verdict = PropertyResult::Vacuous;
     for (id, client) in clients(world) {
         let name = world.roster().name(id);
         let listed = leader.machine.catalog.nodes.get(name).map(|node| &node.registrations);
@@ -73,16 +73,16 @@ fn agents_are_right(world: &World<Consul>) -> Verdict {
             return violated(text!("the catalog lists a service on {name} that its agent does not have"), id);
         }
         if all > 0 {
-            verdict = Verdict::Holds;
+            verdict = PropertyResult::Holds;
         }
     }
     verdict
 }
 
 /// Compares each watch for which `is_due` holds with the leader's store.
-fn check_watches(world: &World<Consul>, is_due: fn(&Watch, &Answer, &Store) -> bool) -> Verdict {
-    let Some(leader) = leader(world) else { return Verdict::Vacuous };
-    let mut verdict = Verdict::Vacuous;
+fn check_watches(world: &World<Consul>, is_due: fn(&Watch, &Answer, &Store) -> bool) -> PropertyResult {
+    let Some(leader) = leader(world) else { return PropertyResult::Vacuous };
+    let mut verdict = PropertyResult::Vacuous;
     for (id, client) in clients(world) {
         for watch in &client.watches {
             let current = leader.machine.read(&watch.request);
@@ -93,66 +93,74 @@ fn check_watches(world: &World<Consul>, is_due: fn(&Watch, &Answer, &Store) -> b
                 let (name, query) = (world.roster().name(id), Text::verbatim(watch.request.to_string()));
                 return violated(text!("{name} has an outdated result for its watch on `{query}`"), id);
             }
-            verdict = Verdict::Holds;
+            verdict = PropertyResult::Holds;
         }
     }
     verdict
 }
 
 /// A restore can move an index back. A watch that blocks from a higher one notices only when its wait time ends.
-fn watches_come_right(world: &World<Consul>) -> Verdict {
+fn watches_come_right(world: &World<Consul>) -> PropertyResult {
     check_watches(world, |watch, current, store| store.restores == 0 || watch.index <= current.index)
 }
 
-fn watches_miss_no_result(world: &World<Consul>) -> Verdict {
+fn watches_miss_no_result(world: &World<Consul>) -> PropertyResult {
     if world.ghost().is_recovered {
-        return Verdict::Vacuous;
+        return PropertyResult::Vacuous;
     }
     check_watches(world, |watch, current, _| watch.index == current.index)
 }
 
 /// Vacuous if the options make the network too slow or too lossy for renewals.
-fn healthy_clients_keep_sessions(world: &World<Consul>) -> Verdict {
-    let physics = world.physics();
+fn healthy_clients_keep_sessions(world: &World<Consul>) -> PropertyResult {
+    let physics = world.network_config();
     let is_timely = physics.latency.median() <= Span::millis(50)
-        && physics.loss <= 10
+        && physics.loss_percent <= 10
         && physics.bandwidth >= 10_000
         && physics.connect_timeout.min(world.config().request_timeout) >= Span::seconds(1);
-    if is_timely && !physics.lowest { verdict(world, Invariant::SessionKept) } else { Verdict::Vacuous }
+    if is_timely && !physics.always_lowest { verdict(world, Invariant::SessionKept) } else { PropertyResult::Vacuous }
 }
 
-const fn eventually(name: &'static str, says: &'static str, check: fn(&World<Consul>) -> Verdict) -> Claim<Consul> {
-    Claim { name, says, expectation: Expectation::Eventually, check }
+const fn eventually(
+    name: &'static str,
+    says: &'static str,
+    check: fn(&World<Consul>) -> PropertyResult,
+) -> Property<Consul> {
+    Property { name, description: says, expectation: Expectation::Eventually, check }
 }
 
-const fn always(name: &'static str, says: &'static str, check: fn(&World<Consul>) -> Verdict) -> Claim<Consul> {
-    Claim { name, says, expectation: Expectation::Always, check }
+const fn always(
+    name: &'static str,
+    says: &'static str,
+    check: fn(&World<Consul>) -> PropertyResult,
+) -> Property<Consul> {
+    Property { name, description: says, expectation: Expectation::Always, check }
 }
 
-fn verdict(world: &World<Consul>, invariant: Invariant) -> Verdict {
-    world.ghost().judgements.verdict(invariant as u8, world.roster())
+fn verdict(world: &World<Consul>, invariant: Invariant) -> PropertyResult {
+    world.ghost().judgements.result(invariant as u8, world.roster())
 }
 
-fn holders_have_sessions(world: &World<Consul>) -> Verdict {
-    let mut verdict = Verdict::Vacuous;
+fn holders_have_sessions(world: &World<Consul>) -> PropertyResult {
+    let mut verdict = PropertyResult::Vacuous;
     for server in servers(world) {
         let store = &server.machine;
         for (key, session) in store.keys.iter().filter_map(|(key, entry)| Some((key, entry.session?))) {
             if !store.sessions.contains_key(&session) {
                 return violated(text!("key {key} is held by invalidated session {session}"), server.me);
             }
-            verdict = Verdict::Holds;
+            verdict = PropertyResult::Holds;
         }
     }
     verdict
 }
 
 /// A session is orphaned when its agent has restarted or has given up the lock.
-fn no_lock_is_forgotten(world: &World<Consul>) -> Verdict {
-    let Some(leader) = leader(world) else { return Verdict::Vacuous };
-    let mut verdict = Verdict::Vacuous;
+fn no_lock_is_forgotten(world: &World<Consul>) -> PropertyResult {
+    let Some(leader) = leader(world) else { return PropertyResult::Vacuous };
+    let mut verdict = PropertyResult::Vacuous;
     for (key, session) in leader.machine.keys.iter().filter_map(|(key, entry)| Some((key, entry.session?))) {
-        verdict = Verdict::Holds;
+        verdict = PropertyResult::Holds;
         if !clients(world).any(|(_, client)| client.locks.iter().any(|lock| lock.session_id() == Some(session))) {
             return violated(text!("key {key} is held by session {session}, which no agent owns"), leader.me);
         }
@@ -160,7 +168,7 @@ fn no_lock_is_forgotten(world: &World<Consul>) -> Verdict {
     verdict
 }
 
-const OWN: [Claim<Consul>; 13] = [
+const OWN: [Property<Consul>; 13] = [
     always("one_session_has_a_key", "A key is held by at most one session at a time", |world| {
         verdict(world, Invariant::OneHolder)
     }),
@@ -222,7 +230,7 @@ const OWN: [Claim<Consul>; 13] = [
     ),
 ];
 
-pub const CLAIMS: [Claim<Consul>; raft::invariants::COUNT + OWN.len() + services::invariants::COUNT] = {
+pub const CLAIMS: [Property<Consul>; raft::invariants::COUNT + OWN.len() + services::invariants::COUNT] = {
     let [a, b, c, d, e, f, g, h, i, j, k, l, m] = raft::invariants::claims();
     let [n, o, p, q, r, s, t, u, v, w, x, y, z] = OWN;
     let [s1, s2, s3, s4, s5] = services::invariants::claims();

@@ -32,8 +32,8 @@ use machines::key_value::Word;
 use raft::{Call, Raft};
 use services::Services;
 use sim::{
-    Claim, Context, Embeds, Flaw, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Roster, Route, Settings, Setup,
-    Witness,
+    BootInfo, Context, Embeds, Milestone, NodeId, NodeKind, Observation, OptionSpec, Property, Protocol, ProtocolTypes,
+    Roster, Route, SeededBug, Settings,
 };
 use swim::Swim;
 use text::{Text, text};
@@ -169,19 +169,19 @@ impl fmt::Display for Outcome {
 
 pub type Ctx<'a> = Context<'a, Consul>;
 
-impl Kinds for Consul {
+impl ProtocolTypes for Consul {
     type Message = Message;
     type Timer = Timer;
     type Record = Record;
     type Input = Input;
     type Output = Output;
     type Operation = Operation;
-    type Answer = Outcome;
+    type Response = Outcome;
 
     const MESSAGES: &'static [&'static str] = &message::MESSAGES;
     const FILES: &'static [&'static str] = &disk::FILES;
 
-    fn kind(message: &Message) -> u8 {
+    fn message_kind(message: &Message) -> u8 {
         message.kind()
     }
 
@@ -197,11 +197,11 @@ impl Kinds for Consul {
         }
     }
 
-    fn routine(message: &Message) -> bool {
+    fn is_routine(message: &Message) -> bool {
         message.is_routine()
     }
 
-    fn flows(message: &Message) -> bool {
+    fn is_bulk_traffic(message: &Message) -> bool {
         matches!(message, Message::Service(message) if message.is_traffic())
     }
 
@@ -211,9 +211,9 @@ impl Kinds for Consul {
 
     fn timer_name(timer: &Timer) -> String {
         match timer {
-            Timer::Raft(timer) => <Log as Kinds>::timer_name(timer),
-            Timer::Gossip(timer) => <Swim as Kinds>::timer_name(timer),
-            Timer::Service(timer) => <Services as Kinds>::timer_name(timer),
+            Timer::Raft(timer) => <Log as ProtocolTypes>::timer_name(timer),
+            Timer::Gossip(timer) => <Swim as ProtocolTypes>::timer_name(timer),
+            Timer::Service(timer) => <Services as ProtocolTypes>::timer_name(timer),
             Timer::WanGossip(timer) => gossip::Wan::timer_name(timer),
             Timer::Request(id) | Timer::Write(id) => format!("request {id}"),
             Timer::Retry(_) => "retry".to_owned(),
@@ -234,45 +234,45 @@ impl Kinds for Consul {
 }
 
 impl Embeds<Log> for Consul {
-    fn message(child: raft::Message<Store>) -> Message {
+    fn wrap_message(child: raft::Message<Store>) -> Message {
         Message::Raft(child)
     }
 
-    fn timer(child: raft::Timer) -> Timer {
+    fn wrap_timer(child: raft::Timer) -> Timer {
         Timer::Raft(child)
     }
 
-    fn record(child: raft::Record<Store>) -> Record {
+    fn wrap_record(child: raft::Record<Store>) -> Record {
         Record::Raft(child)
     }
 
-    fn operation(child: Call<Store>) -> Operation {
+    fn wrap_operation(child: Call<Store>) -> Operation {
         Operation::Log(child)
     }
 
-    fn answer(child: Answer) -> Outcome {
+    fn wrap_response(child: Answer) -> Outcome {
         Outcome::Store(child)
     }
 }
 
 impl Embeds<Services> for Consul {
-    fn message(child: services::Message) -> Message {
+    fn wrap_message(child: services::Message) -> Message {
         Message::Service(child)
     }
 
-    fn timer(child: services::Timer) -> Timer {
+    fn wrap_timer(child: services::Timer) -> Timer {
         Timer::Service(child)
     }
 
-    fn record(child: services::Nothing) -> Record {
+    fn wrap_record(child: services::Nothing) -> Record {
         match child {}
     }
 
-    fn operation(child: services::Operation) -> Operation {
+    fn wrap_operation(child: services::Operation) -> Operation {
         Operation::Service(child)
     }
 
-    fn answer(child: services::Answer) -> Outcome {
+    fn wrap_response(child: services::Answer) -> Outcome {
         Outcome::Service(child)
     }
 }
@@ -293,7 +293,7 @@ impl Protocol for Consul {
         &config::OPTIONS
     }
 
-    fn flaws() -> &'static [Flaw] {
+    fn seeded_bugs() -> &'static [SeededBug] {
         &config::FLAWS
     }
 
@@ -301,7 +301,7 @@ impl Protocol for Consul {
         &config::MILESTONES
     }
 
-    fn claims() -> &'static [Claim<Self>] {
+    fn properties() -> &'static [Property<Self>] {
         &invariants::CLAIMS
     }
 
@@ -312,19 +312,19 @@ impl Protocol for Consul {
     fn roster(config: &Config) -> Roster<Role> {
         let mut roster = Roster::default();
         for _ in 0..config.raft.servers() {
-            roster.add(Kind::Server, Role::Server);
+            roster.add(NodeKind::Server, Role::Server);
         }
         for _ in 0..config.clients {
-            roster.add(Kind::Client, Role::Client);
+            roster.add(NodeKind::Client, Role::Client);
         }
         services::enlist(&mut roster, &config.services, Role::Service);
         if config.clients > 0 {
-            roster.add(Kind::Resource, Role::Resource);
+            roster.add(NodeKind::Resource, Role::Resource);
         }
         roster
     }
 
-    fn boot(setup: Setup<'_, Self>, stable: &Stable, ctx: &mut Context<'_, Self>) -> Node {
+    fn boot(setup: BootInfo<'_, Self>, stable: &Stable, ctx: &mut Context<'_, Self>) -> Node {
         Node::boot(setup.role, *setup.config, stable, ctx)
     }
 
@@ -340,7 +340,7 @@ impl Protocol for Consul {
         stable.erase(file);
     }
 
-    fn listens(node: &Node, channel: u8) -> bool {
+    fn is_listening(node: &Node, channel: u8) -> bool {
         node.listens(channel)
     }
 
@@ -362,7 +362,7 @@ impl Protocol for Consul {
 
     const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
 
-    fn witness(ghost: &mut Ghost, seen: Witness<'_, Self>) {
+    fn observe(ghost: &mut Ghost, seen: Observation<'_, Self>) {
         ghost.witness(&seen);
     }
 }

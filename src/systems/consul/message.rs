@@ -1,7 +1,7 @@
 //! Messages: those of Raft, gossip and services, Consul's RPCs, and writes to the resource.
 
 use machines::key_value::Word;
-use sim::{Kinds, Route, joined};
+use sim::{ProtocolTypes, Route, concat};
 
 use crate::rpc::{Method, Response, Rpc, RpcError};
 use crate::store::{Body, Request, Store};
@@ -43,8 +43,8 @@ pub enum Frame {
     Pong,
 }
 
-const RAFT: &[&str] = <Log as Kinds>::MESSAGES;
-const GOSSIP: &[&str] = <swim::Swim as Kinds>::MESSAGES;
+const RAFT: &[&str] = <Log as ProtocolTypes>::MESSAGES;
+const GOSSIP: &[&str] = <swim::Swim as ProtocolTypes>::MESSAGES;
 const OWN: [&str; 9] =
     ["Query", "QueryResp", "RpcError", "KeepAlive", "KeepAliveResp", "Renew", "Renewed", "Write", "Written"];
 
@@ -52,11 +52,11 @@ const OWN: [&str; 9] =
 const CLIENT_REQUEST: u8 = 15;
 const CLIENT_RESPONSE: u8 = 16;
 
-const WITH_GOSSIP: [&str; RAFT.len() + GOSSIP.len()] = joined(RAFT, GOSSIP);
-const WITHOUT_SERVICES: [&str; WITH_GOSSIP.len() + OWN.len()] = joined(&WITH_GOSSIP, &OWN);
+const WITH_GOSSIP: [&str; RAFT.len() + GOSSIP.len()] = concat(RAFT, GOSSIP);
+const WITHOUT_SERVICES: [&str; WITH_GOSSIP.len() + OWN.len()] = concat(&WITH_GOSSIP, &OWN);
 
 pub const MESSAGES: [&str; WITHOUT_SERVICES.len() + services::message::MESSAGES.len()] =
-    joined(&WITHOUT_SERVICES, &services::message::MESSAGES);
+    concat(&WITHOUT_SERVICES, &services::message::MESSAGES);
 
 impl Message {
     /// The message's position in [`MESSAGES`].
@@ -93,7 +93,7 @@ impl Message {
             Message::Raft(message) => message.route(),
             Message::Gossip(message) => shifted(message, gossip::LAN_CHANNEL),
             Message::WanGossip(message) => shifted(message, gossip::WAN_CHANNEL),
-            Message::Service(message) => <services::Services as Kinds>::route(message),
+            Message::Service(message) => <services::Services as ProtocolTypes>::route(message),
             Message::Rpc { channel, .. } => Route::Stream(*channel),
             Message::Write { .. } | Message::Written { .. } => Route::Datagram,
         }
@@ -103,7 +103,9 @@ impl Message {
     pub fn is_routine(&self) -> bool {
         match self {
             Message::Raft(message) => message.is_routine(),
-            Message::Gossip(message) | Message::WanGossip(message) => <swim::Swim as Kinds>::routine(message),
+            Message::Gossip(message) | Message::WanGossip(message) => {
+                <swim::Swim as ProtocolTypes>::is_routine(message)
+            }
             Message::Service(message) => message.is_traffic(),
             Message::Rpc { frame, .. } => match frame {
                 Frame::Request { rpc, .. } => {

@@ -1,7 +1,7 @@
 //! Options, seeded bugs and milestones.
 
-use sim::joined;
-use sim::{Flaw, InvalidSetting, Milestone, NodeId, OptionSpec, Protocol, Range, Settings, Span};
+use sim::concat;
+use sim::{InvalidSetting, Milestone, NodeId, OptionRange, OptionSpec, Protocol, SeededBug, Settings, Span};
 use text::text;
 
 use raft::Raft;
@@ -20,7 +20,7 @@ const OWN_OPTIONS: [OptionSpec; 17] = [
         name: "initial_cluster_state",
         title: "Whether spares start by joining the cluster or by bootstrapping a new one (initial-cluster-state)",
         default: "existing",
-        range: Range::Choice(&["existing", "new"]),
+        range: OptionRange::Choice(&["existing", "new"]),
     },
     OptionSpec::number("clients", "3", 0, 8, "Number of clients"),
     OptionSpec::span("heartbeat", "100ms", "Heartbeat interval (heartbeat-interval)"),
@@ -54,46 +54,46 @@ const OWN_OPTIONS: [OptionSpec; 17] = [
 ];
 
 pub const OPTIONS: [OptionSpec; OWN_OPTIONS.len() + services::config::OPTIONS.len()] =
-    joined(&OWN_OPTIONS, &services::config::OPTIONS);
+    concat(&OWN_OPTIONS, &services::config::OPTIONS);
 
-const OWN_FLAWS: [Flaw; 7] = [
-    Flaw {
+const OWN_FLAWS: [SeededBug; 7] = [
+    SeededBug {
         name: "no_fencing",
         title: "The resource does not check fencing tokens",
         violates: "accepted_revisions_never_decrease",
         scenario: "paused_holder_no_fencing",
     },
-    Flaw {
+    SeededBug {
         name: "no_second_look",
         title: "A waiter takes the lock without checking that its own key still exists (Jepsen, etcd 3.4.3)",
         violates: "holders_have_their_key",
         scenario: "lock_after_the_lease",
     },
-    Flaw {
+    SeededBug {
         name: "tombstone_lost",
         title: "Compaction drops a tombstone at the compaction revision (etcd #18089)",
         violates: "watchers_miss_nothing",
         scenario: "tombstone_lost",
     },
-    Flaw {
+    SeededBug {
         name: "applied_ahead",
         title: "The consistent index is saved before the entry is applied, so a crash skips the entry (etcd #13766)",
         violates: "state_machine_safety",
         scenario: "members_differ",
     },
-    Flaw {
+    SeededBug {
         name: "keepalive_not_retried",
         title: "The client stops renewing its lease after one failed keep-alive",
         violates: "healthy_clients_keep_leases",
         scenario: "keepalive_not_retried",
     },
-    Flaw {
+    SeededBug {
         name: "stale_leader_expires",
         title: "A deposed leader reports a lease as expired by its own clock, and the client is told so",
         violates: "healthy_clients_keep_leases",
         scenario: "stale_leader_expires",
     },
-    Flaw {
+    SeededBug {
         name: "watch_resumes_from_now",
         title: "A watch that has had no event yet resumes from the current revision after a reconnection",
         violates: "watches_start_at_creation",
@@ -101,7 +101,8 @@ const OWN_FLAWS: [Flaw; 7] = [
     },
 ];
 
-pub const FLAWS: [Flaw; OWN_FLAWS.len() + services::config::FLAWS.len()] = joined(&OWN_FLAWS, &services::config::FLAWS);
+pub const FLAWS: [SeededBug; OWN_FLAWS.len() + services::config::FLAWS.len()] =
+    concat(&OWN_FLAWS, &services::config::FLAWS);
 
 pub const LOCK_ACQUIRED: &str = "lock acquired";
 pub const LOCK_RELEASED: &str = "lock released";
@@ -136,10 +137,10 @@ const OWN: [Milestone; 12] = [
 
 const RAFT_MILESTONES: &[Milestone] = raft::config::MILESTONES;
 
-const WITHOUT_SERVICES: [Milestone; RAFT_MILESTONES.len() + OWN.len()] = joined(RAFT_MILESTONES, &OWN);
+const WITHOUT_SERVICES: [Milestone; RAFT_MILESTONES.len() + OWN.len()] = concat(RAFT_MILESTONES, &OWN);
 
 pub const MILESTONES: [Milestone; WITHOUT_SERVICES.len() + services::config::MILESTONES.len()] =
-    joined(&WITHOUT_SERVICES, &services::config::MILESTONES);
+    concat(&WITHOUT_SERVICES, &services::config::MILESTONES);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Flaws {
@@ -171,7 +172,7 @@ pub struct Config {
 impl Config {
     /// Members come first in the roster, then clients, the resource, and the nodes of the service.
     pub fn new(settings: &Settings) -> Config {
-        let inner = settings.for_part(
+        let inner = settings.for_child(
             Raft::options(),
             &[
                 ("voters", "members"),
@@ -189,7 +190,7 @@ impl Config {
         raft.peer_streams = true;
         raft.syncs_commit = true;
         raft.has_two_clusters = settings.is("initial_cluster_state", "new");
-        raft.flaws.applied_ahead = settings.has_flaw("applied_ahead");
+        raft.flaws.applied_ahead = settings.has_bug("applied_ahead");
         let clients = settings.number("clients") as u16;
         Config {
             services: services::Config::new(settings, raft.servers() + clients + u16::from(clients > 0)),
@@ -203,12 +204,12 @@ impl Config {
             keepalive_timeout: settings.span("keepalive_timeout"),
             strict_reconfig_check: settings.is("strict_reconfig_check", "on"),
             flaws: Flaws {
-                no_fencing: settings.has_flaw("no_fencing"),
-                no_second_look: settings.has_flaw("no_second_look"),
-                tombstone_lost: settings.has_flaw("tombstone_lost"),
-                keepalive_not_retried: settings.has_flaw("keepalive_not_retried"),
-                stale_leader_expires: settings.has_flaw("stale_leader_expires"),
-                watch_resumes_from_now: settings.has_flaw("watch_resumes_from_now"),
+                no_fencing: settings.has_bug("no_fencing"),
+                no_second_look: settings.has_bug("no_second_look"),
+                tombstone_lost: settings.has_bug("tombstone_lost"),
+                keepalive_not_retried: settings.has_bug("keepalive_not_retried"),
+                stale_leader_expires: settings.has_bug("stale_leader_expires"),
+                watch_resumes_from_now: settings.has_bug("watch_resumes_from_now"),
             },
         }
     }

@@ -10,7 +10,7 @@ use describe::{
 };
 use raft::describe::{has_room, sides, tags as raft_tags, term};
 use raft::replicated::{copies, leader};
-use sim::joined;
+use sim::concat;
 use sim::{NodeId, Settings, World};
 use text::{Text, text};
 
@@ -139,7 +139,7 @@ impl Describe for Etcd {
     }
 
     const NAMES: &'static [(&'static str, &'static str)] =
-        &joined::<_, { NAMES.len() + services::describe::NAMES.len() }>(&NAMES, &services::describe::NAMES);
+        &concat::<_, { NAMES.len() + services::describe::NAMES.len() }>(&NAMES, &services::describe::NAMES);
 
     fn node(world: &World<Self>, id: NodeId) -> NodeView {
         nodes::view(world, id)

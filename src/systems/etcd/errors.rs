@@ -1,7 +1,7 @@
 //! The error strings of etcd (`api/v3rpc/rpctypes/error.go`) and of the gRPC client.
 
 use raft::RequestError;
-use sim::Loss;
+use sim::DisconnectReason;
 
 use super::store::Refusal;
 
@@ -60,10 +60,10 @@ pub fn from_raft(error: RequestError) -> &'static str {
 }
 
 /// The error of the requests that were in flight on a lost connection.
-pub fn from_loss(loss: Loss) -> &'static str {
+pub fn from_loss(loss: DisconnectReason) -> &'static str {
     match loss {
-        Loss::Closed => EOF,
-        Loss::TimedOut => CONNECTION_TIMED_OUT,
-        Loss::Reset | Loss::Refused | Loss::Replaced => CONNECTION_RESET,
+        DisconnectReason::Closed => EOF,
+        DisconnectReason::TimedOut => CONNECTION_TIMED_OUT,
+        DisconnectReason::Reset | DisconnectReason::Refused | DisconnectReason::Replaced => CONNECTION_RESET,
     }
 }

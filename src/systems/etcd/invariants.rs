@@ -2,41 +2,43 @@
 
 use raft::invariants::{COUNT, claims};
 use raft::replicated::leader;
-use sim::{Claim, Expectation, Span, Verdict, World};
+use sim::{Expectation, Property, PropertyResult, Span, World};
 use text::text;
 
 use super::client::watch::Kind;
 use super::ghost::Check;
 use super::{Etcd, Node};
 
-const fn always(name: &'static str, says: &'static str, check: fn(&World<Etcd>) -> Verdict) -> Claim<Etcd> {
-    Claim { name, says, expectation: Expectation::Always, check }
+const fn always(name: &'static str, says: &'static str, check: fn(&World<Etcd>) -> PropertyResult) -> Property<Etcd> {
+    Property { name, description: says, expectation: Expectation::Always, check }
 }
 
-fn verdict(world: &World<Etcd>, check: Check) -> Verdict {
-    world.ghost().checks.verdict(check as u8, world.roster())
+fn verdict(world: &World<Etcd>, check: Check) -> PropertyResult {
+    world.ghost().checks.result(check as u8, world.roster())
 }
 
 /// A renewal in time is promised only on a network that does not lose or delay packets by itself.
-fn healthy_clients_keep_leases(world: &World<Etcd>) -> Verdict {
-    let physics = world.physics();
-    let is_fast = physics.latency.median().max(physics.disk.median()) <= Span::millis(20);
+fn healthy_clients_keep_leases(world: &World<Etcd>) -> PropertyResult {
+    let physics = world.network_config();
+    let is_fast = physics.latency.median().max(physics.disk_latency.median()) <= Span::millis(20);
     match verdict(world, Check::LeaseRenewed) {
-        violated @ Verdict::Violated { .. } if physics.loss == 0 && is_fast && physics.bandwidth >= 1_000_000 => {
+        violated @ PropertyResult::Violated { .. }
+            if physics.loss_percent == 0 && is_fast && physics.bandwidth >= 1_000_000 =>
+        {
             violated
         }
         _ => verdict(world, Check::LeaseDenied),
     }
 }
 
-fn caches_come_right(world: &World<Etcd>) -> Verdict {
-    let Some(leader) = leader(world) else { return Verdict::Vacuous };
-    let mut verdict = Verdict::Vacuous;
+fn caches_come_right(world: &World<Etcd>) -> PropertyResult {
+    let Some(leader) = leader(world) else { return PropertyResult::Vacuous };
+    let mut verdict = PropertyResult::Vacuous;
     for id in world.roster().ids() {
         let Some(Node::Client(client)) = world.node(id) else { continue };
         for watch in &client.watches {
             let Kind::Cache(cache) = &watch.kind else { continue };
-            verdict = Verdict::Holds;
+            verdict = PropertyResult::Holds;
             let expected = leader.machine.pairs().filter(|pair| watch.keys.has(&pair.key));
             if !expected
                 .map(|pair| (pair.key, pair.value))
@@ -44,17 +46,17 @@ fn caches_come_right(world: &World<Etcd>) -> Verdict {
             {
                 let name = world.roster().name(id);
                 let says = text!("{name}'s cache of `{keys}` differs from the store", keys = watch.keys);
-                return Verdict::Violated { says, nodes: vec![id] };
+                return PropertyResult::Violated { message: says, nodes: vec![id] };
             }
         }
     }
     verdict
 }
 
-const OWN: [Claim<Etcd>; 6] = [
-    Claim {
+const OWN: [Property<Etcd>; 6] = [
+    Property {
         name: "caches_come_right",
-        says: "After faults heal, every list-watch cache matches the store",
+        description: "After faults heal, every list-watch cache matches the store",
         expectation: Expectation::Eventually,
         check: caches_come_right,
     },
@@ -83,7 +85,7 @@ const OWN: [Claim<Etcd>; 6] = [
     ),
 ];
 
-pub const CLAIMS: [Claim<Etcd>; COUNT + OWN.len() + services::invariants::COUNT] = {
+pub const CLAIMS: [Property<Etcd>; COUNT + OWN.len() + services::invariants::COUNT] = {
     let [a, b, c, d, e, f, g, h, i, j, k, l, m] = claims();
     let [n, o, p, q, w, x] = OWN;
     let [r, s, t, u, v] = services::invariants::claims();

@@ -29,8 +29,8 @@ use machines::key_value::Word;
 use raft::{Call, Raft};
 use services::Services;
 use sim::{
-    Claim, Context, Embeds, Event, Flaw, InvalidSetting, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Roster,
-    Route, Settings, Setup, Witness,
+    BootInfo, Context, Embeds, Event, InvalidSetting, Milestone, NodeId, NodeKind, Observation, OptionSpec, Property,
+    Protocol, ProtocolTypes, Roster, Route, SeededBug, Settings,
 };
 use text::{Text, text};
 
@@ -146,19 +146,19 @@ impl fmt::Display for Outcome {
 
 pub type Ctx<'a> = Context<'a, Etcd>;
 
-impl Kinds for Etcd {
+impl ProtocolTypes for Etcd {
     type Message = Message;
     type Timer = Timer;
     type Record = Record;
     type Input = Input;
     type Output = Output;
     type Operation = Operation;
-    type Answer = Outcome;
+    type Response = Outcome;
 
     const MESSAGES: &'static [&'static str] = &message::MESSAGES;
     const FILES: &'static [&'static str] = &disk::FILES;
 
-    fn kind(message: &Message) -> u8 {
+    fn message_kind(message: &Message) -> u8 {
         message.kind()
     }
 
@@ -166,7 +166,7 @@ impl Kinds for Etcd {
     fn route(message: &Message) -> Route {
         match message {
             Message::Raft(message) => message.route(),
-            Message::Service(message) => <Services as Kinds>::route(message),
+            Message::Service(message) => <Services as ProtocolTypes>::route(message),
             Message::Renew { .. } | Message::Renewed { .. } | Message::Promote { .. } | Message::PeerResp { .. } => {
                 Route::Stream(message::PEER)
             }
@@ -183,7 +183,7 @@ impl Kinds for Etcd {
         }
     }
 
-    fn routine(message: &Message) -> bool {
+    fn is_routine(message: &Message) -> bool {
         match message {
             Message::Raft(message) => message.is_routine(),
             Message::Service(message) => message.is_traffic(),
@@ -197,7 +197,7 @@ impl Kinds for Etcd {
         }
     }
 
-    fn flows(message: &Message) -> bool {
+    fn is_bulk_traffic(message: &Message) -> bool {
         matches!(message, Message::Service(message) if message.is_traffic())
     }
 
@@ -207,8 +207,8 @@ impl Kinds for Etcd {
 
     fn timer_name(timer: &Timer) -> String {
         match timer {
-            Timer::Raft(timer) => <StoreRaft as Kinds>::timer_name(timer),
-            Timer::Service(timer) => <Services as Kinds>::timer_name(timer),
+            Timer::Raft(timer) => <StoreRaft as ProtocolTypes>::timer_name(timer),
+            Timer::Service(timer) => <Services as ProtocolTypes>::timer_name(timer),
             Timer::LeaseCheck => "lease check".to_owned(),
             Timer::MonitorLeader => "leader check".to_owned(),
             Timer::Forward => "forward".to_owned(),
@@ -224,45 +224,45 @@ impl Kinds for Etcd {
 }
 
 impl Embeds<StoreRaft> for Etcd {
-    fn message(child: raft::Message<Store>) -> Message {
+    fn wrap_message(child: raft::Message<Store>) -> Message {
         Message::Raft(child)
     }
 
-    fn timer(child: raft::Timer) -> Timer {
+    fn wrap_timer(child: raft::Timer) -> Timer {
         Timer::Raft(child)
     }
 
-    fn record(child: raft::Record<Store>) -> Record {
+    fn wrap_record(child: raft::Record<Store>) -> Record {
         Record::Raft(child)
     }
 
-    fn operation(child: Call<Store>) -> Operation {
+    fn wrap_operation(child: Call<Store>) -> Operation {
         Operation::Call(child)
     }
 
-    fn answer(child: Answer) -> Outcome {
+    fn wrap_response(child: Answer) -> Outcome {
         Outcome::Store(child)
     }
 }
 
 impl Embeds<Services> for Etcd {
-    fn message(child: services::Message) -> Message {
+    fn wrap_message(child: services::Message) -> Message {
         Message::Service(child)
     }
 
-    fn timer(child: services::Timer) -> Timer {
+    fn wrap_timer(child: services::Timer) -> Timer {
         Timer::Service(child)
     }
 
-    fn record(child: services::Nothing) -> Record {
+    fn wrap_record(child: services::Nothing) -> Record {
         match child {}
     }
 
-    fn operation(child: services::Operation) -> Operation {
+    fn wrap_operation(child: services::Operation) -> Operation {
         Operation::Service(child)
     }
 
-    fn answer(child: services::Answer) -> Outcome {
+    fn wrap_response(child: services::Answer) -> Outcome {
         Outcome::Service(child)
     }
 }
@@ -284,7 +284,7 @@ impl Protocol for Etcd {
         &config::OPTIONS
     }
 
-    fn flaws() -> &'static [Flaw] {
+    fn seeded_bugs() -> &'static [SeededBug] {
         &config::FLAWS
     }
 
@@ -292,7 +292,7 @@ impl Protocol for Etcd {
         &config::MILESTONES
     }
 
-    fn claims() -> &'static [Claim<Self>] {
+    fn properties() -> &'static [Property<Self>] {
         &invariants::CLAIMS
     }
 
@@ -307,19 +307,19 @@ impl Protocol for Etcd {
     fn roster(config: &Config) -> Roster<Role> {
         let mut roster = Roster::default();
         for _ in 0..config.raft.servers() {
-            roster.add(Kind::Server, Role::Server);
+            roster.add(NodeKind::Server, Role::Server);
         }
         for _ in 0..config.clients {
-            roster.add(Kind::Client, Role::Client);
+            roster.add(NodeKind::Client, Role::Client);
         }
         if config.clients > 0 {
-            roster.add(Kind::Resource, Role::Resource);
+            roster.add(NodeKind::Resource, Role::Resource);
         }
         services::enlist(&mut roster, &config.services, Role::Service);
         roster
     }
 
-    fn boot(setup: Setup<'_, Self>, stable: &Stable, ctx: &mut Context<'_, Self>) -> Node {
+    fn boot(setup: BootInfo<'_, Self>, stable: &Stable, ctx: &mut Context<'_, Self>) -> Node {
         Node::boot(setup.role, *setup.config, stable, ctx)
     }
 
@@ -331,7 +331,7 @@ impl Protocol for Etcd {
         stable.replay(record);
     }
 
-    fn listens(node: &Node, channel: u8) -> bool {
+    fn is_listening(node: &Node, channel: u8) -> bool {
         node.listens(channel)
     }
 
@@ -356,7 +356,7 @@ impl Protocol for Etcd {
 
     const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
 
-    fn witness(ghost: &mut Ghost, seen: Witness<'_, Self>) {
+    fn observe(ghost: &mut Ghost, seen: Observation<'_, Self>) {
         ghost.witness(&seen);
     }
 }

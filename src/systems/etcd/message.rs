@@ -3,7 +3,7 @@
 use machines::key_value::Word;
 use raft::Call;
 use sim::NodeId;
-use sim::joined;
+use sim::concat;
 use text::Inspect;
 
 use super::StoreRaft;
@@ -106,7 +106,7 @@ pub enum Message {
     },
 }
 
-const RAFT_MESSAGES: &[&str] = <StoreRaft as sim::Kinds>::MESSAGES;
+const RAFT_MESSAGES: &[&str] = <StoreRaft as sim::ProtocolTypes>::MESSAGES;
 
 const OWN: [&str; 20] = [
     "Watch",
@@ -131,10 +131,10 @@ const OWN: [&str; 20] = [
     "GoAway",
 ];
 
-const WITHOUT_SERVICES: [&str; RAFT_MESSAGES.len() + OWN.len()] = joined(RAFT_MESSAGES, &OWN);
+const WITHOUT_SERVICES: [&str; RAFT_MESSAGES.len() + OWN.len()] = concat(RAFT_MESSAGES, &OWN);
 
 pub const MESSAGES: [&str; WITHOUT_SERVICES.len() + services::message::MESSAGES.len()] =
-    joined(&WITHOUT_SERVICES, &services::message::MESSAGES);
+    concat(&WITHOUT_SERVICES, &services::message::MESSAGES);
 
 impl Message {
     pub fn kind(&self) -> u8 {

@@ -1,8 +1,8 @@
 //! What can be chosen before a run: the lock queue's options without its broker, and a few of Zab's.
 
 use lock_queue::config::LOCKS;
-use sim::joined;
-use sim::{Flaw, Milestone, NodeId, OptionSpec, Protocol, Range, Settings, Span};
+use sim::concat;
+use sim::{Milestone, NodeId, OptionRange, OptionSpec, Protocol, SeededBug, Settings, Span};
 use zab::{self, Zab};
 
 const HOUR: Span = Span::seconds(3_600);
@@ -12,51 +12,51 @@ const OWN: [OptionSpec; 5] = [
         name: "servers",
         title: "Number of servers that replicate the lock table",
         default: "3",
-        range: Range::Number { from: 1, to: 7 },
+        range: OptionRange::Number { from: 1, to: 7 },
     },
     OptionSpec {
         name: "tick_time",
         title: "Length of one tick, the unit of initLimit and syncLimit (tickTime)",
         default: "500ms",
-        range: Range::Span { from: Span::millis(1), to: HOUR },
+        range: OptionRange::Span { from: Span::millis(1), to: HOUR },
     },
     OptionSpec {
         name: "init_limit",
         title: "Ticks allowed for a follower to connect and synchronize with the leader (initLimit)",
         default: "10",
-        range: Range::Number { from: 1, to: 1_000 },
+        range: OptionRange::Number { from: 1, to: 1_000 },
     },
     OptionSpec {
         name: "sync_limit",
         title: "Heartbeat timeout between the leader and a follower, in ticks (syncLimit)",
         default: "4",
-        range: Range::Number { from: 1, to: 1_000 },
+        range: OptionRange::Number { from: 1, to: 1_000 },
     },
     OptionSpec {
         name: "commit_log",
         title: "Committed operations kept in memory to catch up a lagging follower (commitLogCount)",
         default: "500",
-        range: Range::Number { from: 1, to: 1_000_000 },
+        range: OptionRange::Number { from: 1, to: 1_000_000 },
     },
 ];
 
 /// The lock queue's own options, then those of the servers.
-pub const OPTIONS: [OptionSpec; LOCKS.len() + OWN.len()] = joined(LOCKS, &OWN);
+pub const OPTIONS: [OptionSpec; LOCKS.len() + OWN.len()] = concat(LOCKS, &OWN);
 
-pub const FLAWS: &[Flaw] = &[
-    Flaw {
+pub const FLAWS: &[SeededBug] = &[
+    SeededBug {
         name: "no_fencing",
         title: "No fencing: the resource accepts writes without checking the token",
         violates: "accepted_tokens_never_decrease",
         scenario: "paused_across_failover_no_fencing",
     },
-    Flaw {
+    SeededBug {
         name: "answered_before_commit",
         title: "The leader responds before a quorum has committed the operation",
         violates: "one_grant_at_a_time",
         scenario: "granted_in_a_minority",
     },
-    Flaw {
+    SeededBug {
         name: "lease_ignored",
         title: "A client keeps using its lock after the lease has expired",
         violates: "nobody_writes_past_its_lease",
@@ -128,7 +128,7 @@ impl Config {
     /// Clients come first in the roster, then servers, then resources.
     pub fn new(settings: &Settings) -> Config {
         let mut locks = lock_queue::Config::new(settings);
-        let inner = settings.for_part(
+        let inner = settings.for_child(
             <Zab as Protocol>::options(),
             &[
                 ("voters", "servers"),
@@ -141,7 +141,7 @@ impl Config {
         let mut zab = zab::Config::new(&inner);
         zab.first = locks.clients;
         locks.first_resource = locks.clients + zab.servers();
-        Config { locks, zab, answers_early: settings.has_flaw("answered_before_commit") }
+        Config { locks, zab, answers_early: settings.has_bug("answered_before_commit") }
     }
 
     /// The server to which a client turns first, and the one after another.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use sim::{NodeId, What, Witness};
+use sim::{NodeId, Observation, TraceEvent};
 use text::{Text, text};
 use zab::Zxid;
 
@@ -39,8 +39,8 @@ impl Ghost {
         zxid == Zxid::NONE || self.digests.contains_key(&zxid)
     }
 
-    pub fn witness(&mut self, witness: &Witness<'_, LockService>) {
-        let What::Output { output } = witness.what else { return };
+    pub fn witness(&mut self, witness: &Observation<'_, LockService>) {
+        let TraceEvent::Output { output } = witness.event else { return };
         match output {
             Output::BecameLeader { epoch, upto } => {
                 // One that learns late that it was elected finds the past, and changes nothing.

@@ -1,28 +1,31 @@
 //! The claims: those of the lock queue, and that all copies of the table agree.
 
 use lock_queue::promises;
-use sim::{Claim, Expectation, Kind, NodeId, Verdict, World};
+use sim::{Expectation, NodeId, NodeKind, Property, PropertyResult, World};
 
 use super::{LockService, Node};
 
-pub const CLAIMS: &[Claim<LockService>] = &promises::claims(Claim {
+pub const CLAIMS: &[Property<LockService>] = &promises::claims(Property {
     name: "copies_agree",
-    says: "Replicas that have applied the same operations have the same lock table",
+    description: "Replicas that have applied the same operations have the same lock table",
     expectation: Expectation::Always,
     check: copies_agree,
 });
 
-fn copies_agree(world: &World<LockService>) -> Verdict {
+fn copies_agree(world: &World<LockService>) -> PropertyResult {
     match &world.ghost().diverged {
-        Some(says) => Verdict::Violated { says: says.clone(), nodes: world.roster().of_kind(Kind::Server).collect() },
-        None if world.ghost().has_performed() => Verdict::Holds,
-        None => Verdict::Vacuous,
+        Some(says) => PropertyResult::Violated {
+            message: says.clone(),
+            nodes: world.roster().of_kind(NodeKind::Server).collect(),
+        },
+        None if world.ghost().has_performed() => PropertyResult::Holds,
+        None => PropertyResult::Vacuous,
     }
 }
 
 /// The server that leads: established, and of the newest epoch of those that are.
 pub fn leader(world: &World<LockService>) -> Option<(NodeId, u32)> {
-    let leading = world.roster().of_kind(Kind::Server).filter_map(|id| match world.node(id) {
+    let leading = world.roster().of_kind(NodeKind::Server).filter_map(|id| match world.node(id) {
         Some(Node::Server(server)) if server.leads => Some((server.zab.journal.current(), id)),
         _ => None,
     });

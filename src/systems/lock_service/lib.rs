@@ -34,10 +34,10 @@ use std::fmt;
 
 use lock_queue::{self, LockQueue};
 use machines::lock_table::LockTable;
-use sim::joined;
+use sim::concat;
 use sim::{
-    Claim, Context, Embeds, Event, Flaw, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Roster, Route, Settings,
-    Setup, Witness,
+    BootInfo, Context, Embeds, Event, Milestone, NodeId, NodeKind, Observation, OptionSpec, Property, Protocol,
+    ProtocolTypes, Roster, Route, SeededBug, Settings,
 };
 use text::Text;
 use zab::{self, Zab};
@@ -122,33 +122,33 @@ impl fmt::Display for Answer {
 
 pub type Ctx<'a> = Context<'a, LockService>;
 
-const ZAB_FILES: u8 = <Log as Kinds>::FILES.len() as u8;
-const ZAB_MESSAGES: usize = <Log as Kinds>::MESSAGES.len();
-const LOCK_MESSAGES: usize = <LockQueue as Kinds>::MESSAGES.len();
+const ZAB_FILES: u8 = <Log as ProtocolTypes>::FILES.len() as u8;
+const ZAB_MESSAGES: usize = <Log as ProtocolTypes>::MESSAGES.len();
+const LOCK_MESSAGES: usize = <LockQueue as ProtocolTypes>::MESSAGES.len();
 const COUNT: usize = ZAB_MESSAGES + LOCK_MESSAGES + 1;
 
 /// Zab's names, then the lock queue's, then this system's own.
 const MESSAGES: [&str; COUNT] = {
-    let parts: [&str; COUNT - 1] = joined(<Log as Kinds>::MESSAGES, <LockQueue as Kinds>::MESSAGES);
-    joined(&parts, &["REDIRECT"])
+    let parts: [&str; COUNT - 1] = concat(<Log as ProtocolTypes>::MESSAGES, <LockQueue as ProtocolTypes>::MESSAGES);
+    concat(&parts, &["REDIRECT"])
 };
 
-impl Kinds for LockService {
+impl ProtocolTypes for LockService {
     type Message = Message;
     type Timer = Timer;
     type Record = Record;
     type Input = lock_queue::Input;
     type Output = Output;
     type Operation = Operation;
-    type Answer = Answer;
+    type Response = Answer;
 
     const MESSAGES: &'static [&'static str] = &MESSAGES;
     const FILES: &'static [&'static str] = &["log", "acceptedEpoch", "currentEpoch", "snapshot", "own"];
 
-    fn kind(message: &Message) -> u8 {
+    fn message_kind(message: &Message) -> u8 {
         match message {
-            Message::Zab(message) => <Log as Kinds>::kind(message),
-            Message::Lock(message) => ZAB_MESSAGES as u8 + <LockQueue as Kinds>::kind(message),
+            Message::Zab(message) => <Log as ProtocolTypes>::message_kind(message),
+            Message::Lock(message) => ZAB_MESSAGES as u8 + <LockQueue as ProtocolTypes>::message_kind(message),
             Message::Redirect { .. } => COUNT as u8 - 1,
         }
     }
@@ -156,60 +156,60 @@ impl Kinds for LockService {
     /// Servers speak over connections, as Zab needs it; clients and resources by datagrams.
     fn route(message: &Message) -> Route {
         match message {
-            Message::Zab(message) => <Log as Kinds>::route(message),
+            Message::Zab(message) => <Log as ProtocolTypes>::route(message),
             Message::Lock(_) | Message::Redirect { .. } => Route::Datagram,
         }
     }
 
     fn size(message: &Message) -> u32 {
         match message {
-            Message::Zab(message) => <Log as Kinds>::size(message),
-            Message::Lock(message) => <LockQueue as Kinds>::size(message),
+            Message::Zab(message) => <Log as ProtocolTypes>::size(message),
+            Message::Lock(message) => <LockQueue as ProtocolTypes>::size(message),
             Message::Redirect { .. } => 64,
         }
     }
 
-    fn routine(message: &Message) -> bool {
+    fn is_routine(message: &Message) -> bool {
         match message {
-            Message::Zab(message) => <Log as Kinds>::routine(message),
-            Message::Lock(message) => <LockQueue as Kinds>::routine(message),
+            Message::Zab(message) => <Log as ProtocolTypes>::is_routine(message),
+            Message::Lock(message) => <LockQueue as ProtocolTypes>::is_routine(message),
             Message::Redirect { .. } => false,
         }
     }
 
     fn file(record: &Record) -> u8 {
         match record {
-            Record::Zab(record) => <Log as Kinds>::file(record),
-            Record::Lock(record) => ZAB_FILES + <LockQueue as Kinds>::file(record),
+            Record::Zab(record) => <Log as ProtocolTypes>::file(record),
+            Record::Lock(record) => ZAB_FILES + <LockQueue as ProtocolTypes>::file(record),
         }
     }
 
     fn timer_name(timer: &Timer) -> String {
         match timer {
-            Timer::Zab(timer) => <Log as Kinds>::timer_name(timer),
-            Timer::Lock(timer) => <LockQueue as Kinds>::timer_name(timer),
+            Timer::Zab(timer) => <Log as ProtocolTypes>::timer_name(timer),
+            Timer::Lock(timer) => <LockQueue as ProtocolTypes>::timer_name(timer),
         }
     }
 }
 
 impl Embeds<Log> for LockService {
-    fn message(child: zab::Message<LockTable>) -> Message {
+    fn wrap_message(child: zab::Message<LockTable>) -> Message {
         Message::Zab(child)
     }
 
-    fn timer(child: zab::Timer) -> Timer {
+    fn wrap_timer(child: zab::Timer) -> Timer {
         Timer::Zab(child)
     }
 
-    fn record(child: zab::Record<LockTable>) -> Record {
+    fn wrap_record(child: zab::Record<LockTable>) -> Record {
         Record::Zab(child)
     }
 
-    fn operation(child: zab::Call<LockTable>) -> Operation {
+    fn wrap_operation(child: zab::Call<LockTable>) -> Operation {
         Operation::Zab(child)
     }
 
-    fn answer(child: machines::lock_table::Outcomes) -> Answer {
+    fn wrap_response(child: machines::lock_table::Outcomes) -> Answer {
         Answer::Zab(child)
     }
 }
@@ -217,23 +217,23 @@ impl Embeds<Log> for LockService {
 impl Embeds<LockQueue> for LockService {
     const FILE_BASE: u8 = ZAB_FILES;
 
-    fn message(child: lock_queue::Message) -> Message {
+    fn wrap_message(child: lock_queue::Message) -> Message {
         Message::Lock(child)
     }
 
-    fn timer(child: lock_queue::Timer) -> Timer {
+    fn wrap_timer(child: lock_queue::Timer) -> Timer {
         Timer::Lock(child)
     }
 
-    fn record(child: lock_queue::Record) -> Record {
+    fn wrap_record(child: lock_queue::Record) -> Record {
         Record::Lock(child)
     }
 
-    fn operation(child: lock_queue::Operation) -> Operation {
+    fn wrap_operation(child: lock_queue::Operation) -> Operation {
         Operation::Lock(child)
     }
 
-    fn answer(child: lock_queue::Answer) -> Answer {
+    fn wrap_response(child: lock_queue::Answer) -> Answer {
         Answer::Lock(child)
     }
 }
@@ -257,7 +257,7 @@ fn zab_event(event: Event<LockService>) -> Option<Event<Log>> {
         Event::Timer(Timer::Zab(timer)) => Event::Timer(timer),
         Event::Durable { file, upto } if file < ZAB_FILES => Event::Durable { file, upto },
         Event::Connected { peer, channel } => Event::Connected { peer, channel },
-        Event::Lost { peer, channel, why } => Event::Lost { peer, channel, why },
+        Event::Disconnected { peer, channel, reason: why } => Event::Disconnected { peer, channel, reason: why },
         _ => return None,
     })
 }
@@ -289,7 +289,7 @@ impl Protocol for LockService {
         &config::OPTIONS
     }
 
-    fn flaws() -> &'static [Flaw] {
+    fn seeded_bugs() -> &'static [SeededBug] {
         config::FLAWS
     }
 
@@ -297,7 +297,7 @@ impl Protocol for LockService {
         config::MILESTONES
     }
 
-    fn claims() -> &'static [Claim<Self>] {
+    fn properties() -> &'static [Property<Self>] {
         invariants::CLAIMS
     }
 
@@ -308,18 +308,18 @@ impl Protocol for LockService {
     fn roster(config: &Config) -> Roster<Role> {
         let mut roster = Roster::default();
         for _ in 0..config.locks.clients {
-            roster.add(Kind::Client, Role::Client);
+            roster.add(NodeKind::Client, Role::Client);
         }
         for _ in 0..config.zab.servers() {
-            roster.add(Kind::Server, Role::Server);
+            roster.add(NodeKind::Server, Role::Server);
         }
         for _ in 0..config.locks.resources {
-            roster.add(Kind::Resource, Role::Resource);
+            roster.add(NodeKind::Resource, Role::Resource);
         }
         roster
     }
 
-    fn boot(setup: Setup<'_, Self>, stable: &Stable, ctx: &mut Context<'_, Self>) -> Node {
+    fn boot(setup: BootInfo<'_, Self>, stable: &Stable, ctx: &mut Context<'_, Self>) -> Node {
         Node::boot(setup.role, *setup.config, stable, ctx)
     }
 
@@ -327,7 +327,7 @@ impl Protocol for LockService {
         node.step(event, ctx);
     }
 
-    fn listens(node: &Node, channel: u8) -> bool {
+    fn is_listening(node: &Node, channel: u8) -> bool {
         node.zab().is_none_or(|zab| zab.listens(channel))
     }
 
@@ -352,7 +352,7 @@ impl Protocol for LockService {
 
     const WORKLOADS: &'static [(&'static str, &'static str)] = LockQueue::WORKLOADS;
 
-    fn witness(ghost: &mut Ghost, seen: Witness<'_, Self>) {
+    fn observe(ghost: &mut Ghost, seen: Observation<'_, Self>) {
         ghost.witness(&seen);
     }
 }

@@ -4,7 +4,7 @@ use lock_queue::leased::Leased;
 use lock_queue::resource::Resource;
 use lock_queue::{self, LockQueue};
 use machines::lock_table::LockTable;
-use sim::{Event, Kind, NodeId, World};
+use sim::{Event, NodeId, NodeKind, World};
 
 use super::client::Client;
 use super::invariants::leader;
@@ -82,7 +82,7 @@ impl Leased for LockService {
         let server = |id| world.node(id)?.zab();
         let keeper = Self::keeper(world).and_then(server);
         let newest = || {
-            let copies = world.roster().of_kind(Kind::Server).filter_map(server);
+            let copies = world.roster().of_kind(NodeKind::Server).filter_map(server);
             copies.filter(|zab| world.ghost().is_agreed(zab.applied.zxid)).max_by_key(|zab| zab.applied.zxid)
         };
         keeper.or_else(newest).map(|zab| &zab.machine)

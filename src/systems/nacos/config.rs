@@ -2,8 +2,8 @@
 
 use raft::Raft;
 use services::Address;
-use sim::joined;
-use sim::{Flaw, Milestone, NodeId, OptionSpec, Protocol, Range, Settings, Span};
+use sim::concat;
+use sim::{Milestone, NodeId, OptionRange, OptionSpec, Protocol, SeededBug, Settings, Span};
 
 /// `cacheMillis`, the poll interval of a 1.x subscriber.
 const DEFAULT_PULL: Span = Span::seconds(10);
@@ -60,7 +60,7 @@ const OWN_OPTIONS: [OptionSpec; 20] = [
         name: "pull",
         title: "Interval at which a subscriber polls the instance list; 0 is the SDK's default (1.x: 10 s, 2.x: never)",
         default: "0s",
-        range: Range::Span { from: Span::ZERO, to: Span::seconds(3_600) },
+        range: OptionRange::Span { from: Span::ZERO, to: Span::seconds(3_600) },
     },
     OptionSpec::span(
         "compare",
@@ -71,7 +71,7 @@ const OWN_OPTIONS: [OptionSpec; 20] = [
         name: "dump_all",
         title: "Interval at which a server reloads all configurations (full dump)",
         default: "360min",
-        range: Range::Span { from: Span::millis(100), to: Span::seconds(86_400) },
+        range: OptionRange::Span { from: Span::millis(100), to: Span::seconds(86_400) },
     },
     OptionSpec::number("snapshot_count", "10000", 1, 1_000_000, "Raft log entries between snapshots"),
     OptionSpec::choice(
@@ -86,55 +86,55 @@ const OWN_OPTIONS: [OptionSpec; 20] = [
 ];
 
 const WITH_DISTRO: [OptionSpec; OWN_OPTIONS.len() + distro::config::OPTIONS.len()] =
-    joined(&OWN_OPTIONS, &distro::config::OPTIONS);
+    concat(&OWN_OPTIONS, &distro::config::OPTIONS);
 
 pub const OPTIONS: [OptionSpec; WITH_DISTRO.len() + services::config::OPTIONS.len()] =
-    joined(&WITH_DISTRO, &services::config::OPTIONS);
+    concat(&WITH_DISTRO, &services::config::OPTIONS);
 
-const OWN_FLAWS: [Flaw; 8] = [
-    Flaw {
+const OWN_FLAWS: [SeededBug; 8] = [
+    SeededBug {
         name: "loads_before_it_serves",
         title: "A server rejects clients until it has loaded a Distro snapshot (an alternative fix for Nacos #15857)",
         violates: "every_server_answers",
         scenario: "loads_before_it_serves",
     },
-    Flaw {
+    SeededBug {
         name: "index_lost",
         title: "Persistent instances restored from a snapshot are missing from the service index (Nacos #6684)",
         violates: "registrations_last",
         scenario: "gone_after_the_restart",
     },
-    Flaw {
+    SeededBug {
         name: "told_once",
         title: "Servers reload a configuration only on a single notification from the publishing server (Nacos #4906)",
         violates: "configurations_come_right",
         scenario: "configuration_missed",
     },
-    Flaw {
+    SeededBug {
         name: "clock_in_the_lock",
         title: "Each server expires locks by its local clock while applying the log (Nacos 3.0)",
         violates: "state_machine_safety",
         scenario: "clock_in_the_lock",
     },
-    Flaw {
+    SeededBug {
         name: "anyone_unlocks",
         title: "Unlock does not check the lock's owner (Nacos 3.0)",
         violates: "only_the_holder_gives_back",
         scenario: "anyone_unlocks",
     },
-    Flaw {
+    SeededBug {
         name: "switch_without_health_check",
         title: "A client switches servers after any failed request, without checking its connection first",
         violates: "reachable_clients_keep_instances",
         scenario: "needless_switch",
     },
-    Flaw {
+    SeededBug {
         name: "redo_only_after_success",
         title: "A client records an instance for redo only after its registration has succeeded",
         violates: "ephemeral_instances_are_restored",
         scenario: "registration_forgotten",
     },
-    Flaw {
+    SeededBug {
         name: "no_subscriber_redo",
         title: "A client does not subscribe again after a reconnect",
         violates: "subscribers_converge",
@@ -142,11 +142,11 @@ const OWN_FLAWS: [Flaw; 8] = [
     },
 ];
 
-const FLAWS_WITH_DISTRO: [Flaw; OWN_FLAWS.len() + distro::config::FLAWS.len()] =
-    joined(&OWN_FLAWS, &distro::config::FLAWS);
+const FLAWS_WITH_DISTRO: [SeededBug; OWN_FLAWS.len() + distro::config::FLAWS.len()] =
+    concat(&OWN_FLAWS, &distro::config::FLAWS);
 
-pub const FLAWS: [Flaw; FLAWS_WITH_DISTRO.len() + services::config::FLAWS.len()] =
-    joined(&FLAWS_WITH_DISTRO, &services::config::FLAWS);
+pub const FLAWS: [SeededBug; FLAWS_WITH_DISTRO.len() + services::config::FLAWS.len()] =
+    concat(&FLAWS_WITH_DISTRO, &services::config::FLAWS);
 
 pub const UNHEALTHY: &str = "instance unhealthy";
 pub const REMOVED: &str = "instance removed";
@@ -184,12 +184,12 @@ const OWN: [Milestone; 14] = [
 ];
 
 const RAFT: &[Milestone] = raft::config::MILESTONES;
-const WITH_RAFT: [Milestone; RAFT.len() + OWN.len()] = joined(RAFT, &OWN);
+const WITH_RAFT: [Milestone; RAFT.len() + OWN.len()] = concat(RAFT, &OWN);
 const INNER: [Milestone; WITH_RAFT.len() + distro::config::MILESTONES.len()] =
-    joined(&WITH_RAFT, &distro::config::MILESTONES);
+    concat(&WITH_RAFT, &distro::config::MILESTONES);
 
 pub const MILESTONES: [Milestone; INNER.len() + services::config::MILESTONES.len()] =
-    joined(&INNER, &services::config::MILESTONES);
+    concat(&INNER, &services::config::MILESTONES);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Config {
@@ -241,7 +241,7 @@ impl Config {
             ("request_timeout", "request_timeout"),
             ("snapshot_count", "snapshot_count"),
         ];
-        let mut raft = raft::Config::new(&settings.for_part(Raft::options(), &named));
+        let mut raft = raft::Config::new(&settings.for_child(Raft::options(), &named));
         raft.use_jraft_rules();
         let clients = settings.number("clients") as u16;
         let servers = raft.servers();
@@ -273,14 +273,14 @@ impl Config {
             lock_ttl: settings.span("lock_ttl"),
             is_checked: settings.is("judged", "on"),
             flaws: Flaws {
-                loads_before_it_serves: settings.has_flaw("loads_before_it_serves"),
-                index_lost: settings.has_flaw("index_lost"),
-                told_once: settings.has_flaw("told_once"),
-                clock_in_the_lock: settings.has_flaw("clock_in_the_lock"),
-                anyone_unlocks: settings.has_flaw("anyone_unlocks"),
-                switch_without_health_check: settings.has_flaw("switch_without_health_check"),
-                redo_only_after_success: settings.has_flaw("redo_only_after_success"),
-                no_subscriber_redo: settings.has_flaw("no_subscriber_redo"),
+                loads_before_it_serves: settings.has_bug("loads_before_it_serves"),
+                index_lost: settings.has_bug("index_lost"),
+                told_once: settings.has_bug("told_once"),
+                clock_in_the_lock: settings.has_bug("clock_in_the_lock"),
+                anyone_unlocks: settings.has_bug("anyone_unlocks"),
+                switch_without_health_check: settings.has_bug("switch_without_health_check"),
+                redo_only_after_success: settings.has_bug("redo_only_after_success"),
+                no_subscriber_redo: settings.has_bug("no_subscriber_redo"),
             },
         }
     }

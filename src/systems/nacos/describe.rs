@@ -13,7 +13,7 @@ use describe::{
 use machines::key_value;
 use raft::describe::{has_room, sides, tags as raft_tags, term};
 use raft::replicated::leader;
-use sim::joined;
+use sim::concat;
 use sim::{NodeId, Settings, Span, World};
 use text::{Text, text};
 
@@ -259,10 +259,10 @@ const OWN_NAMES: [(&str, &str); 16] = [
 ];
 
 const WITH_DISTRO: [(&str, &str); OWN_NAMES.len() + distro::describe::NAMES.len()] =
-    joined(&OWN_NAMES, &distro::describe::NAMES);
+    concat(&OWN_NAMES, &distro::describe::NAMES);
 
 const NAMES: [(&str, &str); WITH_DISTRO.len() + services::describe::NAMES.len()] =
-    joined(&WITH_DISTRO, &services::describe::NAMES);
+    concat(&WITH_DISTRO, &services::describe::NAMES);
 
 /// The command that corresponds to a call, or `None` for background traffic that nobody waits for.
 fn command(api: &Api) -> Option<String> {

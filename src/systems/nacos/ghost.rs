@@ -3,7 +3,7 @@
 use litemap::LiteMap;
 use raft::message::CLIENT;
 use services::Address;
-use sim::{Judgements, NodeId, Route, What, Witness};
+use sim::{NodeId, Observation, PropertyChecks, Route, TraceEvent};
 use text::{Inspect, text};
 
 use super::directory::Directory;
@@ -60,24 +60,24 @@ pub struct Ghost {
     /// By server and client.
     links: LiteMap<(NodeId, NodeId), Link>,
     paused: Vec<NodeId>,
-    pub judgements: Judgements,
+    pub judgements: PropertyChecks,
 }
 
 impl Ghost {
-    pub fn witness(&mut self, seen: &Witness<'_, Nacos>) {
+    pub fn witness(&mut self, seen: &Observation<'_, Nacos>) {
         self.raft.witness(seen);
         self.distro.witness(seen);
         self.services.witness(seen);
         let node = seen.node;
         let is_on_connection = |body: &Message| body.route() == Route::Stream(CLIENT);
-        match seen.what {
-            What::Output { output: Output::Dropped(address) } => self.services.on_dropped(*address, seen.now),
-            What::Output { output } => self.on_output(node, output),
-            What::Connected { peer, channel: CLIENT } if *peer < node => self.link(node, *peer).undelivered = 0,
-            What::Sent { to, body, .. } | What::Unsent { to, body } if is_on_connection(body) => {
+        match seen.event {
+            TraceEvent::Output { output: Output::Dropped(address) } => self.services.on_dropped(*address, seen.now),
+            TraceEvent::Output { output } => self.on_output(node, output),
+            TraceEvent::Connected { peer, channel: CLIENT } if *peer < node => self.link(node, *peer).undelivered = 0,
+            TraceEvent::Sent { to, body, .. } | TraceEvent::Unsent { to, body } if is_on_connection(body) => {
                 self.link(node, *to).undelivered += 1;
             }
-            What::Delivered { from, body, .. } if is_on_connection(body) => {
+            TraceEvent::Delivered { from, body, .. } if is_on_connection(body) => {
                 let is_paused = self.paused.contains(&node) || self.paused.contains(from);
                 let link = self.link(node, *from);
                 link.undelivered = link.undelivered.saturating_sub(1);
@@ -85,13 +85,13 @@ impl Ghost {
                     link.was_paused = is_paused;
                 }
             }
-            What::Paused => {
+            TraceEvent::Paused => {
                 self.paused.push(node);
                 for (&(server, client), link) in self.links.iter_mut() {
                     link.was_paused |= server == node || client == node;
                 }
             }
-            What::Resumed | What::Crashed { .. } => self.paused.retain(|other| *other != node),
+            TraceEvent::Resumed | TraceEvent::Crashed { .. } => self.paused.retain(|other| *other != node),
             _ => {}
         }
     }
@@ -104,13 +104,13 @@ impl Ghost {
     fn on_output(&mut self, node: NodeId, output: &Output) {
         match output {
             Output::EphemeralRequest { is_answered } => {
-                self.judgements.judge(Invariant::Availability as u8, *is_answered, &[node], || {
+                self.judgements.check(Invariant::Availability as u8, *is_answered, &[node], || {
                     text!("rejected a request about ephemeral instances")
                 });
             }
             Output::AbandonsConnection { peer } => {
                 let is_unreachable = *self.link(node, *peer) != Link::default();
-                self.judgements.judge(Invariant::KeepsInstances as u8, is_unreachable, &[node], || {
+                self.judgements.check(Invariant::KeepsInstances as u8, is_unreachable, &[node], || {
                     text!("gave up a working connection, and with it the client's ephemeral instances")
                 });
             }
@@ -123,7 +123,7 @@ impl Ghost {
             Output::Lock(LockEvent::Released { token, by }) => {
                 let Some((_, holder)) = self.grants.iter().find(|(known, _)| known == token) else { return };
                 let holds = by.is_none_or(|by| by == *holder);
-                self.judgements.judge(Invariant::LockOwner as u8, holds, &[node], || {
+                self.judgements.check(Invariant::LockOwner as u8, holds, &[node], || {
                     text!("let a client release a lock held by another client")
                 });
             }

@@ -1,7 +1,7 @@
 //! The properties of Nacos, together with those of Raft, Distro and the services.
 
 use raft::replicated::leader;
-use sim::{Claim, Expectation, Verdict, World};
+use sim::{Expectation, Property, PropertyResult, World};
 use text::{Text, text};
 
 use super::client::registrations::Registration;
@@ -10,11 +10,11 @@ use super::node::{clients, servers};
 use super::{Nacos, Node};
 
 /// Checks that every server lists the registrations that match `filter`.
-fn check_registrations(world: &World<Nacos>, filter: impl Fn(&Registration) -> bool) -> Verdict {
-    let mut verdict = Verdict::Vacuous;
+fn check_registrations(world: &World<Nacos>, filter: impl Fn(&Registration) -> bool) -> PropertyResult {
+    let mut verdict = PropertyResult::Vacuous;
     for (id, client) in clients(world) {
         for Registration { service, instance, .. } in client.registrations.iter().filter(|one| filter(one)) {
-            verdict = Verdict::Holds;
+            verdict = PropertyResult::Holds;
             if let Some((server, _)) =
                 servers(world).find(|(_, server)| server.instance(service, &instance.address).is_none())
             {
@@ -23,14 +23,14 @@ fn check_registrations(world: &World<Nacos>, filter: impl Fn(&Registration) -> b
                     "{server_name} is missing instance {name} of service {service}",
                     service = Text::verbatim(service)
                 );
-                return Verdict::Violated { says, nodes: vec![server, id] };
+                return PropertyResult::Violated { message: says, nodes: vec![server, id] };
             }
         }
     }
     verdict
 }
 
-fn registrations_last(world: &World<Nacos>) -> Verdict {
+fn registrations_last(world: &World<Nacos>) -> PropertyResult {
     check_registrations(world, |one| {
         // A delayed earlier deregistration may have removed a persistent instance. Then the log decides.
         let key = (one.service.clone(), one.instance.address.clone());
@@ -40,7 +40,7 @@ fn registrations_last(world: &World<Nacos>) -> Verdict {
 }
 
 /// A persistent service keeps rejecting ephemeral instances, so they are exempt.
-fn ephemeral_instances_are_restored(world: &World<Nacos>) -> Verdict {
+fn ephemeral_instances_are_restored(world: &World<Nacos>) -> PropertyResult {
     check_registrations(world, |one| {
         let is_rejected = || servers(world).any(|(_, server)| server.raft.machine.has_service(&one.service));
         one.is_expected && !one.is_persistent && !is_rejected()
@@ -48,8 +48,8 @@ fn ephemeral_instances_are_restored(world: &World<Nacos>) -> Verdict {
 }
 
 /// Empty-push protection keeps an old list on purpose, so a list that it ignores is exempt.
-fn subscribers_converge(world: &World<Nacos>) -> Verdict {
-    let mut verdict = Verdict::Vacuous;
+fn subscribers_converge(world: &World<Nacos>) -> PropertyResult {
+    let mut verdict = PropertyResult::Vacuous;
     for (id, client) in clients(world) {
         let Some(Node::Server(server)) = world.node(client.server) else { continue };
         for subscription in &client.subscriptions {
@@ -63,21 +63,21 @@ fn subscribers_converge(world: &World<Nacos>) -> Verdict {
                     node = world.roster().name(id),
                     service = Text::verbatim(&subscription.service)
                 );
-                return Verdict::Violated { says, nodes: vec![id] };
+                return PropertyResult::Violated { message: says, nodes: vec![id] };
             }
-            verdict = Verdict::Holds;
+            verdict = PropertyResult::Holds;
         }
     }
     verdict
 }
 
-fn configurations_converge(world: &World<Nacos>) -> Verdict {
+fn configurations_converge(world: &World<Nacos>) -> PropertyResult {
     let latest = match world.config().mysql.map(|id| world.node(id)) {
         Some(Some(Node::Mysql(mysql))) => Some(&mysql.rows),
         Some(_) => None,
         None => leader(world).map(|leader| &leader.machine.configurations),
     };
-    let Some(latest) = latest.filter(|latest| !latest.is_empty()) else { return Verdict::Vacuous };
+    let Some(latest) = latest.filter(|latest| !latest.is_empty()) else { return PropertyResult::Vacuous };
     let stale_server = servers(world).find(|(_, server)| server.configurations != *latest).map(|(id, _)| id);
     let stale_client = clients(world).find(|(_, client)| {
         client.listeners.iter().any(|listener| latest.get(&listener.key) != listener.value.as_ref())
@@ -85,62 +85,62 @@ fn configurations_converge(world: &World<Nacos>) -> Verdict {
     match stale_server.or(stale_client.map(|(id, _)| id)) {
         Some(id) => {
             let says = text!("{node} has a stale configuration", node = world.roster().name(id));
-            Verdict::Violated { says, nodes: vec![id] }
+            PropertyResult::Violated { message: says, nodes: vec![id] }
         }
-        None => Verdict::Holds,
+        None => PropertyResult::Holds,
     }
 }
 
-fn verdict(world: &World<Nacos>, invariant: Invariant) -> Verdict {
-    world.ghost().judgements.verdict(invariant as u8, world.roster())
+fn verdict(world: &World<Nacos>, invariant: Invariant) -> PropertyResult {
+    world.ghost().judgements.result(invariant as u8, world.roster())
 }
 
-const OWN: [Claim<Nacos>; 7] = [
-    Claim {
+const OWN: [Property<Nacos>; 7] = [
+    Property {
         name: "registrations_last",
-        says: "After faults heal, every server has the registrations of all live clients",
+        description: "After faults heal, every server has the registrations of all live clients",
         expectation: Expectation::Eventually,
         check: registrations_last,
     },
-    Claim {
+    Property {
         name: "every_server_answers",
-        says: "Availability: a running server handles requests about ephemeral instances, even when partitioned",
+        description: "Availability: a running server handles requests about ephemeral instances, even when partitioned",
         expectation: Expectation::Always,
         check: |world| verdict(world, Invariant::Availability),
     },
-    Claim {
+    Property {
         name: "configurations_come_right",
-        says: "After faults heal, all servers and listeners have the latest configuration",
+        description: "After faults heal, all servers and listeners have the latest configuration",
         expectation: Expectation::Eventually,
         check: configurations_converge,
     },
-    Claim {
+    Property {
         name: "only_the_holder_gives_back",
-        says: "A lock is released only by its holder or by expiry",
+        description: "A lock is released only by its holder or by expiry",
         expectation: Expectation::Always,
         check: |world| verdict(world, Invariant::LockOwner),
     },
-    Claim {
+    Property {
         name: "reachable_clients_keep_instances",
-        says: "A 2.x client that can reach its server keeps its connection, and so its ephemeral instances",
+        description: "A 2.x client that can reach its server keeps its connection, and so its ephemeral instances",
         expectation: Expectation::Always,
         check: |world| verdict(world, Invariant::KeepsInstances),
     },
-    Claim {
+    Property {
         name: "ephemeral_instances_are_restored",
-        says: "After faults heal, every server has the ephemeral instances of live clients, even if registering them failed",
+        description: "After faults heal, every server has the ephemeral instances of live clients, even if registering them failed",
         expectation: Expectation::Eventually,
         check: ephemeral_instances_are_restored,
     },
-    Claim {
+    Property {
         name: "subscribers_converge",
-        says: "After faults heal, every subscriber has its server's current instance list, with the weights",
+        description: "After faults heal, every subscriber has its server's current instance list, with the weights",
         expectation: Expectation::Eventually,
         check: subscribers_converge,
     },
 ];
 
-pub const CLAIMS: [Claim<Nacos>;
+pub const CLAIMS: [Property<Nacos>;
     raft::invariants::COUNT + distro::invariants::COUNT + OWN.len() + services::invariants::COUNT] = {
     let [a, b, c, d, e, f, g, h, i, j, k, l, m] = raft::invariants::claims();
     let [n, o, p] = distro::invariants::claims();

@@ -30,8 +30,8 @@ use distro::Distro;
 use raft::{Call, Raft};
 use services::Services;
 use sim::{
-    Claim, Context, Embeds, Event, Flaw, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Roster, Route, Settings,
-    Setup, Witness,
+    BootInfo, Context, Embeds, Event, Milestone, NodeId, NodeKind, Observation, OptionSpec, Property, Protocol,
+    ProtocolTypes, Roster, Route, SeededBug, Settings,
 };
 
 pub use config::Config;
@@ -180,19 +180,19 @@ impl fmt::Display for Outcome {
 
 pub type Ctx<'a> = Context<'a, Nacos>;
 
-impl Kinds for Nacos {
+impl ProtocolTypes for Nacos {
     type Message = Message;
     type Timer = Timer;
     type Record = Record;
     type Input = Input;
     type Output = Output;
     type Operation = Operation;
-    type Answer = Outcome;
+    type Response = Outcome;
 
     const MESSAGES: &'static [&'static str] = &message::MESSAGES;
     const FILES: &'static [&'static str] = &storage::FILES;
 
-    fn kind(message: &Message) -> u8 {
+    fn message_kind(message: &Message) -> u8 {
         message.kind()
     }
 
@@ -209,7 +209,7 @@ impl Kinds for Nacos {
         }
     }
 
-    fn routine(message: &Message) -> bool {
+    fn is_routine(message: &Message) -> bool {
         message.is_routine()
     }
 
@@ -219,9 +219,9 @@ impl Kinds for Nacos {
 
     fn timer_name(timer: &Timer) -> String {
         match timer {
-            Timer::Raft(timer) => <Log as Kinds>::timer_name(timer),
-            Timer::Distro(timer) => <Clients as Kinds>::timer_name(timer),
-            Timer::Service(timer) => <Services as Kinds>::timer_name(timer),
+            Timer::Raft(timer) => <Log as ProtocolTypes>::timer_name(timer),
+            Timer::Distro(timer) => <Clients as ProtocolTypes>::timer_name(timer),
+            Timer::Service(timer) => <Services as ProtocolTypes>::timer_name(timer),
             Timer::Request(number) => format!("request {number}"),
             Timer::HealthCheck => "health check".to_owned(),
             Timer::Probe => "probe".to_owned(),
@@ -244,67 +244,67 @@ impl Kinds for Nacos {
 }
 
 impl Embeds<Log> for Nacos {
-    fn message(child: raft::Message<Directory>) -> Message {
+    fn wrap_message(child: raft::Message<Directory>) -> Message {
         Message::Raft(child)
     }
 
-    fn timer(child: raft::Timer) -> Timer {
+    fn wrap_timer(child: raft::Timer) -> Timer {
         Timer::Raft(child)
     }
 
-    fn record(child: raft::Record<Directory>) -> Record {
+    fn wrap_record(child: raft::Record<Directory>) -> Record {
         Record::Raft(child)
     }
 
-    fn operation(child: Call<Directory>) -> Operation {
+    fn wrap_operation(child: Call<Directory>) -> Operation {
         Operation::Log(child)
     }
 
-    fn answer(child: directory::Answer) -> Outcome {
+    fn wrap_response(child: directory::Answer) -> Outcome {
         Outcome::Log(child)
     }
 }
 
 impl Embeds<Clients> for Nacos {
-    fn message(child: distro::Message<Published>) -> Message {
+    fn wrap_message(child: distro::Message<Published>) -> Message {
         Message::Distro(child)
     }
 
-    fn timer(child: distro::Timer) -> Timer {
+    fn wrap_timer(child: distro::Timer) -> Timer {
         Timer::Distro(child)
     }
 
-    fn record(child: distro::Nothing) -> Record {
+    fn wrap_record(child: distro::Nothing) -> Record {
         match child {}
     }
 
-    fn operation(child: distro::Nothing) -> Operation {
+    fn wrap_operation(child: distro::Nothing) -> Operation {
         match child {}
     }
 
-    fn answer(child: distro::Nothing) -> Outcome {
+    fn wrap_response(child: distro::Nothing) -> Outcome {
         match child {}
     }
 }
 
 impl Embeds<Services> for Nacos {
-    fn message(child: services::Message) -> Message {
+    fn wrap_message(child: services::Message) -> Message {
         Message::Service(child)
     }
 
-    fn timer(child: services::Timer) -> Timer {
+    fn wrap_timer(child: services::Timer) -> Timer {
         Timer::Service(child)
     }
 
-    fn record(child: services::Nothing) -> Record {
+    fn wrap_record(child: services::Nothing) -> Record {
         match child {}
     }
 
-    fn operation(child: services::Operation) -> Operation {
+    fn wrap_operation(child: services::Operation) -> Operation {
         Operation::Service(child)
     }
 
-    fn answer(child: services::Answer) -> Outcome {
+    fn wrap_response(child: services::Answer) -> Outcome {
         Outcome::Service(child)
     }
 }
@@ -326,7 +326,7 @@ impl Protocol for Nacos {
         &config::OPTIONS
     }
 
-    fn flaws() -> &'static [Flaw] {
+    fn seeded_bugs() -> &'static [SeededBug] {
         &config::FLAWS
     }
 
@@ -334,7 +334,7 @@ impl Protocol for Nacos {
         &config::MILESTONES
     }
 
-    fn claims() -> &'static [Claim<Self>] {
+    fn properties() -> &'static [Property<Self>] {
         &invariants::CLAIMS
     }
 
@@ -345,19 +345,19 @@ impl Protocol for Nacos {
     fn roster(config: &Config) -> Roster<Role> {
         let mut roster = Roster::default();
         for _ in 0..config.raft.servers() {
-            roster.add(Kind::Server, Role::Server);
+            roster.add(NodeKind::Server, Role::Server);
         }
         for _ in 0..config.clients {
-            roster.add(Kind::Client, Role::Client);
+            roster.add(NodeKind::Client, Role::Client);
         }
         services::enlist(&mut roster, &config.services, Role::Service);
         if config.mysql.is_some() {
-            roster.add(Kind::Resource, Role::Mysql);
+            roster.add(NodeKind::Resource, Role::Mysql);
         }
         roster
     }
 
-    fn boot(setup: Setup<'_, Self>, stable: &Stable, ctx: &mut Context<'_, Self>) -> Node {
+    fn boot(setup: BootInfo<'_, Self>, stable: &Stable, ctx: &mut Context<'_, Self>) -> Node {
         Node::boot(setup.role, *setup.config, stable, ctx)
     }
 
@@ -373,7 +373,7 @@ impl Protocol for Nacos {
         stable.erase(file);
     }
 
-    fn listens(node: &Node, channel: u8) -> bool {
+    fn is_listening(node: &Node, channel: u8) -> bool {
         node.listens(channel)
     }
 
@@ -391,7 +391,7 @@ impl Protocol for Nacos {
 
     const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
 
-    fn witness(ghost: &mut Ghost, seen: Witness<'_, Self>) {
+    fn observe(ghost: &mut Ghost, seen: Observation<'_, Self>) {
         ghost.witness(&seen);
     }
 }

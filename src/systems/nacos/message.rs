@@ -2,7 +2,7 @@
 
 use distro::Id;
 use machines::key_value::Word;
-use sim::{Kinds, NodeId, Route, joined};
+use sim::{NodeId, ProtocolTypes, Route, concat};
 use text::Inspect;
 
 use super::directory::Directory;
@@ -169,8 +169,8 @@ pub enum Sql {
     Select(Option<Word>),
 }
 
-const RAFT: &[&str] = <Log as Kinds>::MESSAGES;
-const DISTRO: &[&str] = <Clients as Kinds>::MESSAGES;
+const RAFT: &[&str] = <Log as ProtocolTypes>::MESSAGES;
+const DISTRO: &[&str] = <Clients as ProtocolTypes>::MESSAGES;
 const OWN: [&str; 22] = [
     "Request",
     "Response",
@@ -196,11 +196,11 @@ const OWN: [&str; 22] = [
     "Renewed",
 ];
 
-const INNER: [&str; RAFT.len() + DISTRO.len()] = joined(RAFT, DISTRO);
-const WITHOUT_SERVICES: [&str; INNER.len() + OWN.len()] = joined(&INNER, &OWN);
+const INNER: [&str; RAFT.len() + DISTRO.len()] = concat(RAFT, DISTRO);
+const WITHOUT_SERVICES: [&str; INNER.len() + OWN.len()] = concat(&INNER, &OWN);
 
 pub const MESSAGES: [&str; WITHOUT_SERVICES.len() + services::message::MESSAGES.len()] =
-    joined(&WITHOUT_SERVICES, &services::message::MESSAGES);
+    concat(&WITHOUT_SERVICES, &services::message::MESSAGES);
 
 impl Message {
     pub fn kind(&self) -> u8 {
@@ -238,8 +238,8 @@ impl Message {
     pub fn route(&self) -> Route {
         match self {
             Message::Raft(message) => message.route(),
-            Message::Distro(message) => <Clients as Kinds>::route(message),
-            Message::Service(message) => <services::Services as Kinds>::route(message),
+            Message::Distro(message) => <Clients as ProtocolTypes>::route(message),
+            Message::Service(message) => <services::Services as ProtocolTypes>::route(message),
             Message::Probe { .. } | Message::ProbeAck { .. } => Route::Stream(PROBE),
             Message::Beat(Beat { is_relayed: true, .. })
             | Message::BeatAck { is_relayed: true, .. }

@@ -2,15 +2,15 @@
 
 use litemap::LiteMap;
 use machines::key_value::Word;
-use sim::{Kinds, joined};
+use sim::{ProtocolTypes, concat};
 use text::Inspect;
 
 use super::Log;
 use super::directory::Directory;
 
-const RAFT_FILES: &[&str] = <Log as Kinds>::FILES;
+const RAFT_FILES: &[&str] = <Log as ProtocolTypes>::FILES;
 pub const CONFIG_FILE: u8 = RAFT_FILES.len() as u8;
-pub const FILES: [&str; RAFT_FILES.len() + 1] = joined(RAFT_FILES, &["config"]);
+pub const FILES: [&str; RAFT_FILES.len() + 1] = concat(RAFT_FILES, &["config"]);
 
 /// Configurations by dataId.
 pub type Configurations = LiteMap<Word, Word>;

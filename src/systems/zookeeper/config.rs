@@ -1,7 +1,7 @@
 //! Options, seeded bugs and milestones.
 
-use sim::joined;
-use sim::{Flaw, Milestone, NodeId, OptionSpec, Protocol, Range, Settings, Span};
+use sim::concat;
+use sim::{Milestone, NodeId, OptionRange, OptionSpec, Protocol, SeededBug, Settings, Span};
 use zab::Zab;
 
 use super::tree::Rules;
@@ -76,84 +76,84 @@ const OWN_OPTIONS: [OptionSpec; 18] = [
         name: "keepalive_time",
         title: "Idle time after which TCP keepalive detects a dead connection (net.ipv4.tcp_keepalive_time)",
         default: "2h",
-        range: Range::Span { from: Span::seconds(1), to: Span::seconds(4 * 3_600) },
+        range: OptionRange::Span { from: Span::seconds(1), to: Span::seconds(4 * 3_600) },
     },
 ];
 
 pub const OPTIONS: [OptionSpec; OWN_OPTIONS.len() + services::config::OPTIONS.len()] =
-    joined(&OWN_OPTIONS, &services::config::OPTIONS);
+    concat(&OWN_OPTIONS, &services::config::OPTIONS);
 
-const OWN_FLAWS: [Flaw; 12] = [
-    Flaw {
+const OWN_FLAWS: [SeededBug; 12] = [
+    SeededBug {
         name: "no_fencing",
         title: "The resource does not check fencing tokens",
         violates: "accepted_zxids_never_decrease",
         scenario: "paused_holder_no_fencing",
     },
-    Flaw {
+    SeededBug {
         name: "no_unique_id",
         title: "Lock znodes have no unique id, so after a connection loss the client creates a second one (Curator #3)",
         violates: "nobody_waits_for_itself",
         scenario: "orphan_lock_no_id",
     },
-    Flaw {
+    SeededBug {
         name: "trusts_sessions",
         title: "An ephemeral znode can be created for an expired session and is never deleted (ZOOKEEPER-1208)",
         violates: "ephemerals_have_a_session",
         scenario: "ephemeral_for_ever",
     },
-    Flaw {
+    SeededBug {
         name: "sessions_forgotten",
         title: "A new leader tracks only the sessions that it hears from, so the others never expire (ZOOKEEPER-1367)",
         violates: "every_session_is_timed",
         scenario: "sessions_forgotten",
     },
-    Flaw {
+    SeededBug {
         name: "counts_children",
         title: "Sequence numbers come from the current number of children, not from a counter of all \
                 creations (ZOOKEEPER-1046)",
         violates: "numbers_are_given_once",
         scenario: "number_given_twice",
     },
-    Flaw {
+    SeededBug {
         name: "keeps_halves",
         title: "A failed multi is not rolled back (ZOOKEEPER-1624)",
         violates: "all_or_nothing",
         scenario: "half_a_multi",
     },
-    Flaw {
+    SeededBug {
         name: "watches_kept_blindly",
         title: "On reconnect, watches are restored without firing for the changes that the client \
                 missed (ZOOKEEPER-1667)",
         violates: "no_news_before_its_event",
         scenario: "missed_while_away",
     },
-    Flaw {
+    SeededBug {
         name: "closes_quietly",
         title: "Deleting a session's ephemeral znodes does not update the parent's pzxid, so a reconnecting \
                 watcher misses it (ZOOKEEPER-3145)",
         violates: "no_news_before_its_event",
         scenario: "closed_quietly",
     },
-    Flaw {
+    SeededBug {
         name: "event_advances_zxid",
         title: "A watch event advances the client's last zxid, so a reconnect loses the other events of that transaction",
         violates: "watches_miss_nothing",
         scenario: "second_event_lost",
     },
-    Flaw {
+    SeededBug {
         name: "no_failover",
         title: "A disconnected client only tries the same server again",
         violates: "healthy_clients_keep_their_session",
         scenario: "no_failover",
     },
-    Flaw {
+    SeededBug {
         name: "keeps_unsent_requests",
         title: "A request made while disconnected waits for a connection instead of failing with ConnectionLoss",
         violates: "disconnected_requests_fail",
         scenario: "request_hangs",
     },
-    Flaw {
+    SeededBug {
         name: "pings_overtake",
         title: "A server answers pings ahead of pending writes, so a client never notices a stalled server",
         violates: "replies_in_order",
@@ -161,7 +161,8 @@ const OWN_FLAWS: [Flaw; 12] = [
     },
 ];
 
-pub const FLAWS: [Flaw; OWN_FLAWS.len() + services::config::FLAWS.len()] = joined(&OWN_FLAWS, &services::config::FLAWS);
+pub const FLAWS: [SeededBug; OWN_FLAWS.len() + services::config::FLAWS.len()] =
+    concat(&OWN_FLAWS, &services::config::FLAWS);
 
 pub const CONNECTED: &str = "connected";
 pub const CONNECTED_READ_ONLY: &str = "connected, read-only";
@@ -212,7 +213,7 @@ const OWN_MILESTONES: [Milestone; 23] = [
 ];
 
 pub const MILESTONES: [Milestone; OWN_MILESTONES.len() + services::config::MILESTONES.len()] =
-    joined(&OWN_MILESTONES, &services::config::MILESTONES);
+    concat(&OWN_MILESTONES, &services::config::MILESTONES);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Flaws {
@@ -248,7 +249,7 @@ pub struct Config {
 impl Config {
     /// The roster lists servers first, then clients, the resource, and the nodes of the service.
     pub fn new(settings: &Settings) -> Config {
-        let inner = settings.for_part(
+        let inner = settings.for_child(
             Zab::options(),
             &[
                 ("voters", "servers"),
@@ -262,7 +263,7 @@ impl Config {
                 ("sync_limit", "sync_limit"),
             ],
         );
-        let flaw = |name| settings.has_flaw(name);
+        let flaw = |name| settings.has_bug(name);
         let keep_alive = settings.is("tcp_keep_alive", "on").then(|| settings.span("keepalive_time"));
         let zab = zab::Config { keep_alive, ..zab::Config::new(&inner) };
         let clients = settings.number("clients") as u16;

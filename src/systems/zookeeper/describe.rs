@@ -9,7 +9,7 @@ use describe::{
     Store, Table, Tag, Territory, Trap, WaitsFor, deadlines, scenario,
 };
 use machines::Machine;
-use sim::joined;
+use sim::concat;
 use sim::{NodeId, Settings, World};
 use text::{Text, text};
 use zab::describe::{epoch, ledger, needs, standing, tags as zab_tags};
@@ -127,7 +127,7 @@ impl Describe for ZooKeeper {
     }
 
     const NAMES: &'static [(&'static str, &'static str)] =
-        &joined::<_, { NAMES.len() + services::describe::NAMES.len() }>(&NAMES, &services::describe::NAMES);
+        &concat::<_, { NAMES.len() + services::describe::NAMES.len() }>(&NAMES, &services::describe::NAMES);
 
     fn answer(answer: &Outcome) -> Text {
         answer.text()

@@ -29,8 +29,8 @@ use std::fmt;
 use machines::key_value::Word;
 use services::Services;
 use sim::{
-    Claim, Context, Embeds, Event, Flaw, InvalidSetting, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Roster,
-    Route, Settings, Setup, Witness,
+    BootInfo, Context, Embeds, Event, InvalidSetting, Milestone, NodeId, NodeKind, Observation, OptionSpec, Property,
+    Protocol, ProtocolTypes, Roster, Route, SeededBug, Settings,
 };
 use text::{Text, text};
 use zab::{Call, Zab, Zxid};
@@ -145,19 +145,19 @@ impl fmt::Display for Outcome {
 
 pub type Ctx<'a> = Context<'a, ZooKeeper>;
 
-impl Kinds for ZooKeeper {
+impl ProtocolTypes for ZooKeeper {
     type Message = Message;
     type Timer = Timer;
     type Record = zab::Record<Tree>;
     type Input = Input;
     type Output = Output;
     type Operation = Operation;
-    type Answer = Outcome;
+    type Response = Outcome;
 
     const MESSAGES: &'static [&'static str] = &message::MESSAGES;
-    const FILES: &'static [&'static str] = <Log as Kinds>::FILES;
+    const FILES: &'static [&'static str] = <Log as ProtocolTypes>::FILES;
 
-    fn kind(message: &Message) -> u8 {
+    fn message_kind(message: &Message) -> u8 {
         message.kind()
     }
 
@@ -172,16 +172,16 @@ impl Kinds for ZooKeeper {
         }
     }
 
-    fn routine(message: &Message) -> bool {
+    fn is_routine(message: &Message) -> bool {
         match message {
-            Message::Zab(message) => <Log as Kinds>::routine(message),
+            Message::Zab(message) => <Log as ProtocolTypes>::is_routine(message),
             Message::Service(message) => message.is_traffic(),
             Message::Ping | Message::Pong { .. } | Message::Touch { .. } => true,
             _ => false,
         }
     }
 
-    fn flows(message: &Message) -> bool {
+    fn is_bulk_traffic(message: &Message) -> bool {
         matches!(message, Message::Service(message) if message.is_traffic())
     }
 
@@ -191,8 +191,8 @@ impl Kinds for ZooKeeper {
 
     fn timer_name(timer: &Timer) -> String {
         match timer {
-            Timer::Zab(timer) => <Log as Kinds>::timer_name(timer),
-            Timer::Service(timer) => <Services as Kinds>::timer_name(timer),
+            Timer::Zab(timer) => <Log as ProtocolTypes>::timer_name(timer),
+            Timer::Service(timer) => <Services as ProtocolTypes>::timer_name(timer),
             Timer::SessionCheck => "session check".to_owned(),
             Timer::ReadOnly => "read-only".to_owned(),
             Timer::Ping => "ping".to_owned(),
@@ -208,45 +208,45 @@ impl Kinds for ZooKeeper {
 }
 
 impl Embeds<Log> for ZooKeeper {
-    fn message(child: zab::Message<Tree>) -> Message {
+    fn wrap_message(child: zab::Message<Tree>) -> Message {
         Message::Zab(child)
     }
 
-    fn timer(child: zab::Timer) -> Timer {
+    fn wrap_timer(child: zab::Timer) -> Timer {
         Timer::Zab(child)
     }
 
-    fn record(child: zab::Record<Tree>) -> zab::Record<Tree> {
+    fn wrap_record(child: zab::Record<Tree>) -> zab::Record<Tree> {
         child
     }
 
-    fn operation(child: Call<Tree>) -> Operation {
+    fn wrap_operation(child: Call<Tree>) -> Operation {
         Operation::Call(child)
     }
 
-    fn answer(child: Body) -> Outcome {
+    fn wrap_response(child: Body) -> Outcome {
         Outcome::Tree(child)
     }
 }
 
 impl Embeds<Services> for ZooKeeper {
-    fn message(child: services::Message) -> Message {
+    fn wrap_message(child: services::Message) -> Message {
         Message::Service(child)
     }
 
-    fn timer(child: services::Timer) -> Timer {
+    fn wrap_timer(child: services::Timer) -> Timer {
         Timer::Service(child)
     }
 
-    fn record(child: services::Nothing) -> zab::Record<Tree> {
+    fn wrap_record(child: services::Nothing) -> zab::Record<Tree> {
         match child {}
     }
 
-    fn operation(child: services::Operation) -> Operation {
+    fn wrap_operation(child: services::Operation) -> Operation {
         Operation::Service(child)
     }
 
-    fn answer(child: services::Answer) -> Outcome {
+    fn wrap_response(child: services::Answer) -> Outcome {
         Outcome::Service(child)
     }
 }
@@ -269,7 +269,7 @@ fn zab_event(event: Event<ZooKeeper>) -> Option<Event<Log>> {
         Event::Timer(Timer::Zab(timer)) => Event::Timer(timer),
         Event::Durable { file, upto } => Event::Durable { file, upto },
         Event::Connected { peer, channel } => Event::Connected { peer, channel },
-        Event::Lost { peer, channel, why } => Event::Lost { peer, channel, why },
+        Event::Disconnected { peer, channel, reason: why } => Event::Disconnected { peer, channel, reason: why },
         _ => return None,
     })
 }
@@ -291,7 +291,7 @@ impl Protocol for ZooKeeper {
         &config::OPTIONS
     }
 
-    fn flaws() -> &'static [Flaw] {
+    fn seeded_bugs() -> &'static [SeededBug] {
         &config::FLAWS
     }
 
@@ -299,7 +299,7 @@ impl Protocol for ZooKeeper {
         &config::MILESTONES
     }
 
-    fn claims() -> &'static [Claim<Self>] {
+    fn properties() -> &'static [Property<Self>] {
         &invariants::CLAIMS
     }
 
@@ -314,19 +314,19 @@ impl Protocol for ZooKeeper {
     fn roster(config: &Config) -> Roster<Role> {
         let mut roster = Roster::default();
         for _ in 0..config.zab.servers() {
-            roster.add(Kind::Server, Role::Server);
+            roster.add(NodeKind::Server, Role::Server);
         }
         for _ in 0..config.clients {
-            roster.add(Kind::Client, Role::Client);
+            roster.add(NodeKind::Client, Role::Client);
         }
         if config.clients > 0 {
-            roster.add(Kind::Resource, Role::Resource);
+            roster.add(NodeKind::Resource, Role::Resource);
         }
         services::enlist(&mut roster, &config.services, Role::Service);
         roster
     }
 
-    fn boot(setup: Setup<'_, Self>, stable: &zab::Stable<Tree>, ctx: &mut Context<'_, Self>) -> Node {
+    fn boot(setup: BootInfo<'_, Self>, stable: &zab::Stable<Tree>, ctx: &mut Context<'_, Self>) -> Node {
         Node::boot(setup.role, *setup.config, stable, ctx)
     }
 
@@ -338,7 +338,7 @@ impl Protocol for ZooKeeper {
         stable.replay(record);
     }
 
-    fn listens(node: &Node, channel: u8) -> bool {
+    fn is_listening(node: &Node, channel: u8) -> bool {
         node.listens(channel)
     }
 
@@ -360,7 +360,7 @@ impl Protocol for ZooKeeper {
 
     const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
 
-    fn witness(ghost: &mut Ghost, seen: Witness<'_, Self>) {
+    fn observe(ghost: &mut Ghost, seen: Observation<'_, Self>) {
         ghost.witness(&seen);
     }
 }

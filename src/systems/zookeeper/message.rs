@@ -2,8 +2,8 @@
 
 use machines::key_value::Word;
 use services::Services;
-use sim::joined;
-use sim::{Kinds, NodeId, Route, Span};
+use sim::concat;
+use sim::{NodeId, ProtocolTypes, Route, Span};
 use zab::{Call, Zxid};
 
 use super::Log;
@@ -73,7 +73,7 @@ pub enum Message {
     },
 }
 
-const ZABS: &[&str] = <Log as Kinds>::MESSAGES;
+const ZABS: &[&str] = <Log as ProtocolTypes>::MESSAGES;
 
 const OWN: [&str; 15] = [
     "RESUME",
@@ -93,10 +93,10 @@ const OWN: [&str; 15] = [
     "SESSIONMOVED",
 ];
 
-const WITHOUT_SERVICES: [&str; ZABS.len() + OWN.len()] = joined(ZABS, &OWN);
+const WITHOUT_SERVICES: [&str; ZABS.len() + OWN.len()] = concat(ZABS, &OWN);
 
 pub const MESSAGES: [&str; WITHOUT_SERVICES.len() + services::message::MESSAGES.len()] =
-    joined(&WITHOUT_SERVICES, &services::message::MESSAGES);
+    concat(&WITHOUT_SERVICES, &services::message::MESSAGES);
 
 impl Message {
     pub fn kind(&self) -> u8 {
@@ -130,7 +130,7 @@ impl Message {
     pub fn route(&self) -> Route {
         match self {
             Message::Zab(message) => Route::Stream(message.channel()),
-            Message::Service(message) => <Services as Kinds>::route(message),
+            Message::Service(message) => <Services as ProtocolTypes>::route(message),
             Message::Touch { .. }
             | Message::Revalidate { .. }
             | Message::Revalidated { .. }

@@ -73,7 +73,7 @@ impl Server {
                 ctx.note("{0} is a server; `{1}` is a client command", [ctx.me().into(), Text::verbatim(input).into()]);
             }
             event => {
-                if let Event::Lost { peer, channel: CLIENT, .. } = &event {
+                if let Event::Disconnected { peer, channel: CLIENT, .. } = &event {
                     self.remove_client(*peer);
                 }
                 match super::zab_event(event) {

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use sim::random::{Draws, Latency, below, fold, mix, name};
-use sim::{Crash, Fault, NodeId, Span, Time, World};
+use sim::random::{KeyedRng, Latency, below, fold, hash_name, mix};
+use sim::{CrashKind, Fault, NodeId, Span, Time, World};
 
 use super::courier::{Courier, Posted, post};
 use super::puppet::{Order::*, Perceived, Puppet};
@@ -22,13 +22,13 @@ fn draws_are_pinned() {
     assert_eq!([mix(0), mix(1), mix(u64::MAX)], [0xe220_a839_7b1d_cdaf, 0x910a_2dec_8902_5cc1, 0xe4d9_7177_1b65_2c20]);
     assert_eq!(fold(&[1, 2, 3]), 0x0755_0f75_4537_79f3);
     assert_ne!(fold(&[1, 2, 3]), fold(&[1, 3, 2]));
-    assert_eq!(name("election"), 0x4f73_0862_9232_1e7a);
-    let mut draws = Draws::default();
+    assert_eq!(hash_name("election"), 0x4f73_0862_9232_1e7a);
+    let mut draws = KeyedRng::default();
     let thousandths: Vec<u64> =
-        [0, 1, 99_999, 100_000, 250_000].map(|at| below(draws.draw(7, 1, || 11, Time(at)), 1_000)).into();
+        [0, 1, 99_999, 100_000, 250_000].map(|at| below(draws.sample(7, 1, || 11, Time(at)), 1_000)).into();
     assert_eq!(thousandths, [450, 393, 977, 230, 916]);
-    let latency = Latency::Varied(Span(1_000));
-    assert_eq!([0, u64::MAX / 2, u64::MAX].map(|bits| latency.at(bits).0), [700, 999, 2_598]);
+    let latency = Latency::Jittered(Span(1_000));
+    assert_eq!([0, u64::MAX / 2, u64::MAX].map(|bits| latency.sample(bits).0), [700, 999, 2_598]);
 }
 
 #[test]
@@ -62,7 +62,7 @@ fn play(chosen: &[(&str, &str)], seed: u64) -> Stage {
         }
         match turn {
             20 => stage.cut(1, 2),
-            40 => stage.crash(3, Crash::Power),
+            40 => stage.crash(3, CrashKind::PowerLoss),
             60 => stage.restart(3),
             70 => stage.pause(5),
             80 => stage.resume(5),
@@ -136,8 +136,8 @@ fn one_operation_more_leaves_the_later_messages_as_they_were() {
 fn a_fault_dragged_by_a_little_leaves_what_it_does_not_touch() {
     let node = NodeId(4);
     let crashed = |millis| {
-        let how = Crash::Process;
-        post(LOSS, None, &[(at(millis), Fault::Crash { node, how }), (at(2_500), Fault::Restart { node })])
+        let how = CrashKind::Process;
+        post(LOSS, None, &[(at(millis), Fault::Crash { node, kind: how }), (at(2_500), Fault::Restart { node })])
     };
     let (plain, dragged) = (crashed(2_000), crashed(2_030));
     assert_ne!(plain, dragged);

@@ -55,7 +55,7 @@ fn a_step_of_the_wall_clock_moves_no_timer() {
     stage.fault(Fault::StepClock { node: n(1), by_micros: -5_000_000 });
     stage.run(ms(1_000));
     assert_eq!(fired(&stage), [Time(100_000)]);
-    let clock = stage.world.slot(n(1)).clock;
+    let clock = stage.world.host(n(1)).clock;
     assert_eq!((clock.monotonic(Time(20_000)), clock.wall(Time(20_000))), (Time(20_000), -4_980_000));
 }
 
@@ -82,9 +82,9 @@ fn a_crash_forgets_timers_and_not_the_clock() {
     let mut stage = Stage::new(&[]);
     stage.fault(Fault::SkewClock { node: n(1), ppm: 1_000_000 });
     stage.tell(1, [Set("bell", ms(100))]);
-    stage.crash(1, sim::Crash::Process);
+    stage.crash(1, sim::CrashKind::Process);
     stage.restart(1);
     stage.run(ms(100));
     assert_eq!(stage.diary(1), []);
-    assert_eq!(stage.world.slot(n(1)).clock.monotonic(stage.world.now()), Time(200_000));
+    assert_eq!(stage.world.host(n(1)).clock.monotonic(stage.world.now()), Time(200_000));
 }

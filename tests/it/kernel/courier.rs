@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use sim::{
-    Action, Claim, Context, Entry, Event, Fault, Flaw, FlightId, Kind, Kinds, Milestone, NodeId, Observer, OptionSpec,
-    Protocol, Roster, Route, Settings, Setup, Time, What, World,
+    Action, BootInfo, Context, Event, Fault, Milestone, NodeId, NodeKind, Observer, OptionSpec, PacketId, Property,
+    Protocol, ProtocolTypes, Roster, Route, SeededBug, Settings, Time, TraceEntry, TraceEvent, World,
 };
 use text::{Inspect, Text};
 
@@ -57,17 +57,17 @@ impl fmt::Display for Operation {
     }
 }
 
-impl Kinds for Courier {
+impl ProtocolTypes for Courier {
     type Message = Letter;
     type Timer = Timer;
     type Record = Operation;
     type Input = Operation;
     type Output = ();
     type Operation = Operation;
-    type Answer = Operation;
+    type Response = Operation;
     const MESSAGES: &'static [&'static str] = &["Ask", "Copy", "Copied", "Done", "Beat"];
 
-    fn kind(message: &Letter) -> u8 {
+    fn message_kind(message: &Letter) -> u8 {
         match message {
             Letter::Ask(_) => 0,
             Letter::Copy(_) => 1,
@@ -111,25 +111,25 @@ impl Protocol for Courier {
     fn options() -> &'static [OptionSpec] {
         &[]
     }
-    fn flaws() -> &'static [Flaw] {
+    fn seeded_bugs() -> &'static [SeededBug] {
         &[]
     }
     fn milestones() -> &'static [Milestone] {
         &[]
     }
-    fn claims() -> &'static [Claim<Self>] {
+    fn properties() -> &'static [Property<Self>] {
         &[]
     }
     fn configure(_: &Settings) {}
 
     fn roster((): &()) -> Roster<()> {
         let mut roster = Roster::default();
-        (0..SERVERS).for_each(|_| _ = roster.add(Kind::Server, ()));
-        (0..CLIENTS).for_each(|_| _ = roster.add(Kind::Client, ()));
+        (0..SERVERS).for_each(|_| _ = roster.add(NodeKind::Server, ()));
+        (0..CLIENTS).for_each(|_| _ = roster.add(NodeKind::Client, ()));
         roster
     }
 
-    fn boot(_: Setup<'_, Self>, _: &u64, ctx: &mut Context<'_, Self>) -> Node {
+    fn boot(_: BootInfo<'_, Self>, _: &u64, ctx: &mut Context<'_, Self>) -> Node {
         match ctx.me() {
             PRIMARY => ctx.set_timer(Timer::Beat, ms(20)),
             NodeId(..SERVERS) => {
@@ -180,7 +180,7 @@ impl Protocol for Courier {
                 ctx.broadcast(backups(), Letter::Beat);
                 ctx.set_timer(Timer::Beat, ms(20));
             }
-            Event::Timer(Timer::Suspect) | Event::Lost { .. } => {
+            Event::Timer(Timer::Suspect) | Event::Disconnected { .. } => {
                 if ctx.me() != PRIMARY {
                     ctx.connect(PRIMARY, 0);
                 }
@@ -211,18 +211,18 @@ pub struct Posted {
 }
 
 #[derive(Default)]
-struct PostOffice(BTreeMap<FlightId, Posted>);
+struct PostOffice(BTreeMap<PacketId, Posted>);
 
 impl Observer<Courier> for PostOffice {
     const READS_NOTES: bool = false;
-    fn see(&mut self, entry: Entry<'_, Courier>) {
-        match entry.what {
-            What::Sent { flight, to, body } => {
+    fn observe(&mut self, entry: TraceEntry<'_, Courier>) {
+        match entry.event {
+            TraceEvent::Sent { packet_id: flight, to, body } => {
                 let posted =
                     Posted { sent: entry.time, from: entry.node, to, body: format!("{body:?}"), arrived: None };
                 self.0.insert(flight, posted);
             }
-            What::Delivered { flight, .. } => {
+            TraceEvent::Delivered { packet_id: flight, .. } => {
                 self.0.get_mut(&flight).expect("sent before").arrived = Some(entry.time);
             }
             _ => {}
@@ -237,18 +237,18 @@ pub fn post(loss: &str, extra: Option<Time>, faults: &[(Time, Fault)]) -> Vec<Po
     let mut plan: Vec<(Time, Action<Courier>)> =
         faults.iter().map(|(at, fault)| (*at, Action::Fault(fault.clone()))).collect();
     for client in SERVERS..SERVERS + CLIENTS {
-        let offer = |turn: u32| Action::Offer { node: NodeId(client), input: Operation(client, turn) };
+        let offer = |turn: u32| Action::Input { node: NodeId(client), input: Operation(client, turn) };
         plan.extend((0..500).map(|turn| (Time::ZERO + ms(100 + 16 * u64::from(turn)), offer(turn))));
     }
     let input = Operation(SERVERS, 9_999);
-    plan.extend(extra.map(|at| (at, Action::Offer { node: NodeId(SERVERS), input })));
+    plan.extend(extra.map(|at| (at, Action::Input { node: NodeId(SERVERS), input })));
     plan.sort_by_key(|(at, _)| *at);
     for (at, action) in plan {
-        while world.next().is_some_and(|time| time <= at) {
-            let due = world.pop().expect("something is due");
+        while world.next_event_time().is_some_and(|time| time <= at) {
+            let due = world.pop_event().expect("something is due");
             world.apply(due, &mut office).expect("it has an effect");
         }
-        world.advance(at);
+        world.advance_to(at);
         world.apply(action, &mut office).expect("it has an effect");
     }
     office.0.into_values().collect()

@@ -2,25 +2,25 @@
 
 use describe::{Describe, Epoch, Fill, LegendLine, NodeView, Shape, Tag};
 use sim::{
-    Claim, Context, Event, Flaw, InvalidSetting, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Roster, Route,
-    Settings, Setup, Span, World,
+    BootInfo, Context, Event, InvalidSetting, Milestone, NodeId, NodeKind, OptionSpec, Property, Protocol,
+    ProtocolTypes, Roster, Route, SeededBug, Settings, Span, World,
 };
 use text::Text;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Daemon;
 
-impl Kinds for Daemon {
+impl ProtocolTypes for Daemon {
     type Message = ();
     type Timer = ();
     type Record = ();
     type Input = String;
     type Output = ();
     type Operation = u64;
-    type Answer = u64;
+    type Response = u64;
     const MESSAGES: &'static [&'static str] = &["Ping"];
 
-    fn kind((): &()) -> u8 {
+    fn message_kind((): &()) -> u8 {
         0
     }
 
@@ -51,7 +51,7 @@ impl Protocol for Daemon {
         const { &[OptionSpec::span("heartbeat", "100ms", "Heartbeat"), OptionSpec::span("timeout", "200ms", "Timeout")] }
     }
 
-    fn flaws() -> &'static [Flaw] {
+    fn seeded_bugs() -> &'static [SeededBug] {
         &[]
     }
 
@@ -59,7 +59,7 @@ impl Protocol for Daemon {
         &[]
     }
 
-    fn claims() -> &'static [Claim<Self>] {
+    fn properties() -> &'static [Property<Self>] {
         &[]
     }
 
@@ -75,12 +75,12 @@ impl Protocol for Daemon {
     fn roster((): &()) -> Roster<()> {
         let mut roster = Roster::default();
         for _ in 0..3 {
-            roster.add(Kind::Server, ());
+            roster.add(NodeKind::Server, ());
         }
         roster
     }
 
-    fn boot(setup: Setup<'_, Self>, (): &(), ctx: &mut Context<'_, Self>) -> Option<String> {
+    fn boot(setup: BootInfo<'_, Self>, (): &(), ctx: &mut Context<'_, Self>) -> Option<String> {
         setup.roster.ids().for_each(|peer| ctx.connect(peer, 0));
         None
     }

@@ -1,6 +1,6 @@
 //! Datagrams: lost, doubled, overtaken.
 
-use sim::{Crash, Fault, Span};
+use sim::{CrashKind, Fault, Span};
 
 use super::puppet::Order::*;
 use super::stage::{Stage, ms, n};
@@ -27,7 +27,7 @@ fn loss_takes_its_share() {
         [("0", 0, 0..1), ("20", 0, 150..250), ("0", 70, 640..760), ("20", 100, 1_000..1_001)]
     {
         let mut stage = Stage::new(&[("loss", everywhere)]);
-        stage.fault(Fault::Lose { from: n(1), to: n(2), percent: here });
+        stage.fault(Fault::PacketLoss { from: n(1), to: n(2), percent: here });
         toss(&mut stage, 1_000);
         stage.run(ms(10));
         let lost = 1_000 - stage.words(2).len();
@@ -40,7 +40,7 @@ fn loss_takes_its_share() {
 #[test]
 fn doubles_are_the_same_twice() {
     let mut stage = Stage::new(&[("jitter", "on")]);
-    stage.fault(Fault::Double { from: n(1), to: n(2), percent: 30 });
+    stage.fault(Fault::Duplication { from: n(1), to: n(2), percent: 30 });
     toss(&mut stage, 1_000);
     stage.run(ms(10));
     let mut words = stage.words(2);
@@ -80,7 +80,7 @@ fn at_a_cut_datagrams_are_lost() {
 
 #[test]
 fn nobody_is_told_of_a_datagram_to_the_dead() {
-    for how in [Crash::Process, Crash::Power] {
+    for how in [CrashKind::Process, CrashKind::PowerLoss] {
         let mut stage = Stage::new(&[]);
         stage.tell(1, [Toss(2, 1)]);
         stage.crash(2, how);

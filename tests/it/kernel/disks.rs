@@ -1,6 +1,6 @@
 //! What survives a crash, and when a node knows it.
 
-use sim::{Crash, Fault};
+use sim::{CrashKind, Fault};
 
 use super::puppet::{Order::*, Perceived};
 use super::stage::{Stage, ms, n};
@@ -19,10 +19,10 @@ fn a_record_is_durable_when_its_sync_is_answered() {
     stage.tell(1, [Write(0, 7), Write(0, 8), Sync(0), Write(0, 9)]);
     stage.run(ms(4));
     assert_eq!(durable(&stage), []);
-    assert!(stage.world.slot(n(1)).disk.stable().is_empty());
+    assert!(stage.world.host(n(1)).disk.stable().is_empty());
     stage.run(ms(1));
     assert_eq!(durable(&stage), [(0, 2)], "what was written after the sync is not in it");
-    assert_eq!(*stage.world.slot(n(1)).disk.stable(), [(0, 7), (0, 8)]);
+    assert_eq!(*stage.world.host(n(1)).disk.stable(), [(0, 7), (0, 8)]);
     let numbers = stage.diary(1).into_iter().take(3).collect::<Vec<_>>();
     assert_eq!(numbers, [Perceived::Numbered(1), Perceived::Numbered(2), Perceived::Numbered(3)]);
     let (synced, heard) = (stage.find(1, "synced").expect("seen"), stage.find(1, "durable").expect("seen"));
@@ -32,9 +32,9 @@ fn a_record_is_durable_when_its_sync_is_answered() {
 #[test]
 fn each_file_loses_its_own_unsynced_end() {
     for (how, survives) in [
-        (Crash::Process, vec![(1, 1), (0, 10)]),
-        (Crash::Power, vec![(1, 1), (0, 10)]),
-        (Crash::Torn, vec![(1, 1), (0, 10), (0, 11), (0, 12), (1, 2)]),
+        (CrashKind::Process, vec![(1, 1), (0, 10)]),
+        (CrashKind::PowerLoss, vec![(1, 1), (0, 10)]),
+        (CrashKind::TornWrite, vec![(1, 1), (0, 10), (0, 11), (0, 12), (1, 2)]),
     ] {
         let mut stage = Stage::new(&[]);
         stage.tell(1, [Write(1, 1), Sync(1)]);
@@ -43,9 +43,9 @@ fn each_file_loses_its_own_unsynced_end() {
         stage.run(ms(9));
         stage.tell(1, [Write(0, 11), Write(0, 12), Write(0, 13), Write(1, 2), Write(1, 3)]);
         stage.crash(1, how);
-        assert_eq!(*stage.world.slot(n(1)).disk.stable(), survives, "{how}");
+        assert_eq!(*stage.world.host(n(1)).disk.stable(), survives, "{how}");
         stage.restart(1);
-        assert_eq!(*stage.world.slot(n(1)).disk.stable(), survives, "{how}");
+        assert_eq!(*stage.world.host(n(1)).disk.stable(), survives, "{how}");
     }
 }
 
@@ -54,12 +54,12 @@ fn a_sync_that_a_crash_cut_short_never_happened() {
     let mut stage = Stage::new(&[]);
     stage.tell(1, [Write(0, 1), Sync(0)]);
     stage.run(ms(4));
-    stage.crash(1, Crash::Power);
+    stage.crash(1, CrashKind::PowerLoss);
     stage.restart(1);
     stage.tell(1, [Write(0, 2)]);
     stage.run(ms(100));
     assert_eq!(stage.diary(1), [Perceived::Numbered(1)], "records are counted anew, and no sync is answered");
-    assert!(stage.world.slot(n(1)).disk.stable().is_empty());
+    assert!(stage.world.host(n(1)).disk.stable().is_empty());
 }
 
 #[test]
@@ -96,7 +96,7 @@ fn a_disk_works_on_while_its_process_is_paused() {
     stage.tell(1, [Write(0, 1), Sync(0)]);
     stage.pause(1);
     stage.run(ms(100));
-    assert_eq!(stage.world.slot(n(1)).disk.stable().len(), 1);
+    assert_eq!(stage.world.host(n(1)).disk.stable().len(), 1);
     assert_eq!(durable(&stage), []);
     stage.resume(1);
     assert_eq!(durable(&stage), [(0, 1)]);
@@ -111,7 +111,7 @@ fn a_process_ends_when_its_disk_refuses_a_write() {
     stage.tell(1, [Write(0, 8), Sync(0)]);
     stage.run(ms(5));
     assert!(stage.world.node(n(1)).is_none());
-    assert_eq!(*stage.world.slot(n(1)).disk.stable(), [(0, 7)]);
+    assert_eq!(*stage.world.host(n(1)).disk.stable(), [(0, 7)]);
 }
 
 #[test]
@@ -119,7 +119,7 @@ fn a_disk_is_lost_while_its_node_is_down() {
     let mut stage = Stage::new(&[]);
     stage.tell(1, [Write(0, 7), Sync(0)]);
     stage.run(ms(5));
-    stage.fault(Fault::Crash { node: n(1), how: Crash::Power });
+    stage.fault(Fault::Crash { node: n(1), kind: CrashKind::PowerLoss });
     stage.fault(Fault::Wipe { node: n(1), file: None });
-    assert!(stage.world.slot(n(1)).disk.stable().is_empty());
+    assert!(stage.world.host(n(1)).disk.stable().is_empty());
 }

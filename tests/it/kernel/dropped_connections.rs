@@ -1,12 +1,12 @@
 //! Connections that a firewall forgets, and TCP keepalive.
 
-use sim::{Crash, Fault, Loss, Span, Time};
+use sim::{CrashKind, DisconnectReason, Fault, Span, Time};
 
 use super::puppet::{Order::*, Perceived};
 use super::stage::{Stage, ms, n};
 
 fn forget(stage: &mut Stage) {
-    stage.fault(Fault::Forget { a: n(1), b: n(2) });
+    stage.fault(Fault::Blackhole { a: n(1), b: n(2) });
 }
 
 fn at(millis: u64) -> Option<Time> {
@@ -21,14 +21,14 @@ fn an_idle_forgotten_connection_stays_open_at_both_ends() {
     assert_ne!(stage.world.fingerprint(), before);
     stage.run(Span::seconds(3_600));
     assert_eq!((stage.diary(1).len(), stage.diary(2).len()), (1, 1));
-    assert!(stage.world.network().is_forgotten(n(2), n(1), 0));
-    assert_eq!(stage.refused(Fault::Forget { a: n(2), b: n(1) }), "n2 -> n1 has no connection");
+    assert!(stage.world.network().is_blackholed(n(2), n(1), 0));
+    assert_eq!(stage.refused(Fault::Blackhole { a: n(2), b: n(1) }), "n2 -> n1 has no connection");
 }
 
 #[test]
 fn data_is_dropped_until_the_sender_times_out_and_a_new_connection_passes() {
     let mut stage = Stage::connected(&[("transport_timeout", "2s"), ("send_window", "100")]);
-    stage.tell(1, [Say(2, 1), On(Perceived::Lost(2, Loss::TimedOut), vec![Connect(2)])]);
+    stage.tell(1, [Say(2, 1), On(Perceived::Lost(2, DisconnectReason::TimedOut), vec![Connect(2)])]);
     forget(&mut stage);
     stage.tell(1, [Say(2, 2), Say(2, 3), Toss(2, 4)]);
     stage.run(ms(3_000));
@@ -38,17 +38,17 @@ fn data_is_dropped_until_the_sender_times_out_and_a_new_connection_passes() {
     let expected = [
         Perceived::Connected(1),
         Perceived::Card(1, 4),
-        Perceived::Lost(1, Loss::Replaced),
+        Perceived::Lost(1, DisconnectReason::Replaced),
         Perceived::Connected(1),
         Perceived::Word(1, 5),
     ];
     assert_eq!(stage.diary(2), expected);
-    assert!(!stage.world.network().is_forgotten(n(1), n(2), 0));
+    assert!(!stage.world.network().is_blackholed(n(1), n(2), 0));
 }
 
 #[test]
 fn neither_fin_nor_reset_passes_on_a_forgotten_connection() {
-    for how in [Crash::Process, Crash::Power] {
+    for how in [CrashKind::Process, CrashKind::PowerLoss] {
         let mut stage = Stage::connected(&[]);
         forget(&mut stage);
         stage.tell(1, [Say(2, 1)]);
@@ -56,17 +56,17 @@ fn neither_fin_nor_reset_passes_on_a_forgotten_connection() {
         stage.run(ms(100));
         stage.restart(2);
         stage.run(ms(30_000));
-        assert_eq!(stage.diary(1), [Perceived::Connected(2), Perceived::Lost(2, Loss::TimedOut)], "{how}");
+        assert_eq!(stage.diary(1), [Perceived::Connected(2), Perceived::Lost(2, DisconnectReason::TimedOut)], "{how}");
     }
 }
 
 #[test]
 fn keepalive_reports_a_dead_connection_that_long_after_its_last_traffic() {
     let faults = [
-        Fault::Forget { a: n(1), b: n(2) },
+        Fault::Blackhole { a: n(1), b: n(2) },
         Fault::Cut { from: n(1), to: n(2) },
         Fault::Cut { from: n(2), to: n(1) },
-        Fault::Crash { node: n(2), how: Crash::Power },
+        Fault::Crash { node: n(2), kind: CrashKind::PowerLoss },
     ];
     for (fault, sender) in faults.iter().flat_map(|fault| [(fault, 1), (fault, 2)]) {
         let mut stage = Stage::connected(&[]);
@@ -96,7 +96,7 @@ fn an_answered_probe_counts_as_traffic_even_if_the_peer_is_paused() {
 fn a_rebooted_host_answers_a_probe_with_a_reset() {
     let mut stage = Stage::connected(&[]);
     stage.tell(1, [KeepAlive(2, ms(1_000))]);
-    stage.crash(2, Crash::Power);
+    stage.crash(2, CrashKind::PowerLoss);
     stage.restart(2);
     stage.run(ms(5_000));
     assert_eq!(stage.when(1, "lost 2 reset"), at(1_011));
@@ -107,5 +107,5 @@ fn keepalive_needs_an_open_connection_and_ends_with_it() {
     let mut stage = Stage::connected(&[]);
     stage.tell(1, [KeepAlive(3, ms(1_000)), KeepAlive(9, ms(1_000)), KeepAlive(2, ms(1_000)), Close(2)]);
     stage.run(ms(10));
-    assert_eq!(stage.world.next(), None);
+    assert_eq!(stage.world.next_event_time(), None);
 }

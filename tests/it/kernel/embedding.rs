@@ -3,8 +3,8 @@
 use std::fmt;
 
 use sim::{
-    Action, Claim, Context, Crash, Embeds, Event, Fault, Flaw, Interrupt, Kind, Kinds, Milestone, NodeId, OptionSpec,
-    Protocol, Roster, Route, Settings, Setup, Time, World,
+    Action, BootInfo, Context, CrashKind, Embeds, Event, Fault, Interrupt, Milestone, NodeId, NodeKind, OptionSpec,
+    Property, Protocol, ProtocolTypes, Roster, Route, SeededBug, Settings, Time, World,
 };
 use text::{Inspect, Text};
 
@@ -32,17 +32,17 @@ impl fmt::Display for Number {
     }
 }
 
-impl Kinds for Knocker {
+impl ProtocolTypes for Knocker {
     type Message = Knock;
     type Timer = ();
     type Record = u32;
     type Input = Number;
     type Output = u32;
     type Operation = Number;
-    type Answer = Number;
+    type Response = Number;
     const MESSAGES: &'static [&'static str] = &["First", "Second", "Last"];
 
-    fn kind(message: &Knock) -> u8 {
+    fn message_kind(message: &Knock) -> u8 {
         match message {
             Knock::First(_) => 0,
             Knock::Second(_) => 1,
@@ -93,21 +93,21 @@ struct Inhabitant {
     rang: u32,
 }
 
-impl Kinds for House {
+impl ProtocolTypes for House {
     type Message = Said;
     type Timer = ();
     type Record = u32;
     type Input = Number;
     type Output = ();
     type Operation = Number;
-    type Answer = Number;
+    type Response = Number;
     const MESSAGES: &'static [&'static str] = &["Report", "First", "Second", "Last"];
     const FILES: &'static [&'static str] = &["diary", "knocks"];
 
-    fn kind(message: &Said) -> u8 {
+    fn message_kind(message: &Said) -> u8 {
         match message {
             Said::Report(_) => 0,
-            Said::Child(knock) => 1 + Knocker::kind(knock),
+            Said::Child(knock) => 1 + Knocker::message_kind(knock),
         }
     }
     fn route(_: &Said) -> Route {
@@ -120,17 +120,17 @@ impl Kinds for House {
 
 impl Embeds<Knocker> for House {
     const FILE_BASE: u8 = 1;
-    fn message(child: Knock) -> Said {
+    fn wrap_message(child: Knock) -> Said {
         Said::Child(child)
     }
-    fn timer((): ()) {}
-    fn record(child: u32) -> u32 {
+    fn wrap_timer((): ()) {}
+    fn wrap_record(child: u32) -> u32 {
         child
     }
-    fn operation(child: Number) -> Number {
+    fn wrap_operation(child: Number) -> Number {
         child
     }
-    fn answer(child: Number) -> Number {
+    fn wrap_response(child: Number) -> Number {
         child
     }
 }
@@ -151,23 +151,23 @@ impl Protocol for House {
     fn options() -> &'static [OptionSpec] {
         &[]
     }
-    fn flaws() -> &'static [Flaw] {
+    fn seeded_bugs() -> &'static [SeededBug] {
         &[]
     }
     fn milestones() -> &'static [Milestone] {
         &[]
     }
-    fn claims() -> &'static [Claim<Self>] {
+    fn properties() -> &'static [Property<Self>] {
         &[]
     }
     fn configure(_: &Settings) {}
     fn roster((): &()) -> Roster<()> {
         let mut roster = Roster::default();
-        roster.add(Kind::Server, ());
-        roster.add(Kind::Server, ());
+        roster.add(NodeKind::Server, ());
+        roster.add(NodeKind::Server, ());
         roster
     }
-    fn boot(_: Setup<'_, Self>, _: &Vec<u32>, _: &mut Context<'_, Self>) -> Inhabitant {
+    fn boot(_: BootInfo<'_, Self>, _: &Vec<u32>, _: &mut Context<'_, Self>) -> Inhabitant {
         Inhabitant { knocker: Knocker::default(), heard: Vec::new(), rang: 0 }
     }
 
@@ -201,17 +201,17 @@ fn told(interrupt: Option<(&'static str, Interrupt)>) -> World<House> {
     let plain = [("latency", "1ms"), ("disk", "5ms"), ("jitter", "off")];
     let mut world = World::<House>::new(&settings::<House>(&plain), &mut Trace::default());
     if let Some((before, interrupt)) = interrupt {
-        let arm = Fault::Arm { node: n(1), before, nth: 1, interrupt };
+        let arm = Fault::SetFailpoint { node: n(1), before, nth: 1, interrupt };
         world.apply(Action::Fault(arm), &mut ()).expect("armed");
     }
-    world.apply(Action::Offer { node: n(1), input: Number(7) }, &mut ()).expect("it is up");
+    world.apply(Action::Input { node: n(1), input: Number(7) }, &mut ()).expect("it is up");
     run(&mut world);
     world
 }
 
 fn run(world: &mut World<House>) {
-    while world.next().is_some_and(|time| time <= Time::ZERO + ms(1_000)) {
-        let action = world.pop().expect("something is due");
+    while world.next_event_time().is_some_and(|time| time <= Time::ZERO + ms(1_000)) {
+        let action = world.pop_event().expect("something is due");
         world.apply(action, &mut ()).expect("it has an effect");
     }
 }
@@ -228,7 +228,7 @@ const LAST: Said = Said::Child(Knock::Last(1));
 fn a_child_lives_in_its_parents_types() {
     let world = told(None);
     assert_eq!(heard(&world), [FIRST, Said::Report(7), SECOND, LAST], "an output stands where it was made");
-    assert_eq!(*world.slot(n(1)).disk.stable(), [7]);
+    assert_eq!(*world.host(n(1)).disk.stable(), [7]);
     assert_eq!(world.node(n(1)).expect("up").rang, 1);
 }
 
@@ -242,9 +242,9 @@ fn a_crash_between_two_effects_of_a_child_leaves_the_first_and_not_the_second() 
         ("sync", vec![FIRST, Said::Report(7), SECOND]),
         ("Last", vec![FIRST, Said::Report(7), SECOND]),
     ] {
-        let world = told(Some((before, Interrupt::Crash(Crash::Process))));
+        let world = told(Some((before, Interrupt::Crash(CrashKind::Process))));
         assert_eq!(heard(&world), left, "crash before {before}");
-        assert_eq!(world.slot(n(1)).disk.stable().len(), usize::from(before == "Last"), "crash before {before}");
+        assert_eq!(world.host(n(1)).disk.stable().len(), usize::from(before == "Last"), "crash before {before}");
         assert!(world.node(n(1)).is_none());
     }
 }

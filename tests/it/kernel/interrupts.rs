@@ -1,23 +1,23 @@
 //! Crashes and pauses, also between two effects of one step.
 
-use sim::{Action, Crash, Due, Fault, Health, Interrupt, Loss, NoEffect};
+use sim::{Action, CrashKind, DisconnectReason, Fault, Health, Interrupt, NoEffect, QueuedEvent};
 
 use super::puppet::{Order::*, Perceived};
 use super::stage::{Stage, ms, n};
 
 fn arm(stage: &mut Stage, before: &'static str, interrupt: Interrupt) {
-    stage.fault(Fault::Arm { node: n(1), before, nth: 1, interrupt });
+    stage.fault(Fault::SetFailpoint { node: n(1), before, nth: 1, interrupt });
 }
 
 #[test]
 fn a_crash_between_two_effects_leaves_the_first() {
     let mut stage = Stage::connected(&[]);
-    arm(&mut stage, "Word", Interrupt::Crash(Crash::Process));
+    arm(&mut stage, "Word", Interrupt::Crash(CrashKind::Process));
     stage.tell(1, [Write(0, 1), Sync(0), Toss(3, 1), Set("bell", ms(1)), Say(2, 1), Write(0, 2), Toss(3, 2)]);
-    assert_eq!(stage.world.slot(n(1)).health, Health::Crashed);
+    assert_eq!(stage.world.host(n(1)).health, Health::Crashed);
     stage.run(ms(10));
     assert_eq!(stage.words(3), [1], "what was sent before is on its way");
-    assert_eq!(stage.diary(2)[1..], [Perceived::Lost(1, Loss::Closed)]);
+    assert_eq!(stage.diary(2)[1..], [Perceived::Lost(1, DisconnectReason::Closed)]);
     assert!(stage.find(1, "wrote (0, 1)").is_some() && stage.find(1, "wrote (0, 2)").is_none());
     stage.restart(1);
     stage.tell(1, [Connect(2)]);
@@ -34,7 +34,7 @@ fn the_rest_of_a_paused_step_is_performed_on_resume() {
     stage.tell(1, [Write(0, 1), Say(2, 1), Write(0, 2), Say(2, 2)]);
     let offered = stage.seen.0.iter().rev().find(|seen| seen.says == "offered").expect("seen").number;
     stage.run(ms(100));
-    assert_eq!(stage.world.slot(n(1)).health, Health::Paused);
+    assert_eq!(stage.world.host(n(1)).health, Health::Paused);
     assert_eq!(stage.words(2), [] as [u32; 0]);
     assert!(stage.find(1, "wrote (0, 1)").is_some() && stage.find(1, "wrote (0, 2)").is_none());
     stage.resume(1);
@@ -51,12 +51,12 @@ fn the_rest_of_a_paused_step_is_performed_on_resume() {
 fn one_step_may_be_interrupted_twice() {
     let mut stage = Stage::connected(&[]);
     arm(&mut stage, "write", Interrupt::Pause);
-    arm(&mut stage, "sync", Interrupt::Crash(Crash::Power));
+    arm(&mut stage, "sync", Interrupt::Crash(CrashKind::PowerLoss));
     stage.tell(1, [Say(2, 1), Write(0, 1), Say(2, 2), Sync(0), Say(2, 3)]);
     stage.run(ms(10));
     assert_eq!(stage.words(2), [1]);
     stage.resume(1);
-    assert_eq!(stage.world.slot(n(1)).health, Health::PowerLost);
+    assert_eq!(stage.world.host(n(1)).health, Health::PowerLost);
     stage.run(ms(10));
     assert_eq!(stage.words(2), [1, 2]);
 }
@@ -64,7 +64,7 @@ fn one_step_may_be_interrupted_twice() {
 #[test]
 fn an_effect_that_is_interrupted_counts_once_for_a_later_interrupt() {
     let mut stage = Stage::connected(&[]);
-    stage.fault(Fault::Arm { node: n(1), before: "Word", nth: 2, interrupt: Interrupt::Pause });
+    stage.fault(Fault::SetFailpoint { node: n(1), before: "Word", nth: 2, interrupt: Interrupt::Pause });
     arm(&mut stage, "Word", Interrupt::Pause);
     stage.tell(1, [Say(2, 1), Say(2, 2)]);
     for said in [&[] as &[u32], &[1], &[1, 2]] {
@@ -86,7 +86,7 @@ fn what_arrives_during_a_pause_waits_in_order() {
     stage.tell(2, [Say(1, 2)]);
     stage.run(ms(1_000));
     assert_eq!(stage.diary(1).len(), 1);
-    assert_eq!(stage.world.slot(n(1)).inbox_len(), 3);
+    assert_eq!(stage.world.host(n(1)).inbox_len(), 3);
     stage.resume(1);
     assert_eq!(stage.diary(1)[1..], [Perceived::Word(2, 1), Perceived::Fired("bell"), Perceived::Word(2, 2)]);
     stage.run(ms(1));
@@ -118,7 +118,7 @@ fn a_timer_that_waits_in_an_inbox_fires_no_second_time() {
     stage.pause(1);
     stage.run(ms(10));
     stage.fault(Fault::SkewClock { node: n(1), ppm: 500_000 });
-    let again = stage.act(Action::Happen(Due::Fire { node: n(1), timer: "bell" }));
+    let again = stage.act(Action::Queued(QueuedEvent::Fire { node: n(1), timer: "bell" }));
     assert_eq!(again, Err(NoEffect("that timer is not set".into())));
     stage.run(ms(10));
     stage.resume(1);
@@ -133,7 +133,7 @@ fn a_crash_during_a_pause_forgets_what_waited() {
     stage.tell(2, [Say(1, 1)]);
     stage.tell(1, [Say(2, 1), Invoke]);
     stage.run(ms(10));
-    stage.crash(1, Crash::Process);
+    stage.crash(1, CrashKind::Process);
     stage.restart(1);
     stage.run(ms(10));
     assert_eq!((stage.words(1), stage.words(2)), (vec![], vec![]));
@@ -166,7 +166,7 @@ fn after_a_pause_nothing_is_said_on_a_connection_not_yet_heard_of() {
     stage.run(ms(5));
     stage.resume(1);
     stage.run(ms(5));
-    let lost = Perceived::Lost(2, Loss::Reset);
+    let lost = Perceived::Lost(2, DisconnectReason::Reset);
     let heard = [Perceived::Word(2, 1), lost, Perceived::Connected(2), Perceived::Word(2, 2)];
     assert_eq!(stage.diary(1)[1..], heard);
     assert_eq!(stage.words(2), [12]);
@@ -178,7 +178,7 @@ fn after_a_pause_nothing_is_said_on_a_connection_not_yet_heard_of() {
 fn an_operation_whose_client_goes_down_is_unknown_and_the_next_has_a_fresh_number() {
     let mut stage = Stage::new(&[]);
     stage.tell(1, [Invoke, Invoke]);
-    stage.crash(1, Crash::Process);
+    stage.crash(1, CrashKind::Process);
     stage.restart(1);
     stage.tell(1, [Invoke]);
     let told: Vec<&str> = stage.seen.0.iter().map(|seen| seen.says.as_str()).collect();
@@ -190,21 +190,21 @@ fn an_operation_whose_client_goes_down_is_unknown_and_the_next_has_a_fresh_numbe
 #[test]
 fn what_no_longer_applies_says_why() {
     let mut stage = Stage::new(&[]);
-    let (node, how) = (n(1), Crash::Process);
+    let (node, how) = (n(1), CrashKind::Process);
     let (from, to) = (n(1), n(2));
     stage.crash(1, how);
     stage.cut(1, 2);
     stage.pause(2);
     stage.fault(Fault::Hold);
     for (fault, why) in [
-        (Fault::Crash { node, how }, "n1 is already down"),
+        (Fault::Crash { node, kind: how }, "n1 is already down"),
         (Fault::Pause { node }, "n1 is not running"),
         (Fault::Resume { node }, "n1 is not paused"),
         (Fault::Pause { node: n(2) }, "n2 is not running"),
         (Fault::Restart { node: n(2) }, "n2 is not down"),
         (Fault::Cut { from, to }, "n1 -> n2 is already cut"),
-        (Fault::Mend { from: to, to: from }, "n2 -> n1 is not cut"),
-        (Fault::ReleaseLane { from, to }, "n1 -> n2 is not on hold"),
+        (Fault::Heal { from: to, to: from }, "n2 -> n1 is not cut"),
+        (Fault::ReleaseLink { from, to }, "n1 -> n2 is not on hold"),
         (Fault::Hold, "all events are already on hold"),
     ] {
         assert_eq!(stage.refused(fault), why);
@@ -214,7 +214,7 @@ fn what_no_longer_applies_says_why() {
 #[test]
 fn a_fault_is_the_cause_of_what_it_does() {
     let mut stage = Stage::connected(&[]);
-    stage.crash(1, Crash::Process);
+    stage.crash(1, CrashKind::Process);
     let (fault, crash) = (stage.find(1, "faulted").expect("seen"), stage.find(1, "process crash").expect("seen"));
     assert_eq!((fault.cause, crash.cause), (0, fault.number));
 }

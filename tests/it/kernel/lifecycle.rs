@@ -6,7 +6,7 @@ use engine::script::Script;
 use engine::system::{Entry, Keep, Settings, Systems};
 use lab::hunt::Hunt;
 use lab::session::Session;
-use sim::{Fault, Health, Loss, Time};
+use sim::{DisconnectReason, Fault, Health, Time};
 use worker_api::why::Question;
 use worker_api::{Problem, Reply, Request, Source};
 
@@ -31,9 +31,9 @@ fn played(lines: &str) -> Played {
 fn stop_is_a_process_crash_by_default() {
     let mut stage = Stage::connected(&[]);
     stage.fault(Fault::Stop { node: n(2) });
-    assert_eq!(stage.world.slot(n(2)).health, Health::Crashed);
+    assert_eq!(stage.world.host(n(2)).health, Health::Crashed);
     stage.run(ms(5));
-    assert_eq!(stage.diary(1).last(), Some(&Perceived::Lost(2, Loss::Closed)));
+    assert_eq!(stage.diary(1).last(), Some(&Perceived::Lost(2, DisconnectReason::Closed)));
     assert_eq!(stage.refused(Fault::Stop { node: n(2) }), "n2 is already down");
     let flags = "--anything".to_owned();
     assert_eq!(stage.refused(Fault::RestartWithFlags { node: n(2), flags }), "this system has no start flags");

@@ -1,6 +1,6 @@
 //! What can happen next, in which order, and when two worlds are the same.
 
-use sim::{Action, Crash, Due, Fault, Interrupt, NoEffect, Span};
+use sim::{Action, CrashKind, Fault, Interrupt, NoEffect, QueuedEvent, Span};
 
 use super::puppet::{Order::*, Perceived};
 use super::stage::{Stage, ms, n};
@@ -12,15 +12,15 @@ fn what_is_held_waits_for_a_hand() {
     stage.fault(Fault::Hold);
     stage.run(ms(1_000));
     assert_eq!((stage.diary(1).len(), stage.diary(2).len()), (2, 1));
-    assert_eq!(stage.world.next(), None);
+    assert_eq!(stage.world.next_event_time(), None);
 
     let first = stage.world.network().in_flight(n(1), n(2)).next().expect("two fly").id.number;
     let out_of_turn = stage.deliver(1, 2, first + 1).expect_err("a connection keeps its order");
     assert!(out_of_turn.0.contains("order"), "{out_of_turn:?}");
     stage.deliver(1, 2, first).expect("the first");
     assert!(stage.deliver(1, 2, first).is_err());
-    stage.act(Action::Happen(Due::Fire { node: n(1), timer: "bell" })).expect("set");
-    stage.act(Action::Happen(Due::Persist { node: n(1), file: 0 })).expect("under way");
+    stage.act(Action::Queued(QueuedEvent::Fire { node: n(1), timer: "bell" })).expect("set");
+    stage.act(Action::Queued(QueuedEvent::Persist { node: n(1), file: 0 })).expect("under way");
     assert_eq!(stage.words(2), [1]);
     assert_eq!(stage.diary(1)[2..], [Perceived::Fired("bell"), Perceived::Durable(0, 1)]);
 
@@ -38,7 +38,7 @@ fn no_hand_carries_a_message_over_a_cut() {
     stage.cut(1, 2);
     let number = stage.world.network().in_flight(n(1), n(2)).next().expect("one flies").id.number;
     assert_eq!(stage.deliver(1, 2, number), Err(NoEffect("the link is cut".into())));
-    assert_eq!(stage.world.actions(), []);
+    assert_eq!(stage.world.enabled_actions(), []);
 
     let mut stage = Stage::connected(&[("send_window", "64")]);
     stage.cut(2, 1);
@@ -46,7 +46,7 @@ fn no_hand_carries_a_message_over_a_cut() {
     stage.run(ms(5));
     let number = stage.world.network().in_flight(n(1), n(2)).next().expect("one waits").id.number;
     assert!(stage.deliver(1, 2, number).expect_err("no room").0.contains("send window"));
-    assert_eq!(stage.world.actions(), []);
+    assert_eq!(stage.world.enabled_actions(), []);
 }
 
 /// The same doings under different latencies and in a different order of setting.
@@ -59,7 +59,7 @@ fn actions_do_not_depend_on_latencies() {
         let bells = [Set("bell", ms(50)), Set("alarm", ms(60))];
         stage.tell(2, if swapped { vec![bells[1].clone(), bells[0].clone()] } else { bells.to_vec() });
         stage.tell(1, [Write(1, 1), Sync(1), Write(0, 1), Sync(0), Toss(2, 5)]);
-        stage.world.actions()
+        stage.world.enabled_actions()
     };
     let plain = actions(&[], false);
     assert_eq!(plain.len(), 2 + 2 + 4, "{plain:?}");
@@ -76,7 +76,7 @@ fn every_listed_action_has_an_effect() {
     stage.tell(1, [Set("bell", ms(5)), Write(0, 1), Sync(0), Sync(0), Toss(2, 1)]);
     stage.tell(2, [On(Perceived::Connected(1), vec![Say(1, 1), Say(1, 2)])]);
     let mut steps = 0;
-    while let Some(action) = stage.world.actions().pop() {
+    while let Some(action) = stage.world.enabled_actions().pop() {
         stage.act(action).expect("an effect");
         steps += 1;
     }
@@ -93,17 +93,17 @@ fn worlds_are_the_same_when_order_left_no_mark() {
         let flights = |stage: &Stage| {
             stage
                 .world
-                .actions()
+                .enabled_actions()
                 .into_iter()
                 .filter_map(|action| match action {
-                    Action::Happen(Due::Arrive(flight)) => Some(flight),
+                    Action::Queued(QueuedEvent::Arrive(flight)) => Some(flight),
                     _ => None,
                 })
                 .collect::<Vec<_>>()
         };
         for from in [first, second] {
             let flight = flights(&stage).into_iter().find(|flight| flight.from == n(from)).expect("flying");
-            stage.act(Action::Happen(Due::Arrive(flight))).expect("delivered");
+            stage.act(Action::Queued(QueuedEvent::Arrive(flight))).expect("delivered");
         }
         stage.world.fingerprint()
     };
@@ -116,7 +116,7 @@ fn worlds_are_the_same_when_order_left_no_mark() {
 fn a_fingerprint_leaves_out_time_draws_and_ordinals() {
     let world = |later: Span, tossed: u32, latency: &str| {
         let mut stage = Stage::new(&[("latency", latency)]);
-        stage.crash(3, Crash::Power);
+        stage.crash(3, CrashKind::PowerLoss);
         for number in 0..tossed {
             stage.tell(1, [Toss(3, number), Set("bell", ms(1_000)), Cancel("bell")]);
         }
@@ -140,13 +140,13 @@ fn connections_that_began_anew_are_like_the_first() {
             stage.tell(1, [Connect(2)]);
         }
         // Diaries go with the processes.
-        stage.crash(1, Crash::Power);
-        stage.crash(2, Crash::Power);
+        stage.crash(1, CrashKind::PowerLoss);
+        stage.crash(2, CrashKind::PowerLoss);
         stage.restart(1);
         stage.restart(2);
         stage.tell(1, [Connect(2)]);
         stage.tell(1, [Say(2, 1)]);
-        stage.crash(2, Crash::Power);
+        stage.crash(2, CrashKind::PowerLoss);
         stage.restart(2);
         stage.world.fingerprint()
     };
@@ -166,7 +166,7 @@ fn a_fingerprint_sees_everything_that_can_matter() {
         ("nothing", |_| ()),
         ("a cut", |s| s.cut(1, 2)),
         ("the other cut", |s| s.cut(2, 1)),
-        ("a held lane", |s| s.fault(Fault::HoldLane { from: n(1), to: n(2) })),
+        ("a held lane", |s| s.fault(Fault::HoldLink { from: n(1), to: n(2) })),
         ("a hold", |s| s.fault(Fault::Hold)),
         ("a dropped datagram", |s| {
             let card = s.world.network().in_flight(n(1), n(2)).nth(1).expect("flying").id;
@@ -179,11 +179,16 @@ fn a_fingerprint_sees_everything_that_can_matter() {
         ("a timer", |s| s.tell(1, [Set("gong", ms(50))])),
         ("a timer elsewhere", |s| s.tell(2, [Set("gong", ms(50))])),
         ("a pause", |s| s.pause(1)),
-        ("a crash", |s| s.crash(3, Crash::Process)),
-        ("a loss of power", |s| s.crash(3, Crash::Power)),
+        ("a crash", |s| s.crash(3, CrashKind::Process)),
+        ("a loss of power", |s| s.crash(3, CrashKind::PowerLoss)),
         ("a skewed clock", |s| s.fault(Fault::SkewClock { node: n(3), ppm: 1 })),
         ("an armed crash", |s| {
-            s.fault(Fault::Arm { node: n(3), before: "Word", nth: 1, interrupt: Interrupt::Crash(Crash::Process) });
+            s.fault(Fault::SetFailpoint {
+                node: n(3),
+                before: "Word",
+                nth: 1,
+                interrupt: Interrupt::Crash(CrashKind::Process),
+            });
         }),
     ];
     let mut known = Vec::new();
@@ -211,7 +216,7 @@ fn an_unordered_network_delivers_any_message_and_a_set_delivers_it_again() {
         }
         let heard = if again { vec![2, 2, 3, 3, 1, 1] } else { vec![2, 3, 1] };
         assert_eq!(stage.words(2), heard);
-        let (close, name) = stage.world.network().control(n(1), n(2)).next().expect("a close is on its way");
+        let (close, name) = stage.world.network().control_packets(n(1), n(2)).next().expect("a close is on its way");
         assert_eq!(name, "FIN");
         stage.deliver(1, 2, close.number).expect("the close comes after what it follows");
         assert_eq!(stage.diary(2).len(), heard.len() + 2);
@@ -223,7 +228,7 @@ fn a_close_keeps_its_place_in_an_unordered_network() {
     let mut stage = Stage::connected(&[("delivery", "unordered")]);
     stage.fault(Fault::Hold);
     stage.tell(1, [Say(2, 1), Close(2)]);
-    let (close, _) = stage.world.network().control(n(1), n(2)).next().expect("a close is on its way");
+    let (close, _) = stage.world.network().control_packets(n(1), n(2)).next().expect("a close is on its way");
     assert!(stage.deliver(1, 2, close.number).is_err());
 }
 

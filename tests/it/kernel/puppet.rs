@@ -3,8 +3,8 @@
 use std::fmt;
 
 use sim::{
-    Arg, Claim, Context, Event, Flaw, Kind, Kinds, Loss, Milestone, NodeId, OptionSpec, Protocol, Range, Roster, Route,
-    Settings, Setup, Span, Time,
+    BootInfo, Context, DisconnectReason, Event, Milestone, NodeId, NodeKind, NoteArg, OptionRange, OptionSpec,
+    Property, Protocol, ProtocolTypes, Roster, Route, SeededBug, Settings, Span, Time,
 };
 use text::{Inspect, Text};
 
@@ -39,7 +39,7 @@ pub struct Orders(pub Vec<Order>);
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Perceived {
     Connected(u16),
-    Lost(u16, Loss),
+    Lost(u16, DisconnectReason),
     Word(u16, u32),
     Freight(u16, u32),
     Card(u16, u32),
@@ -73,18 +73,18 @@ impl fmt::Display for Orders {
     }
 }
 
-impl Kinds for Puppet {
+impl ProtocolTypes for Puppet {
     type Message = Message;
     type Timer = &'static str;
     type Record = (u8, u32);
     type Input = Orders;
     type Output = ();
     type Operation = u64;
-    type Answer = u64;
+    type Response = u64;
     const MESSAGES: &'static [&'static str] = &["Word", "Freight", "Card"];
     const FILES: &'static [&'static str] = &["log", "votes"];
 
-    fn kind(message: &Message) -> u8 {
+    fn message_kind(message: &Message) -> u8 {
         match message {
             Message::Word(_) => 0,
             Message::Freight(..) => 1,
@@ -162,18 +162,23 @@ impl Protocol for Puppet {
     fn options() -> &'static [OptionSpec] {
         const {
             &[
-                OptionSpec { name: "nodes", title: "How many", default: "3", range: Range::Number { from: 1, to: 50 } },
+                OptionSpec {
+                    name: "nodes",
+                    title: "How many",
+                    default: "3",
+                    range: OptionRange::Number { from: 1, to: 50 },
+                },
                 OptionSpec {
                     name: "eager",
                     title: "Whether each node connects to those after it when it boots",
                     default: "no",
-                    range: Range::Choice(&["yes", "no"]),
+                    range: OptionRange::Choice(&["yes", "no"]),
                 },
             ]
         }
     }
 
-    fn flaws() -> &'static [Flaw] {
+    fn seeded_bugs() -> &'static [SeededBug] {
         &[]
     }
 
@@ -181,7 +186,7 @@ impl Protocol for Puppet {
         &[]
     }
 
-    fn claims() -> &'static [Claim<Self>] {
+    fn properties() -> &'static [Property<Self>] {
         &[]
     }
 
@@ -192,12 +197,12 @@ impl Protocol for Puppet {
     fn roster((nodes, _): &(u16, bool)) -> Roster<()> {
         let mut roster = Roster::default();
         for _ in 0..*nodes {
-            roster.add(Kind::Server, ());
+            roster.add(NodeKind::Server, ());
         }
         roster
     }
 
-    fn boot(setup: Setup<'_, Self>, _stable: &Self::Stable, ctx: &mut Context<'_, Self>) -> Node {
+    fn boot(setup: BootInfo<'_, Self>, _stable: &Self::Stable, ctx: &mut Context<'_, Self>) -> Node {
         let mut node = Node::default();
         let (nodes, eager) = *setup.config;
         if eager {
@@ -216,9 +221,9 @@ impl Protocol for Puppet {
             Event::Timer(timer) => Perceived::Fired(timer),
             Event::Durable { file, upto } => Perceived::Durable(file, upto),
             Event::Connected { peer, .. } => Perceived::Connected(name(peer)),
-            Event::Lost { peer, why, .. } => Perceived::Lost(name(peer), why),
+            Event::Disconnected { peer, reason: why, .. } => Perceived::Lost(name(peer), why),
         };
-        ctx.note("perceived {0}", [Arg::from(format!("{perceived:?}"))]);
+        ctx.note("perceived {0}", [NoteArg::from(format!("{perceived:?}"))]);
         node.diary.push((ctx.monotonic(), perceived.clone()));
         let habits: Vec<_> = node.habits.iter().filter(|(cue, _)| *cue == perceived).cloned().collect();
         for (_, orders) in habits {

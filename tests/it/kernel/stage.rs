@@ -1,8 +1,8 @@
 //! Where the puppets play: a world of theirs, what was seen of it, and short words to direct it.
 
 use sim::{
-    Action, Completion, Crash, Due, Entry, Fault, FlightId, NoEffect, NodeId, Observer, PHYSICS, Protocol, Settings,
-    Span, Time, What, World,
+    Action, Completion, CrashKind, Fault, NETWORK_OPTIONS, NoEffect, NodeId, Observer, PacketId, Protocol, QueuedEvent,
+    Settings, Span, Time, TraceEntry, TraceEvent, World,
 };
 use text::Text;
 
@@ -29,35 +29,41 @@ pub struct Seen {
 impl<P: Protocol> Observer<P> for Trace {
     const READS_NOTES: bool = true;
 
-    fn see(&mut self, entry: Entry<'_, P>) {
-        let says = match entry.what {
-            What::Booted => "booted".to_owned(),
-            What::Sent { flight, to, body } => format!("sent to {} #{} {body:?}", to.0 + 1, flight.number),
-            What::Unsent { to, body } => format!("unsent to {} {body:?}", to.0 + 1),
-            What::Delivered { flight, from, body } => format!("got from {} #{} {body:?}", from.0 + 1, flight.number),
-            What::Dropped { flight, body, why, .. } => format!("dropped #{} {body:?}: {why}", flight.number),
-            What::Fired { timer } => format!("fired {timer:?}"),
-            What::Wrote { record, .. } => format!("wrote {record:?}"),
-            What::Synced { file } => format!("synced {file}"),
-            What::Durable { file, upto } => format!("durable {file} {upto}"),
-            What::Connected { peer, .. } => format!("connected {}", peer.0 + 1),
-            What::Lost { peer, why, .. } => format!("lost {} {}", peer.0 + 1, why.words()),
-            What::Offered { .. } => "offered".to_owned(),
-            What::Invoked { operation, .. } => format!("invoked {}", operation.number),
-            What::Completed { operation, completion: Completion::Unknown(_) } => {
+    fn observe(&mut self, entry: TraceEntry<'_, P>) {
+        let says = match entry.event {
+            TraceEvent::Booted => "booted".to_owned(),
+            TraceEvent::Sent { packet_id: flight, to, body } => {
+                format!("sent to {} #{} {body:?}", to.0 + 1, flight.number)
+            }
+            TraceEvent::Unsent { to, body } => format!("unsent to {} {body:?}", to.0 + 1),
+            TraceEvent::Delivered { packet_id: flight, from, body } => {
+                format!("got from {} #{} {body:?}", from.0 + 1, flight.number)
+            }
+            TraceEvent::Dropped { packet_id: flight, body, reason: why, .. } => {
+                format!("dropped #{} {body:?}: {why}", flight.number)
+            }
+            TraceEvent::TimerFired { timer } => format!("fired {timer:?}"),
+            TraceEvent::Wrote { record, .. } => format!("wrote {record:?}"),
+            TraceEvent::SyncRequested { file } => format!("synced {file}"),
+            TraceEvent::Durable { file, upto } => format!("durable {file} {upto}"),
+            TraceEvent::Connected { peer, .. } => format!("connected {}", peer.0 + 1),
+            TraceEvent::Disconnected { peer, reason: why, .. } => format!("lost {} {}", peer.0 + 1, why.as_str()),
+            TraceEvent::Input { .. } => "offered".to_owned(),
+            TraceEvent::Invoked { operation, .. } => format!("invoked {}", operation.number),
+            TraceEvent::Completed { operation, completion: Completion::Indeterminate(_) } => {
                 format!("unknown {}", operation.number)
             }
-            What::Completed { operation, .. } => format!("completed {}", operation.number),
-            What::Output { output } => format!("output {output:?}"),
-            What::Marked { milestone, .. } => format!("marked {milestone}"),
-            What::Noted { template, args, .. } => format!("{template} {args:?}"),
-            What::Crashed { how } => how.to_string(),
-            What::Paused => "paused".to_owned(),
-            What::Resumed => "resumed".to_owned(),
-            What::Faulted { .. } => "faulted".to_owned(),
-            What::Broken { why } => format!("broken {why}"),
+            TraceEvent::Completed { operation, .. } => format!("completed {}", operation.number),
+            TraceEvent::Output { output } => format!("output {output:?}"),
+            TraceEvent::Milestone { milestone, .. } => format!("marked {milestone}"),
+            TraceEvent::Note { template, args, .. } => format!("{template} {args:?}"),
+            TraceEvent::Crashed { kind: how } => how.to_string(),
+            TraceEvent::Paused => "paused".to_owned(),
+            TraceEvent::Resumed => "resumed".to_owned(),
+            TraceEvent::Fault { .. } => "faulted".to_owned(),
+            TraceEvent::AssertionFailed { reason: why } => format!("broken {why}"),
         };
-        let Entry { number, cause, time, node, .. } = entry;
+        let TraceEntry { number, cause, time, node, .. } = entry;
         self.0.push(Seen { number, cause, time, node: node.0 + 1, says });
     }
 }
@@ -65,7 +71,7 @@ impl<P: Protocol> Observer<P> for Trace {
 pub fn settings<P: Protocol>(chosen: &[(&str, &str)]) -> Settings {
     let mut settings = Settings::defaults(P::options());
     for (name, value) in chosen {
-        let spec = PHYSICS.iter().chain(P::options()).find(|spec| spec.name == *name).expect("a known option");
+        let spec = NETWORK_OPTIONS.iter().chain(P::options()).find(|spec| spec.name == *name).expect("a known option");
         settings.set(spec, value).expect("a fitting value");
     }
     settings
@@ -105,7 +111,7 @@ impl Stage {
 
     pub fn tell(&mut self, node: u16, orders: impl Into<Vec<Order>>) {
         let input = Orders(orders.into());
-        self.act(Action::Offer { node: n(node), input }).expect("a node that is up hears");
+        self.act(Action::Input { node: n(node), input }).expect("a node that is up hears");
     }
 
     #[track_caller]
@@ -125,11 +131,11 @@ impl Stage {
     }
 
     pub fn mend(&mut self, from: u16, to: u16) {
-        self.fault(Fault::Mend { from: n(from), to: n(to) });
+        self.fault(Fault::Heal { from: n(from), to: n(to) });
     }
 
-    pub fn crash(&mut self, node: u16, how: Crash) {
-        self.fault(Fault::Crash { node: n(node), how });
+    pub fn crash(&mut self, node: u16, how: CrashKind) {
+        self.fault(Fault::Crash { node: n(node), kind: how });
     }
 
     pub fn restart(&mut self, node: u16) {
@@ -145,21 +151,21 @@ impl Stage {
     }
 
     pub fn slow(&mut self, from: u16, to: u16, by: Span) {
-        self.fault(Fault::Slow { from: n(from), to: n(to), by });
+        self.fault(Fault::Delay { from: n(from), to: n(to), by });
     }
 
     pub fn deliver(&mut self, from: u16, to: u16, number: u32) -> Result<(), NoEffect> {
-        self.act(Action::Happen(Due::Arrive(FlightId { from: n(from), to: n(to), number })))
+        self.act(Action::Queued(QueuedEvent::Arrive(PacketId { from: n(from), to: n(to), number })))
     }
 
     /// Everything that is due in this time happens. What the queue gives always has an effect.
     pub fn run(&mut self, span: Span) {
         let end = self.world.now() + span;
-        while self.world.next().is_some_and(|time| time <= end) {
-            let action = self.world.pop().expect("something is due");
+        while self.world.next_event_time().is_some_and(|time| time <= end) {
+            let action = self.world.pop_event().expect("something is due");
             self.world.apply(action.clone(), &mut self.seen).unwrap_or_else(|why| panic!("{action:?}: {why:?}"));
         }
-        self.world.advance(end);
+        self.world.advance_to(end);
         assert_eq!(self.world.now(), end);
     }
 

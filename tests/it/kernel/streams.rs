@@ -1,6 +1,6 @@
 //! What flows over a connection: everything, once, in order, however long it takes.
 
-use sim::{Crash, Fault, Loss, Span, Time};
+use sim::{CrashKind, DisconnectReason, Fault, Span, Time};
 
 use super::puppet::{Order::*, Perceived};
 use super::stage::{Stage, ms, n};
@@ -64,7 +64,7 @@ fn a_one_way_cut_starves_the_other_direction() {
     stage.tell(2, [Say(1, 31)]);
     stage.run(ms(5_000));
     assert_eq!(stage.words(1).last(), Some(&31), "it did get through");
-    let lost = (Time::ZERO + from + patience, Perceived::Lost(1, Loss::TimedOut));
+    let lost = (Time::ZERO + from + patience, Perceived::Lost(1, DisconnectReason::TimedOut));
     assert_eq!(stage.dated(2).last(), Some(&lost), "but no acknowledgement came back");
     assert_eq!(stage.diary(1).len(), 32, "and its reader is not told");
 }
@@ -104,7 +104,7 @@ fn acknowledgements_come_back_as_soon_as_their_own_direction_is_mended() {
 #[test]
 fn a_host_without_power_opens_no_window() {
     let mut stage = Stage::connected(&[("send_window", "640")]);
-    stage.crash(2, Crash::Power);
+    stage.crash(2, CrashKind::PowerLoss);
     for number in 1..=30 {
         stage.tell(1, [Say(2, number)]);
         stage.run(ms(10));
@@ -125,7 +125,7 @@ fn a_large_message_takes_as_long_as_it_is_large() {
     stage.run(ms(2));
     assert_eq!(stage.words(2), [1, 2]);
 
-    stage.fault(Fault::Narrow { from: n(1), to: n(2), bandwidth: Some(64) });
+    stage.fault(Fault::LimitBandwidth { from: n(1), to: n(2), bandwidth: Some(64) });
     stage.tell(1, [Say(2, 3)]);
     stage.run(ms(1_000));
     assert_eq!(stage.words(2), [1, 2]);
@@ -147,7 +147,7 @@ fn a_cut_takes_what_is_on_the_wire_back_to_the_sender() {
 #[test]
 fn loss_delays_a_stream_and_nothing_else() {
     let mut stage = Stage::connected(&[]);
-    stage.fault(Fault::Lose { from: n(1), to: n(2), percent: 30 });
+    stage.fault(Fault::PacketLoss { from: n(1), to: n(2), percent: 30 });
     for number in 1..=200 {
         stage.tell(1, [Say(2, number)]);
         stage.run(ms(50));
@@ -178,7 +178,7 @@ fn a_held_lane_waits_for_whoever_holds_it_and_times_nothing_out() {
     let mut stage = Stage::connected(&[("transport_timeout", "2s")]);
     let (from, to) = (n(1), n(2));
     stage.tell(1, [Say(2, 1), Toss(2, 2)]);
-    stage.fault(Fault::HoldLane { from, to });
+    stage.fault(Fault::HoldLink { from, to });
     stage.tell(1, [Say(2, 3), Toss(2, 4)]);
     stage.tell(2, [Say(1, 5)]);
     stage.run(ms(30_000));
@@ -187,7 +187,7 @@ fn a_held_lane_waits_for_whoever_holds_it_and_times_nothing_out() {
     assert_eq!(numbers.len(), 4);
     assert!(stage.deliver(1, 2, numbers[1]).is_err(), "the first word comes first");
     stage.deliver(1, 2, numbers[0]).expect("by hand");
-    stage.fault(Fault::ReleaseLane { from, to });
+    stage.fault(Fault::ReleaseLink { from, to });
     stage.run(ms(5));
     assert_eq!(stage.words(2), [1, 2, 3, 4]);
     assert_eq!((stage.diary(1).len(), stage.diary(2).len()), (2, 5));
@@ -197,9 +197,9 @@ fn a_held_lane_waits_for_whoever_holds_it_and_times_nothing_out() {
 #[test]
 fn who_closes_takes_back_what_its_host_had_no_room_for() {
     let mut stage = Stage::connected(&[("send_window", "640")]);
-    stage.fault(Fault::Narrow { from: n(1), to: n(2), bandwidth: Some(640) });
+    stage.fault(Fault::LimitBandwidth { from: n(1), to: n(2), bandwidth: Some(640) });
     stage.tell(1, (1..=30).map(|number| Say(2, number)).chain([Close(2)]).collect::<Vec<_>>());
     stage.run(ms(60_000));
     assert_eq!(stage.words(2), Vec::from_iter(1..=10));
-    assert_eq!(stage.diary(2).last(), Some(&Perceived::Lost(1, Loss::Closed)));
+    assert_eq!(stage.diary(2).last(), Some(&Perceived::Lost(1, DisconnectReason::Closed)));
 }

@@ -1,6 +1,6 @@
 //! What the clients ask for by themselves: its kind, and how often.
 
-use describe::Kind;
+use describe::NodeKind;
 use web_sys::HtmlSelectElement;
 use worker_api::EntryView;
 use worker_api::frame::Position;
@@ -24,7 +24,7 @@ const RATES: [&str; 7] = ["10s", "5s", "2s", "1s", "500ms", "100ms", "10ms"];
 pub fn Workload(props: &WorkloadProps) -> Html {
     let WorkloadProps { words, seen, on } = props;
     let clients: Vec<String> =
-        seen.frame.nodes.iter().filter(|node| node.kind == Kind::Client).map(|node| node.name.clone()).collect();
+        seen.frame.nodes.iter().filter(|node| node.kind == NodeKind::Client).map(|node| node.name.clone()).collect();
     let present = present(&seen.schedule, seen.frame.at);
     let kind = use_state_eq(|| present.as_ref().map(|(kind, _)| kind.clone()).unwrap_or_default());
     let every = use_state_eq(|| present.map_or_else(|| "2s".to_string(), |(_, every)| every));

@@ -1,6 +1,6 @@
 //! A line to type: an input for a client, or any line of script. It happens at the instant on the screen.
 
-use describe::Kind;
+use describe::NodeKind;
 use web_sys::{HtmlInputElement, HtmlSelectElement, SubmitEvent};
 use worker_api::Problem;
 use yew::{Callback, Event, Html, InputEvent, Properties, TargetCast, component, html, use_state_eq};
@@ -25,7 +25,7 @@ pub fn Write(props: &WriteProps) -> Html {
     let clients: Vec<String> = seen
         .as_ref()
         .map(|seen| {
-            seen.frame.nodes.iter().filter(|node| node.kind == Kind::Client).map(|node| node.name.clone()).collect()
+            seen.frame.nodes.iter().filter(|node| node.kind == NodeKind::Client).map(|node| node.name.clone()).collect()
         })
         .unwrap_or_default();
     let client = use_state_eq(|| clients.first().cloned().unwrap_or_default());

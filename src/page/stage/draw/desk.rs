@@ -1,6 +1,6 @@
 //! Beside a node what it keeps for others, where there is room: what it gives away, and the log that others read.
 
-use describe::{Kind, Queue, Time};
+use describe::{NodeKind, Queue, Time};
 use worker_api::frame::NodeFrame;
 
 use super::{lane, queue};
@@ -82,7 +82,7 @@ impl<'a> Desk<'a> {
 fn roomiest(layout: &Layout, place: &Place, size: Point, taken: &[Area]) -> (f64, Point) {
     let Point { x: wide, y: tall } = size;
     let servers: Vec<Point> =
-        layout.places.iter().filter(|other| other.kind != Kind::Client).map(|other| other.at).collect();
+        layout.places.iter().filter(|other| other.kind != NodeKind::Client).map(|other| other.at).collect();
     let lines = servers.iter().zip(1..).flat_map(|(&a, next)| servers[next..].iter().map(move |&b| Segment { a, b }));
     let scene = Scene {
         furniture: layout.taken().collect(),
@@ -101,7 +101,8 @@ fn roomiest(layout: &Layout, place: &Place, size: Point, taken: &[Area]) -> (f64
     // What stands there already has room above or below as a rule.
     let stacked = taken.iter().flat_map(|area| [area.y - tall, area.y + area.h].map(|y| (area.x + 4.0, y + 14.0)));
     // Beside all servers there may be more.
-    let edge = layout.places.iter().filter(|other| other.kind == Kind::Server).map(|other| other.at.x + other.half.x);
+    let edge =
+        layout.places.iter().filter(|other| other.kind == NodeKind::Server).map(|other| other.at.x + other.half.x);
     let outside = (edge.fold(0.0, f64::max) + 28.0, below);
     let spots = stacked.chain(sides).chain([(centred, over), (centred, under), outside]);
     let cost = |(x, y): (f64, f64)| burden(&Area { x: x - 4.0, y: y - 14.0, w: wide, h: tall }, &scene, taken);

@@ -1,6 +1,6 @@
 //! The words about a node: its role, what else there is to say, and on a large screen its positions, its tally or its disk.
 
-use describe::{CellState, Emblem, Kind, Lane, NodeView, Span, Standing, Tally, Time};
+use describe::{CellState, Emblem, Lane, NodeKind, NodeView, Span, Standing, Tally, Time};
 use worker_api::frame::{Health, NodeFrame};
 
 use super::tally::{draw_tally, figures, given, tally_size};
@@ -71,16 +71,16 @@ pub fn block<'a>(
     let view = &node.view;
     let down = node.health.is_down();
     // Of servers the rim says that they follow; of whoever plays another part only words do.
-    let plain = node.kind == Kind::Server
+    let plain = node.kind == NodeKind::Server
         && layout.has_several_servers()
         && view.standing == Standing::Follower
         && node.health == Health::Up
         && view.programs.is_empty();
     let unlabelled = match node.kind {
-        Kind::Client | Kind::Instance if layout.pattern == Pattern::Service => {
+        NodeKind::Client | NodeKind::Instance if layout.pattern == Pattern::Service => {
             !look.selected && !layout.has_few(node.kind)
         }
-        Kind::Client => layout.pattern != Pattern::Columns || layout.compact,
+        NodeKind::Client => layout.pattern != Pattern::Columns || layout.compact,
         _ => false,
     };
     let clock = clock_words(node).filter(|_| !layout.compact);
@@ -103,7 +103,7 @@ pub fn block<'a>(
         }
     } else if !unlabelled {
         // Of a caller among instances it is said how much it calls.
-        let is_caller = node.kind == Kind::Client && layout.pattern == Pattern::Service && detail.is_some();
+        let is_caller = node.kind == NodeKind::Client && layout.pattern == Pattern::Service && detail.is_some();
         rows.extend((!is_caller).then_some(Row::Role(role)));
         // Where many vote, needles and petals say for whom, and the arc that it waits.
         rows.extend(detail.filter(|_| !crowded || !view.is_voting()).map(Row::Detail));

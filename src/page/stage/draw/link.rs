@@ -1,6 +1,6 @@
 //! Links: two lanes on which one drives on the right; a cut lane keeps a stub and a bar at its sender's end.
 
-use describe::{Kind, Span};
+use describe::{NodeKind, Span};
 use worker_api::frame::{Lane, LinkFrame, LinkState};
 
 use crate::stage::brush::{Align, Brush};
@@ -26,11 +26,11 @@ pub fn stub_length(layout: &Layout) -> f64 {
 pub fn draw_link(brush: &Brush, layout: &Layout, link: &LinkFrame, look: &LinkLook) {
     let tether = [link.a, link.b]
         .iter()
-        .any(|&id| layout.place(id).is_none_or(|place| matches!(place.kind, Kind::Client | Kind::Resource)));
+        .any(|&id| layout.place(id).is_none_or(|place| matches!(place.kind, NodeKind::Client | NodeKind::Resource)));
     let (there, back) = (&link.a_to_b, &link.b_to_a);
     let sound = plain(there) && plain(back);
     let is_of_instance =
-        [link.a, link.b].iter().any(|&id| layout.place(id).is_some_and(|place| place.kind == Kind::Instance));
+        [link.a, link.b].iter().any(|&id| layout.place(id).is_some_and(|place| place.kind == NodeKind::Instance));
     if is_of_instance && sound && there.cut == back.cut && !look.busy && !look.marked {
         // What runs there is drawn by itself.
         return;

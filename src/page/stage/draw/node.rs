@@ -1,7 +1,7 @@
 //! A node: its shape is its kind, its rim its role, its hue its epoch, and grey is down.
 
 use describe::{Gauge, Standing};
-use describe::{Kind, Time};
+use describe::{NodeKind, Time};
 use worker_api::frame::{Health, NodeFrame};
 
 use super::emblem::draw_emblem;
@@ -41,15 +41,15 @@ pub fn draw_node(brush: &Brush, layout: &Layout, place: &Place, node: &NodeFrame
 fn trace(brush: &Brush, place: &Place, grown: f64) {
     let (at, w, h) = (place.at, place.half.x + grown, place.half.y + grown);
     match place.kind {
-        Kind::Server => brush.circle(at, w),
-        Kind::Client => brush.rounded(at.x - w, at.y - h, 2.0 * w, 2.0 * h, 9.0 + grown * 0.6),
-        Kind::Instance => brush.rounded(at.x - w, at.y - h, 2.0 * w, 2.0 * h, 3.0 + grown * 0.6),
-        Kind::Broker => brush.rounded(at.x - w, at.y - h, 2.0 * w, 2.0 * h, h),
-        Kind::Coordinator => {
+        NodeKind::Server => brush.circle(at, w),
+        NodeKind::Client => brush.rounded(at.x - w, at.y - h, 2.0 * w, 2.0 * h, 9.0 + grown * 0.6),
+        NodeKind::Instance => brush.rounded(at.x - w, at.y - h, 2.0 * w, 2.0 * h, 3.0 + grown * 0.6),
+        NodeKind::Broker => brush.rounded(at.x - w, at.y - h, 2.0 * w, 2.0 * h, h),
+        NodeKind::Coordinator => {
             let corners = [point(at.x, at.y - h), point(at.x + w, at.y), point(at.x, at.y + h), point(at.x - w, at.y)];
             brush.path(&corners, true);
         }
-        Kind::Resource => {
+        NodeKind::Resource => {
             let bulge = h * 0.26;
             let _ = (
                 brush.on.begin_path(),
@@ -66,7 +66,7 @@ fn draw_living(brush: &Brush, layout: &Layout, place: &Place, node: &NodeFrame, 
     let s = layout.scale();
     let palette = brush.palette;
     let tint = palette.tint(node.view.epoch);
-    let server = place.kind == Kind::Server;
+    let server = place.kind == NodeKind::Server;
     let rim = if server { &tint.line } else { &palette.ink2 };
     trace(brush, place, 0.0);
     brush.fill(&palette.paper);
@@ -81,7 +81,7 @@ fn draw_living(brush: &Brush, layout: &Layout, place: &Place, node: &NodeFrame, 
     }
     trace(brush, place, 0.0);
     match node.view.standing {
-        _ if place.kind == Kind::Instance && node.view.load.is_none() => {
+        _ if place.kind == NodeKind::Instance && node.view.load.is_none() => {
             brush.dash(&[3.0, 3.0]);
             brush.stroke(&palette.ink3, 1.4);
         }
@@ -122,8 +122,8 @@ fn draw_living(brush: &Brush, layout: &Layout, place: &Place, node: &NodeFrame, 
         0.0
     };
     let size = match place.kind {
-        Kind::Server => 19.0 * s.clamp(0.6, 1.3),
-        Kind::Instance => instance_type(place),
+        NodeKind::Server => 19.0 * s.clamp(0.6, 1.3),
+        NodeKind::Instance => instance_type(place),
         _ => 15.0 * s.clamp(0.75, 1.2),
     };
     let at = point(place.at.x, place.at.y + size * 0.36 + drop);
@@ -135,12 +135,12 @@ fn draw_living(brush: &Brush, layout: &Layout, place: &Place, node: &NodeFrame, 
 fn draw_role(brush: &Brush, place: &Place, node: &NodeFrame, tint: &Tint, s: f64) {
     let palette = brush.palette;
     let above = match place.kind {
-        Kind::Instance => point(place.at.x - place.half.x * 0.72, place.at.y),
+        NodeKind::Instance => point(place.at.x - place.half.x * 0.72, place.at.y),
         _ => point(place.at.x, place.at.y - 15.5 * s),
     };
     let inner = (place.half.x - 4.6 * s).max(2.0);
     // A client's stands beside it, where its key leaves room.
-    if node.health == Health::Paused && place.kind != Kind::Client {
+    if node.health == Health::Paused && place.kind != NodeKind::Client {
         for side in [-1.0, 1.0] {
             let x = above.x + side * 3.2 * s;
             brush.rounded(x - 1.5 * s, above.y - 6.0 * s, 3.0 * s, 12.0 * s, 0.5);
@@ -179,7 +179,7 @@ fn draw_role(brush: &Brush, place: &Place, node: &NodeFrame, tint: &Tint, s: f64
 
 /// A timer empties clockwise to twelve o'clock; below a tenth it is thick and says so in ink.
 fn draw_gauge(brush: &Brush, place: &Place, gauge: &Gauge, now: Time, s: f64) {
-    if gauge.span.0 == 0 || place.kind != Kind::Server {
+    if gauge.span.0 == 0 || place.kind != NodeKind::Server {
         return;
     }
     let left = gauge.ends.since(now).0 as f64 / gauge.span.0 as f64;
@@ -233,7 +233,7 @@ fn draw_down(brush: &Brush, layout: &Layout, place: &Place, node: &NodeFrame) {
     trace(brush, place, 0.0);
     brush.fill(&palette.down_fill);
     brush.stroke(&palette.down, 1.8 * s.max(0.75));
-    let client = matches!(place.kind, Kind::Client | Kind::Instance);
+    let client = matches!(place.kind, NodeKind::Client | NodeKind::Instance);
     let (lift, drop) = if client { (-place.half.x * 0.45, 0.0) } else { (0.0, 7.0 * s) };
     brush.on.set_line_cap("round");
     let mark = point(place.at.x + lift, place.at.y + if client { 0.0 } else { -12.0 * s });
@@ -244,8 +244,8 @@ fn draw_down(brush: &Brush, layout: &Layout, place: &Place, node: &NodeFrame) {
     }
     brush.on.set_line_cap("butt");
     let size = match place.kind {
-        Kind::Client => 14.0,
-        Kind::Instance => instance_type(place),
+        NodeKind::Client => 14.0,
+        NodeKind::Instance => instance_type(place),
         _ => 17.0 * s.clamp(0.6, 1.3),
     };
     let at = point(place.at.x + if client { size / 2.0 } else { 0.0 }, place.at.y + size * 0.36 + drop);

@@ -1,6 +1,6 @@
 //! Operations as bubbles at their client: pending hollow, done ✓, refused ✕, unknown hatched with a question mark.
 
-use describe::{Kind, NodeId, OperationId};
+use describe::{NodeId, NodeKind, OperationId};
 use worker_api::frame::{Frame, OperationFrame, Outcome};
 
 use crate::stage::brush::{Align, Brush};
@@ -28,7 +28,7 @@ const LETTER: f64 = 7.2;
 impl<'a> Bubbles<'a> {
     pub fn of(layout: &Layout, frame: &'a Frame, client: NodeId) -> Option<Bubbles<'a>> {
         // In a column there is room for one line below a client: how it stands.
-        let place = layout.place(client).filter(|place| place.kind == Kind::Client && place.bubbles.w > 0.0)?;
+        let place = layout.place(client).filter(|place| place.kind == NodeKind::Client && place.bubbles.w > 0.0)?;
         let own = frame.operations.iter().filter(|operation| operation.id.client == client);
         (layout.pattern != Pattern::Columns).then(|| Bubbles::within(place.bubbles, &own.collect::<Vec<_>>()))
     }

@@ -1,7 +1,7 @@
 //! The sides of a partition: an outline around those who can hear each other, and its words as a pill upon it. A client
 //! stands outside of the servers, wherever it belongs: it has its side's outline around itself, and the side's first words.
 
-use describe::{Kind, NodeId, Territory};
+use describe::{NodeId, NodeKind, Territory};
 use worker_api::frame::{Frame, LinkFrame};
 
 use crate::stage::brush::{Align, Brush};
@@ -140,7 +140,7 @@ fn corners(layout: &Layout, territory: &Territory) -> Vec<Point> {
     let members = territory.members.iter().filter_map(|&id| layout.place(id));
     hull(
         &members
-            .filter(|place| !matches!(place.kind, Kind::Client | Kind::Instance))
+            .filter(|place| !matches!(place.kind, NodeKind::Client | NodeKind::Instance))
             .map(|place| place.at)
             .collect::<Vec<_>>(),
     )

@@ -1,7 +1,7 @@
 //! What is too much to be shown one by one: calls as lines that are as wide as they are many, with dots that run along; and how much
 //! a node has to do, as a level in it, with who waits as a queue below it.
 
-use describe::{Kind, Load, NodeId, Shape};
+use describe::{Load, NodeId, NodeKind, Shape};
 use worker_api::frame::{Flight, Frame};
 
 use crate::stage::brush::{Align, Brush};
@@ -57,7 +57,7 @@ pub fn ways(layout: &Layout, frame: &Frame) -> Vec<Way> {
                 accusations.push(Way { from: node.id, line, rate: 0, failing: 0, accuses: true });
                 continue;
             }
-            let in_row = |other: &&Place| other.kind == Kind::Instance && (other.at.y - place.at.y).abs() < 0.5;
+            let in_row = |other: &&Place| other.kind == NodeKind::Instance && (other.at.y - place.at.y).abs() < 0.5;
             let row = layout.places.iter().filter(in_row);
             let first = row.min_by(|p, q| p.at.x.total_cmp(&q.at.x)).unwrap_or(place);
             let left = |place: &Place| point(place.at.x - place.half.x - 4.0, place.at.y);

@@ -1,7 +1,7 @@
 //! Buttons over the canvas, transparent: one a node, one a link, one an operation in words, and while paused one a group of
 //! messages.
 
-use describe::{Epoch, Kind, NodeId, Reign};
+use describe::{Epoch, NodeId, NodeKind, Reign};
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, KeyboardEvent, MouseEvent};
 use worker_api::frame::{Frame, Health, LinkFrame, NodeFrame, OperationFrame, Outcome};
@@ -66,7 +66,7 @@ impl Pins<'_> {
             }
         });
         // Hundreds of ways to instances are no stops for a keyboard, unless something is the matter with them.
-        let is_one_of_many = |id: NodeId| layout.place(id).is_some_and(|place| place.kind == Kind::Instance);
+        let is_one_of_many = |id: NodeId| layout.place(id).is_some_and(|place| place.kind == NodeKind::Instance);
         let are_many = frame.links.len() > MANY_LINKS;
         let resting = self.resting();
         let mut grips: Vec<Point> = self.grips.iter().flatten().copied().collect();
@@ -199,7 +199,7 @@ fn pressed(on: bool) -> &'static str {
 /// Of a client in a split also on which side it is, as the stage shows.
 fn called(frame: &Frame, node: &NodeFrame, words: &Words) -> String {
     let name = node_name(node, words);
-    let side = side_of(&frame.territories, &frame.links, node.id).filter(|_| node.kind == Kind::Client);
+    let side = side_of(&frame.territories, &frame.links, node.id).filter(|_| node.kind == NodeKind::Client);
     side.map_or_else(|| name.clone(), |side| format!("{name}, {}", in_words(side, words)))
 }
 

@@ -1,7 +1,7 @@
 //! What a stroke across links, or a loop around nodes, says as script. Pure, so that it is tested without a pointer.
 
 use describe::sides::joined;
-use describe::{Kind, NodeId};
+use describe::{NodeId, NodeKind};
 use worker_api::frame::{Frame, LinkFrame, LinkState};
 
 use crate::stage::place::geometry::{Point, Segment};
@@ -45,11 +45,11 @@ pub fn is_drawn(frame: &Frame, link: &LinkFrame) -> bool {
 }
 
 fn is_resource(frame: &Frame, id: NodeId) -> bool {
-    frame.nodes.get(usize::from(id.0)).is_some_and(|node| node.kind == Kind::Resource)
+    frame.nodes.get(usize::from(id.0)).is_some_and(|node| node.kind == NodeKind::Resource)
 }
 
 pub fn is_server(frame: &Frame, id: NodeId) -> bool {
-    frame.nodes.get(usize::from(id.0)).is_some_and(|node| node.kind != Kind::Client)
+    frame.nodes.get(usize::from(id.0)).is_some_and(|node| node.kind != NodeKind::Client)
 }
 
 fn cross(one: &Segment, other: &Segment) -> bool {
@@ -111,7 +111,7 @@ mod tests {
     /// Five servers, each linked to each, and a client of the first.
     fn cluster() -> (Frame, Layout) {
         let frame = Frame::cluster(5, 1);
-        let kinds: Vec<Kind> = frame.nodes.iter().map(|node| node.kind).collect();
+        let kinds: Vec<NodeKind> = frame.nodes.iter().map(|node| node.kind).collect();
         (frame, Layout::new(Screen::Desk, &kinds, 1040.0, 620.0))
     }
 

@@ -1,6 +1,6 @@
 //! Many who watch each other: a ring of them, and beside it room for what each takes each other for.
 
-use describe::Kind;
+use describe::NodeKind;
 
 use super::geometry::{Area, point};
 use super::layout::{CROWD, DOT, Layout, Screen};
@@ -20,7 +20,7 @@ const EDGE: f64 = 22.0;
 
 impl Layout {
     /// Where everything stands, if need be beside what so many members take each other for. They are the first nodes.
-    pub fn of(screen: Screen, kinds: &[Kind], members: u16, width: f64, height: f64) -> Layout {
+    pub fn of(screen: Screen, kinds: &[NodeKind], members: u16, width: f64, height: f64) -> Layout {
         let mut layout = Layout::new(screen, kinds, width, height);
         if usize::from(members) >= CROWD && layout.pattern != Pattern::Service {
             layout.assemble(members.into());
@@ -40,7 +40,7 @@ impl Layout {
         let (size, others) =
             grid(&Area::around(self.centre, around.w * 0.3, around.h * 0.3), self.places.len() - members);
         for ((place, at), index) in self.places.iter_mut().zip(spots.into_iter().chain(others)).zip(0..) {
-            let is_dot = index < members || place.kind != Kind::Client;
+            let is_dot = index < members || place.kind != NodeKind::Client;
             place.half = if is_dot { point(self.radius, self.radius) } else { point(29.0 * size, 19.5 * size) };
             (place.at, place.outward) = (at, self.centre.to(at).unit());
             place.bubbles = Area::around(at, 0.0, 0.0);
@@ -72,7 +72,8 @@ mod tests {
                 (Screen::Phone, 390.0, 400.0),
             ] {
                 // Three servers among agents, and somebody who is none.
-                let kinds = [vec![Kind::Server; 3], vec![Kind::Client; members - 3], vec![Kind::Resource]].concat();
+                let kinds =
+                    [vec![NodeKind::Server; 3], vec![NodeKind::Client; members - 3], vec![NodeKind::Resource]].concat();
                 let layout = Layout::of(screen, &kinds, members as u16, width, height);
                 let matrix = layout.matrix.expect("there are many");
                 let says = format!("{members} at {width}x{height}");
@@ -91,6 +92,6 @@ mod tests {
 
     #[test]
     fn a_few_stand_as_ever() {
-        assert!(Layout::of(Screen::Desk, &[Kind::Server; 12], 12, 1040.0, 620.0).matrix.is_none());
+        assert!(Layout::of(Screen::Desk, &[NodeKind::Server; 12], 12, 1040.0, 620.0).matrix.is_none());
     }
 }

@@ -1,7 +1,7 @@
 //! Where clients stand, and what room their operations have: a few stand where it is roomiest beside the servers, more than
 //! that in a column at either edge.
 
-use describe::Kind;
+use describe::NodeKind;
 
 use super::geometry::{Area, Point, point};
 use super::layout::{Layout, Place, Side};
@@ -58,7 +58,7 @@ fn half(layout: &Layout) -> Point {
 fn place(at: Point, half: Point, right: bool, bubbles: Area) -> Place {
     let halo = if right { Side::Left } else { Side::Right };
     let outward = point(if right { 1.0 } else { -1.0 }, 0.0);
-    Place { at, kind: Kind::Client, half, outward, halo, bubbles }
+    Place { at, kind: NodeKind::Client, half, outward, halo, bubbles }
 }
 
 /// Clients go to the sides in turn, each to the roomiest of its side's places: not on the nodes, and better not on what is
@@ -221,11 +221,11 @@ mod tests {
         (390.0, 320.0),
     ];
 
-    fn rosters() -> Vec<Vec<Kind>> {
-        let clients = |count: usize| vec![Kind::Client; count];
-        let rings = (1..=9).flat_map(|servers| (1..=8).map(move |count| (vec![Kind::Server; servers], count)));
+    fn rosters() -> Vec<Vec<NodeKind>> {
+        let clients = |count: usize| vec![NodeKind::Client; count];
+        let rings = (1..=9).flat_map(|servers| (1..=8).map(move |count| (vec![NodeKind::Server; servers], count)));
         let fans = (1..=8).flat_map(|servers| {
-            (1..=8).map(move |count| ([vec![Kind::Coordinator], vec![Kind::Server; servers]].concat(), count))
+            (1..=8).map(move |count| ([vec![NodeKind::Coordinator], vec![NodeKind::Server; servers]].concat(), count))
         });
         rings.chain(fans).map(|(others, count)| [others, clients(count)].concat()).collect()
     }
@@ -238,14 +238,14 @@ mod tests {
                 let layout = Layout::new(screen, &kinds, width, height);
                 let says = |what: &str, place: &Place| format!("{what}: {kinds:?} at {width}x{height}: {place:?}");
                 let areas: Vec<Area> = layout.places.iter().map(|place| layout.client_area(place)).collect();
-                for (i, place) in layout.places.iter().enumerate().filter(|(_, place)| place.kind == Kind::Client) {
+                for (i, place) in layout.places.iter().enumerate().filter(|(_, place)| place.kind == NodeKind::Client) {
                     let area = areas[i];
                     let beyond = area.x.min(area.y).min(width - area.x - area.w).min(height - area.y - area.h);
                     assert!(beyond >= 0.0, "{}", says("not on the stage", place));
                     for (other, there) in layout.places.iter().zip(&areas).skip(i + 1) {
                         assert!(area.gap(there) >= 0.0, "{} {other:?}", says("under another client", place));
                     }
-                    for other in layout.places.iter().filter(|other| other.kind != Kind::Client) {
+                    for other in layout.places.iter().filter(|other| other.kind != NodeKind::Client) {
                         let node = Area::around(other.at, other.half.x, other.half.y);
                         assert!(area.gap(&node) >= 0.0, "{} {other:?}", says("under a node", place));
                     }

@@ -1,7 +1,7 @@
 //! Where the verbs of a selection fan out: beside it where there is most room, and over its own links only where they
 //! lead everywhere. Pure; the halo sets buttons there.
 
-use describe::{Kind, NodeId};
+use describe::{NodeId, NodeKind};
 use worker_api::frame::Frame;
 
 use super::geometry::{Area, Point, Segment, point};
@@ -102,7 +102,7 @@ fn scene(layout: &Layout, frame: &Frame, selection: Selection) -> Scene {
     let holdings = frame.nodes.iter().zip(&layout.places).flat_map(|(node, place)| holdings(layout, place, node));
     // What a client has asked for is what one selects it for.
     let (asking, silent): (Vec<_>, Vec<_>) = places()
-        .filter(|(place, _)| place.kind == Kind::Client)
+        .filter(|(place, _)| place.kind == NodeKind::Client)
         .partition(|(_, id)| frame.operations.iter().any(|operation| operation.id.client == *id));
     Scene {
         furniture: layout.furniture(),
@@ -178,7 +178,7 @@ mod tests {
     fn verbs_lie_over_hardly_any_link_of_their_node() {
         for (servers, clients) in [(3, 1), (4, 0), (5, 1), (5, 2)] {
             let frame = Frame::cluster(servers, clients);
-            let kinds: Vec<Kind> = frame.nodes.iter().map(|node| node.kind).collect();
+            let kinds: Vec<NodeKind> = frame.nodes.iter().map(|node| node.kind).collect();
             let layout = Layout::new(Screen::Desk, &kinds, 1040.0, 620.0);
             for id in (0..servers).map(NodeId) {
                 let selection = Selection::Node(id);
@@ -192,7 +192,7 @@ mod tests {
     #[test]
     fn what_is_opened_finds_room_beside_what_is_there() {
         let frame = Frame::cluster(5, 1);
-        let kinds: Vec<Kind> = frame.nodes.iter().map(|node| node.kind).collect();
+        let kinds: Vec<NodeKind> = frame.nodes.iter().map(|node| node.kind).collect();
         let layout = Layout::new(Screen::Desk, &kinds, 1040.0, 620.0);
         let fan = Fan::of(&layout, &frame, Selection::Node(NodeId(2)), USUAL_ROWS, PITCH).unwrap();
         let rows: Vec<f64> = (0..USUAL_ROWS + 8).map(|row| fan.row(row).1).collect();

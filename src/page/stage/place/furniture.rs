@@ -69,14 +69,14 @@ impl Layout {
 
 #[cfg(test)]
 mod tests {
-    use describe::Kind;
+    use describe::NodeKind;
 
     use super::*;
 
     #[test]
     fn legend_and_tools_do_not_meet() {
         for width in [310.0, 439.0, 494.0, 560.0, 652.0, 1040.0] {
-            let furniture = Layout::new(Screen::Desk, &[Kind::Server; 5], width, 620.0).furniture();
+            let furniture = Layout::new(Screen::Desk, &[NodeKind::Server; 5], width, 620.0).furniture();
             assert!(furniture[1].gap(&furniture[2]) >= 0.0, "{width}: {furniture:?}");
         }
     }

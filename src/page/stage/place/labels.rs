@@ -133,14 +133,14 @@ pub fn burden(area: &Area, scene: &Scene, others: &[Area]) -> f64 {
 
 #[cfg(test)]
 mod tests {
-    use describe::{Kind, NodeId};
+    use describe::{NodeId, NodeKind};
 
     use super::*;
     use crate::stage::place::layout::{Layout, Screen};
 
     fn wishes(layout: &Layout, size: Point) -> Vec<Option<Wish>> {
         let servers = layout.places.iter().map(|place| {
-            (place.kind != Kind::Client).then_some(Wish {
+            (place.kind != NodeKind::Client).then_some(Wish {
                 at: place.at,
                 reach: point(place.half.x + 14.0, place.half.y + 14.0),
                 outward: place.outward,
@@ -180,7 +180,7 @@ mod tests {
                     (620.0, _) => point(118.0, 41.0),
                     _ => point(56.0, 18.0),
                 };
-                let kinds = [vec![Kind::Server; servers], vec![Kind::Client; 2]].concat();
+                let kinds = [vec![NodeKind::Server; servers], vec![NodeKind::Client; 2]].concat();
                 let layout = Layout::new(screen(width), &kinds, width, height);
                 let scene = scenery(&layout, servers);
                 let spots = place(&wishes(&layout, size), &[], &scene);
@@ -206,7 +206,7 @@ mod tests {
 
     #[test]
     fn words_stay_where_they_stood() {
-        let layout = Layout::new(Screen::Desk, &[Kind::Server; 5], 1040.0, 620.0);
+        let layout = Layout::new(Screen::Desk, &[NodeKind::Server; 5], 1040.0, 620.0);
         let scene = scenery(&layout, 5);
         let first = place(&wishes(&layout, point(118.0, 41.0)), &[], &scene);
         let longer = place(&wishes(&layout, point(134.0, 41.0)), &first, &scene);

@@ -1,7 +1,7 @@
 //! Where everything stands: servers on a ring, clients outside, labels outward. Pure, so that the canvas, the buttons
 //! that lie over it and the tests agree.
 
-use describe::{Kind, NodeId};
+use describe::{NodeId, NodeKind};
 
 use super::arrangement::Arrangement;
 use super::clients;
@@ -39,7 +39,7 @@ pub struct Layout {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Place {
     pub at: Point,
-    pub kind: Kind,
+    pub kind: NodeKind,
     /// Half the width and height of the glyph.
     pub half: Point,
     /// Away from the ring's centre.
@@ -89,11 +89,11 @@ const PROJECTED_COLUMNS: f64 = 0.84;
 
 impl Layout {
     /// On a projector the sizes are those before the [`lens`].
-    pub fn new(screen: Screen, kinds: &[Kind], width: f64, height: f64) -> Layout {
+    pub fn new(screen: Screen, kinds: &[NodeKind], width: f64, height: f64) -> Layout {
         let screen = if screen == Screen::LargeDesk { Screen::Desk } else { screen };
         let projected = screen == Screen::Projector;
         let compact = width < NARROW && !projected;
-        let ring: Vec<usize> = (0..kinds.len()).filter(|&i| kinds[i] != Kind::Client).collect();
+        let ring: Vec<usize> = (0..kinds.len()).filter(|&i| kinds[i] != NodeKind::Client).collect();
         let count = ring.len().max(1) as f64;
         let are_many = kinds.len() - ring.len() > clients::FEW;
         let (rx, ry) = if projected {
@@ -166,15 +166,15 @@ impl Layout {
     }
 
     /// Each kind where it belongs.
-    fn station(&mut self, kinds: &[Kind]) {
+    fn station(&mut self, kinds: &[NodeKind]) {
         let shares = self.pattern.shares(kinds, self.compact);
         let places = kinds.iter().zip(shares).map(|(&kind, share)| {
             let at = self.stand(share);
             // Where its words stand.
             let outward = match (kind, self.pattern) {
-                (Kind::Broker, _) => point(0.0, -1.0),
-                (Kind::Coordinator, Pattern::Fan) if !self.compact => point(-1.0, 0.0),
-                (Kind::Client, _) if self.is_dense() => point(1.0, 0.0),
+                (NodeKind::Broker, _) => point(0.0, -1.0),
+                (NodeKind::Coordinator, Pattern::Fan) if !self.compact => point(-1.0, 0.0),
+                (NodeKind::Client, _) if self.is_dense() => point(1.0, 0.0),
                 _ => point(0.0, 1.0),
             };
             let place = self.server(kind, at, outward);
@@ -183,8 +183,8 @@ impl Layout {
             Place { halo, ..place }
         });
         self.places = places.collect();
-        let clients = kinds.iter().filter(|kind| **kind == Kind::Client).count();
-        let others = self.places.iter().filter(|place| place.kind != Kind::Client);
+        let clients = kinds.iter().filter(|kind| **kind == NodeKind::Client).count();
+        let others = self.places.iter().filter(|place| place.kind != NodeKind::Client);
         let nodes: Vec<Area> = others.map(Place::glyph).collect();
         let columns = match self.pattern {
             Pattern::Fan if clients > clients::FEW + usize::from(!self.compact) => {
@@ -195,7 +195,7 @@ impl Layout {
         let mut columns = columns.into_iter();
         for index in 0..self.places.len() {
             let place = &self.places[index];
-            if self.pattern == Pattern::Fan && place.kind == Kind::Client {
+            if self.pattern == Pattern::Fan && place.kind == NodeKind::Client {
                 self.places[index] = columns.next().unwrap_or_else(|| clients::beside_a_fan(self, place, clients));
             }
         }
@@ -230,7 +230,7 @@ impl Layout {
             let bubbles = before.bubbles.moved(by);
             self.places[index] = match before.kind {
                 _ if self.pattern != Pattern::Ring => Place { at: to, bubbles, ..before.clone() },
-                Kind::Client => {
+                NodeKind::Client => {
                     let halo = if outward.x > 0.0 { Side::Left } else { Side::Right };
                     Place { at: to, bubbles, halo, outward, ..before.clone() }
                 }
@@ -269,15 +269,15 @@ impl Layout {
         self.places.get(usize::from(id.0))
     }
 
-    pub(super) fn server(&self, kind: Kind, at: Point, outward: Point) -> Place {
+    pub(super) fn server(&self, kind: NodeKind, at: Point, outward: Point) -> Place {
         let s = self.scale();
         let half = match kind {
-            Kind::Server => point(34.0, 34.0),
-            Kind::Client => point(29.0, 19.5),
-            Kind::Broker => point(46.0, 22.0),
-            Kind::Resource => point(31.0, 29.0),
-            Kind::Coordinator => point(46.0, 46.0),
-            Kind::Instance => point(29.0, 19.5),
+            NodeKind::Server => point(34.0, 34.0),
+            NodeKind::Client => point(29.0, 19.5),
+            NodeKind::Broker => point(46.0, 22.0),
+            NodeKind::Resource => point(31.0, 29.0),
+            NodeKind::Coordinator => point(46.0, 46.0),
+            NodeKind::Instance => point(29.0, 19.5),
         };
         let halo = if outward.x < -0.2 { Side::Left } else { Side::Right };
         let half = point(half.x * s, half.y * s);
@@ -285,12 +285,12 @@ impl Layout {
     }
 
     fn servers(&self) -> usize {
-        self.places.iter().filter(|place| !matches!(place.kind, Kind::Client | Kind::Instance)).count()
+        self.places.iter().filter(|place| !matches!(place.kind, NodeKind::Client | NodeKind::Instance)).count()
     }
 
     /// A lone server is no follower: it is said what it does.
     pub fn has_several_servers(&self) -> bool {
-        self.places.iter().filter(|place| place.kind == Kind::Server).count() > 1
+        self.places.iter().filter(|place| place.kind == NodeKind::Server).count() > 1
     }
 
     pub fn is_crowd(&self) -> bool {
@@ -323,7 +323,7 @@ impl Layout {
 
     /// A node with a little room around it, and a client's operations.
     pub fn body(&self, place: &Place) -> Area {
-        if place.kind == Kind::Client { self.client_area(place) } else { place.glyph().grown(8.0) }
+        if place.kind == NodeKind::Client { self.client_area(place) } else { place.glyph().grown(8.0) }
     }
 
     /// How far a territory's outline keeps from its nodes.
@@ -352,8 +352,8 @@ pub(super) fn angle(index: usize, count: usize) -> f64 {
 pub mod tests {
     use super::*;
 
-    fn roster(servers: usize, clients: usize) -> Vec<Kind> {
-        [vec![Kind::Server; servers], vec![Kind::Client; clients]].concat()
+    fn roster(servers: usize, clients: usize) -> Vec<NodeKind> {
+        [vec![NodeKind::Server; servers], vec![NodeKind::Client; clients]].concat()
     }
 
     pub const SIZES: [(f64, f64); 7] = [

@@ -1,6 +1,6 @@
 //! Where links run, and what a pointer meets.
 
-use describe::{Kind, NodeId};
+use describe::{NodeId, NodeKind};
 
 use super::geometry::{Point, Segment};
 use super::layout::{Layout, Place};
@@ -45,7 +45,7 @@ impl Layout {
     fn clearance(&self, from: NodeId, to: NodeId) -> Option<f64> {
         let (place, other) = (self.place(from)?, self.place(to)?);
         let gap = 12.0 * self.scale().max(0.6);
-        if place.kind == Kind::Server {
+        if place.kind == NodeKind::Server {
             return Some(place.half.x + gap);
         }
         let direction = place.at.to(other.at).unit();
@@ -150,8 +150,8 @@ mod tests {
     use crate::stage::place::geometry::point;
     use crate::stage::place::layout::Screen;
 
-    fn roster(servers: usize, clients: usize) -> Vec<Kind> {
-        [vec![Kind::Server; servers], vec![Kind::Client; clients]].concat()
+    fn roster(servers: usize, clients: usize) -> Vec<NodeKind> {
+        [vec![NodeKind::Server; servers], vec![NodeKind::Client; clients]].concat()
     }
 
     #[test]

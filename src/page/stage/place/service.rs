@@ -1,6 +1,6 @@
 //! A service: whoever knows where it is, those who call it, its instances as a grid, and behind them what all of these need.
 
-use describe::Kind;
+use describe::NodeKind;
 
 use super::geometry::{Area, Point, point};
 use super::layout::{Layout, Place, Screen, Side, angle};
@@ -18,13 +18,13 @@ const TAG: f64 = 14.0;
 const SIGNS: Point = point(60.0, 18.0);
 
 impl Layout {
-    pub(super) fn serve(&mut self, kinds: &[Kind]) {
-        let count = |kind: Kind| kinds.iter().filter(|&&other| other == kind).count();
+    pub(super) fn serve(&mut self, kinds: &[NodeKind]) {
+        let count = |kind: NodeKind| kinds.iter().filter(|&&other| other == kind).count();
         let phone = self.screen == Screen::Phone;
         let [top, note, foot] = self.free();
         // From left to right: whoever is asked, callers, and after a way for their calls the instances and what these need.
-        let is_named = count(Kind::Instance) <= NAMED;
-        let is_roomy = is_named && count(Kind::Resource) == 0;
+        let is_named = count(NodeKind::Instance) <= NAMED;
+        let is_roomy = is_named && count(NodeKind::Resource) == 0;
         let [asked, callers, way] = match self.screen {
             // What few instances do not need goes to the servers, whose sides have outlines and words.
             _ if is_roomy && self.compact => [0.46, 0.16, 0.08],
@@ -34,7 +34,7 @@ impl Layout {
             _ => [0.22, 0.09, 0.11],
         };
         let [asked, callers, way] = [asked, callers, way].map(|share| share * self.width);
-        let behind = if count(Kind::Resource) == 0 || phone { 8.0 } else { 92.0 };
+        let behind = if count(NodeKind::Resource) == 0 || phone { 8.0 } else { 92.0 };
         let high = self.height - note - foot;
         let edge = if is_roomy { 0.04 * self.width } else { 4.0 };
         let ring_area = Area { x: edge, y: top, w: asked - edge, h: self.height - top - foot };
@@ -47,36 +47,36 @@ impl Layout {
         } else {
             Area { x: self.width - behind, w: behind, ..instances }
         };
-        let others = kinds.len() - count(Kind::Client) - count(Kind::Instance) - count(Kind::Resource);
+        let others = kinds.len() - count(NodeKind::Client) - count(NodeKind::Instance) - count(NodeKind::Resource);
         let (radius, ring) = ring(&ring_area, others);
         self.radius = radius;
         self.centre = ring_area.middle();
         let mut groups = [
-            grid(&calling, count(Kind::Client)),
-            grid(&instances, count(Kind::Instance)),
-            grid(&needed, count(Kind::Resource)),
+            grid(&calling, count(NodeKind::Client)),
+            grid(&instances, count(NodeKind::Instance)),
+            grid(&needed, count(NodeKind::Resource)),
             (1.0, ring),
         ];
         groups.iter_mut().for_each(|(_, spots)| spots.reverse());
         let places = kinds.iter().filter_map(|&kind| {
             let group = match kind {
-                Kind::Client => 0,
-                Kind::Instance => 1,
-                Kind::Resource => 2,
+                NodeKind::Client => 0,
+                NodeKind::Instance => 1,
+                NodeKind::Resource => 2,
                 _ => 3,
             };
             let (size, spots) = &mut groups[group];
             let at = spots.pop()?;
             let (half, outward) = match kind {
-                Kind::Client => (HALF, point(0.0, 1.0)),
-                Kind::Instance => (HALF, if is_named { point(1.0, 0.0) } else { point(0.0, 1.0) }),
-                Kind::Resource => (point(31.0, 29.0), point(0.0, 1.0)),
+                NodeKind::Client => (HALF, point(0.0, 1.0)),
+                NodeKind::Instance => (HALF, if is_named { point(1.0, 0.0) } else { point(0.0, 1.0) }),
+                NodeKind::Resource => (point(31.0, 29.0), point(0.0, 1.0)),
                 _ => return Some(self.server(kind, at, self.centre.to(at).unit())),
             };
             let half = point(half.x * *size, half.y * *size);
-            let halo = if kind == Kind::Client { Side::Right } else { Side::Left };
+            let halo = if kind == NodeKind::Client { Side::Right } else { Side::Left };
             let signs = Area { x: at.x - SIGNS.x / 2.0, y: at.y - half.y - TAG - SIGNS.y, w: SIGNS.x, h: SIGNS.y };
-            let bubbles = if kind == Kind::Client && *size == 1.0 { signs } else { Area::around(at, 0.0, 0.0) };
+            let bubbles = if kind == NodeKind::Client && *size == 1.0 { signs } else { Area::around(at, 0.0, 0.0) };
             Some(Place { at, kind, half, outward, halo, bubbles })
         });
         self.places = places.collect();
@@ -93,8 +93,8 @@ impl Layout {
     }
 
     /// Whether there are so few of a kind that each has words beside it.
-    pub fn has_few(&self, kind: Kind) -> bool {
-        let most = if kind == Kind::Client { FEW } else { NAMED };
+    pub fn has_few(&self, kind: NodeKind) -> bool {
+        let most = if kind == NodeKind::Client { FEW } else { NAMED };
         !self.compact && self.places.iter().filter(|place| place.kind == kind).count() <= most
     }
 }
@@ -149,10 +149,10 @@ mod tests {
         for (instances, callers) in counts {
             for (servers, resources) in [(3, 0), (5, 1)] {
                 let kinds = [
-                    vec![Kind::Server; servers],
-                    vec![Kind::Instance; instances],
-                    vec![Kind::Resource; resources],
-                    vec![Kind::Client; callers],
+                    vec![NodeKind::Server; servers],
+                    vec![NodeKind::Instance; instances],
+                    vec![NodeKind::Resource; resources],
+                    vec![NodeKind::Client; callers],
                 ];
                 for (width, height) in SIZES {
                     let screen = if width < 400.0 { Screen::Phone } else { Screen::Desk };
@@ -173,7 +173,7 @@ mod tests {
 
     #[test]
     fn fifty_instances_can_be_read() {
-        let kinds = [vec![Kind::Server; 3], vec![Kind::Instance; 50], vec![Kind::Client; 4]].concat();
+        let kinds = [vec![NodeKind::Server; 3], vec![NodeKind::Instance; 50], vec![NodeKind::Client; 4]].concat();
         for (screen, width, height, least) in [(Screen::Desk, 1040.0, 620.0, 24.0), (Screen::Phone, 390.0, 400.0, 12.0)]
         {
             let layout = Layout::new(screen, &kinds, width, height);

@@ -1,7 +1,7 @@
 //! Where things stand when they are of several kinds: clients in a column on the left, what stands between them and what
 //! they want in the middle, what they want on the right; and a coordinator above those whom it coordinates.
 
-use describe::Kind;
+use describe::NodeKind;
 
 use super::geometry::{Point, point};
 
@@ -20,13 +20,13 @@ pub enum Pattern {
 }
 
 impl Pattern {
-    pub fn of(kinds: &[Kind]) -> Pattern {
+    pub fn of(kinds: &[NodeKind]) -> Pattern {
         let has = |kind| kinds.contains(&kind);
-        if has(Kind::Instance) {
+        if has(NodeKind::Instance) {
             Pattern::Service
-        } else if has(Kind::Coordinator) {
+        } else if has(NodeKind::Coordinator) {
             Pattern::Fan
-        } else if has(Kind::Broker) || has(Kind::Resource) {
+        } else if has(NodeKind::Broker) || has(NodeKind::Resource) {
             Pattern::Columns
         } else {
             Pattern::Ring
@@ -34,9 +34,9 @@ impl Pattern {
     }
 
     /// Each node's middle, in shares of the stage.
-    pub fn shares(self, kinds: &[Kind], compact: bool) -> Vec<Point> {
-        let count = |kind: Kind| kinds.iter().filter(|&&other| other == kind).count();
-        let mut turns = [0_usize; Kind::ALL.len()];
+    pub fn shares(self, kinds: &[NodeKind], compact: bool) -> Vec<Point> {
+        let count = |kind: NodeKind| kinds.iter().filter(|&&other| other == kind).count();
+        let mut turns = [0_usize; NodeKind::ALL.len()];
         kinds
             .iter()
             .map(|&kind| {
@@ -52,18 +52,18 @@ impl Pattern {
     }
 
     /// How many pixels lie between neighbours that must not touch.
-    pub fn pitch(self, kinds: &[Kind], width: f64, height: f64, compact: bool) -> f64 {
-        let most = |kind: Kind| kinds.iter().filter(|&&other| other == kind).count().max(1) as f64;
+    pub fn pitch(self, kinds: &[NodeKind], width: f64, height: f64, compact: bool) -> f64 {
+        let most = |kind: NodeKind| kinds.iter().filter(|&&other| other == kind).count().max(1) as f64;
         match self {
             Pattern::Columns => {
                 let (_, reach) = group(compact);
                 // Along the ring, a little less because they stand upright in it.
                 let around = 0.85 * std::f64::consts::TAU * (reach.x * width).min(reach.y * height);
-                (height * 0.66 / (most(Kind::Client) - 1.0).max(1.0))
-                    .min(height * 0.3 / (most(Kind::Resource) - 1.0).max(0.4))
-                    .min(around / most(Kind::Server))
+                (height * 0.66 / (most(NodeKind::Client) - 1.0).max(1.0))
+                    .min(height * 0.3 / (most(NodeKind::Resource) - 1.0).max(0.4))
+                    .min(around / most(NodeKind::Server))
             }
-            Pattern::Fan => width * 0.62 / most(Kind::Server),
+            Pattern::Fan => width * 0.62 / most(NodeKind::Server),
             Pattern::Ring | Pattern::Service => width,
         }
     }
@@ -78,22 +78,22 @@ fn between(turn: usize, count: usize, from: f64, to: f64) -> f64 {
 pub const HIGHEST: f64 = 0.235;
 pub const LOWEST: f64 = 0.8;
 
-fn in_columns(kind: Kind, turn: usize, count: usize, compact: bool) -> Point {
+fn in_columns(kind: NodeKind, turn: usize, count: usize, compact: bool) -> Point {
     let (left, middle, right) = if compact { (0.13, 0.42, 0.68) } else { (0.144, 0.413, 0.663) };
     match kind {
-        Kind::Client => point(left, between(turn, count, HIGHEST, LOWEST)),
-        Kind::Broker => point(middle, between(turn, count, 0.345, 0.6)),
-        Kind::Resource | Kind::Instance => point(
+        NodeKind::Client => point(left, between(turn, count, HIGHEST, LOWEST)),
+        NodeKind::Broker => point(middle, between(turn, count, 0.345, 0.6)),
+        NodeKind::Resource | NodeKind::Instance => point(
             right,
             between(turn, count, if count < 2 { 0.755 } else { 0.62 }, if count < 2 { 0.755 } else { 0.84 }),
         ),
         // A group of servers is a ring of its own.
-        Kind::Server | Kind::Coordinator if count > 1 => {
+        NodeKind::Server | NodeKind::Coordinator if count > 1 => {
             let angle = std::f64::consts::TAU * turn as f64 / count as f64 - std::f64::consts::FRAC_PI_2;
             let (centre, reach) = group(compact);
             point(centre.x + reach.x * angle.cos(), centre.y + reach.y * angle.sin())
         }
-        Kind::Server | Kind::Coordinator => point(right, 0.33),
+        NodeKind::Server | NodeKind::Coordinator => point(right, 0.33),
     }
 }
 
@@ -102,11 +102,13 @@ fn group(compact: bool) -> (Point, Point) {
     if compact { (point(0.53, 0.4), point(0.22, 0.235)) } else { (point(0.45, 0.42), point(0.15, 0.27)) }
 }
 
-fn in_a_fan(kind: Kind, turn: usize, count: usize, compact: bool) -> Point {
+fn in_a_fan(kind: NodeKind, turn: usize, count: usize, compact: bool) -> Point {
     match kind {
-        Kind::Coordinator => point(between(turn, count, 0.4, 0.6), if compact { 0.25 } else { 0.242 }),
-        Kind::Client if compact => point(if turn.is_multiple_of(2) { 0.1 } else { 0.9 }, 0.3 + 0.2 * (turn / 2) as f64),
-        Kind::Client => point(0.088, between(turn, count, 0.33, 0.62)),
+        NodeKind::Coordinator => point(between(turn, count, 0.4, 0.6), if compact { 0.25 } else { 0.242 }),
+        NodeKind::Client if compact => {
+            point(if turn.is_multiple_of(2) { 0.1 } else { 0.9 }, 0.3 + 0.2 * (turn / 2) as f64)
+        }
+        NodeKind::Client => point(0.088, between(turn, count, 0.33, 0.62)),
         _ => {
             // A bow that hangs: the middle ones lowest.
             let across = between(turn, count, -1.0, 1.0);
@@ -124,7 +126,7 @@ mod tests {
 
     const SIZES: [(f64, f64); 4] = [(1040.0, 620.0), (620.0, 620.0), (1520.0, 804.0), (390.0, 400.0)];
 
-    fn apart(kinds: &[Kind]) {
+    fn apart(kinds: &[NodeKind]) {
         for (width, height) in SIZES {
             let screen = if width < 400.0 { Screen::Phone } else { Screen::Desk };
             let layout = Layout::new(screen, kinds, width, height);
@@ -147,8 +149,8 @@ mod tests {
     fn nothing_in_columns_stands_on_something_else() {
         for clients in 1..=12 {
             for resources in 1..=3 {
-                let between = vec![Kind::Broker, Kind::Server];
-                apart(&[vec![Kind::Client; clients], between, vec![Kind::Resource; resources]].concat());
+                let between = vec![NodeKind::Broker, NodeKind::Server];
+                apart(&[vec![NodeKind::Client; clients], between, vec![NodeKind::Resource; resources]].concat());
             }
         }
     }
@@ -157,7 +159,10 @@ mod tests {
     fn nothing_stands_on_a_group_of_servers_or_what_they_guard() {
         for servers in 2..=9 {
             for clients in 1..=6 {
-                apart(&[vec![Kind::Server; servers], vec![Kind::Client; clients], vec![Kind::Resource]].concat());
+                apart(
+                    &[vec![NodeKind::Server; servers], vec![NodeKind::Client; clients], vec![NodeKind::Resource]]
+                        .concat(),
+                );
             }
         }
     }
@@ -166,7 +171,10 @@ mod tests {
     fn nothing_in_a_fan_stands_on_something_else() {
         for servers in 1..=8 {
             for clients in 1..=4 {
-                apart(&[vec![Kind::Coordinator], vec![Kind::Server; servers], vec![Kind::Client; clients]].concat());
+                apart(
+                    &[vec![NodeKind::Coordinator], vec![NodeKind::Server; servers], vec![NodeKind::Client; clients]]
+                        .concat(),
+                );
             }
         }
     }

@@ -2,10 +2,10 @@
 
 use std::fmt;
 
-use sim::joined;
+use sim::concat;
 use sim::{
-    Claim, Context, Embeds, Event, Flaw, Kind, Kinds, Milestone, NodeId, OptionSpec, Protocol, Roster, Route, Settings,
-    Setup, Witness,
+    BootInfo, Context, Embeds, Event, Milestone, NodeId, NodeKind, Observation, OptionSpec, Property, Protocol,
+    ProtocolTypes, Roster, Route, SeededBug, Settings,
 };
 
 use crate::{
@@ -31,18 +31,18 @@ impl fmt::Display for Input {
     }
 }
 
-impl Kinds for Bare {
+impl ProtocolTypes for Bare {
     type Message = Message<String>;
     type Timer = Timer;
     type Record = Nothing;
     type Input = Input;
     type Output = Output;
     type Operation = Nothing;
-    type Answer = Nothing;
+    type Response = Nothing;
 
     const MESSAGES: &'static [&'static str] = Inner::MESSAGES;
 
-    fn kind(message: &Message<String>) -> u8 {
+    fn message_kind(message: &Message<String>) -> u8 {
         message.kind()
     }
 
@@ -56,30 +56,30 @@ impl Kinds for Bare {
 }
 
 impl Embeds<Inner> for Bare {
-    fn message(child: Message<String>) -> Message<String> {
+    fn wrap_message(child: Message<String>) -> Message<String> {
         child
     }
 
-    fn timer(child: Timer) -> Timer {
+    fn wrap_timer(child: Timer) -> Timer {
         child
     }
 
-    fn record(child: Nothing) -> Nothing {
+    fn wrap_record(child: Nothing) -> Nothing {
         child
     }
 
-    fn operation(child: Nothing) -> Nothing {
+    fn wrap_operation(child: Nothing) -> Nothing {
         child
     }
 
-    fn answer(child: Nothing) -> Nothing {
+    fn wrap_response(child: Nothing) -> Nothing {
         child
     }
 }
 
 const OPTIONS: [OptionSpec; 1 + config::OPTIONS.len()] =
-    joined(&[OptionSpec::number("servers", "3", 1, 7, "How many")], &config::OPTIONS);
-const CLAIMS: [Claim<Bare>; invariants::COUNT] = invariants::claims();
+    concat(&[OptionSpec::number("servers", "3", 1, 7, "How many")], &config::OPTIONS);
+const CLAIMS: [Property<Bare>; invariants::COUNT] = invariants::claims();
 
 impl Protocol for Bare {
     const NAME: &'static str = "bare";
@@ -97,7 +97,7 @@ impl Protocol for Bare {
         &OPTIONS
     }
 
-    fn flaws() -> &'static [Flaw] {
+    fn seeded_bugs() -> &'static [SeededBug] {
         &config::FLAWS
     }
 
@@ -105,7 +105,7 @@ impl Protocol for Bare {
         &config::MILESTONES
     }
 
-    fn claims() -> &'static [Claim<Bare>] {
+    fn properties() -> &'static [Property<Bare>] {
         &CLAIMS
     }
 
@@ -115,11 +115,11 @@ impl Protocol for Bare {
 
     fn roster(config: &Config) -> Roster<()> {
         let mut roster = Roster::default();
-        (0..config.servers).for_each(|_| _ = roster.add(Kind::Server, ()));
+        (0..config.servers).for_each(|_| _ = roster.add(NodeKind::Server, ()));
         roster
     }
 
-    fn boot(setup: Setup<'_, Bare>, (): &(), ctx: &mut Context<'_, Bare>) -> Replica<String> {
+    fn boot(setup: BootInfo<'_, Bare>, (): &(), ctx: &mut Context<'_, Bare>) -> Replica<String> {
         let mut replica = None;
         ctx.embed::<Inner>(|ctx| replica = Some(Replica::boot(*setup.config, ctx)), |output, ctx| ctx.output(output));
         replica.expect("it has booted")
@@ -162,7 +162,7 @@ impl Protocol for Bare {
 
     const WORKLOADS: &'static [(&'static str, &'static str)] = &[];
 
-    fn witness(ghost: &mut Ghost, seen: Witness<'_, Bare>) {
+    fn observe(ghost: &mut Ghost, seen: Observation<'_, Bare>) {
         ghost.witness(&seen);
     }
 }

@@ -1,7 +1,7 @@
 //! Tests of single behaviours, and of random fault schedules.
 
-use sim::dice::Dice;
-use sim::{Crash, Fault, NodeId, Span, Verdict};
+use sim::rng::Rng;
+use sim::{CrashKind, Fault, NodeId, PropertyResult, Span};
 
 use super::Run;
 use crate::members::State;
@@ -17,23 +17,23 @@ fn is(pairs: &[(u64, &str)]) -> Vec<(u64, String)> {
 }
 
 fn slow(run: &mut Run, by: Span) {
-    run.fault(Fault::Slow { from: NodeId(0), to: NodeId(1), by });
+    run.fault(Fault::Delay { from: NodeId(0), to: NodeId(1), by });
 }
 
 #[test]
 fn changes_are_merged_into_one_sync() {
     let mut run = Run::new(1, &[], &[]);
-    run.run(Span::millis(100));
-    run.say(0, "open 1");
+    run.run_for(Span::millis(100));
+    run.input(0, "open 1");
     for data in ["a", "b", "c"] {
-        run.say(0, &format!("publish 1 {data}"));
-        run.run(Span::millis(300));
+        run.input(0, &format!("publish 1 {data}"));
+        run.run_for(Span::millis(300));
     }
     assert_eq!(known(&run, 1), []);
-    run.run(Span::millis(200));
+    run.run_for(Span::millis(200));
     assert_eq!((known(&run, 1), known(&run, 2)), (is(&[(1, "c")]), is(&[(1, "c")])));
-    assert_eq!(run.seen.sent["Change"], 2, "{run}");
-    run.holds();
+    assert_eq!(run.trace.sent["Change"], 2, "{run}");
+    run.assert_invariants();
 }
 
 /// A delayed sync overwrites a newer one until the next verification.
@@ -41,20 +41,20 @@ fn changes_are_merged_into_one_sync() {
 fn a_late_sync_wins_until_the_next_verification() {
     for (flaws, stays) in [(&[][..], false), (&["no_verify"][..], true)] {
         let mut run = Run::new(1, &[], flaws);
-        run.say(0, "open 1");
-        run.say(0, "publish 1 old");
+        run.input(0, "open 1");
+        run.input(0, "publish 1 old");
         slow(&mut run, Span::millis(2_000));
-        run.run(Span::millis(1_100));
+        run.run_for(Span::millis(1_100));
         slow(&mut run, Span::ZERO);
-        run.say(0, "publish 1 new");
-        run.run(Span::millis(1_500));
+        run.input(0, "publish 1 new");
+        run.run_for(Span::millis(1_500));
         assert_eq!(known(&run, 1), is(&[(1, "new")]));
-        run.run(Span::millis(1_000));
+        run.run_for(Span::millis(1_000));
         assert_eq!(known(&run, 1), is(&[(1, "old")]));
-        run.run(Span::seconds(4));
+        run.run_for(Span::seconds(4));
         assert_eq!(known(&run, 1), is(&[(1, if stays { "old" } else { "new" })]), "{run}");
-        let agree = run.claim("servers_agree_on_clients");
-        assert_eq!(matches!(agree, Verdict::Violated { .. }), stays, "{agree:?}");
+        let agree = run.check_property("servers_agree_on_clients");
+        assert_eq!(matches!(agree, PropertyResult::Violated { .. }), stays, "{agree:?}");
     }
 }
 
@@ -63,17 +63,17 @@ fn a_late_sync_wins_until_the_next_verification() {
 fn a_snapshot_does_not_overwrite_own_clients() {
     for (flaws, stays) in [(&[][..], "both"), (&["snapshot_over_own"][..], "one")] {
         let mut run = Run::new(1, &[("servers", "2"), ("load_retry", "10s")], flaws);
-        run.crash(0, Crash::Process);
-        run.crash(1, Crash::Process);
+        run.crash(0, CrashKind::Process);
+        run.crash(1, CrashKind::Process);
         run.restart(0);
-        run.run(Span::seconds(2));
-        run.say(0, "open 1");
-        run.say(0, "publish 1 one");
-        run.run(Span::seconds(5));
+        run.run_for(Span::seconds(2));
+        run.input(0, "open 1");
+        run.input(0, "publish 1 one");
+        run.run_for(Span::seconds(5));
         run.restart(1);
-        run.run(Span::millis(5_500));
-        run.say(0, "publish 1 both");
-        run.run(Span::seconds(20));
+        run.run_for(Span::millis(5_500));
+        run.input(0, "publish 1 both");
+        run.run_for(Span::seconds(20));
         assert_eq!((known(&run, 0), known(&run, 1)), (is(&[(1, stays)]), is(&[(1, stays)])), "{run}");
         assert_eq!(run.violations.is_empty(), stays == "both", "{:?}", run.violations);
     }
@@ -83,13 +83,13 @@ fn a_snapshot_does_not_overwrite_own_clients() {
 #[test]
 fn a_client_without_a_responsible_server_expires() {
     let mut run = Run::new(1, &[], &[]);
-    run.say(0, "open 1");
-    run.say(0, "publish 1 a");
-    run.run(Span::seconds(2));
-    run.crash(0, Crash::Power);
-    run.run(Span::seconds(175));
+    run.input(0, "open 1");
+    run.input(0, "publish 1 a");
+    run.run_for(Span::seconds(2));
+    run.crash(0, CrashKind::PowerLoss);
+    run.run_for(Span::seconds(175));
     assert_eq!(known(&run, 1), is(&[(1, "a")]));
-    run.run(Span::seconds(15));
+    run.run_for(Span::seconds(15));
     assert_eq!(known(&run, 1), []);
 }
 
@@ -97,24 +97,24 @@ fn a_client_without_a_responsible_server_expires() {
 fn a_crashed_peer_is_down_within_twelve_seconds_and_gets_no_syncs() {
     for phase in 0..20 {
         let mut run = Run::new(1, &[], &[]);
-        run.run(Span::millis(10_100 + phase * 1_000));
-        run.crash(2, Crash::Process);
+        run.run_for(Span::millis(10_100 + phase * 1_000));
+        run.crash(2, CrashKind::Process);
         let state = |run: &Run| run.world.node(NodeId(0)).expect("it is up").members.state(NodeId(2));
-        run.run(Span::seconds(5));
+        run.run_for(Span::seconds(5));
         assert_ne!(state(&run), State::Down);
-        run.run(Span::seconds(7));
+        run.run_for(Span::seconds(7));
         assert_eq!(state(&run), State::Down);
-        run.say(0, "open 1");
-        run.say(0, "publish 1 a");
-        run.run(Span::seconds(10));
-        assert_eq!(run.seen.sent["Change"], 1, "only n2 gets the sync");
+        run.input(0, "open 1");
+        run.input(0, "publish 1 a");
+        run.run_for(Span::seconds(10));
+        assert_eq!(run.trace.sent["Change"], 1, "only n2 gets the sync");
     }
 }
 
 /// Clients connect, publish and disconnect under random faults, which then heal.
 fn run_with_faults(seed: u64, flaws: &[&str]) -> Run {
     let mut run = Run::new(seed, &[("jitter", "on"), ("latency", "50ms")], flaws);
-    let mut dice = Dice::new(seed);
+    let mut dice = Rng::new(seed);
     let mut clients = Vec::new();
     for turn in 1..60_u64 {
         if dice.below(3) == 0 {
@@ -123,22 +123,22 @@ fn run_with_faults(seed: u64, flaws: &[&str]) -> Run {
         if dice.below(3) == 0 {
             let server = dice.below(3) as u16;
             clients.push((server, turn));
-            run.say(server, &format!("open {turn}"));
+            run.input(server, &format!("open {turn}"));
         } else if !clients.is_empty() {
             let at = dice.below(clients.len() as u64) as usize;
             let (server, client) = clients[at];
             if dice.below(5) == 0 {
                 clients.remove(at);
-                run.say(server, &format!("close {client}"));
+                run.input(server, &format!("close {client}"));
             } else {
-                run.say(server, &format!("publish {client} {turn}"));
+                run.input(server, &format!("publish {client} {turn}"));
             }
         }
-        run.run(Span::millis(dice.below(2_500)));
+        run.run_for(Span::millis(dice.below(2_500)));
     }
-    run.heal();
+    run.heal_all();
     // A server that loads late gets replicas that are about to expire, and keeps them for another expiry time.
-    run.run(Span::seconds(240));
+    run.run_for(Span::seconds(240));
     run
 }
 
@@ -146,10 +146,10 @@ fn run_with_faults(seed: u64, flaws: &[&str]) -> Run {
 fn servers_converge_after_random_faults() {
     for seed in 0..60 {
         let run = run_with_faults(seed, &[]);
-        run.holds();
+        run.assert_invariants();
         for claim in ["servers_agree_on_clients", "the_gone_are_forgotten"] {
-            let verdict = run.claim(claim);
-            assert!(!matches!(verdict, Verdict::Violated { .. }), "{verdict:?}\n{run}");
+            let verdict = run.check_property(claim);
+            assert!(!matches!(verdict, PropertyResult::Violated { .. }), "{verdict:?}\n{run}");
         }
     }
 }
@@ -160,7 +160,8 @@ fn each_seeded_bug_violates_its_property() {
         let breaks = |seed| {
             let run = run_with_faults(seed, &[flaw.name]);
             let is_it = |(name, _): &(&str, String)| *name == flaw.violates;
-            run.violations.iter().any(is_it) || matches!(run.claim(flaw.violates), Verdict::Violated { .. })
+            run.violations.iter().any(is_it)
+                || matches!(run.check_property(flaw.violates), PropertyResult::Violated { .. })
         };
         assert!((0..200).any(breaks), "{}", flaw.name);
     }

@@ -5,4 +5,4 @@ mod behaviours;
 
 use bare::Bare;
 
-pub type Run = sim::trial::Run<Bare>;
+pub type Run = sim::testing::TestRun<Bare>;

@@ -58,7 +58,7 @@ fn server_view(world: &World<LockQueue>, id: NodeId, server: &Server) -> NodeVie
 
 /// While a node is down: what its disk would tell.
 fn down_view(world: &World<LockQueue>, id: NodeId) -> NodeView {
-    let stable = world.slot(id).disk.stable();
+    let stable = world.host(id).disk.stable();
     let (role, label, rows) = match world.roster().get(id).role {
         Role::Client => ("client", text!("client"), vec![Row::new("incarnation", stable.life)]),
         Role::Broker => ("broker", text!("broker"), vec![Row::new("messages on disk", stable.queue.len())]),

@@ -5,7 +5,7 @@ use describe::{
 };
 use machines::key_value::Word;
 use machines::lock_table::{Grant, Lock};
-use sim::{Health, Kind, NodeId, World};
+use sim::{Health, NodeId, NodeKind, World};
 use text::{Text, text};
 
 use crate::Timer;
@@ -23,7 +23,7 @@ pub fn token(number: u64) -> String {
 }
 
 pub fn gauge<S: Leased>(world: &World<S>, id: NodeId, timer: Timer, label: Text) -> Option<Gauge> {
-    armed(world, id, timer).map(|armed| Gauge { label, ends: armed.ends, span: armed.span })
+    armed(world, id, timer).map(|armed| Gauge { label, ends: armed.fires_at, span: armed.span })
 }
 
 /// Who has it, by the word of whoever decides.
@@ -80,14 +80,14 @@ pub fn queues<S: Leased>(world: &World<S>) -> Vec<Queue> {
         waiters: Vec::new(),
         next_token: next_token.clone(),
     };
-    world.roster().of_kind(Kind::Resource).map(free).collect()
+    world.roster().of_kind(NodeKind::Resource).map(free).collect()
 }
 
 /// The token in which a client believes. One that is paused has not looked at its clock since: it still believes.
 fn believed<S: Leased>(world: &World<S>, id: NodeId, acquisition: &Acquisition) -> Option<u64> {
     let Stage::Holding { token, .. } = acquisition.stage else { return None };
-    let has_stopped = world.slot(id).health == Health::Paused;
-    let now = world.slot(id).clock.monotonic(world.now());
+    let has_stopped = world.host(id).health == Health::Paused;
+    let now = world.host(id).clock.monotonic(world.now());
     if has_stopped { Some(token) } else { acquisition.believes(now) }
 }
 
@@ -149,7 +149,7 @@ fn stamp<S: Leased>(world: &World<S>, write: &resource::Stamp) -> Stamp {
 pub fn tenures<S: Leased>(world: &World<S>) -> Vec<Tenure> {
     let mut tenures = Vec::new();
     let beliefs = all_beliefs(world);
-    for id in world.roster().of_kind(Kind::Resource) {
+    for id in world.roster().of_kind(NodeKind::Resource) {
         let resource = S::locks(world.config()).resource_name(id);
         if let Some(grant) = grant(world, resource) {
             tenures.push(Tenure {
@@ -183,7 +183,7 @@ pub fn tenures<S: Leased>(world: &World<S>) -> Vec<Tenure> {
 
 pub fn figures<S: Leased>(world: &World<S>) -> Vec<Figure> {
     let beliefs = all_beliefs(world);
-    let resources = || world.roster().of_kind(Kind::Resource);
+    let resources = || world.roster().of_kind(NodeKind::Resource);
     let name = |id: NodeId| S::locks(world.config()).resource_name(id);
     let believers = |id: NodeId| beliefs.iter().filter(|(_, belief)| belief.resource == name(id)).count();
     let twice = resources().filter(|id| believers(*id) > 1).map(|id| u64::from(id.0));

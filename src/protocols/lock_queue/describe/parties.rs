@@ -3,7 +3,7 @@
 use describe::{Gauge, Limit, NodeView, OwnVerb, Party, Row, Trap, WaitsFor};
 use machines::key_value::Word;
 use machines::lock_table::{Fate, LockTable};
-use sim::{Kind, NodeId, Time, World};
+use sim::{NodeId, NodeKind, Time, World};
 use text::{Text, text};
 
 use super::ownership::{beliefs, gauge, grant, strip, token};
@@ -65,7 +65,7 @@ fn standing_words<S: Leased>(
 }
 
 pub fn client_view<S: Leased>(world: &World<S>, id: NodeId, client: &Client) -> NodeView {
-    let now = world.slot(id).clock.monotonic(world.now());
+    let now = world.host(id).clock.monotonic(world.now());
     let words: Vec<_> = client
         .acquisitions()
         .map(|(resource, acquisition)| standing_words(world, now, resource, acquisition))
@@ -237,7 +237,7 @@ fn circle_words<S: Leased>(world: &World<S>, circle: &[(u16, Word)]) -> Text {
 }
 
 pub fn verbs<S: Leased>(world: &World<S>, id: NodeId) -> Vec<OwnVerb> {
-    if world.roster().get(id).kind != Kind::Client {
+    if world.roster().get(id).kind != NodeKind::Client {
         return Vec::new();
     }
     let holds = believers(world).iter().any(|(who, _, _)| *who == id);
@@ -252,8 +252,8 @@ pub fn verbs<S: Leased>(world: &World<S>, id: NodeId) -> Vec<OwnVerb> {
 
 pub fn traps<S: Leased>(world: &World<S>, id: NodeId) -> &'static [Trap] {
     match world.roster().get(id).kind {
-        Kind::Client => CLIENT_TRAPS,
-        Kind::Server => SERVER_TRAPS,
+        NodeKind::Client => CLIENT_TRAPS,
+        NodeKind::Server => SERVER_TRAPS,
         _ => &[],
     }
 }

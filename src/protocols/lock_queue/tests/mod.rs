@@ -6,4 +6,4 @@ mod seeds;
 
 use super::LockQueue;
 
-pub type Run = sim::trial::Run<LockQueue>;
+pub type Run = sim::testing::TestRun<LockQueue>;

@@ -8,17 +8,18 @@ use super::Run;
 fn messages(notify: &str, line: u16) -> u64 {
     let clients = (line + 1).to_string();
     let mut run = Run::new(1, &[("clients", &clients), ("notify", notify), ("wait", "600s")], &[]);
-    run.say(0, "lock printer");
-    run.run(Span::millis(100));
+    run.input(0, "lock printer");
+    run.run_for(Span::millis(100));
     for client in 1..=line {
-        run.say(client, "use printer for 10ms");
-        run.run(Span::millis(10));
+        run.input(client, "use printer for 10ms");
+        run.run_for(Span::millis(10));
     }
-    let sent =
-        |run: &Run| run.seen.sent.iter().filter(|(kind, _)| **kind != "HEARTBEAT").map(|(_, count)| count).sum::<u64>();
+    let sent = |run: &Run| {
+        run.trace.sent.iter().filter(|(kind, _)| **kind != "HEARTBEAT").map(|(_, count)| count).sum::<u64>()
+    };
     let before = sent(&run);
-    run.say(0, "unlock printer");
-    run.run(Span::seconds(30));
+    run.input(0, "unlock printer");
+    run.run_for(Span::seconds(30));
     assert_eq!(run.count("Released"), usize::from(line) + 1, "{run}");
     sent(&run) - before
 }

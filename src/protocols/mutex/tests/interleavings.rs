@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use sim::{Expectation, NodeId, Protocol, Settings, Verdict, World};
+use sim::{Expectation, NodeId, PropertyResult, Protocol, Settings, World};
 
 use crate::{Mutex, Node};
 
@@ -26,11 +26,11 @@ fn walk(options: &[(&str, &str)], flaws: &[&str]) -> (Counted, BTreeSet<&'static
         let spec = Mutex::options().iter().find(|spec| spec.name == *name);
         settings.set(spec.expect(name), value).expect(value);
     }
-    for flaw in Mutex::flaws().iter().filter(|flaw| flaws.contains(&flaw.name)) {
-        settings.set_flaw(flaw, true);
+    for flaw in Mutex::seeded_bugs().iter().filter(|flaw| flaws.contains(&flaw.name)) {
+        settings.set_bug(flaw, true);
     }
     let mut world = World::<Mutex>::new(&settings, &mut ());
-    world.stop();
+    world.disable_queue();
     let mut walk = Walk { known: BTreeMap::new(), violated: BTreeSet::new() };
     let (runs, sound) = walk.from(&world);
     (Counted { states: walk.known.len() as u64, runs, sound }, walk.violated)
@@ -43,13 +43,13 @@ impl Walk {
         if let Some(known) = self.known.get(&key) {
             return *known;
         }
-        for claim in Mutex::claims() {
-            let judged = claim.expectation == Expectation::Always || world.actions().is_empty();
-            if judged && matches!((claim.check)(world), Verdict::Violated { .. }) {
+        for claim in Mutex::properties() {
+            let judged = claim.expectation == Expectation::Always || world.enabled_actions().is_empty();
+            if judged && matches!((claim.check)(world), PropertyResult::Violated { .. }) {
                 self.violated.insert(claim.name);
             }
         }
-        let actions = world.actions();
+        let actions = world.enabled_actions();
         let mut counted = (0, 0);
         if actions.is_empty() {
             counted = (1, u64::from(world.ghost().update_lost.is_none()));
@@ -163,8 +163,8 @@ fn some_interleaving_finds_each_flaw_of_the_lock_itself() {
 #[test]
 fn every_run_ends_with_every_update() {
     let mut run = super::Run::new(1, &[("program", "counter"), ("threads", "4")], &[]);
-    run.run(sim::Span::seconds(1));
+    run.run_for(sim::Span::seconds(1));
     let Some(Node(machine)) = run.world.node(NodeId(0)) else { panic!("it is up") };
     assert_eq!(machine.memory.x, 4);
-    run.holds();
+    run.assert_invariants();
 }

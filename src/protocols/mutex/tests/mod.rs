@@ -6,4 +6,4 @@ mod seeds;
 
 use super::Mutex;
 
-pub type Run = sim::trial::Run<Mutex>;
+pub type Run = sim::testing::TestRun<Mutex>;

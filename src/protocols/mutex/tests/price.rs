@@ -13,11 +13,11 @@ fn measure(handover: &str) -> (u64, u64) {
     let mut run = Run::new(1, &[("handover", handover), ("threads", "3")], &[]);
     let program = ["lock a; add; unlock a"; ROUNDS].join("; ");
     for thread in 1..=3 {
-        run.say(0, &format!("t{thread} {program}"));
+        run.input(0, &format!("t{thread} {program}"));
     }
     let mut first_turn = None;
     loop {
-        run.run(Span::millis(1));
+        run.run_for(Span::millis(1));
         let Some(Node(machine)) = run.world.node(NodeId(0)) else { panic!("it is up") };
         let now = run.world.now().0 / 1_000;
         if first_turn.is_none() && machine.threads[1].next > 0 {
@@ -25,7 +25,7 @@ fn measure(handover: &str) -> (u64, u64) {
         }
         if machine.threads.iter().all(|thread| !thread.is_busy()) {
             assert_eq!(machine.memory.x, 3 * ROUNDS as u64);
-            run.holds();
+            run.assert_invariants();
             return (now, first_turn.unwrap_or_default());
         }
     }

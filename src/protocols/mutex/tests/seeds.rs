@@ -8,9 +8,9 @@ use checkers::models;
 use checkers::report::Verdict;
 use checkers::value::Value;
 use describe::Describe;
-use sim::dice::Dice;
-use sim::trial::Told;
-use sim::{Completion, Crash, NodeId, Span, Verdict};
+use sim::rng::Rng;
+use sim::testing::HistoryEvent;
+use sim::{Completion, CrashKind, NodeId, PropertyResult, Span};
 
 use super::Run;
 use crate::{Mutex, Node};
@@ -29,16 +29,16 @@ const PROGRAMS: &[&str] = &[
 ];
 
 fn play(seed: u64, machines: u16) -> Run {
-    let mut dice = Dice::new(seed);
+    let mut dice = Rng::new(seed);
     let options = [
         ("machines", if machines == 1 { "1" } else { "2" }),
-        ("threads", *dice.one_of(&["2", "3", "4", "6"])),
-        ("handover", *dice.one_of(&["fair", "barging"])),
-        ("reentrant", *dice.one_of(&["on", "off"])),
-        ("detection", *dice.one_of(&["on", "off"])),
-        ("processes", *dice.one_of(&["one", "each"])),
-        ("scheduling", *dice.one_of(&["drawn", "drawn", "even"])),
-        ("wake", *dice.one_of(&["1us", "3ms", "20ms"])),
+        ("threads", *dice.choose(&["2", "3", "4", "6"])),
+        ("handover", *dice.choose(&["fair", "barging"])),
+        ("reentrant", *dice.choose(&["on", "off"])),
+        ("detection", *dice.choose(&["on", "off"])),
+        ("processes", *dice.choose(&["one", "each"])),
+        ("scheduling", *dice.choose(&["drawn", "drawn", "even"])),
+        ("wake", *dice.choose(&["1us", "3ms", "20ms"])),
     ];
     let mut run = Run::new(seed, &options, &[]);
     let threads = u64::from(run.world.config().threads);
@@ -46,20 +46,20 @@ fn play(seed: u64, machines: u16) -> Run {
         let node = if machines == 1 { 0 } else { dice.below(2) as u16 };
         let thread = 1 + dice.below(threads);
         match dice.below(14) {
-            0 => run.say(node, &format!("t{thread} interrupt")),
-            1 => run.say(node, &format!("t{thread} kill")),
+            0 => run.input(node, &format!("t{thread} interrupt")),
+            1 => run.input(node, &format!("t{thread} kill")),
             2 if dice.below(20) == 0 => {
-                run.crash(node, Crash::Process);
+                run.crash(node, CrashKind::Process);
                 run.restart(node);
             }
             _ => {
-                let program = *dice.one_of(PROGRAMS);
-                run.say(node, &format!("t{thread} {program}"));
+                let program = *dice.choose(PROGRAMS);
+                run.input(node, &format!("t{thread} {program}"));
             }
         }
-        run.run(Span::micros(dice.below(9_000)));
+        run.run_for(Span::micros(dice.below(9_000)));
     }
-    run.run(Span::seconds(60));
+    run.run_for(Span::seconds(60));
     run
 }
 
@@ -67,11 +67,11 @@ fn play(seed: u64, machines: u16) -> Run {
 /// With how many still wait for an answer.
 fn history(run: &Run) -> (History, usize) {
     let (mut history, mut asked) = (History::default(), BTreeMap::new());
-    for (operation, told) in &run.seen.told {
+    for (operation, told) in &run.trace.history {
         let at = history.events;
         history.events += 1;
         match told {
-            Told::Asked(body) => {
+            HistoryEvent::Invoked(body) => {
                 let said = Mutex::said(body, None);
                 let place = said.is_some().then_some(history.operations.len());
                 assert!(asked.insert(*operation, Some((body, place))).is_none(), "{operation:?} was asked already");
@@ -84,18 +84,18 @@ fn history(run: &Run) -> (History, usize) {
                     place: Place::default(),
                 }));
             }
-            Told::Ended(completion) => {
+            HistoryEvent::Completed(completion) => {
                 let (body, place) =
                     asked.get_mut(operation).and_then(Option::take).expect("asked, and not answered yet");
                 let Some(operation) = place.map(|place| &mut history.operations[place]) else { continue };
                 match completion {
-                    Completion::Done(answer) => {
+                    Completion::Ok(answer) => {
                         let said = Mutex::said(body, Some(answer)).expect("what was told when it was asked");
                         operation.function = said.function.into();
                         operation.outcome = Outcome::Done { at, value: said.value };
                     }
-                    Completion::Refused(_) => operation.outcome = Outcome::Failed { at },
-                    Completion::Unknown(_) => {}
+                    Completion::Failed(_) => operation.outcome = Outcome::Failed { at },
+                    Completion::Indeterminate(_) => {}
                 }
             }
         }
@@ -114,10 +114,10 @@ fn check(seeds: std::ops::Range<u64>) {
     let (mut taken, mut waits, mut gave_up, mut died) = (0, 0, 0, 0);
     for seed in seeds {
         let run = play(seed, 1);
-        run.holds();
+        run.assert_invariants();
         assert_eq!((ruling(&run), history(&run).1), (Verdict::Holds, 0), "{run}");
-        let served = run.claim("every_waiter_is_served");
-        assert!(!matches!(served, Verdict::Violated { .. }), "{served:?}\n{run}");
+        let served = run.check_property("every_waiter_is_served");
+        assert!(!matches!(served, PropertyResult::Violated { .. }), "{served:?}\n{run}");
         let Some(Node(machine)) = run.world.node(NodeId(0)) else { panic!("it is up") };
         assert!(machine.threads.iter().all(|thread| !thread.is_busy()), "{run}");
         taken += run.count("lock acquired");
@@ -143,9 +143,9 @@ fn each_machine_keeps_its_own_promise() {
 fn an_operation_lasts_as_long_as_its_thread_waits() {
     let mut run = Run::new(1, &[], &[]);
     for thread in 1..=3 {
-        run.say(0, &format!("t{thread} lock a; work 5ms; unlock a"));
+        run.input(0, &format!("t{thread} lock a; work 5ms; unlock a"));
     }
-    run.run(Span::seconds(1));
+    run.run_for(Span::seconds(1));
     let (history, open) = history(&run);
     assert_eq!(open, 0);
     let spans = history.operations.iter().map(|operation| match &operation.outcome {
@@ -175,9 +175,9 @@ fn the_judge_finds_what_is_no_mutex() {
     ] {
         for (flaws, ruled) in [(&[flaw][..], Verdict::Violated), (&[], Verdict::Holds)] {
             let mut run = Run::new(1, &[], flaws);
-            run.say(0, &format!("t1 {}", programs[0]));
-            run.say(0, &format!("t2 {}", programs[1]));
-            run.run(Span::seconds(1));
+            run.input(0, &format!("t1 {}", programs[0]));
+            run.input(0, &format!("t2 {}", programs[1]));
+            run.run_for(Span::seconds(1));
             assert_eq!(ruling(&run), ruled, "{flaw}");
         }
     }
@@ -188,15 +188,15 @@ fn the_judge_finds_what_is_no_mutex() {
 fn numbers_do_not_tell_who_was_first() {
     let numbers = |first: u8, second: u8| {
         let mut run = Run::new(1, &[("threads", "2")], &[]);
-        run.say(0, &format!("t{first} lock a; unlock a"));
-        run.run(Span::micros(500));
-        run.say(0, &format!("t{second} lock a; unlock a"));
-        run.run(Span::seconds(1));
-        run.say(0, "t1 add");
-        run.run(Span::seconds(1));
-        let asked = run.seen.told.iter().filter_map(|(operation, told)| match told {
-            Told::Asked(body) => Some((operation.number, format!("t{} {body}", body.thread + 1))),
-            Told::Ended(_) => None,
+        run.input(0, &format!("t{first} lock a; unlock a"));
+        run.run_for(Span::micros(500));
+        run.input(0, &format!("t{second} lock a; unlock a"));
+        run.run_for(Span::seconds(1));
+        run.input(0, "t1 add");
+        run.run_for(Span::seconds(1));
+        let asked = run.trace.history.iter().filter_map(|(operation, told)| match told {
+            HistoryEvent::Invoked(body) => Some((operation.number, format!("t{} {body}", body.thread + 1))),
+            HistoryEvent::Completed(_) => None,
         });
         asked.collect::<BTreeMap<u64, String>>()
     };
@@ -211,16 +211,16 @@ fn numbers_do_not_tell_who_was_first() {
 #[test]
 fn who_gives_up_before_it_could_ask_is_done() {
     let mut run = Run::new(1, &[("machines", "2"), ("locks", "first"), ("threads", "1")], &[]);
-    run.part(&[0], &[1], true);
-    run.say(1, "t1 lock a for 10ms; unlock a");
-    run.run(Span::millis(50));
+    run.set_partitioned(&[0], &[1], true);
+    run.input(1, "t1 lock a for 10ms; unlock a");
+    run.run_for(Span::millis(50));
     run.saw("timed out (ETIMEDOUT)");
-    run.part(&[0], &[1], false);
-    run.run(Span::seconds(10));
-    run.say(0, "t1 lock a");
-    run.run(Span::seconds(1));
+    run.set_partitioned(&[0], &[1], false);
+    run.run_for(Span::seconds(10));
+    run.input(0, "t1 lock a");
+    run.run_for(Span::seconds(1));
     run.saw("#0 Done(Locked)");
-    run.holds();
+    run.assert_invariants();
 }
 
 /// Both have seen the lock free, and who did so first is no matter.
@@ -228,11 +228,11 @@ fn who_gives_up_before_it_could_ask_is_done() {
 fn operations_that_are_open_stand_in_no_order_of_time() {
     let state = |first: u8, second: u8| {
         let mut run = Run::new(1, &[("threads", "2")], &["test_then_set"]);
-        run.say(0, &format!("t{first} lock a; unlock a"));
-        run.run(Span::micros(500));
-        run.say(0, &format!("t{second} lock a; unlock a"));
-        run.run(Span::micros(1_200));
-        assert_eq!(run.seen.told.len(), 2, "both have asked, and neither has an answer");
+        run.input(0, &format!("t{first} lock a; unlock a"));
+        run.run_for(Span::micros(500));
+        run.input(0, &format!("t{second} lock a; unlock a"));
+        run.run_for(Span::micros(1_200));
+        assert_eq!(run.trace.history.len(), 2, "both have asked, and neither has an answer");
         run.world.fingerprint()
     };
     assert_eq!(state(1, 2), state(2, 1));

@@ -211,7 +211,7 @@ fn tallies<M: Machine>(server: &Server<M>) -> Vec<Tally> {
 
 /// What the disk of a server that is down would tell.
 pub fn disk_view<P: Replicated>(world: &World<P>, id: NodeId) -> NodeView {
-    let stable = P::disk(world.slot(id).disk.stable());
+    let stable = P::disk(world.host(id).disk.stable());
     let newest = P::remembered(world.ghost()).newest().map_or(0, |reign| reign.term);
     let vote = stable.state.vote.map_or_else(|| text!("none"), |id| Text::data(world.roster().name(id)));
     NodeView {

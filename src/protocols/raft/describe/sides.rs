@@ -2,7 +2,7 @@
 
 use describe::sides::{Nearness, first_reached, too_few};
 use describe::{Ledger, LedgerEntry, Limit, Need, Territory, WaitsFor};
-use sim::{Kind, NodeId, World};
+use sim::{NodeId, NodeKind, World};
 use text::{Text, text};
 
 use crate::invariants::{is_candidate, is_held};
@@ -13,11 +13,11 @@ use crate::{Machine, Timer};
 /// With whom a client stands: its server, and where that is cut off any that it can reach.
 fn home<P: Replicated>(world: &World<P>, client: NodeId) -> Option<NodeId> {
     let home = world.node(client).and_then(P::home)?;
-    first_reached(world, client, [home].into_iter().chain(world.roster().of_kind(Kind::Server)))
+    first_reached(world, client, [home].into_iter().chain(world.roster().of_kind(NodeKind::Server)))
 }
 
 fn count<P: Replicated>(world: &World<P>, voters: &[NodeId], members: &[NodeId]) -> usize {
-    members.iter().filter(|id| voters.contains(id) && world.slot(**id).is_up()).count()
+    members.iter().filter(|id| voters.contains(id) && world.host(**id).is_up()).count()
 }
 
 pub fn territories<P: Replicated>(world: &World<P>) -> Vec<Territory> {
@@ -43,7 +43,7 @@ pub fn territories<P: Replicated>(world: &World<P>) -> Vec<Territory> {
 pub fn commands_a_quorum<P: Replicated>(world: &World<P>, leader: &Server<P::Machine>) -> bool {
     leader.members.has_quorum(&|id| {
         let follows = || server(world, id).is_some_and(|server| server.lead == Some(leader.me));
-        id == leader.me || (world.slot(id).is_up() && follows() && world.network().is_whole(id, leader.me))
+        id == leader.me || (world.host(id).is_up() && follows() && world.network().is_connected(id, leader.me))
     })
 }
 
@@ -74,7 +74,7 @@ pub fn servers_wait<P: Replicated>(world: &World<P>) -> Vec<WaitsFor> {
         .apart(|a, b| config.is_foreign(a) != config.is_foreign(b))
         .groups();
     let voters = electorate(world);
-    for server in servers(world).filter(|server| world.slot(server.me).is_up()) {
+    for server in servers(world).filter(|server| world.host(server.me).is_up()) {
         let Some(wait) = server_waits(server) else { continue };
         let group = groups.iter().find(|group| group.contains(&server.me));
         waits.push(WaitsFor { blocked: group.and_then(|group| no_majority(world, &voters, group)), ..wait });
@@ -83,7 +83,7 @@ pub fn servers_wait<P: Replicated>(world: &World<P>) -> Vec<WaitsFor> {
 }
 
 fn no_majority<P: Replicated>(world: &World<P>, voters: &[NodeId], group: &[NodeId]) -> Option<Text> {
-    let up = group.iter().filter(|id| voters.contains(id) && world.slot(**id).is_up());
+    let up = group.iter().filter(|id| voters.contains(id) && world.host(**id).is_up());
     let names: Vec<&str> = up.map(|id| world.roster().name(*id)).collect();
     too_few(&names, voters.len())
 }

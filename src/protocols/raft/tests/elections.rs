@@ -1,6 +1,6 @@
 //! Election and lease timing under each rule set. The ranges are from real clusters and from the libraries' timer rules.
 
-use sim::{Completion, Crash, Fault, NodeId, Span};
+use sim::{Completion, CrashKind, Fault, NodeId, Span};
 
 use super::{Run, call, elected, leader, millis_until, server, value};
 use crate::{AS_CONSUL, AS_NACOS};
@@ -11,11 +11,11 @@ fn failovers(product: &[(&str, &str)], options: &[(&str, &str)]) -> (Vec<u64>, u
     for seed in 1..=40 {
         let mut run = elected(seed, product, options);
         // Long enough for the followers' free-running timers to drift apart.
-        run.run(Span(run.world.config().heartbeat.0 * (100 + seed) + 2_300 * seed));
-        run.crash(0, Crash::Process);
+        run.run_for(Span(run.world.config().heartbeat.0 * (100 + seed) + 2_300 * seed));
+        run.crash(0, CrashKind::Process);
         times.push(millis_until(&mut run, |run| crate::replicated::leader(&run.world).is_some()));
         split_votes += usize::from(server(&run, leader(&run)).term > 2);
-        run.holds();
+        run.assert_invariants();
     }
     times.sort_unstable();
     (times, split_votes)
@@ -47,9 +47,9 @@ fn a_leader_without_followers_steps_down() {
     for (product, range) in [(&[][..], 900..2_001), (AS_CONSUL, 2_000..2_511), (AS_NACOS, 4_000..7_001)] {
         for seed in 1..=10 {
             let mut run = elected(seed, product, &[]);
-            run.run(Span::millis(1_000 + 330 * seed));
-            run.crash(1, Crash::Power);
-            run.crash(2, Crash::Power);
+            run.run_for(Span::millis(1_000 + 330 * seed));
+            run.crash(1, CrashKind::PowerLoss);
+            run.crash(2, CrashKind::PowerLoss);
             let millis = millis_until(&mut run, |run| !server(run, 0).is_leader());
             assert!(range.contains(&millis), "{product:?}: {millis}");
         }
@@ -60,10 +60,10 @@ fn a_leader_without_followers_steps_down() {
 fn under_hashicorp_rules_a_returning_follower_deposes_the_leader_only_without_pre_vote() {
     for (pre_vote, is_deposed) in [("on", false), ("off", true)] {
         let mut run = elected(1, AS_CONSUL, &[("pre_vote", pre_vote)]);
-        run.part(&[2], &[0, 1], true);
-        run.run(Span::seconds(30));
-        run.part(&[2], &[0, 1], false);
-        run.run(Span::seconds(1));
+        run.set_partitioned(&[2], &[0, 1], true);
+        run.run_for(Span::seconds(30));
+        run.set_partitioned(&[2], &[0, 1], false);
+        run.run_for(Span::seconds(1));
         assert_eq!(!server(&run, 0).is_leader(), is_deposed);
     }
 }
@@ -72,26 +72,26 @@ fn under_hashicorp_rules_a_returning_follower_deposes_the_leader_only_without_pr
 fn a_jraft_lease_read_falls_back_to_a_quorum_when_the_lease_has_expired() {
     let mut run = elected(1, AS_NACOS, &[("reads", "lease")]);
     call(&mut run, 3, "put x 1");
-    run.run(Span::seconds(1));
-    run.part(&[0], &[1, 2], true);
+    run.run_for(Span::seconds(1));
+    run.set_partitioned(&[0], &[1, 2], true);
     assert_eq!(call(&mut run, 3, "get x").0, value("1"));
-    run.run(Span::millis(4_500));
+    run.run_for(Span::millis(4_500));
     assert!(server(&run, 0).is_leader());
-    assert_eq!(call(&mut run, 3, "get x").0, Completion::Refused("leadership lost while committing log"));
+    assert_eq!(call(&mut run, 3, "get x").0, Completion::Failed("leadership lost while committing log"));
 }
 
 #[test]
 fn a_stopped_leader_hands_over_to_the_most_up_to_date_follower() {
     for product in [&[][..], AS_CONSUL, AS_NACOS] {
         let mut run = elected(1, product, &[]);
-        run.crash(1, Crash::Process);
+        run.crash(1, CrashKind::Process);
         call(&mut run, 3, "put x 1");
         run.restart(1);
         run.fault(Fault::Stop { node: NodeId(0) });
-        run.run(Span::millis(50));
+        run.run_for(Span::millis(50));
         assert_eq!(leader(&run), 2, "{product:?}");
-        assert!(!run.world.slot(NodeId(0)).is_up());
-        run.holds();
+        assert!(!run.world.host(NodeId(0)).is_up());
+        run.assert_invariants();
     }
 }
 

@@ -7,13 +7,13 @@ mod requests;
 mod seeds;
 
 use machines::key_value::Answer;
-use sim::trial::Told;
-use sim::{Action, Completion, Due, NodeId, Span};
+use sim::testing::HistoryEvent;
+use sim::{Action, Completion, NodeId, QueuedEvent, Span};
 
 use crate::server::Server;
 use crate::{Raft, Timer};
 
-pub type Run = sim::trial::Run<Raft>;
+pub type Run = sim::testing::TestRun<Raft>;
 
 fn leader(run: &Run) -> u16 {
     crate::replicated::leader(&run.world).expect("a leader").me.0
@@ -26,8 +26,8 @@ fn server(run: &Run, id: u16) -> &Server {
 /// Three voters under a product's settings, after n1 has been elected. The clients are nodes 3 (at n1) and 4 (at n2).
 fn elected(seed: u64, product: &[(&str, &str)], options: &[(&str, &str)]) -> Run {
     let mut run = Run::new(seed, &[&[("voters", "3")], product, options].concat(), &[]);
-    run.apply(Action::Happen(Due::Fire { node: NodeId(0), timer: Timer::Election }));
-    run.run(Span::millis(200));
+    run.apply(Action::Queued(QueuedEvent::Fire { node: NodeId(0), timer: Timer::Election }));
+    run.run_for(Span::millis(200));
     assert_eq!(leader(&run), 0);
     run
 }
@@ -37,7 +37,7 @@ fn millis_until(run: &mut Run, condition: impl Fn(&Run) -> bool) -> u64 {
     let start = run.world.now();
     while !condition(run) {
         assert!(run.world.now().since(start) < Span::seconds(120), "{run}");
-        let action = run.world.pop().expect("a pending event");
+        let action = run.world.pop_event().expect("a pending event");
         run.apply(action);
     }
     run.world.now().since(start).0 / 1000
@@ -45,14 +45,14 @@ fn millis_until(run: &mut Run, condition: impl Fn(&Run) -> bool) -> u64 {
 
 /// Makes a request and waits for it. Returns its completion and its duration in milliseconds.
 fn call(run: &mut Run, client: u16, input: &str) -> (Completion<Answer>, u64) {
-    run.say(client, input);
+    run.input(client, input);
     finish(run)
 }
 
 /// Waits for the latest request.
 fn finish(run: &mut Run) -> (Completion<Answer>, u64) {
-    let completion = |run: &Run| match run.seen.told.last() {
-        Some((_, Told::Ended(completion))) => Some(completion.clone()),
+    let completion = |run: &Run| match run.trace.history.last() {
+        Some((_, HistoryEvent::Completed(completion))) => Some(completion.clone()),
         _ => None,
     };
     let millis = millis_until(run, |run| completion(run).is_some());
@@ -60,5 +60,5 @@ fn finish(run: &mut Run) -> (Completion<Answer>, u64) {
 }
 
 fn value(text: &str) -> Completion<Answer> {
-    Completion::Done(Answer::Value(text.into()))
+    Completion::Ok(Answer::Value(text.into()))
 }

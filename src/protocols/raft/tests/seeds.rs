@@ -1,77 +1,77 @@
 //! Seeds: a phase of faults in which nothing may go wrong, then healing, then everything must come right.
 
-use sim::dice::Dice;
-use sim::{Crash, Fault, NodeId, Span, Verdict};
+use sim::rng::Rng;
+use sim::{CrashKind, Fault, NodeId, PropertyResult, Span};
 
 use super::Run;
 
-fn options(dice: &mut Dice) -> Vec<(&'static str, &'static str)> {
+fn options(dice: &mut Rng) -> Vec<(&'static str, &'static str)> {
     vec![
-        ("rules", *dice.one_of(&["etcd", "etcd", "hashicorp", "jraft"])),
-        ("voters", *dice.one_of(&["1", "2", "3", "3", "4", "5", "5"])),
-        ("spares", *dice.one_of(&["0", "0", "2"])),
-        ("heartbeat", *dice.one_of(&["20ms", "50ms"])),
-        ("election_timeout", *dice.one_of(&["100ms", "200ms", "500ms"])),
-        ("pre_vote", *dice.one_of(&["on", "on", "off"])),
-        ("check_quorum", *dice.one_of(&["on", "on", "off"])),
-        ("snapshot_count", *dice.one_of(&["3", "10", "10000"])),
-        ("catch_up", *dice.one_of(&["0", "2", "5000"])),
-        ("batch", *dice.one_of(&["1", "3", "64"])),
-        ("inflight", *dice.one_of(&["1", "4", "512"])),
-        ("snapshot_chunk", *dice.one_of(&["8", "64"])),
+        ("rules", *dice.choose(&["etcd", "etcd", "hashicorp", "jraft"])),
+        ("voters", *dice.choose(&["1", "2", "3", "3", "4", "5", "5"])),
+        ("spares", *dice.choose(&["0", "0", "2"])),
+        ("heartbeat", *dice.choose(&["20ms", "50ms"])),
+        ("election_timeout", *dice.choose(&["100ms", "200ms", "500ms"])),
+        ("pre_vote", *dice.choose(&["on", "on", "off"])),
+        ("check_quorum", *dice.choose(&["on", "on", "off"])),
+        ("snapshot_count", *dice.choose(&["3", "10", "10000"])),
+        ("catch_up", *dice.choose(&["0", "2", "5000"])),
+        ("batch", *dice.choose(&["1", "3", "64"])),
+        ("inflight", *dice.choose(&["1", "4", "512"])),
+        ("snapshot_chunk", *dice.choose(&["8", "64"])),
         ("request_timeout", "2s"),
-        ("jitter", *dice.one_of(&["on", "on", "off"])),
-        ("loss", *dice.one_of(&["0", "0", "10"])),
-        ("disk", *dice.one_of(&["1ms", "5ms", "20ms"])),
+        ("jitter", *dice.choose(&["on", "on", "off"])),
+        ("loss", *dice.choose(&["0", "0", "10"])),
+        ("disk", *dice.choose(&["1ms", "5ms", "20ms"])),
     ]
 }
 
-fn disturb(run: &mut Run, dice: &mut Dice, servers: u64) {
+fn disturb(run: &mut Run, dice: &mut Rng, servers: u64) {
     let all = run.world.roster().len() as u64;
     let node = NodeId(dice.below(servers) as u16);
     let (from, to) = (NodeId(dice.below(all) as u16), NodeId(dice.below(all) as u16));
     match dice.below(22) {
-        0 | 1 => run.fault(Fault::Crash { node, how: Crash::Process }),
-        2 | 3 => run.fault(Fault::Crash { node, how: Crash::Power }),
-        4 => run.fault(Fault::Crash { node, how: Crash::Torn }),
+        0 | 1 => run.fault(Fault::Crash { node, kind: CrashKind::Process }),
+        2 | 3 => run.fault(Fault::Crash { node, kind: CrashKind::PowerLoss }),
+        4 => run.fault(Fault::Crash { node, kind: CrashKind::TornWrite }),
         5..=9 => run.fault(Fault::Restart { node }),
         10 => run.fault(Fault::Pause { node }),
         11 | 12 => run.fault(Fault::Resume { node }),
         13 | 14 if from != to => run.fault(Fault::Cut { from, to }),
-        15 | 16 if from != to => run.fault(Fault::Mend { from, to }),
+        15 | 16 if from != to => run.fault(Fault::Heal { from, to }),
         17 => run.fault(Fault::SlowDisk { node, by: Span::millis(dice.below(300)) }),
-        18 if from != to => run.fault(Fault::Double { from, to, percent: 30 }),
-        19 if from != to => run.fault(Fault::Slow { from, to, by: Span::millis(dice.below(50)) }),
+        18 if from != to => run.fault(Fault::Duplication { from, to, percent: 30 }),
+        19 if from != to => run.fault(Fault::Delay { from, to, by: Span::millis(dice.below(50)) }),
         20 => {
             let rest: Vec<u16> = (0..all as u16).filter(|other| *other != node.0).collect();
-            run.part(&[node.0], &rest, true);
+            run.set_partitioned(&[node.0], &rest, true);
         }
         _ => {
             let everyone: Vec<u16> = (0..all as u16).collect();
-            run.part(&everyone, &everyone, false);
+            run.set_partitioned(&everyone, &everyone, false);
         }
     }
 }
 
-fn ask_something(run: &mut Run, dice: &mut Dice, servers: u64) {
+fn ask_something(run: &mut Run, dice: &mut Rng, servers: u64) {
     let client = (servers + dice.below(2)) as u16;
-    let key = *dice.one_of(&["x", "y", "z"]);
+    let key = *dice.choose(&["x", "y", "z"]);
     let server = 1 + dice.below(servers);
     match dice.below(12) {
-        0 => run.say(client, &format!("use n{server}")),
-        1 | 2 => run.say(client, &format!("get {key}")),
-        3 => run.say(client, &format!("local get {key}")),
-        4 => run.say(client, &format!("transfer n{server}")),
+        0 => run.input(client, &format!("use n{server}")),
+        1 | 2 => run.input(client, &format!("get {key}")),
+        3 => run.input(client, &format!("local get {key}")),
+        4 => run.input(client, &format!("transfer n{server}")),
         5 if servers > 5 || dice.below(3) == 0 => {
-            let word = *dice.one_of(&["add", "add", "learn"]);
-            run.say(client, &format!("member {word} n{server}"));
+            let word = *dice.choose(&["add", "add", "learn"]);
+            run.input(client, &format!("member {word} n{server}"));
         }
-        _ => run.say(client, &format!("put {key} v{}", dice.turn())),
+        _ => run.input(client, &format!("put {key} v{}", dice.position())),
     }
 }
 
 fn play(seed: u64) -> Run {
-    let mut dice = Dice::new(seed);
+    let mut dice = Rng::new(seed);
     let chosen = options(&mut dice);
     let mut run = Run::new(seed, &chosen, &[]);
     let servers = u64::from(run.world.config().servers());
@@ -80,10 +80,10 @@ fn play(seed: u64) -> Run {
             0 => disturb(&mut run, &mut dice, servers),
             _ => ask_something(&mut run, &mut dice, servers),
         }
-        run.run(Span::millis(dice.below(200)));
+        run.run_for(Span::millis(dice.below(200)));
     }
-    run.heal();
-    run.run(Span::seconds(8));
+    run.heal_all();
+    run.run_for(Span::seconds(8));
     run
 }
 
@@ -91,8 +91,8 @@ fn play(seed: u64) -> Run {
 fn nothing_goes_wrong_and_then_everything_comes_right() {
     for seed in 1..300 {
         let run = play(seed);
-        run.holds();
-        let verdict = run.claim("everyone_catches_up");
-        assert!(matches!(verdict, Verdict::Holds), "{verdict:?}\n{run}");
+        run.assert_invariants();
+        let verdict = run.check_property("everyone_catches_up");
+        assert!(matches!(verdict, PropertyResult::Holds), "{verdict:?}\n{run}");
     }
 }

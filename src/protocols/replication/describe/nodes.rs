@@ -38,9 +38,11 @@ fn gauges(world: &World<Replication>, id: NodeId) -> Vec<Gauge> {
         Timer::Redial(_) | Timer::Retry => None,
     };
     world
-        .slot(id)
+        .host(id)
         .timers()
-        .filter_map(|(timer, armed)| Some(Gauge { label: label(timer)?.into(), ends: armed.ends, span: armed.span }))
+        .filter_map(|(timer, armed)| {
+            Some(Gauge { label: label(timer)?.into(), ends: armed.fires_at, span: armed.span })
+        })
         .take(GAUGES)
         .collect()
 }
@@ -192,7 +194,7 @@ fn votes(server: &Server, primary: &Primary, index: u64) -> Vec<(NodeId, Vote)> 
 
 /// What the disk of a server that is down would tell.
 fn disk_view(world: &World<Replication>, id: NodeId) -> NodeView {
-    let stable: &Stable = world.slot(id).disk.stable();
+    let stable: &Stable = world.host(id).disk.stable();
     let promotion = stable.promotion;
     let (role, label) = if promotion.primary == Some(id) {
         ("primary", text!("last role: primary"))

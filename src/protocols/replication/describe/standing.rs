@@ -22,10 +22,10 @@ pub fn territories(world: &World<Replication>) -> Vec<Territory> {
 fn territory(world: &World<Replication>, members: Vec<NodeId>) -> Territory {
     let all = world.config().servers();
     let here: Vec<NodeId> = members.iter().copied().filter(|id| id.0 < all).collect();
-    let up = here.iter().filter(|id| world.slot(**id).is_up()).count();
+    let up = here.iter().filter(|id| world.host(**id).is_up()).count();
     let primaries: Vec<Text> = here
         .iter()
-        .filter(|id| server(world, **id).is_some_and(is_primary) && world.slot(**id).is_up())
+        .filter(|id| server(world, **id).is_some_and(is_primary) && world.host(**id).is_up())
         .map(|id| Text::data(world.roster().name(*id)))
         .collect();
     let needed = match world.config().durability {
@@ -47,11 +47,12 @@ pub fn needs(world: &World<Replication>) -> Vec<Need> {
     let config = world.config();
     let Some(newest) = world.ghost().newest() else { return Vec::new() };
     let primary = newest.primary;
-    let leads = server(world, primary).is_some_and(is_primary) && world.slot(primary).is_up();
+    let leads = server(world, primary).is_some_and(is_primary) && world.host(primary).is_up();
     let mut needs = vec![Need::one_of("primary", [primary], leads)];
     if leads && config.durability == Durability::Required && config.needed() > 0 {
         let backups = (0..config.servers()).map(NodeId).filter(|id| *id != primary);
-        let reached = backups.clone().filter(|id| world.slot(*id).is_up() && world.network().is_whole(primary, *id));
+        let reached =
+            backups.clone().filter(|id| world.host(*id).is_up() && world.network().is_connected(primary, *id));
         let is_met = reached.count() >= usize::from(config.needed());
         needs.push(Need {
             enough: config.needed().into(),

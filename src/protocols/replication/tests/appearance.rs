@@ -1,7 +1,7 @@
 //! What the viewer is told.
 
 use describe::{CellState, Describe, Standing, Vote};
-use sim::{Crash, Fault, NodeId, Span};
+use sim::{CrashKind, Fault, NodeId, Span};
 use text::Text;
 
 use super::Run;
@@ -11,7 +11,7 @@ const SECOND: Span = Span::seconds(1);
 
 fn run(mode: &str) -> Run {
     let mut run = Run::new(1, &[("mode", mode), ("jitter", "off")], &[]);
-    run.run(SECOND);
+    run.run_for(SECOND);
     run
 }
 
@@ -19,8 +19,8 @@ fn run(mode: &str) -> Run {
 fn a_write_in_progress_shows_what_it_waits_for() {
     let mut run = run("synchronous");
     run.fault(Fault::SlowDisk { node: NodeId(2), by: SECOND });
-    run.say(3, "put x 1");
-    run.run(Span::millis(100));
+    run.input(3, "put x 1");
+    run.run_for(Span::millis(100));
     let primary = Replication::node(&run.world, NodeId(0));
     assert_eq!((primary.label.as_str(), primary.standing), ("primary", Standing::Leader));
     assert_eq!((primary.last.as_deref(), primary.committed.as_deref()), (Some("1"), Some("0")));
@@ -38,12 +38,12 @@ fn a_write_in_progress_shows_what_it_waits_for() {
 #[test]
 fn two_primaries_show_as_one_and_one_superseded() {
     let mut run = run("asynchronous");
-    run.part(&[0, 3], &[1, 2, 4], true);
-    run.say(3, "put x 1");
-    run.run(SECOND.times(3));
+    run.set_partitioned(&[0, 3], &[1, 2, 4], true);
+    run.input(3, "put x 1");
+    run.run_for(SECOND.times(3));
     assert_eq!(Replication::ledger(&run.world).kept, 1);
-    run.say(1, "promote");
-    run.run(SECOND);
+    run.input(1, "promote");
+    run.run_for(SECOND);
     let old = Replication::node(&run.world, NodeId(0));
     assert_eq!((old.label.as_str(), old.standing, old.behind), ("primary, superseded", Standing::Alone, true));
     assert_eq!(
@@ -64,9 +64,9 @@ fn two_primaries_show_as_one_and_one_superseded() {
 #[test]
 fn a_server_that_is_down_shows_its_disk() {
     let mut run = run("asynchronous");
-    run.say(3, "put x 1");
-    run.run(SECOND);
-    run.crash(0, Crash::Power);
+    run.input(3, "put x 1");
+    run.run_for(SECOND);
+    run.crash(0, CrashKind::PowerLoss);
     let view = Replication::node(&run.world, NodeId(0));
     assert_eq!((view.label.as_str(), view.last.as_deref()), ("last role: primary", Some("1")));
     assert_eq!(view.lane.expect("a log").cells[0].state, CellState::Durable);
@@ -83,35 +83,35 @@ fn a_backup_shows_how_far_it_is_beside_its_primary() {
     assert_eq!((detail(&run, 0), detail(&run, 2)), (Text::default(), Text::default()), "there is no log yet");
     run.fault(Fault::SlowDisk { node: NodeId(2), by: SECOND });
     for value in 1..=3 {
-        run.say(3, &format!("put x {value}"));
-        run.run(Span::millis(10));
+        run.input(3, &format!("put x {value}"));
+        run.run_for(Span::millis(10));
     }
     assert_eq!(detail(&run, 0), "");
     assert_eq!(detail(&run, 2), "flushed 0, applied 0 of 3");
     assert_eq!((reach(&run, 0), reach(&run, 2)), (vec![3, 3, 3], vec![3, 0, 0]));
-    run.run(SECOND.times(4));
+    run.run_for(SECOND.times(4));
     assert_eq!(detail(&run, 2), "flushed 3, applied 3 of 3");
     let known = Replication::node(&run.world, NodeId(0)).rows;
     let known = known.into_iter().find(|row| row.label == "n3").expect("its backup has a row");
     assert_eq!(known.value, "sent 3, written 3, flushed 3, applied 3");
-    run.crash(0, Crash::Power);
+    run.crash(0, CrashKind::PowerLoss);
     assert_eq!(detail(&run, 1), "flushed 3, applied 3", "what an operator compares");
 }
 
 #[test]
 fn what_a_former_primary_has_alone_is_no_part_of_the_log_that_it_follows() {
     let mut run = run("asynchronous");
-    run.part(&[0], &[1, 2], true);
+    run.set_partitioned(&[0], &[1, 2], true);
     for value in 1..=3 {
-        run.say(3, &format!("put x {value}"));
-        run.run(Span::millis(10));
+        run.input(3, &format!("put x {value}"));
+        run.run_for(Span::millis(10));
     }
-    run.say(1, "promote");
-    run.run(SECOND);
+    run.input(1, "promote");
+    run.run_for(SECOND);
     run.fault(Fault::SlowDisk { node: NodeId(0), by: SECOND });
-    run.part(&[0], &[1, 2], false);
+    run.set_partitioned(&[0], &[1, 2], false);
     while !Replication::node(&run.world, NodeId(0)).label.starts_with("backup of n2") {
-        run.run(Span::millis(1));
+        run.run_for(Span::millis(1));
     }
     let view = Replication::node(&run.world, NodeId(0));
     assert_eq!((view.last.as_deref(), view.progress[0].upto), (Some("3"), 0));

@@ -8,4 +8,4 @@ mod waits;
 
 use super::Replication;
 
-pub type Run = sim::trial::Run<Replication>;
+pub type Run = sim::testing::TestRun<Replication>;

@@ -1,6 +1,6 @@
 //! How the wait of a write for its backups ends.
 
-use sim::{Span, Verdict};
+use sim::{PropertyResult, Span};
 
 use super::Run;
 
@@ -10,17 +10,17 @@ const SECOND: Span = Span::seconds(1);
 fn cut_off(options: &[(&str, &str)]) -> Run {
     let patient = [("request_timeout", "60s"), ("jitter", "off")];
     let mut run = Run::new(1, &[&patient, options].concat(), &[]);
-    run.run(SECOND);
-    run.part(&[0], &[1, 2], true);
-    run.say(3, "put x 1");
-    run.run(Span::millis(100));
+    run.run_for(SECOND);
+    run.set_partitioned(&[0], &[1, 2], true);
+    run.input(3, "put x 1");
+    run.run_for(Span::millis(100));
     run
 }
 
 fn reads(run: &mut Run, answer: &str) {
-    run.say(4, "get x");
-    run.run(Span::millis(100));
-    let last = run.seen.lines.iter().rfind(|line| line.starts_with("#4 Done"));
+    run.input(4, "get x");
+    run.run_for(Span::millis(100));
+    let last = run.trace.lines.iter().rfind(|line| line.starts_with("#4 Done"));
     assert_eq!(last.map(String::as_str), Some(format!("#4 Done({answer})").as_str()), "{run}");
 }
 
@@ -28,23 +28,23 @@ fn reads(run: &mut Run, answer: &str) {
 fn where_backups_are_preferred_the_primary_gives_up_after_its_timeout_and_waits_again_once_they_are_back() {
     for mode in ["semi_synchronous", "synchronous"] {
         let mut run = cut_off(&[("mode", mode), ("data_durability", "preferred")]);
-        run.run(SECOND.times(9));
+        run.run_for(SECOND.times(9));
         assert_eq!((run.count("semi-sync off"), run.count("#3 Done")), (0, 0), "{mode}");
         reads(&mut run, "Absent");
-        run.run(SECOND);
+        run.run_for(SECOND);
         assert_eq!((run.count("semi-sync off"), run.count("#3 Done(Ok)")), (1, 1), "{mode}");
         reads(&mut run, "Value(\"1\")");
-        run.say(3, "put x 2");
-        run.run(Span::millis(100));
+        run.input(3, "put x 2");
+        run.run_for(Span::millis(100));
         assert_eq!(run.count("#3 Done(Ok)"), 2, "{mode}: the next one does not wait");
-        run.part(&[0], &[1, 2], false);
-        run.run(SECOND.times(5));
+        run.set_partitioned(&[0], &[1, 2], false);
+        run.run_for(SECOND.times(5));
         assert_eq!(run.count("semi-sync on"), 1, "{mode}");
-        run.part(&[0], &[1, 2], true);
-        run.say(3, "put x 3");
-        run.run(SECOND.times(9));
+        run.set_partitioned(&[0], &[1, 2], true);
+        run.input(3, "put x 3");
+        run.run_for(SECOND.times(9));
         assert_eq!(run.count("#3 Done(Ok)"), 2, "{mode}: it waits as the first did");
-        run.holds();
+        run.assert_invariants();
     }
 }
 
@@ -52,15 +52,15 @@ fn where_backups_are_preferred_the_primary_gives_up_after_its_timeout_and_waits_
 fn a_promoted_server_without_backups_serves_after_the_timeout_where_they_are_preferred() {
     for (durability, answers) in [("required", 0), ("preferred", 1)] {
         let mut run = Run::new(1, &[("data_durability", durability), ("jitter", "off")], &[]);
-        run.run(SECOND);
-        run.part(&[1], &[0, 2], true);
-        run.say(1, "promote");
-        run.run(SECOND.times(11));
-        run.say(4, "use n2");
-        run.say(4, "get x");
-        run.run(SECOND);
+        run.run_for(SECOND);
+        run.set_partitioned(&[1], &[0, 2], true);
+        run.input(1, "promote");
+        run.run_for(SECOND.times(11));
+        run.input(4, "use n2");
+        run.input(4, "get x");
+        run.run_for(SECOND);
         assert_eq!(run.count("#4 Done(Absent)"), answers, "{durability}");
-        run.holds();
+        run.assert_invariants();
     }
 }
 
@@ -69,38 +69,38 @@ fn a_cancelled_wait_leaves_the_write_in_place_and_shows_it() {
     for (node, input) in [(3, "cancel"), (0, "cancel")] {
         let mut run = cut_off(&[]);
         reads(&mut run, "Absent");
-        run.say(node, input);
-        run.run(Span::millis(100));
+        run.input(node, input);
+        run.run_for(Span::millis(100));
         run.saw("wait cancelled");
         run.saw("#3 Done(Ok)");
         run.saw("gets a warning");
         reads(&mut run, "Value(\"1\")");
-        run.say(1, "promote");
-        run.run(SECOND);
+        run.input(1, "promote");
+        run.run_for(SECOND);
         assert_eq!(run.world.ghost().forsaken, 1);
-        run.part(&[0], &[1, 2], false);
-        run.run(SECOND.times(5));
-        run.holds();
-        assert_eq!(run.claim("backups_catch_up"), Verdict::Holds);
+        run.set_partitioned(&[0], &[1, 2], false);
+        run.run_for(SECOND.times(5));
+        run.assert_invariants();
+        assert_eq!(run.check_property("backups_catch_up"), PropertyResult::Holds);
     }
 }
 
 #[test]
 fn a_cancelled_read_is_refused_and_an_idle_client_has_nothing_to_cancel() {
     let mut run = Run::new(1, &[("reads", "anywhere"), ("mode", "asynchronous"), ("jitter", "off")], &[]);
-    run.run(SECOND);
-    run.say(3, "cancel");
+    run.run_for(SECOND);
+    run.input(3, "cancel");
     run.saw("has no pending request");
-    run.part(&[0], &[2], true);
-    run.say(3, "put x 1");
-    run.run(Span::millis(50));
-    run.say(3, "use n3");
-    run.say(3, "get x");
-    run.run(Span::millis(50));
-    run.say(3, "cancel");
-    run.run(Span::millis(50));
+    run.set_partitioned(&[0], &[2], true);
+    run.input(3, "put x 1");
+    run.run_for(Span::millis(50));
+    run.input(3, "use n3");
+    run.input(3, "get x");
+    run.run_for(Span::millis(50));
+    run.input(3, "cancel");
+    run.run_for(Span::millis(50));
     run.saw("#3 Refused(\"request cancelled\")");
-    run.holds();
+    run.assert_invariants();
 }
 
 #[test]
@@ -109,10 +109,10 @@ fn others_see_a_write_before_its_backups_hold_it_only_after_commit() {
         let mut run = cut_off(&[("wait_point", wait_point)]);
         reads(&mut run, answer);
         assert_eq!(run.count("#3 Done"), 0, "{wait_point}: its own client waits");
-        run.part(&[0], &[1, 2], false);
-        run.run(SECOND.times(5));
+        run.set_partitioned(&[0], &[1, 2], false);
+        run.run_for(SECOND.times(5));
         assert_eq!(run.count("#3 Done(Ok)"), 1, "{wait_point}");
-        run.holds();
-        assert_eq!(run.claim("backups_catch_up"), Verdict::Holds);
+        run.assert_invariants();
+        assert_eq!(run.check_property("backups_catch_up"), PropertyResult::Holds);
     }
 }

@@ -56,7 +56,7 @@ pub fn detail<P: Protocol>(world: &World<P>, agent: &Agent) -> Text {
 const REFUTING: Span = Span::seconds(1);
 
 fn refutes<P: Protocol>(world: &World<P>, agent: &Agent) -> bool {
-    agent.refuted.is_some_and(|at| world.slot(agent.me).clock.monotonic(world.now()).since(at) < REFUTING)
+    agent.refuted.is_some_and(|at| world.host(agent.me).clock.monotonic(world.now()).since(at) < REFUTING)
 }
 
 /// Counters for script conditions such as `n3 has failed 1`.
@@ -102,7 +102,7 @@ pub fn opinions<'a, P: Protocol>(
     members: u16,
     agent: impl Fn(&'a P::Node) -> Option<&'a Agent>,
 ) -> Opinions {
-    let now = |id: NodeId| world.slot(id).clock.monotonic(world.now());
+    let now = |id: NodeId| world.host(id).clock.monotonic(world.now());
     Opinions::of(members, |by, about| {
         let agent = world.node(by).and_then(&agent).filter(|agent| agent.lifecycle < Lifecycle::Shutdown);
         let Some(Peer { state, status, since, .. }) = agent.map(|agent| *agent.peer(about)) else {

@@ -1,6 +1,6 @@
 //! Failure detection, joining, leaving and user events.
 
-use sim::{Crash, Fault, NodeId, Span, Verdict};
+use sim::{CrashKind, Fault, NodeId, PropertyResult, Span};
 
 use super::Run;
 use crate::agent::Lifecycle;
@@ -21,61 +21,61 @@ fn status(run: &Run, at: u16, about: u16) -> Status {
 #[test]
 fn healthy_cluster_has_no_suspicions() {
     let mut run = run(&[("agents", "30"), ("jitter", "on")], &[]);
-    run.run(Span::seconds(120));
-    run.holds();
+    run.run_for(Span::seconds(120));
+    run.assert_invariants();
     assert_eq!(run.count("suspects"), 0, "{run}");
-    assert_eq!(run.claim("the_living_are_known"), Verdict::Holds);
+    assert_eq!(run.check_property("the_living_are_known"), PropertyResult::Holds);
 }
 
 #[test]
 fn agents_join_through_seeds() {
     let mut run = run(&[("agents", "40"), ("start", "apart")], &[]);
-    run.run(Span::seconds(5));
-    run.holds();
-    assert_eq!(run.claim("the_living_are_known"), Verdict::Holds);
+    run.run_for(Span::seconds(5));
+    run.assert_invariants();
+    assert_eq!(run.check_property("the_living_are_known"), PropertyResult::Holds);
 }
 
 #[test]
 fn crashed_member_fails_and_leaving_member_leaves() {
     let mut run = run(&[("agents", "8")], &[]);
-    run.run(Span::seconds(2));
-    run.crash(3, Crash::Power);
-    run.say(5, "leave");
-    run.run(Span::seconds(40));
-    run.holds();
+    run.run_for(Span::seconds(2));
+    run.crash(3, CrashKind::PowerLoss);
+    run.input(5, "leave");
+    run.run_for(Span::seconds(40));
+    run.assert_invariants();
     for at in [0, 1, 2, 4, 6, 7] {
         assert_eq!((status(&run, at, 3), status(&run, at, 5)), (Status::Failed, Status::Left), "n{}", at + 1);
     }
     assert_eq!(run.world.node(NodeId(5)).expect("its process stays").lifecycle, Lifecycle::Shutdown);
     run.restart(3);
-    run.say(5, "join");
-    run.run(Span::seconds(60));
-    run.holds();
-    assert_eq!(run.claim("the_living_are_known"), Verdict::Holds);
+    run.input(5, "join");
+    run.run_for(Span::seconds(60));
+    run.assert_invariants();
+    assert_eq!(run.check_property("the_living_are_known"), PropertyResult::Holds);
 }
 
 #[test]
 fn partitioned_sides_merge_after_healing() {
     let mut run = run(&[("agents", "8")], &[]);
-    run.part(&[0, 1, 2], &[3, 4, 5, 6, 7], true);
-    run.run(Span::seconds(120));
+    run.set_partitioned(&[0, 1, 2], &[3, 4, 5, 6, 7], true);
+    run.run_for(Span::seconds(120));
     assert!(health(&run, 0, 5).is_gone() || health(&run, 0, 5) == Health::Unknown);
-    run.part(&[0, 1, 2], &[3, 4, 5, 6, 7], false);
-    run.run(Span::seconds(120));
-    run.holds();
-    assert_eq!(run.claim("the_living_are_known"), Verdict::Holds);
+    run.set_partitioned(&[0, 1, 2], &[3, 4, 5, 6, 7], false);
+    run.run_for(Span::seconds(120));
+    run.assert_invariants();
+    assert_eq!(run.check_property("the_living_are_known"), PropertyResult::Holds);
 }
 
 #[test]
 fn indirect_probes_bypass_a_cut_link() {
     let cut = |run: &mut Run| {
-        run.run(Span::seconds(10));
+        run.run_for(Span::seconds(10));
         run.fault(Fault::Cut { from: NodeId(0), to: NodeId(1) });
-        run.run(Span::seconds(60));
+        run.run_for(Span::seconds(60));
     };
     let mut correct = run(&[("agents", "6")], &[]);
     cut(&mut correct);
-    correct.holds();
+    correct.assert_invariants();
     let mut buggy = run(&[("agents", "6")], &["no_indirect_probes"]);
     cut(&mut buggy);
     assert_eq!(buggy.violations[0].0, "one_bad_link_accuses_nobody");
@@ -84,8 +84,8 @@ fn indirect_probes_bypass_a_cut_link() {
 #[test]
 fn user_event_reaches_every_agent_once() {
     let mut run = run(&[("agents", "20")], &[]);
-    run.say(3, "event deploy");
-    run.run(Span::seconds(5));
+    run.input(3, "event deploy");
+    run.run_for(Span::seconds(5));
     for id in run.world.roster().ids() {
         assert_eq!(run.world.node(id).expect("it runs").events.len(), 1);
     }

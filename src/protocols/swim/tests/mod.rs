@@ -4,4 +4,4 @@ mod membership;
 
 use super::Swim;
 
-pub type Run = sim::trial::Run<Swim>;
+pub type Run = sim::testing::TestRun<Swim>;

@@ -13,7 +13,7 @@ use describe::{
     Tag, Tenure, Territory, Trap, WaitsFor, deadlines, scenario,
 };
 use machines::bank::{Account, INITIAL, Order};
-use sim::{Kind, NodeId, World};
+use sim::{NodeId, NodeKind, World};
 use text::{Text, text};
 
 use super::node::Node;
@@ -168,8 +168,8 @@ impl Describe for TwoPhaseCommit {
 
     fn traps(world: &World<Self>, id: NodeId) -> &'static [Trap] {
         match world.roster().get(id).kind {
-            Kind::Client => &[],
-            Kind::Coordinator => COORDINATOR_TRAPS,
+            NodeKind::Client => &[],
+            NodeKind::Coordinator => COORDINATOR_TRAPS,
             _ => PARTICIPANT_TRAPS,
         }
     }

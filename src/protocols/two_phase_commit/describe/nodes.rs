@@ -2,7 +2,7 @@
 
 use crate::strict_locks::Mode;
 use describe::{Cell, CellState, Gauge, Lane, NodeView, Row, Tally, Vote};
-use sim::{Kind, NodeId, World};
+use sim::{NodeId, NodeKind, World};
 use text::{Text, text};
 
 use super::super::client::Client;
@@ -26,7 +26,7 @@ pub fn view(world: &TheWorld, id: NodeId) -> NodeView {
         None => down(world, id),
     };
     view.gauges = gauges(world, id);
-    if world.roster().get(id).kind != Kind::Client {
+    if world.roster().get(id).kind != NodeKind::Client {
         view.lane = Some(lane(world, id));
     }
     view
@@ -34,8 +34,8 @@ pub fn view(world: &TheWorld, id: NodeId) -> NodeView {
 
 fn role(world: &TheWorld, id: NodeId) -> &'static str {
     match world.roster().get(id).kind {
-        Kind::Coordinator => "coordinator",
-        Kind::Client => "client",
+        NodeKind::Coordinator => "coordinator",
+        NodeKind::Client => "client",
         _ => "participant",
     }
 }
@@ -128,7 +128,7 @@ fn rows(world: &TheWorld, server: &Server) -> Vec<Row> {
     for (tx, it) in server.coordinated.iter().filter(|(_, it)| !it.has_ended()) {
         rows.push(Row::new(text!("coordinating {tx}"), phase_words(it.phase)));
     }
-    let stable = world.slot(server.me).disk.stable();
+    let stable = world.host(server.me).disk.stable();
     if !stable.decided.is_empty() {
         let txs: Vec<String> = stable.decided.keys().map(Tx::to_string).collect();
         rows.push(Row::new("logged commit decisions", txs.join(", ")));
@@ -182,7 +182,7 @@ fn of_client(client: &Client) -> NodeView {
 
 /// What its disk would tell.
 fn down(world: &TheWorld, id: NodeId) -> NodeView {
-    let stable = world.slot(id).disk.stable();
+    let stable = world.host(id).disk.stable();
     let decided = stable.decided.keys().next().map(|tx| text!("{tx} commit logged"));
     let promised = stable.prepared.keys().next().map(|tx| text!("{tx} in doubt on disk"));
     let role = role(world, id);
@@ -195,7 +195,7 @@ fn down(world: &TheWorld, id: NodeId) -> NodeView {
 }
 
 fn gauges(world: &TheWorld, id: NodeId) -> Vec<Gauge> {
-    let timers = world.slot(id).timers().filter(|(timer, _)| !matches!(timer, Timer::Answer));
+    let timers = world.host(id).timers().filter(|(timer, _)| !matches!(timer, Timer::Answer));
     timers
         .take(2)
         .map(|(timer, armed)| Gauge {
@@ -206,7 +206,7 @@ fn gauges(world: &TheWorld, id: NodeId) -> Vec<Gauge> {
                 Timer::Doubt(tx) => text!("{tx} inquiry"),
                 Timer::Answer => Text::default(),
             },
-            ends: armed.ends,
+            ends: armed.fires_at,
             span: armed.span,
         })
         .collect()
@@ -214,7 +214,7 @@ fn gauges(world: &TheWorld, id: NodeId) -> Vec<Gauge> {
 
 /// What the disk knows of each transaction, and then the records that it does not have yet.
 fn lane(world: &TheWorld, id: NodeId) -> Lane {
-    let disk = &world.slot(id).disk;
+    let disk = &world.host(id).disk;
     let stable = disk.stable();
     let mut cells: Vec<Cell> = Vec::new();
     let mut add = |label: String, title: Text, state| cells.push(Cell { label, title, epoch: None, state });
@@ -231,7 +231,7 @@ fn lane(world: &TheWorld, id: NodeId) -> Lane {
     for tx in stable.decided.keys() {
         add(format!("{tx} ✓"), text!("{tx}: commit decided"), CellState::Committed);
     }
-    for record in disk.pending(LOG) {
+    for record in disk.unsynced_records(LOG) {
         let (label, title) = match record {
             Record::Prepared { tx, .. } => (format!("{tx} P"), text!("{tx} prepared")),
             Record::Committed { tx } | Record::HeuristicDecision { tx, decision: Settled { commit: true, .. } } => {

@@ -29,7 +29,7 @@ fn in_doubt(world: &TheWorld, tx: Tx) -> Vec<NodeId> {
     let doubts = |id: &NodeId| match world.node(*id) {
         Some(Node::Server(server)) => server.active.get(&tx).is_some_and(|active| active.stage == Stage::Prepared),
         Some(Node::Client(_)) => false,
-        None => world.slot(*id).disk.stable().prepared.contains_key(&tx),
+        None => world.host(*id).disk.stable().prepared.contains_key(&tx),
     };
     world.roster().ids().filter(doubts).collect()
 }
@@ -75,7 +75,7 @@ pub fn tenures(world: &TheWorld) -> Vec<Tenure> {
         server.active.keys().copied().chain(coordinated)
     });
     let promised = world.roster().ids().filter(|id| world.node(*id).is_none());
-    let promised = promised.flat_map(|id| world.slot(id).disk.stable().prepared.keys().copied());
+    let promised = promised.flat_map(|id| world.host(id).disk.stable().prepared.keys().copied());
     let mut rows: BTreeSet<Tx> = BTreeSet::new();
     rows.extend(open.chain(promised));
     let known = servers(world).flat_map(|server| {
@@ -149,7 +149,7 @@ pub fn most_binding(server: &Server) -> Option<(Tx, &Active)> {
 
 /// When this stage began, on the world's clock.
 fn since(world: &TheWorld, id: NodeId, active: &Active) -> Time {
-    let clock = &world.slot(id).clock;
+    let clock = &world.host(id).clock;
     let passed = clock.world_span(clock.monotonic(world.now()).since(active.since));
     Time(world.now().0.saturating_sub(passed.0))
 }

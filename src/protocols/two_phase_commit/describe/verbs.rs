@@ -1,7 +1,7 @@
 //! What a person can ask of each node, as it stands.
 
 use describe::OwnVerb;
-use sim::{Kind, NodeId, World};
+use sim::{NodeId, NodeKind, World};
 use text::text;
 
 use super::super::TwoPhaseCommit;
@@ -13,7 +13,7 @@ use super::super::participant::Stage;
 pub fn verbs(world: &World<TwoPhaseCommit>, id: NodeId) -> Vec<OwnVerb> {
     match world.node(id) {
         Some(Node::Client(client)) => of_client(client),
-        Some(Node::Server(server)) => of_server(server, world.roster().get(id).kind == Kind::Coordinator),
+        Some(Node::Server(server)) => of_server(server, world.roster().get(id).kind == NodeKind::Coordinator),
         None => Vec::new(),
     }
 }

@@ -2,7 +2,7 @@
 
 use describe::sides::{Nearness, among};
 use describe::{Limit, Party, Territory, WaitsFor};
-use sim::{Kind, NodeId, World};
+use sim::{NodeId, NodeKind, World};
 use text::{Text, text};
 
 use super::super::disk::Outcome;
@@ -34,19 +34,19 @@ fn could_tell(world: &TheWorld, id: NodeId, tx: Tx) -> bool {
             !is_in_doubt && !is_settled(server.outcomes.get(tx))
         }
         _ => {
-            let stable = world.slot(id).disk.stable();
+            let stable = world.host(id).disk.stable();
             !stable.prepared.contains_key(&tx) && !is_settled(stable.outcomes.get(tx))
         }
     }
 }
 
 fn is_cut_off(world: &TheWorld, from: NodeId, to: NodeId) -> bool {
-    !world.network().is_whole(from, to)
+    !world.network().is_connected(from, to)
 }
 
 /// Why someone who could tell does not; nothing if all is on its way.
 fn hindrance(world: &TheWorld, from: NodeId, to: NodeId) -> Option<&'static str> {
-    if !world.slot(to).is_up() {
+    if !world.host(to).is_up() {
         Some("down")
     } else if is_cut_off(world, from, to) {
         Some("unreachable")
@@ -61,7 +61,7 @@ fn reason(world: &TheWorld, me: NodeId, id: NodeId, tx: Tx, coordinator: NodeId)
     let name = world.roster().name(id);
     let decided = match world.node(id) {
         Some(Node::Server(server)) => server.coordinated.get(&tx).is_some_and(|it| !it.is_undecided()),
-        _ => world.slot(id).disk.stable().decided.contains_key(&tx),
+        _ => world.host(id).disk.stable().decided.contains_key(&tx),
     };
     Some(if id != coordinator {
         text!("{name} knows the outcome but is {state}")
@@ -185,7 +185,7 @@ pub fn territories(world: &TheWorld) -> Vec<Territory> {
     let mut stuck: Vec<NodeId> = stuck.filter_map(|wait| wait.who.node).collect();
     stuck.sort();
     stuck.dedup();
-    let is_server = |id| world.roster().get(id).kind != Kind::Client;
+    let is_server = |id| world.roster().get(id).kind != NodeKind::Client;
     let home = |client| among(world, client, world.roster().ids().filter(|id| is_server(*id)));
     let mut sides = Nearness::of(world, &is_server, &home).sides();
     if sides.is_empty() && !stuck.is_empty() {

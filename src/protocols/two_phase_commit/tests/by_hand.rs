@@ -1,8 +1,8 @@
 //! Transactions that people begin, end and settle.
 
 use describe::Describe;
-use sim::dice::Dice;
-use sim::{Crash, NodeId, Span, Verdict};
+use sim::rng::Rng;
+use sim::{CrashKind, NodeId, PropertyResult, Span};
 
 use super::{Run, seeds};
 use crate::TwoPhaseCommit;
@@ -14,8 +14,8 @@ const CLIENT: u16 = 4;
 /// `transfer a b 30`, begun and with its work done: n1 has a, n2 has b.
 fn begun() -> Run {
     let mut run = Run::new(1, &[("jitter", "off")], &[]);
-    run.say(CLIENT, "begin transfer a b 30");
-    run.run(SECOND.times(20));
+    run.input(CLIENT, "begin transfer a b 30");
+    run.run_for(SECOND.times(20));
     run.saw("transaction open");
     assert_eq!(run.count("abort"), 0, "{run}");
     run
@@ -23,8 +23,8 @@ fn begun() -> Run {
 
 fn prepared() -> Run {
     let mut run = begun();
-    run.say(CLIENT, "prepare");
-    run.run(SECOND.times(20));
+    run.input(CLIENT, "prepare");
+    run.run_for(SECOND.times(20));
     assert_eq!((run.count("#1 prepared"), run.count("#2 prepared"), run.count("decided")), (1, 1, 0), "{run}");
     run
 }
@@ -37,81 +37,81 @@ fn offered(run: &Run, node: u16) -> Vec<&'static str> {
 #[test]
 fn what_is_open_ends_with_its_client() {
     let mut run = begun();
-    run.crash(CLIENT, Crash::Process);
-    run.run(SECOND);
+    run.crash(CLIENT, CrashKind::Process);
+    run.run_for(SECOND);
     run.saw("#0 abort decided");
-    run.say(CLIENT + 1, "read a b");
-    run.run(SECOND);
+    run.input(CLIENT + 1, "read a b");
+    run.run_for(SECOND);
     run.saw("Done(Read([(Account(0), 100), (Account(1), 100)]))");
-    run.holds();
-    assert_eq!(run.claim("every_transaction_ends"), Verdict::Holds);
+    run.assert_invariants();
+    assert_eq!(run.check_property("every_transaction_ends"), PropertyResult::Holds);
 }
 
 #[test]
 fn what_is_prepared_outlives_its_client_and_anybody_ends_it() {
     for (verb, end) in [("commit", "committed"), ("rollback", "aborted")] {
         let mut run = prepared();
-        run.crash(CLIENT, Crash::Process);
-        run.run(SECOND.times(20));
+        run.crash(CLIENT, CrashKind::Process);
+        run.run_for(SECOND.times(20));
         assert_eq!(run.count("decided"), 0, "{run}");
-        run.say(COORDINATOR, &format!("{verb} prepared T1"));
-        run.run(SECOND);
+        run.input(COORDINATOR, &format!("{verb} prepared T1"));
+        run.run_for(SECOND);
         assert_eq!((run.count(&format!("#1 {end}")), run.count(&format!("#2 {end}"))), (1, 1), "{run}");
-        run.holds();
-        assert_eq!(run.claim("every_transaction_ends"), Verdict::Holds);
+        run.assert_invariants();
+        assert_eq!(run.check_property("every_transaction_ends"), PropertyResult::Holds);
     }
 }
 
 #[test]
 fn a_commit_is_not_taken_back_and_a_rollback_does_not_happen() {
     let mut run = begun();
-    run.say(CLIENT, "commit");
-    run.say(CLIENT, "rollback");
-    run.run(SECOND);
+    run.input(CLIENT, "commit");
+    run.input(CLIENT, "rollback");
+    run.run_for(SECOND);
     run.saw("#4 Done(Committed)");
     run.saw("has no open transaction");
-    run.say(CLIENT, "begin transfer a b 30");
-    run.run(SECOND);
-    run.say(CLIENT, "rollback");
-    run.say(CLIENT, "commit");
-    run.run(SECOND);
+    run.input(CLIENT, "begin transfer a b 30");
+    run.run_for(SECOND);
+    run.input(CLIENT, "rollback");
+    run.input(CLIENT, "commit");
+    run.run_for(SECOND);
     run.saw("#4 Refused(\"rolled back\")");
-    run.holds();
+    run.assert_invariants();
 }
 
 #[test]
 fn whoever_settles_as_the_others_end_is_not_told_otherwise_later() {
     let mut run = prepared();
-    run.part(&[2], &[0, 1, 3, 4], true);
-    run.say(CLIENT, "commit");
-    run.run(SECOND);
-    run.say(2, "commit prepared tx1");
-    run.run(SECOND);
+    run.set_partitioned(&[2], &[0, 1, 3, 4], true);
+    run.input(CLIENT, "commit");
+    run.run_for(SECOND);
+    run.input(2, "commit prepared tx1");
+    run.run_for(SECOND);
     run.saw("#2 heuristic decision");
-    run.part(&[2], &[0, 1, 3, 4], false);
-    run.run(SECOND.times(30));
+    run.set_partitioned(&[2], &[0, 1, 3, 4], false);
+    run.run_for(SECOND.times(30));
     run.saw("#0 forgotten");
-    run.crash(2, Crash::Power);
+    run.crash(2, CrashKind::PowerLoss);
     run.restart(2);
-    run.run(SECOND.times(30));
+    run.run_for(SECOND.times(30));
     assert_eq!(run.count("heuristic outcome"), 0, "{run}");
-    run.holds();
-    assert_eq!(run.claim("every_transaction_ends"), Verdict::Holds);
+    run.assert_invariants();
+    assert_eq!(run.check_property("every_transaction_ends"), PropertyResult::Holds);
 }
 
 #[test]
 fn a_rollback_by_hand_of_what_is_committed_is_told() {
     let mut run = prepared();
-    run.part(&[2], &[0, 1, 3, 4], true);
-    run.say(2, "rollback prepared T1");
-    run.say(CLIENT, "commit");
-    run.run(SECOND);
-    run.part(&[2], &[0, 1, 3, 4], false);
-    run.run(SECOND.times(30));
+    run.set_partitioned(&[2], &[0, 1, 3, 4], true);
+    run.input(2, "rollback prepared T1");
+    run.input(CLIENT, "commit");
+    run.run_for(SECOND);
+    run.set_partitioned(&[2], &[0, 1, 3, 4], false);
+    run.run_for(SECOND.times(30));
     run.saw("#0 heuristic outcome");
     run.saw("mixed outcome");
-    assert!(matches!(run.claim("all_or_nothing"), Verdict::Violated { .. }));
-    assert_eq!(run.claim("every_transaction_ends"), Verdict::Holds);
+    assert!(matches!(run.check_property("all_or_nothing"), PropertyResult::Violated { .. }));
+    assert_eq!(run.check_property("every_transaction_ends"), PropertyResult::Holds);
 }
 
 #[test]
@@ -128,7 +128,7 @@ fn what_can_be_done_by_hand_is_offered_where_it_can() {
 
 /// Faults, transactions, and people who settle at random; then all heals. Whether something is half done by it.
 fn settle_at_random(seed: u64) -> bool {
-    let mut dice = Dice::new(seed);
+    let mut dice = Rng::new(seed);
     let chosen = seeds::options(&mut dice);
     let mut run = Run::new(seed, &chosen, &[]);
     for _ in 0..60 {
@@ -139,19 +139,19 @@ fn settle_at_random(seed: u64) -> bool {
                 let verbs = TwoPhaseCommit::verbs(&run.world, NodeId(node)).into_iter();
                 let inputs: Vec<String> = verbs.map(|verb| verb.input).filter(|it| it.contains(" prepared ")).collect();
                 if !inputs.is_empty() {
-                    let input: &String = dice.one_of(&inputs);
-                    run.say(node, input);
+                    let input: &String = dice.choose(&inputs);
+                    run.input(node, input);
                 }
             }
             _ => seeds::ask(&mut run, &mut dice),
         }
-        run.run(Span(dice.below(60_000)));
+        run.run_for(Span(dice.below(60_000)));
     }
-    run.heal();
-    run.run(Span::seconds(120));
-    let ends = run.claim("every_transaction_ends");
-    assert!(!matches!(ends, Verdict::Violated { .. }), "{ends:?}\n{run}");
-    assert!(run.seen.broken.is_empty(), "{:?}\n{run}", run.seen.broken);
+    run.heal_all();
+    run.run_for(Span::seconds(120));
+    let ends = run.check_property("every_transaction_ends");
+    assert!(!matches!(ends, PropertyResult::Violated { .. }), "{ends:?}\n{run}");
+    assert!(run.trace.failed_assertions.is_empty(), "{:?}\n{run}", run.trace.failed_assertions);
     let is_half_done = run.violations.iter().any(|(claim, _)| *claim == "all_or_nothing");
     assert!(!is_half_done || run.count("heuristic outcome") > 0, "half done, and nobody says so\n{run}");
     assert!(run.violations.is_empty() || run.count("heuristic decision") > 0, "{:?}\n{run}", run.violations);

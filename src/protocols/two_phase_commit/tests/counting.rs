@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use describe::Describe;
-use sim::{Action, Due, Kind, NodeId, PHYSICS, Protocol, Settings, World};
+use sim::{Action, NETWORK_OPTIONS, NodeId, NodeKind, Protocol, QueuedEvent, Settings, World};
 
 use super::super::projection::{Coordinator, Participant, TwoPhase};
 use super::super::{Input, TwoPhaseCommit};
@@ -19,24 +19,24 @@ fn start(participants: &str) -> World<TwoPhaseCommit> {
         ("connections", "given"),
     ];
     for (name, value) in chosen {
-        let spec = TwoPhaseCommit::options().iter().chain(PHYSICS).find(|spec| spec.name == name);
+        let spec = TwoPhaseCommit::options().iter().chain(NETWORK_OPTIONS).find(|spec| spec.name == name);
         settings.set(spec.expect(name), value).expect(value);
     }
     let mut world = World::new(&settings, &mut ());
-    world.stop();
+    world.disable_queue();
     world
 }
 
 /// What may happen next: everything but timers; one transaction; nodes may refuse and give up.
 fn next(world: &World<TwoPhaseCommit>, is_asked: bool) -> Vec<Action<TwoPhaseCommit>> {
-    let mut actions = world.actions();
-    actions.retain(|action| !matches!(action, Action::Happen(Due::Fire { .. })));
+    let mut actions = world.enabled_actions();
+    actions.retain(|action| !matches!(action, Action::Queued(QueuedEvent::Fire { .. })));
     for node in world.roster().ids() {
         let choices = world.node(node).map(TwoPhaseCommit::choices).unwrap_or_default();
-        actions.extend(choices.into_iter().map(|input| Action::Offer { node, input }));
+        actions.extend(choices.into_iter().map(|input| Action::Input { node, input }));
     }
-    let client = world.roster().of_kind(Kind::Client).next().filter(|_| !is_asked);
-    let offer = |node| Some(Action::Offer { node, input: TwoPhaseCommit::offer(world.config(), node, 0)? });
+    let client = world.roster().of_kind(NodeKind::Client).next().filter(|_| !is_asked);
+    let offer = |node| Some(Action::Input { node, input: TwoPhaseCommit::offer(world.config(), node, 0)? });
     actions.extend(client.and_then(offer));
     actions
 }
@@ -50,7 +50,7 @@ fn explore(participants: &str, mut step: impl FnMut(&TwoPhase, &TwoPhase)) -> BT
     while let Some((world, is_asked)) = frontier.pop_front() {
         let before = TwoPhase::of(&world);
         for action in next(&world, is_asked) {
-            let is_asked = is_asked || matches!(action, Action::Offer { input: Input::Ask { .. }, .. });
+            let is_asked = is_asked || matches!(action, Action::Input { input: Input::Ask { .. }, .. });
             let mut world = world.clone();
             if world.apply(action, &mut ()).is_err() {
                 continue;

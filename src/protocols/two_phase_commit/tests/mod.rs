@@ -6,4 +6,4 @@ mod seeds;
 
 use super::TwoPhaseCommit;
 
-pub type Run = sim::trial::Run<TwoPhaseCommit>;
+pub type Run = sim::testing::TestRun<TwoPhaseCommit>;

@@ -14,7 +14,7 @@ const SHOWN: u64 = 400;
 pub fn of<P: Replicated>(world: &World<P>, acknowledged: &ChunkedLog<Acknowledged>) -> Ledger {
     let members = members(world);
     let entry = |(_, write): (u64, &Acknowledged)| {
-        let holds = |id| P::disk(world.slot(id).disk.stable()).holds(write.zxid);
+        let holds = |id| P::disk(world.host(id).disk.stable()).holds(write.zxid);
         LedgerEntry {
             label: write.zxid.counter.to_string(),
             epoch: Some(epoch(write.zxid.epoch)),

@@ -253,7 +253,7 @@ fn tally(title: Text, members: &Members, given: &dyn Fn(NodeId) -> bool) -> Tall
 
 /// The view of a crashed server, from its disk.
 fn disk_view(world: &World<Zab>, id: NodeId) -> NodeView {
-    let stable = world.slot(id).disk.stable();
+    let stable = world.host(id).disk.stable();
     let role = if stable.electorate(world.config()).current.is_voter(id) { "follower" } else { "observer" };
     NodeView {
         label: text!("down"),

@@ -2,7 +2,7 @@
 
 use describe::sides::{Nearness, first_reached, too_few};
 use describe::{Party, Row, Standing, Territory, WaitsFor};
-use sim::{Kind, NodeId, Protocol, World};
+use sim::{NodeId, NodeKind, Protocol, World};
 use text::{Text, text};
 
 use super::up;
@@ -66,13 +66,13 @@ pub fn commands_a_quorum<P: Replicated>(
     leader: NodeId,
     follows: impl Fn(NodeId, NodeId) -> bool,
 ) -> bool {
-    let obeys = |id: NodeId| id == leader || follows(id, leader) && world.network().is_whole(id, leader);
-    members(world).has_quorum(&|id| world.slot(id).is_up() && obeys(id))
+    let obeys = |id: NodeId| id == leader || follows(id, leader) && world.network().is_connected(id, leader);
+    members(world).has_quorum(&|id| world.host(id).is_up() && obeys(id))
 }
 
 /// The server on whose side a client is drawn: its own, or else any reachable one.
 pub fn stands_with<P: Protocol>(world: &World<P>, client: NodeId, server: NodeId) -> Option<NodeId> {
-    first_reached(world, client, [server].into_iter().chain(world.roster().of_kind(Kind::Server)))
+    first_reached(world, client, [server].into_iter().chain(world.roster().of_kind(NodeKind::Server)))
 }
 
 pub fn home(world: &World<Zab>, client: NodeId) -> Option<NodeId> {
@@ -90,7 +90,7 @@ fn territory<P: Protocol>(world: &World<P>, voters: &Members, members: Vec<NodeI
 }
 
 fn voters_up<P: Protocol>(world: &World<P>, voters: &Members, group: &[NodeId]) -> Vec<NodeId> {
-    group.iter().copied().filter(|id| voters.is_voter(*id) && world.slot(*id).is_up()).collect()
+    group.iter().copied().filter(|id| voters.is_voter(*id) && world.host(*id).is_up()).collect()
 }
 
 pub fn waits(world: &World<Zab>) -> Vec<WaitsFor> {

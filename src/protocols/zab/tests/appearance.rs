@@ -1,7 +1,7 @@
 //! The views.
 
 use describe::{Describe, Standing, Vote};
-use sim::{Crash, Fault, NodeId, Span};
+use sim::{CrashKind, Fault, NodeId, Span};
 
 use super::Run;
 use crate::Zab;
@@ -11,7 +11,7 @@ const SECOND: Span = Span::seconds(1);
 #[test]
 fn an_election_shows_votes_and_the_wait() {
     let mut run = Run::new(1, &[], &[]);
-    run.run(Span::millis(50));
+    run.run_for(Span::millis(50));
     let view = Zab::node(&run.world, NodeId(0));
     assert_eq!((view.label.as_str(), view.standing), ("looking, round 1", Standing::Looking));
     assert_eq!((view.detail.as_str(), view.vote_for), ("votes for n5", Some(NodeId(4))));
@@ -23,13 +23,13 @@ fn an_election_shows_votes_and_the_wait() {
 #[test]
 fn a_partition_shows_an_old_leader_and_who_has_a_quorum() {
     let mut run = Run::new(1, &[], &[]);
-    run.run(SECOND);
-    run.say(5, "put x 1");
-    run.run(SECOND);
-    run.part(&[0, 4, 5], &[1, 2, 3, 6], true);
-    run.say(5, "put x 2");
+    run.run_for(SECOND);
+    run.input(5, "put x 1");
+    run.run_for(SECOND);
+    run.set_partitioned(&[0, 4, 5], &[1, 2, 3, 6], true);
+    run.input(5, "put x 2");
     while Zab::leader(&run.world).is_none_or(|(id, _)| id == NodeId(4)) {
-        run.run(Span::millis(1));
+        run.run_for(Span::millis(1));
     }
     let old = Zab::node(&run.world, NodeId(4));
     assert_eq!((old.label.as_str(), old.standing, old.behind), ("stale leader, e1", Standing::Alone, true));
@@ -48,10 +48,10 @@ fn a_partition_shows_an_old_leader_and_who_has_a_quorum() {
 #[test]
 fn a_server_that_is_down_shows_its_disk() {
     let mut run = Run::new(1, &[("voters", "3")], &[]);
-    run.run(SECOND);
-    run.say(3, "put x 1");
-    run.run(SECOND);
-    run.crash(0, Crash::Power);
+    run.run_for(SECOND);
+    run.input(3, "put x 1");
+    run.run_for(SECOND);
+    run.crash(0, CrashKind::PowerLoss);
     let view = Zab::node(&run.world, NodeId(0));
     assert_eq!((view.label.as_str(), view.last.as_deref()), ("down", Some("1:1")));
     run.fault(Fault::Restart { node: NodeId(0) });

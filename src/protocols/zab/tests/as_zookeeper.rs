@@ -1,6 +1,6 @@
 //! Behaviour that follows ZooKeeper's source, where an alternative would also be safe.
 
-use sim::{Crash, Fault, NodeId, Span};
+use sim::{CrashKind, Fault, NodeId, Span};
 
 use super::Run;
 use crate::invariants::{established, server};
@@ -9,7 +9,7 @@ use crate::zxid::Zxid;
 const SECOND: Span = Span::seconds(1);
 
 fn sent(run: &Run, message: &str) -> u64 {
-    run.seen.sent.get(message).copied().unwrap_or_default()
+    run.trace.sent.get(message).copied().unwrap_or_default()
 }
 
 fn follows(run: &Run, id: u16) -> bool {
@@ -18,8 +18,8 @@ fn follows(run: &Run, id: u16) -> bool {
 
 fn write(run: &mut Run, client: u16, times: u64, pause: Span) {
     for value in 0..times {
-        run.say(client, &format!("put k{} {value}", value % 7));
-        run.run(pause);
+        run.input(client, &format!("put k{} {value}", value % 7));
+        run.run_for(pause);
     }
 }
 
@@ -27,51 +27,51 @@ fn write(run: &mut Run, client: u16, times: u64, pause: Span) {
 #[test]
 fn a_follower_with_a_slow_disk_comes_back_under_load() {
     let mut run = Run::new(1, &[("voters", "3"), ("tick_time", "500ms")], &[]);
-    run.run(SECOND);
-    run.crash(0, Crash::Process);
+    run.run_for(SECOND);
+    run.crash(0, CrashKind::Process);
     run.fault(Fault::SlowDisk { node: NodeId(0), by: Span::millis(1_100) });
     write(&mut run, 3, 5, Span::millis(100));
     run.restart(0);
     write(&mut run, 3, 100, Span::millis(100));
     assert!(follows(&run, 0), "{run}");
     assert_eq!(run.count("learner lost"), 1, "when it died\n{run}");
-    run.holds();
+    run.assert_invariants();
 }
 
 /// `Leader.startZkServer`: an established leader's last zxid is the beginning of its epoch.
 #[test]
 fn a_newcomer_to_an_empty_ensemble_is_sent_the_state() {
     let mut run = Run::new(1, &[("voters", "3")], &[]);
-    run.crash(0, Crash::Process);
-    run.run(SECOND);
+    run.crash(0, CrashKind::Process);
+    run.run_for(SECOND);
     assert_eq!(sent(&run, "SNAP"), 0);
     run.restart(0);
-    run.run(SECOND);
+    run.run_for(SECOND);
     assert_eq!(sent(&run, "SNAP"), 1, "{run}");
     let processed = |id| server(&run.world, NodeId(id)).map(|server| server.processed);
     assert_eq!(processed(2), Some(Zxid::new(1, 0)), "the longer history, though nobody wrote");
     assert_eq!(processed(1), Some(Zxid::NONE));
-    run.holds();
+    run.assert_invariants();
 }
 
 /// `ZooKeeperServer.shutdown(false)` keeps the commit log in memory, and `Leader.lead` saves a snapshot.
 #[test]
 fn a_follower_a_few_writes_behind_a_new_leader_is_given_those() {
     let mut run = Run::new(1, &[("snap_count", "2")], &[]);
-    run.run(SECOND);
+    run.run_for(SECOND);
     write(&mut run, 5, 4, Span::millis(50));
-    run.crash(0, Crash::Process);
+    run.crash(0, CrashKind::Process);
     write(&mut run, 6, 4, Span::millis(50));
     let saved = run.count("#3 snapshot taken");
-    run.crash(4, Crash::Process);
-    run.run(SECOND.times(2));
+    run.crash(4, CrashKind::Process);
+    run.run_for(SECOND.times(2));
     assert_eq!(established(&run.world), Some((NodeId(3), 2)), "{run}");
     assert!(run.count("#3 snapshot taken") >= saved);
     let (diffs, snaps) = (sent(&run, "DIFF"), sent(&run, "SNAP"));
     run.restart(0);
-    run.run(SECOND);
+    run.run_for(SECOND);
     assert_eq!((sent(&run, "DIFF"), sent(&run, "SNAP")), (diffs + 1, snaps), "{run}");
-    run.holds();
+    run.assert_invariants();
 }
 
 /// `LearnerHandler.run`: initLimit is a read timeout, and starts after the snapshot has been written to the socket.
@@ -86,35 +86,35 @@ fn a_state_may_take_longer_than_init_limit_to_an_established_leaders_follower() 
         ("commit_log", "1"),
     ];
     let mut run = Run::new(1, &options, &[]);
-    run.crash(0, Crash::Process);
-    run.run(SECOND);
+    run.crash(0, CrashKind::Process);
+    run.run_for(SECOND);
     for key in 0..12 {
-        run.say(3, &format!("put k{key} {}", "a".repeat(150)));
-        run.run(Span::millis(50));
+        run.input(3, &format!("put k{key} {}", "a".repeat(150)));
+        run.run_for(Span::millis(50));
     }
-    run.fault(Fault::Narrow { from: NodeId(2), to: NodeId(0), bandwidth: Some(400) });
+    run.fault(Fault::LimitBandwidth { from: NodeId(2), to: NodeId(0), bandwidth: Some(400) });
     run.restart(0);
-    run.run(SECOND.times(15));
+    run.run_for(SECOND.times(15));
     assert!(follows(&run, 0), "{run}");
     assert_eq!(sent(&run, "SNAP"), 1, "{run}");
-    run.holds();
+    run.assert_invariants();
 }
 
 /// `CommitProcessor`: a leader's own client has `sync` answered like a read, without a quorum.
 #[test]
 fn sync_at_the_leader_waits_for_nobody() {
     let mut run = Run::new(1, &[("voters", "3")], &[]);
-    run.run(SECOND);
-    run.say(3, "use n3");
-    run.say(4, "use n3");
-    run.say(4, "get x");
-    run.run(SECOND);
-    run.part(&[2], &[0, 1], true);
-    run.say(3, "put x 1");
-    run.run(Span::millis(100));
+    run.run_for(SECOND);
+    run.input(3, "use n3");
+    run.input(4, "use n3");
+    run.input(4, "get x");
+    run.run_for(SECOND);
+    run.set_partitioned(&[2], &[0, 1], true);
+    run.input(3, "put x 1");
+    run.run_for(Span::millis(100));
     let before = run.count("Done");
-    run.say(4, "sync");
-    run.run(Span::millis(100));
+    run.input(4, "sync");
+    run.run_for(Span::millis(100));
     assert_eq!(run.count("Done"), before + 1, "{run}");
 }
 
@@ -122,9 +122,9 @@ fn sync_at_the_leader_waits_for_nobody() {
 #[test]
 fn the_new_epoch_is_newer_than_what_observers_accepted() {
     let mut run = Run::new(1, &[("voters", "3"), ("observers", "1")], &[]);
-    run.run(SECOND);
+    run.run_for(SECOND);
     for id in 0..4 {
-        run.crash(id, Crash::Process);
+        run.crash(id, CrashKind::Process);
     }
     for id in 0..3 {
         run.fault(Fault::Wipe { node: NodeId(id), file: None });
@@ -133,13 +133,13 @@ fn the_new_epoch_is_newer_than_what_observers_accepted() {
         run.restart(id);
     }
     while run.count("#2 elected") < 2 {
-        run.run(Span(50));
+        run.run_for(Span(50));
     }
     // The observer registers first.
     for id in 0..2 {
-        run.fault(Fault::Slow { from: NodeId(id), to: NodeId(2), by: Span::millis(50) });
+        run.fault(Fault::Delay { from: NodeId(id), to: NodeId(2), by: Span::millis(50) });
     }
-    run.run(SECOND.times(2));
+    run.run_for(SECOND.times(2));
     assert_eq!(established(&run.world), Some((NodeId(2), 2)), "{run}");
 }
 
@@ -148,12 +148,12 @@ fn the_new_epoch_is_newer_than_what_observers_accepted() {
 fn a_leader_that_does_not_listen_is_tried_five_times() {
     let mut run = Run::new(1, &[("voters", "3")], &[]);
     while run.count("#0 note {0} becomes a follower") == 0 {
-        run.run(Span(50));
+        run.run_for(Span(50));
     }
-    run.crash(2, Crash::Process);
+    run.crash(2, CrashKind::Process);
     let (sought, began) = (run.world.now(), run.count("#0 left"));
     while run.count("#0 left") == began {
-        run.run(Span::millis(1));
+        run.run_for(Span::millis(1));
     }
     let took = run.world.now().since(sought);
     assert!((Span::millis(300)..Span::millis(500)).contains(&took), "{took:?}\n{run}");
@@ -164,11 +164,11 @@ fn a_leader_that_does_not_listen_is_tried_five_times() {
 fn an_early_commit_ends_a_learner_of_3_9_2() {
     for (release, fails) in [("3.9.3", false), ("3.9.2", true)] {
         let mut run = Run::new(1, &[("voters", "3"), ("release", release), ("disk", "20ms")], &[]);
-        run.run(SECOND);
+        run.run_for(SECOND);
         for after in 0..40 {
-            run.crash(0, Crash::Process);
+            run.crash(0, CrashKind::Process);
             run.restart(0);
-            run.run(Span(after * 500));
+            run.run_for(Span(after * 500));
             write(&mut run, 4, 1, SECOND);
         }
         assert_eq!(run.count("ZOOKEEPER-4394") > 0, fails, "{release}\n{run}");

@@ -1,6 +1,6 @@
 //! Elections and broadcast in the simulator.
 
-use sim::{Crash, Span, Verdict};
+use sim::{CrashKind, PropertyResult, Span};
 
 use super::Run;
 use crate::invariants::established;
@@ -9,7 +9,7 @@ const SECOND: Span = Span::seconds(1);
 
 fn calm(options: &[(&str, &str)]) -> Run {
     let mut run = Run::new(1, options, &[]);
-    run.run(SECOND);
+    run.run_for(SECOND);
     run
 }
 
@@ -24,38 +24,38 @@ fn every_size_elects_the_largest_id_among_equals_and_writes() {
     for voters in 1..=9_u16 {
         let mut run = calm(&[("voters", &voters.to_string()), ("observers", "1")]);
         assert_eq!(leads(&run), (voters - 1, 1));
-        run.say(voters + 1, "put x 1");
-        run.say(voters + 1, "get x");
-        run.run(SECOND.times(2));
+        run.input(voters + 1, "put x 1");
+        run.input(voters + 1, "get x");
+        run.run_for(SECOND.times(2));
         run.saw("Done(Value(\"1\"))");
-        assert_eq!(run.claim("everyone_catches_up"), Verdict::Holds, "{run}");
-        run.holds();
+        assert_eq!(run.check_property("everyone_catches_up"), PropertyResult::Holds, "{run}");
+        run.assert_invariants();
     }
 }
 
 #[test]
 fn a_crashed_leader_is_followed_by_the_next() {
     let mut run = calm(&[]);
-    run.say(5, "put x 1");
-    run.run(SECOND);
-    run.crash(4, Crash::Power);
-    run.run(SECOND.times(15));
+    run.input(5, "put x 1");
+    run.run_for(SECOND);
+    run.crash(4, CrashKind::PowerLoss);
+    run.run_for(SECOND.times(15));
     assert_eq!(leads(&run), (3, 2));
-    run.say(5, "put x 2");
-    run.run(SECOND);
+    run.input(5, "put x 2");
+    run.run_for(SECOND);
     run.restart(4);
-    run.run(SECOND.times(5));
-    assert_eq!(run.claim("everyone_catches_up"), Verdict::Holds, "{run}");
-    run.holds();
+    run.run_for(SECOND.times(5));
+    assert_eq!(run.check_property("everyone_catches_up"), PropertyResult::Holds, "{run}");
+    run.assert_invariants();
 }
 
 #[test]
 fn many_proposals_are_outstanding_under_load() {
     let mut run = calm(&[("disk", "20ms")]);
     for i in 0..12 {
-        run.say(5, &format!("put x {i}"));
+        run.input(5, &format!("put x {i}"));
     }
-    run.run(Span::millis(10));
+    run.run_for(Span::millis(10));
     let most = run.world.roster().ids().filter_map(|id| {
         let crate::Node::Server(server) = run.world.node(id)? else { return None };
         match &server.phase {
@@ -64,9 +64,9 @@ fn many_proposals_are_outstanding_under_load() {
         }
     });
     assert!(most.max() >= Some(10));
-    run.run(SECOND);
+    run.run_for(SECOND);
     assert_eq!(run.count("Done"), 12);
-    run.holds();
+    run.assert_invariants();
 }
 
 /// No invariant depends on the oracle's choice. It names a different server each round, so a leader is eventually established.
@@ -74,12 +74,12 @@ fn many_proposals_are_outstanding_under_load() {
 fn any_election_will_do() {
     for voters in ["1", "2", "3", "5"] {
         let mut run = Run::new(1, &[("voters", voters), ("election", "oracle")], &[]);
-        run.run(SECOND.times(5));
+        run.run_for(SECOND.times(5));
         leads(&run);
-        run.crash(0, Crash::Power);
-        run.run(SECOND);
+        run.crash(0, CrashKind::PowerLoss);
+        run.run_for(SECOND);
         run.restart(0);
-        run.run(SECOND.times(60));
-        run.holds();
+        run.run_for(SECOND.times(60));
+        run.assert_invariants();
     }
 }

@@ -9,4 +9,4 @@ mod tables;
 
 use super::Zab;
 
-pub type Run = sim::trial::Run<Zab>;
+pub type Run = sim::testing::TestRun<Zab>;

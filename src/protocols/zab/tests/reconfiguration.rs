@@ -1,6 +1,6 @@
 //! Reconfiguration, as in `Leader.tryToCommit` and `QuorumPeer.processReconfig`.
 
-use sim::{Crash, NodeId, Span};
+use sim::{CrashKind, NodeId, Span};
 
 use super::Run;
 use crate::invariants::{established, server};
@@ -17,30 +17,30 @@ fn leader(run: &Run) -> Option<u16> {
 }
 
 fn assert_recovers(run: &Run) {
-    run.holds();
+    run.assert_invariants();
     for claim in ["a_quorum_follows", "everyone_catches_up"] {
-        assert_eq!(run.claim(claim), sim::Verdict::Holds, "{claim}\n{run}");
+        assert_eq!(run.check_property(claim), sim::PropertyResult::Holds, "{claim}\n{run}");
     }
 }
 
 #[test]
 fn servers_are_added_and_removed_without_an_election() {
     let mut run = Run::new(1, &[("voters", "3"), ("spares", "2")], &[]);
-    run.run(SECOND);
-    run.say(5, "put x 1");
-    run.say(5, "reconfig add n4 add n5");
-    run.say(6, "put x 2");
-    run.run(SECOND);
+    run.run_for(SECOND);
+    run.input(5, "put x 1");
+    run.input(5, "reconfig add n4 add n5");
+    run.input(6, "put x 2");
+    run.run_for(SECOND);
     assert_eq!((voters(&run), leader(&run)), (vec![1, 2, 3, 4, 5], Some(3)), "{run}");
-    run.say(5, "reconfig remove n1 remove n2");
-    run.run(SECOND);
+    run.input(5, "reconfig remove n1 remove n2");
+    run.run_for(SECOND);
     assert_eq!((voters(&run), leader(&run), run.count("goes back to LOOKING:")), (vec![3, 4, 5], Some(3), 0), "{run}");
-    run.crash(4, Crash::Power);
-    run.say(5, "put x 3");
-    run.run(SECOND);
+    run.crash(4, CrashKind::PowerLoss);
+    run.input(5, "put x 3");
+    run.run_for(SECOND);
     assert_eq!(run.count("Done"), 5, "two of three are enough\n{run}");
     run.restart(4);
-    run.run(SECOND);
+    run.run_for(SECOND);
     assert_recovers(&run);
 }
 
@@ -48,10 +48,10 @@ fn servers_are_added_and_removed_without_an_election() {
 fn a_leader_that_goes_hands_over() {
     for step in ["remove", "observe"] {
         let mut run = Run::new(1, &[("voters", "3")], &[]);
-        run.run(SECOND);
-        run.say(3, "put x 1");
-        run.say(3, &format!("reconfig {step} n3"));
-        run.run(SECOND.times(10));
+        run.run_for(SECOND);
+        run.input(3, "put x 1");
+        run.input(3, &format!("reconfig {step} n3"));
+        run.run_for(SECOND.times(10));
         assert_eq!((voters(&run), leader(&run)), (vec![1, 2], Some(1)), "{run}");
         assert_eq!((run.count("wins the election"), run.count("#2 handed over")), (1, 1), "{run}");
         let old = server(&run.world, NodeId(2)).expect("it is up");
@@ -63,50 +63,50 @@ fn a_leader_that_goes_hands_over() {
 #[test]
 fn a_change_is_refused_as_zookeeper_does() {
     let mut run = Run::new(1, &[("voters", "3"), ("spares", "3")], &[]);
-    run.run(SECOND);
+    run.run_for(SECOND);
     for server in 3..6 {
-        run.crash(server, Crash::Process);
+        run.crash(server, CrashKind::Process);
     }
     for (line, why) in [
         ("reconfig add n4 add n5 add n6", "NewConfigNoQuorum"),
         ("reconfig -v 1:7 remove n1", "BadVersion"),
         ("reconfig remove n1 remove n2", "BadArguments"),
     ] {
-        run.say(6, line);
-        run.run(SECOND);
+        run.input(6, line);
+        run.run_for(SECOND);
         assert_eq!((run.count(&format!("Refused(\"{why}\")")), voters(&run)), (1, vec![1, 2, 3]), "{run}");
     }
-    run.part(&[2, 6], &[0, 1], true);
-    run.say(6, "reconfig remove n1");
-    run.say(6, "reconfig remove n2");
-    run.run(Span::millis(500));
+    run.set_partitioned(&[2, 6], &[0, 1], true);
+    run.input(6, "reconfig remove n1");
+    run.input(6, "reconfig remove n2");
+    run.run_for(Span::millis(500));
     assert_eq!(voters(&run), [1, 2, 3], "nobody else has it on disk");
-    run.part(&[2, 6], &[0, 1], false);
-    run.run(SECOND.times(40));
+    run.set_partitioned(&[2, 6], &[0, 1], false);
+    run.run_for(SECOND.times(40));
     assert_eq!(run.count("Refused(\"ReconfigInProgress\")"), 1, "{run}");
-    run.holds();
+    run.assert_invariants();
 }
 
 #[test]
 fn a_returning_server_learns_the_configuration_in_the_election() {
     let mut run = Run::new(1, &[("voters", "3"), ("spares", "2")], &[]);
-    run.run(SECOND);
-    run.crash(0, Crash::Power);
-    run.say(5, "reconfig add n4 add n5 remove n2 remove n3");
-    run.run(SECOND.times(10));
-    run.say(5, "reconfig add n2");
-    run.run(SECOND);
+    run.run_for(SECOND);
+    run.crash(0, CrashKind::PowerLoss);
+    run.input(5, "reconfig add n4 add n5 remove n2 remove n3");
+    run.run_for(SECOND.times(10));
+    run.input(5, "reconfig add n2");
+    run.run_for(SECOND);
     assert_eq!(voters(&run), [1, 2, 4, 5], "{run}");
     run.restart(0);
-    run.run(SECOND.times(3));
+    run.run_for(SECOND.times(3));
     assert_eq!(server(&run.world, NodeId(0)).map(|it| it.journal.electorate().current.voters.len()), Some(4), "{run}");
     for id in 0..5 {
-        run.crash(id, Crash::Power);
+        run.crash(id, CrashKind::PowerLoss);
     }
     for id in 0..5 {
         run.restart(id);
     }
-    run.run(SECOND.times(20));
+    run.run_for(SECOND.times(20));
     assert_eq!(voters(&run), [1, 2, 4, 5], "it is on disk");
     assert_recovers(&run);
 }
@@ -114,16 +114,16 @@ fn a_returning_server_learns_the_configuration_in_the_election() {
 #[test]
 fn two_heavy_servers_decide() {
     let mut run = Run::new(1, &[("voters", "5"), ("heavy", "2"), ("weightless", "1")], &[]);
-    run.run(SECOND);
+    run.run_for(SECOND);
     assert_eq!(leader(&run), Some(4), "the largest id that weighs anything\n{run}");
     for id in 2..5 {
-        run.crash(id, Crash::Process);
+        run.crash(id, CrashKind::Process);
     }
-    run.run(SECOND.times(5));
+    run.run_for(SECOND.times(5));
     assert_eq!(leader(&run), Some(2), "{run}");
-    run.say(5, "put x 1");
-    run.say(5, "reconfig remove n5");
-    run.run(SECOND);
+    run.input(5, "put x 1");
+    run.input(5, "reconfig remove n5");
+    run.run_for(SECOND);
     assert_eq!((run.count("Done"), run.count("Refused(\"BadArguments\")")), (1, 1), "{run}");
-    run.holds();
+    run.assert_invariants();
 }

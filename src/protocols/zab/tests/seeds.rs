@@ -1,67 +1,67 @@
 //! Random fault schedules. Invariants must hold throughout, and liveness properties after healing.
 
-use sim::dice::Dice;
-use sim::{Crash, Fault, NodeId, Span, Verdict};
+use sim::rng::Rng;
+use sim::{CrashKind, Fault, NodeId, PropertyResult, Span};
 
 use super::Run;
 
-fn options(dice: &mut Dice) -> Vec<(&'static str, &'static str)> {
+fn options(dice: &mut Rng) -> Vec<(&'static str, &'static str)> {
     vec![
-        ("voters", *dice.one_of(&["3", "3", "4", "5", "5", "7"])),
-        ("observers", *dice.one_of(&["0", "0", "1"])),
-        ("tick_time", *dice.one_of(&["100ms", "200ms", "500ms"])),
+        ("voters", *dice.choose(&["3", "3", "4", "5", "5", "7"])),
+        ("observers", *dice.choose(&["0", "0", "1"])),
+        ("tick_time", *dice.choose(&["100ms", "200ms", "500ms"])),
         ("notification_max", "2s"),
-        ("finalize_wait", *dice.one_of(&["1ms", "20ms", "200ms"])),
-        ("election", *dice.one_of(&["fast", "fast", "fast", "fast", "fast", "oracle"])),
-        ("bandwidth", *dice.one_of(&["125000000", "125000000", "4000"])),
-        ("commit_log", *dice.one_of(&["1", "3", "500"])),
-        ("snap_count", *dice.one_of(&["4", "10", "100000"])),
-        ("purge", *dice.one_of(&["on", "off"])),
-        ("retain", *dice.one_of(&["1", "3"])),
-        ("snapshot_chunk", *dice.one_of(&["8", "64"])),
+        ("finalize_wait", *dice.choose(&["1ms", "20ms", "200ms"])),
+        ("election", *dice.choose(&["fast", "fast", "fast", "fast", "fast", "oracle"])),
+        ("bandwidth", *dice.choose(&["125000000", "125000000", "4000"])),
+        ("commit_log", *dice.choose(&["1", "3", "500"])),
+        ("snap_count", *dice.choose(&["4", "10", "100000"])),
+        ("purge", *dice.choose(&["on", "off"])),
+        ("retain", *dice.choose(&["1", "3"])),
+        ("snapshot_chunk", *dice.choose(&["8", "64"])),
         ("session_timeout", "3s"),
-        ("transport_timeout", *dice.one_of(&["3s", "20s"])),
-        ("outstanding_limit", *dice.one_of(&["1", "3", "1000"])),
-        ("jitter", *dice.one_of(&["on", "on", "off"])),
-        ("disk", *dice.one_of(&["1ms", "5ms"])),
+        ("transport_timeout", *dice.choose(&["3s", "20s"])),
+        ("outstanding_limit", *dice.choose(&["1", "3", "1000"])),
+        ("jitter", *dice.choose(&["on", "on", "off"])),
+        ("disk", *dice.choose(&["1ms", "5ms"])),
     ]
 }
 
 /// Options for runs with reconfiguration or weighted votes.
-fn with_members(dice: &mut Dice) -> Vec<(&'static str, &'static str)> {
+fn with_members(dice: &mut Rng) -> Vec<(&'static str, &'static str)> {
     let mut options = options(dice);
-    options.push(("spares", *dice.one_of(&["0", "1", "3"])));
+    options.push(("spares", *dice.choose(&["0", "1", "3"])));
     if dice.below(4) == 0 {
-        options.push(("heavy", *dice.one_of(&["0", "1", "2"])));
-        options.push(("weightless", *dice.one_of(&["0", "1", "2"])));
-        options.push(("groups", *dice.one_of(&["1", "1", "2", "3"])));
+        options.push(("heavy", *dice.choose(&["0", "1", "2"])));
+        options.push(("weightless", *dice.choose(&["0", "1", "2"])));
+        options.push(("groups", *dice.choose(&["1", "1", "2", "3"])));
     }
     options
 }
 
-fn disturb(run: &mut Run, dice: &mut Dice, servers: u64) {
+fn disturb(run: &mut Run, dice: &mut Rng, servers: u64) {
     let all = run.world.roster().len() as u64;
     let node = NodeId(dice.below(servers) as u16);
     let (from, to) = (NodeId(dice.below(all) as u16), NodeId(dice.below(all) as u16));
     match dice.below(24) {
-        0 | 1 => run.fault(Fault::Crash { node, how: Crash::Process }),
-        2 | 3 => run.fault(Fault::Crash { node, how: Crash::Power }),
-        4 => run.fault(Fault::Crash { node, how: Crash::Torn }),
+        0 | 1 => run.fault(Fault::Crash { node, kind: CrashKind::Process }),
+        2 | 3 => run.fault(Fault::Crash { node, kind: CrashKind::PowerLoss }),
+        4 => run.fault(Fault::Crash { node, kind: CrashKind::TornWrite }),
         5..=9 => run.fault(Fault::Restart { node }),
         10 => run.fault(Fault::Pause { node }),
         11 | 12 => run.fault(Fault::Resume { node }),
         13 | 14 if from != to => run.fault(Fault::Cut { from, to }),
-        15 | 16 if from != to => run.fault(Fault::Mend { from, to }),
+        15 | 16 if from != to => run.fault(Fault::Heal { from, to }),
         17 => run.fault(Fault::SlowDisk { node, by: Span::millis(dice.below(300)) }),
         18 if from != to => run.fault(Fault::Reset { a: from, b: to }),
-        19 if from != to => run.fault(Fault::Slow { from, to, by: Span::millis(dice.below(50)) }),
+        19 if from != to => run.fault(Fault::Delay { from, to, by: Span::millis(dice.below(50)) }),
         20 => {
             let rest: Vec<u16> = (0..all as u16).filter(|other| *other != node.0).collect();
-            run.part(&[node.0], &rest, true);
+            run.set_partitioned(&[node.0], &rest, true);
         }
         21 => {
             for node in (0..servers as u16).map(NodeId) {
-                run.fault(Fault::Crash { node, how: Crash::Power });
+                run.fault(Fault::Crash { node, kind: CrashKind::PowerLoss });
             }
             for node in (0..servers as u16).map(NodeId) {
                 run.fault(Fault::Restart { node });
@@ -69,39 +69,39 @@ fn disturb(run: &mut Run, dice: &mut Dice, servers: u64) {
         }
         _ => {
             let everyone: Vec<u16> = (0..all as u16).collect();
-            run.part(&everyone, &everyone, false);
+            run.set_partitioned(&everyone, &everyone, false);
         }
     }
 }
 
-fn write_something(run: &mut Run, dice: &mut Dice, servers: u64) {
+fn write_something(run: &mut Run, dice: &mut Rng, servers: u64) {
     let client = (servers + dice.below(2)) as u16;
-    let key = *dice.one_of(&["x", "y", "z"]);
+    let key = *dice.choose(&["x", "y", "z"]);
     match dice.below(9) {
-        0 => run.say(client, &format!("use n{}", 1 + dice.below(servers))),
-        1 | 2 => run.say(client, &format!("get {key}")),
-        3 => run.say(client, "sync"),
-        4 => run.say(client, &format!("append {key} a")),
-        _ => run.say(client, &format!("put {key} v{}", dice.turn())),
+        0 => run.input(client, &format!("use n{}", 1 + dice.below(servers))),
+        1 | 2 => run.input(client, &format!("get {key}")),
+        3 => run.input(client, "sync"),
+        4 => run.input(client, &format!("append {key} a")),
+        _ => run.input(client, &format!("put {key} v{}", dice.position())),
     }
 }
 
-fn change_members(run: &mut Run, dice: &mut Dice, servers: u64) {
+fn change_members(run: &mut Run, dice: &mut Rng, servers: u64) {
     let client = (servers + dice.below(2)) as u16;
     let mut words = vec!["reconfig".to_owned()];
     for _ in 0..1 + dice.below(3) {
-        let step = *dice.one_of(&["add", "add", "remove", "remove", "observe"]);
+        let step = *dice.choose(&["add", "add", "remove", "remove", "observe"]);
         words.push(format!("{step} n{}", 1 + dice.below(servers)));
     }
-    run.say(client, &words.join(" "));
+    run.input(client, &words.join(" "));
 }
 
 fn play(seed: u64, changes: bool) -> Run {
-    let mut dice = Dice::new(seed);
+    let mut dice = Rng::new(seed);
     let chosen = if changes { with_members(&mut dice) } else { options(&mut dice) };
     let mut run = Run::new(seed, &chosen, &[]);
     let servers = u64::from(run.world.config().servers());
-    run.run(Span::millis(300));
+    run.run_for(Span::millis(300));
     for _ in 0..80 {
         if dice.below(3) == 0 {
             disturb(&mut run, &mut dice, servers);
@@ -110,10 +110,10 @@ fn play(seed: u64, changes: bool) -> Run {
         } else {
             write_something(&mut run, &mut dice, servers);
         }
-        run.run(Span::millis(dice.below(400)));
+        run.run_for(Span::millis(dice.below(400)));
     }
-    run.heal();
-    run.run(Span::seconds(60));
+    run.heal_all();
+    run.run_for(Span::seconds(60));
     run
 }
 
@@ -147,23 +147,23 @@ fn check(seed: u64, changes: bool, met: &mut [usize]) -> u64 {
     for (count, words) in met.iter_mut().zip(what) {
         *count += run.count(words);
     }
-    run.holds();
+    run.assert_invariants();
     if run.world.config().oracle {
         // An oracle may name different leaders to different servers forever.
         return run.world.ghost().acknowledged.len();
     }
     for claim in ["a_quorum_follows", "everyone_catches_up"] {
-        let verdict = run.claim(claim);
-        assert_eq!(verdict, Verdict::Holds, "{run}");
+        let verdict = run.check_property(claim);
+        assert_eq!(verdict, PropertyResult::Holds, "{run}");
     }
     let client = run.world.config().servers();
     // The first read may fail on a connection that is already dead.
-    run.say(client, "get x");
-    run.run(Span::seconds(4));
-    run.say(client, "put x last");
-    run.say(client, "get x");
-    run.run(Span::seconds(4));
-    let answered = run.seen.lines.iter().rev().any(|line| line.contains("Done(Value(\"last\"))"));
+    run.input(client, "get x");
+    run.run_for(Span::seconds(4));
+    run.input(client, "put x last");
+    run.input(client, "get x");
+    run.run_for(Span::seconds(4));
+    let answered = run.trace.lines.iter().rev().any(|line| line.contains("Done(Value(\"last\"))"));
     assert!(answered, "{run}");
     run.world.ghost().acknowledged.len()
 }

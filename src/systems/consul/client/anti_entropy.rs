@@ -151,7 +151,7 @@ impl Client {
         self.local.services.retain(|local| !(local.is_deleted && local.is_in_sync));
         self.local.registering.retain(|(other, operation)| {
             if other == service {
-                ctx.complete(*operation, Completion::Done(Outcome::Done));
+                ctx.complete(*operation, Completion::Ok(Outcome::Done));
             }
             other != service
         });

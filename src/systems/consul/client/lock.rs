@@ -69,7 +69,7 @@ impl Client {
     pub(super) fn lock(&mut self, key: Word, ctx: &mut Ctx<'_>) {
         let operation = ctx.invoke(Operation::Lock(key.clone()));
         if self.locks.iter().any(|lock| lock.key == key) {
-            return ctx.complete(operation, Completion::Refused("Lock already held"));
+            return ctx.complete(operation, Completion::Failed("Lock already held"));
         }
         let (id, operation, phase) = (operation.number, Some(operation), Phase::CreatingSession);
         self.locks.push(Lock {
@@ -126,7 +126,7 @@ impl Client {
                 );
                 ctx.mark_as(config::LOCK_ACQUIRED, "lock \"{0}\" acquired", [key.into()]);
                 if let Some(operation) = lock.operation.take() {
-                    ctx.complete(operation, Completion::Done(Outcome::Locked(index)));
+                    ctx.complete(operation, Completion::Ok(Outcome::Locked(index)));
                 }
             }
             (phase, Body::Found(entry)) => {
@@ -135,7 +135,7 @@ impl Client {
                     Phase::Held { .. } if holder == lock.session_id() => (lock.phase, lock.wait_index) = (held, index),
                     Phase::Held { .. } => return self.lose_lock(id, ctx),
                     Phase::Waiting if entry.is_some_and(|entry| entry.flags != LOCK_FLAG_VALUE) => {
-                        let conflict = Completion::Refused("Existing key does not match lock use");
+                        let conflict = Completion::Failed("Existing key does not match lock use");
                         return self.close_lock(id, conflict, None, ctx);
                     }
                     _ if holder.is_some() => (lock.phase, lock.wait_index) = (Phase::Waiting, index),
@@ -179,18 +179,18 @@ impl Client {
             ctx.note("{0} learns that it has lost lock \"{1}\"", [ctx.me().into(), Text::verbatim(&lock.key).into()]);
             ctx.mark_as(config::LOCK_LOST, "lock \"{0}\" lost", [Text::verbatim(&lock.key).into()]);
         }
-        self.close_lock(id, Completion::Refused("session ended"), None, ctx);
+        self.close_lock(id, Completion::Failed("session ended"), None, ctx);
     }
 
     pub(super) fn unlock(&mut self, key: &Word, ctx: &mut Ctx<'_>) {
         let operation = ctx.invoke(Operation::Unlock(key.clone()));
         let Some(lock) = self.locks.iter().find(|lock| lock.key == *key) else {
-            return ctx.complete(operation, Completion::Refused("Lock not held"));
+            return ctx.complete(operation, Completion::Failed("Lock not held"));
         };
         if lock.is_held() {
             ctx.mark_as(config::LOCK_RELEASED, "lock \"{0}\" released", [Text::verbatim(key).into()]);
         }
-        self.close_lock(lock.id, Completion::Refused("cancelled"), Some(operation), ctx);
+        self.close_lock(lock.id, Completion::Failed("cancelled"), Some(operation), ctx);
     }
 
     /// Ends a lock: completes a pending `lock` with `completion`, releases the key if it may be held, and destroys the session.
@@ -211,17 +211,17 @@ impl Client {
             self.destroy_session(session, ctx);
         }
         if let Some(operation) = unlock {
-            ctx.complete(operation, Completion::Done(Outcome::Done));
+            ctx.complete(operation, Completion::Ok(Outcome::Done));
         }
     }
 
     pub(super) fn write(&mut self, key: Word, value: Word, ctx: &mut Ctx<'_>) {
         let operation = ctx.invoke(Operation::Write { lock: key.clone(), value: value.clone() });
         let Some(lock) = self.locks.iter().find(|lock| lock.key == key && lock.is_held()) else {
-            return ctx.complete(operation, Completion::Refused("Lock not held"));
+            return ctx.complete(operation, Completion::Failed("Lock not held"));
         };
         if self.config.datacenter(ctx.me()) == Datacenter::Dc2 {
-            return ctx.complete(operation, Completion::Refused("the resource is in the other datacenter"));
+            return ctx.complete(operation, Completion::Failed("the resource is in the other datacenter"));
         }
         let acquired_at = lock.acquired_at;
         let token = if self.config.flaws.lock_index_anew { lock.lock_index } else { acquired_at };
@@ -237,9 +237,9 @@ impl Client {
         let (_, operation) = self.writes.remove(position);
         ctx.cancel_timer(Timer::Write(id));
         let completion = match is_accepted {
-            Some(true) => Completion::Done(Outcome::Done),
-            Some(false) => Completion::Refused("stale fencing token"),
-            None => Completion::Unknown("timed out"),
+            Some(true) => Completion::Ok(Outcome::Done),
+            Some(false) => Completion::Failed("stale fencing token"),
+            None => Completion::Indeterminate("timed out"),
         };
         ctx.complete(operation, completion);
     }

@@ -40,9 +40,9 @@ pub enum Purpose {
 /// The completion of an operation whose RPC failed.
 pub fn failure(rpc: &Rpc, error: RpcError) -> Completion<Outcome> {
     if error.is_indeterminate() && !rpc.is_read() {
-        Completion::Unknown(error.as_str())
+        Completion::Indeterminate(error.as_str())
     } else {
-        Completion::Refused(error.as_str())
+        Completion::Failed(error.as_str())
     }
 }
 
@@ -107,9 +107,9 @@ impl Client {
                 }
                 let completion = match result {
                     Err(error) => failure(&rpc, error),
-                    Ok(answer) if answer.body != Body::Unchanged => Completion::Done(Outcome::Store(answer)),
-                    Ok(_) if rpc.method == Method::Store(Request::Restore) => Completion::Refused("no snapshot saved"),
-                    Ok(_) => Completion::Refused("CAS index mismatch"),
+                    Ok(answer) if answer.body != Body::Unchanged => Completion::Ok(Outcome::Store(answer)),
+                    Ok(_) if rpc.method == Method::Store(Request::Restore) => Completion::Failed("no snapshot saved"),
+                    Ok(_) => Completion::Failed("CAS index mismatch"),
                 };
                 ctx.complete(operation, completion);
             }
@@ -122,7 +122,7 @@ impl Client {
                 if let Some(operation) = unlock {
                     // `Lock.Unlock` ignores whether the session still held the key.
                     let completion =
-                        result.map_or_else(|error| failure(&rpc, error), |_| Completion::Done(Outcome::Done));
+                        result.map_or_else(|error| failure(&rpc, error), |_| Completion::Ok(Outcome::Done));
                     ctx.complete(operation, completion);
                 }
                 self.destroy_session(session, ctx);

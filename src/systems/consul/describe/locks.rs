@@ -14,7 +14,7 @@ use crate::{Consul, Node};
 
 /// The locks that a client believes it holds.
 pub fn beliefs(world: &World<Consul>, id: NodeId, client: &Client) -> Vec<Belief> {
-    let clock = world.slot(id).clock.monotonic(world.now());
+    let clock = world.host(id).clock.monotonic(world.now());
     let span = Span::seconds(world.config().session_ttl);
     let store = leader(world).map(|leader| &leader.machine);
     let belief = |lock: &Lock| {
@@ -39,13 +39,13 @@ pub fn beliefs(world: &World<Consul>, id: NodeId, client: &Client) -> Vec<Belief
 /// Whether the leader enforces a lock-delay on a key.
 pub fn is_delayed(world: &World<Consul>, key: &Word) -> bool {
     let Some(Node::Server(server)) = leader(world).and_then(|leader| world.node(leader.me)) else { return false };
-    server.lock_delays.is_active(key, world.slot(server.raft.me).clock.monotonic(world.now()))
+    server.lock_delays.is_active(key, world.host(server.raft.me).clock.monotonic(world.now()))
 }
 
 /// The locked keys, each with the time that its session has left on the leader's clock.
 pub fn queues(world: &World<Consul>, server: &Server) -> Vec<Queue> {
     let store = &server.raft.machine;
-    let now = world.slot(server.raft.me).clock.monotonic(world.now());
+    let now = world.host(server.raft.me).clock.monotonic(world.now());
     let held = store.keys.iter().filter_map(|(key, entry)| Some((key, entry.session?)));
     Queue::first_come(held.map(|(key, id)| {
         let node = clients(world)

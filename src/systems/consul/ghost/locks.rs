@@ -2,7 +2,7 @@
 
 use litemap::LiteMap;
 use machines::key_value::Word;
-use sim::{Judgements, NodeId, Span, Time};
+use sim::{NodeId, PropertyChecks, Span, Time};
 use text::text;
 
 use super::Invariant;
@@ -33,7 +33,7 @@ impl Locks {
     }
 
     /// Checks a change against the key's previous one, when the first server applies it.
-    pub fn check_change(&mut self, node: NodeId, change: &LockChange, judgements: &mut Judgements) {
+    pub fn check_change(&mut self, node: NodeId, change: &LockChange, judgements: &mut PropertyChecks) {
         let previous = self.changes.get(&change.key).cloned();
         if previous.as_ref().is_some_and(|previous| previous.index >= change.index) {
             return;
@@ -45,10 +45,10 @@ impl Locks {
             return;
         };
         let is_exclusive = holder.is_none() || session.is_none() || holder == session;
-        judgements.judge(Invariant::OneHolder as u8, is_exclusive, &[node], || {
+        judgements.check(Invariant::OneHolder as u8, is_exclusive, &[node], || {
             text!("granted key {key} to a second session while the first still held it", key = change.key)
         });
-        judgements.judge(Invariant::LockIndex as u8, change.is_put || after >= before, &[node], || {
+        judgements.check(Invariant::LockIndex as u8, change.is_put || after >= before, &[node], || {
             text!("the LockIndex of key {key} went back from {before} to {after}", key = change.key)
         });
     }
@@ -60,7 +60,7 @@ impl Locks {
         term: u32,
         change: &LockChange,
         at: Time,
-        judgements: &mut Judgements,
+        judgements: &mut PropertyChecks,
     ) {
         let position = self.delays.iter().position(|delay| delay.leader == leader && delay.key == change.key);
         let delay = position.map(|position| self.delays.remove(position)).filter(|delay| delay.term == term);
@@ -69,7 +69,7 @@ impl Locks {
             self.delays.push(Delay { leader, term, key, until });
         } else if let Some(delay) = delay {
             let is_acquired = !change.is_put && matches!(change.state, Some((_, Some(_))));
-            judgements.judge(Invariant::LockDelay as u8, !is_acquired || at >= delay.until, &[leader], || {
+            judgements.check(Invariant::LockDelay as u8, !is_acquired || at >= delay.until, &[leader], || {
                 text!(
                     "granted key {key} {early} before its lock-delay ended",
                     key = change.key,
@@ -83,15 +83,15 @@ impl Locks {
     }
 
     /// Checks the resource's decision on a write of the holder that acquired the lock at index `since`.
-    pub fn check_write(&mut self, resource: NodeId, since: u64, is_accepted: bool, judgements: &mut Judgements) {
+    pub fn check_write(&mut self, resource: NodeId, since: u64, is_accepted: bool, judgements: &mut PropertyChecks) {
         let latest = self.latest_writer;
         if is_accepted {
-            judgements.judge(Invariant::WriteAccepted as u8, since >= latest, &[resource], || {
+            judgements.check(Invariant::WriteAccepted as u8, since >= latest, &[resource], || {
                 text!("accepted a write from the holder that locked at index {since} after one from the holder that locked at index {latest}")
             });
             self.latest_writer = latest.max(since);
         } else {
-            judgements.judge(Invariant::WriteRejected as u8, since < latest, &[resource], || {
+            judgements.check(Invariant::WriteRejected as u8, since < latest, &[resource], || {
                 text!("rejected a write from the holder that locked at index {since}, although the latest writer locked at index {latest}")
             });
         }

@@ -4,7 +4,7 @@
 //! processes. Consul promises no more: a renewal that waits for a silent server or for an election can miss the TTL.
 
 use litemap::LiteMap;
-use sim::{Crash, Fault, Judgements, NodeId, Span, Time, What, Witness};
+use sim::{CrashKind, Fault, NodeId, Observation, PropertyChecks, Span, Time, TraceEvent};
 use text::text;
 
 use super::{Invariant, Output};
@@ -64,25 +64,25 @@ impl Sessions {
         (is_agreed && self.known_leaders.contains_key(&leader)).then_some(leader)
     }
 
-    pub fn witness(&mut self, seen: &Witness<'_, Consul>, judgements: &mut Judgements) {
+    pub fn witness(&mut self, seen: &Observation<'_, Consul>, judgements: &mut PropertyChecks) {
         let (node, now) = (seen.node, seen.now);
-        match seen.what {
-            What::Faulted { fault } => self.on_fault(fault, now),
-            What::Paused => self.set_fault((FaultKind::Pause, node, node), true, now),
-            What::Resumed => self.set_fault((FaultKind::Pause, node, node), false, now),
-            What::Booted => self.set_fault((FaultKind::PowerLoss, node, node), false, now),
-            What::Crashed { how } => {
+        match seen.event {
+            TraceEvent::Fault { fault } => self.on_fault(fault, now),
+            TraceEvent::Paused => self.set_fault((FaultKind::Pause, node, node), true, now),
+            TraceEvent::Resumed => self.set_fault((FaultKind::Pause, node, node), false, now),
+            TraceEvent::Booted => self.set_fault((FaultKind::PowerLoss, node, node), false, now),
+            TraceEvent::Crashed { kind: how } => {
                 let was_server = self.known_leaders.remove(&node).is_some();
-                self.set_fault((FaultKind::PowerLoss, node, node), was_server && *how != Crash::Process, now);
+                self.set_fault((FaultKind::PowerLoss, node, node), was_server && *how != CrashKind::Process, now);
                 self.set_fault((FaultKind::Pause, node, node), false, now);
                 let has_leader = self.agreed_leader().is_some();
                 self.protected.retain(|_, agent| has_leader && *agent != node);
             }
-            What::Output { output: Output::KnownLeader(leader) } => {
+            TraceEvent::Output { output: Output::KnownLeader(leader) } => {
                 self.known_leaders.insert(node, *leader);
                 self.protected.clear();
             }
-            What::Output { output: Output::Session { session, event } } => {
+            TraceEvent::Output { output: Output::Session { session, event } } => {
                 self.on_session_event(node, *session, event, now, judgements);
             }
             _ => {}
@@ -95,7 +95,7 @@ impl Sessions {
         id: u64,
         event: &SessionEvent,
         now: Time,
-        judgements: &mut Judgements,
+        judgements: &mut PropertyChecks,
     ) {
         let (agent, leader) = (self.protected.remove(&id), self.agreed_leader());
         let is_protected = match event {
@@ -111,7 +111,7 @@ impl Sessions {
         }
         if let Some(agent) = agent {
             let is_lost = matches!(event, SessionEvent::Abandoned | SessionEvent::Expired);
-            judgements.judge(Invariant::SessionKept as u8, !is_lost, &[agent], || {
+            judgements.check(Invariant::SessionKept as u8, !is_lost, &[agent], || {
                 text!("did not renew session {id} within its TTL, although it could reach a healthy cluster")
             });
         }
@@ -120,14 +120,14 @@ impl Sessions {
     fn on_fault(&mut self, fault: &Fault, now: Time) {
         let (fault, is_active) = match *fault {
             Fault::Cut { from, to } => ((FaultKind::Cut, from, to), true),
-            Fault::Mend { from, to } => ((FaultKind::Cut, from, to), false),
-            Fault::Slow { from, to, by } => ((FaultKind::Latency, from, to), by > Span::ZERO),
-            Fault::Lose { from, to, percent } => ((FaultKind::Loss, from, to), percent > 0),
-            Fault::Narrow { from, to, bandwidth } => {
+            Fault::Heal { from, to } => ((FaultKind::Cut, from, to), false),
+            Fault::Delay { from, to, by } => ((FaultKind::Latency, from, to), by > Span::ZERO),
+            Fault::PacketLoss { from, to, percent } => ((FaultKind::Loss, from, to), percent > 0),
+            Fault::LimitBandwidth { from, to, bandwidth } => {
                 ((FaultKind::Bandwidth, from, to), bandwidth.is_some_and(|limit| limit < AMPLE_BANDWIDTH))
             }
-            Fault::HoldLane { from, to } => ((FaultKind::Hold, from, to), true),
-            Fault::ReleaseLane { from, to } => ((FaultKind::Hold, from, to), false),
+            Fault::HoldLink { from, to } => ((FaultKind::Hold, from, to), true),
+            Fault::ReleaseLink { from, to } => ((FaultKind::Hold, from, to), false),
             Fault::Hold => ((FaultKind::Hold, NodeId(0), NodeId(0)), true),
             Fault::Release => ((FaultKind::Hold, NodeId(0), NodeId(0)), false),
             Fault::SkewClock { node, ppm } => ((FaultKind::Clock, node, node), ppm != 0),
@@ -137,10 +137,10 @@ impl Sessions {
             | Fault::Restart { .. }
             | Fault::Pause { .. }
             | Fault::Resume { .. }
-            | Fault::Double { .. }
+            | Fault::Duplication { .. }
             | Fault::StepClock { .. }
-            | Fault::Arm { .. }
-            | Fault::Disarm => return,
+            | Fault::SetFailpoint { .. }
+            | Fault::ClearFailpoints => return,
             _ => return self.disturb(now + KEEP_ALIVE_TIME),
         };
         self.set_fault(fault, is_active, now);

@@ -3,7 +3,7 @@
 //! Gossip does not affect requests in flight. A request to a silent server ends only when a keep-alive fails, the transport
 //! times out, or `rpc_client_timeout` passes.
 
-use sim::{Event, Loss, NodeId, Span};
+use sim::{DisconnectReason, Event, NodeId, Span};
 
 use super::{JITTER_FRACTION, RPC_HOLD_TIMEOUT, Rpc, RpcError, RpcResult};
 use crate::message::{Frame, Message};
@@ -130,13 +130,15 @@ impl ConnPool {
                     self.flush(peer, ctx);
                 }
             }
-            Event::Lost { peer, channel, why } if channel == dial_channel(ctx.me(), peer) => match self.state(peer) {
-                // The network's connect timeout stands for one SYN; the dialer keeps trying until its own timeout.
-                Some(State::Dialing) if why == Loss::TimedOut => ctx.connect(peer, channel),
-                Some(State::Dialing) => self.close(peer, RpcError::ConnectionRefused, finished, ctx),
-                Some(_) => self.close(peer, RpcError::Eof, finished, ctx),
-                None => {}
-            },
+            Event::Disconnected { peer, channel, reason: why } if channel == dial_channel(ctx.me(), peer) => {
+                match self.state(peer) {
+                    // The network's connect timeout stands for one SYN; the dialer keeps trying until its own timeout.
+                    Some(State::Dialing) if why == DisconnectReason::TimedOut => ctx.connect(peer, channel),
+                    Some(State::Dialing) => self.close(peer, RpcError::ConnectionRefused, finished, ctx),
+                    Some(_) => self.close(peer, RpcError::Eof, finished, ctx),
+                    None => {}
+                }
+            }
             Event::Timer(Timer::KeepAlive(server)) => match self.state(server) {
                 Some(State::Dialing) => self.close(server, RpcError::DialTimeout, finished, ctx),
                 Some(State::Open) => {

@@ -68,7 +68,7 @@ fn raft_event(event: Event<Consul>) -> Option<Event<Log>> {
         Event::Timer(Timer::Raft(timer)) => Event::Timer(timer),
         Event::Durable { file, upto } => Event::Durable { file, upto },
         Event::Connected { peer, channel } => Event::Connected { peer, channel },
-        Event::Lost { peer, channel, why } => Event::Lost { peer, channel, why },
+        Event::Disconnected { peer, channel, reason: why } => Event::Disconnected { peer, channel, reason: why },
         _ => return None,
     })
 }
@@ -138,7 +138,9 @@ impl Server {
                 ctx.send(from, Message::Rpc { channel, frame: Frame::Pong });
             }
             Event::Connected { peer, channel } if channel == dial_channel(peer, me) => {}
-            Event::Lost { peer, channel, .. } if channel == dial_channel(peer, me) => self.drop_calls_of(peer, ctx),
+            Event::Disconnected { peer, channel, .. } if channel == dial_channel(peer, me) => {
+                self.drop_calls_of(peer, ctx)
+            }
             Event::Timer(Timer::Retry(id)) => self.forward_rpc(id, ctx),
             Event::Timer(Timer::QueryDeadline(id)) => self.on_query_deadline(id, ctx),
             Event::Timer(Timer::SessionExpiry(session)) => self.invalidate_session(session, ctx),

@@ -14,7 +14,7 @@ use std::sync::Arc;
 use litemap::LiteMap;
 use machines::Machine;
 use machines::key_value::Word;
-use sim::fingerprint::Stable;
+use sim::fingerprint::StableHasher;
 
 pub use self::catalog::{Catalog, CatalogNode, Instance, Registration};
 pub use self::request::{Answer, Body, MemberStatus, Request};
@@ -168,7 +168,7 @@ impl Machine for Store {
     }
 
     fn digest(&self) -> u64 {
-        let mut hasher = Stable::default();
+        let mut hasher = StableHasher::default();
         let Store { index, keys, kvs_index, catalog, sessions, last_session_id, saved, restores, lock_changes: _ } =
             self;
         (index, keys, kvs_index, catalog, sessions, last_session_id, saved, restores).hash(&mut hasher);

@@ -1,6 +1,6 @@
 //! Service registration, anti-entropy and watches.
 
-use sim::{Crash, NodeId, Span};
+use sim::{CrashKind, NodeId, Span};
 
 use super::*;
 use crate::store::Body;
@@ -22,8 +22,8 @@ fn anti_entropy_runs_every_one_to_two_minutes_and_when_a_server_joins() {
     periods[1..].iter().for_each(|millis| assert_within(*millis, 59_900..=120_000));
     assert!(periods[1..].iter().any(|millis| *millis > 70_000), "{periods:?}");
     let follower = followers(&run)[0];
-    run.crash(follower, Crash::Process);
-    run.run(Span::seconds(12));
+    run.crash(follower, CrashKind::Process);
+    run.run_for(Span::seconds(12));
     call(&mut run, C2, "catalog deregister web c1");
     run.restart(follower);
     assert_within(wait(&mut run, is_registered), 0..=3_500);
@@ -34,20 +34,20 @@ fn check_starts_critical_and_services_survive_a_restart() {
     let mut run = cluster(1, &[FAST]);
     call(&mut run, C1, "register web --check");
     assert_eq!(call(&mut run, C2, "health web").0, ok("no instances"));
-    run.say(C1, "check web passing");
-    run.run(Span::seconds(1));
-    run.crash(C1, Crash::Process);
+    run.input(C1, "check web passing");
+    run.run_for(Span::seconds(1));
+    run.crash(C1, CrashKind::Process);
     run.restart(C1);
-    run.run(Span::seconds(20));
+    run.run_for(Span::seconds(20));
     assert_eq!(call(&mut run, C2, "health web").0, ok("c1"));
 }
 
 #[test]
 fn watch_backs_off_after_an_error_and_then_delivers_the_current_result() {
     let mut run = cluster(1, &[FAST]);
-    run.say(C1, "watch x");
-    run.run(Span::seconds(1));
-    run.crash(leader(&run).expect("a leader"), Crash::Process);
+    run.input(C1, "watch x");
+    run.run_for(Span::seconds(1));
+    run.crash(leader(&run).expect("a leader"), CrashKind::Process);
     let elected = wait(&mut run, |run| leader(run).is_some());
     while call(&mut run, C2, "put x 1").0 != ok("ok") {}
     let delivered = wait(&mut run, |run| matches!(client(run, C1).watches[0].result, Some(Body::Found(Some(_)))));

@@ -7,14 +7,14 @@ mod seeds;
 mod servers;
 mod services;
 
-use sim::trial::Told;
+use sim::testing::HistoryEvent;
 use sim::{Completion, NodeId, Span};
 
 use crate::client::Client;
 use crate::server::Server;
 use crate::{Consul, Node, Outcome};
 
-pub type Run = sim::trial::Run<Consul>;
+pub type Run = sim::testing::TestRun<Consul>;
 
 const FAST: (&str, &str) = ("raft_multiplier", "1");
 /// Keeps a silent connection open as long as Linux does, so that only a keep-alive ends it.
@@ -27,7 +27,7 @@ const C3: u16 = 5;
 fn cluster(seed: u64, options: &[(&str, &str)]) -> Run {
     let mut run = Run::new(seed, options, &[]);
     wait(&mut run, |run| leader(run).is_some());
-    run.run(Span::seconds(5));
+    run.run_for(Span::seconds(5));
     run
 }
 
@@ -55,7 +55,7 @@ fn wait(run: &mut Run, condition: impl Fn(&Run) -> bool) -> u64 {
     let mut millis = 0;
     while !condition(run) {
         assert!(millis < 400_000, "the condition never held\n{run}");
-        run.run(Span::millis(10));
+        run.run_for(Span::millis(10));
         millis += 10;
     }
     millis
@@ -63,10 +63,10 @@ fn wait(run: &mut Run, condition: impl Fn(&Run) -> bool) -> u64 {
 
 /// The completion of a client's last operation.
 fn completion(run: &Run, client: u16) -> Option<&Completion<Outcome>> {
-    let own = || run.seen.told.iter().filter(|(operation, _)| operation.client == NodeId(client));
+    let own = || run.trace.history.iter().filter(|(operation, _)| operation.client == NodeId(client));
     let last = own().map(|(operation, _)| operation.number).max()?;
     own().find_map(|(operation, event)| match event {
-        Told::Ended(completion) if operation.number == last => Some(completion),
+        HistoryEvent::Completed(completion) if operation.number == last => Some(completion),
         _ => None,
     })
 }
@@ -74,18 +74,18 @@ fn completion(run: &Run, client: u16) -> Option<&Completion<Outcome>> {
 /// Sends a command. Returns its answer or its completion, and its duration in milliseconds.
 #[track_caller]
 fn call(run: &mut Run, client: u16, command: &str) -> (Completion<String>, u64) {
-    run.say(client, command);
+    run.input(client, command);
     let millis = wait(run, |run| completion(run, client).is_some());
     let result = match completion(run, client).expect("it has completed") {
-        Completion::Done(outcome) => Completion::Done(outcome.to_string()),
-        Completion::Refused(error) => Completion::Refused(error),
-        Completion::Unknown(error) => Completion::Unknown(error),
+        Completion::Ok(outcome) => Completion::Ok(outcome.to_string()),
+        Completion::Failed(error) => Completion::Failed(error),
+        Completion::Indeterminate(error) => Completion::Indeterminate(error),
     };
     (result, millis)
 }
 
 fn ok(answer: &str) -> Completion<String> {
-    Completion::Done(answer.to_owned())
+    Completion::Ok(answer.to_owned())
 }
 
 #[track_caller]

@@ -1,22 +1,22 @@
 //! Random commands and faults, under which no property may be violated.
 
-use sim::dice::Dice;
-use sim::{Span, Verdict};
+use sim::rng::Rng;
+use sim::{PropertyResult, Span};
 
 use super::Run;
 
 fn play(seed: u64) -> Run {
-    let mut dice = Dice::new(seed);
+    let mut dice = Rng::new(seed);
     let options =
-        [("raft_multiplier", *dice.one_of(&["1", "5"])), ("lifeguard", *dice.one_of(&["on", "off"])), ("jitter", "on")];
+        [("raft_multiplier", *dice.choose(&["1", "5"])), ("lifeguard", *dice.choose(&["on", "off"])), ("jitter", "on")];
     let mut run = Run::new(seed, &options, &[]);
     for turn in 0..60_u64 {
         if dice.below(4) == 0 {
             run.disturb(&mut dice, 6);
         }
         let client = 3 + dice.below(3) as u16;
-        let key = *dice.one_of(&["x", "y"]);
-        run.say(
+        let key = *dice.choose(&["x", "y"]);
+        run.input(
             client,
             &match dice.below(14) {
                 0 => "register web".to_owned(),
@@ -33,10 +33,10 @@ fn play(seed: u64) -> Run {
                 _ => format!("put {key} {turn}"),
             },
         );
-        run.run(Span::millis(dice.below(2_000)));
+        run.run_for(Span::millis(dice.below(2_000)));
     }
-    run.heal();
-    run.run(Span::seconds(240));
+    run.heal_all();
+    run.run_for(Span::seconds(240));
     run
 }
 
@@ -44,12 +44,12 @@ fn play(seed: u64) -> Run {
 fn properties_hold_under_random_faults() {
     for seed in 1..15 {
         let run = play(seed);
-        run.holds();
+        run.assert_invariants();
         for claim in
             super::super::invariants::CLAIMS.iter().filter(|one| one.expectation == sim::Expectation::Eventually)
         {
-            let verdict = run.claim(claim.name);
-            assert!(!matches!(verdict, Verdict::Violated { .. }), "{}: {verdict:?}\n{run}", claim.name);
+            let verdict = run.check_property(claim.name);
+            assert!(!matches!(verdict, PropertyResult::Violated { .. }), "{}: {verdict:?}\n{run}", claim.name);
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Elections, Autopilot, operator commands and configuration.
 
-use sim::Completion::Refused;
-use sim::{Crash, Fault, NodeId, Protocol, Settings, Span};
+use sim::Completion::Failed;
+use sim::{CrashKind, Fault, NodeId, Protocol, Settings, Span};
 
 use super::*;
 
@@ -17,7 +17,7 @@ fn election_and_cleanup_after_the_leader_is_killed() {
         for seed in 1..=15 {
             let mut run = cluster(seed, &[("pre_vote", pre_vote)]);
             let old = leader(&run).expect("a leader");
-            run.crash(old, Crash::Process);
+            run.crash(old, CrashKind::Process);
             times.push(wait(&mut run, |run| leader(run).is_some()));
             assert_within(wait(&mut run, |run| !is_voter(run, old)), 9_990..=10_020);
         }
@@ -31,7 +31,7 @@ fn election_and_cleanup_after_the_leader_is_killed() {
 fn returned_server_is_promoted_at_an_autopilot_interval() {
     let mut run = cluster(1, &[]);
     let follower = followers(&run)[0];
-    run.crash(follower, Crash::Process);
+    run.crash(follower, CrashKind::Process);
     wait(&mut run, |run| !is_voter(run, follower));
     run.restart(follower);
     assert_within(wait(&mut run, |run| is_voter(run, follower)), 19_900..=20_100);
@@ -42,8 +42,8 @@ fn min_quorum_limits_the_cleanup() {
     for (min_quorum, voters) in [("0", 3), ("4", 4), ("5", 5)] {
         let mut run = cluster(1, &[FAST, ("servers", "5"), ("min_quorum", min_quorum)]);
         let leader = leader(&run).expect("a leader");
-        (1..=2).for_each(|offset| run.crash((leader + offset) % 5, Crash::Process));
-        run.run(Span::seconds(40));
+        (1..=2).for_each(|offset| run.crash((leader + offset) % 5, CrashKind::Process));
+        run.run_for(Span::seconds(40));
         assert_eq!(server(&run, leader).raft.members.voters.len(), voters);
     }
 }
@@ -52,11 +52,11 @@ fn min_quorum_limits_the_cleanup() {
 fn removed_peer_that_is_alive_returns_at_the_next_reconciliation() {
     let mut run = cluster(1, &[FAST]);
     let follower = followers(&run)[0];
-    let unknown = Refused("id was not found in the Raft configuration");
+    let unknown = Failed("id was not found in the Raft configuration");
     assert_eq!(call(&mut run, C1, "operator raft remove-peer n7").0, unknown);
     assert_eq!(call(&mut run, C1, &format!("operator raft remove-peer n{}", follower + 1)).0, ok("ok"));
     assert_within(wait(&mut run, |run| is_voter(run, follower)), 55_000..=80_000);
-    run.holds();
+    run.assert_invariants();
 }
 
 #[test]

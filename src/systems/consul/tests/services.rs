@@ -1,7 +1,7 @@
 //! Service instances and callers with Consul as their registry.
 
 use ::services::trial;
-use sim::{Crash, Span};
+use sim::{CrashKind, Span};
 
 use crate::Consul;
 
@@ -9,15 +9,15 @@ use crate::Consul;
 #[test]
 fn dead_instance_is_listed_until_gossip_detects_it() {
     let mut run = trial::run::<Consul>(1, &[], &[]);
-    run.run(Span::seconds(20));
+    run.run_for(Span::seconds(20));
     assert_eq!(trial::total(&run).dead, 0, "{run}");
-    run.crash(4, Crash::Power);
-    run.run(Span::seconds(40));
+    run.crash(4, CrashKind::PowerLoss);
+    run.run_for(Span::seconds(40));
     let death = run.world.ghost().services.deaths.first().expect("one died");
     let [registration, servers, lists, balancers] = death.blame(run.world.now());
     assert!(registration > Span::seconds(4) && registration < Span::seconds(26), "{death:?}");
     assert!(servers + lists + balancers < Span::seconds(1), "{death:?}");
-    run.holds();
+    run.assert_invariants();
 }
 
 #[test]

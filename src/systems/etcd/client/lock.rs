@@ -55,7 +55,7 @@ impl Client {
     pub(super) fn lock(&mut self, name: Word, is_election: bool, ctx: &mut Ctx<'_>) {
         let operation = ctx.invoke(if is_election { Operation::Campaign } else { Operation::Lock }(name.clone()));
         if self.locks.iter().any(|lock| lock.name == name) {
-            return ctx.complete(operation, Completion::Refused("lock already held or requested"));
+            return ctx.complete(operation, Completion::Failed("lock already held or requested"));
         }
         let (id, key, phase, operation) = (operation.number, "".into(), Phase::Starting, Some(operation));
         self.locks.push(Lock { id, name, is_election, key, lease: None, revision: 0, phase, operation });
@@ -115,7 +115,7 @@ impl Client {
             (Phase::Checking, Body::Got(own)) if own.first().is_some_and(|own| own.created == lock.revision) => {
                 self.acquire(id, revision, ctx);
             }
-            _ => self.fail_lock(id, Completion::Refused(errors::SESSION_EXPIRED), ctx),
+            _ => self.fail_lock(id, Completion::Failed(errors::SESSION_EXPIRED), ctx),
         }
     }
 
@@ -137,7 +137,7 @@ impl Client {
         ctx.mark_as(config::LOCK_ACQUIRED, "lock \"{0}\" acquired", [Text::data(&lock.name).into()]);
         ctx.output(Output::LockAcquired { key, revision, token, is_election: lock.is_election });
         if let Some(operation) = lock.operation.take() {
-            ctx.complete(operation, Completion::Done(Outcome::Locked(token)));
+            ctx.complete(operation, Completion::Ok(Outcome::Locked(token)));
         }
         self.drop_held_locks();
     }
@@ -167,19 +167,19 @@ impl Client {
 
     pub(super) fn fail_locks_without_lease(&mut self, error: &'static str, ctx: &mut Ctx<'_>) {
         while let Some(lock) = self.locks.iter().find(|lock| lock.phase == Phase::Starting) {
-            self.fail_lock(lock.id, Completion::Refused(error), ctx);
+            self.fail_lock(lock.id, Completion::Failed(error), ctx);
         }
     }
 
     pub(super) fn unlock(&mut self, command: Operation, name: &Word, ctx: &mut Ctx<'_>) {
         let operation = ctx.invoke(command);
         let id = self.locks.iter().find(|lock| lock.name == *name).map(|lock| lock.id);
-        let Some(lock) = id.and_then(|id| self.remove_lock(id, Completion::Refused(errors::CANCELED), ctx)) else {
-            return ctx.complete(operation, Completion::Refused("lock not held"));
+        let Some(lock) = id.and_then(|id| self.remove_lock(id, Completion::Failed(errors::CANCELED), ctx)) else {
+            return ctx.complete(operation, Completion::Failed("lock not held"));
         };
         ctx.mark_as(config::LOCK_RELEASED, "lock \"{0}\" released", [Text::data(name).into()]);
         if lock.phase == Phase::Starting {
-            ctx.complete(operation, Completion::Done(Outcome::Ok));
+            ctx.complete(operation, Completion::Ok(Outcome::Ok));
         } else {
             self.request(Request::Delete(Keys::one(&lock.key)), Purpose::Command(operation), ctx);
         }

@@ -61,7 +61,7 @@ impl Client {
             Some(Event::Input(input)) => self.on_input(input, ctx),
             Some(Event::Message { from, body }) => self.on_message(from, body, ctx),
             Some(Event::Timer(timer)) => self.on_timer(timer, ctx),
-            Some(Event::Lost { peer, why, .. }) => {
+            Some(Event::Disconnected { peer, reason: why, .. }) => {
                 self.balancer.on_lost(peer, why, ctx);
                 self.on_connection_closed(peer, errors::from_loss(why), ctx);
             }
@@ -167,8 +167,8 @@ impl Client {
             Message::Cancelled { id, compacted } => self.on_compacted(id, compacted, ctx),
             Message::Written { number, refused } => {
                 let completion = match refused {
-                    Some(_) => Completion::Refused("stale fencing token"),
-                    None => Completion::Done(Outcome::Ok),
+                    Some(_) => Completion::Failed("stale fencing token"),
+                    None => Completion::Ok(Outcome::Ok),
                 };
                 self.finish_write(number, completion, ctx);
             }
@@ -180,7 +180,7 @@ impl Client {
     fn on_timer(&mut self, timer: Timer, ctx: &mut Ctx<'_>) {
         match timer {
             Timer::Request(id) => {
-                self.finish_write(id, Completion::Unknown("timed out"), ctx);
+                self.finish_write(id, Completion::Indeterminate("timed out"), ctx);
                 self.on_deadline(id, ctx);
             }
             Timer::Retry(id) => {
@@ -207,7 +207,7 @@ impl Client {
         let operation = ctx.invoke(Operation::Write { lock: lock.clone(), value: value.clone() });
         let held = self.locks.iter().find(|held| held.name == lock && held.phase == Phase::Held);
         let Some(token) = held.map(|held| held.revision) else {
-            return ctx.complete(operation, Completion::Refused("lock not held"));
+            return ctx.complete(operation, Completion::Failed("lock not held"));
         };
         let number = self.next_id();
         self.writes.push((number, operation));

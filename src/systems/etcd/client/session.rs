@@ -115,7 +115,7 @@ impl Client {
         ctx.note("{0} could not get a lease: {1}", [ctx.me().into(), Text::verbatim(error).into()]);
         for (.., purpose) in std::mem::take(&mut self.session.waiting) {
             if let Purpose::Command(operation) = purpose {
-                ctx.complete(operation, Completion::Refused(error));
+                ctx.complete(operation, Completion::Failed(error));
             }
         }
         self.fail_locks_without_lease(error, ctx);

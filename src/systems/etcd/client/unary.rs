@@ -94,7 +94,7 @@ impl Rpc {
 
     /// The completion for an error: indeterminate if an attempt may have taken effect.
     fn failure(&self, error: &'static str) -> Completion<Outcome> {
-        if self.may_apply && self.has_effect() { Completion::Unknown(error) } else { Completion::Refused(error) }
+        if self.may_apply && self.has_effect() { Completion::Indeterminate(error) } else { Completion::Failed(error) }
     }
 }
 
@@ -234,7 +234,7 @@ impl Client {
 
     fn on_success(&mut self, purpose: Purpose, answer: Answer, ctx: &mut Ctx<'_>) {
         match purpose {
-            Purpose::Command(operation) => ctx.complete(operation, Completion::Done(Outcome::Store(answer))),
+            Purpose::Command(operation) => ctx.complete(operation, Completion::Ok(Outcome::Store(answer))),
             Purpose::Grant => self.on_granted(&answer.body, ctx),
             Purpose::Close => ctx.exit(),
             Purpose::Registration | Purpose::Deletion => {}

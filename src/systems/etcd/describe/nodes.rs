@@ -77,7 +77,7 @@ fn byte_size(bytes: u64) -> Text {
 }
 
 fn client_view(world: &World<Etcd>, id: NodeId, client: &Client) -> NodeView {
-    let clock = world.slot(id).clock.monotonic(world.now());
+    let clock = world.host(id).clock.monotonic(world.now());
     let left = |lease: u64| Gauge {
         label: text!("lease {lease}"),
         ends: world.now() + client.session.deadline.since(clock),

@@ -58,7 +58,7 @@ fn watchers(world: &World<Etcd>, member: Option<NodeId>, newest: u64) -> Vec<(No
 /// A lease's remaining time, by the leader's clock.
 fn gauge(world: &World<Etcd>, server: &Server, lease: u64) -> Option<Gauge> {
     let (end, ttl) = (server.lessor.expiry.get(&lease)?, server.raft.machine.leases.get(&lease)?);
-    let now = world.slot(server.raft.me).clock.monotonic(world.now());
+    let now = world.host(server.raft.me).clock.monotonic(world.now());
     let ends = world.now() + end.since(now);
     Some(Gauge { label: text!("lease {lease}"), ends, span: Span::seconds(*ttl) })
 }

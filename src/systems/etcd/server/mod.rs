@@ -111,7 +111,7 @@ impl Server {
             Event::Timer(_) | Event::Durable { file: DB, .. } => {}
             Event::Durable { file, upto } => self.step_raft(Event::Durable { file, upto }, ctx),
             Event::Connected { peer, channel: PEER } => self.forwarding.on_connected(peer),
-            Event::Lost { peer, channel: PEER, .. } => self.forwarding.on_lost(peer, ctx.monotonic()),
+            Event::Disconnected { peer, channel: PEER, .. } => self.forwarding.on_lost(peer, ctx.monotonic()),
             Event::Connected { peer, channel } => {
                 if channel == CLIENT {
                     self.clients.push(peer);
@@ -119,11 +119,11 @@ impl Server {
                 }
                 self.step_raft(Event::Connected { peer, channel }, ctx);
             }
-            Event::Lost { peer, channel, why } => {
+            Event::Disconnected { peer, channel, reason: why } => {
                 if channel == CLIENT {
                     self.forget_client(peer);
                 }
-                self.step_raft(Event::Lost { peer, channel, why }, ctx);
+                self.step_raft(Event::Disconnected { peer, channel, reason: why }, ctx);
             }
             Event::Input(Input::Stop) => self.stop(ctx),
             Event::Input(Input::ForceNewCluster) => {

@@ -1,7 +1,7 @@
 //! How a member's process ends: on SIGTERM (`embed.Etcd.Close`), or because it was removed from the cluster.
 
 use raft::message::CLIENT;
-use sim::{Event, Loss, Span};
+use sim::{DisconnectReason, Event, Span};
 
 use super::Server;
 use crate::message::Message;
@@ -58,7 +58,10 @@ impl Server {
                 while let Some(&peer) = self.clients.first() {
                     ctx.close(peer, CLIENT);
                     self.forget_client(peer);
-                    self.step_raft(Event::Lost { peer, channel: CLIENT, why: Loss::Closed }, ctx);
+                    self.step_raft(
+                        Event::Disconnected { peer, channel: CLIENT, reason: DisconnectReason::Closed },
+                        ctx,
+                    );
                 }
             }
             Some(Shutdown::Transferring) => exit(ctx),

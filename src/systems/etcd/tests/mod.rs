@@ -9,14 +9,14 @@ mod serving;
 mod watches;
 
 use raft::replicated::leader;
-use sim::trial::Told;
-use sim::{Action, Completion, Due, NodeId, Span};
+use sim::testing::HistoryEvent;
+use sim::{Action, Completion, NodeId, QueuedEvent, Span};
 
 use crate::client::Client;
 use crate::store::Store;
 use crate::{Etcd, Node, Outcome, Timer};
 
-pub type Run = sim::trial::Run<Etcd>;
+pub type Run = sim::testing::TestRun<Etcd>;
 
 const N1: u16 = 0;
 const N2: u16 = 1;
@@ -26,8 +26,8 @@ const N4: u16 = 3;
 /// A cluster in which n1 has been the leader for about a second.
 fn cluster(seed: u64, options: &[(&str, &str)]) -> Run {
     let mut run = Run::new(seed, options, &[]);
-    run.apply(Action::Happen(Due::Fire { node: NodeId(N1), timer: Timer::Raft(raft::Timer::Election) }));
-    run.run(Span::seconds(1));
+    run.apply(Action::Queued(QueuedEvent::Fire { node: NodeId(N1), timer: Timer::Raft(raft::Timer::Election) }));
+    run.run_for(Span::seconds(1));
     run
 }
 
@@ -51,7 +51,7 @@ fn has_key(run: &Run, key: &str) -> bool {
 
 /// Gives a client a command without waiting for it.
 fn send(run: &mut Run, number: u16, command: &str) {
-    run.say(client_id(run, number), command);
+    run.input(client_id(run, number), command);
 }
 
 /// Runs until a condition holds, and returns how long that took.
@@ -60,7 +60,7 @@ fn wait(run: &mut Run, condition: impl Fn(&Run) -> bool) -> Span {
     let start = run.world.now();
     while !condition(run) {
         assert!(run.world.now().since(start) < Span::seconds(60), "{run}");
-        let action = run.world.pop().expect("timers are set");
+        let action = run.world.pop_event().expect("timers are set");
         run.apply(action);
     }
     run.world.now().since(start)
@@ -69,8 +69,8 @@ fn wait(run: &mut Run, condition: impl Fn(&Run) -> bool) -> Span {
 /// The completion of a client's last operation, if it has ended.
 fn result(run: &Run, number: u16) -> Option<Completion<Outcome>> {
     let id = NodeId(client_id(run, number));
-    match run.seen.told.iter().rfind(|(operation, _)| operation.client == id)? {
-        (_, Told::Ended(completion)) => Some(completion.clone()),
+    match run.trace.history.iter().rfind(|(operation, _)| operation.client == id)? {
+        (_, HistoryEvent::Completed(completion)) => Some(completion.clone()),
         _ => None,
     }
 }
@@ -87,7 +87,7 @@ fn timed(run: &mut Run, number: u16, command: &str) -> (Completion<Outcome>, Spa
 #[track_caller]
 fn ok(run: &mut Run, number: u16, command: &str) -> String {
     match timed(run, number, command).0 {
-        Completion::Done(outcome) => outcome.to_string(),
+        Completion::Ok(outcome) => outcome.to_string(),
         other => panic!("{command}: {other:?}\n{run}"),
     }
 }
@@ -96,7 +96,7 @@ fn ok(run: &mut Run, number: u16, command: &str) -> String {
 #[track_caller]
 fn refused(run: &mut Run, number: u16, command: &str, error: &'static str) {
     let (completion, took) = timed(run, number, command);
-    assert_eq!(completion, Completion::Refused(error), "{command}");
+    assert_eq!(completion, Completion::Failed(error), "{command}");
     assert!(took < Span::millis(100), "{command} took {took}");
 }
 

@@ -1,6 +1,6 @@
 //! Unary requests: endpoint choice, retries, timeouts and errors.
 
-use sim::{Completion, Crash, Fault, NodeId, Protocol, Settings, Span};
+use sim::{Completion, CrashKind, Fault, NodeId, Protocol, Settings, Span};
 
 use super::{N1, N2, N3, assert_between, client_id, cluster, has_key, ok, refused, send, store, timed};
 use crate::store::Refusal;
@@ -15,9 +15,9 @@ fn every_third_put_fails_while_one_endpoint_is_partitioned_or_paused() {
         if is_paused {
             run.fault(Fault::Pause { node: NodeId(N2) });
         } else {
-            run.part(&[N2], &[N1, N3], true);
+            run.set_partitioned(&[N2], &[N1, N3], true);
         }
-        let outcome = |_| if matches!(timed(&mut run, 2, "put x 1").0, Completion::Done(_)) { '.' } else { 'X' };
+        let outcome = |_| if matches!(timed(&mut run, 2, "put x 1").0, Completion::Ok(_)) { '.' } else { 'X' };
         assert_eq!((0..15).map(outcome).collect::<String>(), "X..X..X..X..X..");
     }
 }
@@ -25,8 +25,8 @@ fn every_third_put_fails_while_one_endpoint_is_partitioned_or_paused() {
 #[test]
 fn a_crashed_endpoint_is_skipped_and_a_paused_one_after_the_keepalive_timeout() {
     let mut run = cluster(1, &[]);
-    run.crash(N2, Crash::Process);
-    run.run(Span::millis(10));
+    run.crash(N2, CrashKind::Process);
+    run.run_for(Span::millis(10));
     for _ in 0..3 {
         ok(&mut run, 2, "put x 1");
     }
@@ -34,7 +34,7 @@ fn a_crashed_endpoint_is_skipped_and_a_paused_one_after_the_keepalive_timeout() 
     let mut run = cluster(1, &[("request_timeout", "60s")]);
     run.fault(Fault::Pause { node: NodeId(N2) });
     let (completion, took) = timed(&mut run, 2, "put x 1");
-    assert_eq!(completion, Completion::Unknown(errors::PING_FAILED));
+    assert_eq!(completion, Completion::Indeterminate(errors::PING_FAILED));
     assert_between(took, 38_000, 40_000);
     for _ in 0..3 {
         ok(&mut run, 2, "put x 1");
@@ -45,13 +45,16 @@ fn a_crashed_endpoint_is_skipped_and_a_paused_one_after_the_keepalive_timeout() 
 fn a_put_just_after_the_leader_crashes_is_lost_and_a_read_is_retried() {
     for seed in 1..=16 {
         let mut run = cluster(seed, &[LONG_DEADLINE]);
-        run.crash(N1, Crash::Process);
-        run.run(Span::millis(100));
+        run.crash(N1, CrashKind::Process);
+        run.run_for(Span::millis(100));
         send(&mut run, 3, "get x");
         let (completion, took) = timed(&mut run, 2, "put x 1");
-        assert!(matches!(completion, Completion::Unknown(errors::TIMEOUT | errors::TIMEOUT_LEADER_FAIL)), "{run}");
+        assert!(
+            matches!(completion, Completion::Indeterminate(errors::TIMEOUT | errors::TIMEOUT_LEADER_FAIL)),
+            "{run}"
+        );
         assert_between(took, 7_000, 7_010);
-        assert!(matches!(super::result(&run, 3), Some(Completion::Done(_))), "{run}");
+        assert!(matches!(super::result(&run, 3), Some(Completion::Ok(_))), "{run}");
         assert!(!has_key(&run, "x"));
     }
 }
@@ -59,20 +62,20 @@ fn a_put_just_after_the_leader_crashes_is_lost_and_a_read_is_retried() {
 #[test]
 fn a_read_without_retries_fails_when_the_leader_changes() {
     let mut run = cluster(1, &[("max_unary_retries", "1"), LONG_DEADLINE]);
-    run.crash(N1, Crash::Process);
-    assert_eq!(timed(&mut run, 2, "get x").0, Completion::Refused(errors::LEADER_CHANGED));
+    run.crash(N1, CrashKind::Process);
+    assert_eq!(timed(&mut run, 2, "get x").0, Completion::Failed(errors::LEADER_CHANGED));
 }
 
 #[test]
 fn requests_without_a_quorum_fail_with_etcds_errors_and_are_not_applied_later() {
     let mut run = cluster(1, &[("max_unary_retries", "1"), LONG_DEADLINE]);
-    run.crash(N2, Crash::Process);
-    run.crash(N3, Crash::Process);
-    run.run(Span::millis(10));
+    run.crash(N2, CrashKind::Process);
+    run.crash(N3, CrashKind::Process);
+    run.run_for(Span::millis(10));
     for (command, expected) in [
-        ("put appended 1", Completion::Unknown(errors::TIMEOUT)),
-        ("put x 1", Completion::Refused(errors::DEADLINE_EXCEEDED)),
-        ("get x", Completion::Refused(errors::TIMEOUT)),
+        ("put appended 1", Completion::Indeterminate(errors::TIMEOUT)),
+        ("put x 1", Completion::Failed(errors::DEADLINE_EXCEEDED)),
+        ("get x", Completion::Failed(errors::TIMEOUT)),
     ] {
         let (completion, took) = timed(&mut run, 1, command);
         assert_eq!(completion, expected, "{command}");
@@ -80,20 +83,20 @@ fn requests_without_a_quorum_fail_with_etcds_errors_and_are_not_applied_later() 
     }
     refused(&mut run, 1, "put x 1 --require-leader", errors::NO_LEADER);
     assert_eq!(ok(&mut run, 1, "get x --consistency=s"), "not found");
-    run.heal();
-    run.run(Span::seconds(5));
+    run.heal_all();
+    run.run_for(Span::seconds(5));
     assert!(!has_key(&run, "x"));
 }
 
 #[test]
 fn the_clients_deadline_cancels_a_put_that_waits_for_a_leader() {
     let mut run = cluster(1, &[("request_timeout", "1s")]);
-    run.part(&[N2], &[N1, N3], true);
-    run.run(Span::seconds(3));
-    assert_eq!(timed(&mut run, 2, "put x 1"), (Completion::Unknown(errors::DEADLINE_EXCEEDED), Span::seconds(1)));
-    run.run(Span::millis(10));
-    run.heal();
-    run.run(Span::seconds(3));
+    run.set_partitioned(&[N2], &[N1, N3], true);
+    run.run_for(Span::seconds(3));
+    assert_eq!(timed(&mut run, 2, "put x 1"), (Completion::Indeterminate(errors::DEADLINE_EXCEEDED), Span::seconds(1)));
+    run.run_for(Span::millis(10));
+    run.heal_all();
+    run.run_for(Span::seconds(3));
     assert!(!has_key(&run, "x"));
 }
 
@@ -101,10 +104,10 @@ fn the_clients_deadline_cancels_a_put_that_waits_for_a_leader() {
 fn a_write_is_not_repeated_after_its_connection_breaks() {
     let mut run = cluster(1, &[]);
     send(&mut run, 2, "put x 1");
-    run.run(Span::millis(2));
-    run.crash(N2, Crash::Process);
-    run.run(Span::seconds(1));
-    assert_eq!(super::result(&run, 2), Some(Completion::Unknown(errors::EOF)));
+    run.run_for(Span::millis(2));
+    run.crash(N2, CrashKind::Process);
+    run.run_for(Span::seconds(1));
+    assert_eq!(super::result(&run, 2), Some(Completion::Indeterminate(errors::EOF)));
     assert!(store(&run).revision <= 2);
 }
 
@@ -133,13 +136,13 @@ fn a_restarted_client_ignores_responses_to_its_previous_process() {
     let c1 = client_id(&run, 1);
     run.fault(Fault::Pause { node: NodeId(N2) });
     send(&mut run, 1, "put x 1");
-    run.run(Span::millis(50));
-    run.crash(c1, Crash::Process);
+    run.run_for(Span::millis(50));
+    run.crash(c1, CrashKind::Process);
     run.restart(c1);
     send(&mut run, 1, "get y");
-    run.run(Span::millis(50));
+    run.run_for(Span::millis(50));
     run.fault(Fault::Resume { node: NodeId(N2) });
-    run.run(Span::seconds(1));
-    assert!(matches!(super::result(&run, 1), Some(Completion::Done(outcome)) if outcome.to_string() == "not found"));
-    run.holds();
+    run.run_for(Span::seconds(1));
+    assert!(matches!(super::result(&run, 1), Some(Completion::Ok(outcome)) if outcome.to_string() == "not found"));
+    run.assert_invariants();
 }

@@ -1,18 +1,18 @@
 //! Random commands and faults: no property may be violated.
 
-use sim::dice::Dice;
-use sim::{Fault, NodeId, Span, Verdict};
+use sim::rng::Rng;
+use sim::{Fault, NodeId, PropertyResult, Span};
 
 use super::Run;
 
 fn play(seed: u64) -> Run {
-    let mut dice = Dice::new(seed);
+    let mut dice = Rng::new(seed);
     let options = [
-        ("election_timeout", *dice.one_of(&["500ms", "1s"])),
-        ("ttl", *dice.one_of(&["2s", "5s"])),
-        ("snapshot_count", *dice.one_of(&["5", "10000"])),
-        ("catch_up", *dice.one_of(&["2", "5000"])),
-        ("quota", *dice.one_of(&["2000", "2147483648"])),
+        ("election_timeout", *dice.choose(&["500ms", "1s"])),
+        ("ttl", *dice.choose(&["2s", "5s"])),
+        ("snapshot_count", *dice.choose(&["5", "10000"])),
+        ("catch_up", *dice.choose(&["2", "5000"])),
+        ("quota", *dice.choose(&["2000", "2147483648"])),
         ("jitter", "on"),
     ];
     let mut run = Run::new(seed, &options, &[]);
@@ -22,12 +22,12 @@ fn play(seed: u64) -> Run {
         }
         match dice.below(40) {
             0 => run.fault(Fault::Stop { node: NodeId(dice.below(7) as u16) }),
-            1 => run.fault(Fault::Forget { a: NodeId(dice.below(3) as u16), b: NodeId(3 + dice.below(3) as u16) }),
+            1 => run.fault(Fault::Blackhole { a: NodeId(dice.below(3) as u16), b: NodeId(3 + dice.below(3) as u16) }),
             _ => {}
         }
         let client = 3 + dice.below(3) as u16;
-        let key = *dice.one_of(&["x", "y"]);
-        run.say(
+        let key = *dice.choose(&["x", "y"]);
+        run.input(
             client,
             &match dice.below(16) {
                 0 => "lock printer".to_owned(),
@@ -46,13 +46,13 @@ fn play(seed: u64) -> Run {
                 _ => format!("put {key} {round}"),
             },
         );
-        run.run(Span::millis(dice.below(400)));
+        run.run_for(Span::millis(dice.below(400)));
     }
     // A member that is shutting down has to exit before it can be restarted.
-    run.heal();
-    run.run(Span::seconds(15));
-    run.heal();
-    run.run(Span::seconds(15));
+    run.heal_all();
+    run.run_for(Span::seconds(15));
+    run.heal_all();
+    run.run_for(Span::seconds(15));
     run
 }
 
@@ -60,8 +60,8 @@ fn play(seed: u64) -> Run {
 fn invariants_hold_and_members_catch_up() {
     for seed in 1..=60 {
         let run = play(seed);
-        run.holds();
-        let verdict = run.claim("everyone_catches_up");
-        assert!(matches!(verdict, Verdict::Holds), "{verdict:?}\n{run}");
+        run.assert_invariants();
+        let verdict = run.check_property("everyone_catches_up");
+        assert!(matches!(verdict, PropertyResult::Holds), "{verdict:?}\n{run}");
     }
 }

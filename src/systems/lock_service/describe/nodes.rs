@@ -50,7 +50,7 @@ fn server_view(world: &World<LockService>, id: NodeId, server: &Server) -> NodeV
 
 /// While a node is down: what its disk would tell.
 fn down_view(world: &World<LockService>, id: NodeId) -> NodeView {
-    let stable = world.slot(id).disk.stable();
+    let stable = world.host(id).disk.stable();
     let (role, label, row) = match world.roster().get(id).role {
         Role::Client => ("client", text!("client"), Row::new("incarnation", stable.own.life)),
         Role::Server => ("server", text!("server"), Row::new("last logged zxid", Text::data(stable.zab.last().zxid))),

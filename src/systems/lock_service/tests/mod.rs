@@ -4,4 +4,4 @@ mod seeds;
 
 use super::LockService;
 
-pub type Run = sim::trial::Run<LockService>;
+pub type Run = sim::testing::TestRun<LockService>;

@@ -340,9 +340,9 @@ impl Client {
 /// Completes a scripted operation. A background request has none.
 pub(super) fn complete(operation: Option<OperationId>, result: Result<Outcome, Failure>, ctx: &mut Ctx<'_>) {
     let completion = match result {
-        Ok(outcome) => Completion::Done(outcome),
-        Err(Failure { message, may_apply: true }) => Completion::Unknown(message),
-        Err(Failure { message, may_apply: false }) => Completion::Refused(message),
+        Ok(outcome) => Completion::Ok(outcome),
+        Err(Failure { message, may_apply: true }) => Completion::Indeterminate(message),
+        Err(Failure { message, may_apply: false }) => Completion::Failed(message),
     };
     if let Some(operation) = operation {
         ctx.complete(operation, completion);

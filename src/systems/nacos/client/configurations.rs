@@ -6,7 +6,7 @@
 use std::hash::{Hash, Hasher};
 
 use machines::key_value::Word;
-use sim::fingerprint::Stable;
+use sim::fingerprint::StableHasher;
 use sim::{OperationId, Span};
 use text::{Text, text};
 
@@ -29,7 +29,7 @@ pub struct Listener {
 
 /// Stands in for the MD5 of a configuration.
 pub fn digest(value: Option<&Word>) -> u64 {
-    let mut hasher = Stable::default();
+    let mut hasher = StableHasher::default();
     value.hash(&mut hasher);
     hasher.finish()
 }

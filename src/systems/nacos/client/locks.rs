@@ -50,7 +50,7 @@ impl Client {
         // With the seeded bug `anyone_unlocks`, a client may also release a lock that it does not hold.
         let number = lock.and_then(|lock| lock.numbers.pop()).unwrap_or_default();
         if number == 0 && !self.config.flaws.anyone_unlocks {
-            let refused = Completion::Refused(errors::LOCK_NOT_HELD);
+            let refused = Completion::Failed(errors::LOCK_NOT_HELD);
             return operation.map_or((), |operation| ctx.complete(operation, refused));
         }
         self.locks.retain(|lock| !lock.numbers.is_empty());
@@ -94,7 +94,7 @@ impl Client {
             ctx.mark_as(config::LOCKED, "lock \"{0}\" acquired", [name.clone().into()]);
         }
         for operation in std::mem::take(&mut lock.waiting) {
-            ctx.complete(operation, Completion::Done(Outcome::Locked(token)));
+            ctx.complete(operation, Completion::Ok(Outcome::Locked(token)));
         }
     }
 

@@ -83,11 +83,13 @@ impl Client {
         match event {
             Event::Input(input) => self.on_input(input, ctx),
             Event::Message { from, body } => self.on_message(from, body, ctx),
-            Event::Connected { channel: PROBE, .. } | Event::Lost { channel: PROBE, .. } => {}
+            Event::Connected { channel: PROBE, .. } | Event::Disconnected { channel: PROBE, .. } => {}
             Event::Connected { peer, .. } if self.config.is_grpc => self.on_transport_ready(peer, ctx),
-            Event::Lost { peer, why, .. } if self.config.is_grpc => self.on_transport_lost(peer, why, ctx),
+            Event::Disconnected { peer, reason: why, .. } if self.config.is_grpc => {
+                self.on_transport_lost(peer, why, ctx)
+            }
             Event::Connected { peer, .. } => self.on_http_connected(peer, ctx),
-            Event::Lost { peer, .. } => self.on_http_lost(peer, ctx),
+            Event::Disconnected { peer, .. } => self.on_http_lost(peer, ctx),
             Event::Timer(Timer::Request(number)) => self.on_request_timer(number, ctx),
             Event::Timer(Timer::KeepAlive | Timer::Reconnect) => self.on_rpc_timer(ctx),
             Event::Timer(Timer::Redo) => self.redo(ctx),
@@ -155,7 +157,7 @@ impl Client {
                 let operation = ctx.invoke(Operation::Command { input: input.clone(), by: self.address(ctx).into() });
                 match self.check_arguments(&input) {
                     Ok(()) => self.execute(input, operation, ctx),
-                    Err(error) => ctx.complete(operation, Completion::Refused(error)),
+                    Err(error) => ctx.complete(operation, Completion::Failed(error)),
                 }
             }
         }

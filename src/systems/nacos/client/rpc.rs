@@ -4,7 +4,7 @@
 //! four health checks have timed out. It stays open until its replacement is ready.
 
 use raft::message::CLIENT;
-use sim::{Loss, NodeId, Span, Time};
+use sim::{DisconnectReason, NodeId, Span, Time};
 
 use super::Client;
 use crate::{Ctx, Message, Output, Timer};
@@ -187,10 +187,12 @@ impl Client {
         }
     }
 
-    pub(super) fn on_transport_lost(&mut self, peer: NodeId, why: Loss, ctx: &mut Ctx<'_>) {
+    pub(super) fn on_transport_lost(&mut self, peer: NodeId, why: DisconnectReason, ctx: &mut Ctx<'_>) {
         match self.rpc.task {
             // The attempt lasts for `serverCheckTimeOut`, whatever the transport's connect timeout.
-            Task::Connect { server, .. } if server == peer && why == Loss::TimedOut => ctx.connect(peer, CLIENT),
+            Task::Connect { server, .. } if server == peer && why == DisconnectReason::TimedOut => {
+                ctx.connect(peer, CLIENT)
+            }
             Task::Connect { server, failures } if server == peer => self.on_connect_failed(server, failures, ctx),
             _ if !self.connections.contains(&peer) => {}
             Task::Connect { .. } | Task::Backoff { .. } => self.close_connection(peer, ctx),

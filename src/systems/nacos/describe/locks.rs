@@ -13,7 +13,7 @@ use crate::server::Server;
 use raft::replicated::leader;
 
 fn gauge(world: &World<Nacos>, node: NodeId, label: &'static str, until: Time) -> Gauge {
-    let clock = world.slot(node).clock.monotonic(world.now());
+    let clock = world.host(node).clock.monotonic(world.now());
     Gauge { label: label.into(), ends: world.now() + until.since(clock), span: world.config().lock_ttl }
 }
 

@@ -2,7 +2,7 @@
 
 use describe::Table;
 use machines::key_value::Word;
-use sim::{Kind, NodeId, World};
+use sim::{NodeId, NodeKind, World};
 use text::{Text, text};
 
 use crate::server::Server;
@@ -13,7 +13,7 @@ const MAX_ROWS: usize = 64;
 const DIFFERS: char = '≠';
 
 pub fn table(world: &World<Nacos>) -> Option<Table> {
-    let nodes: Vec<NodeId> = world.roster().of_kind(Kind::Server).collect();
+    let nodes: Vec<NodeId> = world.roster().of_kind(NodeKind::Server).collect();
     let server = |id: &NodeId| match world.node(*id) {
         Some(Node::Server(server)) => Some(&**server),
         _ => None,

@@ -9,7 +9,7 @@ use litemap::LiteMap;
 use machines::Machine;
 use machines::key_value::Word;
 use sim::NodeId;
-use sim::fingerprint::Stable;
+use sim::fingerprint::StableHasher;
 use text::{Inspect, Text, text};
 
 use self::locks::{LockEvent, Locks};
@@ -187,7 +187,7 @@ impl Machine for Directory {
     }
 
     fn digest(&self) -> u64 {
-        let mut hasher = Stable::default();
+        let mut hasher = StableHasher::default();
         (&self.instances, &self.metadata, &self.configurations, &self.locks).hash(&mut hasher);
         hasher.finish()
     }

@@ -41,7 +41,7 @@ type Finished = Vec<(Query, Result<Configurations, Failure>)>;
 impl DataSource {
     pub fn handles(&self, event: &Event<Nacos>) -> bool {
         match event {
-            Event::Message { from: peer, .. } | Event::Connected { peer, .. } | Event::Lost { peer, .. } => {
+            Event::Message { from: peer, .. } | Event::Connected { peer, .. } | Event::Disconnected { peer, .. } => {
                 *peer == self.mysql
             }
             event => *event == Event::Timer(Timer::Sql),
@@ -85,7 +85,7 @@ impl DataSource {
             }
             Event::Timer(_) if self.queries.iter().all(|query| query.deadline > now) => {}
             // The connection broke, or a query timed out on it.
-            Event::Timer(_) | Event::Lost { .. } if self.is_connected => {
+            Event::Timer(_) | Event::Disconnected { .. } if self.is_connected => {
                 self.is_connected = false;
                 ctx.close(self.mysql, CLIENT);
                 finished.extend(

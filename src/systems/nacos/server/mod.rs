@@ -17,7 +17,7 @@ use litemap::LiteMap;
 use machines::key_value::Word;
 use raft::RequestError;
 use raft::message::CLIENT;
-use sim::fingerprint::Stable;
+use sim::fingerprint::StableHasher;
 use sim::{Event, NodeId, Span, Time};
 use text::Text;
 
@@ -78,7 +78,7 @@ fn raft_event(event: Event<Nacos>) -> Option<Event<Log>> {
         Event::Timer(Timer::Raft(timer)) => Event::Timer(timer),
         Event::Durable { file, upto } => Event::Durable { file, upto },
         Event::Connected { peer, channel } => Event::Connected { peer, channel },
-        Event::Lost { peer, channel, why } => Event::Lost { peer, channel, why },
+        Event::Disconnected { peer, channel, reason: why } => Event::Disconnected { peer, channel, reason: why },
         _ => return None,
     })
 }
@@ -134,7 +134,7 @@ impl Server {
 
     /// A fingerprint of the instances and configurations that it serves.
     pub fn fingerprint(&self) -> u64 {
-        let mut hasher = Stable::default();
+        let mut hasher = StableHasher::default();
         (&self.registry.services, &self.configurations).hash(&mut hasher);
         hasher.finish()
     }
@@ -154,11 +154,11 @@ impl Server {
                 );
             }
             Event::Connected { peer, channel: PROBE } => self.on_probe_connected(peer, ctx),
-            Event::Lost { peer, channel: PROBE, why } => self.on_probe_lost(peer, why, ctx),
+            Event::Disconnected { peer, channel: PROBE, reason: why } => self.on_probe_lost(peer, why, ctx),
             event => {
                 match &event {
                     Event::Connected { peer, channel: CLIENT } => self.on_connected(*peer, ctx),
-                    Event::Lost { peer, channel: CLIENT, .. } => self.on_disconnected(*peer, ctx),
+                    Event::Disconnected { peer, channel: CLIENT, .. } => self.on_disconnected(*peer, ctx),
                     _ => {}
                 }
                 self.step_raft(event, ctx);

@@ -5,7 +5,7 @@
 //! accepts connections, so such an instance stays healthy.
 
 use machines::key_value::Word;
-use sim::{Loss, NodeId, Span, Time};
+use sim::{DisconnectReason, NodeId, Span, Time};
 
 use super::Server;
 use crate::directory::Request;
@@ -115,11 +115,11 @@ impl Server {
         ctx.send(node, Message::Probe { address });
     }
 
-    pub(super) fn on_probe_lost(&mut self, node: NodeId, why: Loss, ctx: &mut Ctx<'_>) {
+    pub(super) fn on_probe_lost(&mut self, node: NodeId, why: DisconnectReason, ctx: &mut Ctx<'_>) {
         if let Some(address) = self.address_in_check(node) {
             self.finish_check(
                 &address,
-                if why == Loss::Refused { CheckResult::Refused } else { CheckResult::TimedOut },
+                if why == DisconnectReason::Refused { CheckResult::Refused } else { CheckResult::TimedOut },
                 ctx,
             );
         }

@@ -1,6 +1,6 @@
 //! The client: its request path, connection, cache and redo.
 
-use sim::{Completion, Crash, Fault, NodeId, Span};
+use sim::{Completion, CrashKind, Fault, NodeId, Span};
 
 use super::{C1, C2, Run, assert_millis, call, client, server, started, time_until};
 use crate::naming::Weight;
@@ -10,7 +10,7 @@ use crate::{Outcome, errors};
 fn registered(seed: u64) -> Run {
     let mut run = started(seed, &[]);
     call(&mut run, C1, "register orders");
-    run.run(Span::millis(11_000 + seed * 411));
+    run.run_for(Span::millis(11_000 + seed * 411));
     run
 }
 
@@ -20,7 +20,7 @@ fn a_silent_server_is_left_after_four_health_checks() {
         let mut run = registered(seed);
         run.fault(Fault::Pause { node: NodeId(0) });
         assert_millis(time_until(&mut run, |run| client(run, C1).server == NodeId(1)), 12_000, 17_600);
-        run.holds();
+        run.assert_invariants();
     }
 }
 
@@ -29,14 +29,14 @@ fn a_short_cut_or_pause_keeps_the_connection() {
     for seed in 0..12 {
         let mut run = registered(seed);
         let id = server(&run, 0).connections[0].id;
-        run.part(&[C1], &[0], true);
-        run.run(Span::seconds(11));
-        run.part(&[C1], &[0], false);
-        run.run(Span::seconds(1));
+        run.set_partitioned(&[C1], &[0], true);
+        run.run_for(Span::seconds(11));
+        run.set_partitioned(&[C1], &[0], false);
+        run.run_for(Span::seconds(1));
         run.fault(Fault::Pause { node: NodeId(C1) });
-        run.run(Span::seconds(19));
+        run.run_for(Span::seconds(19));
         run.fault(Fault::Resume { node: NodeId(C1) });
-        run.run(Span::seconds(10));
+        run.run_for(Span::seconds(10));
         assert_eq!(server(&run, 0).connections[0].id, id, "{run}");
     }
 }
@@ -44,16 +44,16 @@ fn a_short_cut_or_pause_keeps_the_connection() {
 #[test]
 fn a_forgotten_connection_is_replaced() {
     let mut run = registered(1);
-    run.fault(Fault::Forget { a: NodeId(C1), b: NodeId(0) });
+    run.fault(Fault::Blackhole { a: NodeId(C1), b: NodeId(0) });
     assert_millis(time_until(&mut run, |run| client(run, C1).server == NodeId(1)), 12_000, 17_600);
-    run.holds();
+    run.assert_invariants();
 }
 
 #[test]
 fn redo_runs_within_three_seconds_of_a_reconnect() {
     let delay = |seed| {
         let mut run = registered(seed);
-        run.crash(0, Crash::Process);
+        run.crash(0, CrashKind::Process);
         time_until(&mut run, |run| {
             client(run, C1).server == NodeId(1) && client(run, C1).registrations[0].is_registered
         })
@@ -68,10 +68,10 @@ fn requests_fail_with_the_errors_and_delays_of_nacos() {
     let mut run = registered(1);
     run.fault(Fault::Pause { node: NodeId(0) });
     let (completion, took) = call(&mut run, C1, "publish app.yaml 1");
-    assert_eq!(completion, Completion::Unknown(errors::TIMEOUT));
+    assert_eq!(completion, Completion::Indeterminate(errors::TIMEOUT));
     assert_millis(took, 3_000, 3_050);
     let (completion, took) = call(&mut run, C1, "publish app.yaml 2");
-    assert_eq!(completion, Completion::Refused(errors::NOT_CONNECTED_UNHEALTHY));
+    assert_eq!(completion, Completion::Failed(errors::NOT_CONNECTED_UNHEALTHY));
     assert_millis(took, 400, 450);
 }
 
@@ -79,10 +79,10 @@ fn requests_fail_with_the_errors_and_delays_of_nacos() {
 fn a_failed_write_keeps_the_connection_and_is_not_redone() {
     let mut run = Run::new(1, &[], &[]);
     call(&mut run, C1, "register orders");
-    assert_eq!(call(&mut run, C1, "publish app.yaml 1").0, Completion::Refused(errors::NO_CONFIG_LEADER));
-    assert_eq!(call(&mut run, C1, "offline orders c1").0, Completion::Refused(errors::METADATA_FAILED));
-    assert_eq!(call(&mut run, C1, "register ledger --persistent").0, Completion::Refused(errors::NO_NAMING_LEADER));
-    run.run(Span::seconds(20));
+    assert_eq!(call(&mut run, C1, "publish app.yaml 1").0, Completion::Failed(errors::NO_CONFIG_LEADER));
+    assert_eq!(call(&mut run, C1, "offline orders c1").0, Completion::Failed(errors::METADATA_FAILED));
+    assert_eq!(call(&mut run, C1, "register ledger --persistent").0, Completion::Failed(errors::NO_NAMING_LEADER));
+    run.run_for(Span::seconds(20));
     assert_eq!(client(&run, C1).server, NodeId(0));
     assert!(server(&run, 0).instance("orders", "c1").is_some() && server(&run, 0).instance("ledger", "c1").is_none());
 }
@@ -96,7 +96,7 @@ fn invalid_arguments_are_rejected() {
         ("weight orders c1 10001", errors::INVALID_WEIGHT),
         ("weight orders c1 2", errors::SERVICE_NOT_FOUND),
     ] {
-        assert_eq!(call(&mut run, C1, command).0, Completion::Refused(error));
+        assert_eq!(call(&mut run, C1, command).0, Completion::Failed(error));
     }
 }
 
@@ -105,11 +105,11 @@ fn only_1x_polls_by_default() {
     for (options, polls) in [(&[][..], 0), (&[("sdk", "1.x")], 3), (&[("pull", "20s")], 1)] {
         let mut run = started(1, options);
         call(&mut run, C1, "register orders");
-        run.run(Span::seconds(2));
+        run.run_for(Span::seconds(2));
         call(&mut run, C2, "subscribe orders");
-        let before = run.seen.sent["Request"];
-        run.run(Span::seconds(35));
-        assert_eq!(run.seen.sent["Request"] - before, polls, "{options:?}");
+        let before = run.trace.sent["Request"];
+        run.run_for(Span::seconds(35));
+        assert_eq!(run.trace.sent["Request"] - before, polls, "{options:?}");
     }
 }
 
@@ -117,20 +117,20 @@ fn only_1x_polls_by_default() {
 fn a_listener_compares_everything_every_three_minutes() {
     let mut run = started(1, &[]);
     call(&mut run, C1, "listen app.yaml");
-    let before = run.seen.sent["Request"];
-    run.run(Span::seconds(179));
-    assert_eq!(run.seen.sent["Request"], before);
-    run.run(Span::seconds(2));
-    assert_eq!(run.seen.sent["Request"], before + 1);
+    let before = run.trace.sent["Request"];
+    run.run_for(Span::seconds(179));
+    assert_eq!(run.trace.sent["Request"], before);
+    run.run_for(Span::seconds(2));
+    assert_eq!(run.trace.sent["Request"], before + 1);
 }
 
 #[test]
 fn a_1x_client_tries_every_server_and_registers_by_its_next_beat() {
     let mut run = started(1, &[("sdk", "1.x")]);
-    (0..3).for_each(|id| run.crash(id, Crash::Process));
-    assert_eq!(call(&mut run, C1, "instances orders").0, Completion::Refused(errors::ALL_SERVERS_TRIED));
-    assert_eq!(call(&mut run, C1, "config app.yaml").0, Completion::Done(Outcome::Value(None)));
-    assert_eq!(call(&mut run, C1, "register orders").0, Completion::Unknown(errors::ALL_SERVERS_TRIED));
+    (0..3).for_each(|id| run.crash(id, CrashKind::Process));
+    assert_eq!(call(&mut run, C1, "instances orders").0, Completion::Failed(errors::ALL_SERVERS_TRIED));
+    assert_eq!(call(&mut run, C1, "config app.yaml").0, Completion::Ok(Outcome::Value(None)));
+    assert_eq!(call(&mut run, C1, "register orders").0, Completion::Indeterminate(errors::ALL_SERVERS_TRIED));
     (0..3).for_each(|id| run.restart(id));
     assert_millis(time_until(&mut run, |run| server(run, 0).instance("orders", "c1").is_some()), 4_900, 6_100);
 }
@@ -139,7 +139,7 @@ fn a_1x_client_tries_every_server_and_registers_by_its_next_beat() {
 fn an_edit_in_the_console_pins_the_weight() {
     let mut run = started(1, &[]);
     for command in ["register orders --weight 2", "online orders c1", "register orders --weight 5"] {
-        assert_eq!(call(&mut run, C1, command).0, Completion::Done(Outcome::Done));
+        assert_eq!(call(&mut run, C1, command).0, Completion::Ok(Outcome::Done));
     }
     assert_eq!(server(&run, 0).instance("orders", "c1").map(|instance| instance.weight), Some(Weight(200)));
 }

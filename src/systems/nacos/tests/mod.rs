@@ -4,14 +4,14 @@ mod client;
 mod server;
 mod serving;
 
-use sim::trial::Told;
+use sim::testing::HistoryEvent;
 use sim::{Completion, NodeId, Span};
 
 use super::{Nacos, Node, Outcome};
 use crate::client::Client;
 use crate::server::Server;
 
-type Run = sim::trial::Run<Nacos>;
+type Run = sim::testing::TestRun<Nacos>;
 
 /// The clients of a default run, which start at n1, n2 and n3.
 const C1: u16 = 3;
@@ -20,7 +20,7 @@ const C2: u16 = 4;
 /// A run with a Raft leader, at a time that varies with the seed.
 fn started(seed: u64, options: &[(&str, &str)]) -> Run {
     let mut run = Run::new(seed, options, &[]);
-    run.run(Span::millis(15_000 + seed * 337));
+    run.run_for(Span::millis(15_000 + seed * 337));
     run
 }
 
@@ -30,7 +30,7 @@ fn time_until(run: &mut Run, condition: impl Fn(&Run) -> bool) -> Span {
     let start = run.world.now();
     while !condition(run) {
         assert!(run.world.now().since(start) < Span::seconds(60), "timed out\n{run}");
-        run.run(Span::millis(50));
+        run.run_for(Span::millis(50));
     }
     run.world.now().since(start)
 }
@@ -38,9 +38,9 @@ fn time_until(run: &mut Run, condition: impl Fn(&Run) -> bool) -> Span {
 /// Sends a command and returns its completion and duration.
 #[track_caller]
 fn call(run: &mut Run, client: u16, command: &str) -> (Completion<Outcome>, Span) {
-    run.say(client, command);
-    let took = time_until(run, |run| matches!(run.seen.told.last(), Some((_, Told::Ended(_)))));
-    let Some((_, Told::Ended(completion))) = run.seen.told.last() else { unreachable!() };
+    run.input(client, command);
+    let took = time_until(run, |run| matches!(run.trace.history.last(), Some((_, HistoryEvent::Completed(_)))));
+    let Some((_, HistoryEvent::Completed(completion))) = run.trace.history.last() else { unreachable!() };
     (completion.clone(), took)
 }
 

@@ -1,6 +1,6 @@
 //! The server: failure detection, pushes and storage.
 
-use sim::{Completion, Crash, Fault, NodeId, Span, Verdict};
+use sim::{Completion, CrashKind, Fault, NodeId, PropertyResult, Span};
 
 use super::{C1, C2, Run, assert_millis, call, server, started, time_until};
 use crate::{Outcome, config, errors};
@@ -12,8 +12,8 @@ fn is_healthy(run: &Run) -> bool {
 /// c1 is a persistent instance whose checks have reached their shortest interval.
 fn persistent(seed: u64, options: &[(&str, &str)]) -> Run {
     let mut run = started(seed, options);
-    assert_eq!(call(&mut run, C1, "register ledger --persistent").0, Completion::Done(Outcome::Done));
-    run.run(Span::seconds(40));
+    assert_eq!(call(&mut run, C1, "register ledger --persistent").0, Completion::Ok(Outcome::Done));
+    run.run_for(Span::seconds(40));
     run
 }
 
@@ -21,7 +21,7 @@ fn persistent(seed: u64, options: &[(&str, &str)]) -> Run {
 fn a_refused_probe_counts_at_once_and_recovery_takes_three() {
     for seed in 0..8 {
         let mut run = persistent(seed, &[]);
-        run.crash(C1, Crash::Process);
+        run.crash(C1, CrashKind::Process);
         assert_millis(time_until(&mut run, |run| !is_healthy(run)), 0, 1_100);
         run.restart(C1);
         assert_millis(time_until(&mut run, is_healthy), 3_000, 6_000);
@@ -32,9 +32,9 @@ fn a_refused_probe_counts_at_once_and_recovery_takes_three() {
 fn probe_timeouts_count_after_three_and_a_pause_is_not_noticed() {
     let mut run = persistent(1, &[]);
     run.fault(Fault::Pause { node: NodeId(C1) });
-    run.run(Span::seconds(20));
+    run.run_for(Span::seconds(20));
     assert!(is_healthy(&run));
-    run.crash(C1, Crash::Power);
+    run.crash(C1, CrashKind::PowerLoss);
     assert_millis(time_until(&mut run, |run| !is_healthy(run)), 2_000, 4_000);
 }
 
@@ -42,9 +42,9 @@ fn probe_timeouts_count_after_three_and_a_pause_is_not_noticed() {
 fn dead_instances_are_reported_healthy_only_with_service_metadata() {
     for (metadata, count) in [("off", 0), ("on", 1)] {
         let mut run = persistent(1, &[("service_metadata", metadata)]);
-        run.crash(C1, Crash::Process);
-        run.run(Span::seconds(3));
-        let (Completion::Done(Outcome::Instances(info)), _) = call(&mut run, C2, "instances ledger") else {
+        run.crash(C1, CrashKind::Process);
+        run.run_for(Span::seconds(3));
+        let (Completion::Ok(Outcome::Instances(info)), _) = call(&mut run, C2, "instances ledger") else {
             panic!("{run}")
         };
         assert_eq!((info.instances.len(), info.selected().count()), (1, count));
@@ -56,9 +56,9 @@ fn a_silent_client_is_ejected_after_twenty_seconds_and_a_detection() {
     for seed in 0..12 {
         let mut run = started(seed, &[]);
         call(&mut run, C1, "register orders");
-        run.crash(C1, Crash::Power);
+        run.crash(C1, CrashKind::PowerLoss);
         assert_millis(time_until(&mut run, |run| server(run, 0).instance("orders", "c1").is_none()), 24_900, 28_100);
-        run.holds();
+        run.assert_invariants();
     }
 }
 
@@ -67,57 +67,66 @@ fn a_push_is_retried_until_it_is_acknowledged() {
     for sdk in ["2.x", "1.x"] {
         let mut run = started(1, &[("sdk", sdk)]);
         call(&mut run, C2, "subscribe orders");
-        run.run(Span::seconds(1));
+        run.run_for(Span::seconds(1));
         run.fault(Fault::Pause { node: NodeId(C2) });
         call(&mut run, C1, "register orders");
         time_until(&mut run, |run| run.count(config::PUSHED) == 1);
         assert_millis(time_until(&mut run, |run| run.count(config::PUSH_RETRIED) == 1), 5_950, 6_050);
         run.fault(Fault::Resume { node: NodeId(C2) });
-        run.run(Span::seconds(20));
-        assert_eq!((run.count(config::PUSH_RETRIED), run.claim("subscribers_converge")), (1, Verdict::Holds));
+        run.run_for(Span::seconds(20));
+        assert_eq!(
+            (run.count(config::PUSH_RETRIED), run.check_property("subscribers_converge")),
+            (1, PropertyResult::Holds)
+        );
     }
 }
 
 #[test]
 fn a_restarted_server_serves_what_was_published() {
-    for (storage, how) in [("embedded", Crash::Process), ("embedded", Crash::Torn), ("mysql", Crash::Power)] {
+    for (storage, how) in
+        [("embedded", CrashKind::Process), ("embedded", CrashKind::TornWrite), ("mysql", CrashKind::PowerLoss)]
+    {
         let mut run = started(1, &[("storage", storage)]);
         call(&mut run, C1, "publish app.yaml 1");
         run.crash(2, how);
         run.restart(2);
-        run.run(Span::seconds(20));
-        assert_eq!(run.claim("configurations_come_right"), Verdict::Holds, "{run}");
-        run.holds();
+        run.run_for(Span::seconds(20));
+        assert_eq!(run.check_property("configurations_come_right"), PropertyResult::Holds, "{run}");
+        run.assert_invariants();
     }
 }
 
 #[test]
 fn mysql_needs_no_majority_and_servers_poll_for_missed_changes() {
     let mut run = started(1, &[("storage", "mysql")]);
-    run.part(&[0], &[1, 2], true);
-    assert_eq!(call(&mut run, C1, "publish app.yaml 1").0, Completion::Done(Outcome::Done));
-    assert_millis(time_until(&mut run, |run| run.claim("configurations_come_right") == Verdict::Holds), 50, 30_100);
+    run.set_partitioned(&[0], &[1, 2], true);
+    assert_eq!(call(&mut run, C1, "publish app.yaml 1").0, Completion::Ok(Outcome::Done));
+    assert_millis(
+        time_until(&mut run, |run| run.check_property("configurations_come_right") == PropertyResult::Holds),
+        50,
+        30_100,
+    );
 }
 
 /// The pool and the client both wait for 3 s, and the client started first.
 #[test]
 fn without_mysql_the_client_times_out_first() {
     let mut run = started(1, &[("storage", "mysql")]);
-    run.crash(6, Crash::Process);
-    run.run(Span::seconds(1));
-    assert_eq!(call(&mut run, C1, "publish app.yaml 1").0, Completion::Unknown(errors::TIMEOUT));
+    run.crash(6, CrashKind::Process);
+    run.run_for(Span::seconds(1));
+    assert_eq!(call(&mut run, C1, "publish app.yaml 1").0, Completion::Indeterminate(errors::TIMEOUT));
 }
 
 #[test]
 fn a_crash_leaves_replicas_behind_and_a_stop_removes_them() {
     for (fault, replicas) in
-        [(Fault::Crash { node: NodeId(0), how: Crash::Process }, 2), (Fault::Stop { node: NodeId(0) }, 1)]
+        [(Fault::Crash { node: NodeId(0), kind: CrashKind::Process }, 2), (Fault::Stop { node: NodeId(0) }, 1)]
     {
         let mut run = started(1, &[]);
         call(&mut run, C1, "register orders");
-        run.run(Span::seconds(2));
+        run.run_for(Span::seconds(2));
         run.fault(fault);
-        run.run(Span::seconds(10));
+        run.run_for(Span::seconds(10));
         assert!(run.world.node(NodeId(0)).is_none());
         assert_eq!(server(&run, 2).distro.clients.len(), replicas);
     }

@@ -1,18 +1,18 @@
 //! Instances and callers with this registry.
 
 use services::trial;
-use sim::{Crash, Span};
+use sim::{CrashKind, Span};
 
 use crate::Nacos;
 
 /// How long each stage took to remove an instance whose host lost power.
 fn blame(options: &[(&str, &str)]) -> [Span; 4] {
     let mut run = trial::run::<Nacos>(1, options, &[]);
-    run.run(Span::seconds(20));
+    run.run_for(Span::seconds(20));
     assert_eq!(trial::total(&run).dead, 0, "{run}");
-    run.crash(4, Crash::Power);
-    run.run(Span::seconds(40));
-    run.holds();
+    run.crash(4, CrashKind::PowerLoss);
+    run.run_for(Span::seconds(40));
+    run.assert_invariants();
     run.world.ghost().services.deaths.first().expect("one died").blame(run.world.now())
 }
 
@@ -38,13 +38,13 @@ fn missed_heartbeats_count_after_fifteen_seconds() {
 #[test]
 fn weights_set_in_the_registry_reach_callers() {
     let mut run = trial::run::<Nacos>(1, &[("balancer", "weighted"), ("rate", "0"), ("clients", "1")], &[]);
-    run.run(Span::seconds(15));
-    run.say(3, "weight app i1 3");
-    run.say(3, "weight app i2 0");
-    run.run(Span::seconds(2));
+    run.run_for(Span::seconds(15));
+    run.input(3, "weight app i1 3");
+    run.input(3, "weight app i2 0");
+    run.run_for(Span::seconds(2));
     for _ in 0..40 {
-        run.say(7, "call");
-        run.run(Span::millis(100));
+        run.input(7, "call");
+        run.run_for(Span::millis(100));
     }
     let served: Vec<u32> = run.world.ghost().services.courses.iter().map(|course| course.total().answered).collect();
     assert_eq!(served, [30, 0, 10]);

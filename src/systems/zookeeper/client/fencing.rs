@@ -14,11 +14,11 @@ impl Client {
     pub(super) fn write(&mut self, lock: Word, value: Word, ctx: &mut Ctx<'_>) {
         let operation = ctx.invoke(Operation::Write { lock: lock.clone(), value: value.clone() });
         let Some(token) = self.recipes.iter().filter(|recipe| recipe.name == lock).find_map(Recipe::token) else {
-            ctx.complete(operation, Completion::Refused("lock not held"));
+            ctx.complete(operation, Completion::Failed("lock not held"));
             return;
         };
         if !self.session.is_connected() && !self.config.ignores_suspended {
-            ctx.complete(operation, Completion::Refused("disconnected, so the lock may be lost"));
+            ctx.complete(operation, Completion::Failed("disconnected, so the lock may be lost"));
             return;
         }
         let number = self.next_xid();
@@ -35,13 +35,13 @@ impl Client {
     pub(super) fn on_written(&mut self, number: u64, is_accepted: bool, ctx: &mut Ctx<'_>) {
         let Some(operation) = self.take_write(number) else { return };
         ctx.cancel_timer(Timer::Write(number));
-        let rejected = Completion::Refused("stale fencing token");
-        ctx.complete(operation, if is_accepted { Completion::Done(Outcome::Ok) } else { rejected });
+        let rejected = Completion::Failed("stale fencing token");
+        ctx.complete(operation, if is_accepted { Completion::Ok(Outcome::Ok) } else { rejected });
     }
 
     pub(super) fn on_write_timeout(&mut self, number: u64, ctx: &mut Ctx<'_>) {
         if let Some(operation) = self.take_write(number) {
-            ctx.complete(operation, Completion::Unknown("timed out"));
+            ctx.complete(operation, Completion::Indeterminate("timed out"));
         }
     }
 }

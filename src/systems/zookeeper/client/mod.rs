@@ -14,7 +14,7 @@ pub mod session;
 pub mod watches;
 
 use services::{Carrier, Part};
-use sim::{Event, Loss, NodeId, OperationId};
+use sim::{DisconnectReason, Event, NodeId, OperationId};
 use text::Text;
 use zab::message::Reply;
 use zab::{Call, Zxid};
@@ -95,11 +95,13 @@ impl Client {
             Event::Connected { peer, .. } if peer == server && state == State::Connecting => self.prime_connection(ctx),
             Event::Connected { peer, channel } => ctx.close(peer, channel),
             // The kernel keeps resending its SYN, so only the client's own connect timeout ends the attempt.
-            Event::Lost { peer, channel, why: Loss::TimedOut } if peer == server && state == State::Connecting => {
+            Event::Disconnected { peer, channel, reason: DisconnectReason::TimedOut }
+                if peer == server && state == State::Connecting =>
+            {
                 ctx.connect(peer, channel);
             }
-            Event::Lost { peer, .. } if peer == server && state.has_socket() => self.close_socket(ctx),
-            Event::Message { .. } | Event::Lost { .. } | Event::Durable { .. } => {}
+            Event::Disconnected { peer, .. } if peer == server && state.has_socket() => self.close_socket(ctx),
+            Event::Message { .. } | Event::Disconnected { .. } | Event::Durable { .. } => {}
         }
     }
 

@@ -120,7 +120,7 @@ impl Client {
         let Some(index) = self.queue.iter().position(|packet| packet.xid == xid) else { return };
         self.observe(at, ctx);
         if let Origin::User(operation) = self.queue.remove(index).origin {
-            ctx.complete(operation, Completion::Refused(error));
+            ctx.complete(operation, Completion::Failed(error));
         }
     }
 
@@ -139,7 +139,7 @@ impl Client {
                     let may_apply = packet.is_sent && packet.call.is_write();
                     ctx.complete(
                         operation,
-                        if may_apply { Completion::Unknown(error) } else { Completion::Refused(error) },
+                        if may_apply { Completion::Indeterminate(error) } else { Completion::Failed(error) },
                     );
                 }
                 Origin::Recipe(id) => self.on_recipe_error(id, error, ctx),
@@ -155,8 +155,8 @@ impl Client {
 /// Completes a user's operation with the server's reply.
 pub(super) fn complete(operation: OperationId, answer: Body, ctx: &mut Ctx<'_>) {
     let completion = match answer {
-        Body::Refused(why) | Body::Aborted { why, .. } => Completion::Refused(why.words()),
-        answer => Completion::Done(Outcome::Tree(answer)),
+        Body::Refused(why) | Body::Aborted { why, .. } => Completion::Failed(why.words()),
+        answer => Completion::Ok(Outcome::Tree(answer)),
     };
     ctx.complete(operation, completion);
 }

@@ -106,7 +106,7 @@ impl Client {
         let operation = ctx.invoke(Operation::Acquire(kind, name.clone()));
         let is_cleanup = |recipe: &Recipe| recipe.phase == Phase::Deleting && recipe.operation.is_none();
         if self.recipes.iter().any(|recipe| recipe.name == name && !is_cleanup(recipe)) {
-            ctx.complete(operation, Completion::Refused("already held or requested"));
+            ctx.complete(operation, Completion::Failed("already held or requested"));
             return;
         }
         // A member always uses the same path, so a background delete would remove its new znode.
@@ -226,7 +226,7 @@ impl Client {
             (Phase::Waiting(_), Body::Done) => self.on_acquired(id, ctx),
             // A latch that lost its session tries again on the next connection.
             (_, Body::Refused(_)) if recipe.operation.is_none() => recipe.phase = Phase::New,
-            (_, Body::Refused(why)) => self.finish_recipe(id, Completion::Refused(why.words()), ctx),
+            (_, Body::Refused(why)) => self.finish_recipe(id, Completion::Failed(why.words()), ctx),
             _ => {}
         }
     }
@@ -295,7 +295,7 @@ impl Client {
             Kind::Barrier(_) | Kind::Group => {}
         }
         if let Some(operation) = operation {
-            ctx.complete(operation, Completion::Done(outcome));
+            ctx.complete(operation, Completion::Ok(outcome));
         }
     }
 
@@ -311,7 +311,7 @@ impl Client {
         let operation = ctx.invoke(Operation::Release(name.clone()));
         let is_active = |recipe: &&mut Recipe| recipe.name == *name && recipe.phase != Phase::Deleting;
         let Some(recipe) = self.recipes.iter_mut().find(is_active) else {
-            ctx.complete(operation, Completion::Refused("not held or requested"));
+            ctx.complete(operation, Completion::Failed("not held or requested"));
             return;
         };
         let template = match (recipe.kind, &recipe.phase) {
@@ -324,13 +324,13 @@ impl Client {
         let (id, is_new) = (recipe.id, recipe.phase == Phase::New);
         (recipe.phase, recipe.retries, recipe.is_sleeping) = (Phase::Deleting, 0, false);
         if let Some(acquire) = recipe.operation.replace(operation) {
-            ctx.complete(acquire, Completion::Refused("cancelled"));
+            ctx.complete(acquire, Completion::Failed("cancelled"));
         }
         ctx.mark_as(config::RELEASED, template, [name.to_string().into()]);
         // A pending read no longer matters, but a pending write may create the znode.
         self.queue.retain(|packet| packet.origin != Origin::Recipe(id) || packet.call.is_write());
         if is_new {
-            self.finish_recipe(id, Completion::Done(Outcome::Ok), ctx);
+            self.finish_recipe(id, Completion::Ok(Outcome::Ok), ctx);
         } else if !self.is_pending(Origin::Recipe(id)) {
             self.call_with_retry(id, ctx);
         }
@@ -345,7 +345,7 @@ impl Client {
             (None, _) if recipe.kind == Kind::Group => delete(recipe.child(&member)),
             // An earlier create may still be in flight. A second one is ordered after it; then both are listed and deleted.
             (None, Some(create)) if is_protected => create,
-            _ => return self.finish_recipe(id, Completion::Done(Outcome::Ok), ctx),
+            _ => return self.finish_recipe(id, Completion::Ok(Outcome::Ok), ctx),
         };
         self.submit(request, Origin::Recipe(id), ctx);
     }
@@ -366,7 +366,7 @@ impl Client {
                 self.submit(delete(path), Origin::Recipe(id), ctx);
             }
             Body::Done if recipe.znode.is_none() => self.list_children(id, ctx),
-            _ => self.finish_recipe(id, Completion::Done(Outcome::Ok), ctx),
+            _ => self.finish_recipe(id, Completion::Ok(Outcome::Ok), ctx),
         }
     }
 
@@ -376,7 +376,7 @@ impl Client {
         let Recipe { operation, error, .. } = self.recipes.remove(index);
         ctx.cancel_timer(Timer::Recipe(id));
         if let Some(operation) = operation {
-            ctx.complete(operation, error.map_or(completion, Completion::Refused));
+            ctx.complete(operation, error.map_or(completion, Completion::Failed));
         }
     }
 }

@@ -62,7 +62,7 @@ impl Client {
                 // `DistributedDoubleBarrier.enter` does not retry.
                 recipe.phase = Phase::Deleting;
                 if let Some(operation) = recipe.operation.take() {
-                    ctx.complete(operation, Completion::Refused("ConnectionLoss"));
+                    ctx.complete(operation, Completion::Failed("ConnectionLoss"));
                 }
             } else {
                 recipe.phase = Phase::Listing;
@@ -113,9 +113,11 @@ impl Client {
         } else if let Some(operation) = recipe.operation.take() {
             // The znode is deleted in the background (`FailedDeleteManager`, `FindAndDeleteProtectedNodeInBackground`).
             let completion = match recipe.error {
-                Some(error) => Completion::Refused(error),
-                None if was_deleting || matches!(recipe.kind, Kind::Group | Kind::Queue) => Completion::Unknown(error),
-                None => Completion::Refused(error),
+                Some(error) => Completion::Failed(error),
+                None if was_deleting || matches!(recipe.kind, Kind::Group | Kind::Queue) => {
+                    Completion::Indeterminate(error)
+                }
+                None => Completion::Failed(error),
             };
             ctx.complete(operation, completion);
         }
@@ -127,7 +129,7 @@ impl Client {
         for recipe in std::mem::take(&mut self.recipes) {
             ctx.cancel_timer(Timer::Recipe(recipe.id));
             if let Some(operation) = recipe.operation {
-                ctx.complete(operation, Completion::Refused(error));
+                ctx.complete(operation, Completion::Failed(error));
             }
         }
     }

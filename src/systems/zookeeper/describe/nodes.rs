@@ -29,7 +29,7 @@ pub fn view(world: &World<ZooKeeper>, id: NodeId) -> NodeView {
                 Role::Resource => "resource",
                 Role::Service(role) => return services::describe::plain(role),
             };
-            let end = world.slot(id).disk.stable().last().zxid;
+            let end = world.host(id).disk.stable().last().zxid;
             let rows = if role == "server" { vec![Row::new("last zxid on disk", end)] } else { Vec::new() };
             NodeView { label: role.into(), role: role.to_owned(), rows, ..NodeView::default() }
         }
@@ -72,7 +72,7 @@ fn server_view(world: &World<ZooKeeper>, id: NodeId, server: &Server) -> NodeVie
 }
 
 fn client_view(world: &World<ZooKeeper>, id: NodeId, client: &Client) -> NodeView {
-    let slot = world.slot(id);
+    let slot = world.host(id);
     let now = slot.clock.monotonic(world.now());
     let session = &client.session;
     // The client can assume that its session lasts until then.

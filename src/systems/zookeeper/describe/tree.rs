@@ -18,7 +18,7 @@ const MAX_SHOWN: usize = 24;
 /// The remaining time of a session, on the leader's clock.
 pub fn gauge(world: &World<ZooKeeper>, at: NodeId, server: &Server, session: u64) -> Option<Gauge> {
     let end = server.tracker.deadlines.get(&session)?;
-    let now = world.slot(at).clock.monotonic(world.now());
+    let now = world.host(at).clock.monotonic(world.now());
     let span = *server.zab.machine.sessions.get(&session)?;
     Some(Gauge { label: text!("session {id}", id = session), ends: world.now() + end.since(now), span })
 }

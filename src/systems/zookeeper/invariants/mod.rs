@@ -2,7 +2,7 @@
 
 mod timing;
 
-use sim::{Claim, Expectation, Kind, NodeId, Verdict, World};
+use sim::{Expectation, NodeId, NodeKind, Property, PropertyResult, World};
 use text::{Text, text};
 
 use super::client::Client;
@@ -12,18 +12,22 @@ use super::server::Server;
 use super::tree::parent;
 use super::{Node, ZooKeeper};
 
-const fn always(name: &'static str, says: &'static str, check: fn(&World<ZooKeeper>) -> Verdict) -> Claim<ZooKeeper> {
-    Claim { name, says, expectation: Expectation::Always, check }
+const fn always(
+    name: &'static str,
+    says: &'static str,
+    check: fn(&World<ZooKeeper>) -> PropertyResult,
+) -> Property<ZooKeeper> {
+    Property { name, description: says, expectation: Expectation::Always, check }
 }
 
 /// An invariant that the ghost checks as events happen.
 macro_rules! ghost_checked {
     ($name:literal, $check:expr, $says:literal) => {
-        always($name, $says, |world| world.ghost().judgements.verdict($check as u8, world.roster()))
+        always($name, $says, |world| world.ghost().judgements.result($check as u8, world.roster()))
     };
 }
 
-const OWN: [Claim<ZooKeeper>; 13] = [
+const OWN: [Property<ZooKeeper>; 13] = [
     always("ephemerals_have_a_session", "Every ephemeral znode belongs to a live session", ephemerals_have_a_session),
     always("every_session_is_timed", "The leader tracks the timeout of every session", every_session_is_timed),
     ghost_checked!(
@@ -52,9 +56,9 @@ const OWN: [Claim<ZooKeeper>; 13] = [
         Check::Fencing,
         "Fencing: the tokens (zxids) of the writes that the resource accepts never decrease"
     ),
-    Claim {
+    Property {
         name: "sessions_of_the_dead_end",
-        says: "Once faults have healed, every session without a client expires",
+        description: "Once faults have healed, every session without a client expires",
         expectation: Expectation::Eventually,
         check: sessions_of_the_dead_end,
     },
@@ -81,7 +85,7 @@ const OWN: [Claim<ZooKeeper>; 13] = [
     ),
 ];
 
-pub const CLAIMS: [Claim<ZooKeeper>; OWN.len() + services::invariants::COUNT] = {
+pub const CLAIMS: [Property<ZooKeeper>; OWN.len() + services::invariants::COUNT] = {
     let [a, b, c, d, e, f, g, h, i, j, k, l, m] = OWN;
     let [n, o, p, q, r] = services::invariants::claims();
     [a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r]
@@ -96,53 +100,53 @@ pub fn clients(world: &World<ZooKeeper>) -> impl Iterator<Item = (NodeId, &Clien
 
 /// The established leader with the highest epoch.
 pub fn leader(world: &World<ZooKeeper>) -> Option<(NodeId, &Server)> {
-    let leading = world.roster().of_kind(Kind::Server).filter_map(|id| match world.node(id) {
+    let leading = world.roster().of_kind(NodeKind::Server).filter_map(|id| match world.node(id) {
         Some(Node::Server(server)) if server.leads => Some((id, &**server)),
         _ => None,
     });
     leading.max_by_key(|(_, server)| server.zab.journal.current())
 }
 
-fn ephemerals_have_a_session(world: &World<ZooKeeper>) -> Verdict {
-    let mut verdict = Verdict::Vacuous;
-    for id in world.roster().of_kind(Kind::Server) {
+fn ephemerals_have_a_session(world: &World<ZooKeeper>) -> PropertyResult {
+    let mut verdict = PropertyResult::Vacuous;
+    for id in world.roster().of_kind(NodeKind::Server) {
         let Some(zab) = world.node(id).and_then(Node::zab).filter(|zab| zab.is_serving()) else { continue };
         for (path, node) in &zab.machine.nodes {
             let Some(owner) = node.owner else { continue };
-            verdict = Verdict::Holds;
+            verdict = PropertyResult::Holds;
             if !zab.machine.sessions.contains_key(&owner) {
                 let says = text!(
                     "{server} has ephemeral znode {path} of session {owner}, which has ended",
                     path = Text::verbatim(path),
                     server = world.roster().name(id)
                 );
-                return Verdict::Violated { says, nodes: vec![id] };
+                return PropertyResult::Violated { message: says, nodes: vec![id] };
             }
         }
     }
     verdict
 }
 
-fn every_session_is_timed(world: &World<ZooKeeper>) -> Verdict {
-    let Some((id, leader)) = leader(world) else { return Verdict::Vacuous };
+fn every_session_is_timed(world: &World<ZooKeeper>) -> PropertyResult {
+    let Some((id, leader)) = leader(world) else { return PropertyResult::Vacuous };
     let sessions = &leader.zab.machine.sessions;
     match sessions.keys().find(|session| !leader.tracker.deadlines.contains_key(*session)) {
         Some(session) => {
             let says = text!("the leader does not track session {session}, so it never expires");
-            Verdict::Violated { says, nodes: vec![id] }
+            PropertyResult::Violated { message: says, nodes: vec![id] }
         }
-        None if sessions.is_empty() => Verdict::Vacuous,
-        None => Verdict::Holds,
+        None if sessions.is_empty() => PropertyResult::Vacuous,
+        None => PropertyResult::Holds,
     }
 }
 
-fn nobody_waits_for_itself(world: &World<ZooKeeper>) -> Verdict {
-    let Some((_, leader)) = leader(world) else { return Verdict::Vacuous };
-    let mut verdict = Verdict::Vacuous;
+fn nobody_waits_for_itself(world: &World<ZooKeeper>) -> PropertyResult {
+    let Some((_, leader)) = leader(world) else { return PropertyResult::Vacuous };
+    let mut verdict = PropertyResult::Vacuous;
     for (id, client) in clients(world) {
         for recipe in &client.recipes {
             let (Phase::Waiting(_), Some((own, _))) = (&recipe.phase, &recipe.znode) else { continue };
-            verdict = Verdict::Holds;
+            verdict = PropertyResult::Holds;
             // The znode of a failed attempt is about to be deleted in the background.
             if client.recipes.iter().any(|other| other.name == recipe.name && other.phase == Phase::Deleting) {
                 continue;
@@ -155,20 +159,20 @@ fn nobody_waits_for_itself(world: &World<ZooKeeper>) -> Verdict {
                     path = Text::verbatim(path),
                     client = world.roster().name(id)
                 );
-                return Verdict::Violated { says, nodes: vec![id] };
+                return PropertyResult::Violated { message: says, nodes: vec![id] };
             }
         }
     }
     verdict
 }
 
-fn sessions_of_the_dead_end(world: &World<ZooKeeper>) -> Verdict {
-    let Some((at, leader)) = leader(world) else { return Verdict::Vacuous };
+fn sessions_of_the_dead_end(world: &World<ZooKeeper>) -> PropertyResult {
+    let Some((at, leader)) = leader(world) else { return PropertyResult::Vacuous };
     for session in leader.zab.machine.sessions.keys() {
         if !clients(world).any(|(_, client)| client.session.id == Some(*session)) {
             let says = text!("session {session} has no client but has not expired");
-            return Verdict::Violated { says, nodes: vec![at] };
+            return PropertyResult::Violated { message: says, nodes: vec![at] };
         }
     }
-    Verdict::Holds
+    PropertyResult::Holds
 }

@@ -1,6 +1,6 @@
 //! Invariants that depend on time. Each applies only where the network leaves the client enough of it.
 
-use sim::{Health, Kind, LaneFaults, NodeId, Span, Verdict, World};
+use sim::{Health, LinkFaults, NodeId, NodeKind, PropertyResult, Span, World};
 use text::{Text, text};
 
 use super::{clients, leader};
@@ -13,7 +13,7 @@ const DRAIN_TIME: Span = Span::seconds(5);
 const HANDSHAKE_STEPS: u64 = 20;
 
 /// A session must not time out, at the leader or in its client, if that client has had time to find a serving server.
-pub fn healthy_clients_keep_their_session(world: &World<ZooKeeper>) -> Verdict {
+pub fn healthy_clients_keep_their_session(world: &World<ZooKeeper>) -> PropertyResult {
     for (_, node, session) in world.ghost().expirations.iter().filter(|(at, ..)| *at == world.now()) {
         let is_server = world.config().zab.is_server(*node);
         let owner = clients(world).find(|(_, client)| client.session.id == Some(*session)).map(|(id, _)| id);
@@ -23,27 +23,31 @@ pub fn healthy_clients_keep_their_session(world: &World<ZooKeeper>) -> Verdict {
                 "session {session} of {client} expired although {client} could reach a healthy quorum",
                 client = world.roster().name(client)
             );
-            return Verdict::Violated { says, nodes: vec![client] };
+            return PropertyResult::Violated { message: says, nodes: vec![client] };
         }
     }
-    if clients(world).any(|(_, client)| client.session.id.is_some()) { Verdict::Holds } else { Verdict::Vacuous }
+    if clients(world).any(|(_, client)| client.session.id.is_some()) {
+        PropertyResult::Holds
+    } else {
+        PropertyResult::Vacuous
+    }
 }
 
 /// Whether a healthy quorum has been reachable for at least as long as `client` needs in the worst case to connect to it.
 fn could_renew(world: &World<ZooKeeper>, client: NodeId) -> bool {
-    let (config, physics, ghost) = (world.config(), world.physics(), world.ghost());
+    let (config, physics, ghost) = (world.config(), world.network_config(), world.ghost());
     let Some((leader_id, leader)) = leader(world) else { return false };
     let is_serving = |id| world.node(id).and_then(Node::zab).is_some_and(|zab| zab.is_serving());
     let has_quorum = leader.zab.journal.electorate().has_quorum(&is_serving);
     let timeout = config.granted_timeout(config.session_timeout);
     let connect_timeout = Span(timeout.0 / u64::from(config.zab.servers()));
-    let handshake = (physics.latency.median() + physics.disk.median()).times(HANDSHAKE_STEPS);
-    let is_fast_enough = physics.loss == 0 && handshake < connect_timeout.min(Span(timeout.0 / 3));
+    let handshake = (physics.latency.median() + physics.disk_latency.median()).times(HANDSHAKE_STEPS);
+    let is_fast_enough = physics.loss_percent == 0 && handshake < connect_timeout.min(Span(timeout.0 / 3));
     if !has_quorum || !is_fast_enough || world.is_held() || !is_healthy(world, client) {
         return false;
     }
     let mut failover = MAX_BACKOFF + SPIN_DELAY + handshake;
-    for server in world.roster().of_kind(Kind::Server) {
+    for server in world.roster().of_kind(NodeKind::Server) {
         let is_reachable = is_fault_free(world, client, server);
         if is_serving(server) {
             let has_leader =
@@ -52,7 +56,7 @@ fn could_renew(world: &World<ZooKeeper>, client: NodeId) -> bool {
                 return false;
             }
         } else {
-            let refuses = is_reachable && matches!(world.slot(server).health, Health::Up | Health::Crashed);
+            let refuses = is_reachable && matches!(world.host(server).health, Health::Up | Health::Crashed);
             failover = failover + MAX_BACKOFF + if refuses { handshake } else { connect_timeout };
         }
     }
@@ -62,22 +66,22 @@ fn could_renew(world: &World<ZooKeeper>, client: NodeId) -> bool {
 }
 
 fn is_healthy(world: &World<ZooKeeper>, id: NodeId) -> bool {
-    let slot = world.slot(id);
-    slot.is_up() && slot.clock.ppm == 0 && slot.slow_disk() == Span::ZERO && !slot.disk_fails()
+    let slot = world.host(id);
+    slot.is_up() && slot.clock.ppm == 0 && slot.extra_sync_latency() == Span::ZERO && !slot.is_disk_failing()
 }
 
 fn is_fault_free(world: &World<ZooKeeper>, a: NodeId, b: NodeId) -> bool {
-    a == b || [(a, b), (b, a)].iter().all(|(from, to)| world.network().faults(*from, *to) == LaneFaults::default())
+    a == b || [(a, b), (b, a)].iter().all(|(from, to)| world.network().faults(*from, *to) == LinkFaults::default())
 }
 
 /// A request of a suspended client leaves the queue by the end of the next connection attempt.
-pub fn disconnected_requests_fail(world: &World<ZooKeeper>) -> Verdict {
-    let mut verdict = Verdict::Vacuous;
+pub fn disconnected_requests_fail(world: &World<ZooKeeper>) -> PropertyResult {
+    let mut verdict = PropertyResult::Vacuous;
     for (id, client) in clients(world).filter(|(_, client)| client.session.suspended_at.is_some()) {
         let Some(packet) = client.queue.iter().find(|packet| packet.is_from_user()) else { continue };
-        verdict = Verdict::Holds;
+        verdict = PropertyResult::Holds;
         let limit = MAX_BACKOFF + SPIN_DELAY + client.connect_timeout();
-        let slot = world.slot(id);
+        let slot = world.host(id);
         let has_run = slot.is_up() && !world.is_held() && world.now().since(world.ghost().last_stall) > limit;
         let waited = slot.clock.monotonic(world.now()).since(packet.queued_at);
         if waited > limit && has_run && slot.clock.ppm == 0 && !client.is_closing() {
@@ -86,7 +90,7 @@ pub fn disconnected_requests_fail(world: &World<ZooKeeper>) -> Verdict {
                 client = world.roster().name(id),
                 request = Text::verbatim(&packet.call)
             );
-            return Verdict::Violated { says, nodes: vec![id] };
+            return PropertyResult::Violated { message: says, nodes: vec![id] };
         }
     }
     verdict

@@ -1,7 +1,7 @@
 //! The data tree, sessions and watches.
 
 use machines::Machine;
-use sim::{Crash, Fault, NodeId, Span};
+use sim::{CrashKind, Fault, NodeId, Span};
 
 use super::Run;
 use crate::tree::{Request, Tree, Txn};
@@ -62,23 +62,23 @@ fn a_truncated_snapshot_has_another_digest() {
 fn an_ephemeral_node_goes_with_its_session() {
     for (closes, least, most) in [(true, 0, 100), (false, 9_000, 13_000)] {
         let mut run = Run::new(1, &[("session_timeout", "10s")], &[]);
-        run.run(Span::seconds(1));
-        run.say(3, "create -e /x");
-        run.run(Span::seconds(2));
-        run.say(4, "stat -w /x");
-        run.run(Span::seconds(1));
+        run.run_for(Span::seconds(1));
+        run.input(3, "create -e /x");
+        run.run_for(Span::seconds(2));
+        run.input(4, "stat -w /x");
+        run.run_for(Span::seconds(1));
         let from = run.world.now();
         if closes {
-            run.say(3, "close")
+            run.input(3, "close")
         } else {
-            run.crash(3, Crash::Process)
+            run.crash(3, CrashKind::Process)
         }
         while run.count("#4 watch fired") == 0 && run.world.now().since(from) < Span::seconds(60) {
-            run.run(Span::millis(10));
+            run.run_for(Span::millis(10));
         }
         let took = run.world.now().since(from);
         assert!((Span::millis(least)..Span::millis(most)).contains(&took), "{closes} {took:?}\n{run}");
-        run.holds();
+        run.assert_invariants();
     }
 }
 
@@ -86,30 +86,30 @@ fn an_ephemeral_node_goes_with_its_session() {
 #[test]
 fn a_session_can_be_closed_on_the_way_to_another_server() {
     let mut run = Run::new(1, &[("clients", "1")], &[]);
-    run.run(Span::seconds(1));
-    run.say(3, "create -e /x");
-    run.run(Span::seconds(1));
+    run.run_for(Span::seconds(1));
+    run.input(3, "create -e /x");
+    run.run_for(Span::seconds(1));
     for words in ["use n2", "close"] {
-        run.say(3, words);
+        run.input(3, words);
     }
-    run.run(Span::seconds(1));
-    run.say(3, "get /x");
-    run.run(Span::seconds(1));
+    run.run_for(Span::seconds(1));
+    run.input(3, "get /x");
+    run.run_for(Span::seconds(1));
     assert_eq!(run.count("Refused(\"NoNode\")"), 1, "{run}");
-    run.holds();
+    run.assert_invariants();
 }
 
 /// Pipelined requests are answered in order, and each watch is set before the next change.
 #[test]
 fn a_watch_is_there_before_the_next_change() {
     let mut run = Run::new(1, &[("servers", "1"), ("clients", "1")], &[]);
-    run.run(Span::seconds(1));
+    run.run_for(Span::seconds(1));
     for line in ["create /n", "ls -w /n", "create -s /n/i-", "ls -w /n", "create -s /n/i-", "ls -w /n"] {
-        run.say(1, line);
+        run.input(1, line);
     }
-    run.run(Span::seconds(1));
+    run.run_for(Span::seconds(1));
     assert_eq!(run.count("watch fired"), 2, "{run}");
-    run.holds();
+    run.assert_invariants();
 }
 
 /// Releasing a lock while its create is pending leaves no znode, even if the connection breaks.
@@ -117,20 +117,20 @@ fn a_watch_is_there_before_the_next_change() {
 fn a_cancelled_acquire_leaves_no_znode() {
     for breaks in [false, true] {
         let mut run = Run::new(1, &[("clients", "2")], &[]);
-        run.run(Span::seconds(1));
-        run.say(3, "create /printer");
-        run.run(Span::seconds(1));
-        run.say(3, "lock printer");
+        run.run_for(Span::seconds(1));
+        run.input(3, "create /printer");
+        run.run_for(Span::seconds(1));
+        run.input(3, "lock printer");
         if breaks {
-            run.run(Span::millis(1));
+            run.run_for(Span::millis(1));
             run.fault(Fault::Reset { a: NodeId(0), b: NodeId(3) });
         }
-        run.say(3, "leave printer");
-        run.run(Span::seconds(5));
-        run.say(3, "lock printer");
-        run.run(Span::seconds(1));
+        run.input(3, "leave printer");
+        run.run_for(Span::seconds(5));
+        run.input(3, "lock printer");
+        run.run_for(Span::seconds(1));
         assert_eq!(run.count("lock acquired"), 1, "{run}");
-        run.holds();
+        run.assert_invariants();
     }
 }
 
@@ -138,15 +138,15 @@ fn a_cancelled_acquire_leaves_no_znode() {
 #[test]
 fn a_recipe_has_one_pending_request() {
     let mut run = Run::new(1, &[("clients", "2"), ("servers", "1")], &[]);
-    run.run(Span::seconds(1));
+    run.run_for(Span::seconds(1));
     for (client, words) in [(1, "lock printer"), (2, "lock printer"), (2, "leave printer")] {
-        run.say(client, words);
-        run.run(Span::seconds(1));
+        run.input(client, words);
+        run.run_for(Span::seconds(1));
     }
-    run.say(2, "lock printer");
-    run.run(Span::millis(2));
-    run.say(1, "leave printer");
-    run.run(Span::seconds(1));
+    run.input(2, "lock printer");
+    run.run_for(Span::millis(2));
+    run.input(1, "leave printer");
+    run.run_for(Span::seconds(1));
     assert_eq!(run.count("lock acquired"), 2, "{run}");
-    run.holds();
+    run.assert_invariants();
 }

@@ -8,18 +8,18 @@ mod recorded;
 mod seeds;
 mod serving;
 
-use sim::trial::Told;
+use sim::testing::HistoryEvent;
 use sim::{Completion, NodeId, Span};
 
 use super::client::Client;
 use super::{Node, Outcome, ZooKeeper, invariants};
 
-pub type Run = sim::trial::Run<ZooKeeper>;
+pub type Run = sim::testing::TestRun<ZooKeeper>;
 
 /// Three servers that have elected n3. The clients are nodes 3, 4 and 5, and start at n1, n2 and n3.
 fn started(seed: u64, options: &[(&str, &str)]) -> Run {
     let mut run = Run::new(seed, options, &[]);
-    run.run(Span::seconds(1));
+    run.run_for(Span::seconds(1));
     run
 }
 
@@ -30,8 +30,9 @@ fn client(run: &Run, id: u16) -> &Client {
 
 /// The results of a client's operations so far.
 fn results(run: &Run, id: u16) -> Vec<Completion<Outcome>> {
-    let own = run.seen.told.iter().filter(|(operation, _)| operation.client == NodeId(id));
-    own.filter_map(|(_, entry)| if let Told::Ended(result) = entry { Some(result.clone()) } else { None }).collect()
+    let own = run.trace.history.iter().filter(|(operation, _)| operation.client == NodeId(id));
+    own.filter_map(|(_, entry)| if let HistoryEvent::Completed(result) = entry { Some(result.clone()) } else { None })
+        .collect()
 }
 
 /// Runs until `is_done`, and returns the elapsed milliseconds.
@@ -40,7 +41,7 @@ fn wait(run: &mut Run, is_done: impl Fn(&Run) -> bool) -> u64 {
     let start = run.world.now();
     while !is_done(run) {
         assert!(run.world.now().since(start) < Span::seconds(120), "timed out\n{run}");
-        let action = run.world.pop().expect("servers always have timers");
+        let action = run.world.pop_event().expect("servers always have timers");
         run.apply(action);
     }
     run.world.now().since(start).0 / 1_000
@@ -50,7 +51,7 @@ fn wait(run: &mut Run, is_done: impl Fn(&Run) -> bool) -> u64 {
 #[track_caller]
 fn call(run: &mut Run, id: u16, command: &str) -> (Completion<Outcome>, u64) {
     let index = results(run, id).len();
-    run.say(id, command);
+    run.input(id, command);
     let elapsed = wait(run, |run| results(run, id).len() > index);
     (results(run, id).swap_remove(index), elapsed)
 }

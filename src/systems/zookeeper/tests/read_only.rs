@@ -1,19 +1,19 @@
 //! Read-only mode: `readonlymode.enabled` and `canBeReadOnly`.
 
-use sim::{Crash, Span};
+use sim::{CrashKind, Span};
 
 use super::Run;
 
 /// Clients 3 and 4; the first server is cut off from the other two, and client 3 from all but the first.
 fn cut_off(read_only: &str) -> Run {
     let mut run = Run::new(1, &[("read_only", read_only), ("clients", "2")], &[]);
-    run.run(Span::seconds(1));
-    run.say(4, "create /x 1");
-    run.run(Span::seconds(1));
-    run.part(&[0], &[1, 2, 4], true);
-    run.part(&[3], &[1, 2], true);
-    run.say(4, "set /x 2");
-    run.run(Span::seconds(20));
+    run.run_for(Span::seconds(1));
+    run.input(4, "create /x 1");
+    run.run_for(Span::seconds(1));
+    run.set_partitioned(&[0], &[1, 2, 4], true);
+    run.set_partitioned(&[3], &[1, 2], true);
+    run.input(4, "set /x 2");
+    run.run_for(Span::seconds(20));
     run
 }
 
@@ -22,20 +22,20 @@ fn cut_off(read_only: &str) -> Run {
 fn a_server_without_a_quorum_serves_reads_alone() {
     let mut run = cut_off("on");
     for words in ["get /x", "set /x 3", "sync", "multi set /x 3", "lock printer", "take jobs"] {
-        run.say(3, words);
-        run.run(Span::seconds(1));
+        run.input(3, words);
+        run.run_for(Span::seconds(1));
     }
     assert_eq!(run.count("#3 connected, read-only"), 1, "{run}");
     assert_eq!(run.count("#3 Done(Tree(Data { data: \"1\""), 1, "{run}");
     assert_eq!(run.count("#3 Refused(\"NotReadOnly\")"), 5, "{run}");
-    run.holds();
+    run.assert_invariants();
 }
 
 #[test]
 fn without_the_option_nobody_is_served_in_a_minority() {
     let mut run = cut_off("off");
-    run.say(3, "get /x");
-    run.run(Span::seconds(30));
+    run.input(3, "get /x");
+    run.run_for(Span::seconds(30));
     assert_eq!(run.count("#3 connected") + run.count("#3 Done"), 0, "{run}");
 }
 
@@ -44,16 +44,16 @@ fn without_the_option_nobody_is_served_in_a_minority() {
 fn read_only_mode_starts_after_a_grace_period() {
     for (tick, least, most) in [("500ms", 2_000, 2_100), ("2s", 2_000, 2_100), ("5s", 5_000, 5_100)] {
         let mut run = Run::new(1, &[("read_only", "on"), ("tick_time", tick)], &[]);
-        run.run(Span::seconds(1));
+        run.run_for(Span::seconds(1));
         assert_eq!(run.count("enters read-only mode"), 0, "{run}");
-        run.crash(1, Crash::Process);
-        run.crash(2, Crash::Process);
+        run.crash(1, CrashKind::Process);
+        run.crash(2, CrashKind::Process);
         while run.count("#0 left") == 0 {
-            run.run(Span::millis(1));
+            run.run_for(Span::millis(1));
         }
         let from = run.world.now();
         while run.count("enters read-only mode") == 0 && run.world.now().since(from) < Span::seconds(60) {
-            run.run(Span::millis(10));
+            run.run_for(Span::millis(10));
         }
         let took = run.world.now().since(from);
         assert!((Span::millis(least)..Span::millis(most)).contains(&took), "{tick} {took:?}\n{run}");
@@ -64,44 +64,44 @@ fn read_only_mode_starts_after_a_grace_period() {
 #[test]
 fn a_global_session_is_not_resumed_read_only() {
     let mut run = Run::new(1, &[("read_only", "on"), ("clients", "1"), ("client_release", "3.9.2")], &[]);
-    run.run(Span::seconds(1));
-    run.say(3, "create /x 1");
-    run.run(Span::seconds(1));
-    run.crash(1, Crash::Process);
-    run.crash(2, Crash::Process);
-    run.run(Span::seconds(60));
-    run.say(3, "get /x");
-    run.run(Span::seconds(10));
+    run.run_for(Span::seconds(1));
+    run.input(3, "create /x 1");
+    run.run_for(Span::seconds(1));
+    run.crash(1, CrashKind::Process);
+    run.crash(2, CrashKind::Process);
+    run.run_for(Span::seconds(60));
+    run.input(3, "get /x");
+    run.run_for(Span::seconds(10));
     assert_eq!(run.count("#3 suspended"), 1, "{run}");
     assert_eq!(run.count("#3 connected, read-only") + run.count("#3 Done(Tree(Data"), 0, "{run}");
-    run.holds();
+    run.assert_invariants();
 }
 
 /// `ClientCnxn.pingRwServer`: the client moves to the first read-write server, where its watches fire.
 #[test]
 fn a_client_that_can_only_read_finds_a_server_that_writes() {
     let mut run = cut_off("on");
-    run.say(3, "get -w /x");
-    run.run(Span::seconds(1));
-    run.part(&[3], &[2], false);
-    run.run(Span::seconds(60));
+    run.input(3, "get -w /x");
+    run.run_for(Span::seconds(1));
+    run.set_partitioned(&[3], &[2], false);
+    run.run_for(Span::seconds(60));
     assert_eq!(run.count("finds read-write server"), 1, "{run}");
     assert_eq!(run.count("#3 watch fired"), 1, "{run}");
-    run.say(3, "set /x 3");
-    run.run(Span::seconds(1));
+    run.input(3, "set /x 3");
+    run.run_for(Span::seconds(1));
     assert_eq!(run.count("#3 Done(Tree(Stat"), 1, "{run}");
-    run.holds();
+    run.assert_invariants();
 }
 
 /// `addWatch` opens a session like any other command.
 #[test]
 fn add_watch_opens_a_session() {
     let mut run = Run::new(1, &[("clients", "2")], &[]);
-    run.run(Span::seconds(1));
-    run.say(3, "addWatch /x");
-    run.run(Span::seconds(1));
-    run.say(4, "create /x 1");
-    run.run(Span::seconds(1));
+    run.run_for(Span::seconds(1));
+    run.input(3, "addWatch /x");
+    run.run_for(Span::seconds(1));
+    run.input(4, "create /x 1");
+    run.run_for(Span::seconds(1));
     assert_eq!(run.count("#3 watch fired"), 1, "{run}");
-    run.holds();
+    run.assert_invariants();
 }

@@ -1,16 +1,16 @@
 //! Random faults with mixed workloads.
 
-use sim::dice::Dice;
-use sim::{Span, Verdict};
+use sim::rng::Rng;
+use sim::{PropertyResult, Span};
 
 use super::Run;
 
 fn play(seed: u64) -> Run {
-    let mut dice = Dice::new(seed);
+    let mut dice = Rng::new(seed);
     let options = [
-        ("tick_time", *dice.one_of(&["200ms", "500ms"])),
-        ("session_timeout", *dice.one_of(&["2s", "5s"])),
-        ("waits_for", *dice.one_of(&["predecessor", "everybody"])),
+        ("tick_time", *dice.choose(&["200ms", "500ms"])),
+        ("session_timeout", *dice.choose(&["2s", "5s"])),
+        ("waits_for", *dice.choose(&["predecessor", "everybody"])),
         ("jitter", "on"),
     ];
     let mut run = Run::new(seed, &options, &[]);
@@ -19,8 +19,8 @@ fn play(seed: u64) -> Run {
             run.disturb(&mut dice, 7);
         }
         let client = 3 + dice.below(3) as u16;
-        let node = *dice.one_of(&["/x", "/y", "/x/a"]);
-        run.say(
+        let node = *dice.choose(&["/x", "/y", "/x/a"]);
+        run.input(
             client,
             &match dice.below(20) {
                 0 => "lock printer".to_owned(),
@@ -45,10 +45,10 @@ fn play(seed: u64) -> Run {
                 _ => format!("set {node} {turn}"),
             },
         );
-        run.run(Span::millis(dice.below(400)));
+        run.run_for(Span::millis(dice.below(400)));
     }
-    run.heal();
-    run.run(Span::seconds(40));
+    run.heal_all();
+    run.run_for(Span::seconds(40));
     run
 }
 
@@ -57,7 +57,7 @@ fn random_faults_violate_no_property() {
     let mut done = [0; 6];
     for seed in 1..120 {
         let run = play(seed);
-        run.holds();
+        run.assert_invariants();
         for (count, what) in done.iter_mut().zip([
             "lock acquired",
             "write accepted",
@@ -68,8 +68,8 @@ fn random_faults_violate_no_property() {
         ]) {
             *count += run.count(what);
         }
-        let verdict = run.claim("sessions_of_the_dead_end");
-        assert!(matches!(verdict, Verdict::Holds), "{verdict:?}\n{run}");
+        let verdict = run.check_property("sessions_of_the_dead_end");
+        assert!(matches!(verdict, PropertyResult::Holds), "{verdict:?}\n{run}");
     }
     assert!(done.iter().all(|count| *count > 20), "all of it happened: {done:?}");
 }

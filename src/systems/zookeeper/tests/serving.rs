@@ -1,7 +1,7 @@
 //! Service discovery with ZooKeeper as the registry.
 
 use services::trial;
-use sim::{Fault, NodeId, Span, Verdict};
+use sim::{Fault, NodeId, PropertyResult, Span};
 
 use crate::ZooKeeper;
 
@@ -29,11 +29,11 @@ fn mistakes_are_found() {
 #[test]
 fn an_instance_is_registered_under_its_new_session() {
     let mut run = trial::run::<ZooKeeper>(1, &[("instances", "1")], &[]);
-    run.run(Span::seconds(2));
-    run.part(&[0], &[1, 2, 3, 4], true);
+    run.run_for(Span::seconds(2));
+    run.set_partitioned(&[0], &[1, 2, 3, 4], true);
     run.fault(Fault::Pause { node: NodeId(2) });
-    run.run(Span::seconds(20));
-    run.heal();
-    run.run(Span::seconds(40));
-    assert_eq!(run.claim("only_the_living_are_known"), Verdict::Holds, "{run}");
+    run.run_for(Span::seconds(20));
+    run.heal_all();
+    run.run_for(Span::seconds(40));
+    assert_eq!(run.check_property("only_the_living_are_known"), PropertyResult::Holds, "{run}");
 }

@@ -1,33 +1,33 @@
-//! The constants of a world: latencies, limits and modes, from the settings.
+//! The network and disk parameters of a run.
 
 use super::random::Latency;
 use super::settings::Settings;
 use super::time::Span;
 
+/// The parsed values of [`NETWORK_OPTIONS`](crate::NETWORK_OPTIONS), and the seed.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Physics {
+pub struct NetworkConfig {
     pub seed: u64,
     pub latency: Latency,
-    pub disk: Latency,
-    /// Hundredths.
-    pub loss: u8,
+    pub disk_latency: Latency,
+    pub loss_percent: u8,
     pub transport_timeout: Span,
     pub connect_timeout: Span,
     /// Bytes.
     pub send_window: u32,
-    /// Bytes a second.
+    /// Bytes per second.
     pub bandwidth: u64,
     pub delivery: Delivery,
-    /// Connections open at once, without packets.
-    pub connected: bool,
-    /// Random draws give their lowest value.
-    pub lowest: bool,
+    /// Whether connections open immediately, without a handshake.
+    pub instant_connections: bool,
+    /// Whether [`Context::random`](crate::Context::random) always returns 0.
+    pub always_lowest: bool,
 }
 
-/// What a held network may deliver.
+/// Which messages may be delivered next when delivery is manual or model-checked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Delivery {
-    /// The first of each channel.
+    /// The first message of each channel.
     Fifo,
     /// Any message.
     Unordered,
@@ -35,17 +35,17 @@ pub enum Delivery {
     Set,
 }
 
-impl Physics {
-    pub fn new(settings: &Settings) -> Physics {
+impl NetworkConfig {
+    pub fn new(settings: &Settings) -> NetworkConfig {
         let latency = |name| {
             let median = settings.span(name);
-            if settings.is("jitter", "on") { Latency::Varied(median) } else { Latency::Constant(median) }
+            if settings.is("jitter", "on") { Latency::Jittered(median) } else { Latency::Constant(median) }
         };
-        Physics {
+        NetworkConfig {
             seed: settings.seed,
             latency: latency("latency"),
-            disk: latency("disk"),
-            loss: settings.number("loss") as u8,
+            disk_latency: latency("disk"),
+            loss_percent: settings.number("loss") as u8,
             transport_timeout: settings.span("transport_timeout"),
             connect_timeout: settings.span("connect_timeout"),
             send_window: settings.number("send_window") as u32,
@@ -55,8 +55,8 @@ impl Physics {
                 "set" => Delivery::Set,
                 _ => Delivery::Fifo,
             },
-            connected: settings.is("connections", "given"),
-            lowest: settings.is("chance", "lowest"),
+            instant_connections: settings.is("connections", "given"),
+            always_lowest: settings.is("chance", "lowest"),
         }
     }
 }

@@ -1,0 +1,151 @@
+//! The machine that runs one node.
+
+use std::collections::VecDeque;
+
+use litemap::LiteMap;
+
+use super::clock::Clock;
+use super::context::{Effect, OperationId};
+use super::disk::Disk;
+use super::event::Event;
+use super::protocol::Protocol;
+use super::queue::EventKey;
+use super::random::KeyedRng;
+use super::time::{Span, Time};
+
+/// The true state of a node, which its peers cannot observe directly.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Health {
+    Up,
+    Paused,
+    /// The process is dead, but its host still answers packets.
+    Crashed,
+    PowerLost,
+}
+
+impl Health {
+    /// Whether a process exists, running or paused.
+    pub fn is_alive(self) -> bool {
+        matches!(self, Health::Up | Health::Paused)
+    }
+}
+
+/// One node's process, disk, clocks, timers and buffered events.
+#[derive(Clone, Debug)]
+pub struct Host<P: Protocol> {
+    pub health: Health,
+    /// `None` while the node is down.
+    pub node: Option<P::Node>,
+    pub disk: Disk<P>,
+    pub clock: Clock,
+    pub(super) timers: LiteMap<P::Timer, PendingTimer>,
+    pub(super) timers_set: u32,
+    /// Events that arrived while the process was paused.
+    pub(super) inbox: VecDeque<BufferedEvent<P>>,
+    /// Effects that were not yet applied when the process was paused.
+    pub(super) suspended: SuspendedStep<P>,
+    pub(super) rng: KeyedRng,
+    pub(super) records_written: Vec<u64>,
+    pub(super) last_operation: u64,
+    /// Sorted by number.
+    pub(super) open_operations: Vec<OperationId>,
+    pub(super) extra_sync_latency: Span,
+    pub(super) is_disk_failing: bool,
+    pub(super) is_stopping: bool,
+    /// The queue key of the sync in progress, per file.
+    pub(super) sync_keys: Vec<Option<EventKey>>,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct BufferedEvent<P: Protocol> {
+    pub event: Event<P>,
+    pub cause: u32,
+}
+
+/// The remaining effects of an interrupted step, and the trace entry that caused the step.
+#[derive(Clone, Debug)]
+pub(super) struct SuspendedStep<P: Protocol> {
+    pub effects: Vec<Effect<P>>,
+    pub cause: u32,
+}
+
+impl<P: Protocol> Default for SuspendedStep<P> {
+    fn default() -> Self {
+        SuspendedStep { effects: Vec::new(), cause: 0 }
+    }
+}
+
+/// A timer that has not fired yet.
+#[derive(Clone, Copy, Debug)]
+pub struct PendingTimer {
+    /// In world time.
+    pub fires_at: Time,
+    pub span: Span,
+    /// The requested time on the node's monotonic clock.
+    pub(super) deadline: Time,
+    pub(super) key: EventKey,
+    pub(super) sequence: u32,
+    pub(super) cause: u32,
+}
+
+impl<P: Protocol> Host<P> {
+    pub(super) fn new() -> Host<P> {
+        Host {
+            health: Health::Up,
+            node: None,
+            disk: Disk::default(),
+            clock: Clock::default(),
+            timers: LiteMap::new(),
+            timers_set: 0,
+            inbox: VecDeque::new(),
+            suspended: SuspendedStep::default(),
+            rng: KeyedRng::default(),
+            records_written: Vec::new(),
+            last_operation: 0,
+            open_operations: Vec::new(),
+            extra_sync_latency: Span::ZERO,
+            is_disk_failing: false,
+            is_stopping: false,
+            sync_keys: Vec::new(),
+        }
+    }
+
+    /// Returns the pending timers, in the order of `P::Timer`.
+    pub fn timers(&self) -> impl Iterator<Item = (&P::Timer, &PendingTimer)> {
+        self.timers.iter()
+    }
+
+    /// Returns the number of events buffered during a pause.
+    pub fn inbox_len(&self) -> u32 {
+        self.inbox.len() as u32
+    }
+
+    /// Returns when the sync in progress on a file completes.
+    pub fn sync_due(&self, file: u8) -> Option<Time> {
+        self.sync_keys.get(usize::from(file)).copied().flatten().map(EventKey::time)
+    }
+
+    pub fn extra_sync_latency(&self) -> Span {
+        self.extra_sync_latency
+    }
+
+    pub fn is_disk_failing(&self) -> bool {
+        self.is_disk_failing
+    }
+
+    /// Whether the process got SIGTERM and has not exited yet.
+    pub fn is_stopping(&self) -> bool {
+        self.is_stopping
+    }
+
+    pub fn is_up(&self) -> bool {
+        self.health == Health::Up
+    }
+
+    /// Drops a timer event that was buffered during a pause, because the node has since reset or cancelled the timer.
+    pub(super) fn discard_buffered_timer(&mut self, timer: &P::Timer) {
+        if !self.inbox.is_empty() {
+            self.inbox.retain(|buffered| !matches!(&buffered.event, Event::Timer(fired) if fired == timer));
+        }
+    }
+}
