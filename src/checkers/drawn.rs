@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use machines::key_value::{Answer, KeyValue, Op};
+use machines::key_value::{KeyValue, Op, Response};
 use machines::ledger::Ledger;
 use machines::mutex::Mutex;
 use machines::queue::Queue;
@@ -177,8 +177,8 @@ impl Machines {
                     _ => Op::Append { key: word, value: text },
                 });
                 match answer {
-                    Answer::Value(text) => Some(Value::list([key.clone(), Value::Text(text)])),
-                    Answer::Absent => Some(Value::list([key.clone(), Value::text("")])),
+                    Response::Value(text) => Some(Value::list([key.clone(), Value::Text(text)])),
+                    Response::Absent => Some(Value::list([key.clone(), Value::text("")])),
                     _ => Some(asked.clone()),
                 }
             }

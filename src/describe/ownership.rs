@@ -97,7 +97,7 @@ pub struct Strip {
 impl Strip {
     /// What came to a resource that is guarded by tokens, which are written in the system's way.
     pub fn of<'a>(fence: &Fence, token: impl Fn(u64) -> String, name: impl Fn(NodeId) -> &'a str) -> Strip {
-        let stamps = fence.stamps.iter().map(|stamp| {
+        let stamps = fence.writes.iter().map(|stamp| {
             let is_late = stamp.token < stamp.highest;
             Stamp {
                 label: token(stamp.token),

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use checker_types::Value;
-use machines::key_value::{Answer, Op as Request, Word};
+use machines::key_value::{Op as Request, Response, Word};
 
 /// A way to run it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -36,15 +36,16 @@ impl Store {
 }
 
 /// Converts a key-value request, and its answer if there is one, to the checker's function name and value.
-pub fn key_value_operation(op: &Request, answer: Option<&Answer>) -> (&'static str, Value) {
+pub fn key_value_operation(op: &Request, answer: Option<&Response>) -> (&'static str, Value) {
     let text = |word: &Word| Value::Text(Arc::clone(word));
     let pair = |key: &Word, value: Value| Value::list([text(key), value]);
     match (op, answer) {
         // A cas that found something else has changed nothing and seen what there is.
-        (Request::Get { key }, Some(Answer::Value(seen))) | (Request::Cas { key, .. }, Some(Answer::Differs(seen))) => {
-            ("get", pair(key, text(seen)))
+        (Request::Get { key }, Some(Response::Value(seen)))
+        | (Request::Cas { key, .. }, Some(Response::Differs(seen))) => ("get", pair(key, text(seen))),
+        (Request::Get { key }, _) | (Request::Cas { key, .. }, Some(Response::Absent)) => {
+            ("get", pair(key, Value::Nil))
         }
-        (Request::Get { key }, _) | (Request::Cas { key, .. }, Some(Answer::Absent)) => ("get", pair(key, Value::Nil)),
         (Request::Put { key, value }, _) => ("put", pair(key, text(value))),
         (Request::Append { key, value }, _) => ("append", pair(key, text(value))),
         (Request::Delete { key }, _) => ("delete", pair(key, Value::Nil)),

@@ -1,23 +1,21 @@
-//! Accounts with balances. Money moves between them, balances are set outright, or they are read; who applies the same
-//! orders in the same order has the same balances.
+//! Bank accounts with transfers, writes and reads: the state of two-phase commit's participants.
 
 use std::fmt;
 
 use litemap::LiteMap;
 use text::{Inspect, Text, text};
 
-/// What every account holds at first.
-pub const INITIAL: i64 = 100;
-/// The most that one order may speak of.
-const LARGEST: i64 = 1_000_000;
+pub const INITIAL_BALANCE: i64 = 100;
+/// The largest amount or balance that a transaction may name.
+const MAX_AMOUNT: i64 = 1_000_000;
 
 /// An account, named by a letter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Account(pub u8);
 
-/// What a client wants done, all of it or nothing.
+/// An atomic operation on one or more accounts.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
-pub enum Order {
+pub enum Transaction {
     Transfer {
         from: Account,
         to: Account,
@@ -31,57 +29,58 @@ pub enum Order {
     Read(Vec<Account>),
 }
 
-/// What an order does to one account.
+/// The part of a transaction that affects one account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Step {
-    /// Never below zero.
+    /// Fails if the balance would become negative.
     Add(i64),
     Set(i64),
     Get,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
-pub struct Cell {
+#[inspect(name = "Cell")]
+pub struct AccountState {
     pub balance: i64,
-    /// How often it was changed.
+    /// The number of changes so far.
     pub version: u32,
 }
 
-/// A change worked out and not yet made.
+/// A planned change that has not been applied yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Change {
     pub account: Account,
-    pub after: Cell,
+    pub after: AccountState,
     pub by: i64,
-    /// Money that moves and is neither made nor destroyed.
+    /// Whether it is part of a transfer, which conserves the total.
     pub moves: bool,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub struct Bank {
-    /// Accounts that were ever changed; the others hold what they held at first.
-    cells: LiteMap<Account, Cell>,
+    /// The accounts that have changed; the others have the initial balance.
+    cells: LiteMap<Account, AccountState>,
 }
 
 impl Bank {
-    pub fn cell(&self, account: Account) -> Cell {
-        self.cells.get(&account).copied().unwrap_or(Cell { balance: INITIAL, version: 0 })
+    pub fn state(&self, account: Account) -> AccountState {
+        self.cells.get(&account).copied().unwrap_or(AccountState { balance: INITIAL_BALANCE, version: 0 })
     }
 
-    /// What a step would change.
+    /// Computes the change that a step would make; `None` for a read.
     ///
     /// # Errors
-    /// Why it cannot be done.
+    /// The balance would become negative.
     pub fn plan(&self, account: Account, step: Step) -> Result<Option<Change>, &'static str> {
-        let Cell { balance, version } = self.cell(account);
+        let AccountState { balance, version } = self.state(account);
         let (after, moves) = match step {
             Step::Get => return Ok(None),
             Step::Set(value) => (value, false),
             Step::Add(amount) if balance + amount < 0 => return Err("there is not enough money"),
             Step::Add(amount) => (balance + amount, true),
         };
-        let after_cell = Cell { balance: after, version: version + 1 };
-        Ok(Some(Change { account, after: after_cell, by: after - balance, moves }))
+        let new_state = AccountState { balance: after, version: version + 1 };
+        Ok(Some(Change { account, after: new_state, by: after - balance, moves }))
     }
 
     pub fn apply(&mut self, change: &Change) {
@@ -91,7 +90,7 @@ impl Bank {
 
 impl Account {
     /// # Errors
-    /// What an account looks like.
+    /// The text is not a single letter from a to z.
     pub fn parse(text: &str) -> Result<Account, Text> {
         match text.as_bytes() {
             [letter @ b'a'..=b'z'] => Ok(Account(letter - b'a')),
@@ -100,69 +99,69 @@ impl Account {
     }
 }
 
-impl Order {
-    /// What the order does, account by account, in their order.
+impl Transaction {
+    /// Returns the steps, sorted by account.
     pub fn steps(&self) -> Vec<(Account, Step)> {
         let mut steps = match self {
-            Order::Transfer { from, to, amount } => vec![(*from, Step::Add(-amount)), (*to, Step::Add(*amount))],
-            Order::Write { values, read } => {
+            Transaction::Transfer { from, to, amount } => vec![(*from, Step::Add(-amount)), (*to, Step::Add(*amount))],
+            Transaction::Write { values, read } => {
                 let set = values.iter().map(|(account, value)| (*account, Step::Set(*value)));
                 set.chain(read.iter().map(|account| (*account, Step::Get))).collect()
             }
-            Order::Read(accounts) => accounts.iter().map(|account| (*account, Step::Get)).collect(),
+            Transaction::Read(accounts) => accounts.iter().map(|account| (*account, Step::Get)).collect(),
         };
         steps.sort_by_key(|(account, _)| *account);
         steps
     }
 
-    /// Reads an order as it is written.
+    /// Parses the script syntax, such as `transfer a b 30`.
     ///
     /// # Errors
-    /// A sentence that says what is understood.
-    pub fn parse(text: &str) -> Result<Order, Text> {
+    /// The syntax is invalid, or an account appears twice.
+    pub fn parse(text: &str) -> Result<Transaction, Text> {
         let words: Vec<&str> = text.split_whitespace().collect();
         let (verb, rest) = words.split_first().unwrap_or((&"", &[]));
-        let order = match (*verb, rest) {
+        let transaction = match (*verb, rest) {
             ("transfer", [from, to, amount]) => {
-                let (from, to, amount) = (Account::parse(from)?, Account::parse(to)?, money(amount)?);
+                let (from, to, amount) = (Account::parse(from)?, Account::parse(to)?, parse_amount(amount)?);
                 if from == to || amount == 0 {
                     return Err(text!("a transfer needs two different accounts and an amount above zero"));
                 }
-                Order::Transfer { from, to, amount }
+                Transaction::Transfer { from, to, amount }
             }
             ("write", rest) => {
-                let place = rest.iter().position(|word| *word == "read");
-                let (set, read) = rest.split_at(place.unwrap_or(rest.len()));
+                let read_index = rest.iter().position(|word| *word == "read");
+                let (set, read) = rest.split_at(read_index.unwrap_or(rest.len()));
                 if set.is_empty() || !set.len().is_multiple_of(2) || read.len() == 1 {
                     return Err(text!("invalid transaction `{text}`: expected `write a 1 b 2` or `write a 1 read b`"));
                 }
-                let pairs = set.chunks(2).map(|pair| Ok((Account::parse(pair[0])?, money(pair[1])?)));
+                let pairs = set.chunks(2).map(|pair| Ok((Account::parse(pair[0])?, parse_amount(pair[1])?)));
                 let values = pairs.collect::<Result<_, Text>>()?;
-                Order::Write { values, read: accounts(read.get(1..).unwrap_or_default())? }
+                Transaction::Write { values, read: parse_accounts(read.get(1..).unwrap_or_default())? }
             }
-            ("read", rest) if !rest.is_empty() => Order::Read(accounts(rest)?),
+            ("read", rest) if !rest.is_empty() => Transaction::Read(parse_accounts(rest)?),
             _ => {
                 return Err(text!(
                     "invalid transaction `{text}`: expected `transfer a b 30`, `write a 1 b 2` or `read a b`"
                 ));
             }
         };
-        let steps = order.steps();
+        let steps = transaction.steps();
         match steps.windows(2).find(|pair| pair[0].0 == pair[1].0) {
             Some(pair) => Err(text!("account {account} appears twice", account = pair[0].0)),
-            None => Ok(order),
+            None => Ok(transaction),
         }
     }
 }
 
-fn accounts(words: &[&str]) -> Result<Vec<Account>, Text> {
+fn parse_accounts(words: &[&str]) -> Result<Vec<Account>, Text> {
     words.iter().map(|word| Account::parse(word)).collect()
 }
 
-fn money(text: &str) -> Result<i64, Text> {
+fn parse_amount(text: &str) -> Result<i64, Text> {
     match text.parse::<i64>() {
-        Ok(amount) if (0..=LARGEST).contains(&amount) => Ok(amount),
-        _ => Err(text!("invalid amount `{text}`: expected an integer from 0 to {max}", max = LARGEST)),
+        Ok(amount) if (0..=MAX_AMOUNT).contains(&amount) => Ok(amount),
+        _ => Err(text!("invalid amount `{text}`: expected an integer from 0 to {max}", max = MAX_AMOUNT)),
     }
 }
 
@@ -174,17 +173,17 @@ impl fmt::Display for Account {
     }
 }
 
-impl fmt::Display for Order {
+impl fmt::Display for Transaction {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Order::Transfer { from, to, amount } => write!(f, "transfer {from} {to} {amount}"),
-            Order::Write { values, read } => {
+            Transaction::Transfer { from, to, amount } => write!(f, "transfer {from} {to} {amount}"),
+            Transaction::Write { values, read } => {
                 f.write_str("write")?;
                 values.iter().try_for_each(|(account, value)| write!(f, " {account} {value}"))?;
                 f.write_str(if read.is_empty() { "" } else { " read" })?;
                 read.iter().try_for_each(|account| write!(f, " {account}"))
             }
-            Order::Read(accounts) => {
+            Transaction::Read(accounts) => {
                 f.write_str("read")?;
                 accounts.iter().try_for_each(|account| write!(f, " {account}"))
             }
@@ -197,11 +196,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn orders_print_as_they_are_read() {
+    fn transactions_round_trip_through_text() {
         for line in ["transfer a b 30", "write a 1 b 2", "write a 1 read b c", "read a b", "read z"] {
-            assert_eq!(Order::parse(line).expect(line).to_string(), line);
+            assert_eq!(Transaction::parse(line).expect(line).to_string(), line);
         }
-        let wrong = [
+        let invalid = [
             "",
             "transfer a a 3",
             "transfer a b",
@@ -216,23 +215,23 @@ mod tests {
             "read a a",
             "pay",
         ];
-        for line in wrong {
-            assert!(Order::parse(line).is_err(), "{line}");
+        for line in invalid {
+            assert!(Transaction::parse(line).is_err(), "{line}");
         }
     }
 
     #[test]
     fn a_transfer_keeps_the_sum_and_never_overdraws() {
         let mut bank = Bank::default();
-        let sum = |bank: &Bank| (0..3).map(|letter| bank.cell(Account(letter)).balance).sum::<i64>();
-        for (line, fits) in [("transfer a b 30", true), ("transfer a c 71", false), ("transfer b c 130", true)] {
-            let order = Order::parse(line).expect(line);
+        let sum = |bank: &Bank| (0..3).map(|letter| bank.state(Account(letter)).balance).sum::<i64>();
+        for (line, succeeds) in [("transfer a b 30", true), ("transfer a c 71", false), ("transfer b c 130", true)] {
+            let transaction = Transaction::parse(line).expect(line);
             let plans: Result<Vec<_>, _> =
-                order.steps().iter().map(|(account, step)| bank.plan(*account, *step)).collect();
-            assert_eq!(plans.is_ok(), fits, "{line}");
+                transaction.steps().iter().map(|(account, step)| bank.plan(*account, *step)).collect();
+            assert_eq!(plans.is_ok(), succeeds, "{line}");
             plans.iter().flatten().flatten().for_each(|change| bank.apply(change));
-            assert_eq!(sum(&bank), 3 * INITIAL, "{line}");
+            assert_eq!(sum(&bank), 3 * INITIAL_BALANCE, "{line}");
         }
-        assert_eq!(bank.cell(Account(1)), Cell { balance: 0, version: 2 });
+        assert_eq!(bank.state(Account(1)), AccountState { balance: 0, version: 2 });
     }
 }

@@ -1,4 +1,4 @@
-//! One cell that can also be compared and set in one step.
+//! A register with compare-and-set.
 
 use super::register::Register;
 
@@ -20,7 +20,7 @@ impl<V: PartialEq> CasRegister<V> {
         self.cell.write(value);
     }
 
-    /// Sets the value if the present one is as expected, and says whether it was.
+    /// Writes `value` if the current value equals `expected`. Returns whether it did.
     pub fn compare_and_set(&mut self, expected: &V, value: V) -> bool {
         let matches = self.cell.read() == expected;
         if matches {
@@ -35,7 +35,7 @@ mod tests {
     use super::CasRegister;
 
     #[test]
-    fn set_only_where_it_is_as_expected() {
+    fn cas_writes_only_if_the_value_matches() {
         let mut register = CasRegister::new(0);
         assert!(!register.compare_and_set(&1, 2));
         assert_eq!(*register.read(), 0);

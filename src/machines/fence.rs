@@ -1,5 +1,5 @@
-//! A resource that is guarded by tokens: with each write comes the number at which its sender's lock was taken, and one is refused
-//! when a higher was there before. It knows nothing of leases.
+//! A resource guarded by fencing tokens. Each write carries the token of its sender's lock and is rejected if a higher
+//! token was seen before. The resource knows nothing about leases.
 
 use std::collections::VecDeque;
 
@@ -7,21 +7,22 @@ use text::Inspect;
 
 use crate::key_value::Word;
 
-/// The newest writes.
-const KEPT: usize = 16;
+const MAX_RECENT_WRITES: usize = 16;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub struct Fence {
     /// The highest token seen.
     pub highest: u64,
-    pub stamps: VecDeque<Stamp>,
+    #[inspect(name = "stamps")]
+    pub writes: VecDeque<FencedWrite>,
 }
 
-/// A write and what became of it.
+/// A write attempt and its result.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
-pub struct Stamp {
+#[inspect(name = "Stamp")]
+pub struct FencedWrite {
     pub token: u64,
-    /// The number of its sender.
+    /// The sender's node index.
     pub from: u16,
     pub value: Word,
     pub is_accepted: bool,
@@ -30,13 +31,13 @@ pub struct Stamp {
 }
 
 impl Fence {
-    /// Whether a write is taken. One that looks at no token takes all.
-    pub fn admit(&mut self, token: u64, from: u16, value: Word, looks: bool) -> bool {
+    /// Records a write and returns whether it is accepted. Without `checks_token`, every write is.
+    pub fn admit(&mut self, token: u64, from: u16, value: Word, checks_token: bool) -> bool {
         let highest = self.highest;
-        let is_accepted = token >= highest || !looks;
-        self.stamps.push_back(Stamp { token, from, value, is_accepted, highest });
-        if self.stamps.len() > KEPT {
-            self.stamps.pop_front();
+        let is_accepted = token >= highest || !checks_token;
+        self.writes.push_back(FencedWrite { token, from, value, is_accepted, highest });
+        if self.writes.len() > MAX_RECENT_WRITES {
+            self.writes.pop_front();
         }
         if is_accepted {
             self.highest = highest.max(token);
@@ -50,11 +51,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_token_below_the_highest_is_refused() {
+    fn a_stale_token_is_rejected() {
         let mut fence = Fence::default();
-        for (token, looks, taken) in [(2, true, true), (3, true, true), (2, true, false), (2, false, true)] {
-            assert_eq!(fence.admit(token, 0, "x".into(), looks), taken);
+        for (token, checks_token, is_accepted) in [(2, true, true), (3, true, true), (2, true, false), (2, false, true)]
+        {
+            assert_eq!(fence.admit(token, 0, "x".into(), checks_token), is_accepted);
         }
-        assert_eq!((fence.highest, fence.stamps.len()), (3, 4));
+        assert_eq!((fence.highest, fence.writes.len()), (3, 4));
     }
 }

@@ -1,5 +1,4 @@
-//! A store of words under words. Whoever applies the same operations in the same order gets the same answers and the
-//! same state: the machine that most protocols here replicate.
+//! A key-value store: the state machine that most protocols here replicate.
 
 use std::fmt;
 use std::sync::Arc;
@@ -7,7 +6,7 @@ use std::sync::Arc;
 use litemap::LiteMap;
 use text::{Inspect, Text, text};
 
-/// A key or a value: no blank in it.
+/// A key or a value. It contains no whitespace.
 pub type Word = Arc<str>;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
@@ -22,12 +21,12 @@ pub enum Op {
     Delete {
         key: Word,
     },
-    /// Adds to the end of the value, or puts it if there is none.
+    /// Appends to the value, or creates the key.
     Append {
         key: Word,
         value: Word,
     },
-    /// Puts the value if the present one is as expected.
+    /// Compare-and-set.
     Cas {
         key: Word,
         expected: Word,
@@ -36,21 +35,21 @@ pub enum Op {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
-pub enum Answer {
+pub enum Response {
     #[default]
     Ok,
-    /// What is there.
+    /// The value that was read.
     Value(Word),
-    /// There is nothing.
+    /// The key does not exist.
     Absent,
-    /// The value is another than expected.
+    /// A compare-and-set found this value instead of the expected one.
     Differs(Word),
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub struct KeyValue {
     entries: LiteMap<Word, Word>,
-    /// The sum of the pairs' digests: kept up to date pair by pair.
+    /// The sum of the entries' digests, updated incrementally.
     digest: u64,
 }
 
@@ -69,10 +68,10 @@ impl Op {
         }
     }
 
-    /// Reads an operation as it is written.
+    /// Parses the script syntax, such as `put x 1`.
     ///
     /// # Errors
-    /// A sentence that says what is understood.
+    /// A message that lists the valid forms.
     pub fn parse(text: &str) -> Result<Op, Text> {
         let words: Vec<&str> = text.split_whitespace().collect();
         let word = |index: usize| Word::from(words[index]);
@@ -92,9 +91,9 @@ impl Op {
 /// The keys of a workload.
 const KEYS: [&str; 3] = ["x", "y", "z"];
 
-/// What a client does by itself for the `ordinal`-th time, under one of three keys. Values are unique within a run, so that a
-/// history tells which write a read saw.
-pub fn offer(kind: &str, key: usize, reads: bool, client: u16, ordinal: u64) -> Option<Op> {
+/// Generates a client's `ordinal`-th operation on one of three keys; `None` for an unknown workload. Put values are unique
+/// within a run, so that a history shows which write a read observed.
+pub fn workload_op(kind: &str, key: usize, reads: bool, client: u16, ordinal: u64) -> Option<Op> {
     let key = Word::from(KEYS[key % KEYS.len()]);
     let letter = char::from(b'a' + (client % 26) as u8);
     let value = Word::from(format!("{letter}{ordinal}"));
@@ -120,19 +119,19 @@ impl fmt::Display for Op {
     }
 }
 
-impl Answer {
-    /// The answer as users see it.
+impl Response {
+    /// Formats the response for users.
     pub fn text(&self) -> Text {
         match self {
-            Answer::Ok => text!("ok"),
-            Answer::Value(value) => Text::data(value),
-            Answer::Absent => text!("not found"),
-            Answer::Differs(value) => text!("mismatch, found {value}"),
+            Response::Ok => text!("ok"),
+            Response::Value(value) => Text::data(value),
+            Response::Absent => text!("not found"),
+            Response::Differs(value) => text!("mismatch, found {value}"),
         }
     }
 }
 
-impl fmt::Display for Answer {
+impl fmt::Display for Response {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.text().fmt(f)
     }
@@ -140,9 +139,9 @@ impl fmt::Display for Answer {
 
 impl super::Machine for KeyValue {
     type Op = Op;
-    type Answer = Answer;
+    type Response = Response;
 
-    fn apply(&mut self, op: &Op) -> Answer {
+    fn apply(&mut self, op: &Op) -> Response {
         self.apply(op)
     }
 
@@ -150,12 +149,12 @@ impl super::Machine for KeyValue {
         op.is_read()
     }
 
-    fn read(&self, op: &Op) -> Answer {
+    fn read(&self, op: &Op) -> Response {
         self.read(op.key())
     }
 
-    fn answer(answer: &Answer) -> Text {
-        answer.text()
+    fn response_text(response: &Response) -> Text {
+        response.text()
     }
 
     fn digest(&self) -> u64 {
@@ -172,42 +171,40 @@ impl super::Machine for KeyValue {
 }
 
 impl KeyValue {
-    /// Performs an operation.
-    pub fn apply(&mut self, op: &Op) -> Answer {
+    pub fn apply(&mut self, op: &Op) -> Response {
         match op {
             Op::Get { key } => self.read(key),
             Op::Put { key, value } => {
                 self.put(key, value);
-                Answer::Ok
+                Response::Ok
             }
             Op::Delete { key } => {
                 if let Some(old) = self.entries.remove(key) {
                     self.digest = self.digest.wrapping_sub(pair_digest(key, &old));
-                    Answer::Ok
+                    Response::Ok
                 } else {
-                    Answer::Absent
+                    Response::Absent
                 }
             }
             Op::Append { key, value } => {
                 let old = self.entries.get(key).map_or("", |old| old);
                 let longer = Word::from(format!("{old}{value}"));
                 self.put(key, &longer);
-                Answer::Ok
+                Response::Ok
             }
             Op::Cas { key, expected, value } => match self.entries.get(key) {
                 Some(present) if present == expected => {
                     self.put(key, value);
-                    Answer::Ok
+                    Response::Ok
                 }
-                Some(present) => Answer::Differs(Arc::clone(present)),
-                None => Answer::Absent,
+                Some(present) => Response::Differs(Arc::clone(present)),
+                None => Response::Absent,
             },
         }
     }
 
-    /// What is under a key.
-    pub fn read(&self, key: &str) -> Answer {
-        self.entries.get(key).map_or(Answer::Absent, |value| Answer::Value(Arc::clone(value)))
+    pub fn read(&self, key: &str) -> Response {
+        self.entries.get(key).map_or(Response::Absent, |value| Response::Value(Arc::clone(value)))
     }
 
     fn put(&mut self, key: &Word, value: &Word) {
@@ -217,7 +214,7 @@ impl KeyValue {
         self.digest = self.digest.wrapping_add(pair_digest(key, value));
     }
 
-    /// Equal for equal states, whatever way led there, and the same on every machine.
+    /// Returns a hash that depends only on the contents and is the same on every platform.
     pub fn digest(&self) -> u64 {
         self.digest
     }
@@ -234,7 +231,7 @@ impl KeyValue {
         self.entries.iter()
     }
 
-    /// The state as bytes: a pair a line, the words apart by a blank.
+    /// Serializes the store as one `key value` line per entry.
     pub fn encode(&self) -> Vec<u8> {
         let mut bytes = Vec::new();
         for (key, value) in &self.entries {
@@ -246,7 +243,7 @@ impl KeyValue {
         bytes
     }
 
-    /// Reads what [`KeyValue::encode`] wrote, as far as it goes: what follows the last whole line is left out.
+    /// Parses the output of [`KeyValue::encode`], ignoring an incomplete last line.
     pub fn decode(bytes: &[u8]) -> KeyValue {
         let mut store = KeyValue::default();
         let whole = bytes.iter().rposition(|&b| b == b'\n').map_or(0, |end| end + 1);
@@ -259,7 +256,7 @@ impl KeyValue {
     }
 }
 
-/// FNV-1a over the pair, then stirred so that sums of digests do not cancel.
+/// FNV-1a over the entry, with a final mix so that sums of digests do not cancel.
 fn pair_digest(key: &str, value: &str) -> u64 {
     let mut state: u64 = 0xcbf2_9ce4_8422_2325;
     for byte in key.bytes().chain([b' ']).chain(value.bytes()) {
@@ -274,9 +271,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn operations_in_their_own_words() {
+    fn operations_parse_print_and_apply() {
         let mut store = KeyValue::default();
-        for (line, answer) in [
+        for (line, response) in [
             ("get x", "not found"),
             ("put x 1", "ok"),
             ("get x", "1"),
@@ -293,15 +290,15 @@ mod tests {
         ] {
             let op = Op::parse(line).expect(line);
             assert_eq!(op.to_string(), line);
-            assert_eq!(store.apply(&op).to_string(), answer, "{line}");
+            assert_eq!(store.apply(&op).to_string(), response, "{line}");
         }
-        for wrong in ["", "put x", "get", "push x 1", "put x 1 2"] {
-            assert!(Op::parse(wrong).is_err(), "{wrong}");
+        for invalid in ["", "put x", "get", "push x 1", "put x 1 2"] {
+            assert!(Op::parse(invalid).is_err(), "{invalid}");
         }
     }
 
     #[test]
-    fn the_digest_forgets_the_way() {
+    fn the_digest_depends_only_on_the_state() {
         let run = |lines: &[&str]| {
             let mut store = KeyValue::default();
             for line in lines {
@@ -309,14 +306,14 @@ mod tests {
             }
             store
         };
-        let straight = run(&["put x 1", "put y 2"]);
-        let crooked = run(&["put y 7", "put z 1", "delete z", "append x 1", "put y 2"]);
-        assert_eq!((straight.digest(), &straight), (crooked.digest(), &crooked));
-        assert_ne!(straight.digest(), run(&["put x 2", "put y 1"]).digest());
+        let direct = run(&["put x 1", "put y 2"]);
+        let indirect = run(&["put y 7", "put z 1", "delete z", "append x 1", "put y 2"]);
+        assert_eq!((direct.digest(), &direct), (indirect.digest(), &indirect));
+        assert_ne!(direct.digest(), run(&["put x 2", "put y 1"]).digest());
     }
 
     #[test]
-    fn bytes_and_back_and_cut_short() {
+    fn snapshots_round_trip_and_tolerate_truncation() {
         let mut store = KeyValue::default();
         for line in ["put apple 1", "put pear 22", "put plum 333"] {
             store.apply(&Op::parse(line).expect(line));

@@ -1,36 +1,36 @@
-//! Accounts that never go below zero; what one loses another gains. What they hold at the start need not be known: then a
-//! ledger is all that is known of them, and what it allows is what some balances at the start allow.
+//! The checker's model of bank accounts: transfers conserve the total, and balances are never negative. Initial balances
+//! may be unknown; an operation is then allowed if some initial balances allow it.
 
 use std::collections::BTreeMap;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Ledger<K> {
-    /// Whether there are others, which may hold anything but a debt.
-    open: bool,
+    /// Whether unlisted accounts exist, with any non-negative balance.
+    allows_unknown_accounts: bool,
     accounts: BTreeMap<K, Balance>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum Balance {
     Exactly(i64),
-    /// Nobody has read or set it, and it holds at least so much, whatever it held at the start; of others that is zero.
+    /// A lower bound for an account that was never read or set. For unlisted accounts the bound is zero.
     AtLeast(i64),
 }
 
 impl<K: Ord + Clone> Ledger<K> {
-    /// There are these accounts alone.
+    /// Creates a ledger with exactly these accounts.
     pub fn new(balances: impl IntoIterator<Item = (K, i64)>) -> Ledger<K> {
         let mut accounts = BTreeMap::new();
         accounts.extend(balances.into_iter().map(|(account, balance)| (account, Balance::Exactly(balance))));
-        Ledger { open: false, accounts }
+        Ledger { allows_unknown_accounts: false, accounts }
     }
 
-    /// Nothing is known of any account.
+    /// Creates a ledger in which any account may exist, with any non-negative balance.
     pub fn unknown() -> Ledger<K> {
-        Ledger { open: true, accounts: BTreeMap::new() }
+        Ledger { allows_unknown_accounts: true, accounts: BTreeMap::new() }
     }
 
-    /// The balances that are known.
+    /// Returns the balances that are known exactly.
     pub fn balances(&self) -> impl Iterator<Item = (&K, i64)> {
         self.accounts.iter().filter_map(|(account, balance)| match balance {
             Balance::Exactly(balance) => Some((account, *balance)),
@@ -38,7 +38,7 @@ impl<K: Ord + Clone> Ledger<K> {
         })
     }
 
-    /// Of how many accounts something is known.
+    /// Returns the number of accounts with a known balance or lower bound.
     pub fn len(&self) -> u64 {
         self.accounts.len() as u64
     }
@@ -47,25 +47,23 @@ impl<K: Ord + Clone> Ledger<K> {
         self.accounts.is_empty()
     }
 
-    /// Whether there may be such an account.
     pub fn may_exist(&self, account: &K) -> bool {
-        self.open || self.accounts.contains_key(account)
+        self.allows_unknown_accounts || self.accounts.contains_key(account)
     }
 
-    /// Whether an account may hold this; from then on it does.
+    /// Returns whether the account can have this balance, and if so fixes it.
     pub fn read(&mut self, account: &K, balance: i64) -> bool {
-        if let Some(known) = self.exactly(account) {
+        if let Some(known) = self.known_balance(account) {
             return known == balance;
         }
-        let fits = self.may_hold(account, balance);
-        if fits {
+        let is_possible = self.may_hold(account, balance);
+        if is_possible {
             self.set(account, balance);
         }
-        fits
+        is_possible
     }
 
-    /// What an account holds, if that is known.
-    pub fn exactly(&self, account: &K) -> Option<i64> {
+    pub fn known_balance(&self, account: &K) -> Option<i64> {
         match self.accounts.get(account) {
             Some(Balance::Exactly(known)) => Some(*known),
             _ => None,
@@ -76,7 +74,7 @@ impl<K: Ord + Clone> Ledger<K> {
         match self.accounts.get(account) {
             Some(Balance::Exactly(known)) => *known == balance,
             Some(Balance::AtLeast(least)) => *least <= balance,
-            None => self.open && balance >= 0,
+            None => self.allows_unknown_accounts && balance >= 0,
         }
     }
 
@@ -84,7 +82,7 @@ impl<K: Ord + Clone> Ledger<K> {
         self.accounts.insert(account.clone(), Balance::Exactly(balance));
     }
 
-    /// Moves an amount if both accounts exist and the first may have as much, and says whether it did.
+    /// Transfers an amount if both accounts may exist and the source may cover it. Returns whether it did.
     pub fn transfer(&mut self, from: &K, to: &K, amount: i64) -> bool {
         let exist = self.may_exist(from) && self.may_exist(to);
         let overflows =
@@ -116,7 +114,7 @@ mod tests {
     use super::Ledger;
 
     #[test]
-    fn no_money_is_made_or_lost() {
+    fn transfers_conserve_the_total() {
         let mut ledger = Ledger::new([("a", 10), ("b", 0)]);
         assert!(ledger.transfer(&"a", &"b", 7) && !ledger.transfer(&"a", &"b", 4) && !ledger.transfer(&"a", &"c", 1));
         assert!(ledger.transfer(&"a", &"a", 3) && !ledger.transfer(&"a", &"a", 4) && !ledger.transfer(&"b", &"a", -1));
@@ -127,14 +125,14 @@ mod tests {
     }
 
     #[test]
-    fn what_is_set_is_held() {
+    fn a_set_balance_is_read_back() {
         let mut ledger = Ledger::new([("a", 10)]);
         ledger.set(&"b", 5);
         assert!(ledger.read(&"a", 10) && ledger.read(&"b", 5) && !ledger.read(&"b", 0));
     }
 
     #[test]
-    fn what_was_there_may_be_told_later() {
+    fn initial_balances_are_inferred_from_later_reads() {
         let after = |balance: i64| {
             let mut ledger = Ledger::unknown();
             let moved =

@@ -1,4 +1,7 @@
-//! Deterministic machines: what protocols replicate, and what judges replay.
+//! Deterministic state machines, which protocols replicate and checkers use as sequential specifications.
+//!
+//! [`Machine`] is the interface to a replicated log; [`key_value::KeyValue`] and [`lock_table::LockTable`] implement it.
+//! No machine reads a clock or a random source: the same operations in the same order give the same state.
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
@@ -18,30 +21,29 @@ use std::hash::Hash;
 
 use text::{Inspect, Text};
 
-/// A machine that a protocol can replicate: whoever performs the same operations in the same order gets the same answers
-/// and the same state. It reads no clock and draws nothing.
+/// A replicated state machine: the same operations in the same order give the same responses and the same state.
 pub trait Machine: Clone + Default + Eq + Hash + Debug + Inspect + Send + Sync + 'static {
     type Op: Clone + Eq + Hash + Debug + Inspect + Display + Send + Sync + 'static;
-    /// The default answers a request that asks nothing of the machine.
-    type Answer: Clone + Default + Eq + Hash + Debug + Inspect + Display + Send + Sync + 'static;
+    /// The default is the response to a request that does not involve the machine.
+    type Response: Clone + Default + Eq + Hash + Debug + Inspect + Display + Send + Sync + 'static;
 
-    /// Performs an operation.
-    fn apply(&mut self, op: &Self::Op) -> Self::Answer;
-    /// The same, for machines that note which operation of the log did what; a later one has a higher name.
-    fn apply_at(&mut self, _name: u64, op: &Self::Op) -> Self::Answer {
+    /// Applies an operation.
+    fn apply(&mut self, op: &Self::Op) -> Self::Response;
+    /// Like `apply`, for machines that record the log position of a change. Positions increase along the log.
+    fn apply_at(&mut self, _position: u64, op: &Self::Op) -> Self::Response {
         self.apply(op)
     }
-    /// Whether an operation never changes the state, so that any copy may answer it by [`Machine::read`].
+    /// Whether an operation is read-only, so that any replica may answer it with [`Machine::read`].
     fn is_read(op: &Self::Op) -> bool;
-    fn read(&self, op: &Self::Op) -> Self::Answer;
-    /// An answer as users see it.
-    fn answer(answer: &Self::Answer) -> Text {
-        Text::data(answer)
+    fn read(&self, op: &Self::Op) -> Self::Response;
+    /// Formats a response for users.
+    fn response_text(response_text: &Self::Response) -> Text {
+        Text::data(response_text)
     }
-    /// Equal for equal states, and the same on every platform.
+    /// Returns a hash that is equal for equal states on every platform.
     fn digest(&self) -> u64;
-    /// The state as bytes, in which a copy of it travels.
+    /// Serializes the state for a snapshot.
     fn encode(&self) -> Vec<u8>;
-    /// Reads what [`Machine::encode`] wrote. Of damaged bytes it makes some other state, which the digest tells.
+    /// Restores a snapshot. Corrupt bytes give some other state, which the digest reveals.
     fn decode(bytes: &[u8]) -> Self;
 }

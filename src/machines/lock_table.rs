@@ -1,8 +1,9 @@
-//! Who holds which lock and who waits for it. It reads no clock: that a lease or a wait is over is an operation like any
-//! other, said by whoever has a clock. So it can be replayed from a disk, or replicated by a log.
+//! A table of locks with FIFO queues, leases and fencing tokens.
 //!
-//! A lock that was given is known by the *request* it was given to, which no other ever has, and by its *token*: tokens
-//! come from one counter for all locks and only grow.
+//! It reads no clock: lease expiry and wait timeouts are operations, submitted by the server that has the timers. The
+//! table can therefore be replayed from disk or replicated by a log.
+//!
+//! A grant is identified by its unique request id and by its token. Tokens come from one increasing counter for all locks.
 
 use std::collections::VecDeque;
 use std::fmt;
@@ -18,11 +19,11 @@ mod tests;
 
 pub use replicated::{Entry, Outcomes};
 
-/// One request of one life of a client; a client's requests are numbered upwards, and so are its lives.
+/// Identifies a request. Ids of one client increase with its incarnation and then with the request number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct RequestId {
     pub client: u16,
-    pub life: u32,
+    pub incarnation: u32,
     pub number: u32,
 }
 
@@ -30,11 +31,11 @@ text::inspect_as_display!(RequestId);
 
 impl fmt::Display for RequestId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "c{}.{}.{}", self.client + 1, self.life, self.number)
+        write!(f, "c{}.{}.{}", self.client + 1, self.incarnation, self.number)
     }
 }
 
-/// Spans are in microseconds; no wait means for ever.
+/// An operation on the table. Durations are in microseconds; a `wait` of `None` never times out.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Op {
     Acquire {
@@ -43,7 +44,7 @@ pub enum Op {
         wait: Option<u64>,
         lease: u64,
     },
-    /// The client has seen the offer.
+    /// The client acknowledges an offer, which starts its lease.
     Accept {
         request: RequestId,
         resource: Word,
@@ -58,57 +59,59 @@ pub enum Op {
         request: RequestId,
         resource: Word,
     },
-    /// The client has the last answer to all its requests up to this one: they may be forgotten.
+    /// The client has the final response to all its requests up to this one, so the table may forget them.
     Confirm {
         upto: RequestId,
     },
-    /// The wait is over.
+    /// The wait timed out.
     TimeOut {
         request: RequestId,
         resource: Word,
     },
-    /// The lease is over.
+    /// The lease expired.
     Expire {
         request: RequestId,
         resource: Word,
         token: u64,
     },
     /// The offer was not acknowledged in time.
-    Pass {
+    #[inspect(name = "Pass")]
+    ExpireOffer {
         request: RequestId,
         resource: Word,
         token: u64,
     },
-    /// The lock goes to this request whoever has it. Nothing sound says this.
+    /// Grants the lock to a waiter even if it is held. Only seeded bugs use this.
     Seize {
         request: RequestId,
         resource: Word,
     },
 }
 
-/// How a table goes about its work. All false is the sound one that wakes the next.
+/// Variants of the table's behaviour. The default is correct and hands a free lock to the first waiter.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub struct Rules {
-    /// When a lock becomes free, all who wait are told and ask again, instead of the first being given it.
+    /// Notifies all waiters of a free lock and lets them retry (thundering herd).
     pub wakes_all: bool,
-    /// A request that comes twice is taken for two.
+    /// Seeded bug: a duplicate request is treated as a new one.
     pub forgets_requests: bool,
-    /// A release frees the lock whoever holds it.
+    /// Seeded bug: any client can release a lock.
     pub trusts_releases: bool,
-    /// Who was told that its wait is over still stands in line.
+    /// Seeded bug: a waiter stays in the queue after its timeout.
     pub keeps_timed_out: bool,
 }
 
+/// Why a grant ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
-pub enum End {
+pub enum EndReason {
     Released,
     Cancelled,
     Expired,
-    /// Offered and not acknowledged.
-    Passed,
+    #[inspect(name = "Passed")]
+    OfferExpired,
 }
 
-/// What an operation came to, in order.
+/// One result of applying an operation.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Outcome {
     Enqueued {
@@ -116,7 +119,7 @@ pub enum Outcome {
         resource: Word,
         wait: Option<u64>,
     },
-    /// It no longer stands in line, and was not given the lock.
+    /// The request left the queue without getting the lock.
     Left {
         request: RequestId,
     },
@@ -132,31 +135,35 @@ pub enum Outcome {
         token: u64,
         lease: u64,
     },
-    /// `said` is the token of whoever ended it.
+    /// A grant ended. `presented_token` is the token in the operation that ended it.
     Ended {
         request: RequestId,
         resource: Word,
         token: u64,
-        how: End,
-        said: u64,
+        #[inspect(name = "how")]
+        reason: EndReason,
+        #[inspect(name = "said")]
+        presented_token: u64,
     },
-    /// The request had been made before; nothing was done twice.
+    /// The request is a duplicate and was not executed again.
     Repeated {
         request: RequestId,
     },
     Forgotten {
         upto: RequestId,
     },
-    Tell {
+    #[inspect(name = "Tell")]
+    Notify {
         request: RequestId,
         resource: Word,
-        news: News,
+        #[inspect(name = "news")]
+        notification: Notification,
     },
 }
 
-/// What a client is told.
+/// A message to a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
-pub enum News {
+pub enum Notification {
     Queued {
         place: u32,
     },
@@ -164,11 +171,11 @@ pub enum News {
         token: u64,
         lease: u64,
     },
-    /// The lease has begun, or begins anew.
+    /// The lease started or was renewed.
     Renewed {
         token: u64,
     },
-    /// It has the lock no longer, or has not had it.
+    /// The client does not hold the lock, or no longer does.
     Lost {
         token: u64,
     },
@@ -180,7 +187,7 @@ pub enum News {
     },
     TimedOut,
     Cancelled,
-    /// The lock is free: ask again.
+    /// The lock is free; the client should retry.
     Free,
 }
 
@@ -189,12 +196,13 @@ pub struct Grant {
     pub request: RequestId,
     pub token: u64,
     pub lease: u64,
-    /// The offer was acknowledged.
+    /// Whether the client acknowledged the offer.
     pub is_held: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
-pub struct Ticket {
+#[inspect(name = "Ticket")]
+pub struct Waiter {
     pub request: RequestId,
     pub wait: Option<u64>,
     pub lease: u64,
@@ -203,62 +211,71 @@ pub struct Ticket {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub struct Lock {
     pub grant: Option<Grant>,
-    pub line: VecDeque<Ticket>,
+    #[inspect(name = "line")]
+    pub queue: VecDeque<Waiter>,
 }
 
-/// What became of a request: the memory by which a repetition is recognized.
+/// The state of a request, kept to detect duplicates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
-pub enum Fate {
-    Waits,
-    Has,
+pub enum RequestStatus {
+    #[inspect(name = "Waits")]
+    Waiting,
+    #[inspect(name = "Has")]
+    Granted,
     Released,
     TimedOut,
     Cancelled,
     Lost,
 }
 
-impl Fate {
+impl RequestStatus {
     fn is_open(self) -> bool {
-        matches!(self, Fate::Waits | Fate::Has)
+        matches!(self, RequestStatus::Waiting | RequestStatus::Granted)
     }
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub struct LockTable {
-    /// The last token given.
-    tokens: u64,
+    #[inspect(name = "tokens")]
+    last_token: u64,
     locks: LiteMap<Word, Lock>,
-    fates: LiteMap<RequestId, Fate>,
-    /// By client: up to here its requests are over, and what repeats them comes too late.
-    floors: LiteMap<u16, RequestId>,
+    #[inspect(name = "fates")]
+    statuses: LiteMap<RequestId, RequestStatus>,
+    /// Per client, the highest confirmed request. Duplicates up to it are ignored.
+    #[inspect(name = "floors")]
+    confirmed: LiteMap<u16, RequestId>,
 }
 
-/// One application of one operation.
-struct Work<'a> {
+/// The application of one operation.
+struct Transition<'a> {
     table: &'a mut LockTable,
     rules: Rules,
-    said: Vec<Outcome>,
+    outcomes: Vec<Outcome>,
     changed: bool,
 }
 
 impl LockTable {
-    /// Performs an operation: what it came to, and whether anything is different now.
+    /// Applies an operation. Returns its outcomes in order, and whether the table changed.
     pub fn apply(&mut self, op: &Op, rules: Rules) -> (Vec<Outcome>, bool) {
-        let mut work = Work { table: self, rules, said: Vec::new(), changed: false };
+        let mut transition = Transition { table: self, rules, outcomes: Vec::new(), changed: false };
         match op {
             Op::Acquire { request, resource, wait, lease } => {
-                work.acquire(Ticket { request: *request, wait: *wait, lease: *lease }, resource);
+                transition.acquire(Waiter { request: *request, wait: *wait, lease: *lease }, resource);
             }
-            Op::Accept { request, resource, token } => work.accept(*request, resource, *token),
-            Op::Release { request, resource, token } => work.release(*request, resource, *token),
-            Op::Cancel { request, resource } => work.cancel(*request, resource),
-            Op::Confirm { upto } => work.confirm(*upto),
-            Op::TimeOut { request, resource } => work.time_out(*request, resource),
-            Op::Expire { request, resource, token } => work.take_back(*request, resource, *token, End::Expired),
-            Op::Pass { request, resource, token } => work.take_back(*request, resource, *token, End::Passed),
-            Op::Seize { request, resource } => work.seize(*request, resource),
+            Op::Accept { request, resource, token } => transition.accept(*request, resource, *token),
+            Op::Release { request, resource, token } => transition.release(*request, resource, *token),
+            Op::Cancel { request, resource } => transition.cancel(*request, resource),
+            Op::Confirm { upto } => transition.confirm(*upto),
+            Op::TimeOut { request, resource } => transition.time_out(*request, resource),
+            Op::Expire { request, resource, token } => {
+                transition.revoke(*request, resource, *token, EndReason::Expired)
+            }
+            Op::ExpireOffer { request, resource, token } => {
+                transition.revoke(*request, resource, *token, EndReason::OfferExpired)
+            }
+            Op::Seize { request, resource } => transition.seize(*request, resource),
         }
-        (work.said, work.changed)
+        (transition.outcomes, transition.changed)
     }
 
     pub fn locks(&self) -> impl Iterator<Item = (&Word, &Lock)> {
@@ -269,37 +286,36 @@ impl LockTable {
         self.locks.get(resource).and_then(|lock| lock.grant)
     }
 
-    /// How many stand in line.
-    pub fn waiting(&self, resource: &str) -> usize {
-        self.locks.get(resource).map_or(0, |lock| lock.line.len())
+    pub fn queue_len(&self, resource: &str) -> usize {
+        self.locks.get(resource).map_or(0, |lock| lock.queue.len())
     }
 
-    /// The last token given.
-    pub fn tokens(&self) -> u64 {
-        self.tokens
+    /// Returns the most recently issued token.
+    pub fn last_token(&self) -> u64 {
+        self.last_token
     }
 
-    /// As if the counter had been in memory alone.
-    pub fn forget_tokens(&mut self) {
-        self.tokens = 0;
+    /// Simulates a token counter that was not persisted.
+    pub fn reset_token_counter(&mut self) {
+        self.last_token = 0;
     }
 
-    /// How many requests are remembered to recognize repetitions.
-    pub fn remembered(&self) -> u64 {
-        self.fates.len() as u64
+    /// Returns the number of requests kept for duplicate detection.
+    pub fn tracked_requests(&self) -> u64 {
+        self.statuses.len() as u64
     }
 
-    pub fn fate(&self, request: RequestId) -> Option<Fate> {
-        self.fates.get(&request).copied()
+    pub fn status(&self, request: RequestId) -> Option<RequestStatus> {
+        self.statuses.get(&request).copied()
     }
 
-    /// From which place on requests of the same client are not yet over.
-    fn is_over(&self, request: RequestId) -> bool {
-        self.floors.get(&request.client).is_some_and(|floor| request <= *floor)
+    /// Whether the client has confirmed this request.
+    fn is_confirmed(&self, request: RequestId) -> bool {
+        self.confirmed.get(&request.client).is_some_and(|floor| request <= *floor)
     }
 
-    /// Clients that wait for one another in a circle, beginning with this one, each with what it waits for.
-    pub fn circle(&self, client: u16) -> Option<Vec<(u16, Word)>> {
+    /// Finds a deadlock through `client`. Returns the cycle from that client on, each with the lock that it waits for.
+    pub fn find_cycle(&self, client: u16) -> Option<Vec<(u16, Word)>> {
         let mut path = Vec::new();
         self.walk(client, client, &mut path).then_some(path)
     }
@@ -309,7 +325,7 @@ impl LockTable {
             return false;
         }
         for (resource, lock) in &self.locks {
-            let waits = lock.line.iter().any(|ticket| ticket.request.client == from);
+            let waits = lock.queue.iter().any(|waiter| waiter.request.client == from);
             let Some(grant) = lock.grant.filter(|grant| waits && grant.request.client != from) else { continue };
             let holder = grant.request.client;
             path.push((from, resource.clone()));
@@ -321,220 +337,222 @@ impl LockTable {
         false
     }
 
-    fn remember(&mut self, request: RequestId, fate: Fate) {
-        if self.is_over(request) && !fate.is_open() {
-            self.fates.remove(&request);
+    fn set_status(&mut self, request: RequestId, status: RequestStatus) {
+        if self.is_confirmed(request) && !status.is_open() {
+            self.statuses.remove(&request);
         } else {
-            self.fates.insert(request, fate);
+            self.statuses.insert(request, status);
         }
     }
 }
 
-impl Work<'_> {
+impl Transition<'_> {
     fn lock(&mut self, resource: &Word) -> &mut Lock {
         self.table.locks.entry(resource.clone()).or_default()
     }
 
-    fn tell(&mut self, request: RequestId, resource: &Word, news: News) {
-        self.said.push(Outcome::Tell { request, resource: resource.clone(), news });
+    fn notify(&mut self, request: RequestId, resource: &Word, notification: Notification) {
+        self.outcomes.push(Outcome::Notify { request, resource: resource.clone(), notification });
     }
 
-    fn acquire(&mut self, ticket: Ticket, resource: &Word) {
-        let request = ticket.request;
-        if self.table.is_over(request) {
-            self.said.push(Outcome::Repeated { request });
+    fn acquire(&mut self, waiter: Waiter, resource: &Word) {
+        let request = waiter.request;
+        if self.table.is_confirmed(request) {
+            self.outcomes.push(Outcome::Repeated { request });
             return;
         }
-        if let Some(fate) = self.table.fate(request).filter(|_| !self.rules.forgets_requests) {
-            self.repeat(request, resource, fate);
+        if let Some(status) = self.table.status(request).filter(|_| !self.rules.forgets_requests) {
+            self.answer_duplicate(request, resource, status);
             return;
         }
         self.changed = true;
         let wakes_all = self.rules.wakes_all;
         let lock = self.lock(resource);
-        if lock.grant.is_none() && (wakes_all || lock.line.is_empty()) {
-            self.offer(ticket, resource);
+        if lock.grant.is_none() && (wakes_all || lock.queue.is_empty()) {
+            self.offer(waiter, resource);
             return;
         }
-        lock.line.push_back(ticket);
-        let place = lock.line.len() as u32;
-        self.table.remember(request, Fate::Waits);
-        self.said.push(Outcome::Enqueued { request, resource: resource.clone(), wait: ticket.wait });
-        self.tell(request, resource, News::Queued { place });
+        lock.queue.push_back(waiter);
+        let place = lock.queue.len() as u32;
+        self.table.set_status(request, RequestStatus::Waiting);
+        self.outcomes.push(Outcome::Enqueued { request, resource: resource.clone(), wait: waiter.wait });
+        self.notify(request, resource, Notification::Queued { place });
     }
 
-    /// A request that is known is answered again, and done no second time.
-    fn repeat(&mut self, request: RequestId, resource: &Word, fate: Fate) {
+    /// Repeats the response to a known request. With `wakes_all`, a waiter's retry takes a free lock instead.
+    fn answer_duplicate(&mut self, request: RequestId, resource: &Word, status: RequestStatus) {
         let wakes_all = self.rules.wakes_all;
         let lock = self.lock(resource);
-        let place = lock.line.iter().position(|ticket| ticket.request == request);
+        let place = lock.queue.iter().position(|waiter| waiter.request == request);
         if let Some(place) = place.filter(|_| wakes_all && lock.grant.is_none())
-            && let Some(ticket) = lock.line.remove(place)
+            && let Some(waiter) = lock.queue.remove(place)
         {
             self.changed = true;
-            self.offer(ticket, resource);
+            self.offer(waiter, resource);
             return;
         }
-        let news = match fate {
-            Fate::Waits => News::Queued { place: place.map_or(0, |place| place as u32 + 1) },
-            Fate::Has => match lock.grant {
-                Some(grant) => News::Granted { token: grant.token, lease: grant.lease },
-                None => News::Lost { token: 0 },
+        let notification = match status {
+            RequestStatus::Waiting => Notification::Queued { place: place.map_or(0, |place| place as u32 + 1) },
+            RequestStatus::Granted => match lock.grant {
+                Some(grant) => Notification::Granted { token: grant.token, lease: grant.lease },
+                None => Notification::Lost { token: 0 },
             },
-            Fate::TimedOut => News::TimedOut,
-            Fate::Cancelled => News::Cancelled,
-            Fate::Released | Fate::Lost => News::Lost { token: 0 },
+            RequestStatus::TimedOut => Notification::TimedOut,
+            RequestStatus::Cancelled => Notification::Cancelled,
+            RequestStatus::Released | RequestStatus::Lost => Notification::Lost { token: 0 },
         };
-        self.said.push(Outcome::Repeated { request });
-        self.tell(request, resource, news);
+        self.outcomes.push(Outcome::Repeated { request });
+        self.notify(request, resource, notification);
     }
 
-    fn offer(&mut self, ticket: Ticket, resource: &Word) {
-        let Ticket { request, lease, .. } = ticket;
-        self.table.tokens += 1;
-        let token = self.table.tokens;
+    fn offer(&mut self, waiter: Waiter, resource: &Word) {
+        let Waiter { request, lease, .. } = waiter;
+        self.table.last_token += 1;
+        let token = self.table.last_token;
         self.lock(resource).grant = Some(Grant { request, token, lease, is_held: false });
-        self.table.remember(request, Fate::Has);
-        self.said.push(Outcome::Offered { request, resource: resource.clone(), token });
-        self.tell(request, resource, News::Granted { token, lease });
+        self.table.set_status(request, RequestStatus::Granted);
+        self.outcomes.push(Outcome::Offered { request, resource: resource.clone(), token });
+        self.notify(request, resource, Notification::Granted { token, lease });
     }
 
-    /// The lock is free: the next in line is offered it, or all are told.
-    fn hand_on(&mut self, resource: &Word) {
+    /// Offers a free lock to the first waiter or, with `wakes_all`, notifies all waiters.
+    fn hand_over(&mut self, resource: &Word) {
         if self.rules.wakes_all {
-            let waiting: Vec<RequestId> = self.lock(resource).line.iter().map(|ticket| ticket.request).collect();
+            let waiting: Vec<RequestId> = self.lock(resource).queue.iter().map(|waiter| waiter.request).collect();
             for request in waiting {
-                self.tell(request, resource, News::Free);
+                self.notify(request, resource, Notification::Free);
             }
-        } else if let Some(ticket) = self.lock(resource).line.pop_front() {
-            self.offer(ticket, resource);
-            self.tell_places(resource, 0);
+        } else if let Some(waiter) = self.lock(resource).queue.pop_front() {
+            self.offer(waiter, resource);
+            self.notify_positions(resource, 0);
         }
     }
 
-    /// Those who stand behind one who left are told their places.
-    fn tell_places(&mut self, resource: &Word, from: usize) {
+    /// Sends their new positions to the waiters from index `from` on.
+    fn notify_positions(&mut self, resource: &Word, from: usize) {
         let moved: Vec<(u32, RequestId)> = self
             .lock(resource)
-            .line
+            .queue
             .iter()
             .zip(1..)
             .skip(from)
-            .map(|(ticket, place)| (place, ticket.request))
+            .map(|(waiter, place)| (place, waiter.request))
             .collect();
         for (place, request) in moved {
-            self.tell(request, resource, News::Queued { place });
+            self.notify(request, resource, Notification::Queued { place });
         }
     }
 
-    /// The grant, if it is this very one.
-    fn current(&mut self, request: RequestId, resource: &Word, token: u64) -> Option<&mut Grant> {
+    /// Returns the lock's grant if it matches the request and the token.
+    fn current_grant(&mut self, request: RequestId, resource: &Word, token: u64) -> Option<&mut Grant> {
         self.lock(resource).grant.as_mut().filter(|grant| (grant.request, grant.token) == (request, token))
     }
 
     fn accept(&mut self, request: RequestId, resource: &Word, token: u64) {
-        let Some(grant) = self.current(request, resource, token) else {
-            self.tell(request, resource, News::Lost { token });
+        let Some(grant) = self.current_grant(request, resource, token) else {
+            self.notify(request, resource, Notification::Lost { token });
             return;
         };
         let lease = grant.lease;
         if !std::mem::replace(&mut grant.is_held, true) {
             self.changed = true;
-            self.said.push(Outcome::Held { request, resource: resource.clone(), token, lease });
+            self.outcomes.push(Outcome::Held { request, resource: resource.clone(), token, lease });
         }
-        self.tell(request, resource, News::Renewed { token });
+        self.notify(request, resource, Notification::Renewed { token });
     }
 
     fn release(&mut self, request: RequestId, resource: &Word, token: u64) {
-        let is_current = self.current(request, resource, token).is_some();
+        let is_current = self.current_grant(request, resource, token).is_some();
         if is_current || self.rules.trusts_releases && self.lock(resource).grant.is_some() {
-            self.tell(request, resource, News::Released { token });
-            self.end(resource, End::Released, Fate::Released, token);
-        } else if self.table.fate(request) == Some(Fate::Released) {
-            self.said.push(Outcome::Repeated { request });
-            self.tell(request, resource, News::Released { token });
+            self.notify(request, resource, Notification::Released { token });
+            self.end_grant(resource, EndReason::Released, RequestStatus::Released, token);
+        } else if self.table.status(request) == Some(RequestStatus::Released) {
+            self.outcomes.push(Outcome::Repeated { request });
+            self.notify(request, resource, Notification::Released { token });
         } else {
-            self.tell(request, resource, News::NotHolder { token });
+            self.notify(request, resource, Notification::NotHolder { token });
         }
     }
 
-    fn end(&mut self, resource: &Word, how: End, fate: Fate, said: u64) {
+    fn end_grant(&mut self, resource: &Word, reason: EndReason, status: RequestStatus, presented_token: u64) {
         let Some(Grant { request, token, .. }) = self.lock(resource).grant.take() else { return };
         self.changed = true;
-        self.table.remember(request, fate);
-        self.said.push(Outcome::Ended { request, resource: resource.clone(), token, how, said });
-        self.hand_on(resource);
+        self.table.set_status(request, status);
+        self.outcomes.push(Outcome::Ended { request, resource: resource.clone(), token, reason, presented_token });
+        self.hand_over(resource);
     }
 
-    fn leave(&mut self, request: RequestId, resource: &Word) -> bool {
-        let line = &mut self.lock(resource).line;
-        let Some(place) = line.iter().position(|ticket| ticket.request == request) else { return false };
-        line.remove(place);
+    fn dequeue(&mut self, request: RequestId, resource: &Word) -> bool {
+        let queue = &mut self.lock(resource).queue;
+        let Some(place) = queue.iter().position(|waiter| waiter.request == request) else { return false };
+        queue.remove(place);
         self.changed = true;
-        self.said.push(Outcome::Left { request });
-        self.tell_places(resource, place);
+        self.outcomes.push(Outcome::Left { request });
+        self.notify_positions(resource, place);
         true
     }
 
     fn cancel(&mut self, request: RequestId, resource: &Word) {
-        let fate = self.table.fate(request);
-        match fate {
-            Some(Fate::TimedOut) => return self.tell(request, resource, News::TimedOut),
-            Some(Fate::Cancelled | Fate::Released | Fate::Lost) => {
-                return self.tell(request, resource, News::Cancelled);
+        let status = self.table.status(request);
+        match status {
+            Some(RequestStatus::TimedOut) => return self.notify(request, resource, Notification::TimedOut),
+            Some(RequestStatus::Cancelled | RequestStatus::Released | RequestStatus::Lost) => {
+                return self.notify(request, resource, Notification::Cancelled);
             }
-            None if self.table.is_over(request) => return self.tell(request, resource, News::Cancelled),
-            Some(Fate::Waits | Fate::Has) | None => {}
+            None if self.table.is_confirmed(request) => return self.notify(request, resource, Notification::Cancelled),
+            Some(RequestStatus::Waiting | RequestStatus::Granted) | None => {}
         }
-        self.tell(request, resource, News::Cancelled);
+        self.notify(request, resource, Notification::Cancelled);
         if let Some(grant) = self.lock(resource).grant.filter(|grant| grant.request == request) {
-            self.end(resource, End::Cancelled, Fate::Cancelled, grant.token);
+            self.end_grant(resource, EndReason::Cancelled, RequestStatus::Cancelled, grant.token);
             return;
         }
-        // Even where the request itself is yet to come: it then finds that it was cancelled.
-        self.leave(request, resource);
+        // Record the cancellation even for an unknown request, which may still arrive.
+        self.dequeue(request, resource);
         self.changed = true;
-        self.table.remember(request, Fate::Cancelled);
+        self.table.set_status(request, RequestStatus::Cancelled);
     }
 
     fn confirm(&mut self, upto: RequestId) {
-        if self.table.is_over(upto) {
+        if self.table.is_confirmed(upto) {
             return;
         }
         self.changed = true;
-        self.table.floors.insert(upto.client, upto);
-        self.table.fates.retain(|request, fate| request.client != upto.client || *request > upto || fate.is_open());
-        self.said.push(Outcome::Forgotten { upto });
+        self.table.confirmed.insert(upto.client, upto);
+        self.table
+            .statuses
+            .retain(|request, status| request.client != upto.client || *request > upto || status.is_open());
+        self.outcomes.push(Outcome::Forgotten { upto });
     }
 
     fn time_out(&mut self, request: RequestId, resource: &Word) {
-        if self.table.fate(request) != Some(Fate::Waits) {
+        if self.table.status(request) != Some(RequestStatus::Waiting) {
             return;
         }
         self.changed = true;
-        self.tell(request, resource, News::TimedOut);
+        self.notify(request, resource, Notification::TimedOut);
         if !self.rules.keeps_timed_out {
-            self.leave(request, resource);
+            self.dequeue(request, resource);
         }
-        self.table.remember(request, Fate::TimedOut);
+        self.table.set_status(request, RequestStatus::TimedOut);
     }
 
-    fn take_back(&mut self, request: RequestId, resource: &Word, token: u64, how: End) {
-        let fits = |grant: &mut Grant| grant.is_held == (how == End::Expired);
-        if self.current(request, resource, token).is_some_and(fits) {
-            self.tell(request, resource, News::Lost { token });
-            self.end(resource, how, Fate::Lost, token);
+    fn revoke(&mut self, request: RequestId, resource: &Word, token: u64, reason: EndReason) {
+        let is_applicable = |grant: &mut Grant| grant.is_held == (reason == EndReason::Expired);
+        if self.current_grant(request, resource, token).is_some_and(is_applicable) {
+            self.notify(request, resource, Notification::Lost { token });
+            self.end_grant(resource, reason, RequestStatus::Lost, token);
         }
     }
 
     fn seize(&mut self, request: RequestId, resource: &Word) {
-        let line = &mut self.lock(resource).line;
-        let Some(place) = line.iter().position(|ticket| ticket.request == request) else { return };
-        let Some(ticket) = line.remove(place) else { return };
+        let queue = &mut self.lock(resource).queue;
+        let Some(place) = queue.iter().position(|waiter| waiter.request == request) else { return };
+        let Some(waiter) = queue.remove(place) else { return };
         self.changed = true;
         if let Some(former) = self.lock(resource).grant {
-            self.table.remember(former.request, Fate::Lost);
+            self.table.set_status(former.request, RequestStatus::Lost);
         }
-        self.offer(ticket, resource);
+        self.offer(waiter, resource);
     }
 }

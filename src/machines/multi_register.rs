@@ -1,23 +1,23 @@
-//! Many cells, each with a name; a cell never written holds what all held at the start.
+//! A map of registers. An unwritten register has the common initial value.
 
 use litemap::LiteMap;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct MultiRegister<K, V> {
-    start: V,
+    initial: V,
     written: LiteMap<K, V>,
 }
 
 impl<K: Ord, V: PartialEq> MultiRegister<K, V> {
-    pub fn new(start: V) -> MultiRegister<K, V> {
-        MultiRegister { start, written: LiteMap::new() }
+    pub fn new(initial: V) -> MultiRegister<K, V> {
+        MultiRegister { initial, written: LiteMap::new() }
     }
 
     pub fn read(&self, key: &K) -> &V {
-        self.written.get(key).unwrap_or(&self.start)
+        self.written.get(key).unwrap_or(&self.initial)
     }
 
-    /// How many were written.
+    /// Returns the number of registers that were written.
     pub fn len(&self) -> u64 {
         self.written.len() as u64
     }
@@ -36,7 +36,7 @@ mod tests {
     use super::MultiRegister;
 
     #[test]
-    fn cells_do_not_disturb_each_other() {
+    fn registers_are_independent() {
         let mut registers = MultiRegister::new(0);
         registers.write("x", 1);
         assert_eq!((*registers.read(&"x"), *registers.read(&"y")), (1, 0));

@@ -1,4 +1,4 @@
-//! A lock that knows who holds it, and how often its holder has taken it.
+//! A mutex that tracks its owner and its reentrancy depth.
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Mutex<P> {
@@ -11,7 +11,7 @@ impl<P: PartialEq> Mutex<P> {
         Mutex { owner: Some(owner), depth: 1 }
     }
 
-    /// Takes the lock if it is free, and says whether it was.
+    /// Acquires the lock if it is free. Returns whether it did.
     pub fn acquire(&mut self, process: P) -> bool {
         let free = self.owner.is_none();
         if free {
@@ -20,15 +20,14 @@ impl<P: PartialEq> Mutex<P> {
         free
     }
 
-    /// Takes the lock once more if this process holds it, and says whether it did.
-    pub fn acquire_again(&mut self, process: &P) -> bool {
+    /// Acquires the lock again if `process` holds it. Returns whether it did.
+    pub fn reenter(&mut self, process: &P) -> bool {
         let held = self.owner.as_ref() == Some(process);
         self.depth += u32::from(held);
         held
     }
 
-    /// Gives the lock back if this process holds it, and says whether it did; it is free once that was done as often as it
-    /// was taken.
+    /// Undoes one acquisition if `process` holds the lock. Returns whether it did.
     pub fn release(&mut self, process: &P) -> bool {
         let held = self.owner.as_ref() == Some(process);
         if held {
@@ -50,7 +49,7 @@ mod tests {
     use super::Mutex;
 
     #[test]
-    fn one_holder_and_only_it_releases() {
+    fn only_the_single_owner_can_release() {
         let mut mutex = Mutex::default();
         assert!(!mutex.release(&1));
         assert!(mutex.acquire(1));
@@ -60,10 +59,10 @@ mod tests {
     }
 
     #[test]
-    fn what_is_taken_again_is_released_as_often() {
+    fn reentrant_acquisitions_need_as_many_releases() {
         let mut mutex = Mutex::default();
-        assert!(!mutex.acquire_again(&1) && mutex.acquire(1));
-        assert!(mutex.acquire_again(&1) && !mutex.acquire_again(&2));
+        assert!(!mutex.reenter(&1) && mutex.acquire(1));
+        assert!(mutex.reenter(&1) && !mutex.reenter(&2));
         assert!(mutex.release(&1) && !mutex.acquire(2));
         assert!(mutex.release(&1) && !mutex.release(&1) && mutex.acquire(2));
     }

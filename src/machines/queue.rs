@@ -1,48 +1,47 @@
-//! First in, first out.
+//! A FIFO queue.
 
 use sim::ChunkedLog;
 
-/// Copies share what waits in both.
+/// A queue whose clones share their common items.
 #[derive(Clone, Debug, Default)]
 pub struct Queue<V> {
-    waiting: ChunkedLog<V>,
+    items: ChunkedLog<V>,
 }
 
 impl<V: Clone> Queue<V> {
     pub fn enqueue(&mut self, value: V) {
-        self.waiting.push(value);
+        self.items.push(value);
     }
 
     pub fn dequeue(&mut self) -> Option<V> {
         let front = self.front().cloned();
-        self.waiting.compact_through(self.waiting.first_index());
+        self.items.compact_through(self.items.first_index());
         front
     }
 
     pub fn len(&self) -> u64 {
-        self.waiting.len()
+        self.items.len()
     }
 
     pub fn is_empty(&self) -> bool {
-        self.waiting.is_empty()
+        self.items.is_empty()
     }
 
-    /// What the next dequeue will give.
     pub fn front(&self) -> Option<&V> {
-        self.waiting.get(self.waiting.first_index())
+        self.items.get(self.items.first_index())
     }
 
     pub fn back(&self) -> Option<&V> {
-        self.waiting.last()
+        self.items.last()
     }
 
-    /// From the front to the back.
+    /// Iterates from front to back.
     pub fn iter(&self) -> impl Iterator<Item = &V> {
-        self.waiting.iter().map(|(_, value)| value)
+        self.items.iter().map(|(_, value)| value)
     }
 }
 
-/// How many went before does not matter.
+/// Ignores how many items were dequeued before.
 impl<V: Clone + PartialEq> PartialEq for Queue<V> {
     fn eq(&self, other: &Queue<V>) -> bool {
         self.iter().eq(other.iter())
@@ -53,7 +52,7 @@ impl<V: Clone + Eq> Eq for Queue<V> {}
 
 impl<V: Clone> FromIterator<V> for Queue<V> {
     fn from_iter<I: IntoIterator<Item = V>>(values: I) -> Queue<V> {
-        let mut queue = Queue { waiting: ChunkedLog::default() };
+        let mut queue = Queue { items: ChunkedLog::default() };
         values.into_iter().for_each(|value| queue.enqueue(value));
         queue
     }

@@ -1,4 +1,4 @@
-//! One cell: whoever reads it gets what was written last.
+//! A read/write register.
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Register<V> {

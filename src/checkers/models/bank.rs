@@ -109,7 +109,7 @@ impl Accounts {
         moved.sort();
         moved.dedup();
         reads.sort_by_key(|(until, ..)| *until);
-        let known = moved.iter().map(|account| self.initial.exactly(account)).sum::<Option<i64>>();
+        let known = moved.iter().map(|account| self.initial.known_balance(account)).sum::<Option<i64>>();
         let sums = reads.into_iter().filter_map(|(until, operation, parts)| {
             let held = |account: &&Value| {
                 parts.iter().find_map(|part| match part {
@@ -142,7 +142,7 @@ impl Cells for Accounts {
     }
 
     fn held(&self, state: &Ledger<Value>, cell: &Value) -> Option<Value> {
-        state.exactly(cell).map(Value::Int)
+        state.known_balance(cell).map(Value::Int)
     }
 
     fn may_leave(&self, op: &Op, cell: &Value, value: &Value) -> Option<bool> {

@@ -48,7 +48,7 @@ impl Model for Locks {
         }
         let (process, mutex) = (&op.process, &mut next[place].1);
         let done = match op.deed {
-            Deed::Acquire => mutex.acquire(process.clone()) || self.is_reentrant && mutex.acquire_again(process),
+            Deed::Acquire => mutex.acquire(process.clone()) || self.is_reentrant && mutex.reenter(process),
             Deed::Inherit => {
                 *mutex = Mutex::held_by(process.clone());
                 true

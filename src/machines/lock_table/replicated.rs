@@ -1,22 +1,22 @@
-//! The lock table as a machine that a log replicates: operations carry the rules by which they are performed, so that all
-//! copies go by the same, and the state travels as lines of words.
+//! The lock table as a replicated state machine. Each log entry carries its rules, so that all replicas use the same
+//! ones. Snapshots are lines of text.
 
 use std::fmt::{self, Write as _};
 
 use text::Inspect;
 
-use super::{Fate, Grant, Lock, LockTable, Op, Outcome, RequestId, Rules, Ticket};
+use super::{Grant, Lock, LockTable, Op, Outcome, RequestId, RequestStatus, Rules, Waiter};
 use crate::Machine;
 use crate::key_value::Word;
 
-/// An operation, with the rules that it is performed by.
+/// A log entry: an operation and the rules for applying it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Entry {
     pub op: Op,
     pub rules: Rules,
 }
 
-/// What an operation came to, in order.
+/// The outcomes of one operation, in order.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub struct Outcomes(pub Vec<Outcome>);
 
@@ -30,7 +30,7 @@ impl fmt::Display for Op {
             Op::Confirm { upto } => write!(f, "confirm {upto}"),
             Op::TimeOut { request, resource } => write!(f, "time out {resource} {request}"),
             Op::Expire { request, resource, token } => write!(f, "expire {resource} {request} #{token}"),
-            Op::Pass { request, resource, token } => write!(f, "pass {resource} {request} #{token}"),
+            Op::ExpireOffer { request, resource, token } => write!(f, "pass {resource} {request} #{token}"),
             Op::Seize { request, resource } => write!(f, "seize {resource} {request}"),
         }
     }
@@ -50,13 +50,13 @@ impl fmt::Display for Outcomes {
 
 impl Machine for LockTable {
     type Op = Entry;
-    type Answer = Outcomes;
+    type Response = Outcomes;
 
     fn apply(&mut self, Entry { op, rules }: &Entry) -> Outcomes {
         Outcomes(LockTable::apply(self, op, *rules).0)
     }
 
-    /// Whatever is asked may change the table.
+    /// Every operation may change the table.
     fn is_read(_op: &Entry) -> bool {
         false
     }
@@ -65,29 +65,29 @@ impl Machine for LockTable {
         Outcomes::default()
     }
 
-    /// FNV-1a over the bytes in which the state travels.
+    /// FNV-1a over the snapshot.
     fn digest(&self) -> u64 {
         let fold = |state: u64, byte: u8| (state ^ u64::from(byte)).wrapping_mul(0x0000_0100_0000_01b3);
         self.encode().into_iter().fold(0xcbf2_9ce4_8422_2325, fold)
     }
 
     fn encode(&self) -> Vec<u8> {
-        let mut text = format!("tokens {}\n", self.tokens);
-        for (resource, Lock { grant, line }) in &self.locks {
+        let mut text = format!("tokens {}\n", self.last_token);
+        for (resource, Lock { grant, queue }) in &self.locks {
             let _ = writeln!(text, "lock {resource}");
             if let Some(Grant { request, token, lease, is_held }) = grant {
-                let _ = writeln!(text, "grant {} {token} {lease} {is_held}", id(*request));
+                let _ = writeln!(text, "grant {} {token} {lease} {is_held}", encode_id(*request));
             }
-            for Ticket { request, wait, lease } in line {
+            for Waiter { request, wait, lease } in queue {
                 let wait = wait.map_or("-".to_owned(), |wait| wait.to_string());
-                let _ = writeln!(text, "ticket {} {wait} {lease}", id(*request));
+                let _ = writeln!(text, "ticket {} {wait} {lease}", encode_id(*request));
             }
         }
-        for (request, fate) in &self.fates {
-            let _ = writeln!(text, "fate {} {}", id(*request), fate_number(*fate));
+        for (request, status) in &self.statuses {
+            let _ = writeln!(text, "fate {} {}", encode_id(*request), status_code(*status));
         }
-        for request in self.floors.values() {
-            let _ = writeln!(text, "floor {}", id(*request));
+        for request in self.confirmed.values() {
+            let _ = writeln!(text, "floor {}", encode_id(*request));
         }
         text.into_bytes()
     }
@@ -97,7 +97,7 @@ impl Machine for LockTable {
         let mut resource: Option<Word> = None;
         for line in String::from_utf8_lossy(bytes).lines() {
             let words: Vec<&str> = line.split(' ').collect();
-            if table.read_line(&words, &mut resource).is_none() {
+            if table.decode_line(&words, &mut resource).is_none() {
                 break;
             }
         }
@@ -106,32 +106,32 @@ impl Machine for LockTable {
 }
 
 impl LockTable {
-    /// One line of [`Machine::encode`]; nothing where it is damaged.
-    fn read_line(&mut self, words: &[&str], resource: &mut Option<Word>) -> Option<()> {
+    /// Parses one line of a snapshot. Returns `None` if it is corrupt.
+    fn decode_line(&mut self, words: &[&str], resource: &mut Option<Word>) -> Option<()> {
         match *words {
-            ["tokens", tokens] => self.tokens = tokens.parse().ok()?,
+            ["tokens", tokens] => self.last_token = tokens.parse().ok()?,
             ["lock", name] => {
                 *resource = Some(Word::from(name));
                 self.locks.entry(Word::from(name)).or_default();
             }
             ["grant", request, token, lease, is_held] => {
-                let request = read_id(request)?;
+                let request = decode_id(request)?;
                 let (token, lease) = (token.parse().ok()?, lease.parse().ok()?);
                 let grant = Grant { request, token, lease, is_held: is_held.parse().ok()? };
                 self.locks.get_mut(resource.as_ref()?)?.grant = Some(grant);
             }
             ["ticket", request, wait, lease] => {
                 let wait = if wait == "-" { None } else { Some(wait.parse().ok()?) };
-                let ticket = Ticket { request: read_id(request)?, wait, lease: lease.parse().ok()? };
-                self.locks.get_mut(resource.as_ref()?)?.line.push_back(ticket);
+                let waiter = Waiter { request: decode_id(request)?, wait, lease: lease.parse().ok()? };
+                self.locks.get_mut(resource.as_ref()?)?.queue.push_back(waiter);
             }
-            ["fate", request, fate] => {
-                let fate = FATES.get(fate.parse::<usize>().ok()?)?;
-                self.fates.insert(read_id(request)?, *fate);
+            ["fate", request, status] => {
+                let status = STATUSES.get(status.parse::<usize>().ok()?)?;
+                self.statuses.insert(decode_id(request)?, *status);
             }
             ["floor", request] => {
-                let request = read_id(request)?;
-                self.floors.insert(request.client, request);
+                let request = decode_id(request)?;
+                self.confirmed.insert(request.client, request);
             }
             _ => return None,
         }
@@ -139,22 +139,29 @@ impl LockTable {
     }
 }
 
-const FATES: [Fate; 6] = [Fate::Waits, Fate::Has, Fate::Released, Fate::TimedOut, Fate::Cancelled, Fate::Lost];
+const STATUSES: [RequestStatus; 6] = [
+    RequestStatus::Waiting,
+    RequestStatus::Granted,
+    RequestStatus::Released,
+    RequestStatus::TimedOut,
+    RequestStatus::Cancelled,
+    RequestStatus::Lost,
+];
 
-fn fate_number(fate: Fate) -> u8 {
-    FATES.iter().position(|known| *known == fate).unwrap_or_default() as u8
+fn status_code(status: RequestStatus) -> u8 {
+    STATUSES.iter().position(|known| *known == status).unwrap_or_default() as u8
 }
 
-fn id(RequestId { client, life, number }: RequestId) -> String {
-    format!("{client}.{life}.{number}")
+fn encode_id(RequestId { client, incarnation, number }: RequestId) -> String {
+    format!("{client}.{incarnation}.{number}")
 }
 
-fn read_id(text: &str) -> Option<RequestId> {
+fn decode_id(text: &str) -> Option<RequestId> {
     let mut parts = text.split('.');
     let client = parts.next()?.parse().ok()?;
-    let life = parts.next()?.parse().ok()?;
+    let incarnation = parts.next()?.parse().ok()?;
     let number = parts.next()?.parse().ok()?;
-    parts.next().is_none().then_some(RequestId { client, life, number })
+    parts.next().is_none().then_some(RequestId { client, incarnation, number })
 }
 
 #[cfg(test)]
@@ -162,10 +169,10 @@ mod tests {
     use super::*;
 
     fn request(client: u16, number: u32) -> RequestId {
-        RequestId { client, life: 2, number }
+        RequestId { client, incarnation: 2, number }
     }
 
-    /// A table in which something of every kind is remembered.
+    /// Returns a table that uses every kind of snapshot line.
     fn table() -> LockTable {
         let mut table = LockTable::default();
         let acquire = |client, number, resource: &str, wait| Op::Acquire {
@@ -190,7 +197,7 @@ mod tests {
     }
 
     #[test]
-    fn bytes_and_back() {
+    fn snapshots_round_trip() {
         let table = table();
         let bytes = table.encode();
         assert_eq!(LockTable::decode(&bytes), table, "{}", String::from_utf8_lossy(&bytes));
@@ -199,16 +206,16 @@ mod tests {
     }
 
     #[test]
-    fn what_is_cut_short_or_damaged_has_another_digest() {
+    fn truncation_or_corruption_changes_the_digest() {
         let table = table();
         let bytes = table.encode();
         for end in 0..bytes.len() - 1 {
             assert_ne!(LockTable::decode(&bytes[..end]).digest(), table.digest(), "cut at {end}");
         }
-        for place in 0..bytes.len() {
+        for index in 0..bytes.len() {
             let mut damaged = bytes.clone();
-            damaged[place] ^= 1;
-            assert_ne!(LockTable::decode(&damaged).digest(), table.digest(), "at {place}");
+            damaged[index] ^= 1;
+            assert_ne!(LockTable::decode(&damaged).digest(), table.digest(), "at {index}");
         }
     }
 }

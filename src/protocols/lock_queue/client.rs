@@ -2,7 +2,7 @@
 
 use litemap::LiteMap;
 use machines::key_value::Word;
-use machines::lock_table::{News, RequestId};
+use machines::lock_table::{Notification, RequestId};
 use sim::{Completion, Event, NodeId, OperationId, Span, Time};
 use text::Text;
 
@@ -171,7 +171,7 @@ impl Client {
 
     fn next_request(&mut self) -> RequestId {
         self.last_request += 1;
-        RequestId { client: self.me.0, life: self.life, number: self.last_request }
+        RequestId { client: self.me.0, incarnation: self.life, number: self.last_request }
     }
 
     /// Sends what the present stage asks of the server, and again until the stage is over.
@@ -219,11 +219,18 @@ impl Client {
         }
     }
 
-    fn on_news(&mut self, request: RequestId, resource: &Word, news: News, sent: Option<Time>, ctx: &mut Ctx<'_>) {
+    fn on_news(
+        &mut self,
+        request: RequestId,
+        resource: &Word,
+        news: Notification,
+        sent: Option<Time>,
+        ctx: &mut Ctx<'_>,
+    ) {
         let Some(acquisition) =
             self.acquisitions.get_mut(resource).filter(|acquisition| acquisition.request == request)
         else {
-            if let News::Granted { token, .. } = news {
+            if let Notification::Granted { token, .. } = news {
                 ctx.note(
                     "{0} no longer needs lock \"{1}\" and releases it",
                     [self.me.into(), Text::verbatim(resource).into()],
@@ -234,7 +241,7 @@ impl Client {
             return;
         };
         match (news, &acquisition.stage) {
-            (News::Queued { place }, Stage::Asking { operation } | Stage::Waiting { operation, .. }) => {
+            (Notification::Queued { place }, Stage::Asking { operation } | Stage::Waiting { operation, .. }) => {
                 if matches!(acquisition.stage, Stage::Asking { .. }) {
                     let what = Text::verbatim(resource).into();
                     ctx.note(
@@ -245,34 +252,36 @@ impl Client {
                 acquisition.stage = Stage::Waiting { operation: *operation, place };
                 ctx.set_timer(Timer::Retry(resource.clone()), self.config.retry);
             }
-            (News::Free, Stage::Asking { operation } | Stage::Waiting { operation, .. }) => {
+            (Notification::Free, Stage::Asking { operation } | Stage::Waiting { operation, .. }) => {
                 acquisition.stage = Stage::Asking { operation: *operation };
                 self.order(resource, ctx);
             }
-            (News::Granted { token, .. }, Stage::Asking { operation } | Stage::Waiting { operation, .. }) => {
+            (Notification::Granted { token, .. }, Stage::Asking { operation } | Stage::Waiting { operation, .. }) => {
                 let operation = *operation;
                 self.on_granted(operation, resource, token, ctx);
             }
-            (News::Renewed { token }, Stage::Holding { .. }) => self.on_renewed(resource, token, sent, ctx),
-            (News::Lost { .. }, Stage::Holding { .. }) if acquisition.ignores_lease => {}
-            (News::Lost { .. }, Stage::Holding { .. }) => {
+            (Notification::Renewed { token }, Stage::Holding { .. }) => self.on_renewed(resource, token, sent, ctx),
+            (Notification::Lost { .. }, Stage::Holding { .. }) if acquisition.ignores_lease => {}
+            (Notification::Lost { .. }, Stage::Holding { .. }) => {
                 ctx.note("{0} learns that it has lost lock \"{1}\"", [self.me.into(), Text::verbatim(resource).into()]);
                 self.give_up(resource, ctx);
             }
-            (News::Released { .. }, Stage::Releasing { operation, .. }) => {
+            (Notification::Released { .. }, Stage::Releasing { operation, .. }) => {
                 ctx.complete(*operation, Completion::Ok(Answer::Released));
                 self.finish(resource, ctx);
             }
-            (News::NotHolder { .. } | News::Lost { .. }, Stage::Releasing { operation, .. }) => {
+            (Notification::NotHolder { .. } | Notification::Lost { .. }, Stage::Releasing { operation, .. }) => {
                 ctx.complete(*operation, Completion::Failed("no longer the lock holder"));
                 self.finish(resource, ctx);
             }
-            (News::TimedOut | News::Cancelled | News::Lost { .. }, Stage::Cancelling) => self.finish(resource, ctx),
-            (News::TimedOut, Stage::Asking { operation } | Stage::Waiting { operation, .. }) => {
+            (Notification::TimedOut | Notification::Cancelled | Notification::Lost { .. }, Stage::Cancelling) => {
+                self.finish(resource, ctx)
+            }
+            (Notification::TimedOut, Stage::Asking { operation } | Stage::Waiting { operation, .. }) => {
                 ctx.complete(*operation, Completion::Failed("timed out"));
                 self.finish(resource, ctx);
             }
-            (News::Lost { .. }, Stage::Asking { operation } | Stage::Waiting { operation, .. }) => {
+            (Notification::Lost { .. }, Stage::Asking { operation } | Stage::Waiting { operation, .. }) => {
                 let operation = *operation;
                 self.on_passed_over(operation, resource, ctx);
             }
@@ -418,7 +427,7 @@ impl Client {
         self.acquisitions.remove(resource);
         let open = self.acquisitions.values().map(|acquisition| acquisition.request.number).min();
         let number = open.map_or(self.last_request, |first| first - 1);
-        let upto = RequestId { client: self.me.0, life: self.life, number };
+        let upto = RequestId { client: self.me.0, incarnation: self.life, number };
         ctx.send(self.desk, Message::Order(Order::Confirm { upto }));
     }
 

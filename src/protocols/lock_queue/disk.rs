@@ -93,7 +93,7 @@ impl Stable {
             Record::Applied(op, rules) => {
                 Arc::make_mut(&mut self.table).apply(op, *rules);
             }
-            Record::TokensReset => Arc::make_mut(&mut self.table).forget_tokens(),
+            Record::TokensReset => Arc::make_mut(&mut self.table).reset_token_counter(),
             Record::Written { token, value } => {
                 self.highest = self.highest.max(*token);
                 self.value = Some(value.clone());

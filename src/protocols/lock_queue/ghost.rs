@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use litemap::LiteMap;
 use machines::key_value::Word;
-use machines::lock_table::{End, RequestId};
+use machines::lock_table::{EndReason, RequestId};
 use sim::{NodeId, Observation, Span, TraceEvent};
 use text::{Text, text};
 
@@ -45,7 +45,7 @@ pub enum Output {
     Ended {
         resource: Word,
         token: u64,
-        how: End,
+        how: EndReason,
         request_token: u64,
     },
     LeaseExpired {
@@ -237,11 +237,11 @@ impl Ghost {
         *newest = token.max(*newest);
     }
 
-    fn on_ended(&mut self, resource: &Word, token: u64, how: End, said: u64) {
+    fn on_ended(&mut self, resource: &Word, token: u64, how: EndReason, said: u64) {
         if self.live.get(resource).is_some_and(|(_, live)| *live == token) {
             self.live.remove(resource);
         }
-        if how != End::Released {
+        if how != EndReason::Released {
             return;
         }
         self.releases += 1;

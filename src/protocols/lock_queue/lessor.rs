@@ -3,7 +3,7 @@
 //! disk or by a log that several share.
 
 use machines::key_value::Word;
-use machines::lock_table::{End, Lock, LockTable, News, Op, Outcome, RequestId};
+use machines::lock_table::{EndReason, Lock, LockTable, Notification, Op, Outcome, RequestId};
 use sim::{NodeId, Span, Time};
 use text::{Text, text};
 
@@ -22,7 +22,7 @@ pub struct Lessor {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Renewal {
     /// It changes no table: that a lease lasts longer is on nobody's disk.
-    Tell(News),
+    Tell(Notification),
     /// The offer is acknowledged by it.
     Accept(Op),
 }
@@ -51,10 +51,10 @@ impl Lessor {
         let found = |(resource, lock): (&Word, &Lock)| Found {
             resource: resource.clone(),
             grant: lock.grant.map(|grant| (grant.request, grant.token)),
-            line: lock.line.iter().map(|ticket| ticket.request).collect(),
+            line: lock.queue.iter().map(|ticket| ticket.request).collect(),
         };
         ctx.output(Output::Recovered { locks: table.locks().map(found).collect() });
-        if table.locks().any(|(_, lock)| lock.grant.is_some() || !lock.line.is_empty()) {
+        if table.locks().any(|(_, lock)| lock.grant.is_some() || !lock.queue.is_empty()) {
             ctx.note(
                 "{0} has the lock table but no timers, so every lease and wait restarts in full",
                 [ctx.me().into()],
@@ -68,12 +68,12 @@ impl Lessor {
                 }
                 Some(grant) => {
                     self.terms.offer(resource, grant.request, grant.token, &self.config, ctx);
-                    let news = News::Granted { token: grant.token, lease: grant.lease };
+                    let news = Notification::Granted { token: grant.token, lease: grant.lease };
                     tell(grant.request, resource, news, None, true, ctx);
                 }
                 None => {}
             }
-            for ticket in &lock.line {
+            for ticket in &lock.queue {
                 await_turn(ticket.request, ticket.wait, ctx);
             }
         }
@@ -83,7 +83,7 @@ impl Lessor {
     pub fn end(&mut self, table: &LockTable, ctx: &mut Ctx<'_>) {
         for (resource, lock) in table.locks() {
             self.terms.end(resource, ctx);
-            for ticket in &lock.line {
+            for ticket in &lock.queue {
                 ctx.cancel_timer(Timer::Wait(ticket.request));
             }
         }
@@ -93,7 +93,7 @@ impl Lessor {
     pub fn on_timer(&self, timer: &Timer, table: &LockTable, ctx: &mut Ctx<'_>) -> Vec<Op> {
         match timer {
             Timer::Wait(request) => {
-                let waits = |(_, lock): &(&Word, &Lock)| lock.line.iter().any(|ticket| ticket.request == *request);
+                let waits = |(_, lock): &(&Word, &Lock)| lock.queue.iter().any(|ticket| ticket.request == *request);
                 let found = table.locks().find(waits);
                 found
                     .map(|(resource, _)| Op::TimeOut { request: *request, resource: resource.clone() })
@@ -101,8 +101,11 @@ impl Lessor {
                     .collect()
             }
             Timer::Offer(resource) => {
-                let over =
-                    |term: &Term| Op::Pass { request: term.request, resource: resource.clone(), token: term.token };
+                let over = |term: &Term| Op::ExpireOffer {
+                    request: term.request,
+                    resource: resource.clone(),
+                    token: term.token,
+                };
                 self.terms.offers.get(resource).map(over).into_iter().collect()
             }
             Timer::Lease(resource) => {
@@ -141,10 +144,10 @@ impl Lessor {
                 if self.terms.leases.contains_key(resource) {
                     self.terms.lease(resource, request, token, Span(grant.lease), &self.config, ctx);
                 }
-                Renewal::Tell(News::Renewed { token })
+                Renewal::Tell(Notification::Renewed { token })
             }
             Some(_) => Renewal::Accept(Op::Accept { request, resource: resource.clone(), token }),
-            None => Renewal::Tell(News::Lost { token }),
+            None => Renewal::Tell(Notification::Lost { token }),
         }
     }
 
@@ -154,7 +157,9 @@ impl Lessor {
         let mut again = false;
         for outcome in outcomes {
             match outcome {
-                Outcome::Tell { request, resource, news } => tell(request, &resource, news, sent, again, ctx),
+                Outcome::Notify { request, resource, notification: news } => {
+                    tell(request, &resource, news, sent, again, ctx)
+                }
                 Outcome::Repeated { request } => {
                     again = true;
                     if !quiet {
@@ -217,21 +222,23 @@ impl Lessor {
                 self.terms.lease(&resource, request, token, Span(lease), &self.config, ctx);
                 ctx.output(Output::Held { resource, token });
             }
-            Outcome::Ended { request, resource, token, how, said } => {
+            Outcome::Ended { request, resource, token, reason: how, presented_token: said } => {
                 self.terms.end(&resource, ctx);
                 let template = match how {
-                    End::Released => "Lock \"{1}\", held by {0} with token {2}, is released",
-                    End::Cancelled => "{0} cancels its request, which frees lock \"{1}\"",
-                    End::Expired => "The lease of {0} on lock \"{1}\" expires (token {2})",
-                    End::Passed => "{0} did not acknowledge the offer of lock \"{1}\" in time and loses its turn",
+                    EndReason::Released => "Lock \"{1}\", held by {0} with token {2}, is released",
+                    EndReason::Cancelled => "{0} cancels its request, which frees lock \"{1}\"",
+                    EndReason::Expired => "The lease of {0} on lock \"{1}\" expires (token {2})",
+                    EndReason::OfferExpired => {
+                        "{0} did not acknowledge the offer of lock \"{1}\" in time and loses its turn"
+                    }
                 };
                 let client = NodeId(request.client);
                 ctx.note(template, [client.into(), Text::verbatim(&resource).into(), token.into()]);
                 let (milestone, template) = match how {
-                    End::Released => (config::RELEASED, "lock \"{1}\" released (the holder was {0})"),
-                    End::Cancelled => (config::CANCELLED, "request of {0} for lock \"{1}\" cancelled"),
-                    End::Expired => (config::EXPIRED, "lease of {0} on lock \"{1}\" expired"),
-                    End::Passed => (config::PASSED, "offer of lock \"{1}\" to {0} expired"),
+                    EndReason::Released => (config::RELEASED, "lock \"{1}\" released (the holder was {0})"),
+                    EndReason::Cancelled => (config::CANCELLED, "request of {0} for lock \"{1}\" cancelled"),
+                    EndReason::Expired => (config::EXPIRED, "lease of {0} on lock \"{1}\" expired"),
+                    EndReason::OfferExpired => (config::PASSED, "offer of lock \"{1}\" to {0} expired"),
                 };
                 ctx.mark_as(milestone, template, [client.into(), Text::verbatim(&resource).into()]);
                 ctx.output(Output::Ended { resource, token, how, request_token: said });
@@ -239,12 +246,12 @@ impl Lessor {
             Outcome::Forgotten { upto } => {
                 ctx.mark_as(config::FORGOTTEN, "request of {0} completed", [NodeId(upto.client).into()]);
             }
-            Outcome::Repeated { .. } | Outcome::Tell { .. } => {}
+            Outcome::Repeated { .. } | Outcome::Notify { .. } => {}
         }
     }
 
     pub fn look_for_circle(table: &LockTable, client: u16, ctx: &mut Ctx<'_>) {
-        let Some(circle) = table.circle(client) else { return };
+        let Some(circle) = table.find_cycle(client) else { return };
         let wait = |(client, resource): &(u16, Word)| {
             text!(
                 "{client} waits for lock \"{resource}\"",
@@ -258,19 +265,19 @@ impl Lessor {
     }
 }
 
-fn tell(request: RequestId, resource: &Word, news: News, sent: Option<Time>, again: bool, ctx: &mut Ctx<'_>) {
+fn tell(request: RequestId, resource: &Word, news: Notification, sent: Option<Time>, again: bool, ctx: &mut Ctx<'_>) {
     let about = || [NodeId(request.client).into(), Text::verbatim(resource).into()];
     match news {
-        News::NotHolder { .. } => {
+        Notification::NotHolder { .. } => {
             ctx.mark_as(config::STALE_RELEASE, "stale release of lock \"{1}\" by {0} refused", about());
             ctx.note("{0} tries to release lock \"{1}\" but is not the holder; the release is rejected", about());
         }
-        News::TimedOut if !again => {
+        Notification::TimedOut if !again => {
             ctx.mark_as(config::TIMED_OUT, "{0} timed out waiting for lock \"{1}\"", about());
             ctx.note("{0} times out waiting for lock \"{1}\" and leaves the queue", about());
             ctx.output(Output::EndReported { request });
         }
-        News::Cancelled if !again => {
+        Notification::Cancelled if !again => {
             ctx.mark_as(config::CANCELLED, "request of {0} for lock \"{1}\" cancelled", about());
             ctx.output(Output::EndReported { request });
         }

@@ -3,7 +3,7 @@
 //! datagrams, and whoever wants an answer asks again.
 
 use machines::key_value::Word;
-use machines::lock_table::{News, RequestId};
+use machines::lock_table::{Notification, RequestId};
 use sim::{Route, Time};
 
 /// What a client wants of the lock server.
@@ -80,7 +80,7 @@ pub enum Message {
     News {
         request: RequestId,
         resource: Word,
-        news: News,
+        news: Notification,
         sent: Option<Time>,
         duplicate: bool,
     },
@@ -175,15 +175,15 @@ impl Message {
             Message::Deliver { .. } => 7,
             Message::ConsumerAck { .. } => 8,
             Message::News { news, .. } => match news {
-                News::Queued { .. } => 9,
-                News::Granted { .. } => 10,
-                News::Renewed { .. } => 11,
-                News::Lost { .. } => 12,
-                News::Released { .. } => 13,
-                News::NotHolder { .. } => 14,
-                News::TimedOut => 15,
-                News::Cancelled => 16,
-                News::Free => 17,
+                Notification::Queued { .. } => 9,
+                Notification::Granted { .. } => 10,
+                Notification::Renewed { .. } => 11,
+                Notification::Lost { .. } => 12,
+                Notification::Released { .. } => 13,
+                Notification::NotHolder { .. } => 14,
+                Notification::TimedOut => 15,
+                Notification::Cancelled => 16,
+                Notification::Free => 17,
             },
             Message::Write { .. } => 18,
             Message::Written { .. } => 19,
@@ -216,8 +216,8 @@ impl Message {
                 true
             }
             Message::News { news, duplicate, .. } => match news {
-                News::Renewed { .. } => true,
-                News::Queued { .. } => *duplicate,
+                Notification::Renewed { .. } => true,
+                Notification::Queued { .. } => *duplicate,
                 _ => false,
             },
             Message::Write { .. } | Message::Written { .. } | Message::Refused { .. } => false,

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use machines::lock_table::{Fate, LockTable, Op, Outcome, RequestId};
+use machines::lock_table::{LockTable, Op, Outcome, RequestId, RequestStatus};
 use sim::{Event, NodeId, Span, Time};
 use text::Text;
 
@@ -66,7 +66,7 @@ impl Server {
         if self.config.flaws.volatile_tokens {
             self.outbox.wrote(ctx.write(Record::TokensReset));
             ctx.sync(0);
-            Arc::make_mut(&mut self.table).forget_tokens();
+            Arc::make_mut(&mut self.table).reset_token_counter();
         }
         self.lessor.begin(&self.table, ctx);
     }
@@ -124,7 +124,8 @@ impl Server {
                 match self.lessor.on_renew(request, resource, token, &self.table, ctx) {
                     Renewal::Accept(op) => self.perform(op, Some(sent), false, ctx),
                     Renewal::Tell(news) => {
-                        let outcomes = vec![Outcome::Tell { request, resource: resource.clone(), news }];
+                        let outcomes =
+                            vec![Outcome::Notify { request, resource: resource.clone(), notification: news }];
                         self.outbox.put(Speech::Outcomes { outcomes, sent: Some(sent), quiet: false });
                     }
                 }
@@ -155,7 +156,7 @@ impl Server {
 
     /// Whether a redelivered request is taken for the lock itself.
     fn mistakes(&self, request: RequestId) -> bool {
-        self.config.flaws.redelivery_is_the_lock && self.table.fate(request) == Some(Fate::Waits)
+        self.config.flaws.redelivery_is_the_lock && self.table.status(request) == Some(RequestStatus::Waiting)
     }
 
     fn on_time_over(&mut self, timer: &Timer, ctx: &mut Ctx<'_>) {

@@ -26,7 +26,7 @@ impl<M: Machine> Server<M> {
             let at = Place { term: entry.term, index };
             let answer = entry.request.as_ref().map(|request| match &request.command {
                 Command::Execute(op) if self.skipped != Some(index) => self.machine.apply(op),
-                _ => M::Answer::default(),
+                _ => M::Response::default(),
             });
             ctx.output(Output::Applies { at, prefix, digest: self.machine.digest(), answer: answer.clone() });
             let (Some(request), Some(answer)) = (entry.request, answer) else { continue };

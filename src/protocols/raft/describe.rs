@@ -113,7 +113,7 @@ impl Describe for Raft {
         tags::tag(body)
     }
 
-    fn answer(answer: &<KeyValue as super::Machine>::Answer) -> Text {
+    fn answer(answer: &<KeyValue as super::Machine>::Response) -> Text {
         answer.text()
     }
 
@@ -176,7 +176,7 @@ impl Describe for Raft {
     }
 
     /// Local reads may be old, and are not held to be new.
-    fn said(call: &Call, answer: Option<&<KeyValue as super::Machine>::Answer>) -> Option<Said> {
+    fn said(call: &Call, answer: Option<&<KeyValue as super::Machine>::Response>) -> Option<Said> {
         let Call::Execute(op) = call else { return None };
         let (function, value) = key_value_operation(op, answer);
         Some(Said { function, value })

@@ -42,7 +42,7 @@ pub enum Output<M: Machine = KeyValue> {
         at: Place,
         prefix: u64,
         digest: u64,
-        answer: Option<M::Answer>,
+        answer: Option<M::Response>,
     },
     /// A client was answered from this state.
     Saw {

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use machines::key_value::{Op, offer};
+use machines::key_value::{Op, workload_op};
 use sim::NodeId;
 use sim::random::below;
 use text::{Text, text};
@@ -88,7 +88,7 @@ pub const WORKLOADS: &[(&str, &str)] = &[
 ];
 
 pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Input> {
-    let offer = |kind| offer(kind, below(bits, 3) as usize, bits & 1 == 0, client.0, ordinal);
+    let offer = |kind| workload_op(kind, below(bits, 3) as usize, bits & 1 == 0, client.0, ordinal);
     let call = match kind {
         "local" => Call::Local(offer("reads")?),
         "members" if ordinal.is_multiple_of(4) => {

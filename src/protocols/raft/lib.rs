@@ -138,7 +138,7 @@ impl<M: Machine> ProtocolTypes for Raft<M> {
     type Input = Input<M>;
     type Output = Output<M>;
     type Operation = Call<M>;
-    type Response = M::Answer;
+    type Response = M::Response;
 
     const MESSAGES: &'static [&'static str] = message::MESSAGES;
     const FILES: &'static [&'static str] = storage::FILES;

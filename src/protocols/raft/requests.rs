@@ -147,7 +147,7 @@ impl<M: Machine> Server<M> {
         let command = match call {
             Call::Local(op) => return self.respond(position, Reply::Done { answer: self.machine.read(&op), at }, ctx),
             Call::Transfer(to) if self.lead == Some(to) => {
-                return self.respond(position, Reply::Done { answer: M::Answer::default(), at }, ctx);
+                return self.respond(position, Reply::Done { answer: M::Response::default(), at }, ctx);
             }
             Call::Transfer(to) if !self.members.voters.contains(&to) => {
                 return self.fail(position, RequestError::BadTransferee, ctx);
@@ -273,7 +273,7 @@ impl<M: Machine> Server<M> {
         self.complete(client, xid, Stage::Forwarded(from), reply, ctx);
     }
 
-    pub(crate) fn on_applied(&mut self, request: &Request<M>, answer: M::Answer, at: Place, ctx: &mut Ctx<'_, M>) {
+    pub(crate) fn on_applied(&mut self, request: &Request<M>, answer: M::Response, at: Place, ctx: &mut Ctx<'_, M>) {
         let is_waiting = |pending: &Pending| match pending.stage {
             _ if (pending.client, pending.xid) != (request.client, request.xid) => false,
             Stage::Proposed(index) => index == at.index,
@@ -294,7 +294,7 @@ impl<M: Machine> Server<M> {
         self.on_leader_changed_during_read(ctx);
         self.route_waiting(ctx);
         while let Some(position) = self.desk.pending.iter().position(|one| one.stage == Stage::Transferring(leader)) {
-            self.respond(position, Reply::Done { answer: M::Answer::default(), at: self.last_applied() }, ctx);
+            self.respond(position, Reply::Done { answer: M::Response::default(), at: self.last_applied() }, ctx);
         }
     }
 

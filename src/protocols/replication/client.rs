@@ -237,7 +237,7 @@ impl Client {
         }
     }
 
-    fn finish(&mut self, completion: Completion<machines::key_value::Answer>, ctx: &mut Ctx<'_>) {
+    fn finish(&mut self, completion: Completion<machines::key_value::Response>, ctx: &mut Ctx<'_>) {
         let Some(current) = self.current.take() else { return };
         ctx.cancel_timer(Timer::Request);
         ctx.cancel_timer(Timer::Retry);

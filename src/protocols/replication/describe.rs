@@ -11,7 +11,7 @@ use describe::{
     Assumptions, ConsistencyModel, Deadline, Describe, Epoch, Guarantee, Ledger, LedgerEntry, LegendLine, Need,
     NodeView, OwnVerb, Reign, Said, Store, Tag, Territory, WaitsFor, deadlines, scenario,
 };
-use machines::key_value::{Answer, Op};
+use machines::key_value::{Op, Response};
 use sim::{NodeId, World};
 use text::{Text, text};
 
@@ -86,7 +86,7 @@ impl Describe for Replication {
         ("session", "The newest position a client has seen; gives monotonic reads and read-your-writes"),
     ];
 
-    fn answer(answer: &Answer) -> Text {
+    fn answer(answer: &Response) -> Text {
         answer.text()
     }
 
@@ -173,7 +173,7 @@ impl Describe for Replication {
         may_have_lost(world).then_some("the promoted backup may be missing acknowledged writes")
     }
 
-    fn said(op: &Op, answer: Option<&Answer>) -> Option<Said> {
+    fn said(op: &Op, answer: Option<&Response>) -> Option<Said> {
         let (function, value) = key_value_operation(op, answer);
         Some(Said { function, value })
     }

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use machines::key_value::{Op, offer};
+use machines::key_value::{Op, workload_op};
 use sim::NodeId;
 use sim::random::below;
 use text::{Text, text};
@@ -82,7 +82,7 @@ pub const WORKLOADS: &[(&str, &str)] = &[
 ];
 
 pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Input> {
-    offer(kind, below(bits, 3) as usize, bits & 1 == 0, client.0, ordinal).map(Input::Ask)
+    workload_op(kind, below(bits, 3) as usize, bits & 1 == 0, client.0, ordinal).map(Input::Ask)
 }
 
 #[cfg(test)]

@@ -121,7 +121,7 @@ mod request;
 mod tests;
 mod waiting;
 
-use machines::key_value::{Answer, Op};
+use machines::key_value::{Op, Response};
 use sim::{
     BootInfo, Context, Event, Milestone, NodeId, NodeKind, Observation, OptionSpec, Property, Protocol, ProtocolTypes,
     Roster, Route, SeededBug, Settings,
@@ -169,7 +169,7 @@ impl ProtocolTypes for Replication {
     type Input = Input;
     type Output = Output;
     type Operation = Op;
-    type Response = Answer;
+    type Response = Response;
 
     const MESSAGES: &'static [&'static str] = message::MESSAGES;
     const FILES: &'static [&'static str] = disk::FILES;

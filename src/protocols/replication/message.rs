@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use machines::key_value::{Answer, Op};
+use machines::key_value::{Op, Response};
 use sim::NodeId;
 use text::Inspect;
 
@@ -64,9 +64,9 @@ pub struct Part {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Reply {
     /// Performed; the server's machine then stood at this position.
-    Done { answer: Answer, at: Position },
+    Done { answer: Response, at: Position },
     /// The same, with a warning: its wait for backups was cancelled, and it may be on no other disk.
-    DoneWithWarning { answer: Answer, at: Position },
+    DoneWithWarning { answer: Response, at: Position },
     /// Ask that one.
     Redirect { primary: Option<NodeId> },
     /// It was not performed and will not be.

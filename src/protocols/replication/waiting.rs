@@ -1,6 +1,6 @@
 //! How a write waits for backups, and how its wait ends: it is confirmed, it is cancelled, or the primary gives up.
 
-use machines::key_value::Answer;
+use machines::key_value::Response;
 use sim::NodeId;
 
 use super::Timer;
@@ -17,7 +17,7 @@ use super::request::Request;
 pub struct Waiting {
     pub request: Request,
     /// Since it was performed.
-    answer: Option<Answer>,
+    answer: Option<Response>,
     /// Somebody has ended its wait for backups.
     is_cancelled: bool,
 }
@@ -116,7 +116,7 @@ impl Server {
     }
 
     /// The entry just performed may be one that a client waits for.
-    pub fn answer_writer(&mut self, answer: Answer, ctx: &mut Ctx<'_>) {
+    pub fn answer_writer(&mut self, answer: Response, ctx: &mut Ctx<'_>) {
         let Duty::Primary(primary) = &mut self.duty else { return };
         let Some(waiting) = primary.waiting.get_mut(&self.applied) else { return };
         waiting.answer = Some(answer);

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
-use machines::bank::{Account, Order};
+use machines::bank::{Account, Transaction};
 use sim::{Completion, Event, NodeId, OperationId};
 use text::Text;
 
@@ -21,7 +21,7 @@ pub struct Client {
     me: NodeId,
     config: Config,
     pub current: Option<Current>,
-    queue: VecDeque<(Order, NodeId, Goal)>,
+    queue: VecDeque<(Transaction, NodeId, Goal)>,
     linked: BTreeSet<NodeId>,
 }
 
@@ -29,7 +29,7 @@ pub struct Client {
 pub struct Current {
     pub operation: OperationId,
     pub tx: Tx,
-    pub order: Order,
+    pub order: Transaction,
     pub via: NodeId,
     pub is_sent: bool,
     /// How far it may go.
@@ -79,7 +79,7 @@ impl Client {
         }
     }
 
-    fn on_ask(&mut self, order: Order, via: NodeId, goal: Goal, ctx: &mut Ctx<'_>) {
+    fn on_ask(&mut self, order: Transaction, via: NodeId, goal: Goal, ctx: &mut Ctx<'_>) {
         if !self.config.is_server(via) {
             ctx.note("{0} ignores `{1}`: unknown coordinator", [self.me.into(), Text::verbatim(&order).into()]);
         } else if self.queue.len() >= QUEUE {

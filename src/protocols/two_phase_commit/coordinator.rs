@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use litemap::LiteMap;
-use machines::bank::{Account, Order, Step};
+use machines::bank::{Account, Step, Transaction};
 use sim::NodeId;
 use text::Text;
 
@@ -127,7 +127,7 @@ impl Server {
         }
     }
 
-    pub fn on_begin(&mut self, client: (NodeId, u64), tx: Tx, order: &Order, goal: Goal, ctx: &mut Ctx<'_>) {
+    pub fn on_begin(&mut self, client: (NodeId, u64), tx: Tx, order: &Transaction, goal: Goal, ctx: &mut Ctx<'_>) {
         if self.coordinated.contains_key(&tx) {
             self.note("{0} ignores a duplicate request for {1}", tx, ctx);
             return;

@@ -3,7 +3,7 @@
 
 use std::fmt;
 
-use machines::bank::{Account, Order};
+use machines::bank::{Account, Transaction};
 use sim::NodeId;
 use sim::random::{below, fold};
 use text::{Text, text};
@@ -14,9 +14,9 @@ use super::message::{Goal, Tx};
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Input {
     /// To a client: this transaction, coordinated by that server.
-    Ask { order: Order, via: NodeId },
+    Ask { order: Transaction, via: NodeId },
     /// To a client: do the work of this transaction, and keep it open.
-    Begin { order: Order, via: NodeId },
+    Begin { order: Transaction, via: NodeId },
     /// To a client: let the open transaction go as far as this.
     Proceed(Goal),
     /// To a client: give the open transaction up.
@@ -51,7 +51,7 @@ impl Input {
                     Some((order, via)) => (order, server(via.trim())?),
                     None => (other, DEDICATED),
                 };
-                let order = Order::parse(order).map_err(|why| {
+                let order = Transaction::parse(order).map_err(|why| {
                     text!("{why} (prefix `begin` to keep it open); server commands are `vote no`, `give up` and `commit prepared tx1`")
                 })?;
                 Ok(if is_begun { Input::Begin { order, via } } else { Input::Ask { order, via } })
@@ -141,16 +141,16 @@ pub fn workload(kind: &str, _client: NodeId, ordinal: u64, bits: u64) -> Option<
     let first = draw(1, ACCOUNTS);
     let second = (first + 1 + draw(2, ACCOUNTS - 1)) % ACCOUNTS;
     let (from, to) = (Account(first as u8), Account(second as u8));
-    let transfer = Order::Transfer { from, to, amount: 1 + draw(3, 20) as i64 };
-    let read = Order::Read(vec![from, to]);
+    let transfer = Transaction::Transfer { from, to, amount: 1 + draw(3, 20) as i64 };
+    let read = Transaction::Read(vec![from, to]);
     let value = (ordinal % 1_000) as i64;
-    let write = Order::Write { values: vec![(from, value), (to, value + 1)], read: Vec::new() };
-    let update = Order::Write { values: vec![(from, value)], read: vec![to] };
+    let write = Transaction::Write { values: vec![(from, value), (to, value + 1)], read: Vec::new() };
+    let update = Transaction::Write { values: vec![(from, value)], read: vec![to] };
     let third = Account(((first + 2) % ACCOUNTS) as u8);
     let next = Account(((first + 1) % ACCOUNTS) as u8);
     let order = match (kind, draw(4, 10)) {
         ("wide", _) => {
-            Order::Write { values: vec![(from, value), (next, value + 1), (third, value + 2)], read: Vec::new() }
+            Transaction::Write { values: vec![(from, value), (next, value + 1), (third, value + 2)], read: Vec::new() }
         }
         ("transfers", _) | ("mixed", 0..=5) => transfer,
         ("reads", _) | ("mixed", 6..=7) => read,

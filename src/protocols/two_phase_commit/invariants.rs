@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use machines::bank::{Account, INITIAL};
+use machines::bank::{Account, INITIAL_BALANCE};
 use sim::{Expectation, Health, NodeId, Property, PropertyResult, World};
 use text::{Text, text};
 
@@ -247,7 +247,7 @@ fn the_sum_is_kept(world: &TheWorld) -> PropertyResult {
     for (id, stable) in stables() {
         written += stable.written;
         for account in accounts().filter(|account| config.holder(*account) == id) {
-            let cell = stable.bank.cell(account);
+            let cell = stable.bank.state(account);
             sum += cell.balance;
             changed |= cell.version > 0;
         }
@@ -256,7 +256,7 @@ fn the_sum_is_kept(world: &TheWorld) -> PropertyResult {
             changed = true;
         }
     }
-    let should = INITIAL * 26 + written;
+    let should = INITIAL_BALANCE * 26 + written;
     match (changed, sum == should) {
         (false, _) => PropertyResult::Vacuous,
         (true, true) => PropertyResult::Holds,

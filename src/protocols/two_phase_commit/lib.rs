@@ -59,7 +59,7 @@ mod termination;
 #[cfg(test)]
 mod tests;
 
-use machines::bank::Order;
+use machines::bank::Transaction;
 use sim::{
     BootInfo, Context, Event, Milestone, NodeId, NodeKind, Observation, OptionSpec, Property, Protocol, ProtocolTypes,
     Roster, Route, SeededBug, Settings,
@@ -104,7 +104,7 @@ impl ProtocolTypes for TwoPhaseCommit {
     type Record = Record;
     type Input = Input;
     type Output = Output;
-    type Operation = Order;
+    type Operation = Transaction;
     type Response = Answer;
 
     const MESSAGES: &'static [&'static str] = message::MESSAGES;

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::sync::Arc;
 
-use machines::bank::{Account, Order, Step};
+use machines::bank::{Account, Step, Transaction};
 use sim::NodeId;
 use text::Inspect;
 
@@ -32,7 +32,7 @@ pub enum Message {
     Begin {
         tx: Tx,
         number: u64,
-        order: Order,
+        order: Transaction,
         goal: Goal,
     },
     /// Coordinator to participant: lock these accounts and work out the changes. If it stays open, its client may take

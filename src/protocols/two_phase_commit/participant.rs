@@ -131,7 +131,7 @@ impl Server {
         let read = active.steps.iter().filter(|(_, step)| *step == Step::Get);
         let readings: Vec<Reading> = read
             .map(|(account, _)| {
-                let cell = self.bank.cell(*account);
+                let cell = self.bank.state(*account);
                 (*account, cell.balance, cell.version)
             })
             .collect();

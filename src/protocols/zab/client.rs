@@ -135,7 +135,7 @@ impl<M: Machine> Client<M> {
         }
     }
 
-    fn complete_request(&mut self, index: usize, answer: Completion<M::Answer>, at: Zxid, ctx: &mut Ctx<'_, M>) {
+    fn complete_request(&mut self, index: usize, answer: Completion<M::Response>, at: Zxid, ctx: &mut Ctx<'_, M>) {
         let Some(request) = self.requests.remove(index) else { return };
         let is_write = request.call.is_write();
         ctx.output(Output::ClientObserved { zxid: at, wrote: is_write.then_some(request.operation) });

@@ -58,13 +58,13 @@ pub enum Output<M: Machine = KeyValue> {
         zxid: Zxid,
         txn: u64,
         digest: u64,
-        answer: M::Answer,
+        answer: M::Response,
     },
     /// A server answers a read from its local state.
     ReadServed {
         client: NodeId,
         xid: u64,
-        answer: M::Answer,
+        answer: M::Response,
     },
     /// A server acknowledges a client's write.
     WriteAcknowledged {

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use machines::key_value::{Op, offer};
+use machines::key_value::{Op, workload_op};
 use sim::NodeId;
 use sim::random::below;
 use text::{Text, text};
@@ -80,7 +80,7 @@ pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<I
         "members" => "writes",
         other => other,
     };
-    let op = offer(kind, below(bits, 3) as usize, bits & 1 == 0, client.0, ordinal)?;
+    let op = workload_op(kind, below(bits, 3) as usize, bits & 1 == 0, client.0, ordinal)?;
     Some(Input::Ask(Call::Op(op)))
 }
 

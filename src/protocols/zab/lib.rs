@@ -149,7 +149,7 @@ impl<M: Machine> ProtocolTypes for Zab<M> {
     type Input = Input<M>;
     type Output = Output<M>;
     type Operation = Call<M>;
-    type Response = M::Answer;
+    type Response = M::Response;
 
     const MESSAGES: &'static [&'static str] = message::MESSAGES;
     const FILES: &'static [&'static str] = storage::FILES;

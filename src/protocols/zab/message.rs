@@ -130,7 +130,7 @@ pub enum Message<M: Machine = KeyValue> {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Reply<M: Machine = KeyValue> {
     Done {
-        answer: M::Answer,
+        answer: M::Response,
         at: Zxid,
     },
     /// The leader rejected the request with this error transaction.

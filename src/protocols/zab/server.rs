@@ -356,11 +356,11 @@ impl<M: Machine> Server<M> {
     }
 
     /// Applies the transaction at `index` and returns its result.
-    pub fn apply_txn(&mut self, index: u64) -> Option<M::Answer> {
+    pub fn apply_txn(&mut self, index: u64) -> Option<M::Response> {
         let txn = self.journal.log().get(index)?.clone();
         let answer = match &txn.command {
             Command::Op(op) => self.machine.apply_at(txn.zxid.number(), op),
-            Command::Reconfig(_) | Command::Error(_) => M::Answer::default(),
+            Command::Reconfig(_) | Command::Error(_) => M::Response::default(),
         };
         self.applied = Place { index, zxid: txn.zxid };
         self.processed = txn.zxid;

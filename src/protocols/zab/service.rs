@@ -108,7 +108,7 @@ impl<M: Machine> Server<M> {
         let is_ready =
             |pending: &mut Pending<M>| matches!(pending.kind, Kind::Read(_)) || leads && pending.kind == Kind::Sync;
         while let Some(Pending { xid, kind }) = session.pop_front_if(is_ready) {
-            let answer = if let Kind::Read(op) = &kind { self.machine.read(op) } else { M::Answer::default() };
+            let answer = if let Kind::Read(op) = &kind { self.machine.read(op) } else { M::Response::default() };
             ctx.output(Output::ReadServed { client, xid, answer: answer.clone() });
             ctx.send(client, Message::Reply { xid, reply: Reply::Done { answer, at } });
         }
@@ -133,7 +133,7 @@ impl<M: Machine> Server<M> {
     }
 
     pub fn on_synced(&mut self, client: NodeId, xid: u64, ctx: &mut Ctx<'_, M>) {
-        let reply = Reply::Done { answer: M::Answer::default(), at: self.applied.zxid };
+        let reply = Reply::Done { answer: M::Response::default(), at: self.applied.zxid };
         self.complete(client, xid, &Kind::Sync, reply, ctx);
     }
 }

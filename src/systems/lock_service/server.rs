@@ -169,7 +169,7 @@ impl Server {
         match renewal {
             Some(Renewal::Accept(op)) => self.perform(op, Some(sent), false, ctx),
             Some(Renewal::Tell(news)) => {
-                let outcomes = vec![Outcome::Tell { request, resource: resource.clone(), news }];
+                let outcomes = vec![Outcome::Notify { request, resource: resource.clone(), notification: news }];
                 announce(&mut self.lessor, outcomes, None, Some(sent), false, ctx);
             }
             None => {}

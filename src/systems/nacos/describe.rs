@@ -206,7 +206,7 @@ impl Describe for Nacos {
 
     fn said(operation: &Operation, answer: Option<&Outcome>) -> Option<Said> {
         let seen = match answer {
-            Some(Outcome::Value(Some(value))) => Some(key_value::Answer::Value(value.clone())),
+            Some(Outcome::Value(Some(value))) => Some(key_value::Response::Value(value.clone())),
             _ => None,
         };
         let (function, value) = key_value_operation(&operation.as_key_value()?, seen.as_ref());

@@ -166,7 +166,7 @@ impl Outcome {
             Outcome::Value(Some(value)) => Text::data(value),
             Outcome::Value(None) => text!("not found"),
             Outcome::Locked(token) => Text::data(format!("#{token}")),
-            Outcome::Log(answer) => Directory::answer(answer),
+            Outcome::Log(answer) => Directory::response_text(answer),
             Outcome::Service(answer) => Text::data(answer),
         }
     }

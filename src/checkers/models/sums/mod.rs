@@ -51,7 +51,7 @@ pub(super) fn insight(model: &Accounts, tasks: &[Task<Op>], keep_going: &mut dyn
         }
     }
     let initial = model.initial();
-    let initial: Option<Vec<i64>> = accounts.iter().map(|account| initial.exactly(account)).collect();
+    let initial: Option<Vec<i64>> = accounts.iter().map(|account| initial.known_balance(account)).collect();
     // Whoever was never read may have had enough.
     let initial = initial.or(Some(vec![MOST; accounts.len()]).filter(|_| reads.is_empty()));
     let operation = |deed: Deed| match deed {

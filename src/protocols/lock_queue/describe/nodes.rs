@@ -65,7 +65,7 @@ fn down_view(world: &World<LockQueue>, id: NodeId) -> NodeView {
         Role::Server => (
             "server",
             text!("lock server"),
-            vec![Row::new("last token on disk", format!("#{}", stable.table.tokens()))],
+            vec![Row::new("last token on disk", format!("#{}", stable.table.last_token()))],
         ),
         Role::Resource => {
             let rows = vec![Row::new("highest token on disk", format!("#{}", stable.highest))];

@@ -54,12 +54,12 @@ pub fn queues<S: Leased>(world: &World<S>) -> Vec<Queue> {
             gauge: kept(timer, label),
         }
     };
-    let next_token = Some(token(table.tokens() + 1));
+    let next_token = Some(token(table.last_token() + 1));
     let queue = |(resource, lock): (&Word, &Lock)| Queue {
         resource: resource.to_string(),
         holders: lock.grant.map(|grant| holder(resource, grant)).into_iter().collect(),
         waiters: lock
-            .line
+            .queue
             .iter()
             .map(|ticket| Ticket {
                 name: name(ticket.request.client),
@@ -167,7 +167,7 @@ pub fn tenures<S: Leased>(world: &World<S>) -> Vec<Tenure> {
             certainty: belief.certainty,
             view: Viewpoint::Belief,
         }));
-        let waiting = S::table(world).map_or(0, |table| table.waiting(resource));
+        let waiting = S::table(world).map_or(0, |table| table.queue_len(resource));
         if waiting > 0 {
             tenures.push(Tenure {
                 subject: resource.to_owned(),
@@ -197,9 +197,9 @@ pub fn figures<S: Leased>(world: &World<S>) -> Vec<Figure> {
     let holders = if holders.is_empty() { text!("none") } else { Text::list(holders) };
     // Requests are numbered by client and life, so that each has a number of its own.
     let lines = S::table(world).into_iter().flat_map(|table| table.locks());
-    let waiting = lines.flat_map(|(_, lock)| &lock.line).map(|ticket| {
+    let waiting = lines.flat_map(|(_, lock)| &lock.queue).map(|ticket| {
         let request = ticket.request;
-        u64::from(request.client) << 48 | u64::from(request.life as u16) << 32 | u64::from(request.number)
+        u64::from(request.client) << 48 | u64::from(request.incarnation as u16) << 32 | u64::from(request.number)
     });
     let figure = |label, reading, is_main| Figure { label, reading, is_main, is_bad: false };
     vec![

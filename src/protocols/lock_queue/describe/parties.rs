@@ -2,7 +2,7 @@
 
 use describe::{Gauge, Limit, NodeView, OwnVerb, Party, Row, Trap, WaitsFor};
 use machines::key_value::Word;
-use machines::lock_table::{Fate, LockTable};
+use machines::lock_table::{LockTable, RequestStatus};
 use sim::{NodeId, NodeKind, Time, World};
 use text::{Text, text};
 
@@ -129,13 +129,13 @@ pub fn table_rows<S: Leased>(world: &World<S>, table: &LockTable) -> Vec<Row> {
             None => text!("free"),
         };
         rows.push(Row::new(Text::verbatim(resource), holder));
-        if !lock.line.is_empty() {
-            let line = Text::list(lock.line.iter().map(|ticket| Text::data(name(ticket.request.client))));
+        if !lock.queue.is_empty() {
+            let line = Text::list(lock.queue.iter().map(|ticket| Text::data(name(ticket.request.client))));
             rows.push(Row::new("wait queue", line));
         }
     }
-    rows.push(Row::new("next token", token(table.tokens() + 1)));
-    rows.push(Row::new("deduplication entries", table.remembered()));
+    rows.push(Row::new("next token", token(table.last_token() + 1)));
+    rows.push(Row::new("deduplication entries", table.tracked_requests()));
     rows
 }
 
@@ -191,14 +191,14 @@ pub fn waits<S: Leased>(world: &World<S>) -> Vec<WaitsFor> {
         } else {
             text!("was offered lock \"{resource}\", #{token}")
         };
-        for ticket in &lock.line {
+        for ticket in &lock.queue {
             let who = NodeId(ticket.request.client);
             waits.push(WaitsFor {
                 who: Party::new(Text::default(), text!("waiting for lock \"{resource}\""), Some(who)),
                 what: text!("lock \"{resource}\""),
                 from: vec![Party::new(Text::default(), holds.clone(), Some(holder))],
                 needs: 1,
-                blocked: table.circle(who.0).map(|circle| circle_words(world, &circle)),
+                blocked: table.find_cycle(who.0).map(|circle| circle_words(world, &circle)),
             });
         }
     }
@@ -209,7 +209,7 @@ pub fn waits<S: Leased>(world: &World<S>) -> Vec<WaitsFor> {
 fn unanswered<S: Leased>(world: &World<S>, table: Option<&LockTable>, id: NodeId, client: &Client) -> Vec<WaitsFor> {
     let answer =
         |to: String, from| WaitsFor::new(id, text!("a response to `{command}`", command = Text::verbatim(to)), [from]);
-    let is_in_line = |request| table.is_some_and(|table| table.fate(request) == Some(Fate::Waits));
+    let is_in_line = |request| table.is_some_and(|table| table.status(request) == Some(RequestStatus::Waiting));
     let orders = client.acquisitions().filter_map(|(resource, acquisition)| {
         let word = match acquisition.stage {
             Stage::Asking { .. } | Stage::Waiting { .. } if !is_in_line(acquisition.request) => "lock",

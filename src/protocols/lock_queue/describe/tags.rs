@@ -1,7 +1,7 @@
 //! Messages in flight.
 
 use describe::{Fill, LegendLine, Row, Shape, Tag};
-use machines::lock_table::News;
+use machines::lock_table::Notification;
 use text::{Text, text};
 
 use crate::message::{Message, Order};
@@ -33,17 +33,17 @@ fn words(body: &Message) -> (String, Shape, Fill) {
     }
 }
 
-fn news_words(news: News) -> (String, Shape, Fill) {
+fn news_words(news: Notification) -> (String, Shape, Fill) {
     match news {
-        News::Queued { place } => (format!("QUEUED {place}"), Shape::Decision, YES),
-        News::Granted { token, .. } => (format!("GRANT #{token}"), Shape::Decision, Fill::Agreed),
-        News::Renewed { token } => (format!("RENEWED #{token}"), Shape::Routine, YES),
-        News::Lost { token } => (format!("LOST #{token}"), Shape::Decision, NO),
-        News::Released { token } => (format!("RELEASED #{token}"), Shape::Decision, YES),
-        News::NotHolder { token } => (format!("NOT HOLDER #{token}"), Shape::Decision, NO),
-        News::TimedOut => ("TIMED OUT".to_owned(), Shape::Decision, NO),
-        News::Cancelled => ("CANCELLED".to_owned(), Shape::Decision, YES),
-        News::Free => ("FREE".to_owned(), Shape::Decision, YES),
+        Notification::Queued { place } => (format!("QUEUED {place}"), Shape::Decision, YES),
+        Notification::Granted { token, .. } => (format!("GRANT #{token}"), Shape::Decision, Fill::Agreed),
+        Notification::Renewed { token } => (format!("RENEWED #{token}"), Shape::Routine, YES),
+        Notification::Lost { token } => (format!("LOST #{token}"), Shape::Decision, NO),
+        Notification::Released { token } => (format!("RELEASED #{token}"), Shape::Decision, YES),
+        Notification::NotHolder { token } => (format!("NOT HOLDER #{token}"), Shape::Decision, NO),
+        Notification::TimedOut => ("TIMED OUT".to_owned(), Shape::Decision, NO),
+        Notification::Cancelled => ("CANCELLED".to_owned(), Shape::Decision, YES),
+        Notification::Free => ("FREE".to_owned(), Shape::Decision, YES),
     }
 }
 

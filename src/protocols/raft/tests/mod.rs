@@ -6,7 +6,7 @@ mod recovery;
 mod requests;
 mod seeds;
 
-use machines::key_value::Answer;
+use machines::key_value::Response;
 use sim::testing::HistoryEvent;
 use sim::{Action, Completion, NodeId, QueuedEvent, Span};
 
@@ -44,13 +44,13 @@ fn millis_until(run: &mut Run, condition: impl Fn(&Run) -> bool) -> u64 {
 }
 
 /// Makes a request and waits for it. Returns its completion and its duration in milliseconds.
-fn call(run: &mut Run, client: u16, input: &str) -> (Completion<Answer>, u64) {
+fn call(run: &mut Run, client: u16, input: &str) -> (Completion<Response>, u64) {
     run.input(client, input);
     finish(run)
 }
 
 /// Waits for the latest request.
-fn finish(run: &mut Run) -> (Completion<Answer>, u64) {
+fn finish(run: &mut Run) -> (Completion<Response>, u64) {
     let completion = |run: &Run| match run.trace.history.last() {
         Some((_, HistoryEvent::Completed(completion))) => Some(completion.clone()),
         _ => None,
@@ -59,6 +59,6 @@ fn finish(run: &mut Run) -> (Completion<Answer>, u64) {
     (completion(run).expect("a completion"), millis)
 }
 
-fn value(text: &str) -> Completion<Answer> {
-    Completion::Ok(Answer::Value(text.into()))
+fn value(text: &str) -> Completion<Response> {
+    Completion::Ok(Response::Value(text.into()))
 }

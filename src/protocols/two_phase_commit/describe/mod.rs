@@ -12,7 +12,7 @@ use describe::{
     Assumptions, ConsistencyModel, Deadline, Describe, Epoch, Figure, Guarantee, LegendLine, NodeView, OwnVerb, Said,
     Tag, Tenure, Territory, Trap, WaitsFor, deadlines, scenario,
 };
-use machines::bank::{Account, INITIAL, Order};
+use machines::bank::{Account, INITIAL_BALANCE, Transaction};
 use sim::{NodeId, NodeKind, World};
 use text::{Text, text};
 
@@ -154,7 +154,7 @@ impl Describe for TwoPhaseCommit {
 
     fn offer(config: &Config, _client: NodeId, _ordinal: u32) -> Option<Input> {
         let everywhere = (0..config.participants).map(|letter| (Account(letter as u8), 1));
-        let order = Order::Write { values: everywhere.collect(), read: Vec::new() };
+        let order = Transaction::Write { values: everywhere.collect(), read: Vec::new() };
         Some(Input::Ask { order, via: NodeId(0) })
     }
 
@@ -176,28 +176,28 @@ impl Describe for TwoPhaseCommit {
 
     /// Locks are kept until the end, so transactions are serializable, and in the order in which clients saw them end.
     fn guarantee(_world: &World<Self>) -> Option<Guarantee> {
-        let accounts = (b'a'..=b'z').map(|letter| (account(Account(letter - b'a')), Value::Int(INITIAL)));
+        let accounts = (b'a'..=b'z').map(|letter| (account(Account(letter - b'a')), Value::Int(INITIAL_BALANCE)));
         let premises = Assumptions { initial: Some(Value::map(accounts)), ..Assumptions::default() };
         Some(Guarantee { model: ModelKind::Bank, property: ConsistencyModel::Linearizable, premises })
     }
 
-    fn said(order: &Order, answer: Option<&Answer>) -> Option<Said> {
+    fn said(order: &Transaction, answer: Option<&Answer>) -> Option<Said> {
         let known = match answer {
             Some(Answer::Read(balances)) => &balances[..],
             _ => &[],
         };
         let balance = |of: Account| known.iter().find(|(known, _)| *known == of).map(|(_, balance)| *balance);
         Some(match order {
-            Order::Transfer { from, to, amount } => {
+            Transaction::Transfer { from, to, amount } => {
                 let fields = [("from", account(*from)), ("to", account(*to)), ("amount", Value::Int(*amount))];
                 Said { function: "transfer", value: Value::map(fields.map(|(name, value)| (Value::text(name), value))) }
             }
-            Order::Read(_) => {
+            Transaction::Read(_) => {
                 let balances = known.iter().map(|(of, balance)| (account(*of), Value::Int(*balance)));
                 let value = answer.map_or(Value::Nil, |_| Value::map(balances));
                 Said { function: "read", value }
             }
-            Order::Write { values, read } => {
+            Transaction::Write { values, read } => {
                 let part = |what: &str, of: Account, balance: Option<i64>| {
                     Value::list([Value::text(what), account(of), balance.map_or(Value::Nil, Value::Int)])
                 };

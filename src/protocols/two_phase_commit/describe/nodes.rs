@@ -135,7 +135,7 @@ fn rows(world: &TheWorld, server: &Server) -> Vec<Row> {
     }
     let held = (0..6).map(machines::bank::Account).filter(|account| world.config().holder(*account) == server.me);
     let balances: Vec<String> =
-        held.map(|account| format!("{account}={}", server.bank.cell(account).balance)).collect();
+        held.map(|account| format!("{account}={}", server.bank.state(account).balance)).collect();
     if !balances.is_empty() && server.me != super::super::config::DEDICATED {
         rows.push(Row::new("accounts", balances.join(" ")));
     }

@@ -119,7 +119,7 @@ impl Store {
 
 impl Machine for Store {
     type Op = Request;
-    type Answer = Answer;
+    type Response = Answer;
 
     fn apply(&mut self, request: &Request) -> Answer {
         let mut body = Body::Done;

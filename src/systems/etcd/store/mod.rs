@@ -331,7 +331,7 @@ fn pair(key: &Word, version: &Version) -> Option<Pair> {
 
 impl Machine for Store {
     type Op = Request;
-    type Answer = Answer;
+    type Response = Answer;
 
     fn apply(&mut self, request: &Request) -> Answer {
         let refusal = match request {

@@ -112,7 +112,7 @@ impl fmt::Display for Request {
 
 impl fmt::Display for Answer {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        Directory::answer(self).fmt(f)
+        Directory::response_text(self).fmt(f)
     }
 }
 
@@ -124,7 +124,7 @@ impl Directory {
 
 impl Machine for Directory {
     type Op = Request;
-    type Answer = Answer;
+    type Response = Answer;
 
     fn apply(&mut self, request: &Request) -> Answer {
         let is_done = match request {
@@ -169,7 +169,7 @@ impl Machine for Directory {
         if is_done { Answer::Done } else { Answer::Absent }
     }
 
-    fn answer(answer: &Answer) -> Text {
+    fn response_text(answer: &Answer) -> Text {
         match answer {
             Answer::Done => text!("ok"),
             Answer::Absent => text!("not found"),

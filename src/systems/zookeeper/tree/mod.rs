@@ -252,7 +252,7 @@ impl Tree {
 
 impl Machine for Tree {
     type Op = Txn;
-    type Answer = Body;
+    type Response = Body;
 
     fn apply(&mut self, txn: &Txn) -> Body {
         self.apply_at(0, txn)
