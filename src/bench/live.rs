@@ -1,6 +1,6 @@
 //! What it costs to know, after each answer that a client gets, whether the guarantee still holds.
 
-use checkers::drawn::Run;
+use checkers::generator::HistoryGenerator;
 use checkers::history::Phase;
 use checkers::models::{Checker, ModelKind};
 use describe::{Assumptions, ConsistencyModel, Guarantee};
@@ -11,9 +11,10 @@ use super::{Clock, Figure, Unit};
 const OPERATIONS: u64 = 2_000;
 
 pub fn figures(clock: Clock<'_>) -> Vec<Figure> {
-    let run = Run { kind: ModelKind::KeyValue, clients: 5, operations: OPERATIONS, unknown: 1, size: 5 };
+    let run =
+        HistoryGenerator { kind: ModelKind::KeyValue, clients: 5, operations: OPERATIONS, timeout_percent: 1, size: 5 };
     let checker = Checker::of(run.kind);
-    let entries = run.entries(1);
+    let entries = run.generate(1);
     let guarantee = Guarantee {
         model: ModelKind::KeyValue,
         property: ConsistencyModel::Linearizable,

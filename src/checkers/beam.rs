@@ -1,61 +1,62 @@
-//! A search that goes on from few configurations: one return after the other, from those that pass it with the fewest
-//! operations of unknown outcome. Where many orders explain a history it mostly finds one; it refutes nothing.
+//! Beam search for a linearization. It processes the returns in order, and after each keeps only the configurations
+//! that used the fewest indeterminate operations. It usually succeeds if there are many valid orders, but cannot refute.
 
 use std::collections::{BTreeMap, VecDeque};
 
-use super::linearizability::{ASK_EVERY, KeepGoing};
-use super::memory::{ROOM, is_part_of};
-use super::model::{Lookup, OpId, Parts, StateId, Table, Task};
+use super::linearizability::{KeepGoing, POLL_INTERVAL};
+use super::model::{InternedCase, LookupMap, OpId, StateId, TimedOp, TransitionTable};
+use super::visited::{MAX_MEMORY_WORDS, is_subset};
 
-/// A set of slots. An operation with a return has a slot from its call to its return.
+/// A bit set of slots. A completed operation occupies a slot from its call to its return.
 type Slots = u128;
 type StepId = u32;
 
 #[derive(Clone)]
 struct Configuration {
     state: StateId,
-    /// Open, and not done.
-    waits: Slots,
-    /// The pools of the operations with unknown outcome that are done, sorted.
-    used: Vec<u32>,
-    last: Option<StepId>,
+    /// The operations that were called but are not linearized yet.
+    pending: Slots,
+    /// The pool of each linearized indeterminate operation, sorted.
+    used_pools: Vec<u32>,
+    last_step: Option<StepId>,
 }
 
-/// What is done after what.
+/// A node in the tree of partial orders.
 struct Step {
-    before: Option<StepId>,
-    task: u32,
+    parent: Option<StepId>,
+    timed_op: u32,
 }
 
-/// Equal operations with unknown outcome that were called.
+/// The indeterminate operations called so far that are equal, and therefore interchangeable.
 struct Pool {
     op: OpId,
-    called: Vec<u32>,
+    members: Vec<u32>,
 }
 
 struct Beam<'m> {
-    tasks: Vec<Task<OpId>>,
-    table: Table<'m>,
-    /// The tasks that are open.
+    timed_ops: Vec<TimedOp<OpId>>,
+    table: TransitionTable<'m>,
+    /// The operation in flight in each slot.
     slots: Vec<Option<u32>>,
     pools: Vec<Pool>,
     steps: Vec<Step>,
     explored: u64,
 }
 
-/// How many times as many configurations are tried at a return as are kept.
-const TRIES: usize = 256;
+/// The number of configurations explored at a return, per configuration kept.
+const TRIES_PER_WIDTH: usize = 256;
 
-/// An order, if one is found with so many configurations at each return.
-pub(super) fn order(
-    case: &dyn Parts,
-    part: usize,
+/// Returns a linearization, if one is found while keeping `width` configurations at each return.
+pub(super) fn find_order(
+    case: &dyn InternedCase,
+    partition: usize,
     width: usize,
     explored: &mut u64,
     keep_going: KeepGoing,
 ) -> Option<Vec<u32>> {
-    let (tasks, table) = case.numbered(Some(part));
-    let mut beam = Beam { tasks, table, slots: Vec::new(), pools: Vec::new(), steps: Vec::new(), explored: *explored };
+    let (timed_ops, table) = case.intern(Some(partition));
+    let mut beam =
+        Beam { timed_ops, table, slots: Vec::new(), pools: Vec::new(), steps: Vec::new(), explored: *explored };
     let found = beam.run(width, keep_going);
     *explored = beam.explored;
     found
@@ -64,42 +65,43 @@ pub(super) fn order(
 impl Beam<'_> {
     fn run(&mut self, width: usize, keep_going: KeepGoing) -> Option<Vec<u32>> {
         let mut events: Vec<(u32, bool, u32)> = Vec::new();
-        for (task, number) in self.tasks.iter().zip(0..) {
-            events.push((task.call, false, number));
-            events.extend(task.until.map(|until| (until, true, number)));
+        for (timed_op, number) in self.timed_ops.iter().zip(0..) {
+            events.push((timed_op.call, false, number));
+            events.extend(timed_op.ret.map(|ret| (ret, true, number)));
         }
         events.sort();
-        let mut front = vec![Configuration { state: Table::START, waits: 0, used: Vec::new(), last: None }];
-        for (_, returns, task) in events {
-            if returns {
-                let slot = self.slots.iter().position(|open| *open == Some(task)).expect("it was called");
-                front = self.pass(slot, front, width, keep_going);
+        let mut frontier =
+            vec![Configuration { state: TransitionTable::START, pending: 0, used_pools: Vec::new(), last_step: None }];
+        for (_, is_return, timed_op) in events {
+            if is_return {
+                let slot = self.slots.iter().position(|open| *open == Some(timed_op)).expect("it was called");
+                frontier = self.pass_return(slot, frontier, width, keep_going);
                 self.slots[slot] = None;
-                if front.is_empty() {
+                if frontier.is_empty() {
                     return None;
                 }
             } else {
-                self.call(task, &mut front)?;
+                self.on_call(timed_op, &mut frontier)?;
             }
         }
-        let mut last = front[0].last;
+        let mut last = frontier[0].last_step;
         let mut order = Vec::new();
         while let Some(step) = last {
-            let Step { before, task } = self.steps[step as usize];
-            order.push(self.tasks[task as usize].operation);
-            last = before;
+            let Step { parent, timed_op } = self.steps[step as usize];
+            order.push(self.timed_ops[timed_op as usize].operation);
+            last = parent;
         }
         order.reverse();
         Some(order)
     }
 
-    /// None if there is no slot left for it.
-    fn call(&mut self, task: u32, front: &mut [Configuration]) -> Option<()> {
-        let Task { op, until, .. } = self.tasks[task as usize];
-        if until.is_none() {
+    /// Registers a call. Returns `None` if all slots are taken.
+    fn on_call(&mut self, timed_op: u32, frontier: &mut [Configuration]) -> Option<()> {
+        let TimedOp { op, ret, .. } = self.timed_ops[timed_op as usize];
+        if ret.is_none() {
             match self.pools.iter_mut().find(|pool| pool.op == op) {
-                Some(pool) => pool.called.push(task),
-                None => self.pools.push(Pool { op, called: vec![task] }),
+                Some(pool) => pool.members.push(timed_op),
+                None => self.pools.push(Pool { op, members: vec![timed_op] }),
             }
             return Some(());
         }
@@ -108,110 +110,115 @@ impl Beam<'_> {
             return None;
         }
         self.slots.resize(self.slots.len().max(slot + 1), None);
-        self.slots[slot] = Some(task);
-        for one in front {
-            one.waits |= 1 << slot;
-            self.observe(one);
+        self.slots[slot] = Some(timed_op);
+        for config in frontier {
+            config.pending |= 1 << slot;
+            self.apply_reads(config);
         }
         Some(())
     }
 
-    fn record(&mut self, one: &mut Configuration, task: u32) {
+    fn record_step(&mut self, config: &mut Configuration, timed_op: u32) {
         let step = self.steps.len() as StepId;
-        self.steps.push(Step { before: one.last, task });
-        one.last = Some(step);
+        self.steps.push(Step { parent: config.last_step, timed_op });
+        config.last_step = Some(step);
     }
 
-    /// What never changes anything is done as soon as its answer fits.
-    fn observe(&mut self, one: &mut Configuration) {
+    /// Linearizes each pending read-only operation that is valid in the current state.
+    fn apply_reads(&mut self, config: &mut Configuration) {
         for slot in 0..self.slots.len() {
-            let Some(task) = self.slots[slot].filter(|_| one.waits & 1 << slot != 0) else { continue };
-            let op = self.tasks[task as usize].op;
-            if self.table.nature(op).observes && self.table.step(one.state, op) == Some(one.state) {
-                one.waits &= !(1 << slot);
-                self.record(one, task);
+            let Some(timed_op) = self.slots[slot].filter(|_| config.pending & 1 << slot != 0) else { continue };
+            let op = self.timed_ops[timed_op as usize].op;
+            if self.table.traits(op).is_read_only && self.table.step(config.state, op) == Some(config.state) {
+                config.pending &= !(1 << slot);
+                self.record_step(config, timed_op);
             }
         }
     }
 
-    /// Those that pass the return of a slot's operation, as many as are kept.
-    fn pass(
+    /// Returns up to `width` successors of the frontier in which the operation in `slot` is linearized.
+    fn pass_return(
         &mut self,
         slot: usize,
-        front: Vec<Configuration>,
+        frontier: Vec<Configuration>,
         width: usize,
         keep_going: KeepGoing,
     ) -> Vec<Configuration> {
         let mut passed = Vec::new();
-        let mut seen: Lookup<(StateId, Slots), Vec<Vec<u32>>> = Lookup::default();
-        let returning = self.tasks[self.slots[slot].expect("it is open") as usize].op;
-        // Those that use the fewest operations with unknown outcome and seem to need the fewest before that return come first.
-        let mut open: BTreeMap<(u32, u32), VecDeque<Configuration>> = BTreeMap::new();
-        let mut put = |open: &mut BTreeMap<(u32, u32), VecDeque<Configuration>>, table: &Table, one: Configuration| {
-            let others = seen.entry((one.state, one.waits)).or_default();
-            if others.iter().any(|other| is_part_of(other, &one.used)) {
+        let mut seen: LookupMap<(StateId, Slots), Vec<Vec<u32>>> = LookupMap::default();
+        let returning = self.timed_ops[self.slots[slot].expect("it is open") as usize].op;
+        // Best first: by indeterminate operations used, plus the estimated distance to the returning operation.
+        let mut queue: BTreeMap<(u32, u32), VecDeque<Configuration>> = BTreeMap::new();
+        let mut enqueue = |queue: &mut BTreeMap<(u32, u32), VecDeque<Configuration>>,
+                           table: &TransitionTable,
+                           config: Configuration| {
+            let others = seen.entry((config.state, config.pending)).or_default();
+            if others.iter().any(|other| is_subset(other, &config.used_pools)) {
                 return;
             }
-            others.push(one.used.clone());
-            let apart = if one.waits & 1 << slot == 0 { 0 } else { table.apart(one.state, returning) };
-            open.entry((one.used.len() as u32 + apart, apart)).or_default().push_back(one);
+            others.push(config.used_pools.clone());
+            let distance =
+                if config.pending & 1 << slot == 0 { 0 } else { table.estimate_distance(config.state, returning) };
+            queue.entry((config.used_pools.len() as u32 + distance, distance)).or_default().push_back(config);
         };
-        front.into_iter().for_each(|one| put(&mut open, &self.table, one));
-        let mut left = width * TRIES;
-        while let Some(mut first) = open.first_entry() {
+        frontier.into_iter().for_each(|config| enqueue(&mut queue, &self.table, config));
+        let mut budget = width * TRIES_PER_WIDTH;
+        while let Some(mut first) = queue.first_entry() {
             let Some(from) = first.get_mut().pop_front() else {
                 first.remove();
                 continue;
             };
-            if from.waits & 1 << slot == 0 {
+            if from.pending & 1 << slot == 0 {
                 passed.push(from);
                 if passed.len() == width {
                     break;
                 }
                 continue;
             }
-            for (state, task, way) in self.ways(&from) {
+            for (state, timed_op, source) in self.moves(&from) {
                 self.explored += 1;
-                if left == 0 {
+                if budget == 0 {
                     return passed;
                 }
-                if self.explored.is_multiple_of(ASK_EVERY)
-                    && (!keep_going(self.explored) || self.table.words() + self.steps.len() > ROOM)
+                if self.explored.is_multiple_of(POLL_INTERVAL)
+                    && (!keep_going(self.explored) || self.table.size_in_words() + self.steps.len() > MAX_MEMORY_WORDS)
                 {
                     return Vec::new();
                 }
-                left -= 1;
-                let mut one = Configuration { state, ..from.clone() };
-                match way {
-                    Way::Slot(slot) => one.waits &= !(1 << slot),
-                    Way::Pool(pool) => one.used.insert(one.used.partition_point(|other| *other <= pool), pool),
+                budget -= 1;
+                let mut config = Configuration { state, ..from.clone() };
+                match source {
+                    MoveSource::Slot(slot) => config.pending &= !(1 << slot),
+                    MoveSource::Pool(pool) => {
+                        config.used_pools.insert(config.used_pools.partition_point(|other| *other <= pool), pool)
+                    }
                 }
-                self.record(&mut one, task);
-                self.observe(&mut one);
-                put(&mut open, &self.table, one);
+                self.record_step(&mut config, timed_op);
+                self.apply_reads(&mut config);
+                enqueue(&mut queue, &self.table, config);
             }
         }
         passed
     }
 
-    fn ways(&mut self, from: &Configuration) -> Vec<(StateId, u32, Way)> {
-        let mut ways = Vec::new();
+    fn moves(&mut self, from: &Configuration) -> Vec<(StateId, u32, MoveSource)> {
+        let mut moves = Vec::new();
         for slot in 0..self.slots.len() {
-            let Some(task) = self.slots[slot].filter(|_| from.waits & 1 << slot != 0) else { continue };
-            let state = self.table.step(from.state, self.tasks[task as usize].op);
-            ways.extend(state.map(|state| (state, task, Way::Slot(slot))));
+            let Some(timed_op) = self.slots[slot].filter(|_| from.pending & 1 << slot != 0) else { continue };
+            let state = self.table.step(from.state, self.timed_ops[timed_op as usize].op);
+            moves.extend(state.map(|state| (state, timed_op, MoveSource::Slot(slot))));
         }
         for (pool, number) in self.pools.iter().zip(0..) {
-            let used = from.used.iter().filter(|other| **other == number).count();
-            let Some(&task) = pool.called.get(used) else { continue };
+            let used_count = from.used_pools.iter().filter(|other| **other == number).count();
+            let Some(&timed_op) = pool.members.get(used_count) else { continue };
             let state = self.table.step(from.state, pool.op).filter(|state| *state != from.state);
-            ways.extend(state.map(|state| (state, task, Way::Pool(number))));
+            moves.extend(state.map(|state| (state, timed_op, MoveSource::Pool(number))));
         }
-        ways
+        moves
     }
 }
 
-enum Way {
+enum MoveSource {
     Slot(usize),
     Pool(u32),
 }
@@ -222,13 +229,13 @@ mod tests {
 
     use super::*;
     use crate::linearizability;
-    use crate::model::{Case, Model, explains};
+    use crate::model::{CheckCase, Model, is_linearization};
     use crate::report::Verdict;
 
     const ACCOUNTS: usize = 4;
     type Balances = [i64; ACCOUNTS];
 
-    /// Accounts that are read together.
+    /// A bank whose reads return all balances.
     struct Bank;
 
     #[derive(Clone, Copy, PartialEq, Eq, Hash)]
@@ -257,82 +264,83 @@ mod tests {
             }
         }
 
-        fn observes(&self, op: &Op) -> bool {
+        fn is_read_only(&self, op: &Op) -> bool {
             matches!(op, Op::Read(_))
         }
 
-        fn settles(&self, _op: &Op) -> bool {
+        fn converges(&self, _op: &Op) -> bool {
             false
         }
 
-        fn apart(&self, state: &Balances, op: &Op) -> u32 {
+        fn estimate_distance(&self, state: &Balances, op: &Op) -> u32 {
             let Op::Read(seen) = op else { return 0 };
-            let differ = state.iter().zip(seen).filter(|(one, other)| one != other).count() as u32;
+            let differ = state.iter().zip(seen).filter(|(balance, other)| balance != other).count() as u32;
             differ.div_ceil(2)
         }
     }
 
-    /// What clients of a bank see that does each operation at some moment while it is open, or, where its outcome is unknown,
-    /// perhaps; with a wrong answer here and there, if that is wanted.
-    fn history(seed: u64, operations: u32, is_wrong: bool) -> Vec<Task<Op>> {
-        let mut drawn = 0;
-        let mut draw = |below: u64| {
-            drawn += 1;
-            fold(&[seed, drawn]) % below
+    /// Generates a history in which each operation takes effect between its call and return, and an indeterminate one
+    /// possibly never. With `is_corrupted`, some reads return wrong balances.
+    fn random_history(seed: u64, operations: u32, is_corrupted: bool) -> Vec<TimedOp<Op>> {
+        let mut counter = 0;
+        let mut sample = |below: u64| {
+            counter += 1;
+            fold(&[seed, counter]) % below
         };
-        let clients = 2 + draw(4) as usize;
-        let mut tasks: Vec<Task<Op>> = Vec::new();
+        let clients = 2 + sample(4) as usize;
+        let mut timed_ops: Vec<TimedOp<Op>> = Vec::new();
         let mut state = Bank.initial();
-        // The task of each client, and whether it is done.
+        // Each client's current operation, and whether it has been applied.
         let mut open: Vec<Option<(usize, bool)>> = vec![None; clients];
         for event in 0..operations * 3 {
-            let client = draw(clients as u64) as usize;
+            let client = sample(clients as u64) as usize;
             match open[client] {
                 None => {
-                    let from = draw(ACCOUNTS as u64) as usize;
-                    let to = (from + 1 + draw(ACCOUNTS as u64 - 1) as usize) % ACCOUNTS;
-                    let op = if draw(2) == 0 { Op::Read(state) } else { Op::Transfer(from, to, 1 + draw(4) as i64) };
-                    open[client] = Some((tasks.len(), false));
-                    tasks.push(Task { operation: event, session: 0, op, call: event, until: None });
+                    let from = sample(ACCOUNTS as u64) as usize;
+                    let to = (from + 1 + sample(ACCOUNTS as u64 - 1) as usize) % ACCOUNTS;
+                    let op =
+                        if sample(2) == 0 { Op::Read(state) } else { Op::Transfer(from, to, 1 + sample(4) as i64) };
+                    open[client] = Some((timed_ops.len(), false));
+                    timed_ops.push(TimedOp { operation: event, session: 0, op, call: event, ret: None });
                 }
-                Some((task, false)) => {
-                    let may_be_lost = draw(12) == 0;
-                    if let Op::Read(seen) = &mut tasks[task].op {
+                Some((timed_op, false)) => {
+                    let may_be_lost = sample(12) == 0;
+                    if let Op::Read(seen) = &mut timed_ops[timed_op].op {
                         *seen = state;
-                        if is_wrong && draw(15) == 0 {
+                        if is_corrupted && sample(15) == 0 {
                             seen.swap(0, 1);
                         }
                     }
-                    let next = Bank.step(&state, &tasks[task].op).filter(|_| !may_be_lost || draw(2) == 0);
-                    // What would overdraw is answered when it no longer does, if ever.
-                    let is_done = next.is_some() || matches!(tasks[task].op, Op::Read(_));
+                    let next = Bank.step(&state, &timed_ops[timed_op].op).filter(|_| !may_be_lost || sample(2) == 0);
+                    // A transfer that would overdraw is not applied.
+                    let is_done = next.is_some() || matches!(timed_ops[timed_op].op, Op::Read(_));
                     state = next.unwrap_or(state);
-                    open[client] = (!may_be_lost).then_some((task, is_done));
+                    open[client] = (!may_be_lost).then_some((timed_op, is_done));
                 }
-                Some((task, true)) => {
-                    tasks[task].until = Some(event);
+                Some((timed_op, true)) => {
+                    timed_ops[timed_op].ret = Some(event);
                     open[client] = None;
                 }
             }
         }
-        tasks.retain(|task| task.until.is_some() || !matches!(task.op, Op::Read(_)));
-        tasks
+        timed_ops.retain(|timed_op| timed_op.ret.is_some() || !matches!(timed_op.op, Op::Read(_)));
+        timed_ops
     }
 
     #[test]
-    fn what_is_found_is_an_order_of_what_holds() {
+    fn every_order_found_is_a_linearization() {
         let (mut legal, mut found, mut illegal) = (0, 0, 0);
         for seed in 0..2_000 {
-            let case = Case { model: Bank, parts: vec![history(seed, 3 + seed as u32 % 20, true)] };
-            let order = order(&case, 0, 8, &mut 0, &mut |_| true);
+            let case = CheckCase { model: Bank, partitions: vec![random_history(seed, 3 + seed as u32 % 20, true)] };
+            let order = find_order(&case, 0, 8, &mut 0, &mut |_| true);
             assert!(
-                order.as_ref().is_none_or(|order| explains(&Bank, &case.parts[0], order)),
+                order.as_ref().is_none_or(|order| is_linearization(&Bank, &case.partitions[0], order)),
                 "seed {seed}: {order:?}"
             );
-            if case.parts[0].iter().all(|task| task.until.is_some()) {
+            if case.partitions[0].iter().all(|timed_op| timed_op.ret.is_some()) {
                 continue;
             }
-            let holds = linearizability::judge(&case, &mut |_| true).verdict == Verdict::Holds;
+            let holds = linearizability::check(&case, &mut |_| true).verdict == Verdict::Holds;
             assert!(holds || order.is_none(), "seed {seed}: {order:?}");
             *(if holds { &mut legal } else { &mut illegal }) += 1;
             found += u32::from(order.is_some());
@@ -341,12 +349,12 @@ mod tests {
     }
 
     #[test]
-    fn most_of_what_holds_is_found() {
+    fn finds_an_order_for_most_linearizable_histories() {
         let found = (0..20).filter(|&seed| {
-            let case = Case { model: Bank, parts: vec![history(seed, 250, false)] };
-            let order = order(&case, 0, 64, &mut 0, &mut |_| true);
+            let case = CheckCase { model: Bank, partitions: vec![random_history(seed, 250, false)] };
+            let order = find_order(&case, 0, 64, &mut 0, &mut |_| true);
             assert!(
-                order.as_ref().is_none_or(|order| explains(&Bank, &case.parts[0], order)),
+                order.as_ref().is_none_or(|order| is_linearization(&Bank, &case.partitions[0], order)),
                 "seed {seed}: {order:?}"
             );
             order.is_some()

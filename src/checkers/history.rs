@@ -1,4 +1,4 @@
-//! A history: operations with the moments of their calls and returns.
+//! Histories: operations with the positions of their calls and returns.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -10,109 +10,115 @@ use text::{Text, text};
 
 use super::value::Value;
 
-/// Where something stands in the text that it was read from; counted from 1, and 0 where there is no text.
+/// A position in a history file, counted from 1. All zero if the history has no file.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Place {
+pub struct SourcePosition {
     pub line: u32,
     pub column: u32,
-    /// Which entry it is, where lines do not tell them apart; else 0.
+    /// The number of the entry if several entries share a line, and otherwise 0.
     pub entry: u32,
 }
 
-impl Place {
-    pub const BEGINNING: Place = Place { line: 1, column: 1, entry: 0 };
+impl SourcePosition {
+    pub const START: SourcePosition = SourcePosition { line: 1, column: 1, entry: 0 };
 
     /// "line 3", or "entry 3" where lines do not identify entries.
     pub fn text(self) -> Text {
-        let Place { line, entry, .. } = self;
+        let SourcePosition { line, entry, .. } = self;
         if entry > 0 { text!("entry {entry}") } else { text!("line {line}") }
     }
 
-    /// Where one is after so much text.
-    pub fn after(self, passed: &str) -> Place {
+    /// Returns the position after `consumed`, a text that starts at this position.
+    pub fn after(self, consumed: &str) -> SourcePosition {
         let column = |text: &str| text.chars().count() as u32;
-        match passed.rfind('\n') {
+        match consumed.rfind('\n') {
             Some(last) => {
-                let line = self.line + passed.matches('\n').count() as u32;
-                Place { line, column: 1 + column(&passed[last + 1..]), ..self }
+                let line = self.line + consumed.matches('\n').count() as u32;
+                SourcePosition { line, column: 1 + column(&consumed[last + 1..]), ..self }
             }
-            None => Place { column: self.column + column(passed), ..self },
+            None => SourcePosition { column: self.column + column(consumed), ..self },
         }
     }
 }
 
-impl fmt::Display for Place {
+impl fmt::Display for SourcePosition {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.text())
     }
 }
 
-/// What cannot be judged, where it stands and what to do about it.
+/// An error in a history, with its position and a hint.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Complaint {
-    pub place: Place,
+    pub position: SourcePosition,
     pub message: Text,
     pub hint: Text,
 }
 
 impl Complaint {
-    pub fn new(place: Place, message: impl Into<Text>, hint: impl Into<Text>) -> Complaint {
-        Complaint { place, message: message.into(), hint: hint.into() }
+    pub fn new(position: SourcePosition, message: impl Into<Text>, hint: impl Into<Text>) -> Complaint {
+        Complaint { position, message: message.into(), hint: hint.into() }
     }
 }
 
+/// The `:type` of a Jepsen history entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Phase {
     Invoke,
-    /// It happened.
+    /// The operation took effect.
     Ok,
-    /// It did not happen.
+    /// The operation had no effect.
     Fail,
-    /// It may have happened, may yet happen, or may never.
+    /// The operation is indeterminate: it may have taken effect, may do so later, or never.
     Info,
 }
 
 impl Phase {
-    pub fn named(name: &str) -> Option<Phase> {
+    /// Parses `invoke`, `ok`, `fail` or `info`, ignoring case.
+    pub fn from_name(name: &str) -> Option<Phase> {
         const NAMES: [(&str, Phase); 4] =
             [("invoke", Phase::Invoke), ("ok", Phase::Ok), ("fail", Phase::Fail), ("info", Phase::Info)];
         NAMES.into_iter().find(|(known, _)| known.eq_ignore_ascii_case(name)).map(|(_, phase)| phase)
     }
 }
 
-/// One line of a recording: a call or a return.
+/// One event of a recorded history: a call or a return.
 #[derive(Clone, Debug)]
-pub struct Entry {
+pub struct HistoryEntry {
     pub process: Value,
     pub phase: Phase,
     pub function: Arc<str>,
     pub value: Value,
-    /// What the recorder's clock said, where it said something.
+    /// The recorded timestamp, if any. It is only validated; the order of entries defines real time.
     pub time: Option<i64>,
-    pub place: Place,
+    pub position: SourcePosition,
 }
 
+/// How an operation ended. `at` is the event of its return.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    Done { at: EventNumber, value: Value },
+    Ok { at: EventNumber, value: Value },
     Failed { at: EventNumber },
-    Unknown,
+    Indeterminate,
 }
 
+/// A call paired with its outcome.
 #[derive(Clone, Debug)]
 pub struct Operation {
     pub process: Value,
     pub function: Arc<str>,
-    pub asked: Value,
-    pub called: EventNumber,
+    pub input: Value,
+    pub called_at: EventNumber,
     pub outcome: Outcome,
-    pub place: Place,
+    pub position: SourcePosition,
 }
 
+/// The operations of all processes.
 #[derive(Clone, Debug, Default)]
 pub struct History {
-    /// In the order of their calls.
+    /// Sorted by call. An operation is identified by its index here.
     pub operations: Vec<Operation>,
+    /// The number of calls and returns.
     pub events: EventNumber,
 }
 
@@ -120,25 +126,25 @@ impl History {
     /// Pairs calls with returns.
     ///
     /// # Errors
-    /// What contradicts itself: a return without a call, a call by a process that still waits, time going backwards.
-    pub fn from_entries(entries: impl IntoIterator<Item = Entry>) -> Result<History, Complaint> {
+    /// A return without a matching call, a call by a process that has one in flight, or time going backwards.
+    pub fn from_entries(entries: impl IntoIterator<Item = HistoryEntry>) -> Result<History, Complaint> {
         let mut history = History::default();
-        let mut open: BTreeMap<Value, (usize, Option<i64>)> = BTreeMap::new();
+        let mut in_flight: BTreeMap<Value, (usize, Option<i64>)> = BTreeMap::new();
         for entry in entries {
             let at = history.events;
             history.events += 1;
             if entry.phase == Phase::Invoke {
                 let call = (history.operations.len(), entry.time);
-                if let Some((before, _)) = open.insert(entry.process.clone(), call) {
-                    let waits = &history.operations[before];
+                if let Some((earlier_index, _)) = in_flight.insert(entry.process.clone(), call) {
+                    let pending = &history.operations[earlier_index];
                     return Err(Complaint::new(
-                        entry.place,
+                        entry.position,
                         text!(
                             "process {process} invokes {function} before its {pending} ({place}) has completed",
                             process = entry.process,
                             function = entry.function,
-                            pending = waits.function,
-                            place = waits.place.text()
+                            pending = pending.function,
+                            place = pending.position.text()
                         ),
                         "a process runs one operation at a time; complete a timed-out operation with :info, or use a new process id",
                     ));
@@ -146,16 +152,16 @@ impl History {
                 history.operations.push(Operation {
                     process: entry.process,
                     function: entry.function,
-                    asked: entry.value,
-                    called: at,
-                    outcome: Outcome::Unknown,
-                    place: entry.place,
+                    input: entry.value,
+                    called_at: at,
+                    outcome: Outcome::Indeterminate,
+                    position: entry.position,
                 });
                 continue;
             }
-            let Some((index, started)) = open.remove(&entry.process) else {
+            let Some((index, started)) = in_flight.remove(&entry.process) else {
                 return Err(Complaint::new(
-                    entry.place,
+                    entry.position,
                     text!(
                         "process {process} completes {function} without invoking it",
                         process = entry.process,
@@ -167,12 +173,12 @@ impl History {
             let operation = &mut history.operations[index];
             if operation.function != entry.function {
                 return Err(Complaint::new(
-                    entry.place,
+                    entry.position,
                     text!(
                         "process {process} invoked {invoked} ({place}) but completes {function}",
                         process = entry.process,
                         invoked = operation.function,
-                        place = operation.place.text(),
+                        place = operation.position.text(),
                         function = entry.function
                     ),
                     "a completion must name the same function as its invocation",
@@ -182,7 +188,7 @@ impl History {
                 && ended < started
             {
                 return Err(Complaint::new(
-                    entry.place,
+                    entry.position,
                     text!(
                         "time goes backwards: {function} was invoked at {started} and completed at {ended}",
                         function = operation.function
@@ -191,9 +197,9 @@ impl History {
                 ));
             }
             operation.outcome = match entry.phase {
-                Phase::Ok => Outcome::Done { at, value: entry.value },
+                Phase::Ok => Outcome::Ok { at, value: entry.value },
                 Phase::Fail => Outcome::Failed { at },
-                Phase::Info | Phase::Invoke => Outcome::Unknown,
+                Phase::Info | Phase::Invoke => Outcome::Indeterminate,
             };
         }
         Ok(history)
@@ -201,14 +207,14 @@ impl History {
 }
 
 impl History {
-    /// What was known after the first so many events: what had not returned by then is unknown, save that
-    /// what failed did not happen.
+    /// Returns the history of the first `events` events. Operations that succeed later become indeterminate, but those
+    /// that fail later stay failed.
     pub fn prefix(&self, events: EventNumber) -> History {
         let mut operations: Vec<Operation> =
-            self.operations.iter().filter(|operation| operation.called < events).cloned().collect();
+            self.operations.iter().filter(|operation| operation.called_at < events).cloned().collect();
         for operation in &mut operations {
-            if matches!(operation.outcome, Outcome::Done { at, .. } if at >= events) {
-                operation.outcome = Outcome::Unknown;
+            if matches!(operation.outcome, Outcome::Ok { at, .. } if at >= events) {
+                operation.outcome = Outcome::Indeterminate;
             }
         }
         History { operations, events }
@@ -217,12 +223,12 @@ impl History {
 
 impl fmt::Display for Operation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "process {}: {} {}", self.process, self.function, self.asked)?;
+        write!(f, "process {}: {} {}", self.process, self.function, self.input)?;
         match &self.outcome {
-            Outcome::Done { value, .. } if *value != self.asked => write!(f, " -> {value}"),
-            Outcome::Done { .. } => Ok(()),
+            Outcome::Ok { value, .. } if *value != self.input => write!(f, " -> {value}"),
+            Outcome::Ok { .. } => Ok(()),
             Outcome::Failed { .. } => f.write_str(" -> failed"),
-            Outcome::Unknown => f.write_str(" -> ?"),
+            Outcome::Indeterminate => f.write_str(" -> ?"),
         }
     }
 }

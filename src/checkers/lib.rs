@@ -1,23 +1,38 @@
-//! Judges: mathematics about histories. A history is what clients called and what they got; a model is the sequential
-//! machine that they believe to be talking to; a judge says whether some order of the calls explains all answers.
+//! Consistency checkers for histories of concurrent operations.
 //!
-//! In reading order: `value` and `history` are what is judged, `model` what it is held to and `models` the ones there
-//! are; `linearizability` and `sequential` are the judges, `linked` and `memory` what they search with, `sweep` is a
-//! second search, for registers that many use at once, and `beam` a third, where much is unknown; `fifo` judges queues without
-//! one and `places` those into which a value is put again; `verdict` is what they say, and `explanation` carries it on while
-//! a history grows; `drawn` makes histories for tests and benchmarks.
+//! A [`History`](history::History) lists the operations that clients invoked and their results. A
+//! [`Model`](model::Model) is the sequential specification that the system should implement. A checker decides
+//! whether some order of the operations is valid for the model and respects real time ([`linearizability`]) or each
+//! process's own order ([`sequential`]). The entry points are [`models::check`] and [`models::Checker`].
+//!
+//! | Module | Purpose |
+//! |---|---|
+//! | [`history`], [`model`], [`models`] | The input, the `Model` trait, and the built-in models |
+//! | [`linearizability`], [`sequential`] | The general depth-first searches, built on `pending_list` and `visited` |
+//! | `sweep` | A breadth-first search for contended registers |
+//! | `beam` | An incomplete search for histories with many indeterminate operations |
+//! | `queue_intervals`, `queue_pairing` | Queues with unique values, and with repeated values |
+//! | `incremental_order` | Maintains a valid order while a history grows |
+//! | [`generator`] | Random histories for tests and benchmarks |
+//!
+//! # Invariants
+//!
+//! - `Holds` and `Violated` are exact. Heuristics only reorder or shorten the search; a check that is cancelled or runs
+//!   out of memory returns `Unknown`.
+//! - A failed operation had no effect. An indeterminate one may take effect at any time after its call, or never.
+//! - Checks are deterministic: budgets count configurations, not time.
 
 mod beam;
-pub mod drawn;
-mod explanation;
-mod fifo;
+pub mod generator;
+mod incremental_order;
+mod queue_intervals;
 pub mod history;
 pub mod linearizability;
-mod linked;
-mod memory;
+mod pending_list;
+mod visited;
 pub mod model;
 pub mod models;
-mod places;
+mod queue_pairing;
 pub mod sequential;
 mod sweep;
 

@@ -1,114 +1,117 @@
-//! Linearizability: is there one order of all operations that explains every answer, and in which nothing that
-//! returned before another was called comes after it?
+//! Linearizability: is there an order of all operations that is valid for the model, and in which an operation that
+//! returned before another was called comes first?
 //!
-//! Wing and Gong's search, depth first over a list from which operations are lifted and put back, with Lowe's memory of
-//! what was tried. Parts that the model can judge apart are judged apart. Five observations keep it small; each only
-//! leaves out orders that exist in another, equally good form:
-//! - an operation that never changes anything goes first as soon as its answer fits;
-//! - of equal operations the one that must return first goes first;
-//! - an operation with unknown outcome is optional: it is placed only where it changes something, and directly before
-//!   something that it does not commute with;
-//! - of two neighbours that could as well change places, the one that must return first goes first; so what need not be
-//!   done yet waits until something needs it (Lowe's just-in-time linearization, here for every model);
-//! - of two configurations with the same state and the same done, the one with fewer optional operations is enough.
+//! The algorithm is Wing and Gong's depth-first search ("Testing and Verifying Concurrent Objects", 1993) with Lowe's cache
+//! of visited configurations ("Testing for Linearizability", 2017). Independent partitions are checked separately. Five
+//! reductions prune the search; each skips only orders that have an equivalent one:
+//! - a read-only operation is linearized as soon as it is valid;
+//! - among equal operations, the one that returns first is linearized first;
+//! - an indeterminate operation is *optional*: it is linearized only if it changes the state, and directly before an
+//!   operation that it does not commute with;
+//! - of two adjacent operations that commute, the one that returns first goes first, so an operation is delayed until it is
+//!   needed (Lowe's just-in-time linearization, here for any model);
+//! - of two configurations with the same state and completed operations, the one that used fewer optional ones dominates.
 //!
-//! Where outcomes are unknown, the search is also made as if each such operation could be done as often as one likes: that
-//! has far fewer configurations, and where no order is found then there is none. An order that is found does for the
-//! history itself, or does an operation too often, which from then on is counted.
+//! With indeterminate operations, the exact search alternates with a *relaxed* one in which each may be repeated without
+//! limit. That has far fewer configurations, and if it finds no order there is none. An order that it finds is either valid,
+//! or overuses some operations, which are counted from then on.
 //!
-//! What is not found at once is left to `sweep`, which goes breadth first, if it knows the kinds of operations, and else to
-//! `beam`, which may find an order, before the search goes on.
+//! A partition that the first pass does not decide goes to the model's own deduction, then to the breadth-first `sweep` if
+//! that supports its operations, and then to `beam`. If none of them decides it, the search runs without a budget.
 
 use super::beam;
-use super::linked::Waiting;
-use super::memory::{Memory, ROOM};
-use super::model::{Insight, Nature, OpId, Parts, StateId, Table, Task};
+use super::model::{Deduction, InternedCase, OpId, OpTraits, StateId, TimedOp, TransitionTable};
+use super::pending_list::PendingList;
 use super::report::{CheckReport, HistoryViolation, Verdict};
-use super::sweep::{End as Swept, sweep};
+use super::sweep::{SweepOutcome as Swept, sweep};
+use super::visited::{MAX_MEMORY_WORDS, VisitedSet};
 
-/// Asked now and then, with the number of configurations tried so far; false stops the search.
+/// Called periodically with the number of configurations explored so far. Returning false cancels the check.
 pub type KeepGoing<'a> = &'a mut dyn FnMut(u64) -> bool;
 
-pub(super) const ASK_EVERY: u64 = 1024;
-/// How long a part is searched before it is swept, or the others have their turn.
-const FIRST_TURN: u64 = 1 << 16;
-/// How long is looked for a shorter prefix or longer orders.
-const EFFORT: u64 = 200_000;
-/// What the exact search may try before the one with free repetition has its turn; four times as much each time.
-const SHARE: u64 = 16;
-pub(super) const PARTIAL_ORDERS: usize = 4;
-const OPEN_ORDERS: usize = 64;
-/// How many configurations are gone on from at each return, the first time, the second and so on.
-const WIDTHS: [usize; 4] = [8, 64, 512, 2048];
+/// The number of configurations between two calls of [`KeepGoing`].
+pub(super) const POLL_INTERVAL: u64 = 1024;
+/// The configurations explored per partition before the fallbacks and the other partitions get their turn.
+const FIRST_PASS_BUDGET: u64 = 1 << 16;
+/// The configurations spent on finding a shorter prefix or longer partial orders.
+const REFINEMENT_BUDGET: u64 = 200_000;
+/// The first budget of the exact and the relaxed search when they alternate. It quadruples in each round.
+const INITIAL_SLICE: u64 = 16;
+pub(super) const MAX_PARTIAL_ORDERS: usize = 4;
+const MAX_PENDING_ORDERS: usize = 64;
+/// The widths of successive beam searches.
+const BEAM_WIDTHS: [usize; 4] = [8, 64, 512, 2048];
 
-/// Judges every part; the whole is linearizable if each is.
-pub fn judge(case: &dyn Parts, keep_going: KeepGoing) -> CheckReport {
-    judge_with(case, by_other_means, keep_going)
+/// Checks every partition. The history is linearizable exactly if each partition is.
+pub fn check(case: &dyn InternedCase, keep_going: KeepGoing) -> CheckReport {
+    check_with(case, run_fallbacks, keep_going)
 }
 
-/// By the search alone: the same rulings from less code, and later ones where a history is hard.
-pub fn search(case: &dyn Parts, keep_going: KeepGoing) -> CheckReport {
-    judge_with(case, |_, _, _, _| Swept::Declined, keep_going)
+/// Like [`check`], without the fallbacks: the same verdicts from less code, but slower on hard histories.
+pub fn check_by_search(case: &dyn InternedCase, keep_going: KeepGoing) -> CheckReport {
+    check_with(case, |_, _, _, _| Swept::Declined, keep_going)
 }
 
-/// What is tried on a part that the search has not decided in its first turn.
-type Means = fn(&dyn Parts, usize, &mut u64, KeepGoing) -> Swept;
+/// An algorithm for a partition that the first pass did not decide.
+type Fallback = fn(&dyn InternedCase, usize, &mut u64, KeepGoing) -> Swept;
 
-fn by_other_means(case: &dyn Parts, part: usize, explored: &mut u64, keep_going: KeepGoing) -> Swept {
-    match insight(case, part, &mut || keep_going(*explored)).unwrap_or_else(|| sweep(case, part, explored, keep_going))
+fn run_fallbacks(case: &dyn InternedCase, partition: usize, explored: &mut u64, keep_going: KeepGoing) -> Swept {
+    match deduce(case, partition, &mut || keep_going(*explored))
+        .unwrap_or_else(|| sweep(case, partition, explored, keep_going))
     {
-        Swept::Declined => beamed(case, part, explored, keep_going).map_or(Swept::Declined, Swept::Order),
-        swept => swept,
+        Swept::Declined => beam_search(case, partition, explored, keep_going).map_or(Swept::Declined, Swept::Order),
+        outcome => outcome,
     }
 }
 
-fn judge_with(case: &dyn Parts, means: Means, keep_going: KeepGoing) -> CheckReport {
-    let mut verdict = CheckReport { verdict: Verdict::Holds, explored: 0, orders: Vec::new(), violation: None };
-    let mut first: Option<(usize, u32)> = None;
-    let mut turn: Vec<usize> = (0..case.count()).collect();
-    verdict.orders.resize(case.count(), Vec::new());
-    let mut illegal: Option<HistoryViolation> = None;
+fn check_with(case: &dyn InternedCase, fallback: Fallback, keep_going: KeepGoing) -> CheckReport {
+    let mut report = CheckReport { verdict: Verdict::Holds, explored: 0, orders: Vec::new(), violation: None };
+    let mut earliest: Option<(usize, u32)> = None;
+    let mut remaining: Vec<usize> = (0..case.partition_count()).collect();
+    report.orders.resize(case.partition_count(), Vec::new());
+    let mut violation: Option<HistoryViolation> = None;
     let mut is_shortest = true;
-    for limit in [FIRST_TURN, u64::MAX] {
+    for limit in [FIRST_PASS_BUDGET, u64::MAX] {
         let mut unfinished = Vec::new();
-        for part in turn {
-            let mut search = Search::new(case, part, None);
-            let end = search.run(limit, verdict.explored, keep_going);
-            verdict.explored += search.explored;
-            match end {
-                End::Order(order) => verdict.orders[part] = order,
-                End::None { prefix, is_shortest: it_is } => {
-                    first = first.filter(|&(_, least)| least <= prefix).or(Some((part, prefix)));
-                    is_shortest &= it_is;
+        for partition in remaining {
+            let mut search = Search::new(case, partition, None);
+            let outcome = search.run(limit, report.explored, keep_going);
+            report.explored += search.explored;
+            match outcome {
+                SearchOutcome::Order(order) => report.orders[partition] = order,
+                SearchOutcome::NoOrder { prefix, is_shortest: is_shortest_here } => {
+                    earliest = earliest.filter(|&(_, least)| least <= prefix).or(Some((partition, prefix)));
+                    is_shortest &= is_shortest_here;
                 }
-                End::Stopped => verdict.verdict = Verdict::Unknown,
-                End::Limit => match means(case, part, &mut verdict.explored, keep_going) {
-                    Swept::Order(order) => verdict.orders[part] = order,
-                    Swept::Illegal(other) => {
+                SearchOutcome::Stopped => report.verdict = Verdict::Unknown,
+                SearchOutcome::BudgetExhausted => match fallback(case, partition, &mut report.explored, keep_going) {
+                    Swept::Order(order) => report.orders[partition] = order,
+                    Swept::Violation(other) => {
                         is_shortest &= other.is_shortest;
-                        illegal = illegal.filter(|least| least.prefix <= other.prefix).or(Some(other));
+                        violation = violation.filter(|least| least.prefix <= other.prefix).or(Some(other));
                     }
-                    Swept::Stopped => verdict.verdict = Verdict::Unknown,
-                    Swept::Declined => unfinished.push(part),
+                    Swept::Stopped => report.verdict = Verdict::Unknown,
+                    Swept::Declined => unfinished.push(partition),
                 },
             }
         }
-        turn = unfinished;
-        // The whole is refuted; what the others come to could only make the prefix shorter.
-        if first.is_some() || illegal.is_some() {
-            is_shortest &= turn.is_empty();
+        remaining = unfinished;
+        // The history is refuted; the remaining partitions could only shorten the prefix.
+        if earliest.is_some() || violation.is_some() {
+            is_shortest &= remaining.is_empty();
             break;
         }
     }
-    if let Some((part, prefix)) =
-        first.filter(|(_, prefix)| illegal.as_ref().is_none_or(|other| *prefix < other.prefix))
+    if let Some((partition, prefix)) =
+        earliest.filter(|(_, prefix)| violation.as_ref().is_none_or(|other| *prefix < other.prefix))
     {
-        let mut search = Search::new(case, part, Some(prefix));
-        let limit = if search.pools.is_empty() { u64::MAX } else { EFFORT };
-        search.exact(limit, verdict.explored, keep_going);
-        let culprit = search.known.iter().find(|known| known.until == prefix).expect("the prefix ends with a return");
+        let mut search = Search::new(case, partition, Some(prefix));
+        let limit = if search.pools.is_empty() { u64::MAX } else { REFINEMENT_BUDGET };
+        search.search_exact(limit, report.explored, keep_going);
+        let culprit =
+            search.completed.iter().find(|completed| completed.ret == prefix).expect("the prefix ends with a return");
         let operation = culprit.operation;
-        illegal = Some(HistoryViolation {
+        violation = Some(HistoryViolation {
             operation,
             prefix: prefix + 1,
             is_shortest,
@@ -116,145 +119,154 @@ fn judge_with(case: &dyn Parts, means: Means, keep_going: KeepGoing) -> CheckRep
             anomaly: None,
         });
     }
-    if let Some(illegal) = illegal {
-        // Of a part that nobody knows about, fewer events may be illegal.
-        let is_shortest = is_shortest && verdict.verdict == Verdict::Holds;
-        verdict.verdict = Verdict::Violated;
-        verdict.orders.retain(|order| !order.is_empty());
-        verdict.violation = Some(HistoryViolation { is_shortest, ..illegal });
+    if let Some(violation) = violation {
+        // An undecided partition may have a shorter invalid prefix.
+        let is_shortest = is_shortest && report.verdict == Verdict::Holds;
+        report.verdict = Verdict::Violated;
+        report.orders.retain(|order| !order.is_empty());
+        report.violation = Some(HistoryViolation { is_shortest, ..violation });
     }
-    verdict
+    report
 }
 
-/// The longest orders that get to the return at an event that no order passes, as far as they are found with a little effort.
-pub(super) fn longest(case: &dyn Parts, part: usize, last: u32, keep_going: KeepGoing) -> Vec<Vec<u32>> {
-    let mut search = Search::new(case, part, Some(last));
-    search.exact(EFFORT / 4, 0, keep_going);
+/// Returns the longest partial orders that reach the failing return `last`, as found within a small budget.
+pub(super) fn longest_orders(
+    case: &dyn InternedCase,
+    partition: usize,
+    last: u32,
+    keep_going: KeepGoing,
+) -> Vec<Vec<u32>> {
+    let mut search = Search::new(case, partition, Some(last));
+    search.search_exact(REFINEMENT_BUDGET / 4, 0, keep_going);
     search.longest.orders()
 }
 
-/// An order of a part, if it is found among few configurations.
-fn beamed(case: &dyn Parts, part: usize, explored: &mut u64, keep_going: KeepGoing) -> Option<Vec<u32>> {
-    WIDTHS.iter().find_map(|width| beam::order(case, part, *width, explored, keep_going))
+/// Runs beam searches of growing width until one finds an order.
+fn beam_search(
+    case: &dyn InternedCase,
+    partition: usize,
+    explored: &mut u64,
+    keep_going: KeepGoing,
+) -> Option<Vec<u32>> {
+    BEAM_WIDTHS.iter().find_map(|width| beam::find_order(case, partition, *width, explored, keep_going))
 }
 
-/// What a part comes to without a search.
-fn insight(case: &dyn Parts, part: usize, keep_going: &mut dyn FnMut() -> bool) -> Option<Swept> {
-    Some(match case.insight(part, keep_going)? {
-        Insight::Order(order) => Swept::Order(order),
-        Insight::Illegal(operation, last, before) => Swept::Illegal(HistoryViolation {
+/// Asks the model to decide a partition without a search.
+fn deduce(case: &dyn InternedCase, partition: usize, keep_going: &mut dyn FnMut() -> bool) -> Option<Swept> {
+    Some(match case.deduce(partition, keep_going)? {
+        Deduction::Order(order) => Swept::Order(order),
+        Deduction::Violation(operation, last, earlier_order) => Swept::Violation(HistoryViolation {
             operation,
             prefix: last + 1,
-            is_shortest: before.is_some(),
-            partial_orders: before.into_iter().collect(),
+            is_shortest: earlier_order.is_some(),
+            partial_orders: earlier_order.into_iter().collect(),
             anomaly: None,
         }),
     })
 }
 
-enum End {
+enum SearchOutcome {
     Order(Vec<u32>),
-    /// No order passes the return at this event.
-    None {
+    /// No order gets past the return at event `prefix`.
+    NoOrder {
         prefix: u32,
-        /// Whether some pass all before it.
+        /// Whether some order gets past all earlier returns.
         is_shortest: bool,
     },
-    Limit,
+    BudgetExhausted,
     Stopped,
 }
 
-/// How a search through everything is cut into rounds: by how many optional operations may be used. So none is used
-/// where fewer would have done.
-fn rounds() -> impl Iterator<Item = usize> {
+/// Iterative deepening: the number of optional operations allowed in each round, so that orders with few are found first.
+fn round_limits() -> impl Iterator<Item = usize> {
     (0..4).chain((2..20).map(|double| 1 << double)).chain([usize::MAX])
 }
 
 #[derive(Clone, Copy)]
 enum Move {
-    /// An operation that returned.
-    Known(u32),
-    /// The next of a pool of optional ones.
+    /// A completed operation, by index.
+    Completed(u32),
+    /// The next unused operation of a pool, by pool index.
     Optional(u32),
 }
 
-struct Known {
+struct Completed {
     operation: u32,
     op: OpId,
-    until: u32,
-    observes: bool,
-    preference: u64,
+    ret: u32,
+    is_read_only: bool,
+    priority: u64,
 }
 
-/// Equal operations with unknown outcome: the one called first is used first.
+/// Equal indeterminate operations. They are used in the order of their calls.
 struct Pool {
     op: OpId,
-    /// It can be done only as often as it was called; otherwise as often as one likes.
-    counted: bool,
-    /// The number of its first among all optional ones.
+    /// Whether each member may be used only once. False in the relaxed search.
+    is_counted: bool,
+    /// The number of its first member among all optional operations.
     first: u32,
-    /// Calls and operations.
+    /// The call and operation index of each member.
     members: Vec<(u32, u32)>,
     used: u32,
 }
 
-/// A configuration on the way from the beginning.
-struct Step {
-    came: Option<Move>,
-    before: StateId,
+/// A configuration on the search stack.
+struct Frame {
+    last_move: Option<Move>,
+    previous_state: StateId,
     state: StateId,
-    /// The event of the first return that still waits.
+    /// The earliest return of an operation that is not linearized yet.
     bound: u32,
-    /// Calls before it.
-    called: u32,
-    moves: usize,
-    next: usize,
-    pools_listed: bool,
-    /// There is only one way on that matters.
-    forced: bool,
+    /// The number of calls before `bound`.
+    calls_before_bound: u32,
+    first_move: usize,
+    next_move: usize,
+    are_pools_listed: bool,
+    /// Whether a valid read-only operation makes all other moves redundant.
+    is_forced: bool,
 }
 
 struct Search<'m> {
-    table: Table<'m>,
-    known: Vec<Known>,
-    waiting: Waiting,
+    table: TransitionTable<'m>,
+    completed: Vec<Completed>,
+    pending: PendingList,
     pools: Vec<Pool>,
-    /// The optional ones in use, by number, sorted.
+    /// The numbers of the optional operations in use, sorted.
     used: Vec<u32>,
-    /// How many optional ones may be used in this round, and whether more would have been.
-    most_used: usize,
-    held_back: bool,
-    memory: Memory,
-    path: Vec<Step>,
+    /// The limit on optional operations in this round, and whether it pruned a move.
+    max_used: usize,
+    hit_max_used: bool,
+    visited: VisitedSet,
+    path: Vec<Frame>,
     moves: Vec<(Move, StateId)>,
     window: Vec<u32>,
     key: Vec<u64>,
     explored: u64,
     furthest: u32,
-    /// Record the longest orders that get to this event.
-    record: Option<u32>,
-    /// An order that gets to this event is enough.
+    /// If set, records the longest orders that reach this event.
+    record_at: Option<u32>,
+    /// If set, an order that reaches this event counts as a success.
     goal: Option<u32>,
-    longest: Longest,
+    longest: LongestOrders,
 }
 
 impl<'m> Search<'m> {
-    fn new(case: &'m dyn Parts, part: usize, record: Option<u32>) -> Search<'m> {
-        let (tasks, table) = case.numbered(Some(part));
-        let mut known = Vec::new();
-        let mut spans = Vec::new();
+    fn new(case: &'m dyn InternedCase, partition: usize, record_at: Option<u32>) -> Search<'m> {
+        let (timed_ops, table) = case.intern(Some(partition));
+        let mut completed = Vec::new();
+        let mut intervals = Vec::new();
         let mut pools: Vec<Pool> = Vec::new();
-        for task in &tasks {
-            let op = task.op;
-            if let Some(until) = task.until {
-                let Nature { observes, preference, .. } = table.nature(op);
-                known.push(Known { operation: task.operation, op, until, observes, preference });
-                spans.push((task.call, until));
+        for timed_op in &timed_ops {
+            let op = timed_op.op;
+            if let Some(ret) = timed_op.ret {
+                let OpTraits { is_read_only, priority, .. } = table.traits(op);
+                completed.push(Completed { operation: timed_op.operation, op, ret, is_read_only, priority });
+                intervals.push((timed_op.call, ret));
             } else {
-                let member = (task.call, task.operation);
+                let member = (timed_op.call, timed_op.operation);
                 match pools.iter_mut().find(|pool| pool.op == op) {
                     Some(pool) => pool.members.push(member),
-                    None => pools.push(Pool { op, counted: true, first: 0, members: vec![member], used: 0 }),
+                    None => pools.push(Pool { op, is_counted: true, first: 0, members: vec![member], used: 0 }),
                 }
             }
         }
@@ -265,50 +277,53 @@ impl<'m> Search<'m> {
         }
         Search {
             table,
-            known,
-            waiting: Waiting::new(&spans),
+            completed,
+            pending: PendingList::new(&intervals),
             pools,
             used: Vec::new(),
-            most_used: usize::MAX,
-            held_back: false,
-            memory: Memory::default(),
+            max_used: usize::MAX,
+            hit_max_used: false,
+            visited: VisitedSet::default(),
             path: Vec::new(),
             moves: Vec::new(),
             window: Vec::new(),
             key: Vec::new(),
             explored: 0,
             furthest: 0,
-            longest: Longest { of_all: Vec::new(), with: open_at(&tasks, record) },
-            record,
+            longest: LongestOrders { overall: Vec::new(), per_pending_op: pending_at(&timed_ops, record_at) },
+            record_at,
             goal: None,
         }
     }
 
-    fn run(&mut self, limit: u64, before: u64, keep_going: KeepGoing) -> End {
+    fn run(&mut self, limit: u64, explored_before: u64, keep_going: KeepGoing) -> SearchOutcome {
         if self.pools.is_empty() {
-            return self.round(limit, before, keep_going);
+            return self.search_round(limit, explored_before, keep_going);
         }
-        // What holds is mostly found at once.
-        let straight = self.known.len() as u64 * 2;
-        match self.round(straight.min(limit), before, keep_going) {
-            End::Limit if straight < limit => (),
-            end => return end,
+        // Most linearizable histories need almost no backtracking.
+        let greedy_budget = self.completed.len() as u64 * 2;
+        match self.search_round(greedy_budget.min(limit), explored_before, keep_going) {
+            SearchOutcome::BudgetExhausted if greedy_budget < limit => (),
+            outcome => return outcome,
         }
-        let mut free: Vec<bool> = self.pools.iter().map(|pool| self.table.nature(pool.op).settles).collect();
-        let mut share = SHARE;
+        let mut is_unlimited: Vec<bool> = self.pools.iter().map(|pool| self.table.traits(pool.op).converges).collect();
+        let mut slice = INITIAL_SLICE;
         loop {
-            if !free.contains(&true) {
-                return self.exact(limit, before, keep_going);
+            if !is_unlimited.contains(&true) {
+                return self.search_exact(limit, explored_before, keep_going);
             }
-            let end = self.exact((self.explored + share).min(limit), before, keep_going);
-            if !matches!(end, End::Limit) || self.explored > limit {
-                return end;
+            let outcome = self.search_exact((self.explored + slice).min(limit), explored_before, keep_going);
+            if !matches!(outcome, SearchOutcome::BudgetExhausted) || self.explored > limit {
+                return outcome;
             }
-            let end = self.repeating(&mut free, (self.explored + share).min(limit), before, keep_going);
-            match end {
-                End::None { prefix, .. } => return self.shortest(prefix, limit, before, keep_going),
-                End::Limit if self.explored <= limit => share *= 4,
-                end => return end,
+            let outcome =
+                self.search_relaxed(&mut is_unlimited, (self.explored + slice).min(limit), explored_before, keep_going);
+            match outcome {
+                SearchOutcome::NoOrder { prefix, .. } => {
+                    return self.find_shortest_prefix(prefix, limit, explored_before, keep_going);
+                }
+                SearchOutcome::BudgetExhausted if self.explored <= limit => slice *= 4,
+                outcome => return outcome,
             }
         }
     }
@@ -317,212 +332,232 @@ impl<'m> Search<'m> {
         while !self.path.is_empty() {
             self.leave();
         }
-        self.memory = Memory::default();
+        self.visited = VisitedSet::default();
         self.furthest = 0;
     }
 
-    /// Every operation at most once.
-    fn exact(&mut self, limit: u64, before: u64, keep_going: KeepGoing) -> End {
+    /// Searches with each optional operation used at most once.
+    fn search_exact(&mut self, limit: u64, explored_before: u64, keep_going: KeepGoing) -> SearchOutcome {
         self.restart();
-        for most in rounds() {
-            (self.most_used, self.held_back) = (most, false);
-            self.memory.next_round();
-            match self.round(limit, before, keep_going) {
-                End::None { .. } if self.held_back => (),
-                end => return end,
+        for max_used in round_limits() {
+            (self.max_used, self.hit_max_used) = (max_used, false);
+            self.visited.next_round();
+            match self.search_round(limit, explored_before, keep_going) {
+                SearchOutcome::NoOrder { .. } if self.hit_max_used => (),
+                outcome => return outcome,
             }
         }
-        End::None { prefix: self.furthest, is_shortest: true }
+        SearchOutcome::NoOrder { prefix: self.furthest, is_shortest: true }
     }
 
-    /// Those in free pools as often as one likes. What an order does too often is free no longer.
-    fn repeating(&mut self, free: &mut [bool], limit: u64, before: u64, keep_going: KeepGoing) -> End {
-        self.most_used = usize::MAX;
+    /// Searches with unlimited use of the pools marked in `is_unlimited`, and unmarks those that an order overuses.
+    fn search_relaxed(
+        &mut self,
+        is_unlimited: &mut [bool],
+        limit: u64,
+        explored_before: u64,
+        keep_going: KeepGoing,
+    ) -> SearchOutcome {
+        self.max_used = usize::MAX;
         loop {
             self.restart();
-            for (pool, free) in self.pools.iter_mut().zip(&*free) {
-                pool.counted = !free;
+            for (pool, is_unlimited) in self.pools.iter_mut().zip(&*is_unlimited) {
+                pool.is_counted = !is_unlimited;
             }
-            let end = self.round(limit, before, keep_going);
-            if matches!(end, End::Order(_)) {
-                let too_often = self.done_too_often();
-                if !too_often.is_empty() {
-                    too_often.into_iter().for_each(|pool| free[pool as usize] = false);
+            let outcome = self.search_round(limit, explored_before, keep_going);
+            if matches!(outcome, SearchOutcome::Order(_)) {
+                let overused = self.overused_pools();
+                if !overused.is_empty() {
+                    overused.into_iter().for_each(|pool| is_unlimited[pool as usize] = false);
                     continue;
                 }
             }
             self.restart();
-            self.pools.iter_mut().for_each(|pool| pool.counted = true);
-            return end;
+            self.pools.iter_mut().for_each(|pool| pool.is_counted = true);
+            return outcome;
         }
     }
 
-    /// The pools of which the path takes more than there are, or takes them before they are called.
-    fn done_too_often(&self) -> Vec<u32> {
+    /// Returns the pools that the current path uses more often than they have members, or before a member's call.
+    fn overused_pools(&self) -> Vec<u32> {
         let mut used = vec![0; self.pools.len()];
         let steps = self.path.iter().zip(self.path.iter().skip(1));
-        let too_often = steps.filter_map(|(from, step)| {
-            let Some(Move::Optional(pool)) = step.came else { return None };
-            let place: &mut usize = &mut used[pool as usize];
-            *place += 1;
-            let member = self.pools[pool as usize].members.get(*place - 1);
+        let overused = steps.filter_map(|(from, frame)| {
+            let Some(Move::Optional(pool)) = frame.last_move else { return None };
+            let position: &mut usize = &mut used[pool as usize];
+            *position += 1;
+            let member = self.pools[pool as usize].members.get(*position - 1);
             member.is_none_or(|(call, _)| *call > from.bound).then_some(pool)
         });
-        too_often.collect()
+        overused.collect()
     }
 
-    /// No order passes the return at this event: whether some pass all before it, or an earlier one is not passed. Where that
-    /// takes too long to tell it is this one.
-    fn shortest(&mut self, prefix: u32, limit: u64, before: u64, keep_going: KeepGoing) -> End {
+    /// Given that no order passes the return at `prefix`, looks for an earlier return that none passes. Keeps `prefix` if
+    /// the budget runs out.
+    fn find_shortest_prefix(
+        &mut self,
+        prefix: u32,
+        limit: u64,
+        explored_before: u64,
+        keep_going: KeepGoing,
+    ) -> SearchOutcome {
         self.goal = Some(prefix);
-        let end = self.exact(self.explored.saturating_add(EFFORT).min(limit), before, keep_going);
+        let outcome =
+            self.search_exact(self.explored.saturating_add(REFINEMENT_BUDGET).min(limit), explored_before, keep_going);
         self.goal = None;
         self.restart();
-        match end {
-            // Some get there.
-            End::Order(_) => End::None { prefix, is_shortest: true },
-            End::None { .. } => end,
-            End::Limit | End::Stopped => End::None { prefix, is_shortest: false },
+        match outcome {
+            // Some order reaches it, so it is the first.
+            SearchOutcome::Order(_) => SearchOutcome::NoOrder { prefix, is_shortest: true },
+            SearchOutcome::NoOrder { .. } => outcome,
+            SearchOutcome::BudgetExhausted | SearchOutcome::Stopped => {
+                SearchOutcome::NoOrder { prefix, is_shortest: false }
+            }
         }
     }
 
-    fn round(&mut self, limit: u64, before: u64, keep_going: KeepGoing) -> End {
-        if self.enter(None, Table::START, Table::START) {
-            return End::Order(self.order());
+    fn search_round(&mut self, limit: u64, explored_before: u64, keep_going: KeepGoing) -> SearchOutcome {
+        if self.enter(None, TransitionTable::START, TransitionTable::START) {
+            return SearchOutcome::Order(self.order());
         }
         while let Some(last) = self.path.len().checked_sub(1) {
-            let Some((way, state)) = self.next_move(last) else {
+            let Some((chosen, state)) = self.next_move(last) else {
                 self.leave();
                 continue;
             };
             let from = &self.path[last];
-            let (before_state, called, forced) = (from.state, from.called, from.forced);
-            self.perform(way);
+            let (previous_state, calls_before_bound, is_forced) = (from.state, from.calls_before_bound, from.is_forced);
+            self.apply(chosen);
             self.explored += 1;
             if self.explored > limit {
-                self.undo(way);
-                return End::Limit;
+                self.undo(chosen);
+                return SearchOutcome::BudgetExhausted;
             }
-            if self.explored.is_multiple_of(ASK_EVERY)
-                && (!keep_going(before + self.explored) || self.memory.words() + self.table.words() > ROOM)
+            if self.explored.is_multiple_of(POLL_INTERVAL)
+                && (!keep_going(explored_before + self.explored)
+                    || self.visited.size_in_words() + self.table.size_in_words() > MAX_MEMORY_WORDS)
             {
-                return End::Stopped;
+                return SearchOutcome::Stopped;
             }
-            if !forced && !self.is_new(way, state, called) {
-                self.undo(way);
-            } else if self.enter(Some(way), before_state, state) {
-                return End::Order(self.order());
+            if !is_forced && !self.visit(chosen, state, calls_before_bound) {
+                self.undo(chosen);
+            } else if self.enter(Some(chosen), previous_state, state) {
+                return SearchOutcome::Order(self.order());
             }
         }
-        End::None { prefix: self.furthest, is_shortest: true }
+        SearchOutcome::NoOrder { prefix: self.furthest, is_shortest: true }
     }
 
-    /// Opens a configuration; true if nothing waits any more.
-    fn enter(&mut self, came: Option<Move>, before: StateId, state: StateId) -> bool {
-        let bound = self.waiting.window(&mut self.window);
-        let moves = self.moves.len();
-        let called = bound.map_or(0, |last| self.waiting.called_before(last));
-        let bound = bound.map(|last| self.known[last as usize].until);
-        let step = Step {
-            came,
-            before,
+    /// Pushes a configuration. Returns true if all completed operations are linearized, or the goal is reached.
+    fn enter(&mut self, last_move: Option<Move>, previous_state: StateId, state: StateId) -> bool {
+        let bound = self.pending.window(&mut self.window);
+        let first_move = self.moves.len();
+        let calls_before_bound = bound.map_or(0, |last| self.pending.called_before(last));
+        let bound = bound.map(|last| self.completed[last as usize].ret);
+        let frame = Frame {
+            last_move,
+            previous_state,
             state,
             bound: bound.unwrap_or_default(),
-            called,
-            moves,
-            next: moves,
-            pools_listed: false,
-            forced: false,
+            calls_before_bound,
+            first_move,
+            next_move: first_move,
+            are_pools_listed: false,
+            is_forced: false,
         };
-        self.path.push(step);
+        self.path.push(frame);
         let Some(bound) = bound.filter(|bound| self.goal.is_none_or(|goal| *bound < goal)) else { return true };
         self.furthest = self.furthest.max(bound);
-        if self.record == Some(bound) {
-            self.keep_if_long();
+        if self.record_at == Some(bound) {
+            self.record_if_longest();
         }
-        self.list_known();
+        self.list_completed();
         false
     }
 
     fn leave(&mut self) {
-        let step = self.path.pop().expect("left only where it was entered");
-        self.moves.truncate(step.moves);
-        if let Some(way) = step.came {
-            self.undo(way);
+        let frame = self.path.pop().expect("left only where it was entered");
+        self.moves.truncate(frame.first_move);
+        if let Some(chosen) = frame.last_move {
+            self.undo(chosen);
         }
     }
 
     fn next_move(&mut self, last: usize) -> Option<(Move, StateId)> {
-        if self.path[last].next == self.moves.len() && !self.path[last].pools_listed {
-            self.path[last].pools_listed = true;
+        if self.path[last].next_move == self.moves.len() && !self.path[last].are_pools_listed {
+            self.path[last].are_pools_listed = true;
             self.list_optional();
         }
-        let step = &mut self.path[last];
-        let way = self.moves.get(step.next).copied();
-        step.next += 1;
-        way
+        let frame = &mut self.path[last];
+        let chosen = self.moves.get(frame.next_move).copied();
+        frame.next_move += 1;
+        chosen
     }
 
-    /// The operations in the window that may come next, what returns first first.
-    fn list_known(&mut self) {
-        let was_forced = self.path.len() > 1 && self.path[self.path.len() - 2].forced;
-        let step = self.path.last_mut().expect("just entered");
-        let state = step.state;
+    /// Lists the moves of completed operations, by priority and then by earliest return.
+    fn list_completed(&mut self) {
+        let was_forced = self.path.len() > 1 && self.path[self.path.len() - 2].is_forced;
+        let frame = self.path.last_mut().expect("just entered");
+        let state = frame.state;
         for &index in &self.window {
-            let one = &self.known[index as usize];
-            if one.observes && self.table.step(state, one.op) == Some(state) {
-                (step.forced, step.pools_listed) = (true, true);
-                self.moves.push((Move::Known(index), state));
+            let candidate = &self.completed[index as usize];
+            if candidate.is_read_only && self.table.step(state, candidate.op) == Some(state) {
+                (frame.is_forced, frame.are_pools_listed) = (true, true);
+                self.moves.push((Move::Completed(index), state));
                 return;
             }
         }
-        // What came before, and by when it had to.
-        let came = step.came.filter(|_| !was_forced).map(|way| match way {
+        // The previous operation and its return, for the commutativity reduction.
+        let last_move = frame.last_move.filter(|_| !was_forced).map(|chosen| match chosen {
             Move::Optional(pool) => (self.pools[pool as usize].op, u32::MAX),
-            Move::Known(index) => (self.known[index as usize].op, self.known[index as usize].until),
+            Move::Completed(index) => (self.completed[index as usize].op, self.completed[index as usize].ret),
         });
-        let before = step.before;
+        let previous_state = frame.previous_state;
         self.window.sort_by_key(|&index| {
-            let one = &self.known[index as usize];
-            (one.preference, one.until)
+            let candidate = &self.completed[index as usize];
+            (candidate.priority, candidate.ret)
         });
-        for (place, &index) in self.window.iter().enumerate() {
-            let one = &self.known[index as usize];
-            let same = |&&other: &&u32| self.known[other as usize].op == one.op;
-            if self.window[..place].iter().any(|other| same(&other)) {
+        for (position, &index) in self.window.iter().enumerate() {
+            let candidate = &self.completed[index as usize];
+            let same = |&&other: &&u32| self.completed[other as usize].op == candidate.op;
+            if self.window[..position].iter().any(|other| same(&other)) {
                 continue;
             }
-            let Some(next) = self.table.step(state, one.op) else { continue };
-            if let Some((came, until)) = came.filter(|(_, until)| one.until < *until)
-                && let Some(without) = self.table.step(before, one.op)
-                && (until == u32::MAX && without == next || self.table.step(without, came) == Some(next))
+            let Some(next) = self.table.step(state, candidate.op) else { continue };
+            if let Some((last_move, ret)) = last_move.filter(|(_, ret)| candidate.ret < *ret)
+                && let Some(without) = self.table.step(previous_state, candidate.op)
+                && (ret == u32::MAX && without == next || self.table.step(without, last_move) == Some(next))
             {
                 continue;
             }
-            self.moves.push((Move::Known(index), next));
+            self.moves.push((Move::Completed(index), next));
         }
     }
 
-    /// The operations with unknown outcome that would change something now.
+    /// Lists the moves of optional operations that would change the state.
     fn list_optional(&mut self) {
         if self.pools.is_empty() {
             return;
         }
-        self.waiting.window(&mut self.window);
-        let step = self.path.last().expect("something is open");
+        self.pending.window(&mut self.window);
+        let frame = self.path.last().expect("something is open");
         for (index, pool) in self.pools.iter().enumerate() {
-            let next = if pool.counted { pool.used as usize } else { 0 };
+            let next = if pool.is_counted { pool.used as usize } else { 0 };
             let Some(&(call, _)) = pool.members.get(next) else { continue };
-            if call > step.bound || self.window.iter().any(|&known| self.known[known as usize].op == pool.op) {
+            if call > frame.bound
+                || self.window.iter().any(|&completed| self.completed[completed as usize].op == pool.op)
+            {
                 continue;
             }
-            let Some(next) = self.table.step(step.state, pool.op).filter(|&next| next != step.state) else { continue };
-            if self.used.len() >= self.most_used {
-                self.held_back = true;
+            let Some(next) = self.table.step(frame.state, pool.op).filter(|&next| next != frame.state) else {
+                continue;
+            };
+            if self.used.len() >= self.max_used {
+                self.hit_max_used = true;
                 return;
             }
-            if let Some(Move::Optional(last)) = step.came
-                && let Some(without) = self.table.step(step.before, pool.op)
+            if let Some(Move::Optional(last)) = frame.last_move
+                && let Some(without) = self.table.step(frame.previous_state, pool.op)
             {
                 let swapped = (index as u32) < last;
                 let last = self.pools[last as usize].op;
@@ -534,78 +569,79 @@ impl<'m> Search<'m> {
         }
     }
 
-    fn perform(&mut self, way: Move) {
-        match way {
-            Move::Known(index) => self.waiting.lift(index),
+    fn apply(&mut self, chosen: Move) {
+        match chosen {
+            Move::Completed(index) => self.pending.lift(index),
             Move::Optional(pool) => {
                 let pool = &mut self.pools[pool as usize];
                 let number = pool.first + pool.used;
                 pool.used += 1;
-                if !pool.counted {
+                if !pool.is_counted {
                     return;
                 }
-                let place = self.used.partition_point(|&other| other < number);
-                self.used.insert(place, number);
+                let position = self.used.partition_point(|&other| other < number);
+                self.used.insert(position, number);
             }
         }
     }
 
-    fn undo(&mut self, way: Move) {
-        match way {
-            Move::Known(index) => self.waiting.put_back(index),
+    fn undo(&mut self, chosen: Move) {
+        match chosen {
+            Move::Completed(index) => self.pending.unlift(index),
             Move::Optional(pool) => {
                 let pool = &mut self.pools[pool as usize];
                 pool.used -= 1;
                 let number = pool.first + pool.used;
-                if pool.counted {
+                if pool.is_counted {
                     self.used.retain(|&other| other != number);
                 }
             }
         }
     }
 
-    /// An operation that could have waited decides what may come next, and so belongs to what was tried.
-    fn is_new(&mut self, way: Move, state: StateId, called: u32) -> bool {
+    /// Marks a configuration as visited; returns false if it was. A last move that could have been delayed restricts the
+    /// next moves, so it is part of the key.
+    fn visit(&mut self, chosen: Move, state: StateId, calls_before_bound: u32) -> bool {
         self.key.clear();
-        self.waiting.describe(state, called, &mut self.key);
+        self.pending.write_key(state, calls_before_bound, &mut self.key);
         let bound = self.path.last().map_or(0, |from| from.bound);
-        if let Move::Known(index) = way
-            && self.known[index as usize].until > bound
+        if let Move::Completed(index) = chosen
+            && self.completed[index as usize].ret > bound
         {
-            if self.memory.knows(&self.key, &self.used) {
+            if self.visited.contains(&self.key, &self.used) {
                 return false;
             }
             self.key[0] |= 1 << 63;
             self.key.push(u64::from(index));
         }
-        self.memory.is_new(&self.key, &self.used)
+        self.visited.insert(&self.key, &self.used)
     }
 
     fn order(&self) -> Vec<u32> {
         let mut used = vec![0; self.pools.len()];
-        let operation = |way: Move| match way {
-            Move::Known(index) => Some(self.known[index as usize].operation),
+        let operation = |chosen: Move| match chosen {
+            Move::Completed(index) => Some(self.completed[index as usize].operation),
             Move::Optional(pool) => {
-                let place: &mut usize = &mut used[pool as usize];
-                *place += 1;
-                // None where it is done more often than it was called.
-                self.pools[pool as usize].members.get(*place - 1).map(|(_, operation)| *operation)
+                let position: &mut usize = &mut used[pool as usize];
+                *position += 1;
+                // `None` if the pool is overused.
+                self.pools[pool as usize].members.get(*position - 1).map(|(_, operation)| *operation)
             }
         };
-        self.path.iter().filter_map(|step| step.came).filter_map(operation).collect()
+        self.path.iter().filter_map(|frame| frame.last_move).filter_map(operation).collect()
     }
 
-    fn keep_if_long(&mut self) {
+    fn record_if_longest(&mut self) {
         let length = self.path.len() - 1;
-        let waiting = &self.waiting;
-        let is_better = |(index, order): &(u32, Vec<u32>)| order.len() < length && waiting.is_lifted(*index);
-        let is_wanted = self.longest.wants(length) || self.longest.with.iter().any(is_better);
+        let pending = &self.pending;
+        let is_better = |(index, order): &(u32, Vec<u32>)| order.len() < length && pending.is_lifted(*index);
+        let is_wanted = self.longest.would_keep(length) || self.longest.per_pending_op.iter().any(is_better);
         if !is_wanted {
             return;
         }
         let order = self.order();
-        for (index, longest) in &mut self.longest.with {
-            if longest.len() < length && self.waiting.is_lifted(*index) {
+        for (index, longest) in &mut self.longest.per_pending_op {
+            if longest.len() < length && self.pending.is_lifted(*index) {
                 longest.clone_from(&order);
             }
         }
@@ -613,36 +649,36 @@ impl<'m> Search<'m> {
     }
 }
 
-/// The longest orders that get somewhere.
-struct Longest {
-    /// The longest last.
-    of_all: Vec<Vec<u32>>,
-    /// For operations that could be left out, by number among those that returned: the longest that has it.
-    with: Vec<(u32, Vec<u32>)>,
+/// The longest partial orders that reach a given return.
+struct LongestOrders {
+    /// Longest last.
+    overall: Vec<Vec<u32>>,
+    /// For each operation in flight at that return, by its index among the completed ones: the longest order with it.
+    per_pending_op: Vec<(u32, Vec<u32>)>,
 }
 
-impl Longest {
-    fn wants(&self, length: usize) -> bool {
-        let longest = self.of_all.last().map_or(0, Vec::len);
-        length > longest || length == longest && self.of_all.len() < PARTIAL_ORDERS
+impl LongestOrders {
+    fn would_keep(&self, length: usize) -> bool {
+        let longest = self.overall.last().map_or(0, Vec::len);
+        length > longest || length == longest && self.overall.len() < MAX_PARTIAL_ORDERS
     }
 
     fn add(&mut self, order: Vec<u32>) {
-        if self.wants(order.len()) {
-            self.of_all.push(order);
-            if self.of_all.len() > PARTIAL_ORDERS {
-                self.of_all.remove(0);
+        if self.would_keep(order.len()) {
+            self.overall.push(order);
+            if self.overall.len() > MAX_PARTIAL_ORDERS {
+                self.overall.remove(0);
             }
         }
     }
 
-    /// The longest first, each once.
+    /// Returns the distinct orders, longest first.
     fn orders(self) -> Vec<Vec<u32>> {
-        let mut orders = self.of_all;
+        let mut orders = self.overall;
         orders.reverse();
-        let mut with: Vec<Vec<u32>> = self.with.into_iter().map(|(_, order)| order).collect();
-        with.sort_by_key(|order| std::cmp::Reverse(order.len()));
-        for order in with {
+        let mut per_pending_op: Vec<Vec<u32>> = self.per_pending_op.into_iter().map(|(_, order)| order).collect();
+        per_pending_op.sort_by_key(|order| std::cmp::Reverse(order.len()));
+        for order in per_pending_op {
             if !order.is_empty() && !orders.contains(&order) {
                 orders.push(order);
             }
@@ -651,10 +687,10 @@ impl Longest {
     }
 }
 
-/// The operations that are open at a return, and return later: no order has to have them.
-fn open_at(tasks: &[Task<OpId>], bound: Option<u32>) -> Vec<(u32, Vec<u32>)> {
+/// Returns the completed operations that are in flight at `bound`, each with an empty order.
+fn pending_at(timed_ops: &[TimedOp<OpId>], bound: Option<u32>) -> Vec<(u32, Vec<u32>)> {
     let Some(bound) = bound else { return Vec::new() };
-    let returned = tasks.iter().filter_map(|task| Some((task.call, task.until?)));
-    let open = (0..).zip(returned).filter(|(_, (call, until))| *call < bound && bound < *until);
-    open.map(|(index, _)| (index, Vec::new())).take(OPEN_ORDERS).collect()
+    let returned = timed_ops.iter().filter_map(|timed_op| Some((timed_op.call, timed_op.ret?)));
+    let open = (0..).zip(returned).filter(|(_, (call, ret))| *call < bound && bound < *ret);
+    open.map(|(index, _)| (index, Vec::new())).take(MAX_PENDING_ORDERS).collect()
 }

@@ -1,4 +1,4 @@
-//! What a judge replays: a sequential machine, and a table in which its states and steps are numbered.
+//! The [`Model`] trait, and the interning of its states and operations that lets one search serve all models.
 
 use std::collections::HashMap;
 #[cfg(test)]
@@ -10,235 +10,250 @@ use sim::fingerprint::StableHasher;
 
 use super::history::EventNumber;
 
-/// A map that is only ever asked, never walked: its order does not matter.
-pub(super) type Lookup<K, V> = HashMap<K, V, BuildHasherDefault<StableHasher>>;
+/// A hash map that is never iterated, so its order cannot affect a result.
+pub(super) type LookupMap<K, V> = HashMap<K, V, BuildHasherDefault<StableHasher>>;
 
-/// A sequential specification.
+/// A sequential specification. The methods with defaults are optimizations.
 pub trait Model {
-    /// What was asked and, where it is known, what was answered.
+    /// An operation's input and, if known, its output.
     type Op: Clone + Eq + Hash;
     type State: Clone + Eq + Hash;
 
     fn initial(&self) -> Self::State;
 
-    /// The state after an operation that gave this answer; `None` where it could not have given it.
+    /// Returns the state after `op`, or `None` if `op` cannot have its output in `state`.
     fn step(&self, state: &Self::State, op: &Self::Op) -> Option<Self::State>;
 
-    /// Whether the operation, once it leaves a state as it is, leaves all that can follow as they are, if it fits.
-    fn observes(&self, op: &Self::Op) -> bool;
+    /// Whether `op`, if it leaves one state unchanged, leaves every later state in which it is valid unchanged too.
+    fn is_read_only(&self, op: &Self::Op) -> bool;
 
-    /// Whether it can always be done, and leads from every state to the same.
-    fn overwrites(&self, _op: &Self::Op) -> bool {
+    /// Whether `op` is valid in every state and always leads to the same state.
+    fn is_blind_write(&self, _op: &Self::Op) -> bool {
         false
     }
 
-    /// The state in which it can be done, where it is the only one.
-    fn needs(&self, _op: &Self::Op) -> Option<Self::State> {
+    /// Returns the only state in which `op` is valid, if there is exactly one.
+    fn required_state(&self, _op: &Self::Op) -> Option<Self::State> {
         None
     }
 
-    /// Whether it leads to few states, done as often as one likes.
-    fn settles(&self, _op: &Self::Op) -> bool {
+    /// Whether repeating `op` reaches only few states, so that the relaxed search may repeat it without limit.
+    fn converges(&self, _op: &Self::Op) -> bool {
         true
     }
 
-    /// Where there is a choice, what to try first: the smaller.
-    fn preference(&self, _op: &Self::Op) -> u64 {
+    /// Orders the moves of the search: smaller values are tried first.
+    fn priority(&self, _op: &Self::Op) -> u64 {
         0
     }
 
-    /// About how many other operations have to come before it can be done.
-    fn apart(&self, _state: &Self::State, _op: &Self::Op) -> u32 {
+    /// Estimates how many other operations must be applied to `state` before `op` is valid.
+    fn estimate_distance(&self, _state: &Self::State, _op: &Self::Op) -> u32 {
         0
     }
 
-    /// What can be told of tasks without looking for an order.
-    fn insight(&self, _tasks: &[Task<Self::Op>], _keep_going: &mut dyn FnMut() -> bool) -> Option<Insight> {
+    /// Tries to decide a partition with a model-specific algorithm. Returns `None` if it cannot.
+    fn deduce(&self, _timed_ops: &[TimedOp<Self::Op>], _keep_going: &mut dyn FnMut() -> bool) -> Option<Deduction> {
         None
     }
 
-    /// About how many 64-bit words a state takes that it does not share with those before it.
-    fn words(&self, _state: &Self::State) -> usize {
+    /// Returns the approximate memory of a state in 64-bit words, without data shared with its predecessors.
+    fn size_in_words(&self, _state: &Self::State) -> usize {
         8
     }
 }
 
+/// The result of [`Model::deduce`].
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Insight {
-    /// Explains all answers.
+pub enum Deduction {
+    /// A linearization.
     Order(Vec<u32>),
-    /// An operation that no order explains, and the return up to which it is so; with an order of all before it, where no
-    /// shorter prefix is illegal.
-    Illegal(u32, EventNumber, Option<Vec<u32>>),
+    /// The failing operation and the return that ends an invalid prefix. If that prefix is known to be the shortest, also
+    /// an order of the operations before it.
+    Violation(u32, EventNumber, Option<Vec<u32>>),
 }
 
-/// An operation as a search sees it.
+/// A model's operation with its real-time interval.
 #[derive(Clone, Debug)]
-pub struct Task<Op> {
+pub struct TimedOp<Op> {
     /// Its index in the history.
     pub operation: u32,
-    /// For sequential consistency: whose session it belongs to.
+    /// The number of its process, for sequential consistency.
     pub session: u32,
     pub op: Op,
     pub call: EventNumber,
-    /// `None`: it may have happened at any time after its call, or never.
-    pub until: Option<EventNumber>,
+    /// The return. `None` if the operation is indeterminate: it may take effect at any time after its call, or never.
+    pub ret: Option<EventNumber>,
 }
 
-/// A model, and the tasks that can be judged apart from each other.
-pub struct Case<M: Model> {
+/// The input of a search: a model, and the operations in partitions that can be checked independently.
+pub struct CheckCase<M: Model> {
     pub model: M,
-    pub parts: Vec<Vec<Task<M::Op>>>,
+    pub partitions: Vec<Vec<TimedOp<M::Op>>>,
 }
 
 pub(super) type StateId = u32;
 pub(super) type OpId = u32;
 const IMPOSSIBLE: StateId = StateId::MAX;
 
-/// A case whose states and operations are known by number alone, so that one search does for all models.
-pub trait Parts {
-    fn count(&self) -> usize;
+/// A [`CheckCase`] with its model type erased, so that the searches are compiled only once.
+pub trait InternedCase {
+    fn partition_count(&self) -> usize;
 
-    /// The tasks of one part, or of all of them, and how they step.
-    fn numbered(&self, part: Option<usize>) -> (Vec<Task<OpId>>, Table<'_>);
+    /// Returns the operations of one partition, or of all for `None`, and their transition table.
+    fn intern(&self, partition: Option<usize>) -> (Vec<TimedOp<OpId>>, TransitionTable<'_>);
 
-    /// See [`Model::insight`].
-    fn insight(&self, part: usize, keep_going: &mut dyn FnMut() -> bool) -> Option<Insight>;
+    /// See [`Model::deduce`].
+    fn deduce(&self, partition: usize, keep_going: &mut dyn FnMut() -> bool) -> Option<Deduction>;
 }
 
-impl<M: Model> Parts for Case<M> {
-    fn count(&self) -> usize {
-        self.parts.len()
+impl<M: Model> InternedCase for CheckCase<M> {
+    fn partition_count(&self) -> usize {
+        self.partitions.len()
     }
 
-    fn numbered(&self, part: Option<usize>) -> (Vec<Task<OpId>>, Table<'_>) {
-        let mut states =
-            States { model: &self.model, states: Vec::new(), ids: Lookup::default(), ops: Vec::new(), words: 0 };
-        states.number(self.model.initial());
-        let mut ids: Lookup<&M::Op, OpId> = Lookup::default();
-        let mut natures = Vec::new();
-        let parts = part.map_or(&self.parts[..], |part| &self.parts[part..=part]);
-        let tasks = parts.iter().flatten().map(|task| {
-            let id = *ids.entry(&task.op).or_insert_with(|| {
-                states.ops.push(task.op.clone());
-                let needs = self.model.needs(&task.op).map(|state| states.number(state));
-                natures.push(Nature {
-                    observes: self.model.observes(&task.op),
-                    overwrites: self.model.overwrites(&task.op),
-                    needs,
-                    settles: self.model.settles(&task.op),
-                    preference: self.model.preference(&task.op),
+    fn intern(&self, partition: Option<usize>) -> (Vec<TimedOp<OpId>>, TransitionTable<'_>) {
+        let mut interner = StateInterner {
+            model: &self.model,
+            states: Vec::new(),
+            ids: LookupMap::default(),
+            ops: Vec::new(),
+            size_in_words: 0,
+        };
+        interner.intern_state(self.model.initial());
+        let mut ids: LookupMap<&M::Op, OpId> = LookupMap::default();
+        let mut traits = Vec::new();
+        let partitions = partition.map_or(&self.partitions[..], |partition| &self.partitions[partition..=partition]);
+        let timed_ops = partitions.iter().flatten().map(|timed_op| {
+            let id = *ids.entry(&timed_op.op).or_insert_with(|| {
+                interner.ops.push(timed_op.op.clone());
+                let required_state = self.model.required_state(&timed_op.op).map(|state| interner.intern_state(state));
+                traits.push(OpTraits {
+                    is_read_only: self.model.is_read_only(&timed_op.op),
+                    is_blind_write: self.model.is_blind_write(&timed_op.op),
+                    required_state,
+                    converges: self.model.converges(&timed_op.op),
+                    priority: self.model.priority(&timed_op.op),
                 });
-                states.ops.len() as OpId - 1
+                interner.ops.len() as OpId - 1
             });
-            Task { operation: task.operation, session: task.session, op: id, call: task.call, until: task.until }
+            TimedOp {
+                operation: timed_op.operation,
+                session: timed_op.session,
+                op: id,
+                call: timed_op.call,
+                ret: timed_op.ret,
+            }
         });
-        let tasks = tasks.collect();
-        (tasks, Table { natures, steps: Lookup::default(), unknown: Box::new(states) })
+        let timed_ops = timed_ops.collect();
+        (timed_ops, TransitionTable { traits, transitions: LookupMap::default(), interner: Box::new(interner) })
     }
 
-    fn insight(&self, part: usize, keep_going: &mut dyn FnMut() -> bool) -> Option<Insight> {
-        self.model.insight(&self.parts[part], keep_going)
+    fn deduce(&self, partition: usize, keep_going: &mut dyn FnMut() -> bool) -> Option<Deduction> {
+        self.model.deduce(&self.partitions[partition], keep_going)
     }
 }
 
-/// How an operation is to be searched, see [`Model`].
+/// The cached results of the [`Model`] methods of the same names, for one operation.
 #[derive(Clone, Copy, Debug)]
-pub struct Nature {
-    pub observes: bool,
-    pub overwrites: bool,
-    pub needs: Option<StateId>,
-    pub settles: bool,
-    pub preference: u64,
+pub struct OpTraits {
+    pub is_read_only: bool,
+    pub is_blind_write: bool,
+    pub required_state: Option<StateId>,
+    pub converges: bool,
+    pub priority: u64,
 }
 
-/// States and operations by number, and each step computed once.
-pub struct Table<'m> {
-    natures: Vec<Nature>,
-    steps: Lookup<u64, StateId>,
-    /// Computes a step that was not asked for before.
-    unknown: Box<dyn Steps + 'm>,
+/// A memoized transition function over interned states and operations.
+pub struct TransitionTable<'m> {
+    traits: Vec<OpTraits>,
+    transitions: LookupMap<u64, StateId>,
+    /// Computes the transitions that are not cached yet.
+    interner: Box<dyn StateSpace + 'm>,
 }
 
-trait Steps {
-    fn words(&self) -> usize;
+trait StateSpace {
+    fn size_in_words(&self) -> usize;
 
     fn step(&mut self, state: StateId, op: OpId) -> StateId;
 
-    fn apart(&self, state: StateId, op: OpId) -> u32;
+    fn estimate_distance(&self, state: StateId, op: OpId) -> u32;
 }
 
-impl Table<'_> {
+impl TransitionTable<'_> {
+    /// The initial state.
     pub const START: StateId = 0;
 
-    /// How many operations have numbers.
-    pub fn ops(&self) -> usize {
-        self.natures.len()
+    /// Returns the number of distinct operations.
+    pub fn op_count(&self) -> usize {
+        self.traits.len()
     }
 
-    pub fn nature(&self, op: OpId) -> Nature {
-        self.natures[op as usize]
+    pub fn traits(&self, op: OpId) -> OpTraits {
+        self.traits[op as usize]
     }
 
+    /// See [`Model::step`].
     pub fn step(&mut self, state: StateId, op: OpId) -> Option<StateId> {
         let key = u64::from(state) << 32 | u64::from(op);
-        let next = *self.steps.entry(key).or_insert_with(|| self.unknown.step(state, op));
+        let next = *self.transitions.entry(key).or_insert_with(|| self.interner.step(state, op));
         (next != IMPOSSIBLE).then_some(next)
     }
 
-    /// See [`Model::apart`].
-    pub fn apart(&self, state: StateId, op: OpId) -> u32 {
-        self.unknown.apart(state, op)
+    /// See [`Model::estimate_distance`].
+    pub fn estimate_distance(&self, state: StateId, op: OpId) -> u32 {
+        self.interner.estimate_distance(state, op)
     }
 
-    /// About how many 64-bit words are remembered.
-    pub fn words(&self) -> usize {
-        self.steps.len() * 3 + self.unknown.words()
+    /// Returns the approximate memory use in 64-bit words.
+    pub fn size_in_words(&self) -> usize {
+        self.transitions.len() * 3 + self.interner.size_in_words()
     }
 }
 
-struct States<'m, M: Model> {
+struct StateInterner<'m, M: Model> {
     model: &'m M,
     states: Vec<Rc<M::State>>,
-    ids: Lookup<Rc<M::State>, StateId>,
+    ids: LookupMap<Rc<M::State>, StateId>,
     ops: Vec<M::Op>,
-    words: usize,
+    size_in_words: usize,
 }
 
-impl<M: Model> States<'_, M> {
-    fn number(&mut self, state: M::State) -> StateId {
+impl<M: Model> StateInterner<'_, M> {
+    fn intern_state(&mut self, state: M::State) -> StateId {
         let id = self.states.len() as StateId;
         *self.ids.entry(Rc::new(state)).or_insert_with_key(|state| {
             self.states.push(Rc::clone(state));
-            self.words += self.model.words(state);
+            self.size_in_words += self.model.size_in_words(state);
             id
         })
     }
 }
 
-impl<M: Model> Steps for States<'_, M> {
-    fn words(&self) -> usize {
-        self.words
+impl<M: Model> StateSpace for StateInterner<'_, M> {
+    fn size_in_words(&self) -> usize {
+        self.size_in_words
     }
 
     fn step(&mut self, state: StateId, op: OpId) -> StateId {
         let next = self.model.step(&self.states[state as usize], &self.ops[op as usize]);
-        next.map_or(IMPOSSIBLE, |next| self.number(next))
+        next.map_or(IMPOSSIBLE, |next| self.intern_state(next))
     }
 
-    fn apart(&self, state: StateId, op: OpId) -> u32 {
-        self.model.apart(&self.states[state as usize], &self.ops[op as usize])
+    fn estimate_distance(&self, state: StateId, op: OpId) -> u32 {
+        self.model.estimate_distance(&self.states[state as usize], &self.ops[op as usize])
     }
 }
 
-/// Whether an order explains all answers and keeps what came before what.
+/// Whether `order` is valid for the model, respects real time and has every completed operation once.
 #[cfg(test)]
-pub fn explains<M: Model>(model: &M, tasks: &[Task<M::Op>], order: &[u32]) -> bool {
-    let (mut state, mut called, mut done) = (model.initial(), 0, HashSet::new());
+pub fn is_linearization<M: Model>(model: &M, timed_ops: &[TimedOp<M::Op>], order: &[u32]) -> bool {
+    let (mut state, mut latest_call, mut done) = (model.initial(), 0, HashSet::new());
     for operation in order {
-        let task = tasks.iter().find(|task| task.operation == *operation).expect("an operation");
-        called = task.call.max(called);
-        let Some(next) = model.step(&state, &task.op).filter(|_| task.until.is_none_or(|until| called <= until)) else {
+        let timed_op = timed_ops.iter().find(|timed_op| timed_op.operation == *operation).expect("an operation");
+        latest_call = timed_op.call.max(latest_call);
+        let Some(next) = model.step(&state, &timed_op.op).filter(|_| timed_op.ret.is_none_or(|ret| latest_call <= ret))
+        else {
             return false;
         };
         if !done.insert(*operation) {
@@ -246,5 +261,5 @@ pub fn explains<M: Model>(model: &M, tasks: &[Task<M::Op>], order: &[u32]) -> bo
         }
         state = next;
     }
-    tasks.iter().all(|task| task.until.is_none() || done.contains(&task.operation))
+    timed_ops.iter().all(|timed_op| timed_op.ret.is_none() || done.contains(&timed_op.operation))
 }

@@ -1,27 +1,29 @@
-//! Sequential consistency: is there one order of all operations that explains every answer, and in which each session's
-//! operations stand in the session's own order? Between sessions, real time does not count; and parts cannot be judged
-//! apart, so a case has one part.
+//! Sequential consistency: is there an order of all operations that is valid for the model and respects each session's own
+//! order? Real time between sessions does not matter. The property is not compositional, so all partitions are checked
+//! together.
 
-use super::linearizability::{ASK_EVERY, KeepGoing};
-use super::memory::{Memory, ROOM};
-use super::model::{OpId, Parts, StateId, Table, Task};
+use super::linearizability::{KeepGoing, POLL_INTERVAL};
+use super::model::{InternedCase, OpId, StateId, TimedOp, TransitionTable};
 use super::report::{CheckReport, HistoryViolation, Verdict};
+use super::visited::{MAX_MEMORY_WORDS, VisitedSet};
 
-/// Judges a case as a whole.
-pub fn judge(case: &dyn Parts, keep_going: KeepGoing) -> CheckReport {
-    let (mut tasks, table) = case.numbered(None);
-    tasks.sort_by_key(|task| task.call);
-    let mut search = Search::new(&tasks, table);
-    let ruling = search.run(keep_going);
-    let mut verdict = CheckReport { verdict: ruling, explored: search.explored, orders: Vec::new(), violation: None };
-    match ruling {
-        Verdict::Holds => verdict.orders = vec![search.order()],
+/// Checks all operations of a case by depth-first search.
+pub fn check(case: &dyn InternedCase, keep_going: KeepGoing) -> CheckReport {
+    let (mut timed_ops, table) = case.intern(None);
+    timed_ops.sort_by_key(|timed_op| timed_op.call);
+    let mut search = Search::new(&timed_ops, table);
+    let verdict = search.run(keep_going);
+    let mut report = CheckReport { verdict, explored: search.explored, orders: Vec::new(), violation: None };
+    match verdict {
+        Verdict::Holds => report.orders = vec![search.order()],
         Verdict::Violated => {
-            let stuck = |task: &&Task<OpId>| task.until.is_some() && !search.longest.contains(&task.operation);
-            let culprit = tasks.iter().filter(stuck).min_by_key(|task| task.until).expect("something is stuck");
-            verdict.violation = Some(HistoryViolation {
+            let is_stuck =
+                |timed_op: &&TimedOp<OpId>| timed_op.ret.is_some() && !search.longest.contains(&timed_op.operation);
+            let culprit =
+                timed_ops.iter().filter(is_stuck).min_by_key(|timed_op| timed_op.ret).expect("something is stuck");
+            report.violation = Some(HistoryViolation {
                 operation: culprit.operation,
-                prefix: culprit.until.map_or(0, |until| until + 1),
+                prefix: culprit.ret.map_or(0, |ret| ret + 1),
                 is_shortest: false,
                 partial_orders: vec![search.longest],
                 anomaly: None,
@@ -29,23 +31,23 @@ pub fn judge(case: &dyn Parts, keep_going: KeepGoing) -> CheckReport {
         }
         Verdict::Unknown => (),
     }
-    verdict
+    report
 }
 
 #[derive(Clone, Copy)]
 enum Move {
-    /// The next of a session.
-    Known(u32),
+    /// The next completed operation of a session, by session number.
+    Completed(u32),
     Optional(u32),
 }
 
-struct Known {
+struct Completed {
     operation: u32,
     op: OpId,
-    observes: bool,
+    is_read_only: bool,
 }
 
-/// An operation with unknown outcome: at any time after what its session did before, or never.
+/// An indeterminate operation. It may take effect at any point after its session's earlier operations, or never.
 struct Optional {
     operation: u32,
     op: OpId,
@@ -53,42 +55,42 @@ struct Optional {
     after: u32,
 }
 
-struct Step {
-    came: Option<Move>,
-    moves: usize,
-    next: usize,
+struct Frame {
+    last_move: Option<Move>,
+    first_move: usize,
+    next_move: usize,
 }
 
 struct Search<'m> {
-    table: Table<'m>,
-    sessions: Vec<Vec<Known>>,
+    table: TransitionTable<'m>,
+    sessions: Vec<Vec<Completed>>,
     done: Vec<u32>,
     optional: Vec<Optional>,
     used: Vec<u32>,
-    memory: Memory,
-    path: Vec<Step>,
+    visited: VisitedSet,
+    path: Vec<Frame>,
     moves: Vec<(Move, StateId)>,
     key: Vec<u64>,
-    left: usize,
+    remaining: usize,
     explored: u64,
     longest: Vec<u32>,
 }
 
 impl<'m> Search<'m> {
-    /// The tasks in the order of their calls.
-    fn new(tasks: &[Task<OpId>], table: Table<'m>) -> Search<'m> {
-        let mut sessions: Vec<Vec<Known>> = Vec::new();
+    /// `timed_ops` must be sorted by call.
+    fn new(timed_ops: &[TimedOp<OpId>], table: TransitionTable<'m>) -> Search<'m> {
+        let mut sessions: Vec<Vec<Completed>> = Vec::new();
         let mut optional = Vec::new();
-        let mut left = 0;
-        for task in tasks {
-            let session = task.session as usize;
+        let mut remaining = 0;
+        for timed_op in timed_ops {
+            let session = timed_op.session as usize;
             if sessions.len() <= session {
                 sessions.resize_with(session + 1, Vec::new);
             }
-            let (op, operation) = (task.op, task.operation);
-            if task.until.is_some() {
-                sessions[session].push(Known { operation, op, observes: table.nature(op).observes });
-                left += 1;
+            let (op, operation) = (timed_op.op, timed_op.operation);
+            if timed_op.ret.is_some() {
+                sessions[session].push(Completed { operation, op, is_read_only: table.traits(op).is_read_only });
+                remaining += 1;
             } else {
                 optional.push(Optional { operation, op, session, after: sessions[session].len() as u32 });
             }
@@ -99,36 +101,37 @@ impl<'m> Search<'m> {
             sessions,
             optional,
             used: Vec::new(),
-            memory: Memory::default(),
+            visited: VisitedSet::default(),
             path: Vec::new(),
             moves: Vec::new(),
             key: Vec::new(),
-            left,
+            remaining,
             explored: 0,
             longest: Vec::new(),
         }
     }
 
     fn run(&mut self, keep_going: KeepGoing) -> Verdict {
-        self.enter(None, Table::START);
-        while let Some(step) = self.path.last_mut() {
-            if self.left == 0 {
+        self.enter(None, TransitionTable::START);
+        while let Some(frame) = self.path.last_mut() {
+            if self.remaining == 0 {
                 return Verdict::Holds;
             }
-            let Some(&(way, state)) = self.moves.get(step.next) else {
+            let Some(&(chosen, state)) = self.moves.get(frame.next_move) else {
                 if self.path.len() > self.longest.len() + 1 {
                     self.longest = self.order();
                 }
-                let step = self.path.pop().expect("just seen");
-                self.moves.truncate(step.moves);
-                step.came.into_iter().for_each(|way| self.undo(way));
+                let frame = self.path.pop().expect("just seen");
+                self.moves.truncate(frame.first_move);
+                frame.last_move.into_iter().for_each(|chosen| self.undo(chosen));
                 continue;
             };
-            step.next += 1;
-            self.perform(way);
+            frame.next_move += 1;
+            self.apply(chosen);
             self.explored += 1;
-            if self.explored.is_multiple_of(ASK_EVERY)
-                && (!keep_going(self.explored) || self.memory.words() + self.table.words() > ROOM)
+            if self.explored.is_multiple_of(POLL_INTERVAL)
+                && (!keep_going(self.explored)
+                    || self.visited.size_in_words() + self.table.size_in_words() > MAX_MEMORY_WORDS)
             {
                 return Verdict::Unknown;
             }
@@ -139,58 +142,58 @@ impl<'m> Search<'m> {
                     .chunks(2)
                     .map(|two| u64::from(two[0]) << 32 | u64::from(two.get(1).copied().unwrap_or_default())),
             );
-            if self.memory.is_new(&self.key, &self.used) {
-                self.enter(Some(way), state);
+            if self.visited.insert(&self.key, &self.used) {
+                self.enter(Some(chosen), state);
             } else {
-                self.undo(way);
+                self.undo(chosen);
             }
         }
         Verdict::Violated
     }
 
-    fn enter(&mut self, came: Option<Move>, state: StateId) {
-        let moves = self.moves.len();
-        self.path.push(Step { came, moves, next: moves });
+    fn enter(&mut self, last_move: Option<Move>, state: StateId) {
+        let first_move = self.moves.len();
+        self.path.push(Frame { last_move, first_move, next_move: first_move });
         let nexts = self.sessions.iter().zip(&self.done).enumerate();
-        for (session, (known, &done)) in nexts {
-            let Some(one) = known.get(done as usize) else { continue };
-            let Some(next) = self.table.step(state, one.op) else { continue };
-            let way = (Move::Known(session as u32), next);
-            if one.observes && next == state {
-                self.moves.truncate(moves);
-                self.moves.push(way);
+        for (session, (completed, &done)) in nexts {
+            let Some(candidate) = completed.get(done as usize) else { continue };
+            let Some(next) = self.table.step(state, candidate.op) else { continue };
+            let chosen = (Move::Completed(session as u32), next);
+            if candidate.is_read_only && next == state {
+                self.moves.truncate(first_move);
+                self.moves.push(chosen);
                 return;
             }
-            self.moves.push(way);
+            self.moves.push(chosen);
         }
-        for (index, one) in self.optional.iter().enumerate() {
-            if self.done[one.session] < one.after || self.used.contains(&(index as u32)) {
+        for (index, candidate) in self.optional.iter().enumerate() {
+            if self.done[candidate.session] < candidate.after || self.used.contains(&(index as u32)) {
                 continue;
             }
-            if let Some(next) = self.table.step(state, one.op).filter(|&next| next != state) {
+            if let Some(next) = self.table.step(state, candidate.op).filter(|&next| next != state) {
                 self.moves.push((Move::Optional(index as u32), next));
             }
         }
     }
 
-    fn perform(&mut self, way: Move) {
-        match way {
-            Move::Known(session) => {
+    fn apply(&mut self, chosen: Move) {
+        match chosen {
+            Move::Completed(session) => {
                 self.done[session as usize] += 1;
-                self.left -= 1;
+                self.remaining -= 1;
             }
             Move::Optional(index) => {
-                let place = self.used.partition_point(|&other| other < index);
-                self.used.insert(place, index);
+                let position = self.used.partition_point(|&other| other < index);
+                self.used.insert(position, index);
             }
         }
     }
 
-    fn undo(&mut self, way: Move) {
-        match way {
-            Move::Known(session) => {
+    fn undo(&mut self, chosen: Move) {
+        match chosen {
+            Move::Completed(session) => {
                 self.done[session as usize] -= 1;
-                self.left += 1;
+                self.remaining += 1;
             }
             Move::Optional(index) => self.used.retain(|&other| other != index),
         }
@@ -198,14 +201,14 @@ impl<'m> Search<'m> {
 
     fn order(&self) -> Vec<u32> {
         let mut done = vec![0; self.sessions.len()];
-        let operation = |way: Move| match way {
-            Move::Known(session) => {
-                let place: &mut usize = &mut done[session as usize];
-                *place += 1;
-                self.sessions[session as usize][*place - 1].operation
+        let operation = |chosen: Move| match chosen {
+            Move::Completed(session) => {
+                let position: &mut usize = &mut done[session as usize];
+                *position += 1;
+                self.sessions[session as usize][*position - 1].operation
             }
             Move::Optional(index) => self.optional[index as usize].operation,
         };
-        self.path.iter().filter_map(|step| step.came).map(operation).collect()
+        self.path.iter().filter_map(|frame| frame.last_move).map(operation).collect()
     }
 }

@@ -3,8 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use checkers::history::{self, Entry, EventNumber, History, Operation, Phase, Place};
-use checkers::models::{Checker, ConsistencyModel, Follow};
+use checkers::history::{self, EventNumber, History, HistoryEntry, Operation, Phase, SourcePosition};
+use checkers::models::{Checker, ConsistencyModel, IncrementalChecker};
 use checkers::report::{CheckReport, Verdict};
 use checkers::value::Value;
 use describe::{Guarantee, Said};
@@ -109,14 +109,14 @@ impl Account {
                 self.history.operations.push(Operation {
                     process: Value::list(session),
                     function: said.function.into(),
-                    asked: said.value.clone(),
-                    called: at,
-                    outcome: history::Outcome::Unknown,
-                    place: Place::default(),
+                    input: said.value.clone(),
+                    called_at: at,
+                    outcome: history::Outcome::Indeterminate,
+                    position: SourcePosition::default(),
                 });
                 return News::Call(index);
             }
-            What::Return(Some(said)) => (history::Outcome::Done { at, value: said.value.clone() }, Some(said.function)),
+            What::Return(Some(said)) => (history::Outcome::Ok { at, value: said.value.clone() }, Some(said.function)),
             What::Refusal => (history::Outcome::Failed { at }, None),
             What::Return(None) | What::GivingUp => return News::Nothing,
         };
@@ -135,7 +135,7 @@ impl Account {
 pub struct Watch {
     guarantee: Option<Guarantee>,
     account: Account,
-    follower: Option<Box<dyn Follow>>,
+    follower: Option<Box<dyn IncrementalChecker>>,
     found: Option<Contradiction>,
     /// After a look that took too long: how much has to be heard before the next.
     rests_until: u64,
@@ -158,7 +158,7 @@ impl Watch {
     ) -> Option<Contradiction> {
         let heard = u64::from(self.account.history.events);
         if self.guarantee.as_ref() != Some(guarantee) || heard > testimony.length() {
-            let follower = checker.follow(&guarantee.premises, guarantee.property);
+            let follower = checker.incremental(&guarantee.premises, guarantee.property);
             *self = Watch { guarantee: Some(guarantee.clone()), follower, ..Watch::default() };
         }
         let heard = u64::from(self.account.history.events);
@@ -170,8 +170,8 @@ impl Watch {
             let news = self.account.tell(heard);
             let Some(follower) = self.follower.as_mut().filter(|_| follows) else { continue };
             match news {
-                News::Call(operation) => follower.called(&self.account.history, operation),
-                News::End(operation) => follows = follower.ended(&self.account.history, operation),
+                News::Call(operation) => follower.on_call(&self.account.history, operation),
+                News::End(operation) => follows = follower.on_return(&self.account.history, operation),
                 News::Nothing => (),
             }
         }
@@ -193,8 +193,8 @@ impl Watch {
             self.rests_until = testimony.length() / 2 * 3;
         }
         if verdict.verdict == Verdict::Holds {
-            let follower = checker.follow(&guarantee.premises, guarantee.property);
-            self.follower = follower.and_then(|mut it| it.begin(history, &verdict.orders).then_some(it));
+            let follower = checker.incremental(&guarantee.premises, guarantee.property);
+            self.follower = follower.and_then(|mut it| it.reset(history, &verdict.orders).then_some(it));
         }
         self.found = testimony.contradiction(history, verdict);
     }
@@ -284,7 +284,7 @@ impl Testimony {
         let operation = &history.operations[illegal.operation as usize];
         let heard = self.end_of(illegal.prefix)?;
         let answer = match &operation.outcome {
-            history::Outcome::Done { value, .. } => format!("{} {value}", operation.function),
+            history::Outcome::Ok { value, .. } => format!("{} {value}", operation.function),
             _ => operation.function.to_string(),
         };
         Some(Contradiction {
@@ -350,7 +350,7 @@ impl Testimony {
 }
 
 /// Writes down what a recording or a drawn history says. Clients whose operations time out come back under another name, as the recording has it.
-pub fn hear(testimony: &mut Testimony, entry: &Entry, at: u32) {
+pub fn hear(testimony: &mut Testimony, entry: &HistoryEntry, at: u32) {
     let when = When { at: Position::default(), entry: at };
     let client = NodeId(entry.process.as_int().unwrap_or_default() as u16);
     let which = Which { operation: OperationId { client, number: 0 }, process: None };
@@ -367,7 +367,7 @@ pub fn hear(testimony: &mut Testimony, entry: &Entry, at: u32) {
 
 #[cfg(test)]
 mod tests {
-    use checkers::drawn::Run;
+    use checkers::generator::HistoryGenerator;
     use checkers::models::{Assumptions, ModelKind};
     use checkers::value::Value;
 
@@ -377,12 +377,14 @@ mod tests {
     fn after_a_look_that_took_too_long_it_rests() {
         // What a queue gave in a wrong order is not refuted with reasonable effort where real time does not count and values are
         // put more than once.
-        let run = Run { kind: ModelKind::Queue, clients: 10, operations: 400, unknown: 0, size: 5 };
-        let mut entries = run.entries(1);
+        let run =
+            HistoryGenerator { kind: ModelKind::Queue, clients: 10, operations: 400, timeout_percent: 0, size: 5 };
+        let mut entries = run.generate(1);
         for entry in &mut entries {
             entry.value = entry.value.as_int().map_or(Value::Nil, |number| Value::Int(number % 7));
         }
-        let gave = |entry: &Entry| entry.phase == Phase::Ok && &*entry.function == "dequeue" && !entry.value.is_nil();
+        let gave =
+            |entry: &HistoryEntry| entry.phase == Phase::Ok && &*entry.function == "dequeue" && !entry.value.is_nil();
         let gives: Vec<usize> = (0..entries.len()).filter(|at| gave(&entries[*at])).collect();
         let (one, other) = (gives[10], gives[60]);
         assert_ne!(entries[one].value, entries[other].value);
@@ -395,7 +397,7 @@ mod tests {
         let heard = testimony.length();
         assert_eq!(watch.contradiction(&testimony, &guarantee, Checker::of(run.kind)), None);
         assert_eq!(watch.rests_until, heard / 2 * 3);
-        let more = |phase| Entry { phase, ..entries[0].clone() };
+        let more = |phase| HistoryEntry { phase, ..entries[0].clone() };
         let mut looks = 0;
         while testimony.length() <= heard / 2 * 3 {
             for phase in [Phase::Invoke, Phase::Ok] {

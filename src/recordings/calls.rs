@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use checkers::history::{Complaint, Entry, Phase, Place};
+use checkers::history::{Complaint, HistoryEntry, Phase, SourcePosition};
 use checkers::value::Value;
 use text::Text;
 
@@ -18,7 +18,7 @@ pub(super) struct RawEntry {
     pub value: Option<Value>,
     /// `None` if the entry has an index, which then defines the order even if clocks step back.
     pub time: Option<i64>,
-    pub place: Place,
+    pub place: SourcePosition,
 }
 
 struct Call {
@@ -35,7 +35,7 @@ pub(super) struct PendingCalls {
 
 impl PendingCalls {
     /// Completes an entry. Returns `None` if neither it nor its invocation has a function, and it is not a transaction.
-    pub fn entry(&mut self, raw_entry: RawEntry) -> Option<Entry> {
+    pub fn entry(&mut self, raw_entry: RawEntry) -> Option<HistoryEntry> {
         let RawEntry { process, phase, function, key, value, time, place } = raw_entry;
         let call = if phase == Phase::Invoke { None } else { self.open.remove(&process) };
         let function = match function {
@@ -60,7 +60,7 @@ impl PendingCalls {
             Some(key) => Value::list([key, value]),
             None => value,
         };
-        Some(Entry { process, phase, function, value, time, place })
+        Some(HistoryEntry { process, phase, function, value, time, position: place })
     }
 }
 
@@ -81,12 +81,12 @@ fn without_reads(argument: &Value) -> Value {
 }
 
 /// If several entries share a line, makes diagnostics refer to entries by number.
-pub(super) fn number_entries(entries: &mut [Entry], numbers: &[u32]) {
-    if entries.windows(2).any(|pair| pair[0].place.line == pair[1].place.line) {
-        entries.iter_mut().zip(numbers).for_each(|(entry, number)| entry.place.entry = *number);
+pub(super) fn number_entries(entries: &mut [HistoryEntry], numbers: &[u32]) {
+    if entries.windows(2).any(|pair| pair[0].position.line == pair[1].position.line) {
+        entries.iter_mut().zip(numbers).for_each(|(entry, number)| entry.position.entry = *number);
     }
 }
 
-pub(super) fn no_function(place: Place, hint: Text) -> Complaint {
+pub(super) fn no_function(place: SourcePosition, hint: Text) -> Complaint {
     Complaint::new(place, "missing function: neither this entry nor its invocation has one", hint)
 }

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use checkers::history::{Complaint, Phase, Place};
+use checkers::history::{Complaint, Phase, SourcePosition};
 use checkers::value::Value;
 use clojure_reader::edn::{self, Edn};
 use clojure_reader::error::{Code, Error};
@@ -21,7 +21,7 @@ fn entry_hint() -> Text {
 
 pub(super) fn parse(text: &str) -> Result<Events, Complaint> {
     let text = normalize_clojure(text);
-    let mut forms = Forms { text: &text, at: 0, place: Place::BEGINNING, open: None, is_nested: false };
+    let mut forms = Forms { text: &text, at: 0, place: SourcePosition::START, open: None, is_nested: false };
     forms.enter_history();
     let mut events = Events::default();
     let mut calls = PendingCalls::default();
@@ -78,7 +78,7 @@ fn is_results_file(text: &str) -> bool {
     text.trim_start().starts_with('{') && text.contains(":valid?")
 }
 
-fn results_file_error(place: Place) -> Complaint {
+fn results_file_error(place: SourcePosition) -> Complaint {
     let message = "this is the output of Jepsen's checkers (results.edn), not a history";
     Complaint::new(place, message, "use history.edn from the same directory")
 }
@@ -86,30 +86,30 @@ fn results_file_error(place: Place) -> Complaint {
 /// Parses the first value of the text, and ignores the rest.
 pub(super) fn value(text: &str) -> Result<Value, Complaint> {
     let text = normalize_clojure(text);
-    let (form, _) = edn::read(&text).map_err(|error| diagnostic(&error, Place::BEGINNING))?;
-    read_value(&form, Place::BEGINNING, 0)
+    let (form, _) = edn::read(&text).map_err(|error| diagnostic(&error, SourcePosition::START))?;
+    read_value(&form, SourcePosition::START, 0)
 }
 
 /// Parses a text that must be exactly one value.
 pub(super) fn only_value(text: &str) -> Result<Value, Complaint> {
     let normalized = normalize_clojure(text);
-    let (_, rest) = edn::read(&normalized).map_err(|error| diagnostic(&error, Place::BEGINNING))?;
+    let (_, rest) = edn::read(&normalized).map_err(|error| diagnostic(&error, SourcePosition::START))?;
     let rest = rest.trim_start();
     if !rest.is_empty() {
-        let place = Place::BEGINNING.after(&normalized[..normalized.len() - rest.len()]);
+        let place = SourcePosition::START.after(&normalized[..normalized.len() - rest.len()]);
         return Err(Complaint::new(place, "found more than one value", "put several values in brackets: [1 2]"));
     }
     value(text)
 }
 
-fn raw_entry(form: &Edn, process: Option<Value>, place: Place) -> Result<RawEntry, Complaint> {
+fn raw_entry(form: &Edn, process: Option<Value>, place: SourcePosition) -> Result<RawEntry, Complaint> {
     let field = |name: &'static str| form.get(&Edn::key(name));
     let missing =
         |name: &str| Complaint::new(place, text!("missing field :{name}", name = Text::verbatim(name)), entry_hint());
     let process = process.ok_or_else(|| missing("process"))?;
     let phase = match field("type").ok_or_else(|| missing("type"))? {
         Edn::Key(name) | Edn::Str(name) | Edn::Symbol(name) => {
-            Phase::named(name).ok_or_else(|| Complaint::new(place, text!("unknown type :{name}"), entry_hint()))?
+            Phase::from_name(name).ok_or_else(|| Complaint::new(place, text!("unknown type :{name}"), entry_hint()))?
         }
         _ => return Err(Complaint::new(place, ":type must be a keyword", entry_hint())),
     };
@@ -130,7 +130,7 @@ fn raw_entry(form: &Edn, process: Option<Value>, place: Place) -> Result<RawEntr
     Ok(RawEntry { process, phase, function, key, value, time, place })
 }
 
-fn nemesis_event(form: &Edn, place: Place, at: u32) -> Option<NemesisEvent> {
+fn nemesis_event(form: &Edn, place: SourcePosition, at: u32) -> Option<NemesisEvent> {
     let function = match form.get(&Edn::key("f"))? {
         Edn::Key(name) | Edn::Str(name) | Edn::Symbol(name) => name.to_string(),
         other => other.to_string(),
@@ -143,7 +143,7 @@ pub(super) fn is_nemesis(process: &Value) -> bool {
     process.as_name().is_some_and(|name| name.trim_start_matches(':').starts_with("nemesis"))
 }
 
-fn read_value(form: &Edn, place: Place, depth: u32) -> Result<Value, Complaint> {
+fn read_value(form: &Edn, place: SourcePosition, depth: u32) -> Result<Value, Complaint> {
     if depth > MAX_DEPTH {
         return Err(Complaint::new(place, "value is nested too deeply", "use flatter values"));
     }
@@ -170,8 +170,8 @@ fn read_value(form: &Edn, place: Place, depth: u32) -> Result<Value, Complaint> 
 struct Forms<'t> {
     text: &'t str,
     at: usize,
-    place: Place,
-    open: Option<(char, Place)>,
+    place: SourcePosition,
+    open: Option<(char, SourcePosition)>,
     /// The history is nested in a larger map, whose remainder is ignored.
     is_nested: bool,
 }
@@ -189,7 +189,7 @@ impl<'t> Forms<'t> {
         }
     }
 
-    fn next(&mut self) -> Result<Option<(Edn<'t>, Place)>, Complaint> {
+    fn next(&mut self) -> Result<Option<(Edn<'t>, SourcePosition)>, Complaint> {
         loop {
             let rest = &self.text[self.at..];
             let Some(first) = rest.chars().next() else {
@@ -253,11 +253,11 @@ impl<'t> Forms<'t> {
     }
 }
 
-fn diagnostic(error: &Error, start: Place) -> Complaint {
+fn diagnostic(error: &Error, start: SourcePosition) -> Complaint {
     let line = error.line.map_or(0, |line| line as u32 - 1);
     let column = error.column.map_or(0, |column| column as u32 - 1);
     let column = if line == 0 { start.column + column } else { column + 1 };
-    let place = Place { line: start.line + line, column, entry: 0 };
+    let place = SourcePosition { line: start.line + line, column, entry: 0 };
     let (message, hint) = match &error.code {
         Code::UnexpectedEOF => (text!("unexpected end of input"), text!("is the file truncated?")),
         Code::UnmatchedDelimiter(bracket) => {
@@ -384,7 +384,11 @@ mod tests {
         ] {
             let diagnostic = value(invalid).expect_err(invalid);
             assert!(diagnostic.message.contains(message), "{invalid}: {diagnostic:?}");
-            assert_eq!((diagnostic.place.line, diagnostic.place.column), (1, column), "{invalid}: {diagnostic:?}");
+            assert_eq!(
+                (diagnostic.position.line, diagnostic.position.column),
+                (1, column),
+                "{invalid}: {diagnostic:?}"
+            );
         }
     }
 

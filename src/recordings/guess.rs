@@ -6,15 +6,15 @@ use super::{History, ModelKind, Value};
 /// Returns the most specific model that the functions suggest, or `None` if none is known. An empty history fits any model.
 pub fn guess_model(history: &History) -> Option<ModelKind> {
     let any = |names: &[&str]| history.operations.iter().any(|operation| names.contains(&&*operation.function));
-    let has_keys = history.operations.iter().all(|operation| operation.asked.as_pair().is_some());
+    let has_keys = history.operations.iter().all(|operation| operation.input.as_pair().is_some());
     let transactions = || {
         history.operations.iter().filter(|operation| match &*operation.function {
-            "read" | "r" | "write" | "w" => is_transaction(&operation.asked),
+            "read" | "r" | "write" | "w" => is_transaction(&operation.input),
             function => function == "txn",
         })
     };
     let appends = transactions().any(|operation| {
-        let parts = operation.asked.as_list().unwrap_or_default();
+        let parts = operation.input.as_list().unwrap_or_default();
         let function = |part: &Value| part.as_list()?.first()?.as_name().map(|name| name.ends_with("append"));
         parts.iter().any(|part| function(part) == Some(true))
     });

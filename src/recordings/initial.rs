@@ -86,7 +86,7 @@ pub(crate) enum Evidence {
 }
 
 pub(crate) fn evidence(history: &History) -> Option<Evidence> {
-    if models::starts_with_nothing(history) {
+    if models::starts_empty(history) {
         return Some(Evidence::CasFromNil);
     }
     let registers = registers(history);
@@ -105,8 +105,8 @@ pub(crate) fn has_nil_read(history: &History) -> bool {
 fn uses_zero(history: &History) -> bool {
     let is_keyed = is_keyed(history);
     history.operations.iter().any(|operation| {
-        let result = if let Outcome::Done { value, .. } = &operation.outcome { Some(value) } else { None };
-        result.into_iter().chain([&operation.asked]).any(|value| match (value.as_list(), value.as_pair()) {
+        let result = if let Outcome::Ok { value, .. } = &operation.outcome { Some(value) } else { None };
+        result.into_iter().chain([&operation.input]).any(|value| match (value.as_list(), value.as_pair()) {
             (Some(parts), _) if is_transaction(value) => {
                 parts.iter().filter_map(micro_operation).any(|(.., value)| *value == ZERO)
             }
@@ -150,8 +150,8 @@ impl Register<'_> {
 /// Whether values are `[key value]`. A failed operation or a read may have no value.
 fn is_keyed(history: &History) -> bool {
     history.operations.iter().all(|operation| {
-        operation.asked.as_pair().is_some()
-            || operation.asked.is_nil() && is_read(&operation.function)
+        operation.input.as_pair().is_some()
+            || operation.input.is_nil() && is_read(&operation.function)
             || matches!(operation.outcome, Outcome::Failed { .. })
     })
 }
@@ -165,8 +165,8 @@ fn registers(history: &History) -> BTreeMap<&Value, Register<'_>> {
             match access {
                 Access::Read(at, value) => register.reads.push((at, value)),
                 Access::Write(value) => {
-                    register.writes.push((operation.called, value));
-                    if let Outcome::Done { at, .. } = operation.outcome {
+                    register.writes.push((operation.called_at, value));
+                    if let Outcome::Ok { at, .. } = operation.outcome {
                         let first = register.first_write_completed.map_or(at, |earlier| earlier.min(at));
                         register.first_write_completed = Some(first);
                     }
@@ -189,8 +189,8 @@ fn is_read(function: &str) -> bool {
 /// The values that an operation read or may have written, with their keys.
 fn accesses(operation: &Operation, is_keyed: bool) -> Vec<(&Value, Access<'_>)> {
     let (argument, result) = match &operation.outcome {
-        Outcome::Done { at, value } => (&operation.asked, Some((*at, value))),
-        Outcome::Unknown => (&operation.asked, None),
+        Outcome::Ok { at, value } => (&operation.input, Some((*at, value))),
+        Outcome::Indeterminate => (&operation.input, None),
         Outcome::Failed { .. } => return Vec::new(),
     };
     if &*operation.function == "txn" || is_transaction(argument) {
@@ -229,7 +229,7 @@ pub(crate) fn suggestion(history: &History, operation: &Operation) -> Option<Val
         let is_written = register.writes.iter().any(|(_, written)| first.is_some_and(|(_, read)| read == written));
         initial.extend(first.filter(|(_, read)| !read.is_nil() && !is_written).map(|(_, read)| (*key, *read)));
     }
-    let is_overwritten = registers.get(key)?.first_write_completed.is_some_and(|at| at < operation.called);
+    let is_overwritten = registers.get(key)?.first_write_completed.is_some_and(|at| at < operation.called_at);
     if initial.get(key) != Some(&value) || is_overwritten {
         return None;
     }

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use checkers::history::{Complaint, Phase, Place};
+use checkers::history::{Complaint, Phase, SourcePosition};
 use checkers::value::Value;
 use serde_json::Value as Json;
 use text::{Text, text};
@@ -46,12 +46,12 @@ struct Interval {
     result: Option<Value>,
     call: Instant,
     returned: Option<Instant>,
-    place: Place,
+    place: SourcePosition,
     number: u32,
 }
 
 impl Interval {
-    fn read(json: &Json, place: Place, number: u32) -> Result<Interval, Complaint> {
+    fn read(json: &Json, place: SourcePosition, number: u32) -> Result<Interval, Complaint> {
         let error = |message: Text| Complaint::new(place, message, entry_hint());
         let read = |json: Option<&Json>| json.map(|json| value(json, place)).transpose();
         let time = |names: &[&str]| {
@@ -87,7 +87,7 @@ impl Interval {
 
 /// Splits the operations into events, ordered by time. Operations that meet at one instant are concurrent, unless they belong to
 /// the same process.
-pub(super) fn parse(objects: &[(Json, Place)]) -> Result<Events, Complaint> {
+pub(super) fn parse(objects: &[(Json, SourcePosition)]) -> Result<Events, Complaint> {
     let intervals = objects.iter().zip(1..).map(|((json, place), number)| Interval::read(json, *place, number));
     let mut operations = intervals.collect::<Result<Vec<_>, _>>()?;
     operations.sort_by_key(|operation| (operation.call, operation.returned.unwrap_or(Instant::MAX)));

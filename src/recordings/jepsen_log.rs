@@ -3,7 +3,7 @@
 //! A log may end with Jepsen's analysis, which quotes operations without a log level or logger name. So if any line has one, only
 //! those lines are read.
 
-use checkers::history::{Complaint, Phase, Place};
+use checkers::history::{Complaint, Phase, SourcePosition};
 use checkers::value::Value;
 use text::text;
 
@@ -38,7 +38,7 @@ impl LineHead<'_> {
 fn parse_head(line: &str) -> Option<LineHead<'_>> {
     let mut previous: Option<(usize, &str)> = None;
     for (start, word) in words(line) {
-        let phase = word.strip_prefix(':').and_then(Phase::named);
+        let phase = word.strip_prefix(':').and_then(Phase::from_name);
         if let (Some(phase), Some((at, process))) = (phase, previous) {
             // A prefix may touch the process, as grep's `12:` does.
             let prefix = process
@@ -78,7 +78,7 @@ pub(super) fn parse(text: &str) -> Result<Events, Complaint> {
     let mut calls = PendingCalls::default();
     let has_logger = text.lines().any(|line| parse_head(line).is_some_and(|head| head.has_logger(line)));
     for (line, number) in text.lines().zip(1..) {
-        let place = |at: usize| Place { line: number, ..Place::BEGINNING.after(&line[..at]) };
+        let place = |at: usize| SourcePosition { line: number, ..SourcePosition::START.after(&line[..at]) };
         let Some(head) = parse_head(line) else {
             if let Some((_, rest)) = line.split_once("jepsen.util")
                 && words(rest).nth(1).is_some_and(|(_, word)| is_client(word))
@@ -116,8 +116,8 @@ pub(super) fn parse(text: &str) -> Result<Events, Complaint> {
             return Err(Complaint::new(place(line.len()), "incomplete line: missing value", LINE_HINT));
         } else {
             edn::value(&line[from..]).map_err(|complaint| {
-                let column = place(from).column + complaint.place.column.saturating_sub(1);
-                Complaint { place: Place { line: number, column, entry: 0 }, ..complaint }
+                let column = place(from).column + complaint.position.column.saturating_sub(1);
+                Complaint { position: SourcePosition { line: number, column, entry: 0 }, ..complaint }
             })?
         };
         let process = Value::Int(process);

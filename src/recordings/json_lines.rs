@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use checkers::history::{Complaint, Phase, Place};
+use checkers::history::{Complaint, Phase, SourcePosition};
 use checkers::value::Value;
 use serde_json::Value as Json;
 use serde_json::value::RawValue;
@@ -24,12 +24,12 @@ pub(super) fn missing_field(name: &str) -> Text {
 }
 
 /// Each object with its position.
-type Objects = Vec<(Json, Place)>;
+type Objects = Vec<(Json, SourcePosition)>;
 
-fn syntax_error(error: &serde_json::Error, start: Place) -> Complaint {
+fn syntax_error(error: &serde_json::Error, start: SourcePosition) -> Complaint {
     let column = error.column() as u32;
     let column = if error.line() == 1 { start.column - 1 + column } else { column };
-    let place = Place { line: start.line + error.line() as u32 - 1, column, entry: 0 };
+    let place = SourcePosition { line: start.line + error.line() as u32 - 1, column, entry: 0 };
     let message = if error.is_eof() { "unexpected end of input" } else { "invalid JSON" };
     Complaint::new(place, message, line_hint())
 }
@@ -37,7 +37,7 @@ fn syntax_error(error: &serde_json::Error, start: Place) -> Complaint {
 fn by_line(text: &str) -> Result<Objects, Complaint> {
     let mut objects = Objects::new();
     for (line, number) in text.lines().zip(1..).filter(|(line, _)| !line.trim().is_empty()) {
-        let place = Place { line: number, ..Place::BEGINNING };
+        let place = SourcePosition { line: number, ..SourcePosition::START };
         match serde_json::from_str(line) {
             Ok(json) => objects.push((json, place)),
             Err(_) if nemesis::is_nemesis(line) => {}
@@ -48,7 +48,7 @@ fn by_line(text: &str) -> Result<Objects, Complaint> {
 }
 
 /// Parses objects separated by whitespace, commas or brackets. `place` is the position of `text` in the file.
-fn concatenated(text: &str, mut place: Place) -> Result<Objects, Complaint> {
+fn concatenated(text: &str, mut place: SourcePosition) -> Result<Objects, Complaint> {
     let (mut objects, mut rest) = (Objects::new(), text);
     loop {
         let next = rest.trim_start_matches(|c: char| c.is_whitespace() || [',', '[', ']'].contains(&c));
@@ -77,11 +77,11 @@ fn nested_history(text: &str) -> Option<&str> {
 fn objects(text: &str) -> Result<Objects, Complaint> {
     if let Some(list) = nested_history(text) {
         let before = &text[..list.as_ptr() as usize - text.as_ptr() as usize];
-        return concatenated(list, Place::BEGINNING.after(before));
+        return concatenated(list, SourcePosition::START.after(before));
     }
     let first = text.lines().map(str::trim).find(|line| !line.is_empty()).unwrap_or_default();
     let is_multiline = first.starts_with('[') || first == "{" || first.starts_with('{') && first.ends_with(',');
-    if is_multiline { concatenated(text, Place::BEGINNING) } else { by_line(text) }
+    if is_multiline { concatenated(text, SourcePosition::START) } else { by_line(text) }
 }
 
 /// Looks up a field, ignoring case.
@@ -93,7 +93,7 @@ pub(super) fn field<'j>(json: &'j Json, name: &str) -> Option<&'j Json> {
 
 /// Sorts by "index" if every object has a distinct one.
 fn sort_by_index(objects: &mut Objects) {
-    let index = |(json, _): &(Json, Place)| field(json, "index").and_then(Json::as_i64);
+    let index = |(json, _): &(Json, SourcePosition)| field(json, "index").and_then(Json::as_i64);
     let numbers: BTreeSet<i64> = objects.iter().filter_map(index).collect();
     if numbers.len() == objects.len() {
         objects.sort_by_key(index);
@@ -135,7 +135,7 @@ pub(super) fn parse(text: &str) -> Result<Events, Complaint> {
             continue;
         }
         let phase = field("type").and_then(Json::as_str).ok_or_else(|| missing("type"))?;
-        let phase = Phase::named(phase.trim().trim_start_matches(':'))
+        let phase = Phase::from_name(phase.trim().trim_start_matches(':'))
             .ok_or_else(|| Complaint::new(place, text!("unknown type `{phase}`"), line_hint()))?;
         let function = field("f").and_then(Json::as_str).map(|function| function.trim().trim_start_matches(':').into());
         let (key, payload) = (field("key").map(read).transpose()?, field("value").map(read).transpose()?);
@@ -201,7 +201,7 @@ fn with_numeric_keys(value: &Value, strings: &BTreeSet<Value>) -> Option<Value> 
 /// 2^53: from here on, an f64 cannot represent every integer.
 const MAX_EXACT_INTEGER: f64 = 9_007_199_254_740_992.0;
 
-pub(super) fn value(json: &Json, place: Place) -> Result<Value, Complaint> {
+pub(super) fn value(json: &Json, place: SourcePosition) -> Result<Value, Complaint> {
     Ok(match json {
         Json::Null => Value::Nil,
         Json::Bool(boolean) => Value::Bool(*boolean),

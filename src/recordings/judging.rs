@@ -74,7 +74,8 @@ pub fn check(
     let verdict = crate::judge(history, kind, &premises, &mut |explored| keep_going(operations, explored))?;
     let mut keep_going = |more| keep_going(operations, verdict.explored + more);
     let illegal = verdict.violation.as_ref();
-    let conflict = illegal.and_then(|illegal| models::conflict(history, kind, &premises, illegal, &mut keep_going));
+    let conflict =
+        illegal.and_then(|illegal| models::find_conflict(history, kind, &premises, illegal, &mut keep_going));
     let assumption = assumption::decisive(&parsed, kind, &overrides, &premises, &verdict, &mut keep_going);
     let notes = notes(history, kind, &overrides, &premises, &verdict, assumption.as_ref());
     Ok(CheckReport { parsed, kind, verdict, conflict, assumption, notes })
@@ -139,19 +140,19 @@ fn history_view(history: &History) -> Hearing {
     for (row, index) in (0..).zip(processes.values_mut()) {
         *index = row;
     }
-    let are_numbered = history.operations.first().is_some_and(|operation| operation.place.entry > 0);
+    let are_numbered = history.operations.first().is_some_and(|operation| operation.position.entry > 0);
     let operation_view = |operation: &crate::Operation| {
         let (outcome, ended, answered) = match &operation.outcome {
-            Recorded::Done { at, value } if *value == operation.asked => (Outcome::Done, Some(*at), String::new()),
-            Recorded::Done { at, value } => (Outcome::Done, Some(*at), value.to_string()),
+            Recorded::Ok { at, value } if *value == operation.input => (Outcome::Done, Some(*at), String::new()),
+            Recorded::Ok { at, value } => (Outcome::Done, Some(*at), value.to_string()),
             Recorded::Failed { at } => (Outcome::Refused, Some(*at), String::new()),
-            Recorded::Unknown => (Outcome::Unknown, None, String::new()),
+            Recorded::Indeterminate => (Outcome::Unknown, None, String::new()),
         };
-        let asked = match &operation.asked {
+        let asked = match &operation.input {
             Value::Nil => operation.function.to_string(),
             value => format!("{} {value}", operation.function),
         };
-        let (called, ended) = (event_position(operation.called), ended.map(event_position));
+        let (called, ended) = (event_position(operation.called_at), ended.map(event_position));
         Told {
             row: processes[&operation.process],
             asked,
@@ -159,7 +160,7 @@ fn history_view(history: &History) -> Hearing {
             outcome,
             called,
             ended,
-            entry: if are_numbered { operation.place.entry } else { operation.place.line },
+            entry: if are_numbered { operation.position.entry } else { operation.position.line },
         }
     };
     Hearing {

@@ -43,7 +43,7 @@ mod tests;
 
 use std::borrow::Cow;
 
-use checkers::history::{Complaint, Entry};
+use checkers::history::{Complaint, HistoryEntry};
 pub use checkers::history::{History, Operation, Outcome as Recorded};
 pub use checkers::models::Assumptions;
 pub use checkers::models::ModelKind;
@@ -93,7 +93,7 @@ fn detect_format_at(first: &str, text: &str) -> Option<Format> {
 #[derive(Default)]
 struct Events {
     /// The clients' invocations and completions.
-    entries: Vec<Entry>,
+    entries: Vec<HistoryEntry>,
     /// The position of each of those among all entries of the file, counted from 1.
     numbers: Vec<u32>,
     nemesis_events: Vec<nemesis::NemesisEvent>,
@@ -166,7 +166,7 @@ pub fn judge(
     premises: &Assumptions,
     keep_going: &mut dyn FnMut(u64) -> bool,
 ) -> Result<CheckReport, Problem> {
-    models::judge(history, kind, premises, ConsistencyModel::Linearizable, keep_going).map_err(problem)
+    models::check(history, kind, premises, ConsistencyModel::Linearizable, keep_going).map_err(problem)
 }
 
 /// Looks up the model and the format by name.
@@ -247,6 +247,6 @@ pub fn default_initial(format: Format, kind: ModelKind, history: &History) -> Op
 
 /// Converts a checker's diagnostic to the type that the page and the command line display.
 pub fn problem(complaint: Complaint) -> Problem {
-    let Complaint { place, message, hint } = complaint;
+    let Complaint { position: place, message, hint } = complaint;
     Problem { line: place.line, column: place.column, message, hint }
 }

@@ -27,7 +27,7 @@ pub(crate) fn notes(
 }
 
 fn vacuity_warning(history: &History, kind: ModelKind) -> Option<&'static str> {
-    let succeeded = || history.operations.iter().filter(|operation| matches!(operation.outcome, Outcome::Done { .. }));
+    let succeeded = || history.operations.iter().filter(|operation| matches!(operation.outcome, Outcome::Ok { .. }));
     let is_write = |function: &str| matches!(function, "write" | "w" | "put" | "set" | "append" | "add" | "transfer");
     if history.operations.is_empty() {
         Some("warning: the history has no client operation, so any system would pass this check")

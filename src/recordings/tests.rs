@@ -224,17 +224,17 @@ proptest! {
         prop_assert_eq!((parsed.format, parsed.history.events as usize), (format, events.len()));
         prop_assert_eq!(parsed.history.operations.len(), events.iter().filter(|event| event.1 == "invoke").count());
         for operation in &parsed.history.operations {
-            let index = operation.called as usize;
+            let index = operation.called_at as usize;
             let (process, _, function, argument) = &events[index];
             prop_assert_eq!((&operation.process, &*operation.function), (&Value::Int(*process as i64), *function));
-            prop_assert_eq!((&operation.asked.to_string(), operation.place.line), (argument, operation.called + 1));
+            prop_assert_eq!((&operation.input.to_string(), operation.position.line), (argument, operation.called_at + 1));
             let completion = events.iter().zip(0..).skip(index + 1).find(|(event, _)| event.0 == *process);
             match (&operation.outcome, completion) {
-                (Recorded::Done { at, value }, Some(((_, "ok", _, result), index))) => {
+                (Recorded::Ok { at, value }, Some(((_, "ok", _, result), index))) => {
                     prop_assert_eq!((*at, &value.to_string()), (index, result));
                 }
                 (Recorded::Failed { at }, Some(((_, "fail", ..), index))) => prop_assert_eq!(*at, index),
-                (Recorded::Unknown, None | Some(((_, "info", ..), _))) => {}
+                (Recorded::Indeterminate, None | Some(((_, "info", ..), _))) => {}
                 mismatch => prop_assert!(false, "{:?}", mismatch),
             }
         }

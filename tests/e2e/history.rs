@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use checkers::drawn::Run;
-use checkers::history::{Entry, Phase};
+use checkers::generator::HistoryGenerator;
+use checkers::history::{HistoryEntry, Phase};
 use checkers::models::ModelKind;
 
 use crate::page::{Page, View};
@@ -217,9 +217,9 @@ fn format_and_initial_value_are_chosen() {
 }
 
 /// A recording that somebody could have made.
-fn made(run: &Run) -> String {
-    let line = |entry: &Entry| {
-        let Entry { process, function, value, .. } = entry;
+fn made(run: &HistoryGenerator) -> String {
+    let line = |entry: &HistoryEntry| {
+        let HistoryEntry { process, function, value, .. } = entry;
         let phase = match entry.phase {
             Phase::Invoke => "invoke",
             Phase::Ok => "ok",
@@ -228,14 +228,15 @@ fn made(run: &Run) -> String {
         };
         format!("{{:process {process}, :type :{phase}, :f :{function}, :value {value}}}\n")
     };
-    run.entries(1).iter().map(line).collect()
+    run.generate(1).iter().map(line).collect()
 }
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn ten_thousand_operations_are_judged_and_walked_through() {
     let page = broken(View::DESKTOP);
-    let run = Run { kind: ModelKind::KeyValue, clients: 50, operations: 10_000, unknown: 0, size: 10 };
+    let run =
+        HistoryGenerator { kind: ModelKind::KeyValue, clients: 50, operations: 10_000, timeout_percent: 0, size: 10 };
     hand(&page, "long.edn", &made(&run), true);
     page.wait_for_text("Checked for: linearizable, key-value model");
     page.wait_for_text("Linearizable");
@@ -261,7 +262,13 @@ fn ten_thousand_operations_are_judged_and_walked_through() {
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn a_long_judgement_says_how_far_it_has_come_and_stops() {
     let page = broken(View::DESKTOP);
-    let run = Run { kind: ModelKind::MultiRegister, clients: 30, operations: 10_000, unknown: 3, size: 10 };
+    let run = HistoryGenerator {
+        kind: ModelKind::MultiRegister,
+        clients: 30,
+        operations: 10_000,
+        timeout_percent: 3,
+        size: 10,
+    };
     hand(&page, "hard.edn", &made(&run), false);
     page.wait_for_text("configurations tried, ");
     page.screenshot("history-7-judging");

@@ -142,8 +142,8 @@ fn first_illegal(history: &History, illegal: &HistoryViolation) -> Json {
     });
     json!({
         "operation": illegal.operation,
-        "line": operation.place.line,
-        "entry": (operation.place.entry > 0).then_some(operation.place.entry),
+        "line": operation.position.line,
+        "entry": (operation.position.entry > 0).then_some(operation.position.entry),
         "process": operation.process.to_string(),
         "says": operation.to_string(),
         "events": illegal.prefix,
@@ -163,7 +163,7 @@ fn explain_violation(
 ) -> String {
     let describe = |index: u32| {
         let operation = &history.operations[index as usize];
-        format!("{}, {operation}\n", operation.place)
+        format!("{}, {operation}\n", operation.position)
     };
     let mut text = format!("cannot linearize {}", describe(illegal.operation));
     if let Some(conflict) = conflict {
@@ -171,7 +171,7 @@ fn explain_violation(
     }
     let shortest = if illegal.is_shortest { " (the shortest such prefix)" } else { "" };
     text += &format!("the first {} calls and returns are not linearizable{shortest}\n", illegal.prefix);
-    let called = history.operations[illegal.operation as usize].called;
+    let called = history.operations[illegal.operation as usize].called_at;
     let is_concurrent = |fault: &&Fault| fault.from < illegal.prefix && fault.to.is_none_or(|to| to > called);
     for fault in faults.iter().filter(is_concurrent) {
         text += &format!("concurrent fault, from line {}: {}\n", fault.line, fault.description);

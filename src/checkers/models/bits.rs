@@ -1,15 +1,15 @@
-//! Sets as words of bits.
+//! Iteration over bit sets.
 
 use std::ops::Range;
 
-/// The places of the ones in some words.
-pub(super) fn ones(words: Range<usize>, word: impl Fn(usize) -> u64) -> impl Iterator<Item = usize> {
-    words.flat_map(move |place| {
-        let mut word = word(place);
+/// Returns the indexes of the set bits in a range of 64-bit words.
+pub(super) fn set_bits(words: Range<usize>, word: impl Fn(usize) -> u64) -> impl Iterator<Item = usize> {
+    words.flat_map(move |position| {
+        let mut word = word(position);
         std::iter::from_fn(move || {
-            let one = (word != 0).then(|| place * 64 + word.trailing_zeros() as usize);
+            let bit = (word != 0).then(|| position * 64 + word.trailing_zeros() as usize);
             word &= word.wrapping_sub(1);
-            one
+            bit
         })
     })
 }

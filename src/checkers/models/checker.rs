@@ -1,17 +1,17 @@
 //! The checking algorithms for each model.
 
-use super::comparing;
-use super::following::{Follow, Following};
+use super::incremental::{IncrementalChecker, OrderTracker};
+use super::queue_direct;
 use super::{
     Assumptions, ConsistencyModel, ModelKind, bank, fenced_lock, key_value, list_append, multi_register, mutex, queue,
-    register, rule, set, shortest_prefix, versioned,
+    register, search_order, set, shortest_prefix, versioned,
 };
 use crate::history::{Complaint, History};
 use crate::linearizability::KeepGoing;
 use crate::report::CheckReport;
 
-pub(super) type Judge = fn(&History, &Assumptions, ConsistencyModel, KeepGoing) -> Result<CheckReport, Complaint>;
-type Compare = fn(&History, &Assumptions, KeepGoing) -> Result<CheckReport, Complaint>;
+pub(super) type CheckFn = fn(&History, &Assumptions, ConsistencyModel, KeepGoing) -> Result<CheckReport, Complaint>;
+type LinearizabilityFn = fn(&History, &Assumptions, KeepGoing) -> Result<CheckReport, Complaint>;
 
 /// The checker of one model. A program that gets its checkers from [`Checker::of`] in constants links only those.
 #[derive(Clone, Copy, Debug)]
@@ -22,10 +22,10 @@ pub struct Checker {
 
 #[derive(Clone, Copy, Debug)]
 struct Algorithms {
-    search: Judge,
+    search: CheckFn,
     /// Checks linearizability without a search.
-    compare: Option<Compare>,
-    follow: fn(&Assumptions, ConsistencyModel) -> Option<Box<dyn Follow>>,
+    direct: Option<LinearizabilityFn>,
+    incremental: fn(&Assumptions, ConsistencyModel) -> Option<Box<dyn IncrementalChecker>>,
 }
 
 impl Checker {
@@ -33,6 +33,7 @@ impl Checker {
         Checker { kind, algorithms: algorithms(kind) }
     }
 
+    /// Returns the model that this checker implements.
     pub fn kind(&self) -> ModelKind {
         self.kind
     }
@@ -40,98 +41,129 @@ impl Checker {
     /// Checks a whole history.
     ///
     /// # Errors
-    /// The first operation that the model does not understand.
+    /// The first operation that the model does not support.
     pub fn check(
         &self,
         history: &History,
-        premises: &Assumptions,
-        property: ConsistencyModel,
+        assumptions: &Assumptions,
+        consistency: ConsistencyModel,
         keep_going: KeepGoing,
     ) -> Result<CheckReport, Complaint> {
-        let Algorithms { search, compare, .. } = self.algorithms;
-        if let (Some(compare), ConsistencyModel::Linearizable) = (compare, property) {
-            return compare(history, premises, keep_going);
+        let Algorithms { search, direct, .. } = self.algorithms;
+        if let (Some(direct), ConsistencyModel::Linearizable) = (direct, consistency) {
+            return direct(history, assumptions, keep_going);
         }
-        let verdict = search(history, premises, property, keep_going)?;
-        // These use later responses, and so may stop before the prefix is illegal by itself.
+        let report = search(history, assumptions, consistency, keep_going)?;
+        // These models use later outputs for pruning, so they may fail at a prefix that is valid by itself.
         let looks_ahead =
             matches!(self.kind, ModelKind::MultiRegister | ModelKind::KeyValue | ModelKind::Queue | ModelKind::Bank);
-        if !looks_ahead || property != ConsistencyModel::Linearizable || verdict.violation.is_none() {
-            return Ok(verdict);
+        if !looks_ahead || consistency != ConsistencyModel::Linearizable || report.violation.is_none() {
+            return Ok(report);
         }
-        shortest_prefix(history, search, premises, verdict, keep_going)
+        shortest_prefix(history, search, assumptions, report, keep_going)
     }
 
     /// Returns an incremental checker for a growing history, or `None` if the model has none.
-    pub fn follow(&self, premises: &Assumptions, property: ConsistencyModel) -> Option<Box<dyn Follow>> {
-        (self.algorithms.follow)(premises, property)
+    pub fn incremental(
+        &self,
+        assumptions: &Assumptions,
+        consistency: ConsistencyModel,
+    ) -> Option<Box<dyn IncrementalChecker>> {
+        (self.algorithms.incremental)(assumptions, consistency)
     }
 }
 
-fn apart(property: ConsistencyModel) -> bool {
-    property == ConsistencyModel::Linearizable
+/// Linearizability is compositional, so keys can be checked separately. Sequential consistency is not.
+fn can_partition(consistency: ConsistencyModel) -> bool {
+    consistency == ConsistencyModel::Linearizable
 }
 
-fn one_register(
+fn check_register(
     history: &History,
-    premises: &Assumptions,
+    assumptions: &Assumptions,
     has_cas: bool,
-    property: ConsistencyModel,
+    consistency: ConsistencyModel,
     keep_going: KeepGoing,
 ) -> Result<CheckReport, Complaint> {
-    match versioned::keyed(history) {
-        Some(keyed) => Ok(rule(&versioned::case(history, keyed)?, property, keep_going)),
-        None => Ok(rule(&register::case(history, premises, has_cas, apart(property))?, property, keep_going)),
+    match versioned::detect(history) {
+        Some(is_keyed) => Ok(search_order(&versioned::build_case(history, is_keyed)?, consistency, keep_going)),
+        None => Ok(search_order(
+            &register::build_case(history, assumptions, has_cas, can_partition(consistency))?,
+            consistency,
+            keep_going,
+        )),
     }
 }
 
-/// A model that is only checked as a whole, by search.
-const fn searched(judge: Judge) -> Algorithms {
-    Algorithms { search: judge, compare: None, follow: |_, _| None }
+/// The algorithms of a model that has neither a direct nor an incremental checker.
+const fn search_only(search: CheckFn) -> Algorithms {
+    Algorithms { search, direct: None, incremental: |_, _| None }
 }
 
 const fn algorithms(kind: ModelKind) -> Algorithms {
     match kind {
-        ModelKind::Register => searched(|history, premises, property, keep_going| {
-            one_register(history, premises, false, property, keep_going)
+        ModelKind::Register => search_only(|history, assumptions, consistency, keep_going| {
+            check_register(history, assumptions, false, consistency, keep_going)
         }),
-        ModelKind::CasRegister => searched(|history, premises, property, keep_going| {
-            one_register(history, premises, true, property, keep_going)
+        ModelKind::CasRegister => search_only(|history, assumptions, consistency, keep_going| {
+            check_register(history, assumptions, true, consistency, keep_going)
         }),
-        ModelKind::MultiRegister => searched(|history, premises, property, keep_going| {
-            Ok(rule(&multi_register::case(history, premises, apart(property))?, property, keep_going))
+        ModelKind::MultiRegister => search_only(|history, assumptions, consistency, keep_going| {
+            Ok(search_order(
+                &multi_register::build_case(history, assumptions, can_partition(consistency))?,
+                consistency,
+                keep_going,
+            ))
         }),
         ModelKind::KeyValue => Algorithms {
-            follow: |premises, property| Some(Box::new(Following::new(key_value::plain(premises), property))),
-            ..searched(|history, premises, property, keep_going| {
-                Ok(rule(&key_value::case(history, premises, apart(property))?, property, keep_going))
+            incremental: |assumptions, consistency| {
+                Some(Box::new(OrderTracker::new(key_value::plain_model(assumptions), consistency)))
+            },
+            ..search_only(|history, assumptions, consistency, keep_going| {
+                Ok(search_order(
+                    &key_value::build_case(history, assumptions, can_partition(consistency))?,
+                    consistency,
+                    keep_going,
+                ))
             })
         },
         ModelKind::Queue => Algorithms {
-            compare: Some(comparing::judge),
-            ..searched(|history, premises, property, keep_going| {
-                Ok(rule(&queue::case(history, premises, apart(property))?, property, keep_going))
+            direct: Some(queue_direct::check),
+            ..search_only(|history, assumptions, consistency, keep_going| {
+                Ok(search_order(
+                    &queue::build_case(history, assumptions, can_partition(consistency))?,
+                    consistency,
+                    keep_going,
+                ))
             })
         },
         ModelKind::Mutex => Algorithms {
-            follow: |premises, property| Some(Box::new(Following::new(mutex::model(premises), property))),
-            ..searched(|history, premises, property, keep_going| {
-                Ok(rule(&mutex::case(history, premises)?, property, keep_going))
+            incremental: |assumptions, consistency| {
+                Some(Box::new(OrderTracker::new(mutex::model(assumptions), consistency)))
+            },
+            ..search_only(|history, assumptions, consistency, keep_going| {
+                Ok(search_order(&mutex::build_case(history, assumptions)?, consistency, keep_going))
             })
         },
         ModelKind::FencedLock => Algorithms {
-            follow: |_, property| Some(Box::new(Following::new(fenced_lock::FencedLock, property))),
-            ..searched(|history, _, property, keep_going| Ok(rule(&fenced_lock::case(history)?, property, keep_going)))
-        },
-        ModelKind::Bank => Algorithms {
-            follow: |premises, property| Some(Box::new(Following::new(bank::model(premises).ok()?, property))),
-            ..searched(|history, premises, property, keep_going| {
-                Ok(rule(&bank::case(history, premises)?, property, keep_going))
+            incremental: |_, consistency| Some(Box::new(OrderTracker::new(fenced_lock::FencedLock, consistency))),
+            ..search_only(|history, _, consistency, keep_going| {
+                Ok(search_order(&fenced_lock::build_case(history)?, consistency, keep_going))
             })
         },
-        ModelKind::Set => searched(|history, premises, _, keep_going| set::judge(history, premises, keep_going)),
+        ModelKind::Bank => Algorithms {
+            incremental: |assumptions, consistency| {
+                Some(Box::new(OrderTracker::new(bank::model(assumptions).ok()?, consistency)))
+            },
+            ..search_only(|history, assumptions, consistency, keep_going| {
+                Ok(search_order(&bank::build_case(history, assumptions)?, consistency, keep_going))
+            })
+        },
+        ModelKind::Set => {
+            search_only(|history, assumptions, _, keep_going| set::check(history, assumptions, keep_going))
+        }
         ModelKind::ListAppend => {
-            searched(|history, premises, _, keep_going| list_append::judge(history, premises, keep_going))
+            search_only(|history, assumptions, _, keep_going| list_append::check(history, assumptions, keep_going))
         }
     }
 }

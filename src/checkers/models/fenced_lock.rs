@@ -1,26 +1,25 @@
-//! Locks whose grants are numbered, and what is written under them: each token is higher than all that were handed out for
-//! its lock before, and none is written under that is lower than one that was. Who has a lock, and for how long, does not
-//! matter here: a lease may end unnoticed, and tokens are what is left of the promise then.
+//! Locks with fencing tokens. Each grant of a lock has a higher token than all earlier grants, and no write has a lower token
+//! than an earlier write. Mutual exclusion is not checked: a lease may expire unnoticed, and then only the tokens are safe.
 
 use litemap::LiteMap;
 use text::text;
 
 use super::super::history::{Complaint, History};
-use super::super::model::{Case, Model, Task};
+use super::super::model::{CheckCase, Model, TimedOp};
 use super::super::value::Value;
-use super::following::Reads;
-use super::{Seen, parts};
+use super::incremental::ParseOp;
+use super::{RecordedOp, partition};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Op {
     lock: Value,
     token: i64,
-    writes: bool,
+    is_write: bool,
 }
 
-/// The highest token of a lock that was handed out, and the highest that was written under.
+/// The highest token of a lock that was granted, and the highest used in a write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(super) struct Highest {
+pub(super) struct HighestTokens {
     granted: i64,
     written: i64,
 }
@@ -29,7 +28,7 @@ pub(super) struct FencedLock;
 
 impl Model for FencedLock {
     type Op = Op;
-    type State = LiteMap<Value, Highest>;
+    type State = LiteMap<Value, HighestTokens>;
 
     fn initial(&self) -> Self::State {
         LiteMap::new()
@@ -37,61 +36,62 @@ impl Model for FencedLock {
 
     fn step(&self, state: &Self::State, op: &Op) -> Option<Self::State> {
         let mut next = state.clone();
-        let highest = next.entry(op.lock.clone()).or_insert(Highest { granted: i64::MIN, written: i64::MIN });
-        let fits = if op.writes { op.token >= highest.written } else { op.token > highest.granted };
-        *(if op.writes { &mut highest.written } else { &mut highest.granted }) = op.token;
+        let highest = next.entry(op.lock.clone()).or_insert(HighestTokens { granted: i64::MIN, written: i64::MIN });
+        let fits = if op.is_write { op.token >= highest.written } else { op.token > highest.granted };
+        *(if op.is_write { &mut highest.written } else { &mut highest.granted }) = op.token;
         fits.then_some(next)
     }
 
-    fn observes(&self, _op: &Op) -> bool {
+    fn is_read_only(&self, _op: &Op) -> bool {
         false
     }
 
-    fn preference(&self, op: &Op) -> u64 {
+    fn priority(&self, op: &Op) -> u64 {
         op.token.cast_unsigned() ^ 1 << 63
     }
 }
 
-const HINT: &str = "the fenced-lock model supports acquire and write, which return [lock token], and release";
+const USAGE_HINT: &str = "the fenced-lock model supports acquire and write, which return [lock token], and release";
 
-impl Reads for FencedLock {
-    fn read(seen: &Seen) -> Option<(Value, Op)> {
-        read(seen).ok()?.map(|op| (op.lock.clone(), op))
+impl ParseOp for FencedLock {
+    fn parse_op(recorded: &RecordedOp) -> Option<(Value, Op)> {
+        parse_op(recorded).ok()?.map(|op| (op.lock.clone(), op))
     }
 }
 
-pub(super) fn case(history: &History) -> Result<Case<FencedLock>, Complaint> {
-    let parts = parts(history, |seen| Ok(read(seen)?.map(|op| (op.lock.clone(), op))))?;
-    Ok(Case { model: FencedLock, parts })
+pub(super) fn build_case(history: &History) -> Result<CheckCase<FencedLock>, Complaint> {
+    let partitions = partition(history, |recorded| Ok(parse_op(recorded)?.map(|op| (op.lock.clone(), op))))?;
+    Ok(CheckCase { model: FencedLock, partitions })
 }
 
-/// Whose token stands against an operation's: who got the same or a higher one before, or wrote under a higher one; with that
-/// token, and whether it was a write.
-pub(super) fn rival(history: &History, culprit: u32) -> Option<(u32, i64, bool)> {
-    let parts = case(history).ok()?.parts;
-    let tasks = parts.iter().find(|tasks| tasks.iter().any(|task| task.operation == culprit))?;
-    let one = tasks.iter().find(|task| task.operation == culprit)?;
-    let is_rival = |other: &&Task<Op>| {
-        let is_before = other.until.is_some_and(|until| until < one.call);
-        let is_same = !one.op.writes && other.op.token == one.op.token;
-        other.op.writes == one.op.writes
+/// Finds the operation whose token contradicts the culprit's: a grant of the same token, or an earlier grant or write with a
+/// higher one. Returns its index, its token, and whether it is a write.
+pub(super) fn find_rival(history: &History, culprit: u32) -> Option<(u32, i64, bool)> {
+    let partitions = build_case(history).ok()?.partitions;
+    let timed_ops =
+        partitions.iter().find(|timed_ops| timed_ops.iter().any(|timed_op| timed_op.operation == culprit))?;
+    let failing = timed_ops.iter().find(|timed_op| timed_op.operation == culprit)?;
+    let is_rival = |other: &&TimedOp<Op>| {
+        let is_before = other.ret.is_some_and(|ret| ret < failing.call);
+        let is_same = !failing.op.is_write && other.op.token == failing.op.token;
+        other.op.is_write == failing.op.is_write
             && other.operation != culprit
-            && (is_same || is_before && other.op.token > one.op.token)
+            && (is_same || is_before && other.op.token > failing.op.token)
     };
-    let rival = tasks.iter().filter(is_rival).max_by_key(|task| task.op.token)?;
-    Some((rival.operation, rival.op.token, rival.op.writes))
+    let rival = timed_ops.iter().filter(is_rival).max_by_key(|timed_op| timed_op.op.token)?;
+    Some((rival.operation, rival.op.token, rival.op.is_write))
 }
 
-fn read(seen: &Seen) -> Result<Option<Op>, Complaint> {
-    let writes = match &*seen.operation.function {
+fn parse_op(recorded: &RecordedOp) -> Result<Option<Op>, Complaint> {
+    let is_write = match &*recorded.operation.function {
         "acquire" | "lock" => false,
         "write" => true,
         "release" | "unlock" => return Ok(None),
-        _ => return Err(seen.unknown_function(HINT)),
+        _ => return Err(recorded.unknown_function(USAGE_HINT)),
     };
-    let Some(answer) = seen.answered else { return Ok(None) };
-    match answer.as_pair() {
-        Some((lock, Value::Int(token))) => Ok(Some(Op { lock: lock.clone(), token: *token, writes })),
-        _ => Err(seen.complains(text!("expected [lock token], found {answer}"), HINT)),
+    let Some(output) = recorded.output else { return Ok(None) };
+    match output.as_pair() {
+        Some((lock, Value::Int(token))) => Ok(Some(Op { lock: lock.clone(), token: *token, is_write })),
+        _ => Err(recorded.error(text!("expected [lock token], found {output}"), USAGE_HINT)),
     }
 }

@@ -1,5 +1,5 @@
-//! A store of texts under keys, with get, put, append, delete and cas, such as [`machines::key_value`]. What is absent
-//! reads as the empty text, and that is one state.
+//! A map from keys to strings with get, put, append, delete and cas, like [`machines::key_value`]. An absent key and the
+//! empty string are the same state.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -9,60 +9,63 @@ use machines::key_value::{Op as Request, Word};
 use text::text;
 
 use super::super::history::{Complaint, EventNumber, History};
-use super::super::model::{Case, Insight, Model, Task};
+use super::super::model::{CheckCase, Deduction, Model, TimedOp};
 use super::super::value::Value;
+use super::append_order::AppendOrder;
 use super::conflict::Cells;
-use super::following::Reads;
-use super::narrowing::{Deed, narrow};
-use super::spelling::Spelling;
-use super::text::Text;
-use super::{Assumptions, Seen, parts};
+use super::incremental::ParseOp;
+use super::narrowing::{Access, narrow_intervals};
+use super::rope::Rope;
+use super::{Assumptions, RecordedOp, partition};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Op {
     request: Request,
-    /// For a get: what it answered.
-    answer: Option<Word>,
+    /// The result of a get.
+    output: Option<Word>,
 }
 
-/// By key. None is empty: it would read as if it were absent.
-type Texts = LiteMap<Word, Text>;
+/// The value of each key. Empty values are removed, so that equal states compare equal.
+type Contents = LiteMap<Word, Rope>;
 
-pub(super) struct Store {
-    initial: Texts,
-    /// What is appended to. Its texts have to be made as the history makes them, word by word.
-    growing: BTreeSet<Word>,
-    spellings: BTreeMap<Word, Spelling>,
+pub(super) struct KeyValueModel {
+    initial: Contents,
+    /// The keys that are appended to. Their values must be built write by write, so they have no `required_state`.
+    appended_keys: BTreeSet<Word>,
+    append_orders: BTreeMap<Word, AppendOrder>,
 }
 
-impl Model for Store {
+impl Model for KeyValueModel {
     type Op = Op;
-    type State = Texts;
+    type State = Contents;
 
-    fn initial(&self) -> Texts {
+    fn initial(&self) -> Contents {
         self.initial.clone()
     }
 
-    fn step(&self, state: &Texts, op: &Op) -> Option<Texts> {
+    fn step(&self, state: &Contents, op: &Op) -> Option<Contents> {
         let key = op.request.key();
-        let there = state.get(key);
-        if op.needed().is_some_and(|needed| !there.map_or(needed.is_empty(), |text| text.is(needed))) {
+        let current = state.get(key);
+        if op
+            .required_value()
+            .is_some_and(|required| !current.map_or(required.is_empty(), |text| text.equals(required)))
+        {
             return None;
         }
-        let last = || there.and_then(Text::last);
-        let spelling = self.spellings.get(key);
+        let last = || current.and_then(Rope::last);
+        let append_order = self.append_orders.get(key);
         let mut next = state.clone();
         match &op.request {
             Request::Get { .. } => (),
             Request::Put { value, .. } => {
-                if spelling.is_some_and(|spelling| !spelling.allows_put(last(), value)) {
+                if append_order.is_some_and(|append_order| !append_order.allows_put(last(), value)) {
                     return None;
                 }
                 put(&mut next, key, value);
             }
             Request::Cas { value, .. } => put(&mut next, key, value),
             Request::Append { value, .. } => {
-                if spelling.is_some_and(|spelling| !spelling.allows(last(), value)) {
+                if append_order.is_some_and(|append_order| !append_order.allows_append(last(), value)) {
                     return None;
                 }
                 if !value.is_empty() {
@@ -74,40 +77,42 @@ impl Model for Store {
         Some(next)
     }
 
-    fn insight(&self, tasks: &[Task<Op>], _keep_going: &mut dyn FnMut() -> bool) -> Option<Insight> {
-        let (spelling, _) = told(tasks, &self.spellings)?;
-        let mut heard: Vec<(EventNumber, u32, &Word)> =
-            tasks.iter().filter_map(|task| Some((task.until?, task.operation, task.op.answer.as_ref()?))).collect();
-        heard.sort();
-        if let Some(place) = spelling.contradiction(heard.iter().map(|(_, _, answer)| *answer)) {
-            return Some(Insight::Illegal(heard[place].1, heard[place].0, None));
+    fn deduce(&self, timed_ops: &[TimedOp<Op>], _keep_going: &mut dyn FnMut() -> bool) -> Option<Deduction> {
+        let (append_order, _) = key_accesses(timed_ops, &self.append_orders)?;
+        let mut reads: Vec<(EventNumber, u32, &Word)> = timed_ops
+            .iter()
+            .filter_map(|timed_op| Some((timed_op.ret?, timed_op.operation, timed_op.op.output.as_ref()?)))
+            .collect();
+        reads.sort();
+        if let Some(position) = append_order.first_contradiction(reads.iter().map(|(_, _, output)| *output)) {
+            return Some(Deduction::Violation(reads[position].1, reads[position].0, None));
         }
-        // It would have had to be over before it began.
-        let late = tasks.iter().find(|task| task.until.is_some_and(|until| until < task.call))?;
-        Some(Insight::Illegal(late.operation, tasks.iter().filter_map(|task| task.until).max()?, None))
+        // Narrowing left an operation with an empty interval.
+        let late = timed_ops.iter().find(|timed_op| timed_op.ret.is_some_and(|ret| ret < timed_op.call))?;
+        Some(Deduction::Violation(late.operation, timed_ops.iter().filter_map(|timed_op| timed_op.ret).max()?, None))
     }
 
-    fn words(&self, state: &Texts) -> usize {
-        8 + state.iter().map(|(_, text)| text.own_words()).sum::<usize>()
+    fn size_in_words(&self, state: &Contents) -> usize {
+        8 + state.iter().map(|(_, text)| text.unshared_size_in_words()).sum::<usize>()
     }
 
-    fn settles(&self, op: &Op) -> bool {
+    fn converges(&self, op: &Op) -> bool {
         !matches!(op.request, Request::Append { .. })
     }
 
-    fn overwrites(&self, op: &Op) -> bool {
+    fn is_blind_write(&self, op: &Op) -> bool {
         matches!(op.request, Request::Put { .. } | Request::Delete { .. })
     }
 
-    fn needs(&self, op: &Op) -> Option<Texts> {
+    fn required_state(&self, op: &Op) -> Option<Contents> {
         let key = op.request.key();
-        let needed = op.needed().filter(|_| !self.growing.contains(key))?;
+        let required = op.required_value().filter(|_| !self.appended_keys.contains(key))?;
         let mut state = self.initial.clone();
-        put(&mut state, key, needed);
+        put(&mut state, key, required);
         Some(state)
     }
 
-    fn observes(&self, op: &Op) -> bool {
+    fn is_read_only(&self, op: &Op) -> bool {
         match &op.request {
             Request::Get { .. } => true,
             Request::Cas { expected, value, .. } => expected == value,
@@ -116,18 +121,19 @@ impl Model for Store {
     }
 }
 
-/// A cell a key.
-impl Cells for Store {
-    fn finds(&self, op: &Op) -> Vec<(Value, Option<Value>)> {
-        let needed = op.needed().map(|needed| (Value::Text(Arc::clone(op.request.key())), Some(there(needed))));
-        needed.into_iter().collect()
+/// Each key is a cell.
+impl Cells for KeyValueModel {
+    fn requirements(&self, op: &Op) -> Vec<(Value, Option<Value>)> {
+        let required =
+            op.required_value().map(|required| (Value::Text(Arc::clone(op.request.key())), Some(to_value(required))));
+        required.into_iter().collect()
     }
 
-    fn held(&self, state: &Texts, cell: &Value) -> Option<Value> {
-        Some(state.get(cell.as_name()?).map_or(Value::Nil, |text| Value::Text(text.whole())))
+    fn value_of(&self, state: &Contents, cell: &Value) -> Option<Value> {
+        Some(state.get(cell.as_name()?).map_or(Value::Nil, |text| Value::Text(text.to_word())))
     }
 
-    fn may_leave(&self, op: &Op, cell: &Value, value: &Value) -> Option<bool> {
+    fn may_write(&self, op: &Op, cell: &Value, value: &Value) -> Option<bool> {
         if cell.as_name() != Some(op.request.key()) {
             return None;
         }
@@ -135,173 +141,180 @@ impl Cells for Store {
             Request::Get { .. } => None,
             Request::Append { value: end, .. } if end.is_empty() => None,
             Request::Append { value: end, .. } => Some(value.as_name().is_some_and(|text| text.ends_with(&**end))),
-            Request::Put { value: put, .. } | Request::Cas { value: put, .. } => Some(there(put) == *value),
+            Request::Put { value: put, .. } | Request::Cas { value: put, .. } => Some(to_value(put) == *value),
             Request::Delete { .. } => Some(value.is_nil()),
         }
     }
 }
 
-/// What is empty is not there.
-fn there(text: &Word) -> Value {
+/// Converts a stored string to a value; the empty string is nil.
+fn to_value(text: &Word) -> Value {
     if text.is_empty() { Value::Nil } else { Value::Text(Arc::clone(text)) }
 }
 
-const HINT: &str = "the key-value model supports get, put, append, delete and cas, each with a key";
+const USAGE_HINT: &str = "the key-value model supports get, put, append, delete and cas, each with a key";
 
-pub(super) fn case(history: &History, premises: &Assumptions, apart: bool) -> Result<Case<Store>, Complaint> {
-    let plain = plain(premises);
-    let mut parts = parts(history, |seen| {
-        let op = read(seen)?;
-        let key = apart.then(|| Arc::clone(op.request.key()));
-        Ok((!op.says_nothing()).then_some((key, op)))
+pub(super) fn build_case(
+    history: &History,
+    assumptions: &Assumptions,
+    per_key: bool,
+) -> Result<CheckCase<KeyValueModel>, Complaint> {
+    let plain = plain_model(assumptions);
+    let mut partitions = partition(history, |observed| {
+        let op = parse_op(observed)?;
+        let key = per_key.then(|| Arc::clone(op.request.key()));
+        Ok((!op.is_indeterminate_read()).then_some((key, op)))
     })?;
-    for tasks in &mut parts {
-        // What nobody ever saw and may not have happened may as well not have.
-        let seen: Vec<(Word, Word)> = tasks
+    for timed_ops in &mut partitions {
+        // An indeterminate write that was never observed can be assumed not to have happened.
+        let observed: Vec<(Word, Word)> = timed_ops
             .iter()
-            .filter_map(|Task { op, .. }| Some((Arc::clone(op.request.key()), Arc::clone(op.needed()?))))
+            .filter_map(|TimedOp { op, .. }| Some((Arc::clone(op.request.key()), Arc::clone(op.required_value()?))))
             .collect();
-        tasks.retain(|task| match &task.op.request {
+        timed_ops.retain(|timed_op| match &timed_op.op.request {
             Request::Put { key, value } | Request::Append { key, value } | Request::Cas { key, value, .. } => {
-                task.until.is_some() || seen.iter().any(|(other, text)| other == key && text.contains(&**value))
+                timed_op.ret.is_some() || observed.iter().any(|(other, text)| other == key && text.contains(&**value))
             }
             _ => true,
         });
     }
-    let spellings = spellings(&plain.initial, &parts);
-    if apart {
-        for tasks in &mut parts {
-            if let Some((spelling, deeds)) = told(tasks, &spellings) {
-                narrow(tasks, &deeds, spelling);
+    let append_orders = append_orders(&plain.initial, &partitions);
+    if per_key {
+        for timed_ops in &mut partitions {
+            if let Some((append_order, accesses)) = key_accesses(timed_ops, &append_orders) {
+                narrow_intervals(timed_ops, &accesses, append_order);
             }
         }
     }
-    let requests = parts.iter().flatten().map(|task| &task.op.request);
+    let requests = partitions.iter().flatten().map(|timed_op| &timed_op.op.request);
     let appends = requests.filter(|request| matches!(request, Request::Append { .. }));
-    let mut growing = BTreeSet::new();
-    growing.extend(appends.map(Request::key).cloned());
-    Ok(Case { model: Store { spellings, growing, ..plain }, parts })
+    let mut appended_keys = BTreeSet::new();
+    appended_keys.extend(appends.map(Request::key).cloned());
+    Ok(CheckCase { model: KeyValueModel { append_orders, appended_keys, ..plain }, partitions })
 }
 
-/// By key, without what answers give away.
-pub(super) fn unguided(history: &History, premises: &Assumptions) -> Result<Case<Store>, Complaint> {
-    let parts = parts(history, |seen| {
-        let op = read(seen)?;
+/// Partitions by key, without the pruning that reads allow.
+pub(super) fn build_plain_case(
+    history: &History,
+    assumptions: &Assumptions,
+) -> Result<CheckCase<KeyValueModel>, Complaint> {
+    let partitions = partition(history, |recorded| {
+        let op = parse_op(recorded)?;
         let key = Arc::clone(op.request.key());
-        Ok((!op.says_nothing()).then_some((key, op)))
+        Ok((!op.is_indeterminate_read()).then_some((key, op)))
     });
-    Ok(Case { model: plain(premises), parts: parts? })
+    Ok(CheckCase { model: plain_model(assumptions), partitions: partitions? })
 }
 
-/// What answers say of a key's text, and what each task does with it, where it is but put, appended to and seen.
-fn told<'s>(tasks: &[Task<Op>], spellings: &'s BTreeMap<Word, Spelling>) -> Option<(&'s Spelling, Vec<Deed>)> {
-    let spelling = spellings.get(tasks.first()?.op.request.key())?;
-    let deed = |Task { op, .. }: &Task<Op>| match &op.request {
-        Request::Put { value, .. } | Request::Append { value, .. } => Some(Deed::Writes(Arc::clone(value))),
-        Request::Get { .. } => op.answer.clone().map(Deed::Sees),
+/// Returns a key's append order and the access of each operation, if it has only puts, appends and gets.
+fn key_accesses<'s>(
+    timed_ops: &[TimedOp<Op>],
+    append_orders: &'s BTreeMap<Word, AppendOrder>,
+) -> Option<(&'s AppendOrder, Vec<Access>)> {
+    let append_order = append_orders.get(timed_ops.first()?.op.request.key())?;
+    let access = |TimedOp { op, .. }: &TimedOp<Op>| match &op.request {
+        Request::Put { value, .. } | Request::Append { value, .. } => Some(Access::Write(Arc::clone(value))),
+        Request::Get { .. } => op.output.clone().map(Access::Read),
         Request::Cas { .. } | Request::Delete { .. } => None,
     };
-    Some((spelling, tasks.iter().map(deed).collect::<Option<_>>()?))
+    Some((append_order, timed_ops.iter().map(access).collect::<Option<_>>()?))
 }
 
-/// The store by itself, without what answers give away.
-pub(super) fn plain(premises: &Assumptions) -> Store {
-    let mut initial = Texts::default();
-    for (key, value) in premises.initial.as_ref().and_then(Value::as_map).unwrap_or_default() {
-        put(&mut initial, &word(key), &word(value));
+/// Returns the model without the pruning that reads allow.
+pub(super) fn plain_model(assumptions: &Assumptions) -> KeyValueModel {
+    let mut initial = Contents::default();
+    for (key, value) in assumptions.initial.as_ref().and_then(Value::as_map).unwrap_or_default() {
+        put(&mut initial, &to_word(key), &to_word(value));
     }
-    Store { initial, growing: BTreeSet::new(), spellings: BTreeMap::new() }
+    KeyValueModel { initial, appended_keys: BTreeSet::new(), append_orders: BTreeMap::new() }
 }
 
-fn put(texts: &mut Texts, key: &Word, value: &Word) {
-    texts.remove(key);
+fn put(contents: &mut Contents, key: &Word, value: &Word) {
+    contents.remove(key);
     if !value.is_empty() {
-        texts.entry(Arc::clone(key)).or_default().append(value);
+        contents.entry(Arc::clone(key)).or_default().append(value);
     }
 }
 
-impl Reads for Store {
-    fn read(seen: &Seen) -> Option<(Value, Op)> {
-        let op = read(seen).ok().filter(|op| !op.says_nothing())?;
+impl ParseOp for KeyValueModel {
+    fn parse_op(recorded: &RecordedOp) -> Option<(Value, Op)> {
+        let op = parse_op(recorded).ok().filter(|op| !op.is_indeterminate_read())?;
         Some((Value::Text(Arc::clone(op.request.key())), op))
     }
 }
 
 impl Op {
-    /// A get without an answer.
-    fn says_nothing(&self) -> bool {
-        self.request.is_read() && self.answer.is_none()
+    fn is_indeterminate_read(&self) -> bool {
+        self.request.is_read() && self.output.is_none()
     }
 
-    /// The text without which it cannot have happened as it did.
-    fn needed(&self) -> Option<&Word> {
+    /// Returns the value that the key must have for the operation to be valid.
+    fn required_value(&self) -> Option<&Word> {
         match &self.request {
-            Request::Get { .. } => self.answer.as_ref(),
+            Request::Get { .. } => self.output.as_ref(),
             Request::Cas { expected, .. } => Some(expected),
             _ => None,
         }
     }
 }
 
-/// By key, where answers say something of an order.
-fn spellings(initial: &Texts, parts: &[Vec<Task<Op>>]) -> BTreeMap<Word, Spelling> {
+/// Returns the append order of each key whose reads can be tokenized unambiguously.
+fn append_orders(initial: &Contents, partitions: &[Vec<TimedOp<Op>>]) -> BTreeMap<Word, AppendOrder> {
     let mut keys: BTreeMap<&Word, (Vec<Word>, Vec<&Word>)> = BTreeMap::new();
-    for Task { op, until, .. } in parts.iter().flatten() {
+    for TimedOp { op, ret, .. } in partitions.iter().flatten() {
         let key = op.request.key();
-        let (written, answers) = keys.entry(key).or_insert_with(|| {
-            let there = initial.get(key).and_then(Text::last);
-            (there.cloned().into_iter().collect(), Vec::new())
+        let (written, outputs) = keys.entry(key).or_insert_with(|| {
+            let current = initial.get(key).and_then(Rope::last);
+            (current.cloned().into_iter().collect(), Vec::new())
         });
         match &op.request {
-            Request::Get { .. } => answers.extend(&op.answer),
+            Request::Get { .. } => outputs.extend(&op.output),
             Request::Put { value, .. } | Request::Append { value, .. } => written.push(Arc::clone(value)),
             Request::Cas { expected, value, .. } => {
                 written.push(Arc::clone(value));
-                // It found what it expected, if it happened.
-                answers.extend(until.map(|_| expected));
+                // Only a completed cas is known to have found the expected value.
+                outputs.extend(ret.map(|_| expected));
             }
             Request::Delete { .. } => {}
         }
     }
-    let spelled = keys.into_iter().map(|(key, (written, answers))| (key, Spelling::new(&written, answers)));
-    let mut spellings = BTreeMap::new();
-    spellings.extend(spelled.filter_map(|(key, spelling)| Some((Arc::clone(key), spelling?))));
-    spellings
+    let orders = keys.into_iter().map(|(key, (written, outputs))| (key, AppendOrder::new(&written, outputs)));
+    let mut append_orders = BTreeMap::new();
+    append_orders.extend(orders.filter_map(|(key, append_order)| Some((Arc::clone(key), append_order?))));
+    append_orders
 }
 
-fn read(seen: &Seen) -> Result<Op, Complaint> {
-    let asked = &seen.operation.asked;
-    let (key, value) = match (asked.as_pair(), asked.as_list(), asked) {
+fn parse_op(recorded: &RecordedOp) -> Result<Op, Complaint> {
+    let input = &recorded.operation.input;
+    let (key, value) = match (input.as_pair(), input.as_list(), input) {
         (Some((key, value)), ..) => (key, value),
         (_, Some([key]), _) => (key, &Value::Nil),
-        (_, _, Value::Text(_) | Value::Symbol(_) | Value::Int(_)) => (asked, &Value::Nil),
-        _ => return Err(seen.complains(text!("missing key in {asked}"), HINT)),
+        (_, _, Value::Text(_) | Value::Symbol(_) | Value::Int(_)) => (input, &Value::Nil),
+        _ => return Err(recorded.error(text!("missing key in {input}"), USAGE_HINT)),
     };
-    let key = word(key);
-    let request = match &*seen.operation.function {
+    let key = to_word(key);
+    let request = match &*recorded.operation.function {
         "get" | "read" => Request::Get { key },
-        "put" | "write" | "set" => Request::Put { key, value: word(value) },
-        "append" => Request::Append { key, value: word(value) },
+        "put" | "write" | "set" => Request::Put { key, value: to_word(value) },
+        "append" => Request::Append { key, value: to_word(value) },
         "delete" | "remove" => Request::Delete { key },
         "cas" => {
             let (expected, value) = value.as_pair().ok_or_else(|| {
-                seen.complains(text!("expected [from to] as the value of a cas, found {value}"), HINT)
+                recorded.error(text!("expected [from to] as the value of a cas, found {value}"), USAGE_HINT)
             })?;
-            Request::Cas { key, expected: word(expected), value: word(value) }
+            Request::Cas { key, expected: to_word(expected), value: to_word(value) }
         }
-        _ => return Err(seen.unknown_function(HINT)),
+        _ => return Err(recorded.unknown_function(USAGE_HINT)),
     };
-    let answer = match (&request, seen.answered) {
-        (Request::Get { .. }, Some(answered)) => {
-            Some(word(answered.as_pair().map_or(answered, |(_, answered)| answered)))
-        }
+    let output = match (&request, recorded.output) {
+        (Request::Get { .. }, Some(output)) => Some(to_word(output.as_pair().map_or(output, |(_, output)| output))),
         _ => None,
     };
-    Ok(Op { request, answer })
+    Ok(Op { request, output })
 }
 
-/// A value as the store keeps it.
-fn word(value: &Value) -> Word {
+/// Converts a value to the string that the store holds.
+fn to_word(value: &Value) -> Word {
     match value {
         Value::Nil => Word::default(),
         Value::Text(text) => Arc::clone(text),

@@ -1,12 +1,12 @@
-//! The sequential specifications, by name, and how recorded operations are read as theirs.
+//! The built-in models, and the parsing of recorded operations into each model's own.
 
 mod bank;
 mod bits;
 mod checker;
-mod comparing;
+mod queue_direct;
 mod conflict;
 mod fenced_lock;
-mod following;
+mod incremental;
 pub mod key_value;
 mod list_append;
 mod multi_register;
@@ -16,9 +16,9 @@ mod precedence;
 mod queue;
 mod register;
 mod set;
-mod spelling;
-mod sums;
-mod text;
+mod append_order;
+mod balances;
+mod rope;
 mod versioned;
 
 use std::collections::BTreeMap;
@@ -27,150 +27,153 @@ use ::text::{Text, text};
 
 use super::history::{Complaint, EventNumber, History, Operation, Outcome};
 use super::linearizability::KeepGoing;
-use super::model::{Parts, Task};
+use super::model::{InternedCase, TimedOp};
 use super::report::{CheckReport, HistoryViolation, Verdict};
 use super::value::Value;
 use super::{linearizability, sequential};
+use checker::CheckFn;
 pub use checker::Checker;
-use checker::Judge;
 pub use checker_types::{Assumptions, ConsistencyModel, ModelKind};
-pub use conflict::conflict;
-pub use following::Follow;
+pub use conflict::find_conflict;
+pub use incremental::IncrementalChecker;
 
-/// Whether a history tells that its registers held nothing at the start.
-pub fn starts_with_nothing(history: &History) -> bool {
-    register::was_set_from_nothing(history)
+/// Whether a successful cas from nil shows that the registers were initially empty.
+pub fn starts_empty(history: &History) -> bool {
+    register::has_cas_from_nil(history)
 }
 
-/// Judges a history by a model.
+/// Checks a history against a model. This links the checkers of all models; [`Checker`] links only one.
 ///
 /// # Errors
-/// The first operation that the model does not understand.
-pub fn judge(
+/// The first operation that the model does not support.
+pub fn check(
     history: &History,
     kind: ModelKind,
-    premises: &Assumptions,
-    property: ConsistencyModel,
+    assumptions: &Assumptions,
+    consistency: ConsistencyModel,
     keep_going: KeepGoing,
 ) -> Result<CheckReport, Complaint> {
-    Checker::of(kind).check(history, premises, property, keep_going)
+    Checker::of(kind).check(history, assumptions, consistency, keep_going)
 }
 
-/// Hears a history while it grows; none for kinds that promise nothing to clients here.
-pub fn follow(kind: ModelKind, premises: &Assumptions, property: ConsistencyModel) -> Option<Box<dyn Follow>> {
-    Checker::of(kind).follow(premises, property)
+/// Returns an incremental checker for a growing history, or `None` if the model has none.
+pub fn incremental_checker(
+    kind: ModelKind,
+    assumptions: &Assumptions,
+    consistency: ConsistencyModel,
+) -> Option<Box<dyn IncrementalChecker>> {
+    Checker::of(kind).incremental(assumptions, consistency)
 }
 
-/// How many events there are with each return, and whose it is; in order.
-fn returns(history: &History) -> Vec<(EventNumber, u32)> {
+/// Returns, for each successful operation, the length of the prefix that its return ends and its index, sorted.
+fn completions(history: &History) -> Vec<(EventNumber, u32)> {
     let returned = history.operations.iter().zip(0..).filter_map(|(operation, index)| match operation.outcome {
-        Outcome::Done { at, .. } => Some((at + 1, index)),
+        Outcome::Ok { at, .. } => Some((at + 1, index)),
         _ => None,
     });
-    let mut returns: Vec<(EventNumber, u32)> = returned.collect();
-    returns.sort();
-    returns
+    let mut completions: Vec<(EventNumber, u32)> = returned.collect();
+    completions.sort();
+    completions
 }
 
-/// How many configurations a prefix is worth.
-const PREFIX_TURN: u64 = 200_000;
+/// The configurations spent on checking one prefix.
+const PREFIX_BUDGET: u64 = 200_000;
 
-/// Looks for the shortest prefix that is illegal whatever came later, from the one that was found on.
+/// Corrects the prefix of a search that looked ahead: bisects for the shortest prefix that is invalid by itself.
 fn shortest_prefix(
     history: &History,
-    search: Judge,
-    premises: &Assumptions,
-    mut verdict: CheckReport,
+    search: CheckFn,
+    assumptions: &Assumptions,
+    mut report: CheckReport,
     keep_going: KeepGoing,
 ) -> Result<CheckReport, Complaint> {
-    let Some(illegal) = &mut verdict.violation else { return Ok(verdict) };
-    let mut returns = returns(history);
-    returns.retain(|&(events, _)| events >= illegal.prefix);
-    // What had to happen by then may have another name.
-    illegal.operation = returns[0].1;
-    let tried = verdict.explored;
-    let mut ruling = |events| {
-        let part = history.prefix(events);
-        search(&part, premises, ConsistencyModel::Linearizable, &mut |more| {
-            more < PREFIX_TURN && keep_going(tried + more)
+    let Some(violation) = &mut report.violation else { return Ok(report) };
+    let mut completions = completions(history);
+    completions.retain(|&(events, _)| events >= violation.prefix);
+    // Pruning may have narrowed intervals, so take the operation that really returns there.
+    violation.operation = completions[0].1;
+    let explored = report.explored;
+    let mut check_prefix = |events| {
+        let prefix = history.prefix(events);
+        search(&prefix, assumptions, ConsistencyModel::Linearizable, &mut |more| {
+            more < PREFIX_BUDGET && keep_going(explored + more)
         })
     };
-    let (mut legal, mut first) = (0, returns.len() - 1);
-    let begins = ruling(illegal.prefix)?.verdict;
-    if begins != Verdict::Holds {
-        illegal.is_shortest &= begins == Verdict::Violated;
-        return Ok(verdict);
+    let (mut legal, mut first) = (0, completions.len() - 1);
+    let initial_verdict = check_prefix(violation.prefix)?.verdict;
+    if initial_verdict != Verdict::Holds {
+        violation.is_shortest &= initial_verdict == Verdict::Violated;
+        return Ok(report);
     }
-    illegal.is_shortest = false;
+    violation.is_shortest = false;
     while first - legal > 1 {
         let middle = legal.midpoint(first);
-        match ruling(returns[middle].0)?.verdict {
+        match check_prefix(completions[middle].0)?.verdict {
             Verdict::Violated => first = middle,
             Verdict::Holds => legal = middle,
-            Verdict::Unknown => return Ok(verdict),
+            Verdict::Unknown => return Ok(report),
         }
     }
-    let (events, operation) = returns[first];
-    let mut partial: Vec<Vec<u32>> = ruling(events - 1)?.orders;
-    partial.retain(|order| !order.contains(&operation));
-    *illegal =
-        HistoryViolation { operation, prefix: events, is_shortest: true, partial_orders: partial, anomaly: None };
-    Ok(verdict)
+    let (events, operation) = completions[first];
+    let mut partial_orders: Vec<Vec<u32>> = check_prefix(events - 1)?.orders;
+    partial_orders.retain(|order| !order.contains(&operation));
+    *violation = HistoryViolation { operation, prefix: events, is_shortest: true, partial_orders, anomaly: None };
+    Ok(report)
 }
 
-fn rule(case: &dyn Parts, property: ConsistencyModel, keep_going: KeepGoing) -> CheckReport {
-    match property {
-        ConsistencyModel::Linearizable => linearizability::judge(case, keep_going),
-        ConsistencyModel::SequentiallyConsistent => sequential::judge(case, keep_going),
+fn search_order(case: &dyn InternedCase, consistency: ConsistencyModel, keep_going: KeepGoing) -> CheckReport {
+    match consistency {
+        ConsistencyModel::Linearizable => linearizability::check(case, keep_going),
+        ConsistencyModel::SequentiallyConsistent => sequential::check(case, keep_going),
     }
 }
 
-/// An operation that happened or may have: what was asked, and what was answered if that is known.
-struct Seen<'h> {
+/// An operation that did not fail, with its output if it completed.
+struct RecordedOp<'h> {
     operation: &'h Operation,
-    answered: Option<&'h Value>,
+    output: Option<&'h Value>,
 }
 
-impl Seen<'_> {
-    /// Registers and their like: the answer where there is one, else what was asked.
+impl RecordedOp<'_> {
+    /// Returns the output if there is one, and otherwise the input.
     fn value(&self) -> &Value {
-        self.answered.unwrap_or(&self.operation.asked)
+        self.output.unwrap_or(&self.operation.input)
     }
 
-    fn complains(&self, message: Text, hint: &'static str) -> Complaint {
-        Complaint::new(self.operation.place, message, hint)
+    fn error(&self, message: Text, hint: &'static str) -> Complaint {
+        Complaint::new(self.operation.position, message, hint)
     }
 
     fn unknown_function(&self, hint: &'static str) -> Complaint {
-        self.complains(text!("the model has no function `{function}`", function = self.operation.function), hint)
+        self.error(text!("the model has no function `{function}`", function = self.operation.function), hint)
     }
 }
 
-/// Reads every operation that may have happened; `read` leaves out those that say nothing. Tasks with the same key come
-/// into one part.
-fn parts<'h, K: Ord, Op>(
+/// Parses every operation that did not fail, and groups them by the key that `parse` returns. `parse` returns `None` for an
+/// operation that constrains nothing.
+fn partition<'h, K: Ord, Op>(
     history: &'h History,
-    mut read: impl FnMut(&Seen<'h>) -> Result<Option<(K, Op)>, Complaint>,
-) -> Result<Vec<Vec<Task<Op>>>, Complaint> {
-    let mut parts: BTreeMap<K, Vec<Task<Op>>> = BTreeMap::new();
+    mut parse: impl FnMut(&RecordedOp<'h>) -> Result<Option<(K, Op)>, Complaint>,
+) -> Result<Vec<Vec<TimedOp<Op>>>, Complaint> {
+    let mut partitions: BTreeMap<K, Vec<TimedOp<Op>>> = BTreeMap::new();
     let mut sessions: BTreeMap<&Value, u32> = BTreeMap::new();
     for (index, operation) in history.operations.iter().enumerate() {
-        let (until, answered): (Option<EventNumber>, _) = match &operation.outcome {
-            Outcome::Done { at, value } => (Some(*at), Some(value)),
+        let (ret, output): (Option<EventNumber>, _) = match &operation.outcome {
+            Outcome::Ok { at, value } => (Some(*at), Some(value)),
             Outcome::Failed { .. } => continue,
-            Outcome::Unknown => (None, None),
+            Outcome::Indeterminate => (None, None),
         };
         let next = sessions.len() as u32;
         let session = *sessions.entry(&operation.process).or_insert(next);
-        if let Some((key, op)) = read(&Seen { operation, answered })? {
-            let task = Task { operation: index as u32, session, op, call: operation.called, until };
-            parts.entry(key).or_default().push(task);
+        if let Some((key, op)) = parse(&RecordedOp { operation, output })? {
+            let timed_op = TimedOp { operation: index as u32, session, op, call: operation.called_at, ret };
+            partitions.entry(key).or_default().push(timed_op);
         }
     }
-    Ok(parts.into_values().collect())
+    Ok(partitions.into_values().collect())
 }
 
-/// Of a value, its key where there is one, and what stands under it.
-fn under_key(keyed: bool, value: &Value) -> Option<(Option<&Value>, &Value)> {
-    if keyed { value.as_pair().map(|(key, value)| (Some(key), value)) } else { Some((None, value)) }
+/// Splits `[key value]` if the history is keyed. Returns `None` if it is keyed and `value` is not a pair.
+fn split_key(is_keyed: bool, value: &Value) -> Option<(Option<&Value>, &Value)> {
+    if is_keyed { value.as_pair().map(|(key, value)| (Some(key), value)) } else { Some((None, value)) }
 }

@@ -1,4 +1,4 @@
-//! Many cells that are read and written together, in transactions of `[[:r x 1] [:w y 2]]`.
+//! Registers that are read and written atomically, in transactions such as `[[:r x 1] [:w y 2]]`.
 
 use std::collections::BTreeMap;
 
@@ -6,26 +6,27 @@ use machines::multi_register::MultiRegister;
 use text::text;
 
 use super::super::history::{Complaint, History};
-use super::super::model::Insight;
-use super::super::model::{Case, Model, Task};
+use super::super::model::Deduction;
+use super::super::model::{CheckCase, Model, TimedOp};
 use super::super::value::Value;
 use super::conflict::Cells;
 use super::precedence;
-use super::{Assumptions, Seen, parts};
+use super::{Assumptions, RecordedOp, partition};
 
+/// One read or write of a transaction: a key and a value.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(super) enum Part<V> {
+pub(super) enum MicroOp<V> {
     Read(Value, V),
     Write(Value, V),
 }
 
-pub(super) struct Registers {
-    /// What each holds, or what all hold.
+pub(super) struct MultiRegisterModel {
+    /// A map with the initial value of each register, or one value for all.
     initial: Value,
 }
 
-impl Model for Registers {
-    type Op = Vec<Part<Value>>;
+impl Model for MultiRegisterModel {
+    type Op = Vec<MicroOp<Value>>;
     type State = MultiRegister<Value, Value>;
 
     fn initial(&self) -> Self::State {
@@ -37,172 +38,185 @@ impl Model for Registers {
         registers
     }
 
-    fn step(&self, state: &Self::State, op: &Vec<Part<Value>>) -> Option<Self::State> {
+    fn step(&self, state: &Self::State, op: &Vec<MicroOp<Value>>) -> Option<Self::State> {
         let mut next = state.clone();
-        for part in op {
-            match part {
-                Part::Read(key, value) if next.read(key) != value => return None,
-                Part::Read(..) => (),
-                Part::Write(key, value) => next.write(key.clone(), value.clone()),
+        for micro_op in op {
+            match micro_op {
+                MicroOp::Read(key, value) if next.read(key) != value => return None,
+                MicroOp::Read(..) => (),
+                MicroOp::Write(key, value) => next.write(key.clone(), value.clone()),
             }
         }
         Some(next)
     }
 
-    fn apart(&self, state: &Self::State, op: &Vec<Part<Value>>) -> u32 {
-        let differs = |part: &&Part<Value>| matches!(part, Part::Read(key, value) if state.read(key) != value);
+    fn estimate_distance(&self, state: &Self::State, op: &Vec<MicroOp<Value>>) -> u32 {
+        let differs =
+            |micro_op: &&MicroOp<Value>| matches!(micro_op, MicroOp::Read(key, value) if state.read(key) != value);
         op.iter().filter(differs).count() as u32
     }
 
-    fn insight(&self, tasks: &[Task<Vec<Part<Value>>>], keep_going: &mut dyn FnMut() -> bool) -> Option<Insight> {
-        precedence::insight(&self.initial(), tasks, keep_going)
+    fn deduce(
+        &self,
+        timed_ops: &[TimedOp<Vec<MicroOp<Value>>>],
+        keep_going: &mut dyn FnMut() -> bool,
+    ) -> Option<Deduction> {
+        precedence::deduce(&self.initial(), timed_ops, keep_going)
     }
 
-    fn words(&self, state: &Self::State) -> usize {
+    fn size_in_words(&self, state: &Self::State) -> usize {
         8 + state.len() as usize * 6
     }
 
-    fn observes(&self, op: &Vec<Part<Value>>) -> bool {
-        op.iter().all(Part::is_read)
+    fn is_read_only(&self, op: &Vec<MicroOp<Value>>) -> bool {
+        op.iter().all(MicroOp::is_read)
     }
 }
 
-/// What a transaction finds behind a write of its own says nothing of the others.
-pub(super) fn found<V: Clone>(op: &[Part<V>]) -> impl Iterator<Item = (&Value, &V)> {
-    op.iter().enumerate().filter_map(|(place, part)| match part {
-        Part::Read(key, value) if op[..place].iter().all(|before| before.is_read() || before.key() != key) => {
+/// Returns the reads that do not follow the transaction's own write of the same key.
+pub(super) fn external_reads<V: Clone>(op: &[MicroOp<V>]) -> impl Iterator<Item = (&Value, &V)> {
+    op.iter().enumerate().filter_map(|(position, micro_op)| match micro_op {
+        MicroOp::Read(key, value) if op[..position].iter().all(|before| before.is_read() || before.key() != key) => {
             Some((key, value))
         }
         _ => None,
     })
 }
 
-impl Cells for Registers {
-    fn finds(&self, op: &Vec<Part<Value>>) -> Vec<(Value, Option<Value>)> {
-        found(op).map(|(key, value)| (key.clone(), Some(value.clone()))).collect()
+impl Cells for MultiRegisterModel {
+    fn requirements(&self, op: &Vec<MicroOp<Value>>) -> Vec<(Value, Option<Value>)> {
+        external_reads(op).map(|(key, value)| (key.clone(), Some(value.clone()))).collect()
     }
 
-    fn held(&self, state: &Self::State, cell: &Value) -> Option<Value> {
+    fn value_of(&self, state: &Self::State, cell: &Value) -> Option<Value> {
         Some(state.read(cell).clone())
     }
 
-    fn may_leave(&self, op: &Vec<Part<Value>>, cell: &Value, value: &Value) -> Option<bool> {
-        op.iter().rev().find_map(|part| match part {
-            Part::Write(key, written) if key == cell => Some(written == value),
+    fn may_write(&self, op: &Vec<MicroOp<Value>>, cell: &Value, value: &Value) -> Option<bool> {
+        op.iter().rev().find_map(|micro_op| match micro_op {
+            MicroOp::Write(key, written) if key == cell => Some(written == value),
             _ => None,
         })
     }
 }
 
-const HINT: &str =
+const USAGE_HINT: &str =
     "a transaction is `:f :txn, :value [[:read x 1] [:write y 2]]`, or `:f :read` or `:f :write` with a map";
 
-pub(super) fn case(history: &History, premises: &Assumptions, apart: bool) -> Result<Case<Registers>, Complaint> {
-    let mut parts = parts(history, |seen| {
-        let op = read(seen, premises.ignores_nil_reads)?;
+pub(super) fn build_case(
+    history: &History,
+    assumptions: &Assumptions,
+    can_partition: bool,
+) -> Result<CheckCase<MultiRegisterModel>, Complaint> {
+    let mut partitions = partition(history, |recorded| {
+        let op = parse_op(recorded, assumptions.ignores_nil_reads)?;
         Ok((!op.is_empty()).then_some(((), op)))
     })?;
-    if apart {
-        parts = parts.into_iter().flat_map(groups).collect();
+    if can_partition {
+        partitions = partitions.into_iter().flat_map(connected_groups).collect();
     }
-    Ok(Case { model: Registers { initial: premises.initial.clone().unwrap_or_default() }, parts })
+    Ok(CheckCase { model: MultiRegisterModel { initial: assumptions.initial.clone().unwrap_or_default() }, partitions })
 }
 
-/// Tasks whose keys occur together, directly or through others.
-fn groups(tasks: Vec<Task<Vec<Part<Value>>>>) -> impl Iterator<Item = Vec<Task<Vec<Part<Value>>>>> {
+/// Groups the transactions that share keys, directly or transitively.
+fn connected_groups(
+    timed_ops: Vec<TimedOp<Vec<MicroOp<Value>>>>,
+) -> impl Iterator<Item = Vec<TimedOp<Vec<MicroOp<Value>>>>> {
     let mut numbers: BTreeMap<Value, usize> = BTreeMap::new();
-    let mut together = Together::default();
+    let mut sets = UnionFind::default();
     let mut first_keys = Vec::new();
-    for task in &tasks {
-        let mut keys = task.op.iter().map(|part| {
+    for timed_op in &timed_ops {
+        let mut keys = timed_op.op.iter().map(|micro_op| {
             let next = numbers.len();
-            *numbers.entry(part.key().clone()).or_insert(next)
+            *numbers.entry(micro_op.key().clone()).or_insert(next)
         });
         let first = keys.next().expect("it reads or writes something");
-        keys.for_each(|other| together.join(first, other));
+        keys.for_each(|other| sets.union(first, other));
         first_keys.push(first);
     }
-    let mut groups: BTreeMap<usize, Vec<Task<Vec<Part<Value>>>>> = BTreeMap::new();
-    for (task, key) in tasks.into_iter().zip(first_keys) {
-        groups.entry(together.root(key)).or_default().push(task);
+    let mut groups: BTreeMap<usize, Vec<TimedOp<Vec<MicroOp<Value>>>>> = BTreeMap::new();
+    for (timed_op, key) in timed_ops.into_iter().zip(first_keys) {
+        groups.entry(sets.root(key)).or_default().push(timed_op);
     }
     groups.into_values()
 }
 
-impl<V> Part<V> {
+impl<V> MicroOp<V> {
     pub fn key(&self) -> &Value {
         match self {
-            Part::Read(key, _) | Part::Write(key, _) => key,
+            MicroOp::Read(key, _) | MicroOp::Write(key, _) => key,
         }
     }
 
     pub fn is_read(&self) -> bool {
-        matches!(self, Part::Read(..))
+        matches!(self, MicroOp::Read(..))
     }
 }
 
-/// `[:r x 1]` or `[:write y 2]`
-fn part_of(part: &Value) -> Option<Part<Value>> {
-    let Some([function, key, value]) = part.as_list() else { return None };
+/// Parses `[:r x 1]` or `[:write y 2]`.
+fn parse_micro_op(micro_op: &Value) -> Option<MicroOp<Value>> {
+    let Some([function, key, value]) = micro_op.as_list() else { return None };
     match function.as_name()?.trim_start_matches(':') {
-        "read" | "r" => Some(Part::Read(key.clone(), value.clone())),
-        "write" | "w" => Some(Part::Write(key.clone(), value.clone())),
+        "read" | "r" => Some(MicroOp::Read(key.clone(), value.clone())),
+        "write" | "w" => Some(MicroOp::Write(key.clone(), value.clone())),
         _ => None,
     }
 }
 
-/// Some call a transaction by what it does.
+/// Some histories give a transaction the function `read` or `write`, so it is also recognised by its value.
 fn is_transaction(value: &Value) -> bool {
-    value.as_list().is_some_and(|parts| !parts.is_empty() && parts.iter().all(|part| part_of(part).is_some()))
+    value.as_list().is_some_and(|micro_ops| {
+        !micro_ops.is_empty() && micro_ops.iter().all(|micro_op| parse_micro_op(micro_op).is_some())
+    })
 }
 
-/// The reads and writes of a transaction; what it reads is not known before it is answered.
-pub(super) fn read(seen: &Seen, drop_nil: bool) -> Result<Vec<Part<Value>>, Complaint> {
-    let bad = |what: &Value| seen.complains(text!("expected a register read or write, found {what}"), HINT);
-    let value = seen.value();
-    let parts: Vec<Part<Value>> = match &*seen.operation.function {
+/// Returns the micro-operations of a transaction, without the reads of an indeterminate one.
+pub(super) fn parse_op(recorded: &RecordedOp, drop_nil: bool) -> Result<Vec<MicroOp<Value>>, Complaint> {
+    let invalid = |found: &Value| recorded.error(text!("expected a register read or write, found {found}"), USAGE_HINT);
+    let value = recorded.value();
+    let micro_ops: Vec<MicroOp<Value>> = match &*recorded.operation.function {
         name if name == "txn" || is_transaction(value) => value
             .as_list()
-            .ok_or_else(|| bad(value))?
+            .ok_or_else(|| invalid(value))?
             .iter()
-            .map(|part| part_of(part).ok_or_else(|| bad(part)))
+            .map(|micro_op| parse_micro_op(micro_op).ok_or_else(|| invalid(micro_op)))
             .collect::<Result<_, _>>()?,
         name @ ("read" | "r" | "write" | "w") => {
-            let part = if name.starts_with('r') { Part::Read } else { Part::Write };
+            let micro_op = if name.starts_with('r') { MicroOp::Read } else { MicroOp::Write };
             match (value.as_map(), value.as_pair()) {
-                (Some(pairs), _) => pairs.iter().map(|(key, value)| part(key.clone(), value.clone())).collect(),
-                (_, Some((key, value))) => vec![part(key.clone(), value.clone())],
+                (Some(pairs), _) => pairs.iter().map(|(key, value)| micro_op(key.clone(), value.clone())).collect(),
+                (_, Some((key, value))) => vec![micro_op(key.clone(), value.clone())],
                 _ if value.is_nil() && name.starts_with('r') => Vec::new(),
-                _ => return Err(bad(value)),
+                _ => return Err(invalid(value)),
             }
         }
-        _ => return Err(seen.unknown_function(HINT)),
+        _ => return Err(recorded.unknown_function(USAGE_HINT)),
     };
-    let says = |part: &Part<Value>| match part {
-        Part::Read(_, value) => seen.answered.is_some() && !(value.is_nil() && drop_nil),
-        Part::Write(..) => true,
+    let is_informative = |micro_op: &MicroOp<Value>| match micro_op {
+        MicroOp::Read(_, value) => recorded.output.is_some() && !(value.is_nil() && drop_nil),
+        MicroOp::Write(..) => true,
     };
-    Ok(parts.into_iter().filter(says).collect())
+    Ok(micro_ops.into_iter().filter(is_informative).collect())
 }
 
-/// Sets of numbers, each a tree below its root; who asks for a root shortens the way to it.
+/// Disjoint sets of numbers, with path compression.
 #[derive(Default)]
-struct Together {
+struct UnionFind {
     parents: BTreeMap<usize, usize>,
 }
 
-impl Together {
+impl UnionFind {
     fn root(&mut self, mut number: usize) -> usize {
         while let Some(&parent) = self.parents.get(&number) {
-            if let Some(&above) = self.parents.get(&parent) {
-                self.parents.insert(number, above);
+            if let Some(&grandparent) = self.parents.get(&parent) {
+                self.parents.insert(number, grandparent);
             }
             number = parent;
         }
         number
     }
 
-    fn join(&mut self, one: usize, other: usize) {
+    fn union(&mut self, one: usize, other: usize) {
         let (one, other) = (self.root(one), self.root(other));
         if one != other {
             self.parents.insert(one, other);

@@ -1,17 +1,19 @@
-//! Locks with their owners: only who took one can free it. Whoever asks with a pair names the lock first; anything else, such
-//! as the number of a grant, names none, and then there is one. Who inherits a lock was told that its owner has died, which may have told nobody that it was the owner.
+//! Locks that only their owner can release. An input that is a pair starts with the lock's name; any other input, such as the
+//! number of a grant, refers to a single unnamed lock.
+//!
+//! `inherit` takes over the lock of a dead owner. It is always valid, because that owner's acquire may never have returned.
 
 use machines::mutex::Mutex;
 
 use super::super::history::{Complaint, History};
-use super::super::model::{Case, Model};
+use super::super::model::{CheckCase, Model};
 use super::super::value::Value;
 use super::conflict::Cells;
-use super::following::Reads;
-use super::{Assumptions, Seen, parts};
+use super::incremental::ParseOp;
+use super::{Assumptions, RecordedOp, partition};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-enum Deed {
+enum LockAction {
     Acquire,
     Inherit,
     Release,
@@ -21,18 +23,18 @@ enum Deed {
 pub(super) struct Op {
     lock: Value,
     process: Value,
-    deed: Deed,
+    action: LockAction,
 }
 
-pub(super) struct Locks {
-    /// Who has each lock at the start; nil if nobody.
-    owner: Value,
+pub(super) struct MutexModel {
+    /// The initial owner of every lock, or nil.
+    initial_owner: Value,
     is_reentrant: bool,
 }
 
-impl Model for Locks {
+impl Model for MutexModel {
     type Op = Op;
-    /// Those that are not as at the start, in the order of their names.
+    /// The locks that are not in their initial state, sorted by name.
     type State = Vec<(Value, Mutex<Value>)>;
 
     fn initial(&self) -> Self::State {
@@ -40,78 +42,82 @@ impl Model for Locks {
     }
 
     fn step(&self, state: &Self::State, op: &Op) -> Option<Self::State> {
-        let start = if self.owner.is_nil() { Mutex::default() } else { Mutex::held_by(self.owner.clone()) };
+        let start =
+            if self.initial_owner.is_nil() { Mutex::default() } else { Mutex::held_by(self.initial_owner.clone()) };
         let mut next = state.clone();
-        let place = next.partition_point(|(lock, _)| *lock < op.lock);
-        if next.get(place).is_none_or(|(lock, _)| *lock != op.lock) {
-            next.insert(place, (op.lock.clone(), start.clone()));
+        let position = next.partition_point(|(lock, _)| *lock < op.lock);
+        if next.get(position).is_none_or(|(lock, _)| *lock != op.lock) {
+            next.insert(position, (op.lock.clone(), start.clone()));
         }
-        let (process, mutex) = (&op.process, &mut next[place].1);
-        let done = match op.deed {
-            Deed::Acquire => mutex.acquire(process.clone()) || self.is_reentrant && mutex.reenter(process),
-            Deed::Inherit => {
+        let (process, mutex) = (&op.process, &mut next[position].1);
+        let is_legal = match op.action {
+            LockAction::Acquire => mutex.acquire(process.clone()) || self.is_reentrant && mutex.reenter(process),
+            LockAction::Inherit => {
                 *mutex = Mutex::held_by(process.clone());
                 true
             }
-            Deed::Release => mutex.release(process),
+            LockAction::Release => mutex.release(process),
         };
         if *mutex == start {
-            next.remove(place);
+            next.remove(position);
         }
-        done.then_some(next)
+        is_legal.then_some(next)
     }
 
-    fn observes(&self, _op: &Op) -> bool {
+    fn is_read_only(&self, _op: &Op) -> bool {
         false
     }
 }
 
-/// A cell a lock, with whoever has it.
-impl Cells for Locks {
-    fn finds(&self, op: &Op) -> Vec<(Value, Option<Value>)> {
-        match op.deed {
-            Deed::Acquire => vec![(op.lock.clone(), Some(Value::Nil))],
-            Deed::Release => vec![(op.lock.clone(), Some(op.process.clone()))],
-            Deed::Inherit => Vec::new(),
+/// Each lock is a cell that holds its owner.
+impl Cells for MutexModel {
+    fn requirements(&self, op: &Op) -> Vec<(Value, Option<Value>)> {
+        match op.action {
+            LockAction::Acquire => vec![(op.lock.clone(), Some(Value::Nil))],
+            LockAction::Release => vec![(op.lock.clone(), Some(op.process.clone()))],
+            LockAction::Inherit => Vec::new(),
         }
     }
 
-    fn held(&self, state: &Self::State, cell: &Value) -> Option<Value> {
+    fn value_of(&self, state: &Self::State, cell: &Value) -> Option<Value> {
         let changed = state.iter().find(|(lock, _)| lock == cell);
-        Some(changed.map_or(self.owner.clone(), |(_, mutex)| mutex.owner().cloned().unwrap_or_default()))
+        Some(changed.map_or(self.initial_owner.clone(), |(_, mutex)| mutex.owner().cloned().unwrap_or_default()))
     }
 
-    fn may_leave(&self, op: &Op, cell: &Value, value: &Value) -> Option<bool> {
-        (op.lock == *cell).then(|| match op.deed {
-            Deed::Acquire | Deed::Inherit => op.process == *value,
-            Deed::Release => value.is_nil(),
+    fn may_write(&self, op: &Op, cell: &Value, value: &Value) -> Option<bool> {
+        (op.lock == *cell).then(|| match op.action {
+            LockAction::Acquire | LockAction::Inherit => op.process == *value,
+            LockAction::Release => value.is_nil(),
         })
     }
 }
 
-impl Reads for Locks {
-    fn read(seen: &Seen) -> Option<(Value, Op)> {
-        let op = read(seen).ok()?;
+impl ParseOp for MutexModel {
+    fn parse_op(recorded: &RecordedOp) -> Option<(Value, Op)> {
+        let op = parse_op(recorded).ok()?;
         Some((op.lock.clone(), op))
     }
 }
 
-pub(super) fn model(premises: &Assumptions) -> Locks {
-    Locks { owner: premises.initial.clone().unwrap_or_default(), is_reentrant: premises.is_reentrant }
+pub(super) fn model(assumptions: &Assumptions) -> MutexModel {
+    MutexModel {
+        initial_owner: assumptions.initial.clone().unwrap_or_default(),
+        is_reentrant: assumptions.is_reentrant,
+    }
 }
 
-pub(super) fn case(history: &History, premises: &Assumptions) -> Result<Case<Locks>, Complaint> {
-    let parts = parts(history, |seen| read(seen).map(|op| Some((op.lock.clone(), op))))?;
-    Ok(Case { model: model(premises), parts })
+pub(super) fn build_case(history: &History, assumptions: &Assumptions) -> Result<CheckCase<MutexModel>, Complaint> {
+    let partitions = partition(history, |recorded| parse_op(recorded).map(|op| Some((op.lock.clone(), op))))?;
+    Ok(CheckCase { model: model(assumptions), partitions })
 }
 
-fn read(seen: &Seen) -> Result<Op, Complaint> {
-    let deed = match &*seen.operation.function {
-        "acquire" | "lock" => Deed::Acquire,
-        "inherit" => Deed::Inherit,
-        "release" | "unlock" => Deed::Release,
-        _ => return Err(seen.unknown_function("the mutex model supports acquire, inherit and release")),
+fn parse_op(recorded: &RecordedOp) -> Result<Op, Complaint> {
+    let action = match &*recorded.operation.function {
+        "acquire" | "lock" => LockAction::Acquire,
+        "inherit" => LockAction::Inherit,
+        "release" | "unlock" => LockAction::Release,
+        _ => return Err(recorded.unknown_function("the mutex model supports acquire, inherit and release")),
     };
-    let named = seen.operation.asked.as_pair().map(|(lock, _)| lock.clone());
-    Ok(Op { lock: named.unwrap_or_default(), process: seen.operation.process.clone(), deed })
+    let named = recorded.operation.input.as_pair().map(|(lock, _)| lock.clone());
+    Ok(Op { lock: named.unwrap_or_default(), process: recorded.operation.process.clone(), action })
 }

@@ -1,4 +1,4 @@
-//! First in, first out. A dequeue that answers nothing found it empty.
+//! The FIFO queue model for the general search. A dequeue that returns nil found the queue empty.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{Hash, Hasher};
@@ -7,112 +7,120 @@ use machines::queue::Queue;
 use sim::fingerprint::StableHasher;
 
 use super::super::history::{Complaint, History};
-use super::super::model::{Case, Lookup, Model, Task};
-use super::super::places::{Deed, ValueId};
+use super::super::model::{CheckCase, LookupMap, Model, TimedOp};
+use super::super::queue_pairing::{QueueAction, ValueId};
 use super::super::value::Value;
-use super::{Assumptions, parts};
+use super::{Assumptions, partition};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Op {
     Enqueue(Value),
-    /// Of what nobody is known to have taken: one is as good as another.
-    EnqueueUnseen,
-    /// With what it took: nil where it was empty.
+    /// An enqueue of a value that no completed dequeue returned. All such values are interchangeable.
+    EnqueueUnobserved,
+    /// With the dequeued value, or nil if the queue was empty.
     Dequeue(Value),
-    /// It took something, and nobody knows what.
-    Take,
+    /// An indeterminate dequeue.
+    DequeueUnknown,
 }
 
-/// What waits. Its digest is kept up to date value by value.
+/// The queue's contents, with a rolling hash.
 #[derive(Clone, PartialEq, Eq)]
-pub(super) struct Waiting {
+pub(super) struct QueueState {
     digest: u64,
-    /// Of all that was ever put: the latest call of a dequeue. What returned before cannot be of what is put now.
-    latest: u32,
+    /// The latest dequeue call of any value enqueued so far. A value whose dequeue returned earlier cannot be enqueued next.
+    latest_dequeue_call: u32,
     queue: Queue<Value>,
 }
 
-pub(super) struct Line {
+pub(super) struct QueueModel {
     initial: Vec<Value>,
-    /// Where every value is enqueued at most once: call and return of its dequeue.
-    taken: Option<BTreeMap<Value, (u32, u32)>>,
-    /// Some dequeue's outcome is unknown: it may have taken anything.
-    anything_taken: bool,
+    /// The call and return of each value's dequeue. Set only if no value is enqueued twice.
+    dequeue_intervals: Option<BTreeMap<Value, (u32, u32)>>,
+    /// Whether some dequeue is indeterminate, and so may have removed any value.
+    has_unknown_dequeue: bool,
 }
 
-impl Model for Line {
+impl Model for QueueModel {
     type Op = Op;
-    type State = Waiting;
+    type State = QueueState;
 
-    fn initial(&self) -> Waiting {
-        let mut waiting = Waiting { digest: 0, latest: 0, queue: Queue::default() };
+    fn initial(&self) -> QueueState {
+        let mut state = QueueState { digest: 0, latest_dequeue_call: 0, queue: Queue::default() };
         for value in &self.initial {
-            waiting.put(value.clone(), self.span(value).0);
+            state.enqueue(value.clone(), self.dequeue_interval(value).0);
         }
-        waiting
+        state
     }
 
-    fn step(&self, state: &Waiting, op: &Op) -> Option<Waiting> {
+    fn step(&self, state: &QueueState, op: &Op) -> Option<QueueState> {
         let mut next = state.clone();
         let front = state.queue.front();
         match op {
             Op::Enqueue(value) => {
-                let (call, until) = self.span(value);
-                if until < state.latest {
+                let (call, ret) = self.dequeue_interval(value);
+                if ret < state.latest_dequeue_call {
                     return None;
                 }
-                next.put(value.clone(), call);
+                next.enqueue(value.clone(), call);
             }
-            // Nothing that is taken can stand behind it.
-            Op::EnqueueUnseen if !self.anything_taken && state.queue.back().is_some_and(Value::is_nil) => (),
-            Op::EnqueueUnseen => next.put(Value::Nil, self.span(&Value::Nil).0),
+            // No value behind an unobserved one can be dequeued, so further ones need not be stored.
+            Op::EnqueueUnobserved if !self.has_unknown_dequeue && state.queue.back().is_some_and(Value::is_nil) => (),
+            Op::EnqueueUnobserved => next.enqueue(Value::Nil, self.dequeue_interval(&Value::Nil).0),
             Op::Dequeue(Value::Nil) if front.is_none() => (),
-            Op::Dequeue(value) if !value.is_nil() && front == Some(value) => next.take()?,
+            Op::Dequeue(value) if !value.is_nil() && front == Some(value) => next.dequeue()?,
             Op::Dequeue(_) => return None,
-            // It has another dequeue.
-            Op::Take if front.zip(self.taken.as_ref()).is_some_and(|(front, taken)| taken.contains_key(front)) => {
+            // The front value belongs to a completed dequeue.
+            Op::DequeueUnknown
+                if front
+                    .zip(self.dequeue_intervals.as_ref())
+                    .is_some_and(|(front, dequeue_intervals)| dequeue_intervals.contains_key(front)) =>
+            {
                 return None;
             }
-            Op::Take => next.take()?,
+            Op::DequeueUnknown => next.dequeue()?,
         }
         Some(next)
     }
 
-    fn words(&self, state: &Waiting) -> usize {
-        // A chunk of its own, and one pointer for each that it shares.
+    fn size_in_words(&self, state: &QueueState) -> usize {
+        // One chunk of its own, and a pointer to each shared chunk.
         128 + state.queue.len() as usize / 64
     }
 
-    fn settles(&self, op: &Op) -> bool {
+    fn converges(&self, op: &Op) -> bool {
         !matches!(op, Op::Enqueue(_))
     }
 
-    fn observes(&self, _op: &Op) -> bool {
+    fn is_read_only(&self, _op: &Op) -> bool {
         false
     }
 
-    /// What is taken first was put first.
-    fn preference(&self, op: &Op) -> u64 {
-        match (op, &self.taken) {
-            (Op::EnqueueUnseen, _) => u64::MAX,
-            (Op::Enqueue(value), Some(taken)) => taken.get(value).map_or(u64::MAX, |(_, until)| u64::from(*until) + 1),
+    /// Tries enqueues in the order of their dequeues.
+    fn priority(&self, op: &Op) -> u64 {
+        match (op, &self.dequeue_intervals) {
+            (Op::EnqueueUnobserved, _) => u64::MAX,
+            (Op::Enqueue(value), Some(dequeue_intervals)) => {
+                dequeue_intervals.get(value).map_or(u64::MAX, |(_, ret)| u64::from(*ret) + 1)
+            }
             _ => 0,
         }
     }
 }
 
-impl Line {
-    /// When a value left: from a call to a return. What never does would at the end of time.
-    fn span(&self, value: &Value) -> (u32, u32) {
-        match &self.taken {
-            Some(taken) => *taken.get(value).unwrap_or(&(if self.anything_taken { 0 } else { u32::MAX }, u32::MAX)),
+impl QueueModel {
+    /// Returns the interval in which a value leaves the queue. One that never does leaves at the end of time.
+    fn dequeue_interval(&self, value: &Value) -> (u32, u32) {
+        match &self.dequeue_intervals {
+            Some(dequeue_intervals) => *dequeue_intervals
+                .get(value)
+                .unwrap_or(&(if self.has_unknown_dequeue { 0 } else { u32::MAX }, u32::MAX)),
             None => (0, u32::MAX),
         }
     }
 }
 
-/// An odd number: the place of a value counts.
-const PLACE: u64 = 0x9e37_79b9_7f4a_7c15;
+/// The odd multiplier of the polynomial hash.
+const DIGEST_BASE: u64 = 0x9e37_79b9_7f4a_7c15;
 
 fn digest(value: &Value) -> u64 {
     let mut hasher = StableHasher::default();
@@ -120,109 +128,124 @@ fn digest(value: &Value) -> u64 {
     hasher.finish()
 }
 
-impl Waiting {
-    fn put(&mut self, value: Value, taken: u32) {
-        self.digest = self.digest.wrapping_mul(PLACE).wrapping_add(digest(&value));
-        self.latest = self.latest.max(taken);
+impl QueueState {
+    fn enqueue(&mut self, value: Value, dequeue_call: u32) {
+        self.digest = self.digest.wrapping_mul(DIGEST_BASE).wrapping_add(digest(&value));
+        self.latest_dequeue_call = self.latest_dequeue_call.max(dequeue_call);
         self.queue.enqueue(value);
     }
 
-    fn take(&mut self) -> Option<()> {
+    fn dequeue(&mut self) -> Option<()> {
         let front = self.queue.dequeue()?;
-        let place = PLACE.wrapping_pow(self.queue.len() as u32);
-        self.digest = self.digest.wrapping_sub(digest(&front).wrapping_mul(place));
+        let weight = DIGEST_BASE.wrapping_pow(self.queue.len() as u32);
+        self.digest = self.digest.wrapping_sub(digest(&front).wrapping_mul(weight));
         Some(())
     }
 }
 
-impl Hash for Waiting {
+impl Hash for QueueState {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        (self.digest, self.latest, self.queue.len()).hash(state);
+        (self.digest, self.latest_dequeue_call, self.queue.len()).hash(state);
     }
 }
 
-fn initial(premises: &Assumptions) -> &[Value] {
-    premises.initial.as_ref().and_then(Value::as_list).unwrap_or_default()
+fn initial(assumptions: &Assumptions) -> &[Value] {
+    assumptions.initial.as_ref().and_then(Value::as_list).unwrap_or_default()
 }
 
-/// All operations are one part.
-fn tasks(history: &History) -> Result<Vec<Vec<Task<Op>>>, Complaint> {
-    parts(history, |seen| {
-        let op = match (&*seen.operation.function, seen.answered) {
-            ("enqueue" | "push" | "put", _) => Op::Enqueue(seen.operation.asked.clone()),
-            ("dequeue" | "pop" | "take", Some(answered)) => Op::Dequeue(answered.clone()),
-            ("dequeue" | "pop" | "take", None) => Op::Take,
-            _ => return Err(seen.unknown_function("the queue model supports enqueue and dequeue")),
+/// Parses all operations into a single partition.
+fn parse_ops(history: &History) -> Result<Vec<Vec<TimedOp<Op>>>, Complaint> {
+    partition(history, |recorded| {
+        let op = match (&*recorded.operation.function, recorded.output) {
+            ("enqueue" | "push" | "put", _) => Op::Enqueue(recorded.operation.input.clone()),
+            ("dequeue" | "pop" | "take", Some(output)) => Op::Dequeue(output.clone()),
+            ("dequeue" | "pop" | "take", None) => Op::DequeueUnknown,
+            _ => return Err(recorded.unknown_function("the queue model supports enqueue and dequeue")),
         };
         Ok(Some(((), op)))
     })
 }
 
-/// What was there at the start and what was done, values by number.
-pub(super) fn deeds(history: &History, premises: &Assumptions) -> Result<(Vec<ValueId>, Vec<Task<Deed>>), Complaint> {
-    let mut numbers: Lookup<Value, ValueId> = Lookup::default();
+/// Returns the initial queue and the operations, with interned values.
+pub(super) fn actions(
+    history: &History,
+    assumptions: &Assumptions,
+) -> Result<(Vec<ValueId>, Vec<TimedOp<QueueAction>>), Complaint> {
+    let mut numbers: LookupMap<Value, ValueId> = LookupMap::default();
     let mut number = |value: &Value| {
         let next = numbers.len() as ValueId;
         *numbers.entry(value.clone()).or_insert(next)
     };
-    let initial = initial(premises).iter().map(&mut number).collect();
-    let deeds = tasks(history)?.into_iter().flatten().map(|Task { operation, session, op, call, until }| {
+    let initial = initial(assumptions).iter().map(&mut number).collect();
+    let actions = parse_ops(history)?.into_iter().flatten().map(|TimedOp { operation, session, op, call, ret }| {
         let op = match &op {
-            Op::Enqueue(value) => Deed::Put(number(value)),
-            Op::EnqueueUnseen => unreachable!("nothing is known yet of what was taken"),
-            Op::Dequeue(Value::Nil) => Deed::FindNothing,
-            Op::Dequeue(value) => Deed::Take(Some(number(value))),
-            Op::Take => Deed::Take(None),
+            Op::Enqueue(value) => QueueAction::Enqueue(number(value)),
+            Op::EnqueueUnobserved => unreachable!("nothing is known yet of what was taken"),
+            Op::Dequeue(Value::Nil) => QueueAction::DequeueEmpty,
+            Op::Dequeue(value) => QueueAction::Dequeue(Some(number(value))),
+            Op::DequeueUnknown => QueueAction::Dequeue(None),
         };
-        Task { operation, session, op, call, until }
+        TimedOp { operation, session, op, call, ret }
     });
-    let deeds = deeds.collect();
-    Ok((initial, deeds))
+    let actions = actions.collect();
+    Ok((initial, actions))
 }
 
-pub(super) fn case(history: &History, premises: &Assumptions, in_real_time: bool) -> Result<Case<Line>, Complaint> {
-    let initial = initial(premises).to_vec();
-    let mut parts = tasks(history)?;
-    let mut line = Line { initial, taken: None, anything_taken: false };
-    for tasks in &mut parts {
-        line.anything_taken = tasks.iter().any(|task| task.op == Op::Take);
-        // What nobody took, and may not have been put, may as well not have been.
-        let dequeued: BTreeSet<Value> = tasks
+pub(super) fn build_case(
+    history: &History,
+    assumptions: &Assumptions,
+    in_real_time: bool,
+) -> Result<CheckCase<QueueModel>, Complaint> {
+    let initial = initial(assumptions).to_vec();
+    let mut partitions = parse_ops(history)?;
+    let mut model = QueueModel { initial, dequeue_intervals: None, has_unknown_dequeue: false };
+    for timed_ops in &mut partitions {
+        model.has_unknown_dequeue = timed_ops.iter().any(|timed_op| timed_op.op == Op::DequeueUnknown);
+        // An indeterminate enqueue of a value that was never dequeued can be assumed not to have happened.
+        let dequeued: BTreeSet<Value> = timed_ops
             .iter()
-            .filter_map(|task| if let Op::Dequeue(value) = &task.op { Some(value.clone()) } else { None })
+            .filter_map(|timed_op| if let Op::Dequeue(value) = &timed_op.op { Some(value.clone()) } else { None })
             .collect();
-        tasks.retain(|task| match &task.op {
-            Op::Enqueue(value) => task.until.is_some() || dequeued.contains(value),
+        timed_ops.retain(|timed_op| match &timed_op.op {
+            Op::Enqueue(value) => timed_op.ret.is_some() || dequeued.contains(value),
             _ => true,
         });
-        line.taken = taken_once(&line.initial, tasks, in_real_time);
-        let Some(taken) = &line.taken else { continue };
-        for task in tasks {
-            let Op::Enqueue(value) = &task.op else { continue };
-            match taken.get(value) {
-                // What somebody took was put by then. A session need not wait for it.
-                Some((_, until)) => task.until = task.until.or(in_real_time.then_some(*until)),
-                None => task.op = Op::EnqueueUnseen,
+        model.dequeue_intervals = unique_dequeue_intervals(&model.initial, timed_ops, in_real_time);
+        let Some(dequeue_intervals) = &model.dequeue_intervals else { continue };
+        for timed_op in timed_ops {
+            let Op::Enqueue(value) = &timed_op.op else { continue };
+            match dequeue_intervals.get(value) {
+                // A dequeued value was enqueued before the dequeue returned, but only linearizability requires that.
+                Some((_, ret)) => timed_op.ret = timed_op.ret.or(in_real_time.then_some(*ret)),
+                None => timed_op.op = Op::EnqueueUnobserved,
             }
         }
     }
-    Ok(Case { model: line, parts })
+    Ok(CheckCase { model, partitions })
 }
 
-fn taken_once(initial: &[Value], tasks: &[Task<Op>], in_real_time: bool) -> Option<BTreeMap<Value, (u32, u32)>> {
-    let mut put: Vec<&Value> = initial.iter().collect();
-    let mut taken = BTreeMap::new();
-    for task in tasks {
-        match (&task.op, task.until) {
-            (Op::Enqueue(value), _) => put.push(value),
+fn unique_dequeue_intervals(
+    initial: &[Value],
+    timed_ops: &[TimedOp<Op>],
+    in_real_time: bool,
+) -> Option<BTreeMap<Value, (u32, u32)>> {
+    let mut enqueued: Vec<&Value> = initial.iter().collect();
+    let mut dequeue_intervals = BTreeMap::new();
+    for timed_op in timed_ops {
+        match (&timed_op.op, timed_op.ret) {
+            (Op::Enqueue(value), _) => enqueued.push(value),
             (Op::Dequeue(Value::Nil), _) => (),
-            // Taken twice what was put once: then no order fits, and any may be left out.
-            (Op::Dequeue(value), Some(until)) => {
-                taken.entry(value.clone()).or_insert(if in_real_time { (task.call, until) } else { (0, u32::MAX) });
+            // If a value is dequeued twice there is no order, so either interval will do.
+            (Op::Dequeue(value), Some(ret)) => {
+                dequeue_intervals.entry(value.clone()).or_insert(if in_real_time {
+                    (timed_op.call, ret)
+                } else {
+                    (0, u32::MAX)
+                });
             }
             _ => (),
         }
     }
-    put.sort();
-    put.windows(2).all(|pair| pair[0] != pair[1]).then_some(taken)
+    enqueued.sort();
+    enqueued.windows(2).all(|pair| pair[0] != pair[1]).then_some(dequeue_intervals)
 }

@@ -1,5 +1,5 @@
-//! A set to which elements are added and which is read as a whole. No search is needed: reads that do not contradict each other
-//! are a chain, and what is added comes between the last that lacks it and the first that has it.
+//! A grow-only set that is read as a whole. It needs no search: consistent reads form a chain under inclusion, and each add
+//! lies between the last read that lacks its element and the first that has it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,149 +9,150 @@ use super::super::history::{Complaint, EventNumber, History, Outcome};
 use super::super::linearizability::KeepGoing;
 use super::super::report::{Anomaly, CheckReport, HistoryViolation, Verdict};
 use super::super::value::Value;
-use super::{Assumptions, Seen, under_key};
+use super::{Assumptions, RecordedOp, split_key};
 
-const HINT: &str = "the set model supports add (one element) and read (all elements)";
+const USAGE_HINT: &str = "the set model supports add (one element) and read (all elements)";
 
 struct Add {
     operation: u32,
     call: EventNumber,
-    until: Option<EventNumber>,
+    ret: Option<EventNumber>,
 }
 
 struct Read<'h> {
     operation: u32,
     call: EventNumber,
-    until: EventNumber,
+    ret: EventNumber,
     items: &'h [Value],
-    has: BTreeSet<&'h Value>,
+    elements: BTreeSet<&'h Value>,
 }
 
-/// What was done to one set.
+/// The operations on one set.
 #[derive(Default)]
-struct Deeds<'h> {
+struct SetHistory<'h> {
     adds: BTreeMap<&'h Value, Vec<Add>>,
     failed: BTreeMap<&'h Value, u32>,
-    /// In the order of their returns.
+    /// Sorted by return.
     reads: Vec<Read<'h>>,
 }
 
-pub(super) fn judge(
+pub(super) fn check(
     history: &History,
-    premises: &Assumptions,
+    assumptions: &Assumptions,
     keep_going: KeepGoing,
 ) -> Result<CheckReport, Complaint> {
-    let initial: BTreeSet<&Value> = premises.initial.iter().filter_map(Value::as_list).flatten().collect();
-    let mut verdict = CheckReport { verdict: Verdict::Holds, explored: 0, orders: Vec::new(), violation: None };
-    for deeds in deeds(history)?.into_values() {
-        // By size: each is part of the next.
+    let initial: BTreeSet<&Value> = assumptions.initial.iter().filter_map(Value::as_list).flatten().collect();
+    let mut report = CheckReport { verdict: Verdict::Holds, explored: 0, orders: Vec::new(), violation: None };
+    for set in sets_by_key(history)?.into_values() {
+        // Sorted by size; each read is a subset of the next.
         let mut chain: Vec<&Read> = Vec::new();
         let mut found = None;
-        for read in &deeds.reads {
-            verdict.explored += 1;
-            if !keep_going(verdict.explored) {
-                return Ok(CheckReport { verdict: Verdict::Unknown, orders: Vec::new(), violation: None, ..verdict });
+        for read in &set.reads {
+            report.explored += 1;
+            if !keep_going(report.explored) {
+                return Ok(CheckReport { verdict: Verdict::Unknown, orders: Vec::new(), violation: None, ..report });
             }
-            let place = chain.partition_point(|other| other.has.len() < read.has.len());
-            let anomaly = deeds.contradicts(read, &initial).or_else(|| disagrees(read, &chain, place));
+            let position = chain.partition_point(|other| other.elements.len() < read.elements.len());
+            let anomaly =
+                set.check_against_adds(read, &initial).or_else(|| check_against_reads(read, &chain, position));
             if let Some(anomaly) = anomaly {
                 found = Some((read, anomaly));
                 break;
             }
-            chain.insert(place, read);
+            chain.insert(position, read);
         }
-        let order = deeds.order(&chain);
+        let order = set.order(&chain);
         let Some((read, anomaly)) = found else {
-            verdict.orders.push(order);
+            report.orders.push(order);
             continue;
         };
-        let prefix = read.until + 1;
-        if verdict.violation.as_ref().is_none_or(|illegal| prefix < illegal.prefix) {
-            verdict.verdict = Verdict::Violated;
+        let prefix = read.ret + 1;
+        if report.violation.as_ref().is_none_or(|violation| prefix < violation.prefix) {
+            report.verdict = Verdict::Violated;
             let (operation, anomaly) = (read.operation, Some(anomaly));
-            verdict.violation =
+            report.violation =
                 Some(HistoryViolation { operation, prefix, is_shortest: true, partial_orders: vec![order], anomaly });
         }
     }
-    Ok(verdict)
+    Ok(report)
 }
 
-fn deeds(history: &History) -> Result<BTreeMap<Option<&Value>, Deeds<'_>>, Complaint> {
+fn sets_by_key(history: &History) -> Result<BTreeMap<Option<&Value>, SetHistory<'_>>, Complaint> {
     let is_read = |function: &str| matches!(function, "read" | "get");
-    let keyed = history.operations.iter().all(|operation| {
-        operation.asked.as_pair().is_some_and(|(_, value)| !is_read(&operation.function) || value.is_nil())
+    let is_keyed = history.operations.iter().all(|operation| {
+        operation.input.as_pair().is_some_and(|(_, value)| !is_read(&operation.function) || value.is_nil())
     });
-    let mut sets: BTreeMap<Option<&Value>, Deeds> = BTreeMap::new();
+    let mut sets: BTreeMap<Option<&Value>, SetHistory> = BTreeMap::new();
     for (operation, index) in history.operations.iter().zip(0..) {
-        let answered = match &operation.outcome {
-            Outcome::Done { at, value } => Some((*at, value)),
+        let output = match &operation.outcome {
+            Outcome::Ok { at, value } => Some((*at, value)),
             _ => None,
         };
-        let seen = Seen { operation, answered: answered.map(|(_, value)| value) };
-        let (key, asked) = under_key(keyed, &operation.asked).unwrap_or((None, &operation.asked));
+        let recorded = RecordedOp { operation, output: output.map(|(_, value)| value) };
+        let (key, input) = split_key(is_keyed, &operation.input).unwrap_or((None, &operation.input));
         let set = sets.entry(key).or_default();
         match &*operation.function {
-            "add" if matches!(operation.outcome, Outcome::Failed { .. }) => drop(set.failed.insert(asked, index)),
+            "add" if matches!(operation.outcome, Outcome::Failed { .. }) => drop(set.failed.insert(input, index)),
             "add" => {
-                let add = Add { operation: index, call: operation.called, until: answered.map(|(at, _)| at) };
-                set.adds.entry(asked).or_default().push(add);
+                let add = Add { operation: index, call: operation.called_at, ret: output.map(|(at, _)| at) };
+                set.adds.entry(input).or_default().push(add);
             }
             name if is_read(name) => {
-                let Some((until, value)) = answered else { continue };
-                let value = under_key(keyed, value).map_or(value, |(_, value)| value);
+                let Some((ret, value)) = output else { continue };
+                let value = split_key(is_keyed, value).map_or(value, |(_, value)| value);
                 let items = match value.as_list() {
                     Some(items) => items,
                     None if value.is_nil() => continue,
-                    None => return Err(seen.complains(text!("expected a set, found {value}"), HINT)),
+                    None => return Err(recorded.error(text!("expected a set, found {value}"), USAGE_HINT)),
                 };
-                let (call, has) = (operation.called, items.iter().collect());
-                set.reads.push(Read { operation: index, call, until, items, has });
+                let (call, elements) = (operation.called_at, items.iter().collect());
+                set.reads.push(Read { operation: index, call, ret, items, elements });
             }
-            _ => return Err(seen.unknown_function(HINT)),
+            _ => return Err(recorded.unknown_function(USAGE_HINT)),
         }
     }
-    sets.values_mut().for_each(|set| set.reads.sort_by_key(|read| read.until));
+    sets.values_mut().for_each(|set| set.reads.sort_by_key(|read| read.ret));
     Ok(sets)
 }
 
-impl Deeds<'_> {
-    /// What a read has or lacks against what was added by then.
-    fn contradicts(&self, read: &Read, initial: &BTreeSet<&Value>) -> Option<Anomaly> {
-        // It is later than this: the last call of an add without which it could not have what it has.
+impl SetHistory<'_> {
+    /// Finds an unexpected, duplicated or lost element in a read.
+    fn check_against_adds(&self, read: &Read, initial: &BTreeSet<&Value>) -> Option<Anomaly> {
+        // The read takes effect after its own call, and after the first add of each of its elements is called.
         let (mut after, mut latest) = (read.call, None);
-        for &item in &read.has {
+        for &item in &read.elements {
             if initial.contains(item) {
                 continue;
             }
             let adds = self.adds.get(item).map(Vec::as_slice).unwrap_or_default();
-            let Some(first) = adds.iter().min_by_key(|add| add.call).filter(|add| add.call < read.until) else {
-                let says = text!("read {item}, which was never added");
+            let Some(first) = adds.iter().min_by_key(|add| add.call).filter(|add| add.call < read.ret) else {
+                let description = text!("read {item}, which was never added");
                 let failed = self.failed.get(item).map(|add| (*add, text!("failed to add {item}")));
                 return Some(Anomaly::new(
                     text!("unexpected element"),
-                    failed.into_iter().chain([(read.operation, says)]),
+                    failed.into_iter().chain([(read.operation, description)]),
                 ));
             };
             if first.call > after {
                 (after, latest) = (first.call, Some((first.operation, item)));
             }
         }
-        if read.items.len() > read.has.len() {
+        if read.items.len() > read.elements.len() {
             let mut times: BTreeMap<&Value, usize> = BTreeMap::new();
             read.items.iter().for_each(|item| *times.entry(item).or_default() += 1);
             let added = |item: &Value| self.adds.get(item).map_or(0, Vec::len) + usize::from(initial.contains(item));
             if let Some((item, times)) = times.into_iter().find(|(item, times)| *times > added(item)) {
-                let says = text!("read {item} {times} times");
-                return Some(Anomaly::new(text!("doubled element"), [(read.operation, says)]));
+                let description = text!("read {item} {times} times");
+                return Some(Anomaly::new(text!("doubled element"), [(read.operation, description)]));
             }
         }
-        let lacks = |item: &&Value| !read.has.contains(*item);
+        let lacks = |item: &&Value| !read.elements.contains(*item);
         if let Some(item) = initial.iter().find(|item| lacks(item)) {
-            let says = text!("did not see {item}, which was in the initial set");
-            return Some(Anomaly::new(text!("lost element"), [(read.operation, says)]));
+            let description = text!("did not see {item}, which was in the initial set");
+            return Some(Anomaly::new(text!("lost element"), [(read.operation, description)]));
         }
         let lost = self.adds.iter().filter(|(item, _)| lacks(item)).find_map(|(item, adds)| {
-            let add = adds.iter().find(|add| add.until.is_some_and(|until| until < after))?;
+            let add = adds.iter().find(|add| add.ret.is_some_and(|ret| ret < after))?;
             Some((*item, add.operation))
         });
         let (item, add) = lost?;
@@ -160,18 +161,18 @@ impl Deeds<'_> {
         Some(Anomaly::new(text!("lost element"), steps.chain([(read.operation, text!("did not see {item}"))])))
     }
 
-    /// Adds and reads so that each read has what was added before it.
+    /// Interleaves the adds with a chain of reads, so that each read has exactly the elements added before it.
     fn order(&self, chain: &[&Read]) -> Vec<u32> {
         let mut added: BTreeSet<&Value> = BTreeSet::new();
         let mut order = Vec::new();
-        for same in chain.chunk_by(|one, other| one.has.len() == other.has.len()) {
-            let new = same[0].has.iter().copied().filter(|item| added.insert(item));
+        for same in chain.chunk_by(|one, other| one.elements.len() == other.elements.len()) {
+            let new = same[0].elements.iter().copied().filter(|item| added.insert(item));
             order.extend(self.first_adds(new));
             let mut reads = same.to_vec();
             reads.sort_by_key(|read| read.call);
             order.extend(reads.iter().map(|read| read.operation));
         }
-        let returned = self.adds.iter().filter(|(_, adds)| adds.iter().any(|add| add.until.is_some()));
+        let returned = self.adds.iter().filter(|(_, adds)| adds.iter().any(|add| add.ret.is_some()));
         order.extend(self.first_adds(returned.map(|(item, _)| *item).filter(|item| !added.contains(item))));
         order
     }
@@ -184,8 +185,8 @@ impl Deeds<'_> {
     }
 }
 
-/// Of two reads each has something that the other lacks, or the later one has less.
-fn disagrees(read: &Read, chain: &[&Read], place: usize) -> Option<Anomaly> {
+/// Finds an earlier read that is incomparable with `read`, or that is larger although it returned before `read` was called.
+fn check_against_reads(read: &Read, chain: &[&Read], position: usize) -> Option<Anomaly> {
     let steps = |other: &Read, more: &Value, less: Option<&Value>| {
         let first = match less {
             Some(less) => text!("saw {more} but not {less}"),
@@ -197,15 +198,15 @@ fn disagrees(read: &Read, chain: &[&Read], place: usize) -> Option<Anomaly> {
         };
         Anomaly::new(text!("contradicting reads"), [(other.operation, first), (read.operation, second)])
     };
-    // Its neighbours: with them it is in the chain, or nowhere.
-    for other in place.checked_sub(1).into_iter().chain([place]).filter_map(|near| chain.get(near)) {
-        let more = other.has.difference(&read.has).next();
-        let less = read.has.difference(&other.has).next();
+    // It belongs in the chain exactly if it is comparable with both neighbours.
+    for other in position.checked_sub(1).into_iter().chain([position]).filter_map(|near| chain.get(near)) {
+        let more = other.elements.difference(&read.elements).next();
+        let less = read.elements.difference(&other.elements).next();
         if let (Some(more), Some(less)) = (more, less) {
             return Some(steps(other, more, Some(less)));
         }
     }
-    let larger = &chain[place..];
-    let before = larger.iter().find(|other| other.has.len() > read.has.len() && other.until < read.call)?;
-    Some(steps(before, before.has.difference(&read.has).next()?, None))
+    let larger = &chain[position..];
+    let before = larger.iter().find(|other| other.elements.len() > read.elements.len() && other.ret < read.call)?;
+    Some(steps(before, before.elements.difference(&read.elements).next()?, None))
 }

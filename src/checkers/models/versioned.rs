@@ -1,60 +1,61 @@
-//! A register that counts its changes, as Jepsen's test of etcd records it: what is asked is `[nil value]`, and what is
-//! answered `[version value]`. Nothing was written at version 0.
+//! A register with a version counter, as in Jepsen's etcd test. The input is `[nil value]` and the output `[version value]`.
+//! Version 0 is the empty register.
 
 use text::text;
 
 use super::super::history::{Complaint, History, Operation, Outcome};
-use super::super::model::Case;
+use super::super::model::CheckCase;
 use super::super::value::Value;
-use super::register::{Op, Register, is_cas, is_read};
-use super::{Seen, parts, under_key};
+use super::register::{Op, RegisterModel, is_cas, is_read};
+use super::{RecordedOp, partition, split_key};
 
-/// What there is at the start.
-fn nothing() -> Value {
+fn initial_state() -> Value {
     Value::list([Value::Int(0), Value::Nil])
 }
 
-const HINT: &str = "a versioned register supports read, write and cas, with [version value] as values";
+const USAGE_HINT: &str = "a versioned register supports read, write and cas, with [version value] as values";
 
-/// Whether each call leaves the version open and each answer tells it; and whether each value has a key before it.
-pub(super) fn keyed(history: &History) -> Option<bool> {
-    let has_version = |keyed: bool, value: &Value, told: bool| {
-        let version = under_key(keyed, value).and_then(|(_, value)| value.as_pair());
-        version.is_some_and(|(version, _)| if told { version.as_int().is_some() } else { version.is_nil() })
+/// Returns whether the history has keys, or `None` if it is not versioned: every input has the version nil, and every output
+/// an integer.
+pub(super) fn detect(history: &History) -> Option<bool> {
+    let has_version = |is_keyed: bool, value: &Value, is_output: bool| {
+        let version = split_key(is_keyed, value).and_then(|(_, value)| value.as_pair());
+        version.is_some_and(|(version, _)| if is_output { version.as_int().is_some() } else { version.is_nil() })
     };
-    let is_versioned = |keyed: bool| {
-        let fits = |Operation { asked, outcome, .. }: &Operation| match outcome {
-            Outcome::Done { value, .. } => has_version(keyed, asked, false) && has_version(keyed, value, true),
-            _ => has_version(keyed, asked, false),
+    let is_versioned = |is_keyed: bool| {
+        let fits = |Operation { input, outcome, .. }: &Operation| match outcome {
+            Outcome::Ok { value, .. } => has_version(is_keyed, input, false) && has_version(is_keyed, value, true),
+            _ => has_version(is_keyed, input, false),
         };
-        let is_answered = |operation: &Operation| matches!(operation.outcome, Outcome::Done { .. });
-        history.operations.iter().any(is_answered) && history.operations.iter().all(fits)
+        let is_completed = |operation: &Operation| matches!(operation.outcome, Outcome::Ok { .. });
+        history.operations.iter().any(is_completed) && history.operations.iter().all(fits)
     };
-    [false, true].into_iter().find(|keyed| is_versioned(*keyed))
+    [false, true].into_iter().find(|is_keyed| is_versioned(*is_keyed))
 }
 
-pub(super) fn case(history: &History, keyed: bool) -> Result<Case<Register>, Complaint> {
-    let parts = parts(history, |seen| {
-        let Some((key, asked)) = under_key(keyed, &seen.operation.asked) else { return Ok(None) };
-        let answered = seen.answered.and_then(|answered| under_key(keyed, answered)?.1.as_pair());
-        let Some((_, asked)) = asked.as_pair() else { return Ok(None) };
-        let Some(deed) = read(seen, asked, answered.map(|(_, value)| value))? else { return Ok(None) };
-        let version = answered.and_then(|(version, _)| version.as_int());
-        Ok(Some((key.cloned(), Op::Versioned(version, Box::new(deed)))))
+pub(super) fn build_case(history: &History, is_keyed: bool) -> Result<CheckCase<RegisterModel>, Complaint> {
+    let partitions = partition(history, |recorded| {
+        let Some((key, input)) = split_key(is_keyed, &recorded.operation.input) else { return Ok(None) };
+        let output = recorded.output.and_then(|output| split_key(is_keyed, output)?.1.as_pair());
+        let Some((_, input)) = input.as_pair() else { return Ok(None) };
+        let Some(op) = parse_op(recorded, input, output.map(|(_, value)| value))? else { return Ok(None) };
+        let version = output.and_then(|(version, _)| version.as_int());
+        Ok(Some((key.cloned(), Op::Versioned(version, Box::new(op)))))
     })?;
-    Ok(Case { model: Register::new(nothing()), parts })
+    Ok(CheckCase { model: RegisterModel::new(initial_state()), partitions })
 }
 
-fn read(seen: &Seen, asked: &Value, answered: Option<&Value>) -> Result<Option<Op>, Complaint> {
-    Ok(match &*seen.operation.function {
-        function if is_read(function) => answered.cloned().map(Op::Read),
-        "write" | "w" | "put" | "set" => Some(Op::Write(asked.clone())),
+fn parse_op(recorded: &RecordedOp, input: &Value, output: Option<&Value>) -> Result<Option<Op>, Complaint> {
+    Ok(match &*recorded.operation.function {
+        function if is_read(function) => output.cloned().map(Op::Read),
+        "write" | "w" | "put" | "set" => Some(Op::Write(input.clone())),
         function if is_cas(function) => {
-            let (from, to) = asked.as_pair().ok_or_else(|| {
-                seen.complains(text!("expected [from to] as the value of a cas, found {value}", value = asked), HINT)
+            let (from, to) = input.as_pair().ok_or_else(|| {
+                recorded
+                    .error(text!("expected [from to] as the value of a cas, found {value}", value = input), USAGE_HINT)
             })?;
             Some(Op::Cas(from.clone(), to.clone()))
         }
-        _ => return Err(seen.unknown_function(HINT)),
+        _ => return Err(recorded.unknown_function(USAGE_HINT)),
     })
 }

@@ -1,136 +1,142 @@
-//! Breadth first, for registers and their like: all configurations that pass a return, one return after the other.
+//! A breadth-first search for registers and similar models. It processes the returns in order, and keeps all
+//! configurations that get past each.
 //!
-//! What makes them few is that most writes are overwritten unseen. A write during which another happened needs no place of
-//! its own: it may stand directly before that one, should nothing else become of it. So
-//! - a write that is open and thus *covered* is better than one that is done;
-//! - an observation that is done is better than one that is open;
-//! - an operation with unknown outcome that is not used is better than one that is;
-//! - of configurations in the same state those are enough than which no other is better.
+//! They are few because most writes are overwritten unread. A write is *covered* if another write was linearized while it was
+//! in flight: it needs no position of its own, since it can go directly before that one. Among configurations with the same
+//! state, only those that no other dominates are kept:
+//! - a covered pending write is better than a linearized one;
+//! - a linearized read is better than a pending one;
+//! - an unused indeterminate operation is better than a used one.
 //!
-//! A step is taken only where a return needs it, and the return that no configuration passes ends the shortest illegal
-//! prefix.
+//! An operation is linearized only when a return requires it. The first return that no configuration passes ends the shortest
+//! invalid prefix.
 
-mod facts;
-mod front;
+mod index;
+mod frontier;
 mod orders;
 #[cfg(test)]
 mod tests;
 
-use super::linearizability::{ASK_EVERY, KeepGoing};
-use super::model::{OpId, Parts, StateId, Table, Task};
+use super::linearizability::{KeepGoing, POLL_INTERVAL};
+use super::model::{InternedCase, OpId, StateId, TimedOp, TransitionTable};
 use super::report::HistoryViolation;
-use facts::{Event, Facts, Role};
-use front::{Configuration, Front, Kinds, Slots, StepId, slots, without};
+use frontier::{Configuration, Frontier, SlotMasks, Slots, StepId, iter_slots, retire_covered};
+use index::{Effect, Event, HistoryIndex};
 
-/// Configurations at one return at most, with and without unknown outcomes: where there are more, the depth-first search
-/// does better, or as badly.
-const AT_ONCE: [usize; 2] = [1 << 9, 1 << 14];
-/// How much more often than the thriftiest configuration another may have done what is not counted.
-const SLACK: u32 = 2;
-/// Steps that are remembered before those that led nowhere are forgotten.
-const REMEMBERED: usize = 1 << 20;
+/// The limit on configurations at one return, with and without indeterminate operations. Beyond it, the depth-first search
+/// is no worse.
+const MAX_CONFIGURATIONS: [usize; 2] = [1 << 9, 1 << 14];
+/// How many more uncounted uses than the frontier's minimum a configuration may have, when uses are minimized.
+const UNCOUNTED_USE_SLACK: u32 = 2;
+/// The number of steps at which dead branches are first discarded.
+const STEPS_BEFORE_COMPACTION: usize = 1 << 20;
 
-pub(super) enum End {
+pub(super) enum SweepOutcome {
     Order(Vec<u32>),
-    Illegal(HistoryViolation),
+    Violation(HistoryViolation),
     Stopped,
-    /// Not all operations are of the kinds that it knows, or there are too many configurations.
+    /// The algorithm does not support the operations, or there are too many configurations.
     Declined,
 }
 
-pub(super) fn sweep(case: &dyn Parts, part: usize, explored: &mut u64, keep_going: KeepGoing) -> End {
-    let (tasks, table) = case.numbered(Some(part));
-    let Some(facts) = Facts::new(tasks, table) else { return End::Declined };
-    let mut sweep = Sweep::new(facts);
-    let mut end = sweep.run(usize::MAX, explored, keep_going);
-    if matches!(end, End::Order(_)) && sweep.count_what_was_done_too_often() {
-        // Thriftily it mostly comes out right without. Where it does not, nothing is known of it.
+/// Checks one partition. Indeterminate operations are first repeatable without limit, and are counted once overused.
+pub(super) fn sweep(
+    case: &dyn InternedCase,
+    partition: usize,
+    explored: &mut u64,
+    keep_going: KeepGoing,
+) -> SweepOutcome {
+    let (timed_ops, table) = case.intern(Some(partition));
+    let Some(index) = HistoryIndex::new(timed_ops, table) else { return SweepOutcome::Declined };
+    let mut sweep = Sweep::new(index);
+    let mut outcome = sweep.run(usize::MAX, explored, keep_going);
+    if matches!(outcome, SweepOutcome::Order(_)) && sweep.count_overused_ops() {
+        // Minimizing uses usually finds a valid order without counting. That is incomplete, so its failure proves nothing.
         let uncounted = vec![false; sweep.counted.len()];
         let counted = std::mem::replace(&mut sweep.counted, uncounted);
-        sweep.is_thrifty = true;
-        let mut thrifty = sweep.run(usize::MAX, explored, keep_going);
-        while matches!(thrifty, End::Order(_)) && sweep.count_what_was_done_too_often() {
-            thrifty = sweep.run(usize::MAX, explored, keep_going);
+        sweep.minimizes_uses = true;
+        let mut minimized = sweep.run(usize::MAX, explored, keep_going);
+        while matches!(minimized, SweepOutcome::Order(_)) && sweep.count_overused_ops() {
+            minimized = sweep.run(usize::MAX, explored, keep_going);
         }
-        if let End::Order(_) | End::Stopped = thrifty {
-            return thrifty;
+        if let SweepOutcome::Order(_) | SweepOutcome::Stopped = minimized {
+            return minimized;
         }
-        sweep.is_thrifty = false;
+        sweep.minimizes_uses = false;
         sweep.counted = counted;
-        end = sweep.run(usize::MAX, explored, keep_going);
+        outcome = sweep.run(usize::MAX, explored, keep_going);
     }
-    while matches!(end, End::Order(_)) && sweep.count_what_was_done_too_often() {
-        end = sweep.run(usize::MAX, explored, keep_going);
+    while matches!(outcome, SweepOutcome::Order(_)) && sweep.count_overused_ops() {
+        outcome = sweep.run(usize::MAX, explored, keep_going);
     }
-    let End::Illegal(mut illegal) = end else { return end };
-    // It has looked ahead and counted little. A prefix is illegal if no configuration passes it where nothing behind it is
-    // known, and the shortest ends where none passes that knows no more than itself.
+    let SweepOutcome::Violation(mut violation) = outcome else { return outcome };
+    // The sweep looked ahead and left operations uncounted, so a shorter prefix may be invalid. Repeat with all of them
+    // counted and the horizon just past the failure, until the failure no longer moves.
     sweep.counted.fill(true);
     loop {
-        let fell = sweep.place;
-        let End::Illegal(shorter) = sweep.run(fell + 1, explored, keep_going) else { break };
-        illegal = shorter;
-        if sweep.place >= fell {
-            illegal.is_shortest = true;
+        let failed_at = sweep.position;
+        let SweepOutcome::Violation(shorter) = sweep.run(failed_at + 1, explored, keep_going) else { break };
+        violation = shorter;
+        if sweep.position >= failed_at {
+            violation.is_shortest = true;
             break;
         }
     }
-    End::Illegal(illegal)
+    SweepOutcome::Violation(violation)
 }
 
-/// What led to a configuration: a task done before an event.
+/// A node in the tree of partial orders: an operation that was linearized just before `event`.
 struct Step {
-    before: Option<StepId>,
-    task: u32,
+    parent: Option<StepId>,
+    timed_op: u32,
     event: u32,
 }
 
-/// Equal operations with unknown outcome that were called.
+/// The indeterminate operations called so far that are equal, and therefore interchangeable.
 struct Pool {
     op: OpId,
-    called: Vec<u32>,
+    members: Vec<u32>,
 }
 
-enum Source {
+enum MoveSource {
     Slot(usize),
     Pool(u32),
 }
 
 struct Sweep {
-    facts: Facts,
+    index: HistoryIndex,
     horizon: usize,
-    /// By operation, whether with unknown outcome it can be done only as often as it was called; otherwise as often as one
-    /// likes.
+    /// For each [`OpId`], whether its indeterminate calls are used at most once each. Otherwise they repeat without limit.
     counted: Vec<bool>,
-    /// What may be done as often as one likes is done as seldom as possible; orders that need it more often are lost.
-    is_thrifty: bool,
-    /// How often, for now.
-    afford: u32,
-    /// The event that has its turn.
-    place: usize,
-    /// The tasks that are open, by slot.
+    /// Whether uncounted operations are used as rarely as possible. This may miss valid orders.
+    minimizes_uses: bool,
+    /// The current limit, if `minimizes_uses` is set.
+    max_uncounted_uses: u32,
+    /// The event being processed.
+    position: usize,
+    /// The operation in flight in each slot.
     slots: Vec<Option<u32>>,
-    kinds: Kinds,
-    /// The slots of what is open and changes something, the first to return first.
+    masks: SlotMasks,
+    /// The slots of the operations in flight that change the state, earliest return first.
     changing: Vec<usize>,
     pools: Vec<Pool>,
     steps: Vec<Step>,
-    /// The last step of an order that was found.
+    /// The last step of the order that was found.
     found: Option<StepId>,
 }
 
 impl Sweep {
-    fn new(facts: Facts) -> Sweep {
-        let counted = vec![false; facts.roles.len()];
+    fn new(index: HistoryIndex) -> Sweep {
+        let counted = vec![false; index.effects.len()];
         Sweep {
-            facts,
+            index,
             horizon: usize::MAX,
             counted,
-            is_thrifty: false,
-            afford: 0,
-            place: 0,
+            minimizes_uses: false,
+            max_uncounted_uses: 0,
+            position: 0,
             slots: Vec::new(),
-            kinds: Kinds::default(),
+            masks: SlotMasks::default(),
             changing: Vec::new(),
             pools: Vec::new(),
             steps: Vec::new(),
@@ -138,66 +144,79 @@ impl Sweep {
         }
     }
 
-    /// What is answered from the horizon on is not known.
-    fn run(&mut self, horizon: usize, explored: &mut u64, keep_going: KeepGoing) -> End {
+    /// Runs one sweep. Outputs that are returned at or after `horizon` are not used for pruning.
+    fn run(&mut self, horizon: usize, explored: &mut u64, keep_going: KeepGoing) -> SweepOutcome {
         self.horizon = horizon;
-        (self.slots, self.kinds, self.changing) = Default::default();
-        self.kinds.is_thrifty = self.is_thrifty;
+        (self.slots, self.masks, self.changing) = Default::default();
+        self.masks.minimizes_uses = self.minimizes_uses;
         (self.pools, self.steps) = Default::default();
-        let start =
-            Configuration { state: Table::START, waits: 0, bare: 0, used: Vec::new(), free: 0, last: None, done: 0 };
-        let mut front = Front::default();
-        front.insert(start, &self.kinds);
-        let mut enough = REMEMBERED;
-        for place in 0..self.facts.events.len() {
-            self.place = place;
-            let Event { task, returns } = self.facts.events[place];
-            if !returns {
-                if !self.call(task, &mut front) {
-                    return End::Declined;
+        let start = Configuration {
+            state: TransitionTable::START,
+            pending: 0,
+            uncovered: 0,
+            used_pools: Vec::new(),
+            uncounted_uses: 0,
+            last_step: None,
+            applied: 0,
+        };
+        let mut frontier = Frontier::default();
+        frontier.insert(start, &self.masks);
+        let mut compact_at = STEPS_BEFORE_COMPACTION;
+        for position in 0..self.index.events.len() {
+            self.position = position;
+            let Event { timed_op, is_return } = self.index.events[position];
+            if !is_return {
+                if !self.on_call(timed_op, &mut frontier) {
+                    return SweepOutcome::Declined;
                 }
                 continue;
             }
-            let slot = self.slots.iter().position(|open| *open == Some(task)).expect("it was called");
-            self.kinds.last_seen_by = self.last_seen_by();
-            self.afford = front.all().map(|from| from.free).min().unwrap_or_default() + SLACK;
-            let mut passed = Front::default();
-            let mut tried = Front::default();
-            for from in front.all() {
-                if !self.pass(slot, from, &mut tried, &mut passed, explored, keep_going) {
-                    return End::Stopped;
+            let slot = self.slots.iter().position(|open| *open == Some(timed_op)).expect("it was called");
+            self.masks.last_readers = self.last_readers();
+            self.max_uncounted_uses =
+                frontier.all().map(|from| from.uncounted_uses).min().unwrap_or_default() + UNCOUNTED_USE_SLACK;
+            let mut passed = Frontier::default();
+            let mut visited = Frontier::default();
+            for from in frontier.all() {
+                if !self.pass_return(slot, from, &mut visited, &mut passed, explored, keep_going) {
+                    return SweepOutcome::Stopped;
                 }
-                if tried.count.max(passed.count) > AT_ONCE[usize::from(self.pools.is_empty() || self.is_thrifty)] {
-                    return End::Declined;
+                if visited.count.max(passed.count)
+                    > MAX_CONFIGURATIONS[usize::from(self.pools.is_empty() || self.minimizes_uses)]
+                {
+                    return SweepOutcome::Declined;
                 }
             }
             if passed.count == 0 {
-                return End::Illegal(self.illegal(slot, &tried));
+                return SweepOutcome::Violation(self.violation(slot, &visited));
             }
-            front = passed;
-            self.close(slot);
-            if self.steps.len() > enough {
-                self.forget(&mut front);
-                enough = REMEMBERED.max(self.steps.len() * 2);
+            frontier = passed;
+            self.free_slot(slot);
+            if self.steps.len() > compact_at {
+                self.compact_steps(&mut frontier);
+                compact_at = STEPS_BEFORE_COMPACTION.max(self.steps.len() * 2);
             }
         }
-        let least = front.all().min_by_key(|one| one.used.len() + one.free as usize).expect("something passed");
-        self.found = least.last;
-        End::Order(self.order(least.last, self.facts.events.len()))
+        let least = frontier
+            .all()
+            .min_by_key(|config| config.used_pools.len() + config.uncounted_uses as usize)
+            .expect("something passed");
+        self.found = least.last_step;
+        SweepOutcome::Order(self.order(least.last_step, self.index.events.len()))
     }
 
-    /// The role of what is open in a slot.
-    fn role_in(&self, slot: usize) -> Option<Role> {
-        self.slots.get(slot)?.map(|task| self.facts.role(task))
+    /// Returns the effect of the operation in `slot`.
+    fn effect_in(&self, slot: usize) -> Option<Effect> {
+        self.slots.get(slot)?.map(|timed_op| self.index.effect(timed_op))
     }
 
-    /// False if there is no slot left for it.
-    fn call(&mut self, task: u32, front: &mut Front) -> bool {
-        let Task { op, until, .. } = self.facts.tasks[task as usize];
-        if until.is_none() {
+    /// Registers a call. Returns false if all slots are taken.
+    fn on_call(&mut self, timed_op: u32, frontier: &mut Frontier) -> bool {
+        let TimedOp { op, ret, .. } = self.index.timed_ops[timed_op as usize];
+        if ret.is_none() {
             match self.pools.iter_mut().find(|pool| pool.op == op) {
-                Some(pool) => pool.called.push(task),
-                None => self.pools.push(Pool { op, called: vec![task] }),
+                Some(pool) => pool.members.push(timed_op),
+                None => self.pools.push(Pool { op, members: vec![timed_op] }),
             }
             return true;
         }
@@ -206,211 +225,219 @@ impl Sweep {
             return false;
         }
         self.slots.resize(self.slots.len().max(slot + 1), None);
-        self.slots[slot] = Some(task);
+        self.slots[slot] = Some(timed_op);
         let bit = 1 << slot;
-        let role = self.facts.role(task);
-        if let Role::Observes(_) = role {
-            self.kinds.observations |= bit;
+        let effect = self.index.effect(timed_op);
+        if let Effect::Read(_) = effect {
+            self.masks.reads |= bit;
         } else {
             let earlier = |&&other: &&usize| {
-                self.slots[other].is_some_and(|open| self.facts.returns(open) < self.facts.returns(task))
+                self.slots[other]
+                    .is_some_and(|open| self.index.return_position(open) < self.index.return_position(timed_op))
             };
-            let place = self.changing.iter().take_while(earlier).count();
-            self.changing.insert(place, slot);
-            if role.overwrites() {
-                self.kinds.writes |= bit;
+            let position = self.changing.iter().take_while(earlier).count();
+            self.changing.insert(position, slot);
+            if effect.is_blind_write() {
+                self.masks.writes |= bit;
             }
         }
-        for one in front.by_state.iter_mut().flatten() {
-            if role == Role::Observes(one.state) {
-                one.done += 1;
+        for config in frontier.by_state.iter_mut().flatten() {
+            if effect == Effect::Read(config.state) {
+                config.applied += 1;
             } else {
-                one.waits |= bit;
-                one.bare |= bit & self.kinds.writes;
+                config.pending |= bit;
+                config.uncovered |= bit & self.masks.writes;
             }
         }
         true
     }
 
-    fn close(&mut self, slot: usize) {
+    fn free_slot(&mut self, slot: usize) {
         self.slots[slot] = None;
-        self.kinds.observations &= !(1 << slot);
-        self.kinds.writes &= !(1 << slot);
+        self.masks.reads &= !(1 << slot);
+        self.masks.writes &= !(1 << slot);
         self.changing.retain(|other| *other != slot);
     }
 
-    /// The open writes that nothing yet to be called can see, and what is open and can.
-    fn last_seen_by(&self) -> Vec<(usize, Slots)> {
-        let seen_by = |slot: usize| {
-            let task = self.slots[slot]?;
-            let state = self.facts.role(task).leads_to()?;
-            let outlook = self.facts.outlook(state);
-            // It may be seen while it is open, or after its return if nothing has to happen in between.
-            let returns = self.facts.returns(task);
-            let is_seen = |(call, _)| call < returns || call < self.facts.soonest[returns];
-            let is_seen = outlook.needed_from(self.place).is_some_and(is_seen);
-            (!outlook.may_be_needed && !is_seen).then(|| (slot, self.needing(state, !0)))
+    /// Returns the writes in flight that no future call can read, each with the operations in flight that can.
+    fn last_readers(&self) -> Vec<(usize, Slots)> {
+        let readers_of = |slot: usize| {
+            let timed_op = self.slots[slot]?;
+            let state = self.index.effect(timed_op).resulting_state()?;
+            let uses = self.index.state_uses(state);
+            // A write can be read while it is in flight, or later if no other operation must come in between.
+            let return_position = self.index.return_position(timed_op);
+            let is_seen = |(call, _)| call < return_position || call < self.index.next_return[return_position];
+            let is_seen = uses.next_requirement(self.position).is_some_and(is_seen);
+            (!uses.has_optional_reader && !is_seen).then(|| (slot, self.slots_requiring(state, !0)))
         };
-        slots(self.kinds.writes).filter_map(seen_by).collect()
+        iter_slots(self.masks.writes).filter_map(readers_of).collect()
     }
 
-    /// What waits and needs a state.
-    fn needing(&self, state: StateId, waits: Slots) -> Slots {
-        let needs = |slot: &usize| self.role_in(*slot).is_some_and(|role| role.needs() == Some(state));
-        slots(waits & !self.kinds.writes).filter(needs).fold(0, |all, slot| all | 1 << slot)
+    /// Returns the operations in `pending` that require `state`.
+    fn slots_requiring(&self, state: StateId, pending: Slots) -> Slots {
+        let requires_state =
+            |slot: &usize| self.effect_in(*slot).is_some_and(|effect| effect.required_state() == Some(state));
+        iter_slots(pending & !self.masks.writes).filter(requires_state).fold(0, |all, slot| all | 1 << slot)
     }
 
-    /// Whether something needs a configuration's state that can have no other state like it, so that it must not be left.
-    fn is_stuck(&self, one: &Configuration) -> bool {
-        let outlook = self.facts.outlook(one.state);
-        let later = outlook.needed_from(self.place).map(|(_, returns)| returns);
-        let now = slots(self.needing(one.state, one.waits)).filter_map(|slot| self.slots[slot]);
-        let first = now.map(|task| self.facts.returns(task)).chain(later).min();
-        let Some(until) = first.filter(|until| *until < self.horizon) else { return false };
-        let makes = |role: Option<Role>| role.is_some_and(|role| role.leads_to() == Some(one.state));
-        outlook.made_from(self.place).is_none_or(|call| call > until)
-            && !slots(one.waits & !self.kinds.observations).any(|slot| makes(self.role_in(slot)))
-            && !self.pools.iter().any(|pool| makes(Some(self.facts.roles[pool.op as usize])))
+    /// Whether an operation requires the current state and nothing can produce that state again in time.
+    fn must_keep_state(&self, config: &Configuration) -> bool {
+        let uses = self.index.state_uses(config.state);
+        let later = uses.next_requirement(self.position).map(|(_, return_position)| return_position);
+        let now = iter_slots(self.slots_requiring(config.state, config.pending)).filter_map(|slot| self.slots[slot]);
+        let first = now.map(|timed_op| self.index.return_position(timed_op)).chain(later).min();
+        let Some(ret) = first.filter(|ret| *ret < self.horizon) else { return false };
+        let produces_state =
+            |effect: Option<Effect>| effect.is_some_and(|effect| effect.resulting_state() == Some(config.state));
+        uses.next_producer(self.position).is_none_or(|call| call > ret)
+            && !iter_slots(config.pending & !self.masks.reads).any(|slot| produces_state(self.effect_in(slot)))
+            && !self.pools.iter().any(|pool| produces_state(Some(self.index.effects[pool.op as usize])))
     }
 
-    /// Whether a configuration's state, which nobody sees yet, may be seen before it has to be left.
-    fn is_wanted(&self, one: &Configuration) -> bool {
-        let outlook = self.facts.outlook(one.state);
-        if outlook.may_be_needed || self.needing(one.state, one.waits) != 0 {
+    /// Whether the current state, so far unread, can be read before it must be overwritten.
+    fn may_be_read(&self, config: &Configuration) -> bool {
+        let uses = self.index.state_uses(config.state);
+        if uses.has_optional_reader || self.slots_requiring(config.state, config.pending) != 0 {
             return true;
         }
-        let Some((call, _)) = outlook.needed_from(self.place) else { return false };
-        let returns = |slot: usize| self.slots[slot].map_or(usize::MAX, |task| self.facts.returns(task));
-        self.facts.soonest[self.place] > call && slots(one.waits & !self.kinds.writes).all(|slot| returns(slot) > call)
+        let Some((call, _)) = uses.next_requirement(self.position) else { return false };
+        let return_position =
+            |slot: usize| self.slots[slot].map_or(usize::MAX, |timed_op| self.index.return_position(timed_op));
+        self.index.next_return[self.position] > call
+            && iter_slots(config.pending & !self.masks.writes).all(|slot| return_position(slot) > call)
     }
 
-    /// Adds what passes the return of a slot's operation, from one configuration on; false if it was stopped.
-    fn pass(
+    /// Adds to `passed` the successors of `from` that pass the return in `slot`. Returns false if the check is cancelled.
+    fn pass_return(
         &mut self,
         slot: usize,
         from: &Configuration,
-        tried: &mut Front,
-        passed: &mut Front,
+        visited: &mut Frontier,
+        passed: &mut Frontier,
         explored: &mut u64,
         keep_going: KeepGoing,
     ) -> bool {
-        let kinds = &self.kinds;
-        let done = |one: &Configuration| one.waits & (1 << slot) == 0;
-        if done(from) {
-            passed.insert(from.clone(), kinds);
+        let masks = &self.masks;
+        let is_applied = |config: &Configuration| config.pending & (1 << slot) == 0;
+        if is_applied(from) {
+            passed.insert(from.clone(), masks);
             return true;
         }
-        if let Some(one) = without(from, slot, kinds) {
-            passed.insert(one, kinds);
+        if let Some(config) = retire_covered(from, slot, masks) {
+            passed.insert(config, masks);
         }
-        if !tried.insert(from.clone(), kinds) {
+        if !visited.insert(from.clone(), masks) {
             return true;
         }
-        let returning = self.facts.events[self.place].task;
-        // With whether the last step only wrote what nobody has seen yet.
+        let returning = self.index.events[self.position].timed_op;
+        // Each entry also records whether its last step was a write that is still unread.
         let mut open = vec![(from.clone(), false)];
-        while let Some((from, idle)) = open.pop() {
-            let stuck = self.is_stuck(&from);
-            for (op, source) in self.ways(&from) {
-                let role = self.facts.roles[op as usize];
-                let (overwrites, state) = match role {
-                    // The last step would be overwritten unseen.
-                    Role::Overwrites(to) if idle || stuck && to != from.state => continue,
-                    Role::Overwrites(to) => (true, to),
-                    Role::Changes { from: needed, to } if needed == from.state => (false, to),
-                    Role::Changes { .. } | Role::Observes(_) => continue,
+        while let Some((from, is_unread_write)) = open.pop() {
+            let must_keep_state = self.must_keep_state(&from);
+            for (op, source) in self.moves(&from) {
+                let effect = self.index.effects[op as usize];
+                let (is_blind_write, state) = match effect {
+                    // Do not overwrite an unread write, or a state that is still required.
+                    Effect::Write(to) if is_unread_write || must_keep_state && to != from.state => continue,
+                    Effect::Write(to) => (true, to),
+                    Effect::Cas { from: needed, to } if needed == from.state => (false, to),
+                    Effect::Cas { .. } | Effect::Read(_) => continue,
                 };
                 *explored += 1;
-                if explored.is_multiple_of(ASK_EVERY) && !keep_going(*explored) {
+                if explored.is_multiple_of(POLL_INTERVAL) && !keep_going(*explored) {
                     return false;
                 }
-                let mut one = from.clone();
-                one.state = state;
-                let task = match source {
-                    Source::Slot(slot) => {
-                        one.waits &= !(1 << slot);
-                        one.bare &= !(1 << slot);
-                        one.done += 1;
+                let mut config = from.clone();
+                config.state = state;
+                let timed_op = match source {
+                    MoveSource::Slot(slot) => {
+                        config.pending &= !(1 << slot);
+                        config.uncovered &= !(1 << slot);
+                        config.applied += 1;
                         self.slots[slot].expect("open")
                     }
-                    Source::Pool(pool) => {
+                    MoveSource::Pool(pool) => {
                         if self.counted[op as usize] {
-                            one.used.insert(one.used.partition_point(|other| *other <= pool), pool);
+                            config.used_pools.insert(config.used_pools.partition_point(|other| *other <= pool), pool);
                         } else {
-                            one.free += 1;
+                            config.uncounted_uses += 1;
                         }
-                        if self.kinds.is_thrifty && one.free > self.afford {
+                        if self.masks.minimizes_uses && config.uncounted_uses > self.max_uncounted_uses {
                             continue;
                         }
-                        self.pools[pool as usize].called[0]
+                        self.pools[pool as usize].members[0]
                     }
                 };
-                if overwrites {
-                    one.bare = 0;
+                if is_blind_write {
+                    config.uncovered = 0;
                 }
-                let fitting = self.needing(state, one.waits & kinds.observations);
-                one.waits &= !fitting;
-                one.done += fitting.count_ones();
-                let has_to_be = task == returning && from.bare & (1 << slot) != 0;
-                if overwrites && fitting == 0 && !has_to_be && !self.is_wanted(&one) {
+                let satisfied_reads = self.slots_requiring(state, config.pending & masks.reads);
+                config.pending &= !satisfied_reads;
+                config.applied += satisfied_reads.count_ones();
+                let is_required = timed_op == returning && from.uncovered & (1 << slot) != 0;
+                if is_blind_write && satisfied_reads == 0 && !is_required && !self.may_be_read(&config) {
                     continue;
                 }
-                one.last = Some(self.steps.len() as StepId);
-                let is_new = if done(&one) {
-                    passed.insert(one, kinds)
+                config.last_step = Some(self.steps.len() as StepId);
+                let is_new = if is_applied(&config) {
+                    passed.insert(config, masks)
                 } else {
-                    let passes = without(&one, slot, kinds).is_some_and(|one| passed.insert(one, kinds));
-                    let is_new = tried.insert(one.clone(), kinds);
+                    let passes =
+                        retire_covered(&config, slot, masks).is_some_and(|config| passed.insert(config, masks));
+                    let is_new = visited.insert(config.clone(), masks);
                     if is_new {
-                        open.push((one, overwrites && fitting == 0));
+                        open.push((config, is_blind_write && satisfied_reads == 0));
                     }
                     is_new || passes
                 };
                 if is_new {
-                    self.steps.push(Step { before: from.last, task, event: self.place as u32 });
+                    self.steps.push(Step { parent: from.last_step, timed_op, event: self.position as u32 });
                 }
             }
         }
         true
     }
 
-    /// What may be done next, of equal operations one.
-    fn ways(&self, from: &Configuration) -> Vec<(OpId, Source)> {
-        let mut ways: Vec<(OpId, Source)> = Vec::new();
-        for &slot in self.changing.iter().filter(|slot| from.waits & (1 << **slot) != 0) {
-            let Some(op) = self.slots[slot].map(|task| self.facts.tasks[task as usize].op) else { continue };
-            if !ways.iter().any(|(other, _)| *other == op) {
-                ways.push((op, Source::Slot(slot)));
+    /// Returns the possible next operations, only one of each group of equal ones.
+    fn moves(&self, from: &Configuration) -> Vec<(OpId, MoveSource)> {
+        let mut moves: Vec<(OpId, MoveSource)> = Vec::new();
+        for &slot in self.changing.iter().filter(|slot| from.pending & (1 << **slot) != 0) {
+            let Some(op) = self.slots[slot].map(|timed_op| self.index.timed_ops[timed_op as usize].op) else {
+                continue;
+            };
+            if !moves.iter().any(|(other, _)| *other == op) {
+                moves.push((op, MoveSource::Slot(slot)));
             }
         }
         for (pool, number) in self.pools.iter().zip(0..) {
-            let used = from.used.iter().filter(|other| **other == number).count();
-            let is_left = used < pool.called.len() || !self.counted[pool.op as usize];
-            if is_left && !ways.iter().any(|(other, _)| *other == pool.op) {
-                ways.push((pool.op, Source::Pool(number)));
+            let used = from.used_pools.iter().filter(|other| **other == number).count();
+            let is_left = used < pool.members.len() || !self.counted[pool.op as usize];
+            if is_left && !moves.iter().any(|(other, _)| *other == pool.op) {
+                moves.push((pool.op, MoveSource::Pool(number)));
             }
         }
-        ways
+        moves
     }
 
-    /// Keeps the steps that led to something.
-    fn forget(&mut self, front: &mut Front) {
+    /// Discards the steps that lead to no configuration of the frontier, and renumbers the others.
+    fn compact_steps(&mut self, frontier: &mut Frontier) {
         let mut kept = vec![false; self.steps.len()];
-        for one in front.all() {
-            let mut last = one.last;
+        for config in frontier.all() {
+            let mut last = config.last_step;
             while let Some(step) = last.filter(|step| !std::mem::replace(&mut kept[*step as usize], true)) {
-                last = self.steps[step as usize].before;
+                last = self.steps[step as usize].parent;
             }
         }
         let counted = kept.iter().scan(0, |count, kept| {
             *count += StepId::from(*kept);
             Some(count.saturating_sub(1))
         });
-        let renamed: Vec<StepId> = counted.collect();
-        let renamed = |step: &mut Option<StepId>| *step = step.map(|step| renamed[step as usize]);
+        let new_id: Vec<StepId> = counted.collect();
+        let new_id = |step: &mut Option<StepId>| *step = step.map(|step| new_id[step as usize]);
         let mut kept = kept.into_iter();
         self.steps.retain(|_| kept.next() == Some(true));
-        self.steps.iter_mut().for_each(|step| renamed(&mut step.before));
-        front.by_state.iter_mut().flatten().for_each(|one| renamed(&mut one.last));
+        self.steps.iter_mut().for_each(|step| new_id(&mut step.parent));
+        frontier.by_state.iter_mut().flatten().for_each(|config| new_id(&mut config.last_step));
     }
 }

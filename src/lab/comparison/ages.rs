@@ -12,7 +12,7 @@ fn under(value: &Value) -> Option<(&Value, &Value)> {
 
 fn answered(operation: &Operation) -> Option<(EventNumber, &Value)> {
     match &operation.outcome {
-        Outcome::Done { at, value } => Some((*at, value)),
+        Outcome::Ok { at, value } => Some((*at, value)),
         _ => None,
     }
 }
@@ -21,14 +21,14 @@ fn answered(operation: &Operation) -> Option<(EventNumber, &Value)> {
 fn overtaken(read: &Operation, writes: &[&Operation]) -> Option<EventNumber> {
     let (ended, answer) = answered(read)?;
     let (key, seen) = under(answer)?;
-    let here = || writes.iter().filter(|write| under(&write.asked).is_some_and(|(of, _)| of == key));
+    let here = || writes.iter().filter(|write| under(&write.input).is_some_and(|(of, _)| of == key));
     let sources =
-        here().filter(|write| write.called < ended && under(&write.asked).is_some_and(|(_, value)| value == seen));
+        here().filter(|write| write.called_at < ended && under(&write.input).is_some_and(|(_, value)| value == seen));
     // It may have seen the last of several equal writes, and one without an answer may have happened at any time.
     let written = sources.map(|write| answered(write).map_or(EventNumber::MAX, |(at, _)| at)).max();
     let written = written.or(seen.is_nil().then_some(0))?;
-    let later = here().filter(|write| write.called >= written).filter_map(|write| Some(answered(write)?.0));
-    later.filter(|at| *at <= read.called).min()
+    let later = here().filter(|write| write.called_at >= written).filter_map(|write| Some(answered(write)?.0));
+    later.filter(|at| *at <= read.called_at).min()
 }
 
 pub fn ages(statement: &Statement) -> Reads {
@@ -39,7 +39,7 @@ pub fn ages(statement: &Statement) -> Reads {
     for read in named("get").filter(|read| answered(read).is_some()) {
         reads.all += 1;
         if let Some(since) = overtaken(read, &writes) {
-            let age = times[read.called as usize].time.since(times[since as usize].time);
+            let age = times[read.called_at as usize].time.since(times[since as usize].time);
             reads.old += 1;
             reads.oldest = reads.oldest.max(age);
         }
@@ -49,7 +49,7 @@ pub fn ages(statement: &Statement) -> Reads {
 
 #[cfg(test)]
 mod tests {
-    use checkers::history::{History, Place};
+    use checkers::history::{History, SourcePosition};
     use sim::{Span, Time};
     use worker_api::frame::Position;
 
@@ -63,10 +63,10 @@ mod tests {
         let operation = |&(function, of, called, ended): &(&str, &str, u32, Option<u32>)| Operation {
             process: Value::Nil,
             function: function.into(),
-            asked: value(of),
-            called,
-            outcome: ended.map_or(Outcome::Unknown, |at| Outcome::Done { at, value: value(of) }),
-            place: Place::default(),
+            input: value(of),
+            called_at: called,
+            outcome: ended.map_or(Outcome::Indeterminate, |at| Outcome::Ok { at, value: value(of) }),
+            position: SourcePosition::default(),
         };
         let operations: Vec<Operation> = operations.iter().map(operation).collect();
         let times = (0..20).map(|second| Position::at(Time(second * 1_000_000))).collect();

@@ -75,7 +75,7 @@ fn asked(engine: &dyn Engine, frame: &Frame, until: Time) -> Questions {
     let statement = testimony.statement();
     let mut values = vec![None; hearing.operations.len()];
     for (operation, call) in statement.history.operations.iter().zip(&statement.calls) {
-        if let Ended::Done { value, .. } = &operation.outcome {
+        if let Ended::Ok { value, .. } = &operation.outcome {
             values[*call as usize] = Some(plain(value));
         }
     }

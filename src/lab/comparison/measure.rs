@@ -79,12 +79,12 @@ fn served(statement: &Statement, is_here: impl Fn(NodeId) -> bool) -> (Served, [
     let mut served = Served::default();
     let mut moments = [[None; 2]; 2];
     for operation in &statement.history.operations {
-        let called = statement.times[operation.called as usize];
+        let called = statement.times[operation.called_at as usize];
         if !during.contains(&called.time) || !client(operation).is_some_and(&is_here) {
             continue;
         }
         let is_answered = match operation.outcome {
-            Outcome::Done { at, .. } => statement.times[at as usize].time < HEALED,
+            Outcome::Ok { at, .. } => statement.times[at as usize].time < HEALED,
             _ => false,
         };
         let is_read = &*operation.function == "get";
@@ -92,8 +92,8 @@ fn served(statement: &Statement, is_here: impl Fn(NodeId) -> bool) -> (Served, [
         *answered += u32::from(is_answered);
         *all += 1;
         let ended = match operation.outcome {
-            Outcome::Done { at, .. } | Outcome::Failed { at } => Some(statement.times[at as usize]),
-            Outcome::Unknown => None,
+            Outcome::Ok { at, .. } | Outcome::Failed { at } => Some(statement.times[at as usize]),
+            Outcome::Indeterminate => None,
         };
         let decided = ended.filter(|ended| ended.time < HEALED).unwrap_or(Position::at(called.time + WAITED));
         moments[usize::from(is_read)][usize::from(is_answered)].get_or_insert(decided);
@@ -105,9 +105,9 @@ fn served(statement: &Statement, is_here: impl Fn(NodeId) -> bool) -> (Served, [
 fn latency(statement: &Statement, function: &str) -> Option<Span> {
     let time = |event: u32| statement.times[event as usize].time;
     let operation =
-        statement.history.operations.iter().rfind(|one| *one.function == *function && time(one.called) < CUT)?;
-    let Outcome::Done { at, .. } = operation.outcome else { return None };
-    Some(time(at).since(time(operation.called)))
+        statement.history.operations.iter().rfind(|one| *one.function == *function && time(one.called_at) < CUT)?;
+    let Outcome::Ok { at, .. } = operation.outcome else { return None };
+    Some(time(at).since(time(operation.called_at)))
 }
 
 fn client(operation: &Operation) -> Option<NodeId> {
@@ -119,7 +119,7 @@ fn judged(statement: &Statement, name: impl Fn(NodeId) -> String) -> (Judged, Po
     let Statement { history, times, .. } = statement;
     let goes_on = &mut |tried| tried < EFFORT;
     let verdict =
-        models::judge(history, ModelKind::KeyValue, &Assumptions::default(), ConsistencyModel::Linearizable, goes_on);
+        models::check(history, ModelKind::KeyValue, &Assumptions::default(), ConsistencyModel::Linearizable, goes_on);
     let Ok(verdict) = verdict else { return Default::default() };
     let illegal = verdict.violation.as_ref();
     let at = illegal.and_then(|illegal| times.get(illegal.prefix.saturating_sub(1) as usize)).copied();
@@ -133,10 +133,10 @@ fn told(operation: &Operation, name: impl Fn(NodeId) -> String) -> String {
     let word = |value: &Value| {
         value.as_name().map_or_else(|| "nil".to_owned(), |name| name.trim_start_matches('/').to_owned())
     };
-    let Some((key, asked)) = operation.asked.as_pair() else { return who };
+    let Some((key, asked)) = operation.input.as_pair() else { return who };
     let key = word(key);
     match &operation.outcome {
-        Outcome::Done { value, .. } if &*operation.function == "get" => {
+        Outcome::Ok { value, .. } if &*operation.function == "get" => {
             let seen = value.as_pair().map(|(_, seen)| word(seen)).unwrap_or_default();
             format!("{who} get {key}: {seen}")
         }
@@ -148,24 +148,24 @@ fn told(operation: &Operation, name: impl Fn(NodeId) -> String) -> String {
 /// missed.
 fn lost(statement: &Statement) -> ((u32, u32), Position) {
     let operations = &statement.history.operations;
-    let key = |operation: &Operation| operation.asked.as_pair().map(|(key, _)| key.clone());
+    let key = |operation: &Operation| operation.input.as_pair().map(|(key, _)| key.clone());
     let (mut lost, mut all, mut first) = (0, 0, None);
     let is_own = |write: &&Operation| {
-        write.asked.as_pair().and_then(|(key, _)| key.as_name()).is_some_and(|key| is_own(key.trim_start_matches('/')))
+        write.input.as_pair().and_then(|(key, _)| key.as_name()).is_some_and(|key| is_own(key.trim_start_matches('/')))
     };
-    let acknowledged = |write: &&Operation| &*write.function == "put" && matches!(write.outcome, Outcome::Done { .. });
+    let acknowledged = |write: &&Operation| &*write.function == "put" && matches!(write.outcome, Outcome::Ok { .. });
     for write in operations.iter().filter(acknowledged).filter(is_own) {
         let Some(read) = operations.iter().rfind(|read| &*read.function == "get" && key(read) == key(write)) else {
             continue;
         };
         let is_there = match &read.outcome {
-            Outcome::Done { value, .. } => value.as_pair().is_some_and(|(_, seen)| !seen.is_nil()),
+            Outcome::Ok { value, .. } => value.as_pair().is_some_and(|(_, seen)| !seen.is_nil()),
             _ => false,
         };
         all += 1;
         if !is_there {
             lost += 1;
-            first.get_or_insert(statement.times[read.called as usize]);
+            first.get_or_insert(statement.times[read.called_at as usize]);
         }
     }
     ((lost, all), first.unwrap_or(Position::at(END)))

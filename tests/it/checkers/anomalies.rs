@@ -1,7 +1,7 @@
 //! What contradicts itself in sets and lists is called as Elle calls it, and named with its operations.
 
-use checkers::drawn::Run;
-use checkers::history::{Entry, History, Phase};
+use checkers::generator::HistoryGenerator;
+use checkers::history::{History, HistoryEntry, Phase};
 use checkers::models::{self, Assumptions, ConsistencyModel, ModelKind};
 use checkers::report::Verdict;
 use checkers::value::Value;
@@ -110,7 +110,7 @@ fn sets_that_contradict_themselves() {
 }
 
 /// The last long answer lacks its second element.
-fn spoiled(mut entries: Vec<Entry>) -> Vec<Entry> {
+fn spoiled(mut entries: Vec<HistoryEntry>) -> Vec<HistoryEntry> {
     let is_long = |value: &Value| value.as_list().is_some_and(|list| list.len() > 3);
     let without = |value: &Value| {
         let list = value.as_list().unwrap_or_default();
@@ -135,13 +135,13 @@ fn spoiled(mut entries: Vec<Entry>) -> Vec<Entry> {
 #[test]
 fn long_runs_are_judged_at_once() {
     for kind in [ModelKind::Set, ModelKind::ListAppend] {
-        let run = Run { kind, clients: 20, operations: 2_000, unknown: 10, size: 100 };
+        let run = HistoryGenerator { kind, clients: 20, operations: 2_000, timeout_percent: 10, size: 100 };
         for seed in 1..4 {
-            let entries = run.entries(seed);
+            let entries = run.generate(seed);
             let ruling = |entries| {
                 let history = History::from_entries(entries).expect("well formed");
                 let model = kind;
-                models::judge(&history, model, &Assumptions::default(), ConsistencyModel::Linearizable, &mut |tried| {
+                models::check(&history, model, &Assumptions::default(), ConsistencyModel::Linearizable, &mut |tried| {
                     tried < 100_000
                 })
                 .expect("understood")

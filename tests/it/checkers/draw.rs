@@ -1,11 +1,11 @@
 //! Random histories, the same at every run.
 
-use checkers::drawn::{Draw, entry, int};
+use checkers::generator::{XorShift, entry, random_int};
 use checkers::history::{History, Phase};
 use checkers::models::ModelKind;
 use checkers::value::Value;
 
-fn name(draw: &mut Draw, names: &[&str]) -> Value {
+fn name(draw: &mut XorShift, names: &[&str]) -> Value {
     Value::text(names[draw.below(names.len() as u64) as usize])
 }
 
@@ -20,20 +20,20 @@ struct Talk {
 
 impl Talk {
     /// What is asked.
-    fn question(&mut self, draw: &mut Draw) -> (&'static str, Value) {
+    fn question(&mut self, draw: &mut XorShift) -> (&'static str, Value) {
         self.calls += 1;
         match self.kind {
             ModelKind::Register | ModelKind::CasRegister => {
                 match draw.below(if self.kind == ModelKind::Register { 2 } else { 3 }) {
                     0 => ("read", Value::Nil),
-                    1 => ("write", int(draw, 3)),
-                    _ => ("cas", Value::list([int(draw, 3), int(draw, 3)])),
+                    1 => ("write", random_int(draw, 3)),
+                    _ => ("cas", Value::list([random_int(draw, 3), random_int(draw, 3)])),
                 }
             }
             ModelKind::MultiRegister => match draw.below(6) {
                 0 => ("read", Value::Nil),
-                1 => ("write", some(draw, &["x", "y", "z"].map(Value::text), |draw| int(draw, 2))),
-                _ => ("txn", parts(draw, &["x", "y", "z"].map(Value::text), |draw| int(draw, 2))),
+                1 => ("write", some(draw, &["x", "y", "z"].map(Value::text), |draw| random_int(draw, 2))),
+                _ => ("txn", parts(draw, &["x", "y", "z"].map(Value::text), |draw| random_int(draw, 2))),
             },
             ModelKind::KeyValue => {
                 let key = name(draw, &["x", "x", "y"]);
@@ -46,13 +46,13 @@ impl Talk {
                 }
             }
             ModelKind::Queue => match draw.below(2) {
-                0 => ("enqueue", self.put(if self.once { Value::Int(self.calls as i64) } else { int(draw, 4) })),
+                0 => ("enqueue", self.put(if self.once { Value::Int(self.calls as i64) } else { random_int(draw, 4) })),
                 _ => ("dequeue", Value::Nil),
             },
             ModelKind::Mutex => {
                 // A number names no lock, a pair does.
                 let lock = match self.once {
-                    true => int(draw, 3),
+                    true => random_int(draw, 3),
                     false => Value::list([name(draw, &["x", "x", "y"]), Value::Nil]),
                 };
                 (["acquire", "acquire", "release", "release", "inherit"][draw.below(5) as usize], lock)
@@ -60,15 +60,15 @@ impl Talk {
             ModelKind::FencedLock => (["acquire", "write"][draw.below(2) as usize], Value::Nil),
             ModelKind::Bank => match draw.below(3) {
                 0 => ("read", Value::Nil),
-                1 => ("txn", parts(draw, &ACCOUNTS, |draw| int(draw, 3))),
+                1 => ("txn", parts(draw, &ACCOUNTS, |draw| random_int(draw, 3))),
                 _ => {
-                    let (from, to) = (int(draw, 2), int(draw, 2));
-                    let fields = [("from", from), ("to", to), ("amount", int(draw, 3))];
+                    let (from, to) = (random_int(draw, 2), random_int(draw, 2));
+                    let fields = [("from", from), ("to", to), ("amount", random_int(draw, 3))];
                     ("transfer", Value::map(fields.map(|(name, value)| (Value::text(name), value))))
                 }
             },
             ModelKind::Set => match draw.below(2) {
-                0 => ("add", self.put(if self.once { Value::Int(self.calls as i64) } else { int(draw, 3) })),
+                0 => ("add", self.put(if self.once { Value::Int(self.calls as i64) } else { random_int(draw, 3) })),
                 _ => ("read", Value::Nil),
             },
             ModelKind::ListAppend => {
@@ -86,21 +86,21 @@ impl Talk {
         }
     }
 
-    fn answer(&self, draw: &mut Draw, function: &str, asked: &Value) -> Value {
+    fn answer(&self, draw: &mut XorShift, function: &str, asked: &Value) -> Value {
         match (self.kind, function) {
             (ModelKind::Register | ModelKind::CasRegister, "read") => {
                 if draw.chance(10) {
                     Value::Nil
                 } else {
-                    int(draw, 3)
+                    random_int(draw, 3)
                 }
             }
-            (ModelKind::FencedLock, _) => Value::list([name(draw, &["x", "y"]), int(draw, 4)]),
+            (ModelKind::FencedLock, _) => Value::list([name(draw, &["x", "y"]), random_int(draw, 4)]),
             (ModelKind::MultiRegister, "read") => some(draw, &["x", "y", "z"].map(Value::text), seen),
             (ModelKind::MultiRegister | ModelKind::Bank, "txn") => {
                 Value::list(asked.as_list().unwrap_or_default().iter().map(|part| match part.as_list() {
                     Some([function, key, Value::Nil]) => {
-                        let value = if self.kind == ModelKind::Bank { int(draw, 3) } else { seen(draw) };
+                        let value = if self.kind == ModelKind::Bank { random_int(draw, 3) } else { seen(draw) };
                         Value::list([function.clone(), key.clone(), value])
                     }
                     _ => part.clone(),
@@ -129,13 +129,13 @@ impl Talk {
                     _ => part.clone(),
                 }))
             }
-            (ModelKind::Bank, "read") => some(draw, &ACCOUNTS, |draw| int(draw, 4)),
+            (ModelKind::Bank, "read") => some(draw, &ACCOUNTS, |draw| random_int(draw, 4)),
             _ => asked.clone(),
         }
     }
 
     /// What a list may have grown to: mostly in the order in which its elements were called.
-    fn list(&self, draw: &mut Draw, key: &Value) -> Value {
+    fn list(&self, draw: &mut XorShift, key: &Value) -> Value {
         let appended = self.written.iter().filter_map(Value::as_pair).filter(|(other, _)| *other == key);
         let mut elements: Vec<Value> = appended.map(|(_, element)| element.clone()).collect();
         if draw.chance(30) {
@@ -154,7 +154,7 @@ impl Talk {
     }
 
     /// What is written to a store.
-    fn word(&mut self, draw: &mut Draw) -> Value {
+    fn word(&mut self, draw: &mut XorShift) -> Value {
         let word = match draw.below(10) {
             0 => Value::text(""),
             _ if self.once => Value::text(&format!("{};", self.calls)),
@@ -164,7 +164,7 @@ impl Talk {
     }
 
     /// What may be read from a store: words that were written, each at most once.
-    fn text(&self, draw: &mut Draw) -> Value {
+    fn text(&self, draw: &mut XorShift) -> Value {
         let mut words = self.written.clone();
         let mut text = String::new();
         for _ in 0..draw.below(4).min(words.len() as u64) {
@@ -177,12 +177,12 @@ impl Talk {
 const ACCOUNTS: [Value; 2] = [Value::Int(0), Value::Int(1)];
 
 /// What a register is seen to hold.
-fn seen(draw: &mut Draw) -> Value {
-    if draw.chance(10) { Value::Nil } else { int(draw, 2) }
+fn seen(draw: &mut XorShift) -> Value {
+    if draw.chance(10) { Value::Nil } else { random_int(draw, 2) }
 }
 
 /// A map of some of the keys, and at least one.
-fn some(draw: &mut Draw, keys: &[Value], mut value: impl FnMut(&mut Draw) -> Value) -> Value {
+fn some(draw: &mut XorShift, keys: &[Value], mut value: impl FnMut(&mut XorShift) -> Value) -> Value {
     let sure = draw.below(keys.len() as u64) as usize;
     let mut pairs = Vec::new();
     for (place, key) in keys.iter().enumerate() {
@@ -194,7 +194,7 @@ fn some(draw: &mut Draw, keys: &[Value], mut value: impl FnMut(&mut Draw) -> Val
 }
 
 /// One to three reads and writes, of one thing perhaps several times.
-fn parts(draw: &mut Draw, keys: &[Value], mut value: impl FnMut(&mut Draw) -> Value) -> Value {
+fn parts(draw: &mut XorShift, keys: &[Value], mut value: impl FnMut(&mut XorShift) -> Value) -> Value {
     let mut parts = Vec::new();
     for _ in 0..1 + draw.below(3) {
         let key = keys[draw.below(keys.len() as u64) as usize].clone();
@@ -205,7 +205,7 @@ fn parts(draw: &mut Draw, keys: &[Value], mut value: impl FnMut(&mut Draw) -> Va
 }
 
 /// A small history whose answers nobody computed: about as often right as wrong.
-pub fn anything(draw: &mut Draw, kind: ModelKind, operations: u64) -> History {
+pub fn anything(draw: &mut XorShift, kind: ModelKind, operations: u64) -> History {
     let mut talk = Talk { kind, once: draw.chance(50), calls: 0, written: Vec::new() };
     let mut open: Vec<(i64, &'static str, Value)> = Vec::new();
     let mut entries = Vec::new();

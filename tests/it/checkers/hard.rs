@@ -1,34 +1,34 @@
 //! Histories on which a naive search would not end: judged by how much is tried, not by the clock.
 
-use checkers::drawn::{Run, START, crowd, entry, spoil};
-use checkers::history::{Entry, History, Phase};
+use checkers::generator::{HistoryGenerator, INITIAL_BALANCE, contended_register, corrupt, entry};
+use checkers::history::{History, HistoryEntry, Phase};
 use checkers::models::{self, Assumptions, ConsistencyModel, ModelKind};
 use checkers::report::{CheckReport, Verdict};
 use checkers::value::Value;
 
-fn judge(run: &Run, entries: Vec<Entry>) -> CheckReport {
+fn judge(run: &HistoryGenerator, entries: Vec<HistoryEntry>) -> CheckReport {
     let initial = match run.kind {
         ModelKind::Register | ModelKind::CasRegister | ModelKind::MultiRegister => Some(Value::Int(0)),
-        ModelKind::Bank => Some(Value::list((0..run.size).map(|_| Value::Int(START)))),
+        ModelKind::Bank => Some(Value::list((0..run.size).map(|_| Value::Int(INITIAL_BALANCE)))),
         _ => None,
     };
     let history = History::from_entries(entries).expect("well formed");
     let premises = Assumptions { initial, ..Assumptions::default() };
     let limit = if std::env::var("FAR").is_ok() { 4_000_000 } else { u64::MAX };
-    models::judge(&history, run.kind, &premises, ConsistencyModel::Linearizable, &mut |tried| tried < limit)
+    models::check(&history, run.kind, &premises, ConsistencyModel::Linearizable, &mut |tried| tried < limit)
         .expect("understood")
 }
 
 #[track_caller]
-fn check(run: &Run, seeds: std::ops::Range<u64>, at_most: u64) {
+fn check(run: &HistoryGenerator, seeds: std::ops::Range<u64>, at_most: u64) {
     for seed in seeds {
         for (good, ruling) in [(true, Verdict::Holds), (false, Verdict::Violated)] {
-            let entries = run.entries(seed);
+            let entries = run.generate(seed);
             let start = std::time::Instant::now();
-            let verdict = judge(run, if good { entries } else { spoil(run.kind, entries) });
+            let verdict = judge(run, if good { entries } else { corrupt(run.kind, entries) });
             let told = format!(
                 "{:?} {} clients, {} operations, {} % unknown, size {}, seed {seed}: {:?}, {} tried",
-                run.kind, run.clients, run.operations, run.unknown, run.size, verdict.verdict, verdict.explored
+                run.kind, run.clients, run.operations, run.timeout_percent, run.size, verdict.verdict, verdict.explored
             );
             if std::env::var("FAR").is_ok() {
                 println!("{told}, {:?}", start.elapsed());
@@ -52,7 +52,7 @@ fn thousands_of_operations() {
         (ModelKind::FencedLock, 60_000),
         (ModelKind::Bank, 200_000),
     ] {
-        check(&Run { kind, clients: 5, operations: 2_000, unknown: 0, size: 5 }, 1..4, at_most);
+        check(&HistoryGenerator { kind, clients: 5, operations: 2_000, timeout_percent: 0, size: 5 }, 1..4, at_most);
     }
 }
 
@@ -62,28 +62,50 @@ fn banks_of_dozens_of_clients() {
     for (clients, operations, unknown, size) in
         [(30, 1_000, 0, 8), (20, 1_000, 2, 8), (50, 400, 0, 8), (20, 1_000, 0, 3)]
     {
-        check(&Run { kind: ModelKind::Bank, clients, operations, unknown, size }, 1..3, 100_000);
+        check(
+            &HistoryGenerator { kind: ModelKind::Bank, clients, operations, timeout_percent: unknown, size },
+            1..3,
+            100_000,
+        );
     }
 }
 
 /// Hundreds could have come before each read; as few as explain it did.
 #[test]
 fn banks_with_hundreds_of_unknown_outcomes() {
-    check(&Run { kind: ModelKind::Bank, clients: 10, operations: 5_000, unknown: 5, size: 8 }, 1..4, 100_000);
+    check(
+        &HistoryGenerator { kind: ModelKind::Bank, clients: 10, operations: 5_000, timeout_percent: 5, size: 8 },
+        1..4,
+        100_000,
+    );
 }
 
 /// What reads tell of the order of writes is followed first, so that few choices are left.
 #[test]
 fn registers_together_of_dozens_of_clients() {
     for (clients, operations, unknown) in [(20, 1_000, 0), (20, 500, 2), (40, 500, 0)] {
-        check(&Run { kind: ModelKind::MultiRegister, clients, operations, unknown, size: 5 }, 1..4, 100_000);
+        check(
+            &HistoryGenerator {
+                kind: ModelKind::MultiRegister,
+                clients,
+                operations,
+                timeout_percent: unknown,
+                size: 5,
+            },
+            1..4,
+            100_000,
+        );
     }
 }
 
 /// What answers give away of the order of appends is used: without it these take millions.
 #[test]
 fn appends_of_dozens_of_clients() {
-    check(&Run { kind: ModelKind::KeyValue, clients: 50, operations: 2_000, unknown: 0, size: 10 }, 1..4, 60_000);
+    check(
+        &HistoryGenerator { kind: ModelKind::KeyValue, clients: 50, operations: 2_000, timeout_percent: 0, size: 10 },
+        1..4,
+        60_000,
+    );
 }
 
 /// No order of twelve appends makes it, and none has to be tried out; how short a prefix would do is not claimed to be known.
@@ -97,7 +119,10 @@ fn an_answer_that_nobody_wrote() {
     ];
     let all = append(Phase::Invoke).chain(append(Phase::Ok)).chain(read);
     let entries = all.map(|(process, phase, function, value)| entry(process, phase, function, value)).collect();
-    let verdict = judge(&Run { kind: ModelKind::KeyValue, clients: 0, operations: 0, unknown: 0, size: 0 }, entries);
+    let verdict = judge(
+        &HistoryGenerator { kind: ModelKind::KeyValue, clients: 0, operations: 0, timeout_percent: 0, size: 0 },
+        entries,
+    );
     assert!(verdict.verdict == Verdict::Violated && verdict.explored < 100_000, "{verdict:?}");
     let illegal = verdict.violation.expect("violated");
     assert_eq!((illegal.operation, illegal.prefix, illegal.is_shortest), (12, 26, false));
@@ -106,24 +131,46 @@ fn an_answer_that_nobody_wrote() {
 /// Refuted as if each could be done ever again.
 #[test]
 fn hundreds_of_unknown_outcomes() {
-    check(&Run { kind: ModelKind::CasRegister, clients: 5, operations: 1_000, unknown: 20, size: 5 }, 1..3, 300_000);
-    check(&Run { kind: ModelKind::CasRegister, clients: 20, operations: 3_000, unknown: 5, size: 30 }, 1..3, 2_000_000);
-    check(&Run { kind: ModelKind::KeyValue, clients: 20, operations: 1_000, unknown: 20, size: 5 }, 2..4, 60_000);
+    check(
+        &HistoryGenerator { kind: ModelKind::CasRegister, clients: 5, operations: 1_000, timeout_percent: 20, size: 5 },
+        1..3,
+        300_000,
+    );
+    check(
+        &HistoryGenerator {
+            kind: ModelKind::CasRegister,
+            clients: 20,
+            operations: 3_000,
+            timeout_percent: 5,
+            size: 30,
+        },
+        1..3,
+        2_000_000,
+    );
+    check(
+        &HistoryGenerator { kind: ModelKind::KeyValue, clients: 20, operations: 1_000, timeout_percent: 20, size: 5 },
+        2..4,
+        60_000,
+    );
 }
 
 /// Values that are put once each are compared, and none is searched for.
 #[test]
 fn queues_of_dozens_of_clients() {
     for (clients, operations, unknown) in [(5, 400, 10), (20, 5_000, 0), (50, 5_000, 10)] {
-        check(&Run { kind: ModelKind::Queue, clients, operations, unknown, size: 5 }, 1..4, operations);
+        check(
+            &HistoryGenerator { kind: ModelKind::Queue, clients, operations, timeout_percent: unknown, size: 5 },
+            1..4,
+            operations,
+        );
     }
 }
 
 /// Who took what is guessed, and an order is an order whoever guessed; what was taken once too often needs no search to end.
 #[test]
 fn queues_into_which_a_value_is_put_again() {
-    let run = Run { kind: ModelKind::Queue, clients: 5, operations: 2_000, unknown: 0, size: 5 };
-    let mut entries = run.entries(1);
+    let run = HistoryGenerator { kind: ModelKind::Queue, clients: 5, operations: 2_000, timeout_percent: 0, size: 5 };
+    let mut entries = run.generate(1);
     for entry in &mut entries {
         entry.value = entry.value.as_int().map_or(Value::Nil, |number| Value::Int(number % 20));
     }
@@ -139,12 +186,12 @@ fn queues_into_which_a_value_is_put_again() {
 #[test]
 fn dozens_of_unknown_writes() {
     let write = |process, value| entry(process, Phase::Invoke, "write", Value::Int(value));
-    let mut entries: Vec<Entry> = (0..60).map(|number| write(number, number % 30 + 1)).collect();
+    let mut entries: Vec<HistoryEntry> = (0..60).map(|number| write(number, number % 30 + 1)).collect();
     for (value, process) in [(3, 100), (4, 101), (3, 102), (3, 103)] {
         entries.push(entry(process, Phase::Invoke, "read", Value::Nil));
         entries.push(entry(process, Phase::Ok, "read", Value::Int(value)));
     }
-    let run = Run { kind: ModelKind::Register, clients: 0, operations: 0, unknown: 0, size: 0 };
+    let run = HistoryGenerator { kind: ModelKind::Register, clients: 0, operations: 0, timeout_percent: 0, size: 0 };
     let good = judge(&run, entries.clone());
     assert!(good.verdict == Verdict::Holds && good.explored < 200, "{good:?}");
     for (value, process) in [(4, 104), (3, 105)] {
@@ -158,17 +205,17 @@ fn dozens_of_unknown_writes() {
 
 #[test]
 fn crowds_at_one_register() {
-    let run = Run { kind: ModelKind::Register, clients: 0, operations: 0, unknown: 0, size: 0 };
+    let run = HistoryGenerator { kind: ModelKind::Register, clients: 0, operations: 0, timeout_percent: 0, size: 0 };
     for (clients, operations, unknown, at_most) in
         [(20, 4_000, 0, 150_000), (40, 2_000, 0, 400_000), (20, 2_000, 5, 400_000)]
     {
         for seed in 1..4 {
-            let entries = crowd(clients, operations, unknown, seed);
+            let entries = contended_register(clients, operations, unknown, seed);
             let good = judge(&run, entries.clone());
             let told = format!("{clients} clients, {unknown} % unknown, seed {seed}: {} tried", good.explored);
             println!("{told}");
             assert!(good.verdict == Verdict::Holds && good.explored < at_most, "{:?}, {told}", good.verdict);
-            let bad = judge(&run, spoil(run.kind, entries));
+            let bad = judge(&run, corrupt(run.kind, entries));
             let told = format!("spoiled, {clients} clients, {unknown} % unknown, seed {seed}: {} tried", bad.explored);
             println!("{told}");
             assert!(bad.verdict == Verdict::Violated && bad.explored < at_most, "{:?}, {told}", bad.verdict);
@@ -189,19 +236,21 @@ fn tens_of_thousands_in_a_row() {
     let appends = appends.map(|asked| said("append", asked.clone(), asked));
     for (kind, entries) in [
         (ModelKind::Queue, puts.chain(takes).flatten().collect()),
-        (ModelKind::KeyValue, appends.flatten().collect::<Vec<Entry>>()),
+        (ModelKind::KeyValue, appends.flatten().collect::<Vec<HistoryEntry>>()),
     ] {
-        let verdict = judge(&Run { kind, clients: 0, operations: 0, unknown: 0, size: 0 }, entries);
+        let verdict =
+            judge(&HistoryGenerator { kind, clients: 0, operations: 0, timeout_percent: 0, size: 0 }, entries);
         assert_eq!(verdict.verdict, Verdict::Holds, "{kind:?}");
     }
 }
 
 #[test]
 fn told_to_stop_it_does_not_know() {
-    let run = Run { kind: ModelKind::CasRegister, clients: 40, operations: 4_000, unknown: 2, size: 10 };
-    let history = History::from_entries(run.entries(5)).expect("well formed");
+    let run =
+        HistoryGenerator { kind: ModelKind::CasRegister, clients: 40, operations: 4_000, timeout_percent: 2, size: 10 };
+    let history = History::from_entries(run.generate(5)).expect("well formed");
     let premises = Assumptions { initial: Some(Value::Int(0)), ..Assumptions::default() };
-    let verdict = models::judge(&history, run.kind, &premises, ConsistencyModel::Linearizable, &mut |_| false);
+    let verdict = models::check(&history, run.kind, &premises, ConsistencyModel::Linearizable, &mut |_| false);
     assert_eq!(verdict.expect("understood").verdict, Verdict::Unknown);
 }
 
@@ -215,6 +264,6 @@ fn far() {
         let kind = words.next().and_then(ModelKind::from_name).expect("a model");
         let numbers: Vec<u64> = words.map(|word| word.parse().expect("a number")).collect();
         let [clients, operations, unknown, size] = numbers[..] else { panic!("{setting}: four numbers") };
-        check(&Run { kind, clients, operations, unknown, size }, 1..4, 0);
+        check(&HistoryGenerator { kind, clients, operations, timeout_percent: unknown, size }, 1..4, 0);
     }
 }

@@ -1,6 +1,6 @@
 //! What is read, and what is said about what cannot be.
 
-use checkers::drawn::Draw;
+use checkers::generator::XorShift;
 use checkers::models::{self, ConsistencyModel, ModelKind};
 use checkers::report::Verdict;
 use recordings::{Format, ParsedHistory};
@@ -9,7 +9,7 @@ use worker_api::Problem;
 fn judge(text: &str, kind: ModelKind) -> Result<(Verdict, Format), Problem> {
     let ParsedHistory { history, format, .. } = recordings::read(text, None)?;
     let premises = recordings::premises(format, kind, None, &history);
-    let verdict = models::judge(&history, kind, &premises, ConsistencyModel::Linearizable, &mut |_| true);
+    let verdict = models::check(&history, kind, &premises, ConsistencyModel::Linearizable, &mut |_| true);
     Ok((verdict.map_err(recordings::problem)?.verdict, format))
 }
 
@@ -290,7 +290,7 @@ fn damaged_recordings() {
         ("porcupine/etcd_002.log", ModelKind::CasRegister),
         ("porcupine/c01-bad.txt", ModelKind::KeyValue),
     ];
-    let mut draw = Draw::new(7);
+    let mut draw = XorShift::new(7);
     for (file, kind) in samples {
         let path = format!("{}/tests/data/histories/{file}", env!("CARGO_MANIFEST_DIR"));
         let text = std::fs::read(path).expect(file);
@@ -311,7 +311,7 @@ fn damaged_recordings() {
             let text = String::from_utf8_lossy(&mutant);
             if let Ok(ParsedHistory { history, format, .. }) = recordings::read(&text, None) {
                 let premises = recordings::premises(format, kind, None, &history);
-                let _judged = models::judge(&history, kind, &premises, ConsistencyModel::Linearizable, &mut |tried| {
+                let _judged = models::check(&history, kind, &premises, ConsistencyModel::Linearizable, &mut |tried| {
                     tried < 10_000
                 });
             }

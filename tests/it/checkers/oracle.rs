@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use checkers::drawn::Draw;
+use checkers::generator::XorShift;
 use checkers::history::{History, Operation, Outcome};
 use checkers::models::{self, Assumptions, ConsistencyModel, ModelKind};
 use checkers::report::Verdict;
@@ -37,7 +37,7 @@ fn step(
     answered: Option<&Value>,
     premises: &Assumptions,
 ) -> Option<State> {
-    let asked = &operation.asked;
+    let asked = &operation.input;
     let same = || Some(state.clone());
     let learnt = |value: &Value| answered.is_some() && !(premises.ignores_nil_reads && value.is_nil());
     match (kind, &*operation.function) {
@@ -166,7 +166,7 @@ fn as_part(part: &Value) -> (&str, &Value, &Value) {
 
 /// What a bank can have held at the start, if nobody says so: as much or little as makes a difference.
 fn balances(history: &History) -> Vec<State> {
-    let amounts = history.operations.iter().filter_map(|operation| operation.asked.field("amount")?.as_int());
+    let amounts = history.operations.iter().filter_map(|operation| operation.input.field("amount")?.as_int());
     let moved: i64 = amounts.sum();
     let held = 0..=3 + moved;
     let pair = |one, other| State::from([(Value::Int(0), Value::Int(one)), (Value::Int(1), Value::Int(other))]);
@@ -193,12 +193,12 @@ impl<'h> Oracle<'h> {
         let tasks = history
             .operations
             .iter()
-            .filter(|operation| operation.called < end)
+            .filter(|operation| operation.called_at < end)
             .filter_map(|operation| match &operation.outcome {
-                Outcome::Done { at, value } if *at < end => Some((operation, Some(value), Some(*at))),
-                Outcome::Done { .. } => Some((operation, None, None)),
+                Outcome::Ok { at, value } if *at < end => Some((operation, Some(value), Some(*at))),
+                Outcome::Ok { .. } => Some((operation, None, None)),
                 Outcome::Failed { .. } => None,
-                Outcome::Unknown => Some((operation, None, None)),
+                Outcome::Indeterminate => Some((operation, None, None)),
             })
             .collect();
         Oracle { kind, premises, property, tasks }
@@ -207,9 +207,9 @@ impl<'h> Oracle<'h> {
     fn may_precede(&self, later: usize, earlier: usize) -> bool {
         let ((one, _, until), (other, _, _)) = (self.tasks[earlier], self.tasks[later]);
         match self.property {
-            ConsistencyModel::Linearizable => until.is_some_and(|until| until < other.called),
+            ConsistencyModel::Linearizable => until.is_some_and(|until| until < other.called_at),
             ConsistencyModel::SequentiallyConsistent => {
-                until.is_some() && one.process == other.process && one.called < other.called
+                until.is_some() && one.process == other.process && one.called_at < other.called_at
             }
         }
     }
@@ -243,7 +243,7 @@ impl<'h> Oracle<'h> {
         for &index in order {
             let operation = &history.operations[index as usize];
             let answered = match &operation.outcome {
-                Outcome::Done { at, value } if *at < end => Some(value),
+                Outcome::Ok { at, value } if *at < end => Some(value),
                 _ => None,
             };
             states = self.step(&states, operation, answered);
@@ -253,14 +253,14 @@ impl<'h> Oracle<'h> {
         }
         let before = |one: u32, other: u32| {
             matches!(&history.operations[one as usize].outcome,
-                Outcome::Done { at, .. } if *at < history.operations[other as usize].called)
+                Outcome::Ok { at, .. } if *at < history.operations[other as usize].called_at)
         };
         (1..order.len()).all(|later| !order[..later].iter().any(|&earlier| before(order[later], earlier)))
     }
 }
 
 /// What there is at the start, as a judge is told and as it may be.
-fn start(draw: &mut Draw, kind: ModelKind, history: &History) -> (Option<Value>, Vec<State>) {
+fn start(draw: &mut XorShift, kind: ModelKind, history: &History) -> (Option<Value>, Vec<State>) {
     let said = draw.chance(30);
     let numbers = |numbers: [i64; 2]| numbers.map(Value::Int);
     let (initial, state) = match kind {
@@ -288,7 +288,7 @@ fn start(draw: &mut Draw, kind: ModelKind, history: &History) -> (Option<Value>,
 fn compare(kind: ModelKind, seeds: u64) {
     let (mut legal, mut illegal) = (0, 0);
     for seed in 0..seeds {
-        let draw = &mut Draw::new(seed + 1);
+        let draw = &mut XorShift::new(seed + 1);
         let operations = 1 + draw.below(7);
         let history = anything(draw, kind, operations);
         let (nil_says_nothing, is_reentrant) = (draw.chance(50), draw.chance(50));
@@ -297,7 +297,7 @@ fn compare(kind: ModelKind, seeds: u64) {
         let has_sessions = !matches!(kind, ModelKind::Set | ModelKind::ListAppend);
         let properties = [ConsistencyModel::Linearizable, ConsistencyModel::SequentiallyConsistent];
         for property in properties.into_iter().take(if has_sessions { 2 } else { 1 }) {
-            let verdict = models::judge(&history, kind, &premises, property, &mut |_| true).expect("understood");
+            let verdict = models::check(&history, kind, &premises, property, &mut |_| true).expect("understood");
             let oracle = |end| Oracle::new(&history, kind, &premises, property, end);
             let holds = oracle(history.events).explains(0, &states);
             let expected = if holds { Verdict::Holds } else { Verdict::Violated };
@@ -314,7 +314,7 @@ fn compare(kind: ModelKind, seeds: u64) {
                 assert!(!oracle(found.prefix).explains(0, &states), "{}", told());
                 assert!(found.is_shortest, "{}", told());
                 let culprit = &history.operations[found.operation as usize].outcome;
-                assert!(matches!(culprit, Outcome::Done { at, .. } if at + 1 == found.prefix), "{}", told());
+                assert!(matches!(culprit, Outcome::Ok { at, .. } if at + 1 == found.prefix), "{}", told());
                 assert!(oracle(found.prefix - 1).explains(0, &states), "{}", told());
                 for order in &found.partial_orders {
                     assert!(!order.contains(&found.operation), "{}", told());

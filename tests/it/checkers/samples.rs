@@ -12,7 +12,7 @@ fn judge(file: &str, kind: ModelKind, initial: Option<Value>) -> (CheckReport, F
     let text = std::fs::read_to_string(&path).expect(file);
     let ParsedHistory { history, format, .. } = recordings::read(&text, None).expect(file);
     let premises = recordings::premises(format, kind, initial, &history);
-    (models::judge(&history, kind, &premises, ConsistencyModel::Linearizable, &mut |_| true).expect(file), format)
+    (models::check(&history, kind, &premises, ConsistencyModel::Linearizable, &mut |_| true).expect(file), format)
 }
 
 #[track_caller]

@@ -9,7 +9,7 @@ fn check(kind: ModelKind, property: ConsistencyModel, ruling: Verdict, lines: &[
     let ParsedHistory { history, format, .. } =
         recordings::read(&lines.join("\n"), Some(Format::JepsenLog)).expect("a history");
     let premises = recordings::premises(format, kind, None, &history);
-    let verdict = models::judge(&history, kind, &premises, property, &mut |_| true).expect("understood");
+    let verdict = models::check(&history, kind, &premises, property, &mut |_| true).expect("understood");
     assert_eq!(verdict.verdict, ruling, "{lines:#?}");
 }
 

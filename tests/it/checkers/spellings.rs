@@ -1,6 +1,6 @@
 //! Recordings as people and their tools write them: whatever the spelling, a run has one verdict.
 
-use checkers::drawn::Draw;
+use checkers::generator::XorShift;
 use checkers::report::Verdict;
 use recordings::judging::{CheckReport, examine};
 use worker_api::Problem;
@@ -66,7 +66,7 @@ type Said<'a> = (u64, &'a str, &'a str, String);
 fn a_run_has_one_verdict_in_all_spellings() {
     let (mut legal, mut illegal) = (0, 0);
     for seed in 1..400 {
-        let draw = &mut Draw::new(seed);
+        let draw = &mut XorShift::new(seed);
         let start = if draw.chance(50) { "0" } else { "nil" };
         let mut held = start.to_owned();
         let mut run: Vec<(u64, &str, &str, String)> = Vec::new();
@@ -231,7 +231,7 @@ fn on_one_line_entries_are_numbered() {
     let column = 1 + line.find("{\"process\":5").expect("it is there") as u32;
     assert_eq!(place, Some((1, column)), "the column of what is wrong");
     let examined = check(&line.replace(r#", {"process":5,"type":"okay"}"#, ""), "register", Verdict::Violated, 1);
-    assert_eq!(examined.parsed.history.operations[0].place.to_string(), "entry 1");
+    assert_eq!(examined.parsed.history.operations[0].position.to_string(), "entry 1");
 }
 
 #[test]

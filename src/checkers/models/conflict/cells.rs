@@ -1,127 +1,145 @@
-//! States that consist of cells with a value each: registers, keys, accounts and locks. What stands against an operation is a
-//! cell that never held what it found there.
+//! Conflicts in models whose state is a set of cells: registers, keys, accounts or locks. The evidence against an operation
+//! is a cell that cannot have held the value that the operation required.
 
 use super::super::super::history::EventNumber;
 use super::super::super::linearizability::KeepGoing;
-use super::super::super::model::{Model, Task};
+use super::super::super::model::{Model, TimedOp};
 use super::super::super::value::Value;
-use super::possible::values;
+use super::probe::possible_values;
 
-/// A model whose states can be looked into.
+/// A model whose state can be inspected cell by cell.
 pub(in super::super) trait Cells: Model {
-    /// The cells that decide whether an operation fits, each with what it has to hold, where that is one value.
-    fn finds(&self, op: &Self::Op) -> Vec<(Value, Option<Value>)>;
+    /// Returns the cells that decide whether `op` is valid, each with its required value if there is exactly one.
+    fn requirements(&self, op: &Self::Op) -> Vec<(Value, Option<Value>)>;
 
-    /// None where it is not known.
-    fn held(&self, state: &Self::State, cell: &Value) -> Option<Value>;
+    /// Returns the value of a cell, or `None` if it is unknown.
+    fn value_of(&self, state: &Self::State, cell: &Value) -> Option<Value>;
 
-    /// Whether an operation may leave this in a cell; none where it does not change it.
-    fn may_leave(&self, op: &Self::Op, cell: &Value, value: &Value) -> Option<bool>;
+    /// Whether `op` may leave `value` in `cell`. Returns `None` if it does not change the cell.
+    fn may_write(&self, op: &Self::Op, cell: &Value, value: &Value) -> Option<bool>;
 }
 
-/// What a cell held, and who had put it there, where only one can have.
-pub(super) struct Held {
+/// A value that a cell may have held, with its writer if that is unique.
+pub(super) struct PossibleValue {
     pub value: Value,
-    pub by: Author,
+    pub writer: Writer,
 }
 
-pub(super) enum Author {
-    Start,
+pub(super) enum Writer {
+    Initial,
     Operation(u32),
     Unknown,
 }
 
-/// What is known against an operation.
+/// The facts that contradict an operation.
 #[derive(Default)]
-pub(super) struct Against {
+pub(super) struct Evidence {
     pub cell: Value,
-    /// What the operation had to find there, where that is one value.
+    /// The value that the operation required, if there is exactly one.
     pub needed: Option<Value>,
-    /// Nobody had put that there.
-    pub is_unfounded: bool,
-    /// What was there when it returned, whatever the order.
-    pub held: Vec<Held>,
-    /// Who put something else there before it was called, and after all that could have put there what it needed.
-    pub over: Option<u32>,
-    /// What it found can have been in each of its cells, and never in all of them at once.
-    pub is_apart: bool,
+    /// Whether that value was neither written nor the initial one.
+    pub is_never_written: bool,
+    /// All values that the cell can have held when the operation returned.
+    pub possible_values: Vec<PossibleValue>,
+    /// A write of another value that follows all writes of the required one, and returned before the operation's call.
+    pub overwritten_by: Option<u32>,
+    /// Whether each required value was possible, but never all at once.
+    pub is_only_jointly_impossible: bool,
 }
 
-pub(super) fn against<M: Cells>(
+pub(super) fn gather_evidence<M: Cells>(
     model: &M,
-    tasks: &[Task<M::Op>],
+    timed_ops: &[TimedOp<M::Op>],
     culprit: u32,
     keep_going: KeepGoing,
-) -> Option<Against> {
-    let look = Look { model, tasks, culprit: tasks.iter().find(|task| task.operation == culprit)? };
-    let mut finds = model.finds(&look.culprit.op);
-    // What nobody had put there says most.
-    if let Some(place) = finds.iter().position(|(cell, needed)| look.is_unfounded(cell, needed.as_ref())) {
-        finds = vec![finds.swap_remove(place)];
+) -> Option<Evidence> {
+    let analysis =
+        CellAnalysis { model, timed_ops, culprit: timed_ops.iter().find(|timed_op| timed_op.operation == culprit)? };
+    let mut requirements = model.requirements(&analysis.culprit.op);
+    // A value that was never written is the clearest evidence.
+    if let Some(position) =
+        requirements.iter().position(|(cell, needed)| analysis.is_never_written(cell, needed.as_ref()))
+    {
+        requirements = vec![requirements.swap_remove(position)];
     }
-    let mut is_apart = finds.len() > 1;
-    for (cell, needed) in finds {
-        let held = values(model, tasks, culprit, (&cell, needed.as_ref()), keep_going);
-        if needed.as_ref().is_some_and(|needed| held.as_ref().is_some_and(|held| held.contains(needed))) {
+    let mut is_only_jointly_impossible = requirements.len() > 1;
+    for (cell, needed) in requirements {
+        let possible_values = possible_values(model, timed_ops, culprit, (&cell, needed.as_ref()), keep_going);
+        if needed.as_ref().is_some_and(|needed| {
+            possible_values.as_ref().is_some_and(|possible_values| possible_values.contains(needed))
+        }) {
             continue;
         }
-        let is_unfounded = look.is_unfounded(&cell, needed.as_ref());
-        let over = needed.as_ref().filter(|_| held.is_none()).and_then(|needed| look.over(&cell, needed));
-        if held.is_none() && over.is_none() && !is_unfounded {
-            is_apart = false;
+        let is_never_written = analysis.is_never_written(&cell, needed.as_ref());
+        let overwritten_by = needed
+            .as_ref()
+            .filter(|_| possible_values.is_none())
+            .and_then(|needed| analysis.find_overwrite(&cell, needed));
+        if possible_values.is_none() && overwritten_by.is_none() && !is_never_written {
+            is_only_jointly_impossible = false;
             continue;
         }
-        let held = held.unwrap_or_default().into_iter().map(|value| look.held(&cell, value)).collect();
-        return Some(Against { cell, needed, is_unfounded, held, over, is_apart: false });
+        let possible_values =
+            possible_values.unwrap_or_default().into_iter().map(|value| analysis.attribute(&cell, value)).collect();
+        return Some(Evidence {
+            cell,
+            needed,
+            is_never_written,
+            possible_values,
+            overwritten_by,
+            is_only_jointly_impossible: false,
+        });
     }
-    is_apart.then(|| Against { is_apart, ..Against::default() })
+    is_only_jointly_impossible.then(|| Evidence { is_only_jointly_impossible, ..Evidence::default() })
 }
 
-struct Look<'m, M: Cells> {
+struct CellAnalysis<'m, M: Cells> {
     model: &'m M,
-    tasks: &'m [Task<M::Op>],
-    culprit: &'m Task<M::Op>,
+    timed_ops: &'m [TimedOp<M::Op>],
+    culprit: &'m TimedOp<M::Op>,
 }
 
-impl<M: Cells> Look<'_, M> {
-    /// All else that changes a cell, and whether it may leave this there.
-    fn changing(&self, cell: &Value, value: &Value) -> Vec<(&Task<M::Op>, bool)> {
-        let others = self.tasks.iter().filter(|task| task.operation != self.culprit.operation);
-        others.filter_map(|task| Some((task, self.model.may_leave(&task.op, cell, value)?))).collect()
+impl<M: Cells> CellAnalysis<'_, M> {
+    /// Returns the other operations that change `cell`, each with whether it may write `value`.
+    fn writes_to(&self, cell: &Value, value: &Value) -> Vec<(&TimedOp<M::Op>, bool)> {
+        let others = self.timed_ops.iter().filter(|timed_op| timed_op.operation != self.culprit.operation);
+        others.filter_map(|timed_op| Some((timed_op, self.model.may_write(&timed_op.op, cell, value)?))).collect()
     }
 
-    fn is_unfounded(&self, cell: &Value, needed: Option<&Value>) -> bool {
+    fn is_never_written(&self, cell: &Value, needed: Option<&Value>) -> bool {
         let Some(needed) = needed else { return false };
-        let start = self.model.held(&self.model.initial(), cell);
-        start.is_some_and(|start| start != *needed) && !self.changing(cell, needed).iter().any(|(_, leaves)| *leaves)
+        let start = self.model.value_of(&self.model.initial(), cell);
+        start.is_some_and(|start| start != *needed)
+            && !self.writes_to(cell, needed).iter().any(|(_, writes_value)| *writes_value)
     }
 
-    fn over(&self, cell: &Value, needed: &Value) -> Option<u32> {
-        let changing = self.changing(cell, needed);
-        let leaving = changing.iter().filter(|(_, leaves)| *leaves);
-        let last = leaving.map(|(task, _)| task.until.unwrap_or(EventNumber::MAX)).max();
-        let is_over = |task: &&Task<M::Op>| {
-            last.is_none_or(|last| task.call > last) && task.until.is_some_and(|until| until < self.culprit.call)
+    fn find_overwrite(&self, cell: &Value, needed: &Value) -> Option<u32> {
+        let writes = self.writes_to(cell, needed);
+        let matching_writes = writes.iter().filter(|(_, writes_value)| *writes_value);
+        let last = matching_writes.map(|(timed_op, _)| timed_op.ret.unwrap_or(EventNumber::MAX)).max();
+        let is_overwrite = |timed_op: &&TimedOp<M::Op>| {
+            last.is_none_or(|last| timed_op.call > last) && timed_op.ret.is_some_and(|ret| ret < self.culprit.call)
         };
-        let others = changing.iter().filter(|(_, leaves)| !leaves).map(|(task, _)| *task);
-        others.filter(is_over).min_by_key(|task| task.call).map(|task| task.operation)
+        let others = writes.iter().filter(|(_, writes_value)| !writes_value).map(|(timed_op, _)| *timed_op);
+        others.filter(is_overwrite).min_by_key(|timed_op| timed_op.call).map(|timed_op| timed_op.operation)
     }
 
-    /// Whoever put it there was not over before another was called that was over in time.
-    fn held(&self, cell: &Value, value: Value) -> Held {
-        let at = self.culprit.until.unwrap_or(EventNumber::MAX);
-        let changing = self.changing(cell, &value);
-        let over = changing.iter().filter(|(task, _)| task.until.is_some_and(|until| until < at));
-        let latest = over.map(|(task, _)| task.call).max();
-        let is_late = |task: &Task<M::Op>| task.until.is_none_or(|until| latest.is_none_or(|latest| until > latest));
-        let mut authors = changing.iter().filter(|(task, leaves)| *leaves && is_late(task));
-        let is_start = latest.is_none() && self.model.held(&self.model.initial(), cell).as_ref() == Some(&value);
-        let by = match (authors.next(), authors.next()) {
-            (None, _) if is_start => Author::Start,
-            (Some((author, _)), None) if !is_start => Author::Operation(author.operation),
-            _ => Author::Unknown,
+    /// Finds the writer of `value`. A write is ruled out if another one followed it and returned before the culprit did.
+    fn attribute(&self, cell: &Value, value: Value) -> PossibleValue {
+        let at = self.culprit.ret.unwrap_or(EventNumber::MAX);
+        let writes = self.writes_to(cell, &value);
+        let completed = writes.iter().filter(|(timed_op, _)| timed_op.ret.is_some_and(|ret| ret < at));
+        let latest = completed.map(|(timed_op, _)| timed_op.call).max();
+        let is_late =
+            |timed_op: &TimedOp<M::Op>| timed_op.ret.is_none_or(|ret| latest.is_none_or(|latest| ret > latest));
+        let mut writers = writes.iter().filter(|(timed_op, writes_value)| *writes_value && is_late(timed_op));
+        let is_start = latest.is_none() && self.model.value_of(&self.model.initial(), cell).as_ref() == Some(&value);
+        let writer = match (writers.next(), writers.next()) {
+            (None, _) if is_start => Writer::Initial,
+            (Some((writer, _)), None) if !is_start => Writer::Operation(writer.operation),
+            _ => Writer::Unknown,
         };
-        Held { value, by }
+        PossibleValue { value, writer }
     }
 }
 
@@ -129,53 +147,53 @@ impl<M: Cells> Look<'_, M> {
 mod tests {
     use std::collections::BTreeSet;
 
-    use super::super::super::register::{Op, Register};
+    use super::super::super::register::{Op, RegisterModel};
     use super::*;
 
-    /// A few clients that read, write and set a register of three values; some are never answered.
-    fn drawn(seed: u64) -> Vec<Task<Op>> {
-        let mut turn = 0;
-        let mut draw = |below: u64| {
-            turn += 1;
-            sim::random::fold(&[seed, turn]) % below
+    /// Generates reads, writes and cas operations on a register with three values. Some are indeterminate.
+    fn random_history(seed: u64) -> Vec<TimedOp<Op>> {
+        let mut counter = 0;
+        let mut sample = |below: u64| {
+            counter += 1;
+            sim::random::fold(&[seed, counter]) % below
         };
-        let (mut tasks, mut open): (Vec<Task<Op>>, Vec<usize>) = (Vec::new(), Vec::new());
+        let (mut timed_ops, mut open): (Vec<TimedOp<Op>>, Vec<usize>) = (Vec::new(), Vec::new());
         for event in 0..14 {
-            if open.len() < 3 && tasks.len() < 7 && (open.is_empty() || draw(2) == 0) {
-                let mut value = || Value::Int(draw(3) as i64);
+            if open.len() < 3 && timed_ops.len() < 7 && (open.is_empty() || sample(2) == 0) {
+                let mut value = || Value::Int(sample(3) as i64);
                 let (one, other) = (value(), value());
-                let op = match draw(4) {
+                let op = match sample(4) {
                     0 => Op::Cas(one, other),
                     1 => Op::Read(one),
                     _ => Op::Write(one),
                 };
-                open.push(tasks.len());
-                tasks.push(Task { operation: tasks.len() as u32, session: 0, op, call: event, until: None });
+                open.push(timed_ops.len());
+                timed_ops.push(TimedOp { operation: timed_ops.len() as u32, session: 0, op, call: event, ret: None });
             } else if !open.is_empty() {
-                let task = open.remove(draw(open.len() as u64) as usize);
-                tasks[task].until = Some(event).filter(|_| draw(6) > 0);
+                let timed_op = open.remove(sample(open.len() as u64) as usize);
+                timed_ops[timed_op].ret = Some(event).filter(|_| sample(6) > 0);
             }
         }
-        tasks
+        timed_ops
     }
 
-    /// What there can be when an operation returns, and who wrote it, by trying every order.
-    fn tried(tasks: &[Task<Op>], at: u32) -> BTreeSet<(Value, Option<u32>)> {
-        let (model, mut found) = (Register::new(Value::Int(0)), BTreeSet::new());
+    /// Returns the values possible at event `at`, with their writers, by trying every order.
+    fn brute_force(timed_ops: &[TimedOp<Op>], at: u32) -> BTreeSet<(Value, Option<u32>)> {
+        let (model, mut found) = (RegisterModel::new(Value::Int(0)), BTreeSet::new());
         let mut open = vec![(model.initial(), None, Vec::new())];
-        while let Some((state, author, done)) = open.pop() {
-            let is_left = |task: &&Task<Op>| !done.contains(&task.operation);
-            if !tasks.iter().filter(is_left).any(|task| task.until.is_some_and(|until| until < at)) {
-                found.insert((state.read().clone(), author));
+        while let Some((state, writer, done)) = open.pop() {
+            let is_left = |timed_op: &&TimedOp<Op>| !done.contains(&timed_op.operation);
+            if !timed_ops.iter().filter(is_left).any(|timed_op| timed_op.ret.is_some_and(|ret| ret < at)) {
+                found.insert((state.read().clone(), writer));
             }
-            for task in tasks.iter().filter(is_left) {
-                let has_to_wait = |other: &Task<Op>| other.until.is_some_and(|until| until < task.call);
-                if tasks.iter().filter(is_left).any(has_to_wait) {
+            for timed_op in timed_ops.iter().filter(is_left) {
+                let must_precede = |other: &TimedOp<Op>| other.ret.is_some_and(|ret| ret < timed_op.call);
+                if timed_ops.iter().filter(is_left).any(must_precede) {
                     continue;
                 }
-                if let Some(next) = model.step(&state, &task.op) {
-                    let author = if matches!(task.op, Op::Read(_)) { author } else { Some(task.operation) };
-                    open.push((next, author, [&done[..], &[task.operation]].concat()));
+                if let Some(next) = model.step(&state, &timed_op.op) {
+                    let writer = if matches!(timed_op.op, Op::Read(_)) { writer } else { Some(timed_op.operation) };
+                    open.push((next, writer, [&done[..], &[timed_op.operation]].concat()));
                 }
             }
         }
@@ -183,33 +201,38 @@ mod tests {
     }
 
     #[test]
-    fn what_is_said_is_so_in_every_order() {
-        let model = Register::new(Value::Int(0));
-        let (mut named, mut told) = (0, 0);
+    fn the_evidence_holds_in_every_order() {
+        let model = RegisterModel::new(Value::Int(0));
+        let (mut attributed, mut reported) = (0, 0);
         for seed in 0..4_000 {
-            let mut tasks = drawn(seed);
-            let Some(at) = tasks.iter().filter_map(|task| task.until).max() else { continue };
-            tasks.retain(|task| task.call < at);
-            let culprit = tasks.iter().position(|task| task.until == Some(at)).expect("it returns");
-            tasks[culprit].op = Op::Read(Value::Int(7));
-            let others: Vec<_> = tasks.iter().filter(|task| task.until != Some(at)).cloned().collect();
-            let possible = tried(&others, at);
-            let found = against(&model, &tasks, culprit as u32, &mut |_| true).expect("nobody wrote seven");
+            let mut timed_ops = random_history(seed);
+            let Some(at) = timed_ops.iter().filter_map(|timed_op| timed_op.ret).max() else { continue };
+            timed_ops.retain(|timed_op| timed_op.call < at);
+            let culprit = timed_ops.iter().position(|timed_op| timed_op.ret == Some(at)).expect("it returns");
+            timed_ops[culprit].op = Op::Read(Value::Int(7));
+            let others: Vec<_> = timed_ops.iter().filter(|timed_op| timed_op.ret != Some(at)).cloned().collect();
+            let possible = brute_force(&others, at);
+            let evidence =
+                gather_evidence(&model, &timed_ops, culprit as u32, &mut |_| true).expect("nobody wrote seven");
             let values: BTreeSet<&Value> = possible.iter().map(|(value, _)| value).collect();
-            assert!(found.is_unfounded);
-            assert_eq!(found.held.iter().map(|held| &held.value).collect::<BTreeSet<_>>(), values, "seed {seed}");
-            for Held { value, by } in &found.held {
-                let mut authors = possible.iter().filter(|(other, _)| other == value).map(|(_, author)| *author);
-                let is_so = match by {
-                    Author::Start => authors.all(|author| author.is_none()),
-                    Author::Operation(operation) => authors.all(|author| author == Some(*operation)),
-                    Author::Unknown => true,
+            assert!(evidence.is_never_written);
+            assert_eq!(
+                evidence.possible_values.iter().map(|held| &held.value).collect::<BTreeSet<_>>(),
+                values,
+                "seed {seed}"
+            );
+            for PossibleValue { value, writer } in &evidence.possible_values {
+                let mut writers = possible.iter().filter(|(other, _)| other == value).map(|(_, writer)| *writer);
+                let is_correct = match writer {
+                    Writer::Initial => writers.all(|writer| writer.is_none()),
+                    Writer::Operation(operation) => writers.all(|writer| writer == Some(*operation)),
+                    Writer::Unknown => true,
                 };
-                assert!(is_so, "seed {seed}: {value} in {possible:?}");
-                named += usize::from(!matches!(by, Author::Unknown));
+                assert!(is_correct, "seed {seed}: {value} in {possible:?}");
+                attributed += usize::from(!matches!(writer, Writer::Unknown));
             }
-            told += found.held.len();
+            reported += evidence.possible_values.len();
         }
-        assert!(told > 2_000 && named * 2 > told, "{named} of {told}");
+        assert!(reported > 2_000 && attributed * 2 > reported, "{attributed} of {reported}");
     }
 }

@@ -1,10 +1,10 @@
-//! What stands against an operation that no order explains: what was there instead, who had put it there, and where a
-//! recording tells of that. It is said only where every order of what came before says the same.
+//! Explains a violation: the value that was current instead, the operation that wrote it, and its position in the file.
+//! An explanation states only facts that hold in every linearization of the preceding operations.
 
 mod cells;
-mod possible;
+mod probe;
 mod queue;
-mod words;
+mod builder;
 
 pub(super) use cells::Cells;
 
@@ -12,147 +12,152 @@ use text::{Text, text};
 
 use super::super::history::{History, Operation, Outcome};
 use super::super::linearizability::KeepGoing;
-use super::super::model::{Case, Task};
+use super::super::model::{CheckCase, TimedOp};
 use super::super::report::{Anomaly, Conflict, HistoryViolation};
 use super::super::value::Value;
 use super::{Assumptions, ModelKind, bank, fenced_lock, key_value, multi_register, mutex, register, versioned};
-use cells::{Against, against};
-use words::{Words, key_name};
+use builder::{ConflictBuilder, key_name};
+use cells::{Evidence, gather_evidence};
 
-/// What stands against the operation that a verdict names, as far as that is certain.
-pub fn conflict(
+/// Explains why the operation of `violation` cannot be linearized. Returns `None` if nothing certain is found.
+pub fn find_conflict(
     history: &History,
     kind: ModelKind,
-    premises: &Assumptions,
-    illegal: &HistoryViolation,
+    assumptions: &Assumptions,
+    violation: &HistoryViolation,
     keep_going: KeepGoing,
 ) -> Option<Conflict> {
-    let before = history.prefix(illegal.prefix);
-    let mut scene = Scene { history: &before, culprit: illegal.operation, keep_going };
-    if let Some(anomaly) = &illegal.anomaly {
-        return scene.contradiction(anomaly);
+    let prefix = history.prefix(violation.prefix);
+    let mut context = ConflictContext { history: &prefix, culprit: violation.operation, keep_going };
+    if let Some(anomaly) = &violation.anomaly {
+        return context.from_anomaly(anomaly);
     }
     match kind {
-        ModelKind::Register | ModelKind::CasRegister => scene.register(premises, kind == ModelKind::CasRegister),
+        ModelKind::Register | ModelKind::CasRegister => context.register(assumptions, kind == ModelKind::CasRegister),
         ModelKind::MultiRegister => {
-            let case = multi_register::case(&before, premises, true).ok()?;
-            scene.store(case, |key| key_name(&key.to_string()), Value::to_string)
+            let case = multi_register::build_case(&prefix, assumptions, true).ok()?;
+            context.store(case, |key| key_name(&key.to_string()), Value::to_string)
         }
         ModelKind::KeyValue => {
-            // A store has texts alone; here they are written as the recording has them.
-            let answer = scene.answer();
-            let is_text = matches!(answer.as_pair().map_or(answer, |(_, value)| value), Value::Text(_));
+            // The model stores only strings; show them as the history spells them.
+            let output = context.output();
+            let is_text = matches!(output.as_pair().map_or(output, |(_, value)| value), Value::Text(_));
             let text = |value: &Value| value.as_name().filter(|_| !is_text).map_or(value.to_string(), str::to_owned);
             let name = |key: &Value| key_name(key.as_name().unwrap_or_default());
-            scene.store(key_value::unguided(&before, premises).ok()?, name, text)
+            context.store(key_value::build_plain_case(&prefix, assumptions).ok()?, name, text)
         }
-        ModelKind::Bank => scene.bank(premises),
-        ModelKind::Mutex => scene.mutex(premises),
-        ModelKind::FencedLock => scene.fenced_lock(),
-        ModelKind::Queue => queue::conflict(&scene, premises),
+        ModelKind::Bank => context.bank(assumptions),
+        ModelKind::Mutex => context.mutex(assumptions),
+        ModelKind::FencedLock => context.fenced_lock(),
+        ModelKind::Queue => queue::find_conflict(&context, assumptions),
         ModelKind::Set | ModelKind::ListAppend => None,
     }
 }
 
-/// All that had happened when the operation returned, and the operation.
-struct Scene<'h, 'k> {
+/// The failing operation, and the history up to its return.
+struct ConflictContext<'h, 'k> {
     history: &'h History,
     culprit: u32,
     keep_going: KeepGoing<'k>,
 }
 
-/// The tasks among which an operation has to find its place.
-fn part_of<M: Cells>(case: Case<M>, operation: u32) -> Option<(M, Vec<Task<M::Op>>)> {
-    let has_it = |tasks: &Vec<Task<M::Op>>| tasks.iter().any(|task| task.operation == operation);
-    let part = case.parts.into_iter().find(has_it)?;
-    Some((case.model, part))
+/// Returns the model and the partition that contains `operation`.
+fn partition_of<M: Cells>(case: CheckCase<M>, operation: u32) -> Option<(M, Vec<TimedOp<M::Op>>)> {
+    let has_operation =
+        |timed_ops: &Vec<TimedOp<M::Op>>| timed_ops.iter().any(|timed_op| timed_op.operation == operation);
+    let partition = case.partitions.into_iter().find(has_operation)?;
+    Some((case.model, partition))
 }
 
-impl<'h> Scene<'h, '_> {
+impl<'h> ConflictContext<'h, '_> {
     fn operation(&self) -> &'h Operation {
         &self.history.operations[self.culprit as usize]
     }
 
-    fn answer(&self) -> &'h Value {
+    fn output(&self) -> &'h Value {
         match &self.operation().outcome {
-            Outcome::Done { value, .. } => value,
-            _ => &self.operation().asked,
+            Outcome::Ok { value, .. } => value,
+            _ => &self.operation().input,
         }
     }
 
-    fn words(&self) -> Words<'h> {
-        Words::new(self.history)
+    fn builder(&self) -> ConflictBuilder<'h> {
+        ConflictBuilder::new(self.history)
     }
 
-    fn against<M: Cells>(&mut self, case: Case<M>) -> Option<Against> {
-        let (model, tasks) = part_of(case, self.culprit)?;
-        against(&model, &tasks, self.culprit, self.keep_going)
+    fn evidence<M: Cells>(&mut self, case: CheckCase<M>) -> Option<Evidence> {
+        let (model, timed_ops) = partition_of(case, self.culprit)?;
+        gather_evidence(&model, &timed_ops, self.culprit, self.keep_going)
     }
 
-    /// Cells with names, and what is written there.
+    /// Explains a conflict in a register or key-value store. `name` and `text` format its cells and values.
     fn store<M: Cells>(
         &mut self,
-        case: Case<M>,
+        case: CheckCase<M>,
         name: impl Fn(&Value) -> Text,
         text: impl Fn(&Value) -> String,
     ) -> Option<Conflict> {
-        let found = self.against(case)?;
-        let mut words = self.words();
-        words.stored(&found, &name, &text);
-        words.end()
+        let evidence = self.evidence(case)?;
+        let mut builder = self.builder();
+        builder.stored_values(&evidence, &name, &text);
+        builder.finish()
     }
 
-    fn register(&mut self, premises: &Assumptions, has_cas: bool) -> Option<Conflict> {
-        let (case, key) = match versioned::keyed(self.history) {
-            Some(keyed) => {
-                let key = self.operation().asked.as_pair().filter(|_| keyed).map(|(key, _)| key.clone());
-                (versioned::case(self.history, keyed).ok()?, key)
+    fn register(&mut self, assumptions: &Assumptions, has_cas: bool) -> Option<Conflict> {
+        let (case, key) = match versioned::detect(self.history) {
+            Some(is_keyed) => {
+                let key = self.operation().input.as_pair().filter(|_| is_keyed).map(|(key, _)| key.clone());
+                (versioned::build_case(self.history, is_keyed).ok()?, key)
             }
             None => {
                 let key = register::key(self.history, self.operation());
-                (register::case(self.history, premises, has_cas, true).ok()?, key)
+                (register::build_case(self.history, assumptions, has_cas, true).ok()?, key)
             }
         };
-        let start = register::start(premises, key.as_ref());
+        let start = register::initial_value(assumptions, key.as_ref());
         let name = key.map_or(text!("the register"), |key| key_name(&key.to_string()));
-        self.store(case, |_| name.clone(), |value| if register::is_start(value) { &start } else { value }.to_string())
+        self.store(
+            case,
+            |_| name.clone(),
+            |value| if register::is_initial_placeholder(value) { &start } else { value }.to_string(),
+        )
     }
 
-    fn bank(&mut self, premises: &Assumptions) -> Option<Conflict> {
-        let case = bank::case(self.history, premises).ok()?;
-        let mut words = self.words();
-        if let Some((sum, by, read)) = case.model.other_sum(case.parts.first()?, self.culprit) {
-            words.sums(sum, by, read);
-            return words.end();
+    fn bank(&mut self, assumptions: &Assumptions) -> Option<Conflict> {
+        let case = bank::build_case(self.history, assumptions).ok()?;
+        let mut builder = self.builder();
+        if let Some((sum, by, read)) = case.model.total_mismatch(case.partitions.first()?, self.culprit) {
+            builder.wrong_total(sum, by, read);
+            return builder.finish();
         }
-        let found = self.against(case)?;
-        words.balances(&found);
-        words.end()
+        let evidence = self.evidence(case)?;
+        builder.balances(&evidence);
+        builder.finish()
     }
 
-    fn mutex(&mut self, premises: &Assumptions) -> Option<Conflict> {
-        let found = self.against(mutex::case(self.history, premises).ok()?)?;
-        let mut words = self.words();
-        words.held(&found);
-        words.end()
+    fn mutex(&mut self, assumptions: &Assumptions) -> Option<Conflict> {
+        let evidence = self.evidence(mutex::build_case(self.history, assumptions).ok()?)?;
+        let mut builder = self.builder();
+        builder.lock_holders(&evidence);
+        builder.finish()
     }
 
     fn fenced_lock(&mut self) -> Option<Conflict> {
-        let (other, token, wrote) = fenced_lock::rival(self.history, self.culprit)?;
-        let mut words = self.words();
-        words.token(other, token, wrote);
-        words.end()
+        let (other, token, wrote) = fenced_lock::find_rival(self.history, self.culprit)?;
+        let mut builder = self.builder();
+        builder.rival_token(other, token, wrote);
+        builder.finish()
     }
 
-    /// What contradicts itself is known by name, and each operation's part in it: here from this one on.
-    fn contradiction(&self, anomaly: &Anomaly) -> Option<Conflict> {
+    /// Lists the steps of an anomaly, starting with the failing operation.
+    fn from_anomaly(&self, anomaly: &Anomaly) -> Option<Conflict> {
         let own = anomaly.steps.iter().position(|step| step.operation == self.culprit)?;
-        let mut words = self.words();
-        words.say(&anomaly.steps[own].description);
+        let mut builder = self.builder();
+        builder.push(&anomaly.steps[own].description);
         for step in anomaly.steps[own + 1..].iter().chain(&anomaly.steps[..own]) {
             self.history.operations.get(step.operation as usize)?;
-            words.part(step.operation, &step.description);
+            builder.anomaly_step(step.operation, &step.description);
         }
-        words.end()
+        builder.finish()
     }
 }

@@ -1,76 +1,77 @@
-//! What stands against a dequeue: that nobody had put what it took, that another had taken it, or that something waited before it.
-//! Only values that were put once tell that.
+//! Explains a failing dequeue: its value was never enqueued, was already dequeued, or was behind another one. The last two
+//! are certain only for values that are enqueued once.
 
 use std::collections::BTreeMap;
 
 use super::super::super::history::EventNumber;
-use super::super::super::model::Task;
-use super::super::super::places::{Deed, ValueId};
+use super::super::super::model::TimedOp;
+use super::super::super::queue_pairing::{QueueAction, ValueId};
 use super::super::super::report::Conflict;
 use super::super::super::value::Value;
 use super::super::{Assumptions, queue};
-use super::Scene;
+use super::ConflictContext;
 
-/// A value's way through the queue.
+/// The operations on one value.
 #[derive(Default)]
-struct Stay<'t> {
-    at_start: u32,
-    puts: Vec<&'t Task<Deed>>,
-    takes: Vec<&'t Task<Deed>>,
+struct ValueHistory<'t> {
+    initial_count: u32,
+    enqueues: Vec<&'t TimedOp<QueueAction>>,
+    dequeues: Vec<&'t TimedOp<QueueAction>>,
 }
 
-impl Stay<'_> {
-    fn is_put_once(&self) -> bool {
-        self.at_start + self.puts.len() as u32 == 1
+impl ValueHistory<'_> {
+    fn is_unique(&self) -> bool {
+        self.initial_count + self.enqueues.len() as u32 == 1
     }
 
-    /// It was surely there before an instant, and nobody can have taken it.
-    fn waits(&self, at: EventNumber) -> bool {
-        let is_put = self.at_start > 0 || self.puts[0].until.is_some_and(|until| until < at);
-        self.takes.is_empty() && is_put
+    /// Whether the value was certainly enqueued before `at`, and no completed dequeue returned it.
+    fn is_queued_at(&self, at: EventNumber) -> bool {
+        let is_enqueued = self.initial_count > 0 || self.enqueues[0].ret.is_some_and(|ret| ret < at);
+        self.dequeues.is_empty() && is_enqueued
     }
 }
 
-pub(super) fn conflict(scene: &Scene, premises: &Assumptions) -> Option<Conflict> {
-    let (initial, tasks) = queue::deeds(scene.history, premises).ok()?;
-    let mut stays: BTreeMap<ValueId, Stay> = BTreeMap::new();
-    let mut takes_anything = false;
-    initial.iter().for_each(|value| stays.entry(*value).or_default().at_start += 1);
-    for task in tasks.iter().filter(|task| task.operation != scene.culprit) {
-        match task.op {
-            Deed::Put(value) => stays.entry(value).or_default().puts.push(task),
-            Deed::Take(Some(value)) => stays.entry(value).or_default().takes.push(task),
-            Deed::Take(None) => takes_anything = true,
-            Deed::FindNothing => {}
+pub(super) fn find_conflict(context: &ConflictContext, assumptions: &Assumptions) -> Option<Conflict> {
+    let (initial, timed_ops) = queue::actions(context.history, assumptions).ok()?;
+    let mut items: BTreeMap<ValueId, ValueHistory> = BTreeMap::new();
+    let mut has_unknown_dequeue = false;
+    initial.iter().for_each(|value| items.entry(*value).or_default().initial_count += 1);
+    for timed_op in timed_ops.iter().filter(|timed_op| timed_op.operation != context.culprit) {
+        match timed_op.op {
+            QueueAction::Enqueue(value) => items.entry(value).or_default().enqueues.push(timed_op),
+            QueueAction::Dequeue(Some(value)) => items.entry(value).or_default().dequeues.push(timed_op),
+            QueueAction::Dequeue(None) => has_unknown_dequeue = true,
+            QueueAction::DequeueEmpty => {}
         }
     }
-    let culprit = tasks.iter().find(|task| task.operation == scene.culprit)?;
-    let mut words = scene.words();
-    let answer = scene.answer();
-    // What came before this instant waits before what it took.
+    let culprit = timed_ops.iter().find(|timed_op| timed_op.operation == context.culprit)?;
+    let mut builder = context.builder();
+    let output = context.output();
+    // A value enqueued before this event is ahead of the dequeue's result.
     let before = match culprit.op {
-        Deed::Take(Some(value)) => {
-            let Some(stay) = stays.get(&value).filter(|stay| stay.at_start > 0 || !stay.puts.is_empty()) else {
-                words.unput(answer);
-                return words.end();
+        QueueAction::Dequeue(Some(value)) => {
+            let Some(item) = items.get(&value).filter(|item| item.initial_count > 0 || !item.enqueues.is_empty())
+            else {
+                builder.never_enqueued(output);
+                return builder.finish();
             };
-            if let ([other, ..], true) = (&stay.takes[..], stay.is_put_once()) {
-                words.taken(answer, other.operation);
-                return words.end();
+            if let ([other, ..], true) = (&item.dequeues[..], item.is_unique()) {
+                builder.already_dequeued(output, other.operation);
+                return builder.finish();
             }
-            stay.puts.first().filter(|_| stay.is_put_once())?.call
+            item.enqueues.first().filter(|_| item.is_unique())?.call
         }
-        Deed::FindNothing => culprit.call,
-        Deed::Put(_) | Deed::Take(None) => return None,
+        QueueAction::DequeueEmpty => culprit.call,
+        QueueAction::Enqueue(_) | QueueAction::Dequeue(None) => return None,
     };
-    let waiting = stays.iter().find(|(_, stay)| !takes_anything && stay.is_put_once() && stay.waits(before));
-    let (value, stay) = waiting?;
-    let put = stay.puts.first().map(|task| task.operation);
-    let there = premises.initial.as_ref().and_then(Value::as_list).unwrap_or_default();
-    let value = match put {
-        Some(put) => &scene.history.operations[put as usize].asked,
-        None => there.get(initial.iter().position(|other| other == value)?)?,
+    let waiting = items.iter().find(|(_, item)| !has_unknown_dequeue && item.is_unique() && item.is_queued_at(before));
+    let (value, item) = waiting?;
+    let enqueue = item.enqueues.first().map(|timed_op| timed_op.operation);
+    let initial_values = assumptions.initial.as_ref().and_then(Value::as_list).unwrap_or_default();
+    let value = match enqueue {
+        Some(enqueue) => &context.history.operations[enqueue as usize].input,
+        None => initial_values.get(initial.iter().position(|other| other == value)?)?,
     };
-    words.waited(value, put, matches!(culprit.op, Deed::Take(_)).then_some(answer));
-    words.end()
+    builder.still_queued(value, enqueue, matches!(culprit.op, QueueAction::Dequeue(_)).then_some(output));
+    builder.finish()
 }

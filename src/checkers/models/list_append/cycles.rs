@@ -1,4 +1,4 @@
-//! Circles of dependencies: the first kind that there is, in Elle's order, and of that kind a short one.
+//! Finds dependency cycles: the most severe kind in Elle's order, and a short cycle of that kind.
 
 use std::cmp::Reverse;
 use std::collections::{BinaryHeap, VecDeque};
@@ -6,150 +6,161 @@ use std::collections::{BinaryHeap, VecDeque};
 use text::{Text, text};
 
 use super::super::super::report::{Anomaly, AnomalyStep};
-use super::dependencies::{Edge, Graph, Why};
+use super::dependencies::{Edge, EdgeKind, Graph};
 
-/// From how many transactions a short circle is looked for.
-const STARTS: usize = 200;
+/// The number of transactions from which a short cycle is sought.
+const MAX_CYCLE_STARTS: usize = 200;
 
-/// What stands against an order of all transactions.
-pub(super) fn find(graph: &Graph, goes_on: &mut dyn FnMut() -> bool) -> Option<Anomaly> {
-    const DATA: [&[Why]; 3] = [&[Why::Ww], &[Why::Ww, Why::Wr], &[Why::Ww, Why::Wr, Why::Rw]];
-    for with_time in [false, true] {
-        for data in DATA {
-            let follows = |edge: &Edge| data.contains(&edge.why) || with_time && edge.why >= Why::Realtime;
-            let Some(knot) = knot(graph, &follows) else { continue };
-            let within = |edge: &Edge| follows(edge) && knot[edge.to];
-            // With a single rw as long as there is one.
-            let single = if data.contains(&Why::Rw) { with_one_rw(graph, &knot, &within, goes_on) } else { None };
-            let starts = (0..graph.operations.len()).filter(|node| knot[*node]).take(STARTS);
-            let shortest = || starts.filter_map(|start| circle(graph, start, &within)).min_by_key(Vec::len);
-            if let Some(circle) = single.or_else(shortest) {
-                return Some(told(graph, &circle));
+/// Returns a cycle as an anomaly, or `None` if the graph is acyclic.
+pub(super) fn find_anomaly(graph: &Graph, keep_going: &mut dyn FnMut() -> bool) -> Option<Anomaly> {
+    const DATA_EDGE_KINDS: [&[EdgeKind]; 3] =
+        [&[EdgeKind::Ww], &[EdgeKind::Ww, EdgeKind::Wr], &[EdgeKind::Ww, EdgeKind::Wr, EdgeKind::Rw]];
+    for with_realtime in [false, true] {
+        for data in DATA_EDGE_KINDS {
+            let follows = |edge: &Edge| data.contains(&edge.kind) || with_realtime && edge.kind >= EdgeKind::Realtime;
+            let Some(component) = component(graph, &follows) else { continue };
+            let within = |edge: &Edge| follows(edge) && component[edge.to];
+            // Prefer a cycle with a single rw edge (G-single).
+            let single = if data.contains(&EdgeKind::Rw) {
+                cycle_with_one_rw(graph, &component, &within, keep_going)
+            } else {
+                None
+            };
+            let starts = (0..graph.operations.len()).filter(|node| component[*node]).take(MAX_CYCLE_STARTS);
+            let shortest = || starts.filter_map(|start| cycle(graph, start, &within)).min_by_key(Vec::len);
+            if let Some(cycle) = single.or_else(shortest) {
+                return Some(describe_cycle(graph, &cycle));
             }
         }
     }
     None
 }
 
-/// All transactions, each behind what it depends on and else by its call.
-pub(super) fn order(graph: &Graph) -> Option<Vec<u32>> {
-    let mut waits = vec![0; graph.edges.len()];
-    graph.edges.iter().flatten().for_each(|edge| waits[edge.to] += 1);
-    // Instants pass at once.
+/// Sorts the transactions topologically, breaking ties by call. Returns `None` if there is a cycle.
+pub(super) fn topological_order(graph: &Graph) -> Option<Vec<u32>> {
+    let mut in_degree = vec![0; graph.edges.len()];
+    graph.edges.iter().flatten().for_each(|edge| in_degree[edge.to] += 1);
+    // Time nodes go first.
     let rank = |node: usize| Reverse((graph.calls.get(node).map_or(0, |call| call + 1), node));
-    let mut free: BinaryHeap<_> = (0..waits.len()).filter(|node| waits[*node] == 0).map(rank).collect();
+    let mut ready: BinaryHeap<_> = (0..in_degree.len()).filter(|node| in_degree[*node] == 0).map(rank).collect();
     let mut order = Vec::new();
     let mut passed = 0;
-    while let Some(Reverse((_, node))) = free.pop() {
+    while let Some(Reverse((_, node))) = ready.pop() {
         passed += 1;
         order.extend(graph.operations.get(node));
         for edge in &graph.edges[node] {
-            waits[edge.to] -= 1;
-            if waits[edge.to] == 0 {
-                free.push(rank(edge.to));
+            in_degree[edge.to] -= 1;
+            if in_degree[edge.to] == 0 {
+                ready.push(rank(edge.to));
             }
         }
     }
-    (passed == waits.len()).then_some(order)
+    (passed == in_degree.len()).then_some(order)
 }
 
-/// The smallest set of nodes that all reach each other; none where there is no circle. That is Tarjan's, without recursion.
-fn knot(graph: &Graph, follows: &dyn Fn(&Edge) -> bool) -> Option<Vec<bool>> {
-    const NEW: usize = usize::MAX;
+/// Returns the smallest non-trivial strongly connected component, by an iterative version of Tarjan's algorithm.
+fn component(graph: &Graph, follows: &dyn Fn(&Edge) -> bool) -> Option<Vec<bool>> {
+    const UNVISITED: usize = usize::MAX;
     let count = graph.edges.len();
-    let (mut number, mut low, mut is_open) = (vec![NEW; count], vec![0; count], vec![false; count]);
-    let (mut open, mut next) = (Vec::new(), 0);
+    let (mut number, mut low, mut is_on_stack) = (vec![UNVISITED; count], vec![0; count], vec![false; count]);
+    let (mut stack, mut next) = (Vec::new(), 0);
     let mut smallest: Option<Vec<usize>> = None;
     for start in 0..graph.operations.len() {
-        let mut way: Vec<(usize, usize)> = Vec::new();
-        if number[start] == NEW {
-            way.push((start, 0));
+        let mut path: Vec<(usize, usize)> = Vec::new();
+        if number[start] == UNVISITED {
+            path.push((start, 0));
         }
-        while let Some((node, at)) = way.last_mut() {
+        while let Some((node, at)) = path.last_mut() {
             let node = *node;
             if *at == 0 {
-                (number[node], low[node], is_open[node]) = (next, next, true);
+                (number[node], low[node], is_on_stack[node]) = (next, next, true);
                 next += 1;
-                open.push(node);
+                stack.push(node);
             }
             let edge = graph.edges[node].get(*at);
             *at += 1;
             match edge {
                 Some(edge) if !follows(edge) => {}
-                Some(edge) if number[edge.to] == NEW => way.push((edge.to, 0)),
-                Some(edge) if is_open[edge.to] => low[node] = low[node].min(number[edge.to]),
+                Some(edge) if number[edge.to] == UNVISITED => path.push((edge.to, 0)),
+                Some(edge) if is_on_stack[edge.to] => low[node] = low[node].min(number[edge.to]),
                 Some(_) => {}
                 None => {
-                    way.pop();
-                    if let Some((above, _)) = way.last() {
-                        low[*above] = low[*above].min(low[node]);
+                    path.pop();
+                    if let Some((parent, _)) = path.last() {
+                        low[*parent] = low[*parent].min(low[node]);
                     }
                     if low[node] == number[node] {
-                        let from = open.iter().rposition(|other| *other == node).unwrap_or_default();
-                        let together = open.split_off(from);
-                        together.iter().for_each(|node| is_open[*node] = false);
-                        if together.len() > 1 && smallest.as_ref().is_none_or(|least| together.len() < least.len()) {
-                            smallest = Some(together);
+                        let from = stack.iter().rposition(|other| *other == node).unwrap_or_default();
+                        let members = stack.split_off(from);
+                        members.iter().for_each(|node| is_on_stack[*node] = false);
+                        if members.len() > 1 && smallest.as_ref().is_none_or(|least| members.len() < least.len()) {
+                            smallest = Some(members);
                         }
                     }
                 }
             }
         }
     }
-    let mut knot = vec![false; count];
-    smallest?.into_iter().for_each(|node| knot[node] = true);
-    Some(knot)
+    let mut component = vec![false; count];
+    smallest?.into_iter().for_each(|node| component[node] = true);
+    Some(component)
 }
 
-/// A step of a circle.
+/// An edge with its source node.
 type Link<'g> = (usize, &'g Edge<'g>);
 
-/// The shortest way from one node to another; time passes for nothing.
-fn way<'g>(graph: &'g Graph, from: usize, to: usize, follows: &dyn Fn(&Edge) -> bool) -> Option<Vec<Link<'g>>> {
-    // How far each is, and by which link.
-    let mut came: Vec<Option<(u32, Link)>> = vec![None; graph.edges.len()];
+/// Returns the shortest path between two nodes. `Later` edges have length 0.
+fn shortest_path<'g>(
+    graph: &'g Graph,
+    from: usize,
+    to: usize,
+    follows: &dyn Fn(&Edge) -> bool,
+) -> Option<Vec<Link<'g>>> {
+    // The distance of each node, and the edge that reaches it.
+    let mut reached_by: Vec<Option<(u32, Link)>> = vec![None; graph.edges.len()];
     let mut next = VecDeque::from([(0, from)]);
-    while let Some((far, node)) = next.pop_front() {
-        if node == to && came[to].is_some() {
+    while let Some((distance, node)) = next.pop_front() {
+        if node == to && reached_by[to].is_some() {
             break;
         }
         for edge in graph.edges[node].iter().filter(|edge| follows(edge)) {
-            let is_later = edge.why == Why::Later;
-            let there = far + u32::from(!is_later);
-            if came[edge.to].is_some_and(|(before, _)| before <= there) {
+            let is_later = edge.kind == EdgeKind::Later;
+            let next_distance = distance + u32::from(!is_later);
+            if reached_by[edge.to].is_some_and(|(before, _)| before <= next_distance) {
                 continue;
             }
-            came[edge.to] = Some((there, (node, edge)));
-            if is_later { next.push_front((there, edge.to)) } else { next.push_back((there, edge.to)) }
+            reached_by[edge.to] = Some((next_distance, (node, edge)));
+            if is_later { next.push_front((next_distance, edge.to)) } else { next.push_back((next_distance, edge.to)) }
         }
     }
-    let mut links = vec![came[to]?.1];
+    let mut links = vec![reached_by[to]?.1];
     while links[links.len() - 1].0 != from {
-        links.push(came[links[links.len() - 1].0]?.1);
+        links.push(reached_by[links[links.len() - 1].0]?.1);
     }
     links.reverse();
     Some(links)
 }
 
-fn circle<'g>(graph: &'g Graph, start: usize, follows: &dyn Fn(&Edge) -> bool) -> Option<Vec<Link<'g>>> {
-    way(graph, start, start, follows)
+fn cycle<'g>(graph: &'g Graph, start: usize, follows: &dyn Fn(&Edge) -> bool) -> Option<Vec<Link<'g>>> {
+    shortest_path(graph, start, start, follows)
 }
 
-fn with_one_rw<'g>(
+fn cycle_with_one_rw<'g>(
     graph: &'g Graph,
-    knot: &[bool],
+    component: &[bool],
     within: &dyn Fn(&Edge) -> bool,
-    goes_on: &mut dyn FnMut() -> bool,
+    keep_going: &mut dyn FnMut() -> bool,
 ) -> Option<Vec<Link<'g>>> {
-    let nodes = (0..graph.operations.len()).filter(|node| knot[*node]);
+    let nodes = (0..graph.operations.len()).filter(|node| component[*node]);
     let links = nodes.flat_map(|node| graph.edges[node].iter().map(move |edge| (node, edge)));
-    let else_follows = |edge: &Edge| within(edge) && edge.why != Why::Rw;
+    let follows_without_rw = |edge: &Edge| within(edge) && edge.kind != EdgeKind::Rw;
     let mut best: Option<Vec<Link>> = None;
-    for (node, edge) in links.filter(|(_, edge)| edge.why == Why::Rw && within(edge)).take(STARTS * 10) {
-        if !goes_on() {
+    for (node, edge) in links.filter(|(_, edge)| edge.kind == EdgeKind::Rw && within(edge)).take(MAX_CYCLE_STARTS * 10)
+    {
+        if !keep_going() {
             break;
         }
-        let back = way(graph, edge.to, node, &else_follows);
+        let back = shortest_path(graph, edge.to, node, &follows_without_rw);
         if let Some(back) = back.filter(|back| best.as_ref().is_none_or(|best| back.len() + 1 < best.len())) {
             best = Some([vec![(node, edge)], back].concat());
         }
@@ -157,29 +168,29 @@ fn with_one_rw<'g>(
     best
 }
 
-/// Its name by its edges, and what leads from each transaction to the next.
-fn told(graph: &Graph, circle: &[Link]) -> Anomaly {
-    let links: Vec<&Link> = circle.iter().filter(|(_, edge)| edge.why != Why::Later).collect();
-    let count = |why: Why| links.iter().filter(|(_, edge)| edge.why == why).count();
-    let is_rw = |place: usize| links[place % links.len()].1.why == Why::Rw;
-    let name = match count(Why::Rw) {
-        0 if count(Why::Wr) > 0 => "G1c",
+/// Names a cycle by its edges, and describes each edge.
+fn describe_cycle(graph: &Graph, cycle: &[Link]) -> Anomaly {
+    let links: Vec<&Link> = cycle.iter().filter(|(_, edge)| edge.kind != EdgeKind::Later).collect();
+    let count = |kind: EdgeKind| links.iter().filter(|(_, edge)| edge.kind == kind).count();
+    let is_rw = |position: usize| links[position % links.len()].1.kind == EdgeKind::Rw;
+    let name = match count(EdgeKind::Rw) {
+        0 if count(EdgeKind::Wr) > 0 => "G1c",
         0 => "G0",
         1 => "G-single-item",
-        _ if (0..links.len()).any(|place| is_rw(place) && is_rw(place + 1)) => "G2-item",
+        _ if (0..links.len()).any(|position| is_rw(position) && is_rw(position + 1)) => "G2-item",
         _ => "G-nonadjacent-item",
     };
-    let name = if count(Why::Realtime) > 0 { format!("{name}-realtime") } else { name.to_owned() };
+    let name = if count(EdgeKind::Realtime) > 0 { format!("{name}-realtime") } else { name.to_owned() };
     let steps = links.iter().map(|(node, edge)| {
-        let about = edge.about.map(|(key, element)| (key.to_string(), element.to_string())).unwrap_or_default();
-        let (key, element) = about;
-        let says = match edge.why {
-            Why::Ww => text!("ww: the next transaction appended {element} to {key} after this one's append"),
-            Why::Wr => text!("wr: the next transaction read {element} in {key}, which this one appended"),
-            Why::Rw => text!("rw: read {key} before the next transaction appended {element}"),
-            Why::Realtime | Why::Later => text!("realtime: completed before the next transaction started"),
+        let cause = edge.cause.map(|(key, element)| (key.to_string(), element.to_string())).unwrap_or_default();
+        let (key, element) = cause;
+        let description = match edge.kind {
+            EdgeKind::Ww => text!("ww: the next transaction appended {element} to {key} after this one's append"),
+            EdgeKind::Wr => text!("wr: the next transaction read {element} in {key}, which this one appended"),
+            EdgeKind::Rw => text!("rw: read {key} before the next transaction appended {element}"),
+            EdgeKind::Realtime | EdgeKind::Later => text!("realtime: completed before the next transaction started"),
         };
-        AnomalyStep { operation: graph.operations[*node], description: says }
+        AnomalyStep { operation: graph.operations[*node], description }
     });
     Anomaly { name: Text::verbatim(name), steps: steps.collect() }
 }

@@ -1,6 +1,6 @@
-//! Lists under keys, to which transactions append and which they read, as Elle judges them: who read a list knows in which
-//! order it grew, so transactions depend on each other, and no order explains them where that goes in a circle. The names of
-//! anomalies are Elle's.
+//! The list-append model, checked as in Elle (Kingsbury and Alvaro, "Elle: Inferring Isolation Anomalies from Experimental
+//! Observations", VLDB 2020). A read reveals the order of a list's appends, and thereby dependencies between transactions.
+//! The history has no valid order if they form a cycle. The names of anomalies are Elle's.
 
 mod cycles;
 mod dependencies;
@@ -14,150 +14,153 @@ use super::super::history::{Complaint, EventNumber, History, Operation, Outcome}
 use super::super::linearizability::KeepGoing;
 use super::super::report::{Anomaly, CheckReport, HistoryViolation, Verdict};
 use super::super::value::Value;
-use super::{Assumptions, Seen, returns};
+use super::{Assumptions, RecordedOp, completions};
 use dependencies::Graph;
 
-const HINT: &str =
+const USAGE_HINT: &str =
     "a transaction is `:f :txn, :value [[:append x 1] [:r x nil]]`; its completion fills in the reads: [:r x [1]]";
 
-enum Part<'h> {
+enum MicroOp<'h> {
     Append(&'h Value, &'h Value),
-    /// None where the answer is not known.
+    /// The result is `None` if the transaction did not complete.
     Read(&'h Value, Option<&'h [Value]>),
 }
 
 struct Transaction<'h> {
     operation: u32,
     call: EventNumber,
-    until: Option<EventNumber>,
+    ret: Option<EventNumber>,
     has_failed: bool,
-    parts: Vec<Part<'h>>,
+    micro_ops: Vec<MicroOp<'h>>,
 }
 
-/// What there is at the start, by key.
-type Initial<'h> = BTreeMap<&'h Value, &'h [Value]>;
+/// The initial list of each key.
+type InitialLists<'h> = BTreeMap<&'h Value, &'h [Value]>;
 
-enum Finding<'h> {
-    /// An order that explains all.
+enum Analysis<'h> {
+    /// A linearization.
     Order(Vec<u32>),
     Anomaly(Anomaly),
-    /// What depends on each other goes in a circle.
-    Circle(Graph<'h>),
-    /// There was no time for it.
+    /// The dependency graph has a cycle.
+    Cycle(Graph<'h>),
+    /// The check was cancelled, or the graph is too large.
     Unknown,
 }
 
-pub(super) fn judge(
+pub(super) fn check(
     history: &History,
-    premises: &Assumptions,
+    assumptions: &Assumptions,
     keep_going: KeepGoing,
 ) -> Result<CheckReport, Complaint> {
-    let pairs = premises.initial.as_ref().and_then(Value::as_map).unwrap_or_default();
-    let initial: Initial = pairs.iter().filter_map(|(key, list)| Some((key, list.as_list()?))).collect();
+    let pairs = assumptions.initial.as_ref().and_then(Value::as_map).unwrap_or_default();
+    let initial: InitialLists = pairs.iter().filter_map(|(key, list)| Some((key, list.as_list()?))).collect();
     let mut explored = 0;
-    let mut goes_on = || {
+    let mut keep_going = || {
         explored += 1;
         keep_going(explored)
     };
-    let found = examine(history, &initial, &mut goes_on)?;
+    let found = analyze(history, &initial, &mut keep_going)?;
     let anomaly = match &found {
-        Finding::Anomaly(anomaly) => Some(anomaly.clone()),
-        Finding::Circle(graph) => cycles::find(graph, &mut goes_on),
-        Finding::Order(_) | Finding::Unknown => None,
+        Analysis::Anomaly(anomaly) => Some(anomaly.clone()),
+        Analysis::Cycle(graph) => cycles::find_anomaly(graph, &mut keep_going),
+        Analysis::Order(_) | Analysis::Unknown => None,
     };
-    let (ruling, orders, illegal) = match found {
-        Finding::Order(order) => (Verdict::Holds, vec![order], None),
-        Finding::Unknown => (Verdict::Unknown, Vec::new(), None),
-        Finding::Anomaly(_) | Finding::Circle(_) => {
-            (Verdict::Violated, Vec::new(), Some(first(history, &initial, anomaly, &mut goes_on)?))
+    let (verdict, orders, violation) = match found {
+        Analysis::Order(order) => (Verdict::Holds, vec![order], None),
+        Analysis::Unknown => (Verdict::Unknown, Vec::new(), None),
+        Analysis::Anomaly(_) | Analysis::Cycle(_) => {
+            (Verdict::Violated, Vec::new(), Some(shortest_violation(history, &initial, anomaly, &mut keep_going)?))
         }
     };
-    Ok(CheckReport { verdict: ruling, explored, orders, violation: illegal })
+    Ok(CheckReport { verdict, explored, orders, violation })
 }
 
-/// The shortest prefix that is illegal, with what is wrong in all.
-fn first(
+/// Finds the shortest invalid prefix by bisection. `anomaly` is that of the whole history.
+fn shortest_violation(
     history: &History,
-    initial: &Initial,
+    initial: &InitialLists,
     anomaly: Option<Anomaly>,
-    goes_on: &mut dyn FnMut() -> bool,
+    keep_going: &mut dyn FnMut() -> bool,
 ) -> Result<HistoryViolation, Complaint> {
-    let returns = returns(history);
+    let returns = completions(history);
     let (mut legal, mut illegal) = (0, returns.len());
-    let mut partial = Vec::new();
+    let mut longest_order = Vec::new();
     let mut is_shortest = true;
     while illegal - legal > 1 {
         let middle = legal.midpoint(illegal);
-        let part = history.prefix(returns[middle - 1].0);
-        match examine(&part, initial, goes_on)? {
-            Finding::Order(order) => (legal, partial) = (middle, order),
-            Finding::Anomaly(_) | Finding::Circle(_) => illegal = middle,
-            Finding::Unknown => {
+        let prefix = history.prefix(returns[middle - 1].0);
+        match analyze(&prefix, initial, keep_going)? {
+            Analysis::Order(order) => (legal, longest_order) = (middle, order),
+            Analysis::Anomaly(_) | Analysis::Cycle(_) => illegal = middle,
+            Analysis::Unknown => {
                 is_shortest = false;
                 break;
             }
         }
     }
     let (prefix, operation) = returns[illegal - 1];
-    // Some cannot do without what it appended.
-    let is_without = !partial.is_empty() && !partial.contains(&operation);
-    let partial = if is_without { vec![partial] } else { Vec::new() };
-    Ok(HistoryViolation { operation, prefix, is_shortest, partial_orders: partial, anomaly })
+    // The order may include the failing transaction, if others read its appends.
+    let excludes_culprit = !longest_order.is_empty() && !longest_order.contains(&operation);
+    let longest_order = if excludes_culprit { vec![longest_order] } else { Vec::new() };
+    Ok(HistoryViolation { operation, prefix, is_shortest, partial_orders: longest_order, anomaly })
 }
 
-fn examine<'h>(
+fn analyze<'h>(
     history: &'h History,
-    initial: &Initial<'h>,
-    goes_on: &mut dyn FnMut() -> bool,
-) -> Result<Finding<'h>, Complaint> {
-    let transactions = transactions(history)?;
-    let lists = match reads::lists(&transactions, history, initial)? {
+    initial: &InitialLists<'h>,
+    keep_going: &mut dyn FnMut() -> bool,
+) -> Result<Analysis<'h>, Complaint> {
+    let transactions = parse_transactions(history)?;
+    let lists = match reads::infer_versions(&transactions, history, initial)? {
         Ok(lists) => lists,
-        Err(anomaly) => return Ok(Finding::Anomaly(anomaly)),
+        Err(anomaly) => return Ok(Analysis::Anomaly(anomaly)),
     };
-    let Some(graph) = Graph::new(&transactions, &lists, goes_on) else { return Ok(Finding::Unknown) };
-    Ok(match cycles::order(&graph) {
-        Some(order) => Finding::Order(order),
-        None => Finding::Circle(graph),
+    let Some(graph) = Graph::new(&transactions, &lists, keep_going) else { return Ok(Analysis::Unknown) };
+    Ok(match cycles::topological_order(&graph) {
+        Some(order) => Analysis::Order(order),
+        None => Analysis::Cycle(graph),
     })
 }
 
-fn transactions(history: &History) -> Result<Vec<Transaction<'_>>, Complaint> {
-    history.operations.iter().zip(0..).map(|(operation, index)| transaction(operation, index)).collect()
+fn parse_transactions(history: &History) -> Result<Vec<Transaction<'_>>, Complaint> {
+    history.operations.iter().zip(0..).map(|(operation, index)| parse_transaction(operation, index)).collect()
 }
 
-fn transaction(operation: &Operation, index: u32) -> Result<Transaction<'_>, Complaint> {
-    let (until, answered) = match &operation.outcome {
-        Outcome::Done { at, value } => (Some(*at), Some(value)),
+fn parse_transaction(operation: &Operation, index: u32) -> Result<Transaction<'_>, Complaint> {
+    let (ret, output) = match &operation.outcome {
+        Outcome::Ok { at, value } => (Some(*at), Some(value)),
         _ => (None, None),
     };
-    let seen = Seen { operation, answered };
-    let value = answered.unwrap_or(&operation.asked);
-    let bad = |what: &Value| seen.complains(text!("expected a list append or read, found {what}"), HINT);
-    let parts = match &*operation.function {
+    let recorded = RecordedOp { operation, output };
+    let value = output.unwrap_or(&operation.input);
+    let invalid = |found: &Value| recorded.error(text!("expected a list append or read, found {found}"), USAGE_HINT);
+    let micro_ops = match &*operation.function {
         "txn" => {
-            let parts = value.as_list().ok_or_else(|| bad(value))?.iter().map(|said| {
-                let Some([function, key, value]) = said.as_list() else { return Err(bad(said)) };
-                let function = function.as_name().ok_or_else(|| bad(said))?;
-                part(function, key, value, answered.is_some()).ok_or_else(|| bad(said))
+            let micro_ops = value.as_list().ok_or_else(|| invalid(value))?.iter().map(|micro_op| {
+                let Some([function, key, value]) = micro_op.as_list() else { return Err(invalid(micro_op)) };
+                let function = function.as_name().ok_or_else(|| invalid(micro_op))?;
+                parse_micro_op(function, key, value, output.is_some()).ok_or_else(|| invalid(micro_op))
             });
-            parts.collect::<Result<_, _>>()?
+            micro_ops.collect::<Result<_, _>>()?
         }
         name => {
-            let (key, value) = value.as_pair().ok_or_else(|| bad(value))?;
-            vec![part(name, key, value, answered.is_some()).ok_or_else(|| seen.unknown_function(HINT))?]
+            let (key, value) = value.as_pair().ok_or_else(|| invalid(value))?;
+            vec![
+                parse_micro_op(name, key, value, output.is_some())
+                    .ok_or_else(|| recorded.unknown_function(USAGE_HINT))?,
+            ]
         }
     };
     let has_failed = matches!(operation.outcome, Outcome::Failed { .. });
-    Ok(Transaction { operation: index, call: operation.called, until, has_failed, parts })
+    Ok(Transaction { operation: index, call: operation.called_at, ret, has_failed, micro_ops })
 }
 
-fn part<'h>(function: &str, key: &'h Value, value: &'h Value, is_answered: bool) -> Option<Part<'h>> {
+fn parse_micro_op<'h>(function: &str, key: &'h Value, value: &'h Value, is_completed: bool) -> Option<MicroOp<'h>> {
     match function.trim_start_matches(':') {
-        "append" => Some(Part::Append(key, value)),
-        "r" | "read" if !is_answered => Some(Part::Read(key, None)),
-        "r" | "read" if value.is_nil() => Some(Part::Read(key, Some(&[]))),
-        "r" | "read" => Some(Part::Read(key, Some(value.as_list()?))),
+        "append" => Some(MicroOp::Append(key, value)),
+        "r" | "read" if !is_completed => Some(MicroOp::Read(key, None)),
+        "r" | "read" if value.is_nil() => Some(MicroOp::Read(key, Some(&[]))),
+        "r" | "read" => Some(MicroOp::Read(key, Some(value.as_list()?))),
         _ => None,
     }
 }

@@ -1,4 +1,4 @@
-//! What reads say by themselves and against each other, and in which order lists grew.
+//! Infers the version order of each list from its reads, and finds the anomalies that need no dependency graph.
 
 use std::collections::BTreeMap;
 
@@ -7,65 +7,68 @@ use text::{Text, text};
 use super::super::super::history::{Complaint, History};
 use super::super::super::report::Anomaly;
 use super::super::super::value::Value;
-use super::{Initial, Part, Transaction};
+use super::{InitialLists, MicroOp, Transaction};
 
-/// A list as far as anybody saw it, and who appended to it.
+/// The reads and appends of one key.
 #[derive(Default)]
-pub(super) struct List<'h> {
-    /// The longest that was read, and by whom.
-    pub seen: &'h [Value],
-    by: u32,
-    /// Places of transactions that may have happened, by what they appended.
+pub(super) struct ListVersions<'h> {
+    /// The longest list that was read. All other reads must be prefixes of it.
+    pub longest_read: &'h [Value],
+    longest_reader: u32,
+    /// For each element, the index of the transaction that appended it and did not fail.
     pub writers: BTreeMap<&'h Value, usize>,
     failed: BTreeMap<&'h Value, usize>,
-    /// So many elements were there at the start.
-    pub initial: usize,
+    /// The length of the initial list.
+    pub initial_len: usize,
 }
 
-pub(super) type Lists<'h> = BTreeMap<&'h Value, List<'h>>;
+pub(super) type Lists<'h> = BTreeMap<&'h Value, ListVersions<'h>>;
 
-/// The lists, or what is wrong with a read.
-pub(super) fn lists<'h>(
+/// Returns the versions of each list, or the first anomaly in a read. Fails if an element is appended twice to one key.
+pub(super) fn infer_versions<'h>(
     transactions: &[Transaction<'h>],
     history: &History,
-    initial: &Initial<'h>,
+    initial: &InitialLists<'h>,
 ) -> Result<Result<Lists<'h>, Anomaly>, Complaint> {
     let mut lists = Lists::new();
     for (key, elements) in initial {
-        lists.insert(key, List { seen: elements, initial: elements.len(), ..List::default() });
+        lists.insert(
+            key,
+            ListVersions { longest_read: elements, initial_len: elements.len(), ..ListVersions::default() },
+        );
     }
-    for (place, transaction) in transactions.iter().enumerate() {
-        for part in &transaction.parts {
-            let Part::Append(key, element) = part else { continue };
+    for (index, transaction) in transactions.iter().enumerate() {
+        for micro_op in &transaction.micro_ops {
+            let MicroOp::Append(key, element) = micro_op else { continue };
             let list = lists.entry(key).or_default();
             let writers = if transaction.has_failed { &mut list.failed } else { &mut list.writers };
-            let before = writers.insert(element, place);
+            let before = writers.insert(element, index);
             if let Some(before) = before.filter(|_| !transaction.has_failed) {
-                let [first, again] = [before, place].map(|place| transactions[place].operation as usize);
+                let [first, again] = [before, index].map(|index| transactions[index].operation as usize);
                 let message = text!(
                     "duplicate append of {element} to {key} (first: {place})",
-                    place = history.operations[first].place.text()
+                    place = history.operations[first].position.text()
                 );
                 let hint = text!("the list-append checker needs the elements of each key to be unique");
-                return Err(Complaint::new(history.operations[again].place, message, hint));
+                return Err(Complaint::new(history.operations[again].position, message, hint));
             }
         }
     }
-    let answered = || transactions.iter().filter(|transaction| transaction.until.is_some());
-    if let Some(wrong) = answered().find_map(internal) {
-        return Ok(Err(wrong));
+    let completed = || transactions.iter().filter(|transaction| transaction.ret.is_some());
+    if let Some(anomaly) = completed().find_map(check_internal) {
+        return Ok(Err(anomaly));
     }
-    for transaction in answered() {
+    for transaction in completed() {
         for (key, read) in transaction.reads() {
-            if let Some(wrong) = disagrees(transaction, key, read, lists.entry(key).or_default()) {
-                return Ok(Err(wrong));
+            if let Some(anomaly) = check_prefix_order(transaction, key, read, lists.entry(key).or_default()) {
+                return Ok(Err(anomaly));
             }
         }
     }
-    for (place, transaction) in transactions.iter().enumerate() {
+    for (index, transaction) in transactions.iter().enumerate() {
         for (key, read) in transaction.reads() {
-            if let Some(wrong) = unfounded(transactions, place, key, read, &lists[key]) {
-                return Ok(Err(wrong));
+            if let Some(anomaly) = check_elements(transactions, index, key, read, &lists[key]) {
+                return Ok(Err(anomaly));
             }
         }
     }
@@ -73,32 +76,32 @@ pub(super) fn lists<'h>(
 }
 
 impl<'h> Transaction<'h> {
-    /// What it was answered.
+    /// Returns the key and result of each completed read.
     pub fn reads(&self) -> impl Iterator<Item = (&'h Value, &'h [Value])> {
-        self.parts.iter().filter_map(|part| match part {
-            Part::Read(key, Some(read)) => Some((*key, *read)),
+        self.micro_ops.iter().filter_map(|micro_op| match micro_op {
+            MicroOp::Read(key, Some(read)) => Some((*key, *read)),
             _ => None,
         })
     }
 }
 
-/// What a transaction reads has to end with what it appended itself, and to be what it read before.
-fn internal(transaction: &Transaction) -> Option<Anomaly> {
-    // What it read, and what it appended since.
+/// Checks that each read equals the transaction's previous read, if any, followed by its own appends since.
+fn check_internal(transaction: &Transaction) -> Option<Anomaly> {
+    // The last read of a key, and the transaction's appends since.
     type Known<'h> = (Option<&'h [Value]>, Vec<&'h Value>);
     let mut known: BTreeMap<&Value, Known> = BTreeMap::new();
-    for part in &transaction.parts {
-        match part {
-            Part::Append(key, element) => {
+    for micro_op in &transaction.micro_ops {
+        match micro_op {
+            MicroOp::Append(key, element) => {
                 let (before, own) = known.entry(key).or_default();
                 if before.is_some_and(|before| before.contains(element)) {
-                    let says = text!("read {element} in {key} before appending it");
-                    return Some(Anomaly::new(Text::verbatim("future-read"), [(transaction.operation, says)]));
+                    let description = text!("read {element} in {key} before appending it");
+                    return Some(Anomaly::new(Text::verbatim("future-read"), [(transaction.operation, description)]));
                 }
                 own.push(element);
             }
-            Part::Read(_, None) => {}
-            Part::Read(key, Some(read)) => {
+            MicroOp::Read(_, None) => {}
+            MicroOp::Read(key, Some(read)) => {
                 let (before, own) = known.entry(key).or_default();
                 let fits = match read.len().checked_sub(own.len()) {
                     Some(length) => {
@@ -108,9 +111,11 @@ fn internal(transaction: &Transaction) -> Option<Anomaly> {
                     None => false,
                 };
                 if !fits {
-                    let says =
-                        text!("read {list} in {key}, contradicting its own earlier operations", list = shown(read));
-                    return Some(Anomaly::new(Text::verbatim("internal"), [(transaction.operation, says)]));
+                    let description = text!(
+                        "read {list} in {key}, contradicting its own earlier operations",
+                        list = list_value(read)
+                    );
+                    return Some(Anomaly::new(Text::verbatim("internal"), [(transaction.operation, description)]));
                 }
                 (*before, *own) = (Some(*read), Vec::new());
             }
@@ -119,30 +124,45 @@ fn internal(transaction: &Transaction) -> Option<Anomaly> {
     None
 }
 
-pub(super) fn shown(list: &[Value]) -> Value {
+pub(super) fn list_value(list: &[Value]) -> Value {
     Value::list(list.iter().cloned())
 }
 
-/// Of any two reads of a list one begins with the other.
-fn disagrees<'h>(transaction: &Transaction, key: &Value, read: &'h [Value], list: &mut List<'h>) -> Option<Anomaly> {
-    let (short, long) = if read.len() < list.seen.len() { (read, list.seen) } else { (list.seen, read) };
+/// Checks that of any two reads of a key, one is a prefix of the other. Updates the longest read.
+fn check_prefix_order<'h>(
+    transaction: &Transaction,
+    key: &Value,
+    read: &'h [Value],
+    list: &mut ListVersions<'h>,
+) -> Option<Anomaly> {
+    let (short, long) =
+        if read.len() < list.longest_read.len() { (read, list.longest_read) } else { (list.longest_read, read) };
     if !long.starts_with(short) {
-        let says = |read| text!("read {list} in {key}", list = shown(read));
-        if list.by == transaction.operation || list.seen.len() == list.initial {
-            return Some(Anomaly::new(Text::verbatim("incompatible-order"), [(transaction.operation, says(read))]));
+        let description = |read| text!("read {list} in {key}", list = list_value(read));
+        if list.longest_reader == transaction.operation || list.longest_read.len() == list.initial_len {
+            return Some(Anomaly::new(
+                Text::verbatim("incompatible-order"),
+                [(transaction.operation, description(read))],
+            ));
         }
-        let steps = [(list.by, says(list.seen)), (transaction.operation, says(read))];
+        let steps = [(list.longest_reader, description(list.longest_read)), (transaction.operation, description(read))];
         return Some(Anomaly::new(Text::verbatim("incompatible-order"), steps));
     }
-    if read.len() > list.seen.len() {
-        (list.seen, list.by) = (read, transaction.operation);
+    if read.len() > list.longest_read.len() {
+        (list.longest_read, list.longest_reader) = (read, transaction.operation);
     }
     None
 }
 
-/// What is read was appended once, by a transaction that did not fail and had no more to append there.
-fn unfounded(transactions: &[Transaction], place: usize, key: &Value, read: &[Value], list: &List) -> Option<Anomaly> {
-    let reader = transactions[place].operation;
+/// Checks a read for duplicates, garbage, aborted appends (G1a) and intermediate states (G1b).
+fn check_elements(
+    transactions: &[Transaction],
+    index: usize,
+    key: &Value,
+    read: &[Value],
+    list: &ListVersions,
+) -> Option<Anomaly> {
+    let reader = transactions[index].operation;
     let mut times: BTreeMap<&Value, u32> = BTreeMap::new();
     for element in read {
         *times.entry(element).or_default() += 1;
@@ -153,14 +173,14 @@ fn unfounded(transactions: &[Transaction], place: usize, key: &Value, read: &[Va
             [(reader, text!("read {element} {times} times in {key}"))],
         ));
     }
-    let appended = read.iter().skip(list.initial);
+    let appended = read.iter().skip(list.initial_len);
     let unknown = appended.clone().find(|element| !list.writers.contains_key(element));
     if let Some(element) = unknown {
-        let says = text!("read {element} in {key}");
+        let description = text!("read {element} in {key}");
         return Some(match list.failed.get(element) {
             Some(writer) => {
                 let failed = (transactions[*writer].operation, text!("failed to append {element} to {key}"));
-                Anomaly::new(Text::verbatim("G1a"), [failed, (reader, says)])
+                Anomaly::new(Text::verbatim("G1a"), [failed, (reader, description)])
             }
             None => Anomaly::new(
                 Text::verbatim("garbage-read"),
@@ -170,13 +190,13 @@ fn unfounded(transactions: &[Transaction], place: usize, key: &Value, read: &[Va
     }
     let last = appended.last()?;
     let writer = list.writers[last];
-    let own = transactions[writer].parts.iter().filter_map(|part| match part {
-        Part::Append(other, element) if *other == key => Some(*element),
+    let own = transactions[writer].micro_ops.iter().filter_map(|micro_op| match micro_op {
+        MicroOp::Append(other, element) if *other == key => Some(*element),
         _ => None,
     });
     let next = own.skip_while(|element| *element != last).nth(1)?;
     let writes = (transactions[writer].operation, text!("appended {last} and then {next} to {key}"));
-    (writer != place).then(|| {
+    (writer != index).then(|| {
         Anomaly::new(Text::verbatim("G1b"), [writes, (reader, text!("read {last} as the last element of {key}"))])
     })
 }

@@ -1,4 +1,4 @@
-//! What transactions on registers tell of their order by what they read.
+//! Decides multi-register histories from the order that their reads imply.
 
 mod polygraph;
 
@@ -8,83 +8,84 @@ use itertools::Itertools;
 use machines::multi_register::MultiRegister;
 
 use super::super::history::EventNumber;
-use super::super::model::{Insight, Task};
+use super::super::model::{Deduction, TimedOp};
 use super::super::value::Value;
-use super::multi_register::Part;
-use polygraph::{Content, Finding, Transaction};
+use super::multi_register::MicroOp;
+use polygraph::{Content, PolygraphOutcome, Transaction};
 
-/// An order by what reads tell, or the first return that none gets past.
-pub(super) fn insight(
+/// Returns a linearization or the first return that none passes, or `None` if the polygraph search gives up.
+pub(super) fn deduce(
     initial: &MultiRegister<Value, Value>,
-    tasks: &[Task<Vec<Part<Value>>>],
+    timed_ops: &[TimedOp<Vec<MicroOp<Value>>>],
     keep_going: &mut dyn FnMut() -> bool,
-) -> Option<Insight> {
-    let tasks = tasks.iter().sorted_by_key(|task| task.call).collect_vec();
-    let (mut cells, mut contents) = (Numbers::default(), Numbers::default());
+) -> Option<Deduction> {
+    let timed_ops = timed_ops.iter().sorted_by_key(|timed_op| timed_op.call).collect_vec();
+    let (mut cells, mut contents) = (Interner::default(), Interner::default());
     let mut start = Vec::new();
-    let transactions: Vec<Transaction> = tasks
+    let transactions: Vec<Transaction> = timed_ops
         .iter()
-        .map(|task| {
-            let mut one = Transaction { call: task.call, until: task.until, reads: Vec::new(), writes: Vec::new() };
-            for part in &task.op {
-                let cell = cells.of(part.key());
+        .map(|timed_op| {
+            let mut transaction =
+                Transaction { call: timed_op.call, ret: timed_op.ret, reads: Vec::new(), writes: Vec::new() };
+            for micro_op in &timed_op.op {
+                let cell = cells.intern(micro_op.key());
                 if cell == start.len() {
-                    start.push(contents.of(initial.read(part.key())));
+                    start.push(contents.intern(initial.read(micro_op.key())));
                 }
-                let own = one.writes.iter().position(|(other, _)| *other == cell);
-                match (part, own) {
-                    (Part::Read(_, value), None) => one.reads.push((cell, contents.of(value))),
-                    // Only what it wrote itself can be there.
-                    (Part::Read(_, value), Some(own)) if one.writes[own].1 != contents.of(value) => {
-                        one.reads.push((cell, Content::MAX));
+                let own = transaction.writes.iter().position(|(other, _)| *other == cell);
+                match (micro_op, own) {
+                    (MicroOp::Read(_, value), None) => transaction.reads.push((cell, contents.intern(value))),
+                    // A read that contradicts the transaction's own write gets a value that has no source.
+                    (MicroOp::Read(_, value), Some(own)) if transaction.writes[own].1 != contents.intern(value) => {
+                        transaction.reads.push((cell, Content::MAX));
                     }
-                    (Part::Read(..), Some(_)) => (),
-                    (Part::Write(_, value), Some(own)) => one.writes[own].1 = contents.of(value),
-                    (Part::Write(_, value), None) => one.writes.push((cell, contents.of(value))),
+                    (MicroOp::Read(..), Some(_)) => (),
+                    (MicroOp::Write(_, value), Some(own)) => transaction.writes[own].1 = contents.intern(value),
+                    (MicroOp::Write(_, value), None) => transaction.writes.push((cell, contents.intern(value))),
                 }
             }
-            one
+            transaction
         })
         .collect();
-    let operations = |row: Vec<usize>| row.into_iter().map(|at| tasks[at].operation).collect();
-    // Of what had happened by then.
-    let mut by = |last: EventNumber| {
-        let called = transactions.iter().take_while(|one| one.call <= last);
-        let by_then = called.map(|one| match one.until {
-            Some(until) if until <= last => one.clone(),
-            _ => Transaction { until: None, reads: Vec::new(), ..one.clone() },
+    let operations = |indexes: Vec<usize>| indexes.into_iter().map(|at| timed_ops[at].operation).collect();
+    // Checks the prefix that ends with the event `last`.
+    let mut check_prefix = |last: EventNumber| {
+        let called = transactions.iter().take_while(|transaction| transaction.call <= last);
+        let prefix = called.map(|transaction| match transaction.ret {
+            Some(ret) if ret <= last => transaction.clone(),
+            _ => Transaction { ret: None, reads: Vec::new(), ..transaction.clone() },
         });
-        polygraph::order(&by_then.collect::<Vec<_>>(), &start, keep_going)
+        polygraph::find_order(&prefix.collect::<Vec<_>>(), &start, keep_going)
     };
-    let wrong = match by(EventNumber::MAX)? {
-        Finding::Order(row) => return Some(Insight::Order(operations(row))),
-        Finding::None(at) => tasks[at].operation,
+    let suspect = match check_prefix(EventNumber::MAX)? {
+        PolygraphOutcome::Order(indexes) => return Some(Deduction::Order(operations(indexes))),
+        PolygraphOutcome::NoOrder(at) => timed_ops[at].operation,
     };
-    let returned = tasks.iter().filter_map(|task| Some((task.until?, task.operation)));
-    let returns: Vec<(EventNumber, u32)> = returned.sorted_by_key(|(until, _)| *until).collect_vec();
-    // The first that is too much is mostly the one that was wrong, or a little before it.
+    let returned = timed_ops.iter().filter_map(|timed_op| Some((timed_op.ret?, timed_op.operation)));
+    let returns: Vec<(EventNumber, u32)> = returned.sorted_by_key(|(ret, _)| *ret).collect_vec();
+    // The first failing return is usually at or shortly before the suspect's: gallop backwards, then bisect.
     let (mut legal, mut order, mut illegal) = (0, Vec::new(), returns.len() - 1);
-    let (mut next, mut back) = (returns.iter().position(|(_, operation)| *operation == wrong)?, 1);
+    let (mut next, mut back) = (returns.iter().position(|(_, operation)| *operation == suspect)?, 1);
     while legal < illegal {
-        match by(returns[next].0) {
-            Some(Finding::Order(row)) => (legal, order) = (next + 1, operations(row)),
-            Some(Finding::None(_)) => illegal = next,
-            None => return Some(Insight::Illegal(returns[illegal].1, returns[illegal].0, None)),
+        match check_prefix(returns[next].0) {
+            Some(PolygraphOutcome::Order(indexes)) => (legal, order) = (next + 1, operations(indexes)),
+            Some(PolygraphOutcome::NoOrder(_)) => illegal = next,
+            None => return Some(Deduction::Violation(returns[illegal].1, returns[illegal].0, None)),
         }
         next = if legal > 0 { legal.midpoint(illegal) } else { illegal.saturating_sub(back) };
         back *= 2;
     }
     let (last, operation) = returns[illegal];
     order.retain(|other| *other != operation);
-    Some(Insight::Illegal(operation, last, Some(order)))
+    Some(Deduction::Violation(operation, last, Some(order)))
 }
 
-/// Numbers of values, in the order in which they were first asked for.
+/// Numbers values in order of first use.
 #[derive(Default)]
-struct Numbers(BTreeMap<Value, usize>);
+struct Interner(BTreeMap<Value, usize>);
 
-impl Numbers {
-    fn of(&mut self, value: &Value) -> usize {
+impl Interner {
+    fn intern(&mut self, value: &Value) -> usize {
         let next = self.0.len();
         *self.0.entry(value.clone()).or_insert(next)
     }

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use checkers::history::{History, Operation, Outcome, Place};
+use checkers::history::{History, Operation, Outcome, SourcePosition};
 use checkers::models;
 use checkers::report::Verdict;
 use checkers::value::Value;
@@ -78,10 +78,10 @@ fn history(run: &Run) -> (History, usize) {
                 history.operations.extend(said.map(|said| Operation {
                     process: Value::text(&format!("t{} of n{} since {}", body.thread, body.machine, body.boot_time)),
                     function: said.function.into(),
-                    asked: said.value,
-                    called: at,
-                    outcome: Outcome::Unknown,
-                    place: Place::default(),
+                    input: said.value,
+                    called_at: at,
+                    outcome: Outcome::Indeterminate,
+                    position: SourcePosition::default(),
                 }));
             }
             HistoryEvent::Completed(completion) => {
@@ -92,7 +92,7 @@ fn history(run: &Run) -> (History, usize) {
                     Completion::Ok(answer) => {
                         let said = Mutex::said(body, Some(answer)).expect("what was told when it was asked");
                         operation.function = said.function.into();
-                        operation.outcome = Outcome::Done { at, value: said.value };
+                        operation.outcome = Outcome::Ok { at, value: said.value };
                     }
                     Completion::Failed(_) => operation.outcome = Outcome::Failed { at },
                     Completion::Indeterminate(_) => {}
@@ -106,7 +106,7 @@ fn history(run: &Run) -> (History, usize) {
 fn ruling(run: &Run) -> Verdict {
     let guarantee = Mutex::guarantee(&run.world).expect("one machine's locks are promised");
     let goes_on = &mut |tried| tried < 200_000;
-    let verdict = models::judge(&history(run).0, guarantee.model, &guarantee.premises, guarantee.property, goes_on);
+    let verdict = models::check(&history(run).0, guarantee.model, &guarantee.premises, guarantee.property, goes_on);
     verdict.expect("it understands what it is told").verdict
 }
 
@@ -149,7 +149,7 @@ fn an_operation_lasts_as_long_as_its_thread_waits() {
     let (history, open) = history(&run);
     assert_eq!(open, 0);
     let spans = history.operations.iter().map(|operation| match &operation.outcome {
-        Outcome::Done { at, .. } => (&*operation.function, operation.called, *at),
+        Outcome::Ok { at, .. } => (&*operation.function, operation.called_at, *at),
         other => panic!("{other:?}"),
     });
     let spans: Vec<(&str, u32, u32)> = spans.collect();

@@ -1,5 +1,5 @@
-//! Texts that grow at their end. Copies share the words that they have in common, and a digest tells them apart at once: a
-//! search keeps many, of which most are another one and a word.
+//! An append-only string. A search keeps many that differ only in their last word, so copies share their chunks, and a
+//! rolling hash makes most comparisons constant-time.
 
 use std::hash::{Hash, Hasher};
 
@@ -7,26 +7,26 @@ use machines::key_value::Word;
 use sim::ChunkedLog;
 
 #[derive(Clone, Default)]
-pub(super) struct Text {
+pub(super) struct Rope {
     digest: u64,
     length: u64,
-    /// As they were written. The same text may be made of others.
+    /// The chunks as they were written. Equal strings may have different chunks.
     words: ChunkedLog<Word>,
 }
 
-/// An odd number: the place of a byte counts.
-const PLACE: u64 = 0x9e37_79b9_7f4a_7c15;
+/// The odd multiplier of the polynomial hash.
+const DIGEST_BASE: u64 = 0x9e37_79b9_7f4a_7c15;
 
-impl Text {
+impl Rope {
     pub fn append(&mut self, word: &Word) {
         for byte in word.bytes() {
-            self.digest = self.digest.wrapping_mul(PLACE).wrapping_add(u64::from(byte) + 1);
+            self.digest = self.digest.wrapping_mul(DIGEST_BASE).wrapping_add(u64::from(byte) + 1);
         }
         self.length += word.len() as u64;
         self.words.push(Word::clone(word));
     }
 
-    pub fn is(&self, text: &str) -> bool {
+    pub fn equals(&self, text: &str) -> bool {
         let mut rest = Some(text).filter(|text| text.len() as u64 == self.length);
         for (_, word) in self.words.iter() {
             rest = rest.and_then(|rest| rest.strip_prefix(&**word));
@@ -34,17 +34,17 @@ impl Text {
         rest == Some("")
     }
 
-    pub fn whole(&self) -> Word {
+    pub fn to_word(&self) -> Word {
         self.words.iter().map(|(_, word)| &**word).collect::<String>().into()
     }
 
-    /// What was written last.
+    /// Returns the most recently appended chunk.
     pub fn last(&self) -> Option<&Word> {
         self.words.last()
     }
 
-    /// About how many 64-bit words it takes that it does not share with the one that it grew from.
-    pub fn own_words(&self) -> usize {
+    /// Returns the approximate memory that is not shared with the string that it was copied from.
+    pub fn unshared_size_in_words(&self) -> usize {
         80 + self.words.len() as usize / 64
     }
 
@@ -53,15 +53,15 @@ impl Text {
     }
 }
 
-impl PartialEq for Text {
-    fn eq(&self, other: &Text) -> bool {
+impl PartialEq for Rope {
+    fn eq(&self, other: &Rope) -> bool {
         (self.digest, self.length) == (other.digest, other.length) && self.bytes().eq(other.bytes())
     }
 }
 
-impl Eq for Text {}
+impl Eq for Rope {}
 
-impl Hash for Text {
+impl Hash for Rope {
     fn hash<H: Hasher>(&self, state: &mut H) {
         (self.digest, self.length).hash(state);
     }
@@ -69,20 +69,24 @@ impl Hash for Text {
 
 #[cfg(test)]
 mod tests {
-    use super::Text;
+    use super::Rope;
 
-    fn text(words: &[&str]) -> Text {
-        let mut text = Text::default();
+    fn text(words: &[&str]) -> Rope {
+        let mut text = Rope::default();
         words.iter().for_each(|word| text.append(&(*word).into()));
         text
     }
 
     #[test]
-    fn what_it_says_and_not_how_it_was_written_counts() {
+    fn equality_ignores_chunk_boundaries() {
         let one = text(&["ab", "c"]);
-        assert!(one == text(&["a", "bc"]) && one.is("abc") && text(&[]).is(""));
+        assert!(one == text(&["a", "bc"]) && one.equals("abc") && text(&[]).equals(""));
         assert!(
-            one != text(&["ac", "b"]) && one != text(&["ab"]) && !one.is("abd") && !one.is("ab") && !one.is("abcd")
+            one != text(&["ac", "b"])
+                && one != text(&["ab"])
+                && !one.equals("abd")
+                && !one.equals("ab")
+                && !one.equals("abcd")
         );
         assert_eq!(one.last().map(|word| &**word), Some("c"));
     }
