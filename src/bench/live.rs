@@ -17,8 +17,8 @@ pub fn figures(clock: Clock<'_>) -> Vec<Figure> {
     let entries = run.generate(1);
     let guarantee = Guarantee {
         model: ModelKind::KeyValue,
-        property: ConsistencyModel::Linearizable,
-        premises: Assumptions::default(),
+        consistency: ConsistencyModel::Linearizable,
+        assumptions: Assumptions::default(),
     };
     let began = clock();
     let (mut testimony, mut watch) = (Testimony::default(), Watch::default());

@@ -1,15 +1,16 @@
-//! The words in which a protocol shows itself: plain data in the viewer's vocabulary.
+//! View models: the plain data by which a protocol presents its state.
 //!
-//! A protocol fills these in; the lab adds what the world knows (who is up, what flies, which links are cut) and the
-//! page draws them. There is no colour here, no pixel and no HTML, and nothing that only one protocol could use.
+//! A protocol implements [`Describe`] to produce a [`NodeView`] per node, a [`MessageView`] per message and the contents
+//! of the panels. The engine adds the kernel's state (health, packets in flight, cut links), and the page draws the
+//! result. These types contain no colours, pixels or HTML, and none is specific to one protocol.
 
-mod needs;
-mod opinions;
+mod requirements;
+mod membership;
 mod ownership;
 pub mod scenario;
-pub mod sides;
+pub mod reachability;
 mod stores;
-mod tenure;
+mod tracks;
 mod traffic;
 mod waiting;
 
@@ -19,146 +20,149 @@ use checker_types::Value;
 pub use checker_types::{Assumptions, ConsistencyModel, ModelKind};
 use serde::{Deserialize, Serialize};
 
-pub use self::needs::{Deadline, Limit, Need, deadlines};
-pub use self::opinions::{Opinion, Opinions};
-pub use self::ownership::{Admission, Belief, Certainty, Emblem, Holder, Queue, Stamp, Strip, Ticket};
-pub use self::stores::{Store, key_value_operation};
-pub use self::tenure::{Figure, Reading, Tenure, Viewpoint};
-pub use self::traffic::{Course, Load, Stream, Table};
+pub use self::membership::{MemberStatus, MembershipMatrix};
+pub use self::ownership::{
+    Admission, Badge, BelievedLock, Certainty, Holder, LockQueueView, ResourceLog, ResourceWrite, Waiter,
+};
+pub use self::requirements::{Deadline, Requirement, TimerPurpose, deadlines};
+pub use self::stores::{StoreMode, key_value_operation};
+pub use self::tracks::{Metric, MetricSource, TrackKind, TrackValue};
+pub use self::traffic::{CallStream, Load, Table, TimeSeries};
 pub use self::waiting::{Party, WaitsFor};
-/// Who and when: nouns of the kernel that a viewer uses too.
+/// The kernel types that views refer to.
 pub use sim::{NodeId, NodeKind, OperationId, Span, Time};
 use sim::{Protocol, Settings, World};
 use text::Text;
 
-/// How a node stands in its protocol; it decides the rim.
+/// The protocol-independent style of a node's role, which determines its outline.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Standing {
-    /// One rim.
+pub enum RoleStyle {
+    /// A single outline.
     #[default]
     Follower,
-    /// Double rim, filled crown. Where the system says that another leads, or nobody, it is drawn as alone.
+    /// A double outline and a filled crown. Drawn as `UnconfirmedLeader` unless the system reports it as the leader.
     Leader,
-    /// Hollow crown: it leads by its own belief alone.
-    Alone,
-    /// Dotted rim.
+    /// A hollow crown: only the node itself believes that it leads.
+    UnconfirmedLeader,
+    /// A dotted outline: in an election.
     Looking,
-    /// Thin rim and an eye.
+    /// A thin outline and an eye.
     Observer,
-    /// Catching up: a partial rim with the share done, in hundredths.
+    /// Catching up: a partial outline that shows the progress in percent.
     Joining(u8),
 }
 
-/// What a protocol says of one node.
+/// The displayed state of one node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeView {
     /// The role in a word or two: `primary`, `backup of n1`.
     pub label: Text,
-    /// What else there is to say in a few words, a paler line below: `SNAP 40 %`, `votes n5`.
+    /// A short second line below the label: `SNAP 40 %`, `votes n5`.
     pub detail: Text,
     /// The first word of the role, for selectors such as `crash primary`.
     pub role: String,
-    pub standing: Standing,
+    pub role_style: RoleStyle,
     /// Epoch, term or promotion number, with its letter: `e4`.
     pub epoch: Option<Epoch>,
-    /// The epoch is older than the highest that exists.
-    pub behind: bool,
-    /// At most two timers as arcs that empty.
+    /// Whether a higher epoch exists elsewhere.
+    pub has_stale_epoch: bool,
+    /// At most two timers, drawn as shrinking arcs.
     pub gauges: Vec<Gauge>,
-    /// Last and committed position, as the log's own cells are labelled.
+    /// The last and the committed log position, formatted like the log's cell labels.
     pub last: Option<String>,
     pub committed: Option<String>,
-    pub lane: Option<Lane>,
-    /// The lane's title, where that stands beside the node on the stage as well: `revisions`.
-    pub lane_title: Option<Text>,
-    /// How long a client's session lasts by its own clock, if nobody hears from it.
+    pub log: Option<LogView>,
+    /// The log's title, if the log is also shown next to the node on the stage: `revisions`.
+    pub log_title: Option<Text>,
+    /// The remaining time of a client's session, by its own clock.
     pub session: Option<Gauge>,
-    /// The tree or the map that it keeps for all, in the order to be shown: beside the stage.
-    pub tree: Vec<Leaf>,
-    /// How far it is in a log that others have too: what scripts wait for.
-    pub progress: Vec<Progress>,
+    /// The replicated tree or map, in display order. Shown next to the stage.
+    pub tree: Vec<TreeEntry>,
+    /// Its positions in the replicated log, for conditions in scripts.
+    pub progress: Vec<LogProgress>,
     /// Label and value, for the inspector.
     pub rows: Vec<Row>,
-    /// Facts on how something waits for others: a vote count, acknowledgements of a position.
+    /// Quorums that it is collecting, such as votes or the acknowledgements of an entry.
     pub tallies: Vec<Tally>,
-    /// What its threads do, each line by line.
-    pub programs: Vec<Program>,
-    /// For whom it votes, in an election by pointing: a needle. What it has counted is the first of the tallies.
+    /// The program listing of each thread.
+    pub threads: Vec<ThreadView>,
+    /// Its current vote in an election where votes are broadcast, drawn as a needle. The first tally is its vote count.
     pub vote_for: Option<NodeId>,
-    /// What it has to do with each of the others: a petal at its rim on that one's side.
-    pub petals: Vec<(NodeId, Petal)>,
-    /// What it gives away, and who waits for it.
-    pub queues: Vec<Queue>,
-    /// What it takes itself to hold.
-    pub beliefs: Vec<Belief>,
-    pub strip: Option<Strip>,
-    pub emblem: Option<Emblem>,
-    /// How much it has to do, where that is what it is about.
+    /// Its vote or replication state per peer, drawn on the outline in that peer's direction.
+    pub peers: Vec<(NodeId, PeerStatus)>,
+    /// The locks that it manages, with their holders and waiters.
+    pub queues: Vec<LockQueueView>,
+    /// The locks that it believes it holds.
+    pub beliefs: Vec<BelievedLock>,
+    pub resource_log: Option<ResourceLog>,
+    pub badge: Option<Badge>,
+    /// Its utilization, in systems that model load.
     pub load: Option<Load>,
-    /// Calls that it makes, where they are many.
-    pub streams: Vec<Stream>,
+    /// Its outgoing request flows, when requests are too frequent to draw individually.
+    pub call_streams: Vec<CallStream>,
 }
 
 impl NodeView {
-    /// Whether it takes part in an election: what it has counted is the first of its tallies.
+    /// Whether the node takes part in an election. If so, its first tally is the vote count.
     pub fn is_voting(&self) -> bool {
-        self.vote_for.is_some() || self.petals.iter().any(|(_, petal)| matches!(petal, Petal::Vote(_)))
+        self.vote_for.is_some() || self.peers.iter().any(|(_, status)| matches!(status, PeerStatus::Vote(_)))
     }
 }
 
-/// What one node has to do with another.
+/// A node's view of one peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Petal {
-    /// It asked for the other's vote, in an election by asking.
+pub enum PeerStatus {
+    /// The node requested this peer's vote.
     Vote(Vote),
-    /// It gives the other its log.
-    Flow(Flow),
+    /// The node replicates its log to this peer.
+    Replication(ReplicationState),
 }
 
-/// How a log is passed on.
+/// The state of replication to a follower, like etcd's `tracker.StateType`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Flow {
-    /// One message at a time, until it is known where the logs agree.
+pub enum ReplicationState {
+    /// One message at a time, until the match index is found.
     Probe,
-    /// One after another, without waiting for answers.
-    Stream,
-    /// The whole state.
+    /// Pipelined, without waiting for responses.
+    Replicate,
+    /// A snapshot is being sent.
     Snapshot,
 }
 
-/// A number whose hue is shared by everything that belongs to it.
+/// An epoch, term or promotion number. Everything that belongs to it is drawn in one colour.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Epoch {
-    pub of: Reign,
+    pub kind: EpochKind,
     pub number: u64,
 }
 
-/// What is counted.
+/// The protocol's name for its epochs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum Reign {
+pub enum EpochKind {
     Epoch,
     Term,
     Promotion,
 }
 
-impl Reign {
-    /// It stands before the number: `e4`.
+impl EpochKind {
+    /// Returns the prefix of the number, as in `e4`.
     pub fn letter(self) -> char {
         match self {
-            Reign::Epoch => 'e',
-            Reign::Term => 't',
-            Reign::Promotion => 'p',
+            EpochKind::Epoch => 'e',
+            EpochKind::Term => 't',
+            EpochKind::Promotion => 'p',
         }
     }
 }
 
-/// A node has dealt with a log up to an entry, in one of several ways: `applied` 8.
+/// How far a node has taken its log through one stage, such as `applied` up to 8.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Progress {
-    pub word: String,
+pub struct LogProgress {
+    pub stage: String,
     pub upto: u64,
 }
 
+/// A labelled value in the inspector.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Row {
     pub label: Text,
@@ -171,88 +175,93 @@ impl Row {
     }
 }
 
-/// A thread: its lines, and the one that it performs next.
+/// A thread's program listing and program counter.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Program {
+pub struct ThreadView {
     /// Its name: `t1`.
     pub title: String,
-    /// How it stands, in a few words: `sleeps: t2 has a`.
+    /// Its state in a few words: `sleeps: t2 has a`.
     pub state: Text,
     pub lines: Vec<String>,
-    /// Counted in lines, the first being 0; none where it has no line to perform.
+    /// The index of the next line, from 0; `None` if it has none to run.
     pub current: Option<u32>,
 }
 
 /// One entry of a tree or a map.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Leaf {
-    /// How far below the top it stands.
+pub struct TreeEntry {
+    /// The number of levels below the root.
     pub depth: u32,
     pub name: String,
     pub value: String,
-    /// Whose it is, where it goes with somebody, and how long that one still has.
+    /// The session or lease that owns the entry; `gauge` is its remaining time.
     pub owner: Option<Text>,
     pub gauge: Option<Gauge>,
-    /// Who is told of its next change.
+    /// The clients that watch the entry.
     pub watchers: Vec<String>,
 }
 
-/// A timer: it was set for `span` and fires at `ends`, both on the world's clock.
+/// A timer that was set for `span` and fires at `ends_at`, both in world time.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Gauge {
     pub label: Text,
-    pub ends: Time,
+    pub ends_at: Time,
     pub span: Span,
 }
 
-/// The first two set timers of a node that have a label.
+/// Returns gauges for the first two pending timers of a node that have a label.
 pub fn gauges<P: Protocol>(
     world: &World<P>,
     id: NodeId,
     label: impl Fn(&P::Timer) -> Option<&'static str>,
 ) -> Vec<Gauge> {
     let timers = world.host(id).timers();
-    let gauges = timers.filter_map(|(timer, armed)| {
-        Some(Gauge { label: label(timer)?.into(), ends: armed.fires_at, span: armed.span })
+    let gauges = timers.filter_map(|(timer, pending)| {
+        Some(Gauge { label: label(timer)?.into(), ends_at: pending.fires_at, span: pending.span })
     });
     gauges.take(2).collect()
 }
 
-/// A log, drawn as cells with pointers; only its tail travels.
+/// The tail of a log, drawn as cells with pointers.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Lane {
-    /// How many entries stand before the first cell.
-    pub before: u64,
-    /// Up to where a snapshot has taken their place; empty if they are there.
+pub struct LogView {
+    /// The number of entries before the first cell.
+    pub offset: u64,
+    /// The label of the snapshot that replaces those entries; empty if there is none to show.
     pub snapshot: String,
-    pub cells: Vec<Cell>,
-    pub pointers: Vec<Pointer>,
-    /// Who still stands before the first cell.
-    pub behind: Vec<String>,
+    pub cells: Vec<LogCell>,
+    pub pointers: Vec<LogPointer>,
+    /// The labels of the pointers that are before the first cell.
+    pub lagging: Vec<String>,
 }
 
-/// Cells that travel: the newest of a log.
-const CELLS: u64 = 16;
+const MAX_LOG_CELLS: u64 = 16;
 
-impl Lane {
-    /// The newest entries of a log that ends with number `last`, where a snapshot has taken the place of those up to number
-    /// `base`, whose name is `named`. `cells` makes those behind a number.
-    pub fn newest(last: u64, base: u64, named: impl Display, cells: impl FnOnce(u64) -> Vec<Cell>) -> Lane {
-        let before = last.saturating_sub(CELLS).max(base);
-        let snapshot = if before > 0 && before == base { named.to_string() } else { String::new() };
-        Lane { before, snapshot, cells: cells(before), ..Lane::default() }
+impl LogView {
+    /// Builds the tail of a log whose last index is `last` and which is compacted through `base`. `cells` returns the cells
+    /// after a given index.
+    pub fn tail(
+        last: u64,
+        base: u64,
+        snapshot_label: impl Display,
+        cells: impl FnOnce(u64) -> Vec<LogCell>,
+    ) -> LogView {
+        let offset = last.saturating_sub(MAX_LOG_CELLS).max(base);
+        let snapshot = if offset > 0 && offset == base { snapshot_label.to_string() } else { String::new() };
+        LogView { offset, snapshot, cells: cells(offset), ..LogView::default() }
     }
 }
 
+/// One log entry.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Cell {
+pub struct LogCell {
     pub label: String,
     pub title: Text,
     pub epoch: Option<Epoch>,
     pub state: CellState,
 }
 
-/// Filled is agreed; a foot is applied; dashed is not durable.
+/// How far an entry has progressed. Volatile entries are dashed, committed ones filled, and applied ones underlined.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum CellState {
     Volatile,
@@ -262,14 +271,15 @@ pub enum CellState {
     Truncated,
 }
 
+/// A marker at a log cell, such as a follower's match index.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Pointer {
-    /// Counted in cells of the lane, the first being 0.
+pub struct LogPointer {
+    /// The index into [`LogView::cells`].
     pub cell: u32,
     pub label: Text,
 }
 
-/// Who has answered and who is still awaited: `3 needs 2 of 3`.
+/// The progress towards a quorum: `3 needs 2 of 3`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Tally {
     pub title: Text,
@@ -277,16 +287,17 @@ pub struct Tally {
     pub votes: Vec<(NodeId, Vote)>,
 }
 
+/// One node's contribution to a [`Tally`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Vote {
-    Given,
-    Awaited,
-    Refused,
+    Granted,
+    Pending,
+    Rejected,
 }
 
-/// What a message looks like in flight.
+/// The appearance of a message in flight.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Tag {
+pub struct MessageView {
     /// The protocol's short name with a position: `APPEND 3`.
     pub label: String,
     pub shape: Shape,
@@ -295,6 +306,7 @@ pub struct Tag {
     pub rows: Vec<Row>,
 }
 
+/// The category of a message, which determines its shape.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Shape {
     /// Diamond.
@@ -303,110 +315,111 @@ pub enum Shape {
     Proposal,
     /// Square with a tick.
     Decision,
-    /// A wide block, as long as it is large.
+    /// A wide block whose length shows its size.
     Bulk,
-    /// A dot; the routine never slows the clock.
+    /// A dot. Playback does not slow down for it.
     Routine,
 }
 
+/// The fill of a message's shape.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Fill {
     Request,
-    /// Paper, with plus or minus.
+    /// Unfilled, with a plus or a minus sign.
     Reply {
         positive: bool,
     },
-    /// Solid: what it carries is agreed.
-    Agreed,
+    /// Solid: the content is committed.
+    Committed,
 }
 
-/// One line of the legend, shown while something of the kind is on stage.
+/// One line of the legend, shown while such a message is on the stage.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LegendLine {
     pub shape: Shape,
     pub fill: Fill,
-    pub words: Text,
+    pub label: Text,
 }
 
-/// Nodes that belong together for now: a side of a partition, or those that have not heard of a decision.
+/// A highlighted set of nodes, such as one side of a partition or the participants in doubt.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Territory {
+pub struct NodeGroup {
     pub members: Vec<NodeId>,
-    /// How many of how many it has of those that count, where they are counted: 3 of 5.
+    /// The group's voters and all voters, if the system has quorums: 3 of 5.
     pub share: Option<(u32, u32)>,
     /// `quorum`, `in doubt`
-    pub says: Text,
-    /// It can go on: washed and outlined boldly.
-    pub able: bool,
+    pub label: Text,
+    /// Whether the group can make progress. If so, it is tinted and has a bold outline.
+    pub can_progress: bool,
 }
 
-/// An acknowledged write and how many of the voters hold it on disk now.
+/// An acknowledged write and the number of voters that have it on disk.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LedgerEntry {
+pub struct AckedWrite {
     pub label: String,
     pub epoch: Option<Epoch>,
     pub at: Time,
-    pub holders: u32,
-    pub lost: bool,
+    pub replicas: u32,
+    pub is_lost: bool,
 }
 
-/// Acknowledged writes and where they stand.
+/// The durability of acknowledged writes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Ledger {
+pub struct AckedWrites {
     /// Newest last; the newest few hundred are enough.
-    pub entries: Vec<LedgerEntry>,
+    pub entries: Vec<AckedWrite>,
     pub kept: u32,
     pub lost: u32,
-    /// How many nodes could hold a write.
+    /// The number of nodes that could store a write.
     pub voters: u32,
 }
 
-/// Something a person can ask of a node in the protocol's own words.
+/// A protocol-specific command in a node's menu.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct OwnVerb {
-    /// What stands on the button: `Promote`.
-    pub word: &'static str,
-    /// The input, as a script says it after the node's name: `promote`.
+pub struct NodeAction {
+    /// The button's label: `Promote`.
+    pub label: &'static str,
+    /// The input, as a script spells it after the node's name: `promote`.
     pub input: String,
-    pub refused: Option<Text>,
+    pub disabled_reason: Option<Text>,
 }
 
-/// A step of a node at which a person can have it stop: just before it does what the effect is called.
+/// A failpoint that a node's menu offers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Trap {
+pub struct FailpointPreset {
     /// `Die before its vote`
-    pub word: &'static str,
+    pub label: &'static str,
     /// `crash` or `pause`, as in a script.
     pub command: &'static str,
-    /// A message's name, `write`, `sync` or `answer`.
+    /// The effect to interrupt: a message name, `write`, `sync` or `answer`.
     pub before: &'static str,
 }
 
-/// What clients may rely on in what they see, whatever goes on inside.
+/// The consistency guarantee that the client history must satisfy.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Guarantee {
-    /// The machine that they believe to be talking to.
+    /// The sequential specification.
     pub model: ModelKind,
-    pub property: ConsistencyModel,
-    pub premises: Assumptions,
+    pub consistency: ConsistencyModel,
+    pub assumptions: Assumptions,
 }
 
-/// An operation in a judge's words: its function, and what was asked or, once it ended, what was answered.
+/// An operation in the checker's format: the function name, and the argument or, after completion, the result.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Said {
+pub struct CheckerOp {
     pub function: &'static str,
     pub value: Value,
 }
 
-/// A protocol that can show itself, with all it brings for the lab.
+/// A protocol with everything that the engine and the page need to present it.
 pub trait Describe: Protocol {
-    /// Scenario files by name, as text; the first is the opening of the page.
+    /// The name and script of each scenario. The page opens the first.
     const SCENARIOS: &'static [(&'static str, &'static str)];
-    /// What it says, and its translation: its own table, and those of the protocols that it is composed of.
+    /// The Chinese translation tables: the system's own, then those of its embedded protocols.
     const CHINESE: &'static [&'static str];
-    /// Spellings of the last release that scripts can still use, in the format of [`Describe::CHINESE`]: the current message name, label,
-    /// answer, failure reason, milestone name or timer name, then the released one.
-    const RELEASED: &'static [&'static str] = &[];
+    /// Released spellings that scripts can still use, as pairs of lines: the current message name, label, response, failure
+    /// reason, milestone name or timer name, then the released one.
+    const LEGACY_SPELLINGS: &'static [&'static str] = &[];
     /// Every input that `parse_input` accepts, as an example script line and a description; one list per embedded part.
     const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[];
     /// Every flag that `parse_start_flags` accepts, as a complete example line and a description. The page offers each for the
@@ -417,130 +430,129 @@ pub trait Describe: Protocol {
     /// Whether the fuzzer injects `forget`. Healing does not restore a forgotten connection, so the liveness properties must
     /// hold by the system's own timeouts and keepalives.
     const FUZZ_FORGET: bool = false;
-    /// Functions of states by which a search can count them; see [`Describe::projection`].
+    /// The names of state projections whose distinct values the model checker can count.
     const PROJECTIONS: &'static [&'static str] = &[];
-    /// Options that a search sets unless told otherwise.
-    const EXPLORING: &'static [(&'static str, &'static str)] = &[];
-    /// Terms of art with a sentence each.
-    const NAMES: &'static [(&'static str, &'static str)];
+    /// The model checker's default options, as `(name, value)`.
+    const MODEL_CHECK_OPTIONS: &'static [(&'static str, &'static str)] = &[];
+    /// Terms and their one-sentence definitions.
+    const GLOSSARY: &'static [(&'static str, &'static str)];
 
-    /// The parts that a node can play, as selectors such as `crash primary` name them.
+    /// The role names that selectors such as `crash primary` accept.
     const ROLES: &'static [&'static str];
 
-    /// The ways in which it keeps data for clients, where it does.
-    const STORES: &'static [Store] = &[];
+    /// The configurations in which the system can be compared with others as a key-value store.
+    const STORES: &'static [StoreMode] = &[];
 
-    /// A fingerprint of what each server that is up has for clients.
-    fn copies(_world: &World<Self>) -> Vec<u64> {
+    /// Returns a hash of the client-visible data of each running server, to detect convergence.
+    fn replica_hashes(_world: &World<Self>) -> Vec<u64> {
         Vec::new()
     }
 
-    /// Whether somebody leads in this system; where nobody does, nobody is missed.
+    /// Whether the system has a leader. If not, time without one is not reported.
     const HAS_LEADER: bool = true;
-    /// Who comes to lead, in a clause.
-    const LEADS_BY: &'static str = "";
-    /// The option that says how long somebody who is silent keeps what it has; none where nobody does.
-    const HOLDS_FOR: &'static str = "";
-    /// Whether its notes tell what becomes of operations; otherwise their answers are told.
-    const TELLS_OPERATIONS: bool = true;
+    /// How the leader is chosen, as a clause.
+    const ELECTION_RULE: &'static str = "";
+    /// The name of the lease or session TTL option; empty if there is none.
+    const TTL_OPTION: &'static str = "";
+    /// Whether the protocol's notes describe the results of operations. Otherwise the narration shows the responses.
+    const NOTES_COVER_OPERATIONS: bool = true;
 
-    /// One node; while it is down, what its disk would tell.
-    fn node(world: &World<Self>, id: NodeId) -> NodeView;
-    fn tag(world: &World<Self>, from: NodeId, body: &Self::Message) -> Tag;
+    /// Describes a node. While it is down, the view is derived from its disk.
+    fn node_view(world: &World<Self>, id: NodeId) -> NodeView;
+    fn message_view(world: &World<Self>, from: NodeId, body: &Self::Message) -> MessageView;
     fn legend() -> Vec<LegendLine>;
-    /// Who leads now, seen by whoever decides that in this system; none where nobody does.
+    /// Returns the current leader by the system's own criterion, with its epoch.
     fn leader(world: &World<Self>) -> Option<(NodeId, Option<Epoch>)>;
-    fn ledger(_world: &World<Self>) -> Ledger {
-        Ledger::default()
+    fn acked_writes(_world: &World<Self>) -> AckedWrites {
+        AckedWrites::default()
     }
-    fn territories(_world: &World<Self>) -> Vec<Territory> {
+    fn node_groups(_world: &World<Self>) -> Vec<NodeGroup> {
         Vec::new()
     }
-    /// Parts of nodes that have failed by themselves, such as a process that was killed, each in words of its own.
-    fn casualties(_world: &World<Self>) -> Vec<Text> {
+    /// Describes the failed components of running nodes, such as a killed process.
+    fn failed_components(_world: &World<Self>) -> Vec<Text> {
         Vec::new()
     }
     fn waits(_world: &World<Self>) -> Vec<WaitsFor> {
         Vec::new()
     }
-    /// What has to be there for anybody to be served, and whether it is.
-    fn needs(_world: &World<Self>) -> Vec<Need> {
+    /// Returns the conditions for serving clients, and whether each is met.
+    fn requirements(_world: &World<Self>) -> Vec<Requirement> {
         Vec::new()
     }
-    /// What ends by itself, where somebody may wait for that.
+    /// Returns the pending timeouts that can end a wait.
     fn deadlines(_world: &World<Self>) -> Vec<Deadline> {
         Vec::new()
     }
-    /// What the rows of ownership or of progress are now, each subject's in the order to be shown.
-    fn tenures(_world: &World<Self>) -> Vec<Tenure> {
+    /// Returns the current value of each timeline track, in display order per subject.
+    fn tracks(_world: &World<Self>) -> Vec<TrackValue> {
         Vec::new()
     }
-    /// The protocol's own readout, always the same lines in the same order.
-    fn figures(_world: &World<Self>) -> Vec<Figure> {
+    /// Returns the system's metrics: always the same ones in the same order.
+    fn metrics(_world: &World<Self>) -> Vec<Metric> {
         Vec::new()
     }
-    /// What became of calls over time.
-    fn courses(_world: &World<Self>) -> Vec<Course> {
+    /// Returns charts of request results over time.
+    fn time_series(_world: &World<Self>) -> Vec<TimeSeries> {
         Vec::new()
     }
     fn tables(_world: &World<Self>) -> Vec<Table> {
         Vec::new()
     }
-    /// What members take each other for, where that is what the system is about.
-    fn opinions(_world: &World<Self>) -> Opinions {
-        Opinions::default()
+    /// Returns each member's view of the others, in systems with a membership protocol.
+    fn membership(_world: &World<Self>) -> MembershipMatrix {
+        MembershipMatrix::default()
     }
-    /// The projection of a name out of [`Describe::PROJECTIONS`].
+    /// Returns the projection with a name from `PROJECTIONS`.
     fn projection(_name: &str) -> Option<fn(&World<Self>) -> u64> {
         None
     }
-    /// How a node stands, as an older script has it, in today's words.
-    fn in_todays_words(words: &str) -> String {
-        words.to_owned()
+    /// Converts a node label from a released script to its current spelling.
+    fn migrate_label(label: &str) -> String {
+        label.to_owned()
     }
-    /// Whether clients are set to do what the claims are made for. A hunt draws no other settings: what a lesson shows on
-    /// purpose is no find.
-    fn is_proper(_settings: &Settings) -> bool {
+    /// Whether the properties are meant to hold with these settings. The fuzzer skips settings that violate them by design.
+    fn is_fuzzable(_settings: &Settings) -> bool {
         true
     }
-    /// What a client offers for the `ordinal`-th time in a search.
-    fn offer(_config: &Self::Config, client: NodeId, ordinal: u32) -> Option<Self::Input> {
+    /// Returns a client's `ordinal`-th input, from 0, in model checking.
+    fn model_check_input(_config: &Self::Config, client: NodeId, ordinal: u32) -> Option<Self::Input> {
         let (kind, _) = Self::WORKLOADS.first()?;
         Self::workload(kind, client, u64::from(ordinal) + 1, 0)
     }
-    /// What a node might do of its own accord at any time, for a search to try.
-    fn choices(_node: &Self::Node) -> Vec<Self::Input> {
+    /// Returns the inputs that the model checker may give to a node at any time.
+    fn spontaneous_inputs(_node: &Self::Node) -> Vec<Self::Input> {
         Vec::new()
     }
-    fn verbs(_world: &World<Self>, _id: NodeId) -> Vec<OwnVerb> {
+    fn node_actions(_world: &World<Self>, _id: NodeId) -> Vec<NodeAction> {
         Vec::new()
     }
-    /// The steps at which it is instructive for a node to stop.
-    fn traps(_world: &World<Self>, _id: NodeId) -> &'static [Trap] {
+    /// Returns the failpoints that a node's menu offers.
+    fn failpoints(_world: &World<Self>, _id: NodeId) -> &'static [FailpointPreset] {
         &[]
     }
-    /// What clients are promised now; none where nothing is that a history of theirs could show.
+    /// Returns the current guarantee, or `None` if there is none that a client history could refute.
     fn guarantee(_world: &World<Self>) -> Option<Guarantee> {
         None
     }
-    /// Why clients are promised nothing any more, where they were at first.
-    fn over(_world: &World<Self>) -> Option<&'static str> {
+    /// Returns the reason if the initial guarantee no longer applies.
+    fn guarantee_voided(_world: &World<Self>) -> Option<&'static str> {
         None
     }
-    /// Which of its client's processes asked for it, where the client has several that do: `t1`.
-    fn process(_operation: &Self::Operation) -> Option<String> {
+    /// Returns the client process that invoked an operation, if a client has several: `t1`.
+    fn process_name(_operation: &Self::Operation) -> Option<String> {
         None
     }
-    /// An output in words of its own, for the trace.
-    fn says(_output: &Self::Output) -> Option<Text> {
+    /// Returns a custom description of an output for the trace.
+    fn output_text(_output: &Self::Output) -> Option<Text> {
         None
     }
-    /// An answer as users see it. Override this if answers contain words that need translation.
-    fn answer(answer: &Self::Response) -> Text {
-        Text::data(answer)
+    /// Formats a response for users. Override this if responses contain words that need translation.
+    fn response_text(response_text: &Self::Response) -> Text {
+        Text::data(response_text)
     }
-    /// An operation as a judge reads it; none if it neither changes anything nor tells anything.
-    fn said(_operation: &Self::Operation, _answer: Option<&Self::Response>) -> Option<Said> {
+    /// Converts an operation for the checker. Returns `None` if it neither changes nor observes the state.
+    fn checker_op(_operation: &Self::Operation, _response: Option<&Self::Response>) -> Option<CheckerOp> {
         None
     }
 }

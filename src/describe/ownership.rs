@@ -1,4 +1,4 @@
-//! Who has what, who waits for it, and who only believes so.
+//! Views of locks: holders, waiters, the clients' beliefs and the guarded resource.
 
 use machines::fence::Fence;
 use serde::{Deserialize, Serialize};
@@ -6,146 +6,155 @@ use text::{Text, text};
 
 use super::{Gauge, NodeId, Time};
 
-/// How far something is settled; it decides the drawing wherever something can be in doubt.
+/// How final a state is, which determines its fill.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Certainty {
     /// Filled: a lock that is held, a transaction that is committed.
     Settled,
-    /// Hollow: under way, and nobody is bound by it.
-    Open,
-    /// Hatched: somebody acts on it and cannot know.
+    /// Hollow: in progress and not yet binding.
+    InProgress,
+    /// Hatched: a node relies on it but cannot verify it.
     Uncertain,
-    /// Dashed: offered and not accepted, or waiting for its turn.
+    /// Dashed: offered and not yet accepted, or queued.
     Waiting,
-    /// Crossed: refused, or undone.
-    Refused,
+    /// Crossed: rejected or rolled back.
+    Rejected,
 }
 
-/// A resource as the node that gives it away sees it.
+/// A lock as seen by the node that manages it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Queue {
-    /// What it is a queue for: `printer`.
+pub struct LockQueueView {
+    /// The lock's name: `printer`.
     pub resource: String,
-    /// As a rule one; several where they share.
+    /// Usually one; several for a shared lock.
     pub holders: Vec<Holder>,
-    /// Whose turn is next comes first.
-    pub waiters: Vec<Ticket>,
-    /// What the next holder will get: `#35`.
+    /// In queue order.
+    pub waiters: Vec<Waiter>,
+    /// The next holder's fencing token: `#35`.
     pub next_token: Option<String>,
 }
 
-impl Queue {
-    /// Lines by what they are for, out of those who stand in them: the first of each has it, the others wait.
-    pub fn first_come(standing: impl IntoIterator<Item = (String, Holder)>) -> Vec<Queue> {
-        let mut queues: Vec<Queue> = Vec::new();
-        for (resource, one) in standing {
+impl LockQueueView {
+    /// Groups `(resource, requester)` entries by resource. The first of each holds the lock, and the others wait.
+    pub fn from_fifo(entries: impl IntoIterator<Item = (String, Holder)>) -> Vec<LockQueueView> {
+        let mut queues: Vec<LockQueueView> = Vec::new();
+        for (resource, entry) in entries {
             match queues.iter_mut().find(|queue| queue.resource == resource) {
                 Some(queue) => {
-                    queue.waiters.push(Ticket { name: one.name, node: one.node, gauge: one.gauge });
+                    queue.waiters.push(Waiter { name: entry.name, node: entry.node, gauge: entry.gauge });
                 }
-                None => queues.push(Queue { resource, holders: vec![one], waiters: Vec::new(), next_token: None }),
+                None => {
+                    queues.push(LockQueueView { resource, holders: vec![entry], waiters: Vec::new(), next_token: None })
+                }
             }
         }
         queues
     }
 }
 
+/// The holder of a lock.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Holder {
-    /// In the protocol's words: `c4`, `T7`.
+    /// The protocol's name for it: `c4`, `T7`.
     pub name: String,
-    /// The node that it is, or that it belongs to.
+    /// The node on which it runs.
     pub node: Option<NodeId>,
-    /// `#34`
+    /// The fencing token: `#34`.
     pub token: Option<String>,
-    /// Settled while it is held, Waiting while it is only offered.
+    /// `Settled` while the lock is held, `Waiting` while it is only offered.
     pub certainty: Certainty,
     /// The lease, or the time left to accept the offer.
     pub gauge: Option<Gauge>,
 }
 
-/// A place in line.
+/// An entry in a lock's queue.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Ticket {
+pub struct Waiter {
     pub name: String,
     pub node: Option<NodeId>,
-    /// How long it will still wait.
+    /// The time until its wait times out.
     pub gauge: Option<Gauge>,
 }
 
-/// What a node takes for true of itself, by its own clock.
+/// A lock that a node believes it holds, by its own clock.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Belief {
+pub struct BelievedLock {
     pub resource: String,
     pub token: Option<String>,
-    /// Settled: whoever decides it says so, too. Uncertain: it is not so any longer. Waiting: offered.
+    /// `Settled` if the lock manager agrees, `Uncertain` if the belief is stale, `Waiting` if the lock is only offered.
     pub certainty: Certainty,
-    /// How long it will go on to believe.
+    /// The time until the node considers its lease expired.
     pub gauge: Option<Gauge>,
 }
 
-/// What came to a resource, oldest first; only the newest travel.
+/// The most recent writes to a guarded resource, oldest first.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Strip {
+pub struct ResourceLog {
     /// `writes, newest right`
     pub title: Text,
-    /// What the resource goes by: `highest token seen: #34`.
+    /// The resource's fencing state: `highest token seen: #34`.
     pub note: Text,
-    pub stamps: Vec<Stamp>,
+    pub writes: Vec<ResourceWrite>,
 }
 
-impl Strip {
-    /// What came to a resource that is guarded by tokens, which are written in the system's way.
-    pub fn of<'a>(fence: &Fence, token: impl Fn(u64) -> String, name: impl Fn(NodeId) -> &'a str) -> Strip {
-        let stamps = fence.writes.iter().map(|stamp| {
-            let is_late = stamp.token < stamp.highest;
-            Stamp {
-                label: token(stamp.token),
-                title: text!("{value} from {client}", value = stamp.value, client = name(NodeId(stamp.from))),
-                admission: match (stamp.is_accepted, is_late) {
+impl ResourceLog {
+    /// Builds the log of a fenced resource. `token` formats a token in the system's notation.
+    pub fn from_fence<'a>(
+        fence: &Fence,
+        token: impl Fn(u64) -> String,
+        name: impl Fn(NodeId) -> &'a str,
+    ) -> ResourceLog {
+        let writes = fence.writes.iter().map(|write| {
+            let is_stale = write.token < write.highest;
+            ResourceWrite {
+                label: token(write.token),
+                title: text!("{value} from {client}", value = write.value, client = name(NodeId(write.from))),
+                admission: match (write.is_accepted, is_stale) {
                     (true, false) => Admission::Accepted,
                     (true, true) => Admission::Violation,
-                    (false, _) => Admission::Refused,
+                    (false, _) => Admission::Rejected,
                 },
-                says: is_late.then(|| {
+                reason: is_stale.then(|| {
                     text!(
                         "stale token: {token} < {highest}",
-                        token = token(stamp.token),
-                        highest = token(stamp.highest)
+                        token = token(write.token),
+                        highest = token(write.highest)
                     )
                 }),
             }
         });
-        Strip { title: text!("writes, newest last"), note: Text::default(), stamps: stamps.collect() }
+        ResourceLog { title: text!("writes, newest last"), note: Text::default(), writes: writes.collect() }
     }
 }
 
+/// One write to a guarded resource.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Stamp {
-    /// `#34`
+pub struct ResourceWrite {
+    /// The fencing token: `#34`.
     pub label: String,
-    /// Who it is of, and what it brought: `hello by c4`.
+    /// The value and its sender.
     pub title: Text,
     pub admission: Admission,
-    /// Why, where that is worth saying: `#33 is below #34`.
-    pub says: Option<Text>,
+    /// An explanation, such as that the token is stale.
+    pub reason: Option<Text>,
 }
 
+/// Whether a resource accepted a write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Admission {
     Accepted,
-    Refused,
-    /// It was taken and must not have been.
+    Rejected,
+    /// Accepted, although it should have been rejected.
     Violation,
 }
 
-/// How a piece of work stands at a node, drawn in the node itself.
+/// The state of a transaction or job, drawn inside its node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Emblem {
+pub struct Badge {
     pub certainty: Certainty,
     /// `T7 in doubt`
-    pub words: Text,
-    /// Since when, where it matters how long.
+    pub label: Text,
+    /// When this state began, if its duration matters.
     pub since: Option<Time>,
     /// `holds 2, blocks 1`
     pub detail: Text,

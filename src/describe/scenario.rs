@@ -1,11 +1,11 @@
-//! Scenario files as a program needs them: tests read the files, and hold a run to its transcript.
+//! Embeds scenario scripts in the binary. Their transcripts are left out; only tests read those, from the files.
 
-/// What stands above a scenario file's transcript.
+/// Expands to the part of a scenario file before its transcript.
 #[macro_export]
 macro_rules! scenario {
     ($path:literal) => {{
         const FILE: &str = include_str!($path);
-        const SCRIPT: [u8; $crate::scenario::length(FILE)] = $crate::scenario::beginning(FILE);
+        const SCRIPT: [u8; $crate::scenario::script_len(FILE)] = $crate::scenario::prefix(FILE);
         match std::str::from_utf8(&SCRIPT) {
             Ok(text) => text,
             Err(_) => FILE,
@@ -13,8 +13,8 @@ macro_rules! scenario {
     }};
 }
 
-/// How long a file is up to the line `---`.
-pub const fn length(file: &str) -> usize {
+/// Returns the length of a scenario file before the line `---`.
+pub const fn script_len(file: &str) -> usize {
     let bytes = file.as_bytes();
     let mut at = 0;
     while at + 4 < bytes.len() {
@@ -28,8 +28,8 @@ pub const fn length(file: &str) -> usize {
     bytes.len()
 }
 
-/// A copy: what is not copied is not in the program.
-pub const fn beginning<const LENGTH: usize>(file: &str) -> [u8; LENGTH] {
+/// Copies the first `LENGTH` bytes. A slice would keep the whole file in the binary.
+pub const fn prefix<const LENGTH: usize>(file: &str) -> [u8; LENGTH] {
     let mut script = [0; LENGTH];
     let mut at = 0;
     while at < LENGTH {

@@ -1,27 +1,27 @@
-//! How a system keeps data for its clients, so that it can be measured beside others: all are asked in the same words.
+//! A uniform key-value interface, so that different systems can be compared under the same workload.
 
 use std::sync::Arc;
 
 use checker_types::Value;
 use machines::key_value::{Op as Request, Response, Word};
 
-/// A way to run it.
+/// One configuration of a system as a key-value store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Store {
-    /// What sets it apart from the system's other ways, in a few words.
-    pub manner: &'static str,
-    /// What makes it so, and gives it five servers and four clients.
+pub struct StoreMode {
+    /// Distinguishes it from the system's other modes, in a few words.
+    pub description: &'static str,
+    /// The options that select this mode, with five servers and four clients.
     pub options: &'static [(&'static str, &'static str)],
-    /// A write of VALUE under KEY.
+    /// The input that writes VALUE under KEY.
     pub write: &'static str,
-    /// A read of KEY, which WRITER wrote.
+    /// The input that reads KEY, which WRITER wrote.
     pub read: &'static str,
-    /// What an operator does to a server on the larger side of a partition, where nobody takes over by itself.
+    /// The operator's input to a server on the majority side of a partition, if failover is manual.
     pub failover: &'static str,
 }
 
-impl Store {
-    /// Whether a key can have one value after another, and is not just there or not.
+impl StoreMode {
+    /// Whether keys have values, instead of only being present or absent.
     pub fn has_values(&self) -> bool {
         self.write.contains("VALUE")
     }
@@ -35,12 +35,12 @@ impl Store {
     }
 }
 
-/// Converts a key-value request, and its answer if there is one, to the checker's function name and value.
-pub fn key_value_operation(op: &Request, answer: Option<&Response>) -> (&'static str, Value) {
+/// Converts a key-value request, and its response if there is one, to the checker's function name and value.
+pub fn key_value_operation(op: &Request, response: Option<&Response>) -> (&'static str, Value) {
     let text = |word: &Word| Value::Text(Arc::clone(word));
     let pair = |key: &Word, value: Value| Value::list([text(key), value]);
-    match (op, answer) {
-        // A cas that found something else has changed nothing and seen what there is.
+    match (op, response) {
+        // A failed cas changes nothing and observes the current value, so it is checked as a read.
         (Request::Get { key }, Some(Response::Value(seen)))
         | (Request::Cas { key, .. }, Some(Response::Differs(seen))) => ("get", pair(key, text(seen))),
         (Request::Get { key }, _) | (Request::Cas { key, .. }, Some(Response::Absent)) => {

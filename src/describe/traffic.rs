@@ -1,57 +1,57 @@
-//! What is too much to be shown one by one: calls between nodes, the load that they are, what became of them over time, and tables.
+//! Aggregate views of frequent requests: flows, load, time series and tables.
 
 use serde::{Deserialize, Serialize};
 use sim::{NodeId, Span};
 use text::Text;
 
-/// What a node has to do, and what it can.
+/// A node's active and queued requests, with their limits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Load {
-    pub working: u32,
+    pub active: u32,
     pub capacity: u32,
-    pub waiting: u32,
-    /// How many may wait.
-    pub room: u32,
+    pub queued: u32,
+    pub queue_capacity: u32,
 }
 
-/// Calls from a node to another, where they are many.
+/// A flow of requests from one node to another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Stream {
+pub struct CallStream {
     pub to: NodeId,
-    /// In a second.
+    /// Requests per second.
     pub rate: u32,
-    /// Of those, how many were not answered.
+    /// The part of `rate` that fails.
     pub failing: u32,
 }
 
-impl Stream {
-    /// Nothing flows: a node suspects another that has not answered it.
-    pub fn accusing(to: NodeId) -> Stream {
-        Stream { to, rate: 0, failing: 0 }
+impl CallStream {
+    /// A flow without requests, which shows that the node suspects an unresponsive peer.
+    pub fn suspicion(to: NodeId) -> CallStream {
+        CallStream { to, rate: 0, failing: 0 }
     }
 
-    pub fn is_accusation(&self) -> bool {
+    pub fn is_suspicion(&self) -> bool {
         self.rate == 0
     }
 }
 
-/// What became of something over time: a bar for each stretch of it, from the beginning on.
+/// A stacked bar chart over time, from the start of the run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Course {
+pub struct TimeSeries {
     pub title: Text,
-    pub width: Span,
-    /// What is counted: what went well first.
-    pub parts: Vec<Text>,
-    /// A number for each part.
-    pub bars: Vec<Vec<u32>>,
+    pub bucket_width: Span,
+    /// The name of each series, successes first.
+    pub series: Vec<Text>,
+    /// Per bucket, one count for each series.
+    pub buckets: Vec<Vec<u32>>,
 }
 
+/// A table of protocol-specific values.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Table {
     pub title: Text,
     pub columns: Vec<Text>,
-    /// The first cell says what a row is about.
+    /// The first cell is the row's header.
     pub rows: Vec<Vec<Text>>,
-    /// It is seen beside the stage, and not among the charts.
-    pub is_beside: bool,
+    /// Whether it is shown next to the stage instead of among the charts.
+    pub is_next_to_stage: bool,
 }

@@ -1,60 +1,60 @@
-//! Who waits for whom.
+//! The wait-for graph.
 
 use serde::{Deserialize, Serialize};
 use text::Text;
 
 use super::NodeId;
 
-/// A chain of reasons: `who` waits for `what`, and so many of `from` could give it. Parties of one name are one.
+/// An edge set of the wait-for graph: `waiter` needs `required` of the parties in `from`. Parties are identified by name.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WaitsFor {
-    pub who: Party,
-    pub what: Text,
+    pub waiter: Party,
+    /// The awaited thing, such as a response or a lock.
+    pub description: Text,
     pub from: Vec<Party>,
-    /// How many of them it takes.
-    pub needs: u32,
-    /// Where nothing on its way will end the wait: why, as a clause.
-    pub blocked: Option<Text>,
+    pub required: u32,
+    /// If no message in flight can end the wait, the reason as a clause.
+    pub blocked_reason: Option<Text>,
 }
 
-/// Someone who waits or is waited for: a node, or what goes on at one.
+/// A vertex of the wait-for graph: a node, or a transaction or thread at a node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Party {
     /// `T7 at n1`; empty for the node's own name.
     pub name: Text,
-    /// How it stands: `in doubt`, `down`.
-    pub words: Text,
+    /// Its state: `in doubt`, `down`.
+    pub status: Text,
     pub node: Option<NodeId>,
 }
 
 impl Party {
     pub fn node(id: NodeId) -> Party {
-        Party { name: Text::default(), words: Text::default(), node: Some(id) }
+        Party { name: Text::default(), status: Text::default(), node: Some(id) }
     }
 
-    pub fn new(name: impl Into<Text>, words: impl Into<Text>, node: Option<NodeId>) -> Party {
-        Party { name: name.into(), words: words.into(), node }
+    pub fn new(name: impl Into<Text>, status: impl Into<Text>, node: Option<NodeId>) -> Party {
+        Party { name: name.into(), status: status.into(), node }
     }
 }
 
 impl WaitsFor {
-    /// A node that waits for any one of some, as long as that lasts.
-    pub fn new(who: NodeId, what: impl Into<Text>, from: impl IntoIterator<Item = NodeId>) -> WaitsFor {
+    /// Creates a wait of a node for any one of the nodes in `from`.
+    pub fn new(waiter: NodeId, description: impl Into<Text>, from: impl IntoIterator<Item = NodeId>) -> WaitsFor {
         WaitsFor {
-            who: Party::node(who),
-            what: what.into(),
+            waiter: Party::node(waiter),
+            description: description.into(),
             from: from.into_iter().map(Party::node).collect(),
-            needs: 1,
-            blocked: None,
+            required: 1,
+            blocked_reason: None,
         }
     }
 
-    /// The same, where it takes so many of them.
-    pub fn needing(self, needs: u32) -> WaitsFor {
-        WaitsFor { needs, ..self }
+    /// Sets how many of the parties are required.
+    pub fn requiring(self, required: u32) -> WaitsFor {
+        WaitsFor { required, ..self }
     }
 
-    /// The nodes of which some could end it.
+    /// Returns the awaited nodes.
     pub fn nodes(&self) -> impl Iterator<Item = NodeId> + '_ {
         self.from.iter().filter_map(|party| party.node)
     }

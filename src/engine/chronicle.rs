@@ -6,7 +6,7 @@ use std::hash::Hash as _;
 use std::hash::Hasher as _;
 use std::sync::Arc;
 
-use describe::{Describe, Epoch, Guarantee, Said};
+use describe::{CheckerOp, Describe, Epoch, Guarantee};
 use itertools::Itertools;
 use litemap::LiteMap;
 use sim::ChunkedLog;
@@ -31,7 +31,7 @@ use crate::trace::{Segment, Short};
 #[derive(Clone, Debug)]
 pub struct Chronicle {
     names: Arc<Names>,
-    /// See [`Describe::TELLS_OPERATIONS`].
+    /// See [`Describe::NOTES_COVER_OPERATIONS`].
     tells_operations: bool,
     pub marks: ChunkedLog<StoredMark>,
     /// When each acknowledged operation was.
@@ -156,7 +156,7 @@ impl Chronicle {
         let has_instances = roster.ids().any(|id| roster.get(id).kind == NodeKind::Instance);
         Chronicle {
             names: Arc::new(Names::of::<P>(roster)),
-            tells_operations: P::TELLS_OPERATIONS,
+            tells_operations: P::NOTES_COVER_OPERATIONS,
             marks: ChunkedLog::default(),
             writes: ChunkedLog::default(),
             faults: Faults::default(),
@@ -298,7 +298,13 @@ impl Chronicle {
         }
     }
 
-    fn completed(&mut self, when: When, operation: OperationId, completion: &Completion<Text>, said: Option<&Said>) {
+    fn completed(
+        &mut self,
+        when: When,
+        operation: OperationId,
+        completion: &Completion<Text>,
+        said: Option<&CheckerOp>,
+    ) {
         let time = when.at.time;
         let Some(mut ended) = self.operations.end(operation) else { return };
         let which = Which { operation, process: ended.process.clone() };

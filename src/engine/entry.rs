@@ -4,7 +4,7 @@
 use std::fmt::Display;
 use std::marker::PhantomData;
 
-use describe::{Describe, Said};
+use describe::{CheckerOp, Describe};
 use litemap::LiteMap;
 use sim::trace::NoteArg;
 use sim::{
@@ -38,8 +38,8 @@ pub enum Plain<'a> {
     Connected { peer: NodeId, channel: u8 },
     Lost { peer: NodeId, channel: u8, why: DisconnectReason },
     Offered { input: &'a dyn Display },
-    Invoked { operation: OperationId, process: Option<String>, words: String, said: Option<Said> },
-    Completed { operation: OperationId, completion: Completion<Text>, said: Option<Said> },
+    Invoked { operation: OperationId, process: Option<String>, words: String, said: Option<CheckerOp> },
+    Completed { operation: OperationId, completion: Completion<Text>, said: Option<CheckerOp> },
     Output { output: &'a dyn Inspect, says: Option<Text> },
     Marked { milestone: &'static str, sentence: Option<(&'static str, &'a [NoteArg])> },
     Noted { template: &'static str, args: &'a [NoteArg], is_report: bool },
@@ -156,7 +156,8 @@ impl<P: Describe> Observer<P> for Listener<'_, P> {
             TraceEvent::Disconnected { peer, channel, reason: why } => tell(Plain::Lost { peer, channel, why }),
             TraceEvent::Input { input } => tell(Plain::Offered { input }),
             TraceEvent::Invoked { operation, body } => {
-                let (process, words, said) = (P::process(body), requote(body.to_string()), P::said(body, None));
+                let (process, words, said) =
+                    (P::process_name(body), requote(body.to_string()), P::checker_op(body, None));
                 tell(Plain::Invoked { operation, process, words, said });
                 self.unanswered.insert(operation, body.clone());
             }
@@ -164,15 +165,15 @@ impl<P: Describe> Observer<P> for Listener<'_, P> {
                 let asked = self.unanswered.remove(&operation);
                 let (completion, said) = match completion {
                     Completion::Ok(answer) => {
-                        let said = asked.and_then(|asked| P::said(&asked, Some(answer)));
-                        (Completion::Ok(P::answer(answer)), said)
+                        let said = asked.and_then(|asked| P::checker_op(&asked, Some(answer)));
+                        (Completion::Ok(P::response_text(answer)), said)
                     }
                     Completion::Failed(why) => (Completion::Failed(why), None),
                     Completion::Indeterminate(why) => (Completion::Indeterminate(why), None),
                 };
                 tell(Plain::Completed { operation, completion, said });
             }
-            TraceEvent::Output { output } => tell(Plain::Output { output, says: P::says(output) }),
+            TraceEvent::Output { output } => tell(Plain::Output { output, says: P::output_text(output) }),
             TraceEvent::Milestone { milestone, sentence } => tell(Plain::Marked { milestone, sentence }),
             TraceEvent::Note { template, args, is_report } => tell(Plain::Noted { template, args, is_report }),
             TraceEvent::Crashed { kind: how } => tell(Plain::Crashed { how }),

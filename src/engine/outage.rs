@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use describe::sides::joined;
-use describe::{Describe, Need, WaitsFor};
+use describe::reachability::connected_components;
+use describe::{Describe, Requirement, WaitsFor};
 use sim::{Health, NodeId, World};
 use text::{Text, text};
 use worker_api::why::Outage;
@@ -11,17 +11,17 @@ use worker_api::why::Outage;
 /// Whole systems first, then those that wait for someone who cannot answer.
 pub fn outages<P: Describe>(world: &World<P>, waits: &[WaitsFor]) -> Vec<Outage> {
     let net = Net { world };
-    let needs = P::needs(world).into_iter().filter(|need| !need.is_met);
+    let needs = P::requirements(world).into_iter().filter(|need| !need.is_met);
     let mut outages: Vec<Outage> = needs.filter_map(|need| net.outage(&need)).collect();
     for wait in waits {
-        let (Some(who), Some(from)) = (wait.who.node, wait.from.iter().map(|party| party.node).collect()) else {
+        let (Some(who), Some(from)) = (wait.waiter.node, wait.from.iter().map(|party| party.node).collect()) else {
             continue;
         };
         let from: BTreeSet<NodeId> = from;
-        if from.is_empty() || from.contains(&who) || wait.needs > 1 {
+        if from.is_empty() || from.contains(&who) || wait.required > 1 {
             continue;
         }
-        let outage = net.outage(&Need::one_of(wait.what.clone(), from, false).by(who));
+        let outage = net.outage(&Requirement::one_of(wait.description.clone(), from, false).reachable_from(who));
         outages.extend(outage.filter(|new| !outages.contains(new)));
     }
     outages
@@ -30,8 +30,8 @@ pub fn outages<P: Describe>(world: &World<P>, waits: &[WaitsFor]) -> Vec<Outage>
 /// Whether somebody still misses it.
 pub fn lacks<P: Describe>(world: &World<P>, outage: &Outage) -> bool {
     match outage.who {
-        Some(_) => P::waits(world).iter().any(|wait| wait.who.node == outage.who && wait.what == outage.what),
-        None => P::needs(world).iter().any(|need| need.what == outage.what && !need.is_met),
+        Some(_) => P::waits(world).iter().any(|wait| wait.waiter.node == outage.who && wait.description == outage.what),
+        None => P::requirements(world).iter().any(|need| need.description == outage.what && !need.is_met),
     }
 }
 
@@ -41,27 +41,27 @@ struct Net<'w, P: Describe> {
 
 impl<P: Describe> Net<'_, P> {
     /// None where all that is needed is there, and only time is missing.
-    fn outage(&self, need: &Need) -> Option<Outage> {
-        let reason = match need.by {
+    fn outage(&self, need: &Requirement) -> Option<Outage> {
+        let reason = match need.reachable_from {
             Some(who) => self.unreached(who, need)?,
             None => self.apart(need)?,
         };
-        let what = need.what.clone();
-        let says = match need.by {
+        let what = need.description.clone();
+        let says = match need.reachable_from {
             Some(who) => text!("{who} is waiting for {what}: {reason}", who = self.name(who)),
             None => text!("No {what}: {reason}"),
         };
-        Some(Outage { what, who: need.by, reason, says })
+        Some(Outage { what, who: need.reachable_from, reason, says })
     }
 
     /// Why somebody reaches too few of those who could help.
-    fn unreached(&self, who: NodeId, need: &Need) -> Option<Text> {
+    fn unreached(&self, who: NodeId, need: &Requirement) -> Option<Text> {
         let reaches = |id| id == who || self.world.network().is_connected(who, id);
         let weight = self.weight(need, |id| self.is_up(id) && reaches(id));
-        if weight >= need.enough || !self.is_up(who) {
+        if weight >= need.threshold || !self.is_up(who) {
             return None;
         }
-        let far = need.voices.iter().map(|(id, _)| *id).filter(|id| self.is_up(*id) && !reaches(*id));
+        let far = need.weights.iter().map(|(id, _)| *id).filter(|id| self.is_up(*id) && !reaches(*id));
         let far: Vec<NodeId> = far.collect();
         let cut = (!far.is_empty())
             .then(|| text!("{who} cannot reach {nodes}", who = self.name(who), nodes = self.names(&far)));
@@ -69,20 +69,20 @@ impl<P: Describe> Net<'_, P> {
     }
 
     /// Why none of them has enough of the others around it.
-    fn apart(&self, need: &Need) -> Option<Text> {
-        let up: Vec<NodeId> = need.voices.iter().map(|(id, _)| *id).filter(|id| self.is_up(*id)).collect();
+    fn apart(&self, need: &Requirement) -> Option<Text> {
+        let up: Vec<NodeId> = need.weights.iter().map(|(id, _)| *id).filter(|id| self.is_up(*id)).collect();
         let near = |a: NodeId, b: NodeId| a == b || self.world.network().is_connected(a, b);
         let around = |center: NodeId| self.weight(need, |id| up.contains(&id) && near(center, id));
-        if up.iter().any(|id| around(*id) >= need.enough) {
+        if up.iter().any(|id| around(*id) >= need.threshold) {
             return None;
         }
         let nodes = self.names(&up);
         let talk = if up.is_empty() {
             None
-        } else if self.weight(need, |id| up.contains(&id)) < need.enough {
+        } else if self.weight(need, |id| up.contains(&id)) < need.threshold {
             Some(if up.len() == 1 { text!("{nodes} alone is not a quorum") } else { text!("{nodes} are not a quorum") })
         } else {
-            let sides = joined(&up, &near);
+            let sides = connected_components(&up, &near);
             if sides.len() == 1 || sides.iter().all(|side| side.len() == 1) {
                 Some(text!("{nodes} would be a quorum but cannot reach each other"))
             } else {
@@ -94,8 +94,8 @@ impl<P: Describe> Net<'_, P> {
     }
 
     /// Appends the needed nodes that are down or paused to a reason.
-    fn with_stopped(&self, reason: Option<Text>, need: &Need) -> Text {
-        let stopped = need.voices.iter().map(|(id, _)| *id).filter(|id| !self.is_up(*id));
+    fn with_stopped(&self, reason: Option<Text>, need: &Requirement) -> Text {
+        let stopped = need.weights.iter().map(|(id, _)| *id).filter(|id| !self.is_up(*id));
         let (paused, down): (Vec<NodeId>, _) = stopped.partition(|id| self.world.host(*id).health == Health::Paused);
         let down = match down.len() {
             0 => None,
@@ -114,8 +114,8 @@ impl<P: Describe> Net<'_, P> {
         self.world.host(id).health == Health::Up
     }
 
-    fn weight(&self, need: &Need, counts: impl Fn(NodeId) -> bool) -> u32 {
-        need.voices.iter().filter(|(id, _)| counts(*id)).map(|(_, weight)| weight).sum()
+    fn weight(&self, need: &Requirement, counts: impl Fn(NodeId) -> bool) -> u32 {
+        need.weights.iter().filter(|(id, _)| counts(*id)).map(|(_, weight)| weight).sum()
     }
 
     fn name(&self, id: NodeId) -> &str {

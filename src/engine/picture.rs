@@ -1,7 +1,7 @@
 //! Makes a frame: what the protocol says of itself, and what the world knows besides.
 
-use describe::sides::joined;
-use describe::{Deadline, Describe, Standing, WaitsFor};
+use describe::reachability::connected_components;
+use describe::{Deadline, Describe, RoleStyle, WaitsFor};
 use litemap::LiteMap;
 use sim::{ConnectionState, Expectation, Health as WorldHealth, LinkFaults, NodeId, NodeKind, World};
 use text::{Text, text};
@@ -21,7 +21,7 @@ pub(super) fn frame<P: Describe>(run: &Run<P>) -> Frame {
     let readout = readout(run, &ids);
     let nodes: Vec<NodeFrame> = ids.iter().map(|&id| node(world, id, readout.leader)).collect();
     let waits = P::waits(world);
-    let opinions = P::opinions(world);
+    let opinions = P::membership(world);
     Frame {
         at: Position { time: world.now(), k: run.chronicle.k },
         outages: outages(world, &waits),
@@ -30,12 +30,12 @@ pub(super) fn frame<P: Describe>(run: &Run<P>) -> Frame {
         links: links(world, &ids, !opinions.is_empty()),
         flights: flights(world, &ids),
         operations: run.chronicle.operations.frames(),
-        territories: P::territories(world),
+        territories: P::node_groups(world),
         waits,
         legend: P::legend(),
         readout,
         claims: run.claims().into_iter().map(claim_frame).collect(),
-        courses: P::courses(world),
+        courses: P::time_series(world),
         tables: P::tables(world),
         opinions,
     }
@@ -48,26 +48,26 @@ fn deadlines<P: Describe>(world: &World<P>, nodes: &[NodeFrame], waits: &[WaitsF
         let holders = node.view.queues.iter().flat_map(|queue| queue.holders.iter().map(move |holder| (queue, holder)));
         deadlines.extend(holders.filter_map(|(queue, holder)| {
             let gauge = holder.gauge.as_ref()?;
-            let frees = waits.iter().map(|wait| &wait.what).find(|what| {
+            let frees = waits.iter().map(|wait| &wait.description).find(|what| {
                 what.rsplit(' ').next().map(|last| last.trim_matches(['"', '`'])) == Some(&queue.resource)
             });
             Some(Deadline {
                 node: node.id,
-                does: if gauge.label.contains(&holder.name) {
+                action: if gauge.label.contains(&holder.name) {
                     text!("{timer} expires", timer = gauge.label)
                 } else {
                     text!("{holder}'s {timer} expires", holder = holder.name, timer = gauge.label)
                 },
-                ends: gauge.ends,
-                option: Some(P::HOLDS_FOR.to_owned()).filter(|option| !option.is_empty()),
-                frees: Some(frees?.clone()),
+                ends_at: gauge.ends_at,
+                option: Some(P::TTL_OPTION.to_owned()).filter(|option| !option.is_empty()),
+                releases: Some(frees?.clone()),
             })
         }));
     }
     deadlines.retain(|deadline| {
-        waits.iter().any(|wait| match &deadline.frees {
-            Some(what) => wait.what == *what,
-            None => wait.who.node == Some(deadline.node),
+        waits.iter().any(|wait| match &deadline.releases {
+            Some(what) => wait.description == *what,
+            None => wait.waiter.node == Some(deadline.node),
         })
     });
     deadlines
@@ -89,10 +89,10 @@ fn claim_frame(claim: Claim) -> ClaimFrame {
 }
 
 fn node<P: Describe>(world: &World<P>, id: NodeId, leads: Option<NodeId>) -> NodeFrame {
-    let mut view = P::node(world, id);
+    let mut view = P::node_view(world, id);
     // Filled is agreed: whom no quorum follows leads by its own belief.
-    if P::HAS_LEADER && view.standing == Standing::Leader && leads != Some(id) {
-        view.standing = Standing::Alone;
+    if P::HAS_LEADER && view.role_style == RoleStyle::Leader && leads != Some(id) {
+        view.role_style = RoleStyle::UnconfirmedLeader;
         if view.detail.is_empty() {
             view.detail = text!("not backed by a quorum");
         }
@@ -137,7 +137,7 @@ fn node_verbs<P: Describe>(world: &World<P>, id: NodeId) -> Vec<Verb> {
         _ => verbs.push(verb("Pause", format!("pause {name}"), is_down.clone(), true)),
     }
     // Whoever goes by its clock is worth deceiving.
-    let believes = !P::node(world, id).beliefs.is_empty();
+    let believes = !P::node_view(world, id).beliefs.is_empty();
     let step_clock = verb("Clock jump +1 s", format!("clock {name} +1s"), None, believes);
     if believes {
         verbs.push(step_clock.clone());
@@ -151,12 +151,12 @@ fn node_verbs<P: Describe>(world: &World<P>, id: NodeId) -> Vec<Verb> {
     if others().any(is_cut) {
         verbs.push(verb("Reconnect", format!("rejoin {name}"), None, is_isolated));
     }
-    for own in P::verbs(world, id) {
-        let refused = is_down.clone().or(own.refused);
-        verbs.push(verb(own.word, format!("{name} {}", own.input), refused, true));
+    for own in P::node_actions(world, id) {
+        let refused = is_down.clone().or(own.disabled_reason);
+        verbs.push(verb(own.label, format!("{name} {}", own.input), refused, true));
     }
-    for trap in P::traps(world, id) {
-        verbs.push(verb(trap.word, format!("{} {name} before {}", trap.command, trap.before), is_down.clone(), false));
+    for trap in P::failpoints(world, id) {
+        verbs.push(verb(trap.label, format!("{} {name} before {}", trap.command, trap.before), is_down.clone(), false));
     }
     if down {
         for flags in P::START_FLAGS.iter().filter_map(|(example, _)| start_flags(world, id, example)) {
@@ -298,7 +298,7 @@ fn flights<P: Describe>(world: &World<P>, ids: &[NodeId]) -> Vec<Flight> {
                     arrives: if world.is_held() { None } else { flying.arrives_at },
                     stalled: place,
                     bytes: flying.bytes,
-                    tag: P::tag(world, from, flying.body),
+                    tag: P::message_view(world, from, flying.body),
                     called: if *nth > 1 { format!("{name} #{nth}") } else { name.to_owned() },
                     held: flying.held || world.is_held(),
                 });
@@ -310,7 +310,7 @@ fn flights<P: Describe>(world: &World<P>, ids: &[NodeId]) -> Vec<Flight> {
 
 fn readout<P: Describe>(run: &Run<P>, ids: &[NodeId]) -> Readout {
     let world = &run.world;
-    let ledger = P::ledger(world);
+    let ledger = P::acked_writes(world);
     let operations = &run.chronicle.operations;
     Readout {
         leaderless: P::HAS_LEADER.then(|| run.chronicle.leaderless_until(world.now())),
@@ -322,7 +322,7 @@ fn readout<P: Describe>(run: &Run<P>, ids: &[NodeId]) -> Readout {
         kept: ledger.kept,
         lost: ledger.lost,
         voters: ledger.voters,
-        figures: run.chronicle.stretches.frames(world.now(), P::figures(world), &run.chronicle.reached),
+        figures: run.chronicle.stretches.frames(world.now(), P::metrics(world), &run.chronicle.reached),
     }
 }
 
@@ -331,7 +331,7 @@ fn sides<P: Describe>(world: &World<P>, ids: &[NodeId], counts: &LiteMap<NodeId,
     let kind = |id: &NodeId| world.roster().get(*id).kind;
     let servers: Vec<NodeId> = ids.iter().copied().filter(|id| is_server(kind(id))).collect();
     let whole = |a, b| world.network().is_connected(a, b);
-    let sides = joined(&servers, &whole);
+    let sides = connected_components(&servers, &whole);
     let mut result: Vec<Side> =
         sides.into_iter().map(|members| Side { members, answered: 0, refused: 0, unknown: 0 }).collect();
     for (&asked, count) in counts {

@@ -3,7 +3,7 @@
 use std::marker::PhantomData;
 
 pub use checkers::models::Checker;
-use describe::{Describe, ModelKind, OwnVerb, Store};
+use describe::{Describe, ModelKind, NodeAction, StoreMode};
 pub use sim::Settings;
 use sim::{InvalidSetting, NETWORK_OPTIONS, NodeId, OptionRange, OptionSpec, SeededBug, World};
 use text::{Text, text};
@@ -29,7 +29,7 @@ pub trait System: Sync {
     fn sample_input(&self) -> &'static str;
     fn options(&self) -> &'static [OptionSpec];
     fn flaws(&self) -> &'static [SeededBug];
-    fn stores(&self) -> &'static [Store];
+    fn stores(&self) -> &'static [StoreMode];
     fn scenarios(&self) -> &'static [(&'static str, &'static str)];
     fn workloads(&self) -> &'static [(&'static str, &'static str)];
     /// Every client and operator command, then every start flag: an example line and a description.
@@ -132,7 +132,7 @@ impl<P: Describe> System for Entry<P> {
         P::seeded_bugs()
     }
 
-    fn stores(&self) -> &'static [Store] {
+    fn stores(&self) -> &'static [StoreMode] {
         P::STORES
     }
 
@@ -153,7 +153,7 @@ impl<P: Describe> System for Entry<P> {
     }
 
     fn names(&self) -> &'static [(&'static str, &'static str)] {
-        P::NAMES
+        P::GLOSSARY
     }
 
     fn milestones(&self) -> Vec<&'static str> {
@@ -161,7 +161,7 @@ impl<P: Describe> System for Entry<P> {
     }
 
     fn is_proper(&self, settings: &Settings) -> bool {
-        P::is_proper(settings)
+        P::is_fuzzable(settings)
     }
 
     fn validate(&self, settings: &Settings) -> Result<(), InvalidSetting> {
@@ -181,7 +181,7 @@ impl<P: Describe> System for Entry<P> {
     }
 
     fn leads_by(&self) -> &'static str {
-        P::LEADS_BY
+        P::ELECTION_RULE
     }
 
     fn messages(&self) -> &'static [&'static str] {
@@ -197,13 +197,13 @@ impl<P: Describe> System for Entry<P> {
         let pair = |word: &str, means: &'static str| (word.to_owned(), Text::from(means));
         let mut asks: Vec<(String, Text)> = Vec::new();
         for id in world.roster().ids() {
-            for OwnVerb { word, input, .. } in P::verbs(&world, id) {
+            for NodeAction { label: word, input, .. } in P::node_actions(&world, id) {
                 if !asks.iter().any(|(_, known)| known == word) {
                     asks.push((format!("{} {input}", world.roster().name(id)), word.into()));
                 }
             }
         }
-        let guarantee = P::guarantee(&world).map(|guarantee| claim_of(guarantee.property));
+        let guarantee = P::guarantee(&world).map(|guarantee| claim_of(guarantee.consistency));
         let claims = P::properties().iter().map(|claim| (claim.name, claim.description)).chain(guarantee);
         let options = P::options().iter().chain(NETWORK_OPTIONS);
         Vocabulary {
@@ -226,7 +226,7 @@ impl<P: Describe> System for Entry<P> {
 
 impl<P: Describe> Search for Entry<P> {
     fn exploring(&self) -> &'static [(&'static str, &'static str)] {
-        P::EXPLORING
+        P::MODEL_CHECK_OPTIONS
     }
 
     fn explore(&self, settings: &Settings, limits: &Limits, jobs: usize, progress: &mut dyn FnMut(&Report)) -> Report {

@@ -1,7 +1,7 @@
 //! Turns what a protocol says at each instant into bars and times: who held what from when to when, and for how long
 //! something was so.
 
-use describe::{Figure, Reading, Tenure};
+use describe::{Metric, MetricSource, TrackValue};
 use litemap::LiteMap;
 use sim::ChunkedLog;
 use sim::{Span, Time};
@@ -17,7 +17,7 @@ pub struct Tenures {
 
 impl Tenures {
     /// What the rows are from `now` on. A bar that began and ended in the same instant was never seen and is not kept.
-    pub fn update(&mut self, now: Time, rows: Vec<Tenure>) {
+    pub fn update(&mut self, now: Time, rows: Vec<TrackValue>) {
         let mut before = std::mem::take(&mut self.lasting);
         for tenure in rows {
             let same = before.iter().position(|bar| bar.tenure == tenure);
@@ -78,27 +78,29 @@ impl Stretch {
 }
 
 impl Stretches {
-    pub fn update(&mut self, now: Time, figures: &[Figure]) {
+    pub fn update(&mut self, now: Time, figures: &[Metric]) {
         for (place, figure) in figures.iter().enumerate() {
-            if let Reading::Total(holding) | Reading::Longest(holding) = &figure.reading {
+            if let MetricSource::TotalDuration(holding) | MetricSource::LongestDuration(holding) = &figure.source {
                 self.0.entry(place).or_default().update(now, holding);
             }
         }
     }
 
     /// The readout's lines at this instant.
-    pub fn frames(&self, now: Time, figures: Vec<Figure>, reached: &LiteMap<&'static str, u32>) -> Vec<FigureFrame> {
-        let frame = |(place, figure): (usize, Figure)| {
+    pub fn frames(&self, now: Time, figures: Vec<Metric>, reached: &LiteMap<&'static str, u32>) -> Vec<FigureFrame> {
+        let frame = |(place, figure): (usize, Metric)| {
             let stretch = self.0.get(&place);
             let never = FigureValue::Time { passed: Span::ZERO, is_running: false };
-            let value = match figure.reading {
-                Reading::Count(count) => FigureValue::Count(count),
-                Reading::Words(words) => FigureValue::Words(words),
-                Reading::Reached(name) => FigureValue::Count(reached.get(name).copied().unwrap_or_default().into()),
-                Reading::Total(_) => stretch.map_or(never, |stretch| stretch.total(now)),
-                Reading::Longest(_) => stretch.map_or(never, |stretch| stretch.longest(now)),
+            let value = match figure.source {
+                MetricSource::Count(count) => FigureValue::Count(count),
+                MetricSource::Text(words) => FigureValue::Words(words),
+                MetricSource::MilestoneCount(name) => {
+                    FigureValue::Count(reached.get(name).copied().unwrap_or_default().into())
+                }
+                MetricSource::TotalDuration(_) => stretch.map_or(never, |stretch| stretch.total(now)),
+                MetricSource::LongestDuration(_) => stretch.map_or(never, |stretch| stretch.longest(now)),
             };
-            FigureFrame { label: figure.label.into(), value, is_main: figure.is_main, is_bad: figure.is_bad }
+            FigureFrame { label: figure.label.into(), value, is_main: figure.is_main, is_bad: figure.must_be_zero }
         };
         figures.into_iter().enumerate().map(frame).collect()
     }
@@ -106,17 +108,17 @@ impl Stretches {
 
 #[cfg(test)]
 mod tests {
-    use describe::{Certainty, Viewpoint};
+    use describe::{Certainty, TrackKind};
 
     use super::*;
 
-    fn tenure(row: &'static str, words: &'static str) -> Tenure {
-        Tenure {
+    fn tenure(row: &'static str, words: &'static str) -> TrackValue {
+        TrackValue {
             subject: "printer".into(),
-            row: row.into(),
-            words: words.into(),
+            track: row.into(),
+            label: words.into(),
             certainty: Certainty::Settled,
-            view: Viewpoint::Truth,
+            kind: TrackKind::Authoritative,
         }
     }
 
@@ -129,18 +131,18 @@ mod tests {
         tenures.update(Time(40), vec![tenure("", "c2 #2")]);
         tenures.update(Time(40), vec![tenure("", "c3 #3")]);
         let bars = tenures.ended.iter().map(|(_, bar)| bar).chain(&tenures.lasting);
-        let bars: Vec<_> = bars.map(|bar| (bar.tenure.words.as_str(), bar.from.0, bar.to.map(|to| to.0))).collect();
+        let bars: Vec<_> = bars.map(|bar| (bar.tenure.label.as_str(), bar.from.0, bar.to.map(|to| to.0))).collect();
         assert_eq!(bars, [("c1 #1", 10, Some(30)), ("#1", 10, Some(40)), ("c3 #3", 40, None)]);
     }
 
     #[test]
     fn times_are_counted_while_something_holds() {
         let figures = |holding: &[u64]| {
-            let figure = |label, reading| Figure { label, reading, is_main: false, is_bad: false };
+            let figure = |label, reading| Metric { label, source: reading, is_main: false, must_be_zero: false };
             vec![
-                figure("total", Reading::Total(holding.to_vec())),
-                figure("longest", Reading::Longest(holding.to_vec())),
-                figure("handovers", Reading::Reached("lock held")),
+                figure("total", MetricSource::TotalDuration(holding.to_vec())),
+                figure("longest", MetricSource::LongestDuration(holding.to_vec())),
+                figure("handovers", MetricSource::MilestoneCount("lock held")),
             ]
         };
         let mut stretches = Stretches::default();

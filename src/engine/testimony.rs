@@ -7,7 +7,7 @@ use checkers::history::{self, EventNumber, History, HistoryEntry, Operation, Pha
 use checkers::models::{Checker, ConsistencyModel, IncrementalChecker};
 use checkers::report::{CheckReport, Verdict};
 use checkers::value::Value;
-use describe::{Guarantee, Said};
+use describe::{CheckerOp, Guarantee};
 use litemap::LiteMap;
 use sim::ChunkedLog;
 use sim::{NodeId, OperationId};
@@ -54,8 +54,8 @@ struct Heard {
 /// What the judge is told of it; none where an operation neither changes anything nor tells anything.
 #[derive(Clone, Debug)]
 enum What {
-    Call(Option<Said>),
-    Return(Option<Said>),
+    Call(Option<CheckerOp>),
+    Return(Option<CheckerOp>),
     Refusal,
     /// The client knows that it will not know.
     GivingUp,
@@ -158,7 +158,7 @@ impl Watch {
     ) -> Option<Contradiction> {
         let heard = u64::from(self.account.history.events);
         if self.guarantee.as_ref() != Some(guarantee) || heard > testimony.length() {
-            let follower = checker.incremental(&guarantee.premises, guarantee.property);
+            let follower = checker.incremental(&guarantee.assumptions, guarantee.consistency);
             *self = Watch { guarantee: Some(guarantee.clone()), follower, ..Watch::default() };
         }
         let heard = u64::from(self.account.history.events);
@@ -176,7 +176,7 @@ impl Watch {
             }
         }
         // What broke it in real time breaks it for good, and at the same place.
-        let is_broken = self.found.is_some() && guarantee.property == ConsistencyModel::Linearizable;
+        let is_broken = self.found.is_some() && guarantee.consistency == ConsistencyModel::Linearizable;
         if !follows && !is_broken && testimony.length() >= self.rests_until {
             self.judge_all(testimony, guarantee, checker);
         }
@@ -193,7 +193,7 @@ impl Watch {
             self.rests_until = testimony.length() / 2 * 3;
         }
         if verdict.verdict == Verdict::Holds {
-            let follower = checker.incremental(&guarantee.premises, guarantee.property);
+            let follower = checker.incremental(&guarantee.assumptions, guarantee.consistency);
             self.follower = follower.and_then(|mut it| it.reset(history, &verdict.orders).then_some(it));
         }
         self.found = testimony.contradiction(history, verdict);
@@ -218,11 +218,11 @@ pub fn row_name(client: &str, process: Option<&str>) -> String {
 const EFFORT: u64 = 200_000;
 
 impl Testimony {
-    pub fn called(&mut self, when: When, which: Which, words: String, said: Option<Said>) {
+    pub fn called(&mut self, when: When, which: Which, words: String, said: Option<CheckerOp>) {
         self.hear(when, which, What::Call(said), Text::verbatim(words));
     }
 
-    pub fn answered(&mut self, when: When, which: Which, words: Text, said: Option<Said>) {
+    pub fn answered(&mut self, when: When, which: Which, words: Text, said: Option<CheckerOp>) {
         self.answers += u64::from(said.is_some());
         self.hear(when, which, What::Return(said), words);
     }
@@ -271,7 +271,7 @@ impl Testimony {
     fn verdict(history: &History, guarantee: &Guarantee, checker: Checker) -> Option<CheckReport> {
         let goes_on = &mut |tried| tried < EFFORT;
         // What a system says of itself is understood by the model that it names.
-        checker.check(history, &guarantee.premises, guarantee.property, goes_on).ok()
+        checker.check(history, &guarantee.assumptions, guarantee.consistency, goes_on).ok()
     }
 
     /// The call or return with which a prefix ends.
@@ -345,7 +345,7 @@ impl Testimony {
         let Account { history, calls, .. } = self.account();
         let verdict = Testimony::verdict(&history, guarantee, checker)?;
         let end = |prefix| Some(self.end_of(prefix)?.at);
-        Some(Judgement::of(verdict, guarantee.model, guarantee.property, end, |operation| calls[operation as usize]))
+        Some(Judgement::of(verdict, guarantee.model, guarantee.consistency, end, |operation| calls[operation as usize]))
     }
 }
 
@@ -356,7 +356,7 @@ pub fn hear(testimony: &mut Testimony, entry: &HistoryEntry, at: u32) {
     let which = Which { operation: OperationId { client, number: 0 }, process: None };
     let functions = ["get", "put", "append", "enqueue", "dequeue"];
     let function = functions.into_iter().find(|name| *name == &*entry.function).unwrap_or_default();
-    let said = Some(Said { function, value: entry.value.clone() });
+    let said = Some(CheckerOp { function, value: entry.value.clone() });
     match entry.phase {
         Phase::Invoke => testimony.called(when, which, String::new(), said),
         Phase::Ok => testimony.answered(when, which, Text::default(), said),
@@ -391,7 +391,7 @@ mod tests {
         let value = entries[one].value.clone();
         entries[one].value = std::mem::replace(&mut entries[other].value, value);
         let property = ConsistencyModel::SequentiallyConsistent;
-        let guarantee = Guarantee { model: run.kind, property, premises: Assumptions::default() };
+        let guarantee = Guarantee { model: run.kind, consistency: property, assumptions: Assumptions::default() };
         let (mut testimony, mut watch) = (Testimony::default(), Watch::default());
         entries.iter().zip(0..).for_each(|(entry, at)| hear(&mut testimony, entry, at));
         let heard = testimony.length();

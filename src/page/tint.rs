@@ -12,18 +12,18 @@ pub fn tint(epoch: Option<Epoch>) -> usize {
 
 /// What stands on the chip: `e4`.
 pub fn chip(epoch: Epoch) -> String {
-    format!("{}{}", epoch.of.letter(), epoch.number)
+    format!("{}{}", epoch.kind.letter(), epoch.number)
 }
 
 #[cfg(test)]
 mod tests {
-    use describe::Reign;
+    use describe::EpochKind;
 
     use super::*;
 
     #[test]
     fn neighbours_never_share_a_tint() {
-        let tints: Vec<usize> = (0..=9).map(|number| tint(Some(Epoch { of: Reign::Epoch, number }))).collect();
+        let tints: Vec<usize> = (0..=9).map(|number| tint(Some(Epoch { kind: EpochKind::Epoch, number }))).collect();
         assert_eq!(tints, [0, 1, 2, 3, 4, 1, 2, 3, 4, 1]);
         assert_eq!(tint(None), 0);
     }

@@ -1,6 +1,6 @@
 //! Views of callers and instances, for any system with a registry.
 
-use describe::{Course, Fill, Load, NodeView, OwnVerb, Progress, Row, Shape, Stream, Table, Tag};
+use describe::{CallStream, Fill, Load, LogProgress, MessageView, NodeAction, NodeView, Row, Shape, Table, TimeSeries};
 use sim::{NodeId, Time, World};
 use text::{Text, text};
 
@@ -58,14 +58,14 @@ fn instance_view<P: Served>(world: &World<P>, instance: &Instance, now: Time) ->
         Phase::Leaving => ("draining", ""),
     };
     let load = Load {
-        working: instance.working.len() as u32,
+        active: instance.working.len() as u32,
         capacity: instance.capacity(),
-        waiting: instance.waiting.len() as u32,
-        room: P::services(world.config()).backlog,
+        queued: instance.waiting.len() as u32,
+        queue_capacity: P::services(world.config()).backlog,
     };
     let mut rows = vec![
-        Row::new("active requests", format!("{} / {}", load.working, load.capacity)),
-        Row::new("queued requests", format!("{} / {}", load.waiting, load.room)),
+        Row::new("active requests", format!("{} / {}", load.active, load.capacity)),
+        Row::new("queued requests", format!("{} / {}", load.queued, load.queue_capacity)),
     ];
     if !instance.is_database() {
         rows.push(Row::new("address", Text::data(instance.address)));
@@ -81,11 +81,11 @@ fn caller_view<P: Served>(world: &World<P>, caller: &Caller, now: Time) -> NodeV
     let config = P::services(world.config());
     let streams = caller.targets.iter().filter(|_| caller.rate > TRAFFIC_RATE).filter_map(|target| {
         let rate = target.sent.at(now);
-        let stream = Stream { to: config.node(target.address.instance), rate, failing: target.failing.at(now) };
+        let stream = CallStream { to: config.node(target.address.instance), rate, failing: target.failing.at(now) };
         (rate > 0).then_some(stream)
     });
     let progress = [("called", caller.calls), ("answered", caller.answered), ("lost", caller.lost)];
-    let progress = progress.map(|(word, upto)| Progress { word: word.to_owned(), upto }).to_vec();
+    let progress = progress.map(|(word, upto)| LogProgress { stage: word.to_owned(), upto }).to_vec();
     let mut rows = vec![
         Row::new("requests", caller.calls),
         Row::new("ok", caller.answered),
@@ -97,14 +97,14 @@ fn caller_view<P: Served>(world: &World<P>, caller: &Caller, now: Time) -> NodeV
     let known: Vec<Text> = caller.listed.iter().take(8).map(Text::data).collect();
     rows.push(Row::new("known instances", if known.is_empty() { text!("none") } else { Text::list(known) }));
     let detail = text!("{rate} req/s", rate = caller.rate);
-    NodeView { detail, rows, progress, streams: streams.collect(), ..plain(Role::Caller) }
+    NodeView { detail, rows, progress, call_streams: streams.collect(), ..plain(Role::Caller) }
 }
 
 fn scaler_view(scaler: &Scaler) -> NodeView {
     NodeView { detail: text!("target: {count}", count = scaler.wanted), ..plain(Role::Scaler) }
 }
 
-pub fn tag(message: &Message) -> Tag {
+pub fn tag(message: &Message) -> MessageView {
     let reply = |positive| (Shape::Decision, Fill::Reply { positive });
     let (label, (shape, fill)) = match message {
         Message::Call { .. } => ("Call", (Shape::Proposal, Fill::Request)),
@@ -116,10 +116,10 @@ pub fn tag(message: &Message) -> Tag {
         Message::Drain => ("Drain", (Shape::Proposal, Fill::Request)),
     };
     let shape = if message.is_traffic() { Shape::Routine } else { shape };
-    Tag { label: label.to_owned(), shape, fill, epoch: None, rows: Vec::new() }
+    MessageView { label: label.to_owned(), shape, fill, epoch: None, rows: Vec::new() }
 }
 
-pub fn verbs<P: Served>(world: &World<P>, id: NodeId) -> Vec<OwnVerb> {
+pub fn verbs<P: Served>(world: &World<P>, id: NodeId) -> Vec<NodeAction> {
     let part = world.node(id).and_then(P::part);
     let words: &[(&'static str, &str)] = match part {
         Some(Part::Caller(_)) => &[("Call", "call"), ("100 req/s", "rate 100"), ("Stop traffic", "rate 0")],
@@ -128,7 +128,10 @@ pub fn verbs<P: Served>(world: &World<P>, id: NodeId) -> Vec<OwnVerb> {
         Some(Part::Instance(_)) => &[("Drain", "drain")],
         Some(Part::Scaler(_)) | None => &[],
     };
-    words.iter().map(|(word, input)| OwnVerb { word, input: (*input).to_owned(), refused: None }).collect()
+    words
+        .iter()
+        .map(|(word, input)| NodeAction { label: word, input: (*input).to_owned(), disabled_reason: None })
+        .collect()
 }
 
 const OUTCOMES: [&str; 5] = ["ok", "timed out", "rejected", "failed", "to dead instances"];
@@ -138,7 +141,7 @@ fn numbers(bar: &Bar) -> [u32; 5] {
 }
 
 /// Request outcomes over time, summed over all instances.
-pub fn courses<P: Served>(world: &World<P>) -> Vec<Course> {
+pub fn courses<P: Served>(world: &World<P>) -> Vec<TimeSeries> {
     let courses = &P::remembered(world.ghost()).courses;
     // An instance without recent requests has narrower bars.
     let Some(width) = courses.iter().map(|course| course.width).max() else { return Vec::new() };
@@ -151,11 +154,11 @@ pub fn courses<P: Served>(world: &World<P>) -> Vec<Course> {
             bars[index].add(bar);
         }
     }
-    vec![Course {
+    vec![TimeSeries {
         title: text!("requests"),
-        width,
-        parts: OUTCOMES.iter().map(|part| Text::from(*part)).collect(),
-        bars: bars.iter().map(|bar| numbers(bar).to_vec()).collect(),
+        bucket_width: width,
+        series: OUTCOMES.iter().map(|part| Text::from(*part)).collect(),
+        buckets: bars.iter().map(|bar| numbers(bar).to_vec()).collect(),
     }]
 }
 
@@ -177,7 +180,12 @@ pub fn tables<P: Served>(world: &World<P>) -> Vec<Table> {
         let mut columns = vec!["instance"];
         columns.extend(OUTCOMES);
         columns.push("mean latency");
-        tables.push(Table { title: text!("Requests per instance"), columns: owned(&columns), rows, is_beside: false });
+        tables.push(Table {
+            title: text!("Requests per instance"),
+            columns: owned(&columns),
+            rows,
+            is_next_to_stage: false,
+        });
     }
     if !ghost.deaths.is_empty() {
         let rows = ghost.deaths.iter().map(|death| {
@@ -194,7 +202,7 @@ pub fn tables<P: Served>(world: &World<P>) -> Vec<Table> {
             "balancer cache",
         ];
         let title = text!("Time to remove a dead instance, by stage");
-        tables.push(Table { title, columns: owned(&columns), rows: rows.collect(), is_beside: false });
+        tables.push(Table { title, columns: owned(&columns), rows: rows.collect(), is_next_to_stage: false });
     }
     tables
 }

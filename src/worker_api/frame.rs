@@ -1,6 +1,8 @@
 //! What is seen: one instant of a run as plain data, whole each time.
 
-use describe::{Course, Deadline, LedgerEntry, LegendLine, NodeView, Opinions, Table, Tag, Territory, WaitsFor};
+use describe::{
+    AckedWrite, Deadline, LegendLine, MembershipMatrix, MessageView, NodeGroup, NodeView, Table, TimeSeries, WaitsFor,
+};
 use serde::{Deserialize, Serialize};
 use sim::{NodeId, NodeKind, OperationId, Span, Time};
 use text::Text;
@@ -15,7 +17,7 @@ pub struct Frame {
     pub links: Vec<LinkFrame>,
     pub flights: Vec<Flight>,
     pub operations: Vec<OperationFrame>,
-    pub territories: Vec<Territory>,
+    pub territories: Vec<NodeGroup>,
     pub waits: Vec<WaitsFor>,
     /// What cannot be had, however long somebody waits.
     pub outages: Vec<Outage>,
@@ -24,9 +26,9 @@ pub struct Frame {
     pub legend: Vec<LegendLine>,
     pub readout: Readout,
     pub claims: Vec<ClaimFrame>,
-    pub courses: Vec<Course>,
+    pub courses: Vec<TimeSeries>,
     pub tables: Vec<Table>,
-    pub opinions: Opinions,
+    pub opinions: MembershipMatrix,
 }
 
 /// An instant: the virtual time, and how many events of that microsecond have happened.
@@ -149,7 +151,7 @@ pub struct Flight {
     /// Its place in the line behind a cut, 0 being the first.
     pub stalled: Option<u32>,
     pub bytes: u32,
-    pub tag: Tag,
+    pub tag: MessageView,
     /// What a line of script calls it among those on its way: `ACK`, or `ACK #2` for the second.
     pub called: String,
     /// It waits for a person to deliver it.
@@ -193,7 +195,7 @@ pub struct Readout {
     /// Since when the sides are counted, and the fault that began it.
     pub since: Option<(Time, Text)>,
     /// Every acknowledged write, newest last; only the newest 400 travel.
-    pub ledger: Vec<LedgerEntry>,
+    pub ledger: Vec<AckedWrite>,
     pub kept: u32,
     pub lost: u32,
     pub voters: u32,

@@ -29,7 +29,7 @@ pub mod why;
 use std::ops::Range;
 use std::rc::Rc;
 
-use describe::{Stamp, Tenure};
+use describe::{ResourceWrite, TrackValue};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use sim::{NodeId, Span, Time};
@@ -411,7 +411,7 @@ pub struct LeaderBar {
 /// What a row was for a while.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TenureBar {
-    pub tenure: Tenure,
+    pub tenure: TrackValue,
     pub from: Time,
     /// None while it lasts.
     pub to: Option<Time>,
@@ -434,7 +434,7 @@ pub struct BranchView {
 pub struct Arrival {
     pub at: Time,
     pub node: NodeId,
-    pub stamp: Stamp,
+    pub stamp: ResourceWrite,
 }
 
 /// How fast the clock should go from here in auto pace: `rate` virtual microseconds for a second of screen, as far as `until`.

@@ -1,7 +1,7 @@
 //! Runs come out as they do natively, and a crowd is painted.
 
 use catalogue::SYSTEMS;
-use describe::{Epoch, Fill, Kind, NodeId, NodeView, Reign, Shape, Standing, Tag};
+use describe::{Epoch, Fill, Kind, MessageView, NodeId, NodeView, Reign, Shape, Standing};
 use engine::script::Script;
 use engine::system::Keep;
 use lab::timeline::Timeline;
@@ -72,7 +72,7 @@ fn made_up(nodes: u16, flights: u64) -> Frame {
     let flight = |number: u64| {
         let from = (number * 7 % u64::from(nodes)) as u16;
         let to = (from + 1 + (number * 11 % u64::from(nodes - 1)) as u16) % nodes;
-        let tag = Tag {
+        let tag = MessageView {
             label: format!("PROP {number}"),
             shape: [Shape::Proposal, Shape::Decision, Shape::Routine, Shape::Election][number as usize % 4],
             fill: Fill::Request,

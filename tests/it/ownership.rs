@@ -1,7 +1,7 @@
 //! What a viewer is told of locks and transactions: who holds, who waits, who only believes, and for how long.
 
 use catalogue::SYSTEMS;
-use describe::{Admission, Certainty, Time, Viewpoint};
+use describe::{Admission, Certainty, Time, TrackKind};
 use lab::session::Session;
 use text::Text;
 use worker_api::frame::{FigureValue, NodeFrame, Position};
@@ -41,15 +41,15 @@ fn marked(view: &View, words: &str) -> Position {
 #[test]
 fn a_paused_holder_believes_while_the_next_one_holds() {
     let (mut session, view) = played("lock_queue", "paused_holder");
-    let bars = |view: Viewpoint, row: &str, tenures: &View| -> Vec<(Text, Certainty)> {
+    let bars = |view: TrackKind, row: &str, tenures: &View| -> Vec<(Text, Certainty)> {
         let bars = tenures.timeline.tenures.iter().map(|bar| &bar.tenure);
-        let wanted = bars.filter(|tenure| tenure.view == view && tenure.row == row);
-        wanted.map(|tenure| (tenure.words.clone(), tenure.certainty)).collect()
+        let wanted = bars.filter(|tenure| tenure.kind == view && tenure.track == row);
+        wanted.map(|tenure| (tenure.label.clone(), tenure.certainty)).collect()
     };
-    let truth = bars(Viewpoint::Truth, "", &view);
+    let truth = bars(TrackKind::Authoritative, "", &view);
     assert!(truth.contains(&("c1 #1".into(), Certainty::Settled)), "{truth:?}");
     assert!(truth.contains(&("c2 #2".into(), Certainty::Settled)), "{truth:?}");
-    let believed = bars(Viewpoint::Belief, "c1", &view);
+    let believed = bars(TrackKind::Belief, "c1", &view);
     let wanted = [Certainty::Waiting, Certainty::Settled, Certainty::Uncertain];
     assert_eq!(believed, wanted.map(|certainty| ("#1".into(), certainty)));
     let trapped =
@@ -62,10 +62,10 @@ fn a_paused_holder_believes_while_the_next_one_holds() {
         panic!("it has ended")
     };
     assert!(passed.0 > 0);
-    let strip = node(&view, "r1").view.strip.as_ref().expect("a strip");
-    let last = strip.stamps.last().expect("a stamp");
-    assert_eq!((last.label.as_str(), last.admission), ("#1", Admission::Refused));
-    assert_eq!(last.says.as_deref(), Some("stale #1 < #2: rejected"));
+    let strip = node(&view, "r1").view.resource_log.as_ref().expect("a strip");
+    let last = strip.writes.last().expect("a stamp");
+    assert_eq!((last.label.as_str(), last.admission), ("#1", Admission::Rejected));
+    assert_eq!(last.reason.as_deref(), Some("stale #1 < #2: rejected"));
     // At the instant of the pause c1 holds and c2 stands in line.
     let view = ask(&mut session, Request::Seek { to: marked(&view, "c1 is set to pause before `WRITE`") });
     let queue = &node(&view, "n1").view.queues[0];
@@ -79,9 +79,9 @@ fn a_paused_holder_believes_while_the_next_one_holds() {
 #[test]
 fn without_fencing_the_stale_write_is_marked_where_it_got_in() {
     let (_, view) = played("lock_queue", "paused_holder_no_fencing");
-    let strip = node(&view, "r1").view.strip.as_ref().expect("a strip");
-    let bad = strip.stamps.iter().find(|stamp| stamp.admission == Admission::Violation).expect("it got in");
-    assert_eq!(bad.says.as_deref(), Some("stale #1 < #2: accepted anyway"));
+    let strip = node(&view, "r1").view.resource_log.as_ref().expect("a strip");
+    let bad = strip.writes.iter().find(|stamp| stamp.admission == Admission::Violation).expect("it got in");
+    assert_eq!(bad.reason.as_deref(), Some("stale #1 < #2: accepted anyway"));
     assert_eq!(*figure(&view, "Stale writes accepted"), FigureValue::Count(1));
 }
 
@@ -92,13 +92,13 @@ fn what_came_to_a_resource_and_how_many_wait_is_known_over_time() {
     let arrivals: Vec<_> = arrivals.map(|arrival| (arrival.stamp.label.as_str(), arrival.stamp.admission)).collect();
     assert_eq!(arrivals, [("#2", Admission::Accepted), ("#1", Admission::Violation)]);
     let (_, view) = played("lock_queue", "contention");
-    let levels = view.timeline.tenures.iter().filter(|bar| bar.tenure.view == Viewpoint::Level);
-    let mut levels: Vec<_> = levels.map(|bar| (bar.from, bar.tenure.words.as_str())).collect();
+    let levels = view.timeline.tenures.iter().filter(|bar| bar.tenure.kind == TrackKind::Level);
+    let mut levels: Vec<_> = levels.map(|bar| (bar.from, bar.tenure.label.as_str())).collect();
     levels.sort();
     let levels: Vec<&str> = levels.into_iter().map(|(_, words)| words).collect();
     assert_eq!(levels, ["1", "2", "3", "4", "3", "2", "1"]);
     assert!(
-        view.timeline.tenures.iter().all(|bar| bar.tenure.view != Viewpoint::Level || bar.to.is_some()),
+        view.timeline.tenures.iter().all(|bar| bar.tenure.kind != TrackKind::Level || bar.to.is_some()),
         "all were served"
     );
 }
@@ -107,8 +107,8 @@ fn what_came_to_a_resource_and_how_many_wait_is_known_over_time() {
 #[test]
 fn a_table_that_nobody_agreed_on_holds_nothing() {
     let (_, view) = played("lock_service", "leader_cut_off");
-    let held = view.timeline.tenures.iter().filter(|bar| bar.tenure.view == Viewpoint::Truth);
-    let mut held: Vec<_> = held.map(|bar| (bar.from, bar.tenure.words.as_str())).collect();
+    let held = view.timeline.tenures.iter().filter(|bar| bar.tenure.kind == TrackKind::Authoritative);
+    let mut held: Vec<_> = held.map(|bar| (bar.from, bar.tenure.label.as_str())).collect();
     held.sort();
     let held: Vec<&str> = held.into_iter().map(|(_, words)| words).collect();
     assert_eq!(held, ["c1 #1", "c1 #1", "c3 #2"], "offered, held, offered");
@@ -125,11 +125,11 @@ fn clients_in_a_circle_are_blocked_and_nobody_else_is() {
     );
     let waits = &view.frame.waits;
     assert_eq!(waits.len(), 2, "{waits:?}");
-    let says = waits[0].blocked.as_deref().expect("a circle");
+    let says = waits[0].blocked_reason.as_deref().expect("a circle");
     assert!(says.starts_with("deadlock (c1 waits for lock "), "{says}");
-    assert_eq!(waits[1].blocked.as_deref(), Some(says));
+    assert_eq!(waits[1].blocked_reason.as_deref(), Some(says));
     let (_, view) = played("lock_queue", "contention");
-    assert!(view.frame.waits.iter().all(|wait| wait.blocked.is_none()));
+    assert!(view.frame.waits.iter().all(|wait| wait.blocked_reason.is_none()));
 }
 
 #[test]
@@ -140,7 +140,7 @@ fn servers_without_a_quorum_are_blocked_whether_cut_off_or_alone() {
     let mut reasons_after = |seconds: u64| -> Vec<Text> {
         let to = Position { time: Time(seconds * 1_000_000), k: u32::MAX };
         let waits = ask(&mut session, Request::Seek { to }).frame.waits;
-        waits.into_iter().filter_map(|wait| wait.blocked).collect()
+        waits.into_iter().filter_map(|wait| wait.blocked_reason).collect()
     };
     assert!(reasons_after(2).is_empty(), "three of five are a quorum");
     let reasons = reasons_after(22);
@@ -164,23 +164,23 @@ fn a_blocked_transaction_shows_who_could_free_it() {
     let end = view;
     let before = Position { time: Time(healed.time.0 - 1), k: u32::MAX };
     let view = ask(&mut session, Request::Seek { to: before });
-    let emblem = node(&view, "n1").view.emblem.as_ref().expect("in doubt");
-    assert_eq!((emblem.certainty, emblem.words.as_str()), (Certainty::Uncertain, "tx1 in doubt"));
+    let emblem = node(&view, "n1").view.badge.as_ref().expect("in doubt");
+    assert_eq!((emblem.certainty, emblem.label.as_str()), (Certainty::Uncertain, "tx1 in doubt"));
     assert_eq!(emblem.detail, "locks 1, blocks 1");
     assert!(emblem.since.is_some_and(|since| since > Time::ZERO && since < healed.time));
-    assert_eq!(node(&view, "n3").view.emblem.as_ref().expect("it knows").certainty, Certainty::Settled);
+    assert_eq!(node(&view, "n3").view.badge.as_ref().expect("it knows").certainty, Certainty::Settled);
     let says = "n1, n2 voted yes on tx1 and cannot decide unilaterally; coordinator t1 has decided but is down, \
                 n3 knows the outcome but is unreachable";
     let waits = &view.frame.waits;
-    assert_eq!(waits.iter().filter(|wait| wait.blocked.as_deref() == Some(says)).count(), 2, "{waits:#?}");
-    let behind = waits.iter().find(|wait| wait.who.name == "tx2").expect("tx2 waits as well");
-    assert_eq!((behind.who.words.as_str(), behind.from[0].name.as_str()), ("needs a", "tx1 at n1"));
-    let stuck = waits.iter().find(|wait| wait.who.name == "tx1 at n1").expect("as that one does");
-    let from: Vec<&str> = stuck.from.iter().map(|party| party.words.as_str()).collect();
+    assert_eq!(waits.iter().filter(|wait| wait.blocked_reason.as_deref() == Some(says)).count(), 2, "{waits:#?}");
+    let behind = waits.iter().find(|wait| wait.waiter.name == "tx2").expect("tx2 waits as well");
+    assert_eq!((behind.waiter.status.as_str(), behind.from[0].name.as_str()), ("needs a", "tx1 at n1"));
+    let stuck = waits.iter().find(|wait| wait.waiter.name == "tx1 at n1").expect("as that one does");
+    let from: Vec<&str> = stuck.from.iter().map(|party| party.status.as_str()).collect();
     assert_eq!(from, ["down", "unreachable"]);
     assert_eq!(*figure(&view, "Locks held in doubt"), FigureValue::Count(2));
     let row: Vec<(&str, Certainty)> =
-        end.timeline.tenures.iter().map(|bar| (bar.tenure.words.as_str(), bar.tenure.certainty)).collect();
+        end.timeline.tenures.iter().map(|bar| (bar.tenure.label.as_str(), bar.tenure.certainty)).collect();
     assert!(row.contains(&("n1, n2 in doubt", Certainty::Uncertain)), "{row:?}");
     assert!(row.contains(&("waiting for a, locked by tx1 on n1", Certainty::Waiting)), "{row:?}");
     assert_eq!(row.last(), Some(&("committed", Certainty::Settled)));
@@ -207,7 +207,7 @@ fn belief_outlives_a_change_of_leader() {
     assert_eq!(node(&view, "n2").view.queues[0].holders[0].name, "c2");
     assert!(node(&view, "n1").view.queues.is_empty(), "only who leads gives anything away");
     let bars = view.timeline.tenures.iter().map(|bar| &bar.tenure);
-    let uncertain: Vec<_> = bars.filter(|bar| bar.certainty == Certainty::Uncertain).map(|bar| &*bar.row).collect();
+    let uncertain: Vec<_> = bars.filter(|bar| bar.certainty == Certainty::Uncertain).map(|bar| &*bar.track).collect();
     assert!(uncertain.contains(&"c1"), "{uncertain:?}");
     assert_eq!(*figure(&view, "Stale writes rejected"), FigureValue::Count(1));
 }
@@ -216,8 +216,8 @@ fn belief_outlives_a_change_of_leader() {
 fn a_thread_that_was_taken_for_dead_believes_on() {
     let (_, view) = played("mutex", "slow_is_not_dead");
     let bars = view.timeline.tenures.iter().map(|bar| &bar.tenure);
-    let believed: Vec<_> = bars.filter(|bar| bar.view == Viewpoint::Belief).collect();
-    let uncertain = |row: &str| believed.iter().any(|bar| bar.row == row && bar.certainty == Certainty::Uncertain);
+    let believed: Vec<_> = bars.filter(|bar| bar.kind == TrackKind::Belief).collect();
+    let uncertain = |row: &str| believed.iter().any(|bar| bar.track == row && bar.certainty == Certainty::Uncertain);
     assert!(uncertain("n2's t1") && !uncertain("t1"), "{believed:?}");
     assert_eq!(*figure(&view, "Lost updates"), FigureValue::Count(1));
 }

@@ -157,7 +157,7 @@ fn the_lines_of_legends_are_short() {
     for system in SYSTEMS {
         let run = system.start(&Settings::defaults(system.options()), Keep::default());
         for line in run.frame().legend {
-            assert!(line.words.chars().count() <= LONGEST_LEGEND, "{}: {}", system.name(), line.words);
+            assert!(line.label.chars().count() <= LONGEST_LEGEND, "{}: {}", system.name(), line.label);
         }
     }
 }

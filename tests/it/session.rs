@@ -369,7 +369,7 @@ impl Page {
 #[test]
 fn what_is_drawn_halfway_has_not_arrived() {
     let (mut page, view) = Page::open_scenario("zab", "opening");
-    let decides = |flight: &&Flight| flight.tag.fill == Fill::Agreed && flight.tag.label.starts_with("COMMIT");
+    let decides = |flight: &&Flight| flight.tag.fill == Fill::Committed && flight.tag.label.starts_with("COMMIT");
     let decision = |view: &View| view.frame.flights.iter().find(decides).cloned();
     let mut at = view.frame.at.time;
     let flight = loop {

@@ -150,7 +150,8 @@ impl<'a, P: Describe> Search<'a, P> {
         let stock = Stock::new(start.network_config());
         let clients = start.roster().of_kind(NodeKind::Client).take(CLIENTS);
         let offers = clients.map(|client| {
-            let inputs = (0..limits.operations.min(255)).map_while(|ordinal| P::offer(start.config(), client, ordinal));
+            let inputs = (0..limits.operations.min(255))
+                .map_while(|ordinal| P::model_check_input(start.config(), client, ordinal));
             inputs.map(|input| (stock.event(hash_of(&(client, &input))), input)).collect()
         });
         let offers = offers.collect();

@@ -222,7 +222,7 @@ impl<'a, P: Describe> Pieces<'a, P> {
             let syncs = slot.disk.syncing_files().map(|file| Action::Queued(QueuedEvent::Persist { node: id, file }));
             let timers =
                 slot.timers().map(|(timer, _)| Action::Queued(QueuedEvent::Fire { node: id, timer: timer.clone() }));
-            let choices = slot.node.as_ref().map(P::choices).unwrap_or_default();
+            let choices = slot.node.as_ref().map(P::spontaneous_inputs).unwrap_or_default();
             let choices = choices.into_iter().map(|input| Action::Input { node: id, input });
             let own = syncs.chain(timers).chain(choices).map(|action| (self.event(hash_of(&action)), action));
             SlotPiece { slot: Arc::clone(slot), share: slot.component_hash(id), own: own.collect() }

@@ -55,7 +55,7 @@ impl<P: Describe> Worker<'_, P> {
         let guarantee = P::guarantee(&world);
         violated.extend(guarantee.and_then(|guarantee| {
             let found = Watch::default().contradiction(&chronicle.testimony, &guarantee, Checker::of(guarantee.model));
-            found.map(|_| claim_of(guarantee.property).0)
+            found.map(|_| claim_of(guarantee.consistency).0)
         }));
         lines.extend(violated.into_iter().map(|claim| format!("expect {claim} violated")));
         lines.push(String::new());

@@ -218,7 +218,9 @@ impl<'a, P: Describe> Worker<'a, P> {
             }
             if spent.orders < self.search.limits.orders {
                 let spent = Spent { orders: spent.orders + 1, ..*spent };
-                for own in P::verbs(&self.stage.world, node).into_iter().filter(|own| own.refused.is_none()) {
+                for own in
+                    P::node_actions(&self.stage.world, node).into_iter().filter(|own| own.disabled_reason.is_none())
+                {
                     if let Ok(input) = P::parse_input(&own.input) {
                         let action = Action::Input { node, input };
                         let event = self.pieces.event(hash_of(&action));

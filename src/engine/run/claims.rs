@@ -34,7 +34,7 @@ pub fn claim_of(property: ConsistencyModel) -> (&'static str, &'static str) {
 impl<P: Describe> Run<P> {
     pub(super) fn judge_claims(&mut self, now: Time) {
         if self.chronicle.unpromised.is_none()
-            && let Some(why) = P::over(&self.world)
+            && let Some(why) = P::guarantee_voided(&self.world)
         {
             self.chronicle.unpromised = Some(self.over(now, why.into()));
         }
@@ -72,7 +72,7 @@ impl<P: Describe> Run<P> {
     /// The guarantee that clients have, or had until it was over.
     fn promised(&self) -> Option<(&'static str, &'static str)> {
         let now = P::guarantee(&self.world);
-        now.as_ref().or(self.chronicle.promised.as_ref()).map(|guarantee| claim_of(guarantee.property))
+        now.as_ref().or(self.chronicle.promised.as_ref()).map(|guarantee| claim_of(guarantee.consistency))
     }
 
     fn clients_over(&self) -> Option<&Over> {
@@ -185,7 +185,7 @@ impl<P: Describe> Run<P> {
             Condition::Has { node, word, .. } => {
                 self.check_pick(node)?;
                 let all: Vec<_> = self.world.roster().ids().flat_map(|id| self.progress(id)).collect();
-                known("counter", word, all.iter().map(|progress| progress.word.as_str()))
+                known("counter", word, all.iter().map(|progress| progress.stage.as_str()))
             }
             Condition::Milestone { name, .. } => {
                 known("milestone or condition", name, P::milestones().iter().map(|milestone| milestone.name))
@@ -215,13 +215,13 @@ impl<P: Describe> Run<P> {
             Condition::Claim { name, holds: false } => matches!(self.judge_now(name), Some(Promise::Broken(_))),
             Condition::Over { name } => matches!(self.judge_now(name), Some(Promise::Over(_))),
             Condition::Is { node, words, so } => {
-                let words = P::in_todays_words(words);
+                let words = P::migrate_label(words);
                 self.find(node)
                     .is_ok_and(|id| self.released.matches(&self.label(id), |label| affirms(label, &words)) == *so)
             }
             Condition::Has { node, word, upto, so } => {
                 let has =
-                    |id| self.progress(id).iter().any(|progress| progress.word == *word && progress.upto >= *upto);
+                    |id| self.progress(id).iter().any(|progress| progress.stage == *word && progress.upto >= *upto);
                 self.find(node).is_ok_and(|id| has(id) == *so)
             }
             Condition::Last { client, outcome, answer } => {
@@ -244,8 +244,8 @@ impl<P: Describe> Run<P> {
                 self.find(node).is_ok_and(|id| P::leader(&self.world).is_some_and(|(leader, _)| leader == id))
             }
             Condition::NoLeader => P::leader(&self.world).is_none(),
-            Condition::Kept(n) => P::ledger(&self.world).kept == *n,
-            Condition::Lost(n) => P::ledger(&self.world).lost == *n,
+            Condition::Kept(n) => P::acked_writes(&self.world).kept == *n,
+            Condition::Lost(n) => P::acked_writes(&self.world).lost == *n,
         }
     }
 
@@ -279,7 +279,8 @@ impl<P: Describe> Run<P> {
             Condition::Has { node, .. } => self.find(node).map_or_else(
                 |none| none.0,
                 |id| {
-                    let has = self.progress(id).iter().map(|it| format!("{} {}", it.word, it.upto)).collect::<Vec<_>>();
+                    let has =
+                        self.progress(id).iter().map(|it| format!("{} {}", it.stage, it.upto)).collect::<Vec<_>>();
                     if has.is_empty() {
                         text!("{node} has no counters")
                     } else {
@@ -299,19 +300,19 @@ impl<P: Describe> Run<P> {
                 None => text!("there is no leader"),
             },
             Condition::Kept(_) | Condition::Lost(_) => {
-                let ledger = P::ledger(&self.world);
+                let ledger = P::acked_writes(&self.world);
                 text!("acknowledged writes: {kept} kept, {lost} lost", kept = ledger.kept, lost = ledger.lost)
             }
         }
     }
 
-    fn progress(&self, id: NodeId) -> Vec<describe::Progress> {
-        P::node(&self.world, id).progress
+    fn progress(&self, id: NodeId) -> Vec<describe::LogProgress> {
+        P::node_view(&self.world, id).progress
     }
 
     /// A node's label as conditions see it: its health where it is not well.
     fn label(&self, id: NodeId) -> Text {
-        let view = P::node(&self.world, id);
+        let view = P::node_view(&self.world, id);
         let label = if view.detail.is_empty() { view.label } else { Text::clauses([view.label, view.detail]) };
         match self.world.host(id).health {
             Health::Up => label,

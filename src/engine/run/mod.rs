@@ -6,7 +6,7 @@ mod orders;
 use std::cell::RefCell;
 use std::sync::Arc;
 
-use describe::{Describe, Epoch, Standing};
+use describe::{Describe, Epoch, RoleStyle};
 use sim::ChunkedLog;
 use sim::random;
 use sim::{Action, NoEffect, NodeId, NodeKind, Settings, Span, Time, World};
@@ -76,7 +76,7 @@ impl<P: Describe> Run<P> {
             workloads: Arc::default(),
             watch: RefCell::default(),
             checkers,
-            released: Released::new(P::RELEASED),
+            released: Released::new(P::LEGACY_SPELLINGS),
         };
         run.chronicle.promised = P::guarantee(&run.world);
         run.settle_accounts(None);
@@ -110,12 +110,12 @@ impl<P: Describe> Run<P> {
             self.chronicle.believe(now, self.believers(leader.map(|(id, _)| id)));
         }
         if std::mem::take(&mut self.chronicle.is_moved) {
-            self.chronicle.suffer(now, P::casualties(&self.world), line);
-            self.chronicle.tenures.update(now, P::tenures(&self.world));
-            self.chronicle.stretches.update(now, &P::figures(&self.world));
+            self.chronicle.suffer(now, P::failed_components(&self.world), line);
+            self.chronicle.tenures.update(now, P::tracks(&self.world));
+            self.chronicle.stretches.update(now, &P::metrics(&self.world));
         }
         for node in std::mem::take(&mut self.chronicle.visited) {
-            if let Some(stamp) = P::node(&self.world, node).strip.and_then(|mut strip| strip.stamps.pop()) {
+            if let Some(stamp) = P::node_view(&self.world, node).resource_log.and_then(|mut strip| strip.writes.pop()) {
                 self.chronicle.arrivals.push(Arrival { at: now, node, stamp });
             }
         }
@@ -129,9 +129,9 @@ impl<P: Describe> Run<P> {
         }
         let ids = self.world.roster().ids().filter(|id| Some(*id) != leader && self.world.node(*id).is_some());
         let views =
-            ids.filter(|id| is_server(self.world.roster().get(*id).kind)).map(|id| (id, P::node(&self.world, id)));
+            ids.filter(|id| is_server(self.world.roster().get(*id).kind)).map(|id| (id, P::node_view(&self.world, id)));
         views
-            .filter(|(_, view)| matches!(view.standing, Standing::Leader | Standing::Alone))
+            .filter(|(_, view)| matches!(view.role_style, RoleStyle::Leader | RoleStyle::UnconfirmedLeader))
             .map(|(id, view)| (id, view.epoch))
             .collect()
     }
@@ -269,7 +269,7 @@ impl<P: Describe> Engine for Run<P> {
     }
 
     fn copies(&self) -> Vec<u64> {
-        P::copies(&self.world)
+        P::replica_hashes(&self.world)
     }
 
     fn record(&self) -> Record {
@@ -338,7 +338,7 @@ impl<P: Describe> Engine for Run<P> {
 
     fn contradicted(&self) -> Option<(&'static str, Violation)> {
         let guarantee = P::guarantee(&self.world).filter(|_| self.chronicle.disk_lost.is_none())?;
-        let (name, _) = claims::claim_of(guarantee.property);
+        let (name, _) = claims::claim_of(guarantee.consistency);
         Some(name).zip(self.contradiction())
     }
 

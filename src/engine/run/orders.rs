@@ -44,7 +44,7 @@ impl<P: Describe> Run<P> {
         if let Some(leader) = leader.filter(|_| pick.0 == "leader") {
             return Ok(leader);
         }
-        let has_role = |id: &NodeId| P::node(&self.world, *id).role == pick.0;
+        let has_role = |id: &NodeId| P::node_view(&self.world, *id).role == pick.0;
         let ids = leader.into_iter().chain(self.world.roster().ids());
         ids.filter(has_role)
             .find(|id| self.world.node(*id).is_some())

@@ -1,6 +1,6 @@
 //! What a run had come to by an instant.
 
-use describe::Course;
+use describe::TimeSeries;
 use engine::Engine;
 use sim::Time;
 use text::Text;
@@ -11,9 +11,9 @@ use crate::comparison::ages::ages;
 use crate::comparison::run::{Run, stand_at};
 
 /// How often each came, over the whole run.
-fn totals(course: &Course) -> Vec<(Text, u32)> {
-    let total = |part: usize| course.bars.iter().map(|bar| bar[part]).sum();
-    course.parts.iter().enumerate().map(|(part, name)| (name.clone(), total(part))).collect()
+fn totals(course: &TimeSeries) -> Vec<(Text, u32)> {
+    let total = |part: usize| course.buckets.iter().map(|bar| bar[part]).sum();
+    course.series.iter().enumerate().map(|(part, name)| (name.clone(), total(part))).collect()
 }
 
 /// None unless servers are split.

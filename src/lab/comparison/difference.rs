@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use checkers::history::Outcome as Ended;
 use checkers::value::Value;
-use describe::Course;
+use describe::TimeSeries;
 use engine::Engine;
 use engine::system::Systems;
 use sim::{Span, Time};
@@ -107,11 +107,11 @@ fn parted([left, right]: &[Questions; 2], is_one_system: bool) -> Option<Parted>
 /// The first whole stretch in which both had calls, and one answered clearly fewer, or only one answered all.
 fn calls([left, right]: &[Frame; 2], until: Time) -> Option<CallsParted> {
     let (left, right) = (left.courses.first()?, right.courses.first()?);
-    let share = |course: &Course, at: Time| {
-        let bar = course.bars.get((at.0 / course.width.0) as usize)?;
+    let share = |course: &TimeSeries, at: Time| {
+        let bar = course.buckets.get((at.0 / course.bucket_width.0) as usize)?;
         (bar.first()? * 100).checked_div(bar.iter().sum())
     };
-    let width = left.width.min(right.width).0;
+    let width = left.bucket_width.min(right.bucket_width).0;
     (0..until.0 / width).map(|place| Time(place * width)).find_map(|at| {
         let answered = [share(left, at)?, share(right, at)?];
         let noticed = if answered.contains(&100) { 1 } else { NOTICED_CALLS };

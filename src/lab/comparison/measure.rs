@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use checkers::history::{Operation, Outcome};
 use checkers::models::{self, Assumptions, ConsistencyModel, ModelKind};
 use checkers::value::Value;
-use describe::{NodeId, Span, Store, Time};
+use describe::{NodeId, Span, StoreMode, Time};
 use engine::Engine;
 use engine::script::Script;
 use engine::system::System;
@@ -27,7 +27,7 @@ const EFFORT: u64 = 2_000_000;
 
 /// # Errors
 /// The store's options or words do not exist.
-pub fn measure(system: &'static dyn System, store: &Store) -> Result<Measured, Problem> {
+pub fn measure(system: &'static dyn System, store: &StoreMode) -> Result<Measured, Problem> {
     let partition = partition(system, store)?;
     let run = Run::with(system, partition.settings, &Script::parse(&partition.script)?)?;
     let mut ahead = run.begin();
@@ -49,7 +49,7 @@ pub fn measure(system: &'static dyn System, store: &Store) -> Result<Measured, P
     Ok(Measured {
         system: system.name().to_owned(),
         title: system.title().into(),
-        manner: store.manner.into(),
+        manner: store.description.into(),
         sides: [larger.0, smaller.0],
         judged,
         lost,

@@ -16,7 +16,7 @@ pub use measure::measure;
 use worker_api::beside::{Finding, Question};
 
 /// All ways of all systems to keep data, in the order of the menu.
-pub fn stores(systems: Systems) -> impl Iterator<Item = (&'static dyn System, &'static describe::Store)> {
+pub fn stores(systems: Systems) -> impl Iterator<Item = (&'static dyn System, &'static describe::StoreMode)> {
     systems.iter().flat_map(|system| system.stores().iter().map(|store| (*system, store)))
 }
 

@@ -3,7 +3,7 @@
 
 use std::fmt::Write as _;
 
-use describe::{NodeId, NodeKind, Store, Time};
+use describe::{NodeId, NodeKind, StoreMode, Time};
 use engine::Engine;
 use engine::system::{self, Keep, Settings, System};
 use worker_api::Problem;
@@ -36,7 +36,7 @@ pub struct Partition {
 
 /// # Errors
 /// An option that the store names does not exist.
-pub fn partition(system: &'static dyn System, store: &Store) -> Result<Partition, Problem> {
+pub fn partition(system: &'static dyn System, store: &StoreMode) -> Result<Partition, Problem> {
     let mut settings = Settings::defaults(system.options());
     for (name, value) in store.options {
         system::set_option(system, &mut settings, name, value)?;
@@ -46,7 +46,7 @@ pub fn partition(system: &'static dyn System, store: &Store) -> Result<Partition
     let (smaller, larger) = sides(engine.as_ref());
     let names = |ids: &[NodeId]| ids.iter().map(|id| engine.node_name(*id)).collect::<Vec<_>>().join(" ");
 
-    let manner = if store.manner.is_empty() { String::new() } else { format!(", {}", store.manner) };
+    let manner = if store.description.is_empty() { String::new() } else { format!(", {}", store.description) };
     let mut text = format!("# {}{manner}: 3/2 network partition\n\nsystem {}\n", system.title(), system.name());
     for (name, value) in store.options {
         let _infallible = writeln!(text, "option {name} {value}");

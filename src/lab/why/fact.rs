@@ -149,10 +149,10 @@ fn node(engine: &dyn Engine, id: NodeId) -> Finding {
     if let Some(outage) = frame.outages.iter().find(|outage| outage.who == Some(id)) {
         return Finding::quoting(&*outage.what, outage.says.clone());
     }
-    let wait = frame.waits.iter().find(|wait| wait.who.node == Some(id)).filter(|_| node.kind == NodeKind::Client);
+    let wait = frame.waits.iter().find(|wait| wait.waiter.node == Some(id)).filter(|_| node.kind == NodeKind::Client);
     if let Some(wait) = wait {
-        let would = text!("{name} would be waiting for {what}", what = wait.what);
-        return Finding::new(&*wait.what, waiting_for(name, &wait.what), would);
+        let would = text!("{name} would be waiting for {what}", what = wait.description);
+        return Finding::new(&*wait.description, waiting_for(name, &wait.description), would);
     }
     let state = &node.view.label;
     let would = text!("the state of {name} would be “{state}”");

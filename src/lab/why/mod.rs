@@ -229,24 +229,24 @@ impl Case {
         };
         let mut missing = frame.outages;
         missing.retain(|outage| outage.who.is_none() || outage.who == node);
-        let waits = frame.waits.iter().filter(|wait| node.is_some() && wait.who.node == node);
+        let waits = frame.waits.iter().filter(|wait| node.is_some() && wait.waiter.node == node);
         for wait in waits {
             let from: Vec<String> =
                 wait.from.iter().filter_map(|party| party.node).map(|id| engine.node_name(id)).collect();
             let says = match (node, from.as_slice()) {
-                (Some(node), []) => waiting_for(&engine.node_name(node), &wait.what),
+                (Some(node), []) => waiting_for(&engine.node_name(node), &wait.description),
                 (Some(node), from) => {
                     text!(
                         "{who} is waiting for {what} from {from}",
                         who = engine.node_name(node),
-                        what = wait.what,
+                        what = wait.description,
                         from = Text::list(from.iter().cloned())
                     )
                 }
                 _ => continue,
             };
-            if !missing.iter().any(|outage| outage.what == wait.what && outage.who == node) {
-                missing.push(Outage { what: wait.what.clone(), who: node, reason: Text::default(), says });
+            if !missing.iter().any(|outage| outage.what == wait.description && outage.who == node) {
+                missing.push(Outage { what: wait.description.clone(), who: node, reason: Text::default(), says });
             }
         }
         let mut lacks = self.since(missing);

@@ -1,6 +1,6 @@
 //! A log as cells: dashed is not durable, filled is agreed, a foot is applied; what is cut off is struck and falls away.
 
-use describe::{Cell, CellState, Lane, LedgerEntry};
+use describe::{AckedWrite, CellState, LogCell, LogView};
 use worker_api::frame::{Frame, Position};
 use yew::{Html, Properties, component, html, use_mut_ref};
 
@@ -10,9 +10,9 @@ use crate::words::{Words, fill};
 #[derive(Properties, PartialEq)]
 pub struct CellsProps {
     pub words: &'static Words,
-    pub lane: Lane,
+    pub lane: LogView,
     /// Acknowledged writes that are lost.
-    pub lost: Vec<LedgerEntry>,
+    pub lost: Vec<AckedWrite>,
     pub most: usize,
     /// The instant that is shown: a log that shrinks as time goes back loses nothing.
     pub at: Position,
@@ -25,9 +25,9 @@ pub fn Cells(props: &CellsProps) -> Html {
     let past = use_mut_ref(Past::default);
     past.borrow_mut().see(lane, *at);
     // The words about what came before take the room of one.
-    let cut_short = lane.before > 0 || lane.cells.len() > *most;
+    let cut_short = lane.offset > 0 || lane.cells.len() > *most;
     let hidden = lane.cells.len().saturating_sub(most - usize::from(cut_short));
-    let before = lane.before + hidden as u64;
+    let before = lane.offset + hidden as u64;
     let past = past.borrow();
     if lane.cells.is_empty() && past.fallen.is_empty() && lane.snapshot.is_empty() {
         return html! { <p class="dim">{ words.log_empty }</p> };
@@ -69,12 +69,12 @@ pub fn Cells(props: &CellsProps) -> Html {
 #[derive(Default)]
 struct Past {
     at: Position,
-    lane: Lane,
-    fallen: Vec<Cell>,
+    lane: LogView,
+    fallen: Vec<LogCell>,
 }
 
 impl Past {
-    fn see(&mut self, lane: &Lane, at: Position) {
+    fn see(&mut self, lane: &LogView, at: Position) {
         if at < self.at {
             self.fallen.clear();
         } else if *lane != self.lane {
@@ -86,30 +86,30 @@ impl Past {
 }
 
 /// The cells that stood where there is none now, or another. What belongs to no epoch is replaced, and never cut off.
-fn cut_off(old: &Lane, new: &Lane) -> Vec<Cell> {
-    let stands = |place: u64, cell: &Cell| {
+fn cut_off(old: &LogView, new: &LogView) -> Vec<LogCell> {
+    let stands = |place: u64, cell: &LogCell| {
         // What a snapshot has replaced was not cut off.
-        let Some(index) = place.checked_sub(new.before) else { return true };
+        let Some(index) = place.checked_sub(new.offset) else { return true };
         new.cells.get(index as usize).is_some_and(|other| other.label == cell.label)
     };
-    let places = old.cells.iter().zip(old.before..);
+    let places = old.cells.iter().zip(old.offset..);
     places.filter(|(cell, place)| cell.epoch.is_some() && !stands(*place, cell)).map(|(cell, _)| cell.clone()).collect()
 }
 
 /// The acknowledged writes that are lost.
-pub fn lost(frame: &Frame) -> Vec<LedgerEntry> {
-    frame.readout.ledger.iter().filter(|entry| entry.lost).cloned().collect()
+pub fn lost(frame: &Frame) -> Vec<AckedWrite> {
+    frame.readout.ledger.iter().filter(|entry| entry.is_lost).cloned().collect()
 }
 
 /// One entry; if it was acknowledged and is lost, it is crossed wherever it still stands.
-pub fn cell_box(words: &'static Words, cell: &Cell, lost: &[LedgerEntry]) -> Html {
+pub fn cell_box(words: &'static Words, cell: &LogCell, lost: &[AckedWrite]) -> Html {
     let is_lost = lost.iter().any(|entry| entry.label == cell.label && entry.epoch == cell.epoch);
     let class = format!("{}{}", cell_class(cell), if is_lost { " lost" } else { "" });
     let title = if is_lost { format!("{} · {}", cell.title, words.lost_write) } else { cell.title.to_string() };
     html! { <span {class} {title}>{ &cell.label }if is_lost { <b aria-hidden="true">{ "✕" }</b><span class="unseen">{ words.lost_write }</span> }</span> }
 }
 
-fn cell_class(cell: &Cell) -> String {
+fn cell_class(cell: &LogCell) -> String {
     let state = match cell.state {
         CellState::Volatile => "volatile",
         CellState::Durable => "durable",
@@ -122,18 +122,18 @@ fn cell_class(cell: &Cell) -> String {
 
 #[cfg(test)]
 mod tests {
-    use describe::{Epoch, Reign, Time};
+    use describe::{Epoch, EpochKind, Time};
 
     use super::*;
 
-    fn lane(before: u64, labels: &[&str]) -> Lane {
-        let cell = |label: &&str| Cell {
+    fn lane(before: u64, labels: &[&str]) -> LogView {
+        let cell = |label: &&str| LogCell {
             label: (*label).to_string(),
             title: "".into(),
-            epoch: Some(Epoch { of: Reign::Epoch, number: 1 }),
+            epoch: Some(Epoch { kind: EpochKind::Epoch, number: 1 }),
             state: CellState::Durable,
         };
-        Lane { before, cells: labels.iter().map(cell).collect(), ..Lane::default() }
+        LogView { offset: before, cells: labels.iter().map(cell).collect(), ..LogView::default() }
     }
 
     fn at(micros: u64) -> Position {

@@ -9,12 +9,12 @@ pub fn glyph(shape: Shape, fill: Fill) -> Html {
     let inside = match fill {
         Fill::Request => "pale",
         Fill::Reply { .. } => "paper",
-        Fill::Agreed => "solid",
+        Fill::Committed => "solid",
     };
     let mark = match (fill, shape) {
         (Fill::Reply { positive: true }, _) => "M6.5 10h7M10 6.5v7",
         (Fill::Reply { positive: false }, _) => "M6.5 10h7",
-        (Fill::Agreed, _) | (_, Shape::Decision) => "M6.6 10.2l2.4 2.5 4.4-5",
+        (Fill::Committed, _) | (_, Shape::Decision) => "M6.6 10.2l2.4 2.5 4.4-5",
         _ => "",
     };
     let body = match shape {

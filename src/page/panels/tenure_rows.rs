@@ -1,6 +1,6 @@
 //! Rows of ownership and progress: in the dock what is so, and in the side beside it what each node believes.
 
-use describe::{Certainty, Time, Viewpoint};
+use describe::{Certainty, Time, TrackKind};
 use itertools::Itertools;
 use worker_api::{TenureBar, TimelineView};
 use yew::{Html, classes, html};
@@ -19,10 +19,10 @@ const ROWS: usize = 4;
 fn class(bar: &TenureBar) -> &'static str {
     match bar.tenure.certainty {
         Certainty::Settled => "settled",
-        Certainty::Open => "open",
+        Certainty::InProgress => "open",
         Certainty::Uncertain => "uncertain",
         Certainty::Waiting => "waiting",
-        Certainty::Refused => "undone",
+        Certainty::Rejected => "undone",
     }
 }
 
@@ -32,7 +32,7 @@ pub type Row<'a> = (String, Vec<&'a TenureBar>);
 /// The rows of what is so that matter most at an instant, each with its bars, oldest row first: what goes on, then what was
 /// last, then what comes next.
 pub fn truths(timeline: &TimelineView, now: Time) -> Vec<Row<'_>> {
-    let rows = rows_of(timeline, Viewpoint::Truth);
+    let rows = rows_of(timeline, TrackKind::Authoritative);
     let apart = |(_, bars): &Row| {
         let begins = bars.iter().map(|bar| bar.from).min().unwrap_or_default();
         let ends = bars.iter().map(|bar| bar.to.unwrap_or(Time(u64::MAX))).max().unwrap_or_default();
@@ -49,13 +49,13 @@ pub fn truths(timeline: &TimelineView, now: Time) -> Vec<Row<'_>> {
 
 /// What there is a level of, oldest row first.
 pub fn levels(timeline: &TimelineView) -> Vec<Row<'_>> {
-    rows_of(timeline, Viewpoint::Level)
+    rows_of(timeline, TrackKind::Level)
 }
 
-fn rows_of(timeline: &TimelineView, view: Viewpoint) -> Vec<Row<'_>> {
+fn rows_of(timeline: &TimelineView, view: TrackKind) -> Vec<Row<'_>> {
     let mut rows: Vec<Row> = Vec::new();
-    for bar in timeline.tenures.iter().filter(|bar| bar.tenure.view == view) {
-        let name = if bar.tenure.row.is_empty() { bar.tenure.subject.as_str() } else { &bar.tenure.row };
+    for bar in timeline.tenures.iter().filter(|bar| bar.tenure.kind == view) {
+        let name = if bar.tenure.track.is_empty() { bar.tenure.subject.as_str() } else { &bar.tenure.track };
         match rows.iter_mut().find(|(known, _)| known == name) {
             Some((_, bars)) => bars.push(bar),
             None => rows.push((name.to_owned(), vec![bar])),
@@ -69,10 +69,10 @@ pub fn row(bars: &[&TenureBar], end: Time, place: impl Fn(Time, Time) -> String)
     let bar = |bar: &&TenureBar| {
         let to = bar.to.unwrap_or(end);
         let title =
-            format!("{} · {} s, {}", bar.tenure.words, digits::stamp(bar.from), digits::span_text(to.since(bar.from)));
+            format!("{} · {} s, {}", bar.tenure.label, digits::stamp(bar.from), digits::span_text(to.since(bar.from)));
         html! {
             <div class={classes!("tenure", class(bar), bar.to.is_none().then_some("lasting"))} style={place(bar.from, to)} {title}>
-                <span>{ bar.tenure.words.as_str() }</span>
+                <span>{ bar.tenure.label.as_str() }</span>
             </div>
         }
     };
@@ -82,7 +82,7 @@ pub fn row(bars: &[&TenureBar], end: Time, place: impl Fn(Time, Time) -> String)
 /// Who has it and who believes so, a section for each subject about which somebody may believe something.
 pub fn ownership(seen: &Seen, words: &'static Words) -> Html {
     let mut subjects: Vec<&str> = Vec::new();
-    for bar in seen.timeline.tenures.iter().filter(|bar| bar.tenure.view == Viewpoint::Belief) {
+    for bar in seen.timeline.tenures.iter().filter(|bar| bar.tenure.kind == TrackKind::Belief) {
         if !subjects.contains(&bar.tenure.subject.as_str()) {
             subjects.push(&bar.tenure.subject);
         }
@@ -101,16 +101,17 @@ fn section(seen: &Seen, subject: &str, words: &'static Words) -> Html {
     // What lies ahead of the playhead is not shown, nor what is too long ago.
     let shown = |bar: &&TenureBar| bar.tenure.subject == subject && bar.from < now && bar.to.is_none_or(|to| to > from);
     let bars: Vec<&TenureBar> = seen.timeline.tenures.iter().filter(shown).collect();
-    let truth: Vec<&TenureBar> = bars.iter().copied().filter(|bar| bar.tenure.view == Viewpoint::Truth).collect();
+    let truth: Vec<&TenureBar> =
+        bars.iter().copied().filter(|bar| bar.tenure.kind == TrackKind::Authoritative).collect();
     let believed = |row: &str| -> Vec<&TenureBar> {
-        let of_row = |bar: &&&TenureBar| bar.tenure.view == Viewpoint::Belief && bar.tenure.row == row;
+        let of_row = |bar: &&&TenureBar| bar.tenure.kind == TrackKind::Belief && bar.tenure.track == row;
         bars.iter().filter(of_row).copied().collect()
     };
     let mut rows: Vec<&str> = Vec::new();
     let everyone = seen.timeline.tenures.iter().filter(|bar| bar.tenure.subject == subject);
-    for bar in everyone.filter(|bar| bar.tenure.view == Viewpoint::Belief) {
-        if !rows.contains(&bar.tenure.row.as_str()) {
-            rows.push(&bar.tenure.row);
+    for bar in everyone.filter(|bar| bar.tenure.kind == TrackKind::Belief) {
+        if !rows.contains(&bar.tenure.track.as_str()) {
+            rows.push(&bar.tenure.track);
         }
     }
     rows.sort_by_key(|row| (row.len(), *row));
@@ -130,7 +131,7 @@ fn section(seen: &Seen, subject: &str, words: &'static Words) -> Html {
 /// The stretches in which more than one believes at once.
 fn overlaps(bars: &[&TenureBar], now: Time) -> Vec<(Time, Time)> {
     let beliefs =
-        bars.iter().filter(|bar| bar.tenure.view == Viewpoint::Belief && bar.tenure.certainty != Certainty::Open);
+        bars.iter().filter(|bar| bar.tenure.kind == TrackKind::Belief && bar.tenure.certainty != Certainty::InProgress);
     let edges = beliefs.flat_map(|bar| [(bar.from, 1), (bar.to.unwrap_or(now).min(now), -1)]);
     // Whoever stops at an instant does so before another begins.
     let edges = edges.sorted_by_key(|(time, change)| time.0 * 2 + u64::from(*change > 0)).collect_vec();
@@ -153,17 +154,17 @@ fn overlaps(bars: &[&TenureBar], now: Time) -> Vec<(Time, Time)> {
 
 #[cfg(test)]
 mod tests {
-    use describe::Tenure;
+    use describe::TrackValue;
 
     use super::*;
 
     fn bar(row: &str, from: u64, to: Option<u64>) -> TenureBar {
-        let tenure = Tenure {
+        let tenure = TrackValue {
             subject: "printer".into(),
-            row: row.to_owned().into(),
-            words: "#1".into(),
+            track: row.to_owned().into(),
+            label: "#1".into(),
             certainty: Certainty::Settled,
-            view: if row.is_empty() { Viewpoint::Truth } else { Viewpoint::Belief },
+            kind: if row.is_empty() { TrackKind::Authoritative } else { TrackKind::Belief },
         };
         TenureBar { tenure, from: Time(from), to: to.map(Time) }
     }
@@ -184,7 +185,11 @@ mod tests {
     #[test]
     fn the_dock_has_the_rows_around_the_playhead() {
         let tenures = (0..9).map(|i| TenureBar {
-            tenure: Tenure { row: format!("T{i}").into(), view: Viewpoint::Truth, ..bar("", 0, None).tenure },
+            tenure: TrackValue {
+                track: format!("T{i}").into(),
+                kind: TrackKind::Authoritative,
+                ..bar("", 0, None).tenure
+            },
             ..bar("", i * 10, (i != 1).then_some(i * 10 + 15))
         });
         let timeline =

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use describe::Standing;
+use describe::RoleStyle;
 use worker_api::frame::{NodeFrame, Outcome};
 use yew::{Callback, Html, html};
 
@@ -68,18 +68,18 @@ fn logs(words: &'static Words, seen: &Seen, on: &Callback<Intent>) -> Html {
     let lost = lost(&seen.frame);
     let row = |node: &NodeFrame| {
         let here = Selection::Node(node.id);
-        let lane = node.view.lane.clone()?;
+        let lane = node.view.log.clone()?;
         let down = node.health.is_down();
         Some(html! {
             <li class={down.then_some("down")} key={node.name.clone()}>
                 <button onclick={Intent::Select(Some(here)).on_click(on)}>{ &node.name }
-                    if node.view.standing == Standing::Leader { <span class={format!("crown x{}", tint(node.view.epoch))}>{ icon("crown") }</span> }
+                    if node.view.role_style == RoleStyle::Leader { <span class={format!("crown x{}", tint(node.view.epoch))}>{ icon("crown") }</span> }
                 </button>
                 <Cells {words} {lane} lost={lost.clone()} most={5} at={seen.frame.at} />
             </li>
         })
     };
-    let shown = sides.iter().flatten().filter(|node| node.view.lane.is_some()).count();
+    let shown = sides.iter().flatten().filter(|node| node.view.log.is_some()).count();
     if shown == 0 {
         return html! { <div class="present-owners">{ Stuck::of(&seen.frame).map(|stuck| stuck.graph(words)) }{ ownership(seen, words) }</div> };
     }

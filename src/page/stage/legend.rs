@@ -1,6 +1,6 @@
 //! What the signs now on stage mean. While the run plays, what comes and goes stays for some seconds, so that nothing flickers.
 
-use describe::{Admission, Certainty, Flow, NodeKind, Petal, Shape, Standing, Stream, Vote};
+use describe::{Admission, CallStream, Certainty, NodeKind, PeerStatus, ReplicationState, RoleStyle, Shape, Vote};
 use litemap::LiteMap;
 use worker_api::frame::{Frame, Health, NodeFrame, Outcome};
 use yew::{Html, Properties, component, html, use_mut_ref};
@@ -64,7 +64,7 @@ pub fn Legend(props: &LegendProps) -> Html {
     let row = |line: Line| match line {
         Line::Message(i) => {
             let line = &frame.legend[i];
-            html! { <li key={line.words.to_string()}>{ glyph(line.shape, line.fill) }<span><Terms text={line.words.to_string()} /></span></li> }
+            html! { <li key={line.label.to_string()}>{ glyph(line.shape, line.fill) }<span><Terms text={line.label.to_string()} /></span></li> }
         }
         Line::Own(name) => {
             html! { <li key={name}>{ sign(name) }<span><Terms text={own_words(name, words)} /></span></li> }
@@ -130,8 +130,8 @@ fn order(frame: &Frame) -> Vec<Line> {
 
 fn is_on_stage(frame: &Frame, line: Line) -> bool {
     let views = || frame.nodes.iter().filter(|node| node.health == Health::Up).map(|node| &node.view);
-    let streams = || views().flat_map(|view| &view.streams);
-    let stands = |standing: Standing| views().any(|view| view.standing == standing);
+    let streams = || views().flat_map(|view| &view.call_streams);
+    let stands = |standing: RoleStyle| views().any(|view| view.role_style == standing);
     match line {
         Line::Message(i) => {
             let line = &frame.legend[i];
@@ -141,23 +141,23 @@ fn is_on_stage(frame: &Frame, line: Line) -> bool {
         Line::Own("unknown") => frame.operations.iter().any(|operation| operation.outcome == Outcome::Unknown),
         Line::Own("needle") => frame.nodes.iter().any(|node| node.view.vote_for.is_some_and(|other| other != node.id)),
         Line::Own("inward") => frame.nodes.iter().any(|node| node.view.vote_for == Some(node.id)),
-        Line::Own("given") => has_petal(frame, Petal::Vote(Vote::Given)),
-        Line::Own("awaited") => has_petal(frame, Petal::Vote(Vote::Awaited)),
-        Line::Own("denied") => has_petal(frame, Petal::Vote(Vote::Refused)),
-        Line::Own("probe") => has_petal(frame, Petal::Flow(Flow::Probe)),
-        Line::Own("stream") => has_petal(frame, Petal::Flow(Flow::Stream)),
-        Line::Own("snapshot") => has_petal(frame, Petal::Flow(Flow::Snapshot)),
+        Line::Own("given") => has_petal(frame, PeerStatus::Vote(Vote::Granted)),
+        Line::Own("awaited") => has_petal(frame, PeerStatus::Vote(Vote::Pending)),
+        Line::Own("denied") => has_petal(frame, PeerStatus::Vote(Vote::Rejected)),
+        Line::Own("probe") => has_petal(frame, PeerStatus::Replication(ReplicationState::Probe)),
+        Line::Own("stream") => has_petal(frame, PeerStatus::Replication(ReplicationState::Replicate)),
+        Line::Own("snapshot") => has_petal(frame, PeerStatus::Replication(ReplicationState::Snapshot)),
         Line::Own("tally") => {
             views().any(|view| view.is_voting() && view.tallies.first().is_some_and(|tally| given(tally) > 1))
         }
         Line::Own("wait") => views().any(|view| view.vote_for.is_some() && !view.gauges.is_empty()),
-        Line::Own("looking") => stands(Standing::Looking),
-        Line::Own("old") => stands(Standing::Alone),
-        Line::Own("joining") => views().any(|view| matches!(view.standing, Standing::Joining(_))),
-        Line::Own("observer") => stands(Standing::Observer),
+        Line::Own("looking") => stands(RoleStyle::Looking),
+        Line::Own("old") => stands(RoleStyle::UnconfirmedLeader),
+        Line::Own("joining") => views().any(|view| matches!(view.role_style, RoleStyle::Joining(_))),
+        Line::Own("observer") => stands(RoleStyle::Observer),
         Line::Own("disk") => {
             let down = |health: Health| health.is_down();
-            frame.nodes.iter().any(|node| down(node.health) && node.view.lane.is_some())
+            frame.nodes.iter().any(|node| down(node.health) && node.view.log.is_some())
         }
         Line::Own("positions") => views().any(has_positions),
         Line::Own("key") => has_key(frame, Certainty::Settled),
@@ -166,15 +166,15 @@ fn is_on_stage(frame: &Frame, line: Line) -> bool {
         Line::Own("turn") => {
             views().flat_map(|view| &view.queues).any(|queue| !queue.waiters.is_empty() && queue.next_token.is_some())
         }
-        Line::Own("refused") => has_stamp(frame, Admission::Refused),
+        Line::Own("refused") => has_stamp(frame, Admission::Rejected),
         Line::Own("let-in") => has_stamp(frame, Admission::Violation),
         Line::Own("doubt") => has_emblem(frame, Certainty::Uncertain),
         Line::Own("settled") => has_emblem(frame, Certainty::Settled),
-        Line::Own("undone") => has_emblem(frame, Certainty::Refused),
-        Line::Own("open") => has_emblem(frame, Certainty::Open),
-        Line::Own("overload") => views().any(|view| view.load.is_some_and(|load| load.waiting > 0)),
-        Line::Own("calls") => streams().any(|stream| !stream.is_accusation()),
-        Line::Own("accuses") => streams().any(Stream::is_accusation),
+        Line::Own("undone") => has_emblem(frame, Certainty::Rejected),
+        Line::Own("open") => has_emblem(frame, Certainty::InProgress),
+        Line::Own("overload") => views().any(|view| view.load.is_some_and(|load| load.queued > 0)),
+        Line::Own("calls") => streams().any(|stream| !stream.is_suspicion()),
+        Line::Own("accuses") => streams().any(CallStream::is_suspicion),
         Line::Own("failing") => streams().any(|stream| stream.failing > 0),
         Line::Own("paused") => frame.nodes.iter().any(|node| node.health == Health::Paused),
         Line::Own(_) => views().any(|view| view.vote_for.is_none() && !view.gauges.is_empty()),
@@ -193,17 +193,17 @@ fn has_key(frame: &Frame, certainty: Certainty) -> bool {
     beliefs.chain(with_tokens).any(|other| other == certainty)
 }
 
-fn has_petal(frame: &Frame, petal: Petal) -> bool {
-    frame.nodes.iter().flat_map(|node| &node.view.petals).any(|(_, other)| *other == petal)
+fn has_petal(frame: &Frame, petal: PeerStatus) -> bool {
+    frame.nodes.iter().flat_map(|node| &node.view.peers).any(|(_, other)| *other == petal)
 }
 
 fn has_stamp(frame: &Frame, admission: Admission) -> bool {
-    let strips = frame.nodes.iter().filter_map(|node| node.view.strip.as_ref());
-    strips.flat_map(|strip| &strip.stamps).any(|stamp| stamp.admission == admission)
+    let strips = frame.nodes.iter().filter_map(|node| node.view.resource_log.as_ref());
+    strips.flat_map(|strip| &strip.writes).any(|stamp| stamp.admission == admission)
 }
 
 fn has_emblem(frame: &Frame, certainty: Certainty) -> bool {
-    frame.nodes.iter().filter_map(|node| node.view.emblem.as_ref()).any(|emblem| emblem.certainty == certainty)
+    frame.nodes.iter().filter_map(|node| node.view.badge.as_ref()).any(|emblem| emblem.certainty == certainty)
 }
 
 fn own_words(name: &str, words: &Words) -> &'static str {

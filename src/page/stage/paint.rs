@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use describe::{NodeId, NodeKind, Shape, Territory};
+use describe::{NodeGroup, NodeId, NodeKind, Shape};
 use itertools::Itertools;
 use web_sys::HtmlCanvasElement;
 use worker_api::frame::{Flight, Frame, Health, LinkFrame, NodeFrame};
@@ -261,8 +261,8 @@ struct Picture<'a> {
 
 impl Picture<'_> {
     /// The sides of a split, each with its clients.
-    fn sides<'a>(&'a self, territories: &'a [Territory]) -> Vec<(&'a Territory, Vec<&'a Place>)> {
-        let mut sides: Vec<(&Territory, Vec<&Place>)> = territories.iter().map(|side| (side, Vec::new())).collect();
+    fn sides<'a>(&'a self, territories: &'a [NodeGroup]) -> Vec<(&'a NodeGroup, Vec<&'a Place>)> {
+        let mut sides: Vec<(&NodeGroup, Vec<&Place>)> = territories.iter().map(|side| (side, Vec::new())).collect();
         for (node, place) in
             self.frame.nodes.iter().zip(&self.layout.places).filter(|(_, place)| place.kind == NodeKind::Client)
         {
@@ -352,7 +352,7 @@ impl Picture<'_> {
     fn paint_ownership(&self, place: &Place, node: &NodeFrame) {
         let Picture { brush, layout, frame, look } = *self;
         draw_desk(brush, layout, place, node, frame.at.time, look.words);
-        if let Some(strip) = &node.view.strip {
+        if let Some(strip) = &node.view.resource_log {
             draw_strip(brush, layout, place, strip);
         }
         if node.kind == NodeKind::Client {
@@ -391,7 +391,7 @@ impl Picture<'_> {
         let Picture { brush, layout, frame, .. } = *self;
         let mut drawn = Vec::new();
         for node in frame.nodes.iter().filter(|node| node.health == Health::Up && !layout.is_crowd()) {
-            for (other, kind) in &node.view.petals {
+            for (other, kind) in &node.view.peers {
                 let Some(axis) = petal(layout, node.id, *other) else { continue };
                 draw_petal(brush, axis, *kind, brush.palette.tint(node.view.epoch));
                 drawn.push(axis);

@@ -1,7 +1,7 @@
 //! What of the picture takes its time to get where it belongs: nodes after the stage has changed its size, words, needles,
 //! territories, and the mark of a link under the pointer.
 
-use describe::{NodeId, Territory};
+use describe::{NodeGroup, NodeId};
 use litemap::LiteMap;
 
 use super::brush::Align;
@@ -17,7 +17,7 @@ pub struct Settling {
     nodes: Option<Vec<Point>>,
     /// How far the territories have opened, from 0 to 1, and those that are open or closing.
     pub split: f64,
-    pub territories: Vec<Territory>,
+    pub territories: Vec<NodeGroup>,
     /// What words were last placed by, where they belong, and where they are drawn.
     placed_by: Option<(Vec<Option<Wish>>, Scene)>,
     /// How much had to be left out for all to have room.
@@ -80,7 +80,7 @@ impl Settling {
         layout
     }
 
-    pub fn open(&mut self, territories: &[Territory]) {
+    pub fn open(&mut self, territories: &[NodeGroup]) {
         if !territories.is_empty() {
             self.territories = territories.to_vec();
         }

@@ -1,7 +1,7 @@
 //! The first experiment, in three hints and a last word. Each waits for what it speaks of, never for the clock, and acting
 //! dismisses it.
 
-use describe::{NodeId, Standing};
+use describe::{NodeId, RoleStyle};
 use worker_api::frame::{Frame, Health, LinkFrame};
 
 use crate::intent::Intent;
@@ -53,7 +53,7 @@ impl Hint {
 /// One cut is enough to be without the leader that all others have.
 fn is_left_out(frame: &Frame, id: NodeId) -> bool {
     let is_cut = |link: &LinkFrame| [link.a, link.b].contains(&id) && (link.a_to_b.cut || link.b_to_a.cut);
-    let looks = frame.nodes[usize::from(id.0)].view.standing == Standing::Looking;
+    let looks = frame.nodes[usize::from(id.0)].view.role_style == RoleStyle::Looking;
     frame.readout.leader.is_some() && looks && frame.links.iter().any(is_cut)
 }
 
@@ -85,8 +85,9 @@ impl Opening {
                 (again && somebody_fell).then_some(Hint::Cut { a: link.a, b: link.b })
             }
             Opening::Heal => {
-                let parted = frame.territories.iter().find(|territory| !territory.able);
-                let blocked = || frame.waits.iter().find(|wait| wait.blocked.is_some()).and_then(|wait| wait.who.node);
+                let parted = frame.territories.iter().find(|territory| !territory.can_progress);
+                let blocked =
+                    || frame.waits.iter().find(|wait| wait.blocked_reason.is_some()).and_then(|wait| wait.waiter.node);
                 let left_out = || frame.nodes.iter().map(|node| node.id).find(|id| is_left_out(frame, *id));
                 let found = parted.and_then(|territory| territory.members.first().copied());
                 let node = found.or_else(blocked).or_else(left_out)?;
@@ -129,7 +130,7 @@ impl Opening {
 
 #[cfg(test)]
 mod tests {
-    use describe::Territory;
+    use describe::NodeGroup;
     use worker_api::frame::Side;
 
     use super::*;
@@ -155,12 +156,12 @@ mod tests {
         frame.readout.leader = Some(NodeId(1));
         assert_eq!(Opening::Cut.hint(&frame), Some(Hint::Cut { a: NodeId(0), b: NodeId(1) }));
         assert_eq!(Opening::Heal.hint(&frame), None);
-        frame.nodes[0].view.standing = Standing::Looking;
+        frame.nodes[0].view.role_style = RoleStyle::Looking;
         assert_eq!(Opening::Heal.hint(&frame), None, "it looks for the leader and will find it");
         frame.links[0].a_to_b.cut = true;
         assert_eq!(Opening::Heal.hint(&frame), Some(Hint::Heal { node: NodeId(0) }));
         frame.territories =
-            vec![Territory { members: vec![NodeId(0)], share: None, says: "no quorum".into(), able: false }];
+            vec![NodeGroup { members: vec![NodeId(0)], share: None, label: "no quorum".into(), can_progress: false }];
         let stuck = Hint::Heal { node: NodeId(0) };
         assert_eq!(Opening::Heal.hint(&frame), Some(stuck));
         assert_eq!(Opening::Done.hint(&frame), None);

@@ -156,7 +156,7 @@ impl Course {
 
 #[cfg(test)]
 mod tests {
-    use describe::{Epoch, Fill, Shape, Tag};
+    use describe::{Epoch, Fill, MessageView, Shape};
     use worker_api::{Stretch, TimelineView, TracePart};
 
     use super::*;
@@ -259,7 +259,7 @@ mod tests {
         let course = Course::of(&lines.trail(), OPERATION).expect("it was asked");
         let worn = Pace { rate: 16, fresh: 1, until: Time(700), silence: false, beat: true, rests: false };
         let pace = |arrives: Option<Time>| {
-            let tag = Tag {
+            let tag = MessageView {
                 label: String::new(),
                 shape: Shape::Proposal,
                 fill: Fill::Request,

@@ -18,22 +18,22 @@ pub fn of_node(frame: &Frame, node: &NodeFrame, words: &Words) -> String {
             row(label, value.clone());
         }
     }
-    if let Some(lane) = &view.lane {
+    if let Some(lane) = &view.log {
         let cells = lane.cells.iter().map(|cell| format!("{}{}", cell.label, sign(cell.state)));
-        let before = (lane.before > 0).then(|| format!("(+{})", lane.before));
+        let before = (lane.offset > 0).then(|| format!("(+{})", lane.offset));
         row(words.log_row, before.into_iter().chain(cells).collect::<Vec<_>>().join(" "));
     }
     for tally in &view.tallies {
         let votes = tally.votes.iter().map(|(id, vote)| format!("{}{}", name(frame, *id), vote_sign(*vote)));
         row(&tally.title, votes.collect::<Vec<_>>().join(" "));
     }
-    for program in &view.programs {
+    for program in &view.threads {
         let mark = |place: usize| if program.current == Some(place as u32) { "▸" } else { "" };
         let lines = program.lines.iter().enumerate().map(|(place, line)| format!("{}{line}", mark(place)));
         row(&program.title, format!("{}: {}", program.state, lines.collect::<Vec<_>>().join("; ")));
     }
     for gauge in &view.gauges {
-        row(&gauge.label, digits::span_text(gauge.ends.since(frame.at.time)));
+        row(&gauge.label, digits::span_text(gauge.ends_at.since(frame.at.time)));
     }
     for own in &view.rows {
         row(&own.label, own.value.to_string());
@@ -54,29 +54,29 @@ fn sign(state: CellState) -> &'static str {
 
 fn vote_sign(vote: Vote) -> &'static str {
     match vote {
-        Vote::Given => "+",
-        Vote::Awaited => "?",
-        Vote::Refused => "−",
+        Vote::Granted => "+",
+        Vote::Pending => "?",
+        Vote::Rejected => "−",
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use describe::{Cell, Lane, NodeView, Program, Row};
+    use describe::{LogCell, LogView, NodeView, Row, ThreadView};
 
     use super::*;
     use crate::words::EN;
 
     #[test]
     fn what_the_inspector_shows_is_there() {
-        let cell = |label: &str, state| Cell { label: label.into(), title: "".into(), epoch: None, state };
+        let cell = |label: &str, state| LogCell { label: label.into(), title: "".into(), epoch: None, state };
         let cells = vec![cell("1", CellState::Applied), cell("2", CellState::Volatile)];
         let view = NodeView {
             label: "following".into(),
             last: Some("2".into()),
-            lane: Some(Lane { before: 7, cells, ..Lane::default() }),
+            log: Some(LogView { offset: 7, cells, ..LogView::default() }),
             rows: vec![Row::new("Disk", "durable to 1")],
-            programs: vec![Program {
+            threads: vec![ThreadView {
                 title: "t1".into(),
                 state: "runs".into(),
                 lines: vec!["lock a".into(), "r = x".into()],

@@ -1,6 +1,6 @@
 //! Views of Distro, for any system that embeds it.
 
-use describe::{Fill, LegendLine, Row, Shape, Tag};
+use describe::{Fill, LegendLine, MessageView, Row, Shape};
 use sim::{NodeId, World};
 use text::{Text, text};
 
@@ -22,11 +22,11 @@ pub const NAMES: [(&str, &str); 4] = [
     ("snapshot", "A full copy of a server's clients, loaded by a server that has just started"),
 ];
 
-pub fn tag<D: Datum>(message: &Message<D>) -> Tag {
+pub fn tag<D: Datum>(message: &Message<D>) -> MessageView {
     let reply = |positive| Fill::Reply { positive };
     let (label, shape, fill) = match message {
-        Message::Change { copy, .. } => (format!("Change {}", copy.revision % 1_000), Shape::Proposal, Fill::Agreed),
-        Message::Delete { .. } => ("Delete".to_owned(), Shape::Proposal, Fill::Agreed),
+        Message::Change { copy, .. } => (format!("Change {}", copy.revision % 1_000), Shape::Proposal, Fill::Committed),
+        Message::Delete { .. } => ("Delete".to_owned(), Shape::Proposal, Fill::Committed),
         Message::Ack { .. } => ("Ack".to_owned(), Shape::Routine, reply(true)),
         Message::Verify { revisions } => (format!("Verify {}", revisions.len()), Shape::Routine, Fill::Request),
         Message::Verified { mismatched } if mismatched.is_empty() => {
@@ -34,15 +34,15 @@ pub fn tag<D: Datum>(message: &Message<D>) -> Tag {
         }
         Message::Verified { mismatched } => (format!("Mismatch {}", mismatched.len()), Shape::Decision, reply(false)),
         Message::SnapshotRequest => ("SnapshotRequest".to_owned(), Shape::Proposal, Fill::Request),
-        Message::Snapshot { copies } => (format!("Snapshot {}", copies.len()), Shape::Bulk, Fill::Agreed),
+        Message::Snapshot { copies } => (format!("Snapshot {}", copies.len()), Shape::Bulk, Fill::Committed),
         Message::Report => ("Report".to_owned(), Shape::Routine, Fill::Request),
         Message::ReportAck => ("ReportAck".to_owned(), Shape::Routine, reply(true)),
     };
-    Tag { label, shape, fill, epoch: None, rows: Vec::new() }
+    MessageView { label, shape, fill, epoch: None, rows: Vec::new() }
 }
 
 pub fn legend() -> LegendLine {
-    LegendLine { shape: Shape::Proposal, fill: Fill::Agreed, words: text!("Distro sync") }
+    LegendLine { shape: Shape::Proposal, fill: Fill::Committed, label: text!("Distro sync") }
 }
 
 /// The number of clients for which a server is responsible, and its view of the members.

@@ -8,8 +8,8 @@ pub mod tags;
 use checker_types::ModelKind;
 use checker_types::Value;
 use describe::{
-    Assumptions, ConsistencyModel, Deadline, Describe, Epoch, Figure, Guarantee, LegendLine, Need, NodeView, OwnVerb,
-    Said, Tag, Tenure, Trap, WaitsFor, deadlines, scenario,
+    Assumptions, CheckerOp, ConsistencyModel, Deadline, Describe, Epoch, FailpointPreset, Guarantee, LegendLine,
+    MessageView, Metric, NodeAction, NodeView, Requirement, TrackValue, WaitsFor, deadlines, scenario,
 };
 use sim::{NodeId, World};
 use text::Text;
@@ -21,12 +21,12 @@ use super::{Answer, LockQueue, Message, Operation};
 pub fn guarantee() -> Guarantee {
     Guarantee {
         model: ModelKind::FencedLock,
-        property: ConsistencyModel::Linearizable,
-        premises: Assumptions::default(),
+        consistency: ConsistencyModel::Linearizable,
+        assumptions: Assumptions::default(),
     }
 }
 
-pub fn said(operation: &Operation, answer: Option<&Answer>) -> Option<Said> {
+pub fn said(operation: &Operation, answer: Option<&Answer>) -> Option<CheckerOp> {
     let (function, resource) = match operation {
         Operation::Lock(resource) => ("acquire", resource),
         Operation::Write(resource, _) => ("write", resource),
@@ -38,14 +38,14 @@ pub fn said(operation: &Operation, answer: Option<&Answer>) -> Option<Said> {
         }
         _ => Value::Nil,
     };
-    Some(Said { function, value })
+    Some(CheckerOp { function, value })
 }
 
 impl Describe for LockQueue {
-    const HOLDS_FOR: &'static str = "lease";
+    const TTL_OPTION: &'static str = "lease";
     const ROLES: &'static [&'static str] = &["broker", "server", "holder", "believer", "waiter", "client", "resource"];
     const CHINESE: &'static [&'static str] = &[include_str!("chinese.txt")];
-    const RELEASED: &'static [&'static str] = &[include_str!("released.txt")];
+    const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("released.txt")];
     const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[crate::input::COMMANDS];
     const SCENARIOS: &'static [(&'static str, &'static str)] = &[
         ("four_steps", scenario!("scenarios/four_steps.txt")),
@@ -82,7 +82,7 @@ impl Describe for LockQueue {
         ("crashes_and_pauses", scenario!("scenarios/crashes_and_pauses.txt")),
     ];
 
-    const NAMES: &'static [(&'static str, &'static str)] = &[
+    const GLOSSARY: &'static [(&'static str, &'static str)] = &[
         ("lease", "How long a lock stays held without renewal; it starts when the client acknowledges the offer"),
         (
             "fencing token",
@@ -105,15 +105,15 @@ impl Describe for LockQueue {
         ("deadlock", "Clients wait for each other's locks in a cycle"),
     ];
 
-    fn answer(answer: &Answer) -> Text {
+    fn response_text(answer: &Answer) -> Text {
         answer.text()
     }
 
-    fn node(world: &World<Self>, id: NodeId) -> NodeView {
+    fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
         nodes::view(world, id)
     }
 
-    fn tag(_world: &World<Self>, _from: NodeId, body: &Message) -> Tag {
+    fn message_view(_world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
         tags::tag(body)
     }
 
@@ -130,9 +130,9 @@ impl Describe for LockQueue {
         }
     }
 
-    fn needs(world: &World<Self>) -> Vec<Need> {
+    fn requirements(world: &World<Self>) -> Vec<Requirement> {
         let is_met = Self::leader(world).is_some();
-        vec![Need::one_of("lock server", [world.config().server()], is_met)]
+        vec![Requirement::one_of("lock server", [world.config().server()], is_met)]
     }
 
     fn deadlines(world: &World<Self>) -> Vec<Deadline> {
@@ -143,11 +143,11 @@ impl Describe for LockQueue {
         parties::waits(world)
     }
 
-    fn tenures(world: &World<Self>) -> Vec<Tenure> {
+    fn tracks(world: &World<Self>) -> Vec<TrackValue> {
         ownership::tenures(world)
     }
 
-    fn figures(world: &World<Self>) -> Vec<Figure> {
+    fn metrics(world: &World<Self>) -> Vec<Metric> {
         ownership::figures(world)
     }
 
@@ -155,15 +155,15 @@ impl Describe for LockQueue {
         Some(guarantee())
     }
 
-    fn said(operation: &Operation, answer: Option<&Answer>) -> Option<Said> {
+    fn checker_op(operation: &Operation, answer: Option<&Answer>) -> Option<CheckerOp> {
         said(operation, answer)
     }
 
-    fn traps(world: &World<Self>, id: NodeId) -> &'static [Trap] {
+    fn failpoints(world: &World<Self>, id: NodeId) -> &'static [FailpointPreset] {
         parties::traps(world, id)
     }
 
-    fn verbs(world: &World<Self>, id: NodeId) -> Vec<OwnVerb> {
+    fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
         parties::verbs(world, id)
     }
 }

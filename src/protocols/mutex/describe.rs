@@ -5,8 +5,9 @@ mod ownership;
 use checker_types::ModelKind;
 use checker_types::Value;
 use describe::{
-    Assumptions, ConsistencyModel, Deadline, Describe, Epoch, Figure, Fill, Guarantee, LegendLine, Limit, NodeView,
-    OwnVerb, Party, Program, Row, Said, Shape, Tag, Tenure, WaitsFor, deadlines, scenario,
+    Assumptions, CheckerOp, ConsistencyModel, Deadline, Describe, Epoch, Fill, Guarantee, LegendLine, MessageView,
+    Metric, NodeAction, NodeView, Party, Row, Shape, ThreadView, TimerPurpose, TrackValue, WaitsFor, deadlines,
+    scenario,
 };
 use sim::{NodeId, Settings, Time, World};
 use text::{Text, text};
@@ -22,7 +23,7 @@ use super::{Answer, Mutex, Node, Operation, Timer};
 impl Describe for Mutex {
     const ROLES: &'static [&'static str] = &["machine"];
     const CHINESE: &'static [&'static str] = &[include_str!("chinese.txt")];
-    const RELEASED: &'static [&'static str] = &[include_str!("released.txt")];
+    const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("released.txt")];
     const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[crate::input::COMMANDS];
     const HAS_LEADER: bool = false;
     const SCENARIOS: &'static [(&'static str, &'static str)] = &[
@@ -52,7 +53,7 @@ impl Describe for Mutex {
         ("slow_is_not_dead", scenario!("scenarios/slow_is_not_dead.txt")),
     ];
 
-    const NAMES: &'static [(&'static str, &'static str)] = &[
+    const GLOSSARY: &'static [(&'static str, &'static str)] = &[
         ("mutex", "An in-memory lock: free, or owned by one thread while others block in its wait queue"),
         ("atomic", "Done in one indivisible step, so no other thread sees an intermediate state"),
         ("lost update", "Two threads read the same value, and the second write overwrites the first"),
@@ -65,26 +66,26 @@ impl Describe for Mutex {
 
     const PROJECTIONS: &'static [&'static str] = &["threads"];
 
-    const EXPLORING: &'static [(&'static str, &'static str)] =
+    const MODEL_CHECK_OPTIONS: &'static [(&'static str, &'static str)] =
         &[("program", "counter"), ("threads", "2"), ("connections", "given")];
 
-    fn answer(answer: &Answer) -> Text {
+    fn response_text(answer: &Answer) -> Text {
         answer.text()
     }
 
-    fn node(world: &World<Self>, id: NodeId) -> NodeView {
+    fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
         match world.node(id) {
             Some(Node(machine)) => view(world, machine),
             None => NodeView { label: text!("memory lost"), role: "machine".to_owned(), ..NodeView::default() },
         }
     }
 
-    fn tag(_world: &World<Self>, _from: NodeId, body: &Message) -> Tag {
+    fn message_view(_world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
         tag(body)
     }
 
     fn legend() -> Vec<LegendLine> {
-        let line = |shape, fill, words: &'static str| LegendLine { shape, fill, words: words.into() };
+        let line = |shape, fill, words: &'static str| LegendLine { shape, fill, label: words.into() };
         vec![
             line(Shape::Proposal, Fill::Request, "lock or unlock"),
             line(Shape::Decision, Fill::Reply { positive: true }, "success"),
@@ -96,7 +97,7 @@ impl Describe for Mutex {
         None
     }
 
-    fn casualties(world: &World<Self>) -> Vec<Text> {
+    fn failed_components(world: &World<Self>) -> Vec<Text> {
         let machines = super::invariants::machines(world);
         let all =
             machines.flat_map(|machine| (0..).zip(&machine.threads).map(|(place, at)| (machine.owner(place), at)));
@@ -106,12 +107,13 @@ impl Describe for Mutex {
 
     fn deadlines(world: &World<Self>) -> Vec<Deadline> {
         deadlines(world, |timer| match timer {
-            Timer::Patience(thread) => {
-                Some(Limit::fixed(text!("the lock wait of {thread} times out", thread = format!("t{}", thread + 1))))
-            }
+            Timer::Patience(thread) => Some(TimerPurpose::fixed(text!(
+                "the lock wait of {thread} times out",
+                thread = format!("t{}", thread + 1)
+            ))),
             Timer::Silence(name) => {
-                let limit = Limit::new(text!("the remote owner of lock {name} is presumed dead"), "silence");
-                Some(limit.freeing(text!("lock {name}")))
+                let limit = TimerPurpose::new(text!("the remote owner of lock {name} is presumed dead"), "silence");
+                Some(limit.releasing(text!("lock {name}")))
             }
             Timer::Step(_) => None,
         })
@@ -124,21 +126,21 @@ impl Describe for Mutex {
                     .owner
                     .map(|owner| Party::new(owner.text(), text!("holds lock {name}"), Some(NodeId(owner.machine))));
                 lock.line.iter().map(move |who| WaitsFor {
-                    who: Party::new(who.text(), text!("waiting for lock {name}"), Some(NodeId(who.machine))),
-                    what: text!("lock {name}"),
+                    waiter: Party::new(who.text(), text!("waiting for lock {name}"), Some(NodeId(who.machine))),
+                    description: text!("lock {name}"),
                     from: owner.iter().cloned().collect(),
-                    needs: 1,
-                    blocked: blocked(world, machine, name, *who),
+                    required: 1,
+                    blocked_reason: blocked(world, machine, name, *who),
                 })
             })
             .collect()
     }
 
-    fn tenures(world: &World<Self>) -> Vec<Tenure> {
+    fn tracks(world: &World<Self>) -> Vec<TrackValue> {
         ownership::tenures(world)
     }
 
-    fn figures(world: &World<Self>) -> Vec<Figure> {
+    fn metrics(world: &World<Self>) -> Vec<Metric> {
         ownership::figures(world)
     }
 
@@ -151,7 +153,7 @@ impl Describe for Mutex {
 
     /// Without the lock an update may be lost, locks taken in opposite orders close a circle, and a second machine is where a
     /// mutex ends: it can die with the lock, and nobody is told. What silence means is asked where it has the first one's lock.
-    fn is_proper(settings: &Settings) -> bool {
+    fn is_fuzzable(settings: &Settings) -> bool {
         let in_order = !settings.is("program", "unlocked") && !settings.is("program", "inverted");
         let is_shared = settings.number("machines") > 1 && settings.is("locks", "first");
         in_order && if settings.has_bug("silence_is_death") { is_shared } else { settings.number("machines") == 1 }
@@ -162,15 +164,16 @@ impl Describe for Mutex {
     fn guarantee(world: &World<Self>) -> Option<Guarantee> {
         let config = world.config();
         let premises = Assumptions { is_reentrant: config.rules.is_reentrant, ..Assumptions::default() };
-        let guarantee = Guarantee { model: ModelKind::Mutex, property: ConsistencyModel::Linearizable, premises };
+        let guarantee =
+            Guarantee { model: ModelKind::Mutex, consistency: ConsistencyModel::Linearizable, assumptions: premises };
         (config.machines == 1 || !config.shares_locks).then_some(guarantee)
     }
 
-    fn process(operation: &Operation) -> Option<String> {
+    fn process_name(operation: &Operation) -> Option<String> {
         Some(format!("t{}", operation.thread + 1))
     }
 
-    fn said(operation: &Operation, answer: Option<&Answer>) -> Option<Said> {
+    fn checker_op(operation: &Operation, answer: Option<&Answer>) -> Option<CheckerOp> {
         let (function, lock) = match (operation.line, answer) {
             (Line::Lock { lock, .. } | Line::Try { lock }, Some(Answer::OwnerDied)) => ("inherit", lock),
             (Line::Lock { lock, .. } | Line::Try { lock }, _) => ("acquire", lock),
@@ -185,13 +188,13 @@ impl Describe for Mutex {
         let lock = Value::Symbol(lock.into());
         // Whoever asks names it; the answer has only to be seen.
         let value = if answer.is_none() { Value::list([lock, Value::Nil]) } else { lock };
-        Some(Said { function, value })
+        Some(CheckerOp { function, value })
     }
 
-    fn verbs(_world: &World<Self>, _id: NodeId) -> Vec<OwnVerb> {
+    fn node_actions(_world: &World<Self>, _id: NodeId) -> Vec<NodeAction> {
         [("Lock, add, unlock", "any lock a; add; unlock a")]
             .into_iter()
-            .map(|(word, input)| OwnVerb { word, input: input.to_owned(), refused: None })
+            .map(|(word, input)| NodeAction { label: word, input: input.to_owned(), disabled_reason: None })
             .collect()
     }
 }
@@ -241,7 +244,7 @@ fn view(world: &World<Mutex>, machine: &Machine) -> NodeView {
         label: Text::clauses(parts),
         role: "machine".to_owned(),
         rows,
-        programs: machine
+        threads: machine
             .threads
             .iter()
             .enumerate()
@@ -273,7 +276,7 @@ fn lock_words(name: Name, lock: &Lock) -> Option<Text> {
     Some(Text::clauses([state].into_iter().chain(detail)))
 }
 
-fn program(machine: &Machine, place: u8, thread: &Thread) -> Program {
+fn program(machine: &Machine, place: u8, thread: &Thread) -> ThreadView {
     let current = (thread.line().is_some() && thread.state != State::Dead).then_some(thread.next);
     let state = match thread.state {
         State::Idle if thread.program.is_empty() => text!("idle"),
@@ -301,10 +304,10 @@ fn program(machine: &Machine, place: u8, thread: &Thread) -> Program {
     }
     let state = Text::clauses(parts);
     let lines = thread.program.iter().map(ToString::to_string).collect();
-    Program { title: format!("t{}", place + 1), state, lines, current }
+    ThreadView { title: format!("t{}", place + 1), state, lines, current }
 }
 
-fn tag(body: &Message) -> Tag {
+fn tag(body: &Message) -> MessageView {
     let name = MESSAGES[usize::from(body.kind())];
     let thread = match body {
         Message::Request { thread, .. } | Message::Cancel { thread, .. } | Message::Response { thread, .. } => {
@@ -332,5 +335,5 @@ fn tag(body: &Message) -> Tag {
             (format!("{name} t{thread}"), Shape::Decision, Fill::Reply { positive })
         }
     };
-    Tag { label, shape, fill, epoch: None, rows }
+    MessageView { label, shape, fill, epoch: None, rows }
 }

@@ -7,8 +7,8 @@ pub mod tags;
 use checker_types::ModelKind;
 use describe::key_value_operation;
 use describe::{
-    Assumptions, ConsistencyModel, Deadline, Describe, Epoch, Guarantee, Ledger, LegendLine, Need, NodeView, OwnVerb,
-    Reign, Said, Tag, Territory, WaitsFor, deadlines, scenario,
+    AckedWrites, Assumptions, CheckerOp, ConsistencyModel, Deadline, Describe, Epoch, EpochKind, Guarantee, LegendLine,
+    MessageView, NodeAction, NodeGroup, NodeView, Requirement, WaitsFor, deadlines, scenario,
 };
 use sim::{NodeId, Settings, World};
 use text::{Text, text};
@@ -54,24 +54,24 @@ const SCENARIOS: &[(&str, &str)] = &[
 ];
 
 impl Describe for Raft {
-    const LEADS_BY: &'static str =
+    const ELECTION_RULE: &'static str =
         "the first candidate to request votes wins, if its log is at least as up to date as a majority's";
     const ROLES: &'static [&'static str] = &["leader", "follower", "candidate", "learner", "spare", "old", "client"];
     const CHINESE: &'static [&'static str] = &[include_str!("chinese.txt")];
-    const RELEASED: &'static [&'static str] = &[include_str!("released.txt")];
+    const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("released.txt")];
     const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[STORE_COMMANDS, CLUSTER_COMMANDS];
     const START_FLAGS: &'static [(&'static str, &'static str)] = &[
         ("restart n1 --force-new-cluster", "Unsafe recovery: discard uncommitted entries and become the only member"),
         ("restart n1 --peers n1 n2", "Unsafe recovery: apply the whole log and make these servers the voters"),
     ];
     const FUZZ_STOP: bool = true;
-    const TELLS_OPERATIONS: bool = false;
+    const NOTES_COVER_OPERATIONS: bool = false;
     const SCENARIOS: &'static [(&'static str, &'static str)] = SCENARIOS;
     /// With one client, and every election to be had for the asking.
-    const EXPLORING: &'static [(&'static str, &'static str)] =
+    const MODEL_CHECK_OPTIONS: &'static [(&'static str, &'static str)] =
         &[("voters", "3"), ("clients", "1"), ("pre_vote", "off"), ("check_quorum", "off"), ("delivery", "set")];
 
-    const NAMES: &'static [(&'static str, &'static str)] = &[
+    const GLOSSARY: &'static [(&'static str, &'static str)] = &[
         ("term", "A numbered period (t4) that starts with an election and has at most one leader"),
         ("leader", "The server that appends entries and replicates them during its term"),
         ("follower", "A server that replicates the leader's log"),
@@ -105,15 +105,15 @@ impl Describe for Raft {
         ("local", "A serializable read, served from one server's state without the leader; it may be stale"),
     ];
 
-    fn node(world: &World<Self>, id: NodeId) -> NodeView {
+    fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
         nodes::view(world, id)
     }
 
-    fn tag(_world: &World<Self>, _from: NodeId, body: &Message) -> Tag {
+    fn message_view(_world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
         tags::tag(body)
     }
 
-    fn answer(answer: &<KeyValue as super::Machine>::Response) -> Text {
+    fn response_text(answer: &<KeyValue as super::Machine>::Response) -> Text {
         answer.text()
     }
 
@@ -127,15 +127,15 @@ impl Describe for Raft {
         sides::commands_a_quorum(world, leader).then(|| (leader.me, Some(term(leader.term))))
     }
 
-    fn ledger(world: &World<Self>) -> Ledger {
+    fn acked_writes(world: &World<Self>) -> AckedWrites {
         sides::ledger(world)
     }
 
-    fn territories(world: &World<Self>) -> Vec<Territory> {
+    fn node_groups(world: &World<Self>) -> Vec<NodeGroup> {
         sides::territories(world)
     }
 
-    fn needs(world: &World<Self>) -> Vec<Need> {
+    fn requirements(world: &World<Self>) -> Vec<Requirement> {
         sides::needs(world, Self::leader(world).is_some())
     }
 
@@ -164,36 +164,36 @@ impl Describe for Raft {
     fn guarantee(_world: &World<Self>) -> Option<Guarantee> {
         Some(Guarantee {
             model: ModelKind::KeyValue,
-            property: ConsistencyModel::Linearizable,
-            premises: Assumptions::default(),
+            consistency: ConsistencyModel::Linearizable,
+            assumptions: Assumptions::default(),
         })
     }
 
     /// Lease reads can be stale by design. A lease that is checked by the time of last contact must outlast two heartbeats.
-    fn is_proper(settings: &Settings) -> bool {
+    fn is_fuzzable(settings: &Settings) -> bool {
         let keeps_lease = settings.is("rules", "etcd") || settings.span("lease") > settings.span("heartbeat").times(2);
         keeps_lease && settings.is("reads", "quorum") && settings.is("tla", "off") && has_room(settings)
     }
 
     /// Local reads may be old, and are not held to be new.
-    fn said(call: &Call, answer: Option<&<KeyValue as super::Machine>::Response>) -> Option<Said> {
+    fn checker_op(call: &Call, answer: Option<&<KeyValue as super::Machine>::Response>) -> Option<CheckerOp> {
         let Call::Execute(op) = call else { return None };
         let (function, value) = key_value_operation(op, answer);
-        Some(Said { function, value })
+        Some(CheckerOp { function, value })
     }
 
-    fn says(output: &Output) -> Option<Text> {
+    fn output_text(output: &Output) -> Option<Text> {
         match output {
             Output::Trace(told) => Some(Text::verbatim(told)),
             _ => None,
         }
     }
 
-    fn verbs(world: &World<Self>, id: NodeId) -> Vec<OwnVerb> {
+    fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
         match world.node(id) {
             Some(Node::Client(_)) => [("Put", "put x 1"), ("Get", "get x"), ("Local get", "local get x")]
                 .into_iter()
-                .map(|(word, input)| OwnVerb { word, input: input.to_owned(), refused: None })
+                .map(|(word, input)| NodeAction { label: word, input: input.to_owned(), disabled_reason: None })
                 .collect(),
             _ => Vec::new(),
         }
@@ -206,5 +206,5 @@ pub fn has_room(settings: &Settings) -> bool {
 }
 
 pub fn term(number: u32) -> Epoch {
-    Epoch { of: Reign::Term, number: u64::from(number) }
+    Epoch { kind: EpochKind::Term, number: u64::from(number) }
 }

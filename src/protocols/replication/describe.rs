@@ -8,8 +8,8 @@ mod tags;
 use checker_types::ModelKind;
 use describe::key_value_operation;
 use describe::{
-    Assumptions, ConsistencyModel, Deadline, Describe, Epoch, Guarantee, Ledger, LedgerEntry, LegendLine, Need,
-    NodeView, OwnVerb, Reign, Said, Store, Tag, Territory, WaitsFor, deadlines, scenario,
+    AckedWrite, AckedWrites, Assumptions, CheckerOp, ConsistencyModel, Deadline, Describe, Epoch, EpochKind, Guarantee,
+    LegendLine, MessageView, NodeAction, NodeGroup, NodeView, Requirement, StoreMode, WaitsFor, deadlines, scenario,
 };
 use machines::key_value::{Op, Response};
 use sim::{NodeId, World};
@@ -49,15 +49,15 @@ const SCENARIOS: &[(&str, &str)] = &[
 ];
 
 impl Describe for Replication {
-    const LEADS_BY: &'static str = "the operator promotes a backup; there is no election";
+    const ELECTION_RULE: &'static str = "the operator promotes a backup; there is no election";
     const ROLES: &'static [&'static str] = &["primary", "backup", "client"];
     const CHINESE: &'static [&'static str] = &[include_str!("chinese.txt")];
-    const RELEASED: &'static [&'static str] = &[include_str!("released.txt")];
+    const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("released.txt")];
     const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[crate::input::COMMANDS];
-    const TELLS_OPERATIONS: bool = false;
+    const NOTES_COVER_OPERATIONS: bool = false;
     const SCENARIOS: &'static [(&'static str, &'static str)] = SCENARIOS;
 
-    const STORES: &'static [Store] = &[
+    const STORES: &'static [StoreMode] = &[
         store("asynchronous", &[("mode", "asynchronous"), ("backups", "4"), ("clients", "4")]),
         store(
             "semi-synchronous",
@@ -66,7 +66,7 @@ impl Describe for Replication {
         store("synchronous", &[("mode", "synchronous"), ("backups", "4"), ("clients", "4")]),
     ];
 
-    const NAMES: &'static [(&'static str, &'static str)] = &[
+    const GLOSSARY: &'static [(&'static str, &'static str)] = &[
         ("primary", "The server that orders and acknowledges writes"),
         ("backup", "A server that replicates the primary's log; also called replica or standby"),
         ("epoch", "The number of a promotion; the higher epoch wins. Also called term or timeline"),
@@ -86,11 +86,11 @@ impl Describe for Replication {
         ("session", "The newest position a client has seen; gives monotonic reads and read-your-writes"),
     ];
 
-    fn answer(answer: &Response) -> Text {
+    fn response_text(answer: &Response) -> Text {
         answer.text()
     }
 
-    fn copies(world: &World<Self>) -> Vec<u64> {
+    fn replica_hashes(world: &World<Self>) -> Vec<u64> {
         let servers = world.roster().ids().filter_map(|id| match world.node(id) {
             Some(Node::Server(server)) => Some(server.machine.digest()),
             _ => None,
@@ -98,11 +98,11 @@ impl Describe for Replication {
         servers.collect()
     }
 
-    fn node(world: &World<Self>, id: NodeId) -> NodeView {
+    fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
         nodes::view(world, id)
     }
 
-    fn tag(_world: &World<Self>, _from: NodeId, body: &Message) -> Tag {
+    fn message_view(_world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
         tags::tag(body)
     }
 
@@ -117,7 +117,7 @@ impl Describe for Replication {
         leads.then(|| (newest.primary, Some(epoch(newest.promotion))))
     }
 
-    fn ledger(world: &World<Self>) -> Ledger {
+    fn acked_writes(world: &World<Self>) -> AckedWrites {
         let ghost = world.ghost();
         let first = ghost.acknowledged.next_index().saturating_sub(LEDGER);
         let mut lost = ghost.forsaken;
@@ -126,23 +126,23 @@ impl Describe for Replication {
             let holders = servers(world).filter(|server| is_held(world, *server, write.position)).count() as u32;
             let is_forsaken = !ghost.was_inherited(write.position);
             lost += u64::from(holders == 0 && !is_forsaken);
-            entries.push(LedgerEntry {
+            entries.push(AckedWrite {
                 label: write.position.index.to_string(),
                 epoch: Some(epoch(write.position.promotion)),
                 at: write.at,
-                holders,
-                lost: is_forsaken || holders == 0,
+                replicas: holders,
+                is_lost: is_forsaken || holders == 0,
             });
         }
         let kept = ghost.acknowledged.len().saturating_sub(lost);
-        Ledger { entries, kept: kept as u32, lost: lost as u32, voters: u32::from(world.config().servers()) }
+        AckedWrites { entries, kept: kept as u32, lost: lost as u32, voters: u32::from(world.config().servers()) }
     }
 
-    fn territories(world: &World<Self>) -> Vec<Territory> {
+    fn node_groups(world: &World<Self>) -> Vec<NodeGroup> {
         standing::territories(world)
     }
 
-    fn needs(world: &World<Self>) -> Vec<Need> {
+    fn requirements(world: &World<Self>) -> Vec<Requirement> {
         standing::needs(world)
     }
 
@@ -164,28 +164,32 @@ impl Describe for Replication {
         };
         (!may_have_lost(world)).then_some(Guarantee {
             model: ModelKind::KeyValue,
-            property,
-            premises: Assumptions::default(),
+            consistency: property,
+            assumptions: Assumptions::default(),
         })
     }
 
-    fn over(world: &World<Self>) -> Option<&'static str> {
+    fn guarantee_voided(world: &World<Self>) -> Option<&'static str> {
         may_have_lost(world).then_some("the promoted backup may be missing acknowledged writes")
     }
 
-    fn said(op: &Op, answer: Option<&Response>) -> Option<Said> {
+    fn checker_op(op: &Op, answer: Option<&Response>) -> Option<CheckerOp> {
         let (function, value) = key_value_operation(op, answer);
-        Some(Said { function, value })
+        Some(CheckerOp { function, value })
     }
 
-    fn verbs(world: &World<Self>, id: NodeId) -> Vec<OwnVerb> {
+    fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
         match world.node(id) {
             Some(Node::Server(server)) => server_verbs(world, server),
             Some(Node::Client(client)) => {
                 let idle = client.current.is_none().then(|| text!("no request is pending"));
                 [("Put", "put x 1", None), ("Get", "get x", None), ("Cancel", "cancel", idle)]
                     .into_iter()
-                    .map(|(word, input, refused)| OwnVerb { word, input: input.to_owned(), refused })
+                    .map(|(word, input, refused)| NodeAction {
+                        label: word,
+                        input: input.to_owned(),
+                        disabled_reason: refused,
+                    })
                     .collect()
             }
             None => Vec::new(),
@@ -193,8 +197,8 @@ impl Describe for Replication {
     }
 }
 
-const fn store(manner: &'static str, options: &'static [(&'static str, &'static str)]) -> Store {
-    Store { manner, options, write: "put KEY VALUE", read: "get KEY", failover: "promote" }
+const fn store(manner: &'static str, options: &'static [(&'static str, &'static str)]) -> StoreMode {
+    StoreMode { description: manner, options, write: "put KEY VALUE", read: "get KEY", failover: "promote" }
 }
 
 /// A backup was promoted that need not have had all that clients had seen.
@@ -203,7 +207,7 @@ fn may_have_lost(world: &World<Replication>) -> bool {
     ghost.reigns.len() > 1 && (world.config().mode != Mode::Synchronous || ghost.was_shown_early)
 }
 
-fn server_verbs(world: &World<Replication>, server: &Server) -> Vec<OwnVerb> {
+fn server_verbs(world: &World<Replication>, server: &Server) -> Vec<NodeAction> {
     let name = world.roster().name(server.me);
     let (promote, demote) = match &server.duty {
         Duty::Primary(_) => (Some(text!("{name} is already the primary")), None),
@@ -219,9 +223,9 @@ fn server_verbs(world: &World<Replication>, server: &Server) -> Vec<OwnVerb> {
     let waits = matches!(&server.duty, Duty::Primary(primary) if !primary.waiting.is_empty());
     let cancel = (!waits).then(|| text!("no write is pending on {name}"));
     vec![
-        OwnVerb { word: "Promote", input: "promote".to_owned(), refused: promote },
-        OwnVerb { word: "Demote", input: "demote".to_owned(), refused: demote },
-        OwnVerb { word: "Cancel", input: "cancel".to_owned(), refused: cancel },
+        NodeAction { label: "Promote", input: "promote".to_owned(), disabled_reason: promote },
+        NodeAction { label: "Demote", input: "demote".to_owned(), disabled_reason: demote },
+        NodeAction { label: "Cancel", input: "cancel".to_owned(), disabled_reason: cancel },
     ]
 }
 
@@ -237,5 +241,5 @@ fn is_primary(server: &Server) -> bool {
 }
 
 fn epoch(promotion: u64) -> Epoch {
-    Epoch { of: Reign::Promotion, number: promotion }
+    Epoch { kind: EpochKind::Promotion, number: promotion }
 }

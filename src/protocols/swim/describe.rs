@@ -3,7 +3,10 @@
 pub mod nodes;
 pub mod tags;
 
-use describe::{Describe, Epoch, Figure, LegendLine, NodeView, Opinions, OwnVerb, Reading, Tag, Tenure, scenario};
+use describe::{
+    Describe, Epoch, LegendLine, MembershipMatrix, MessageView, Metric, MetricSource, NodeAction, NodeView, TrackValue,
+    scenario,
+};
 use sim::{NodeId, Settings, Span, Time, World};
 use text::{Text, text};
 
@@ -43,14 +46,14 @@ const SCENARIOS: &[(&str, &str)] = &[
 
 impl Describe for Swim {
     const HAS_LEADER: bool = false;
-    const EXPLORING: &'static [(&'static str, &'static str)] = &[("agents", "3")];
+    const MODEL_CHECK_OPTIONS: &'static [(&'static str, &'static str)] = &[("agents", "3")];
     const ROLES: &'static [&'static str] = &["agent"];
     const CHINESE: &'static [&'static str] = &[include_str!("chinese.txt")];
-    const RELEASED: &'static [&'static str] = &[include_str!("released.txt")];
+    const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("released.txt")];
     const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[COMMANDS];
     const SCENARIOS: &'static [(&'static str, &'static str)] = SCENARIOS;
 
-    const NAMES: &'static [(&'static str, &'static str)] = &[
+    const GLOSSARY: &'static [(&'static str, &'static str)] = &[
         ("probe", "A ping to one member, which must be acknowledged within the probe interval"),
         ("indirect probe", "Asking other members to ping a member that did not acknowledge a direct ping (ping-req)"),
         ("suspect", "A member that failed a probe; it is declared dead unless it refutes before the suspicion timeout"),
@@ -73,15 +76,15 @@ impl Describe for Swim {
         ("Lamport clock", "A logical clock that orders join and leave intents, so that old ones are ignored"),
     ];
 
-    fn answer(answer: &Answer) -> Text {
+    fn response_text(answer: &Answer) -> Text {
         answer.text()
     }
 
-    fn node(world: &World<Self>, id: NodeId) -> NodeView {
+    fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
         nodes::view(world, id)
     }
 
-    fn tag(world: &World<Self>, _from: NodeId, message: &Message) -> Tag {
+    fn message_view(world: &World<Self>, _from: NodeId, message: &Message) -> MessageView {
         tags::tag(world, message)
     }
 
@@ -93,35 +96,36 @@ impl Describe for Swim {
         None
     }
 
-    fn figures(world: &World<Self>) -> Vec<Figure> {
+    fn metrics(world: &World<Self>) -> Vec<Metric> {
         let ghost = world.ghost();
-        let count = |label, count, is_main| Figure { label, reading: Reading::Count(count), is_main, is_bad: false };
+        let count =
+            |label, count, is_main| Metric { label, source: MetricSource::Count(count), is_main, must_be_zero: false };
         let failure = ghost.failure.map_or(text!("none"), |failure| detection_times(world, &failure));
         vec![
             count("False positives", ghost.false_positives, true),
             count("Suspicions", ghost.accused, false),
             count("Refutations", ghost.refuted, false),
-            Figure { label: "Last failure", reading: Reading::Words(failure), is_main: false, is_bad: false },
+            Metric { label: "Last failure", source: MetricSource::Text(failure), is_main: false, must_be_zero: false },
         ]
     }
 
-    fn tenures(world: &World<Self>) -> Vec<Tenure> {
+    fn tracks(world: &World<Self>) -> Vec<TrackValue> {
         nodes::tenures(world)
     }
 
-    fn opinions(world: &World<Self>) -> Opinions {
+    fn membership(world: &World<Self>) -> MembershipMatrix {
         nodes::opinions(world, world.roster().len() as u16, Some)
     }
 
-    fn is_proper(settings: &Settings) -> bool {
+    fn is_fuzzable(settings: &Settings) -> bool {
         Config::new(settings).allows_indirect_probes()
     }
 
-    fn verbs(world: &World<Self>, id: NodeId) -> Vec<OwnVerb> {
-        let verb = |word, input: String, refused: Option<&'static str>| OwnVerb {
-            word,
+    fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
+        let verb = |word, input: String, refused: Option<&'static str>| NodeAction {
+            label: word,
             input,
-            refused: refused.map(Text::from),
+            disabled_reason: refused.map(Text::from),
         };
         let Some(agent) = world.node(id) else { return Vec::new() };
         let is_gone = (agent.lifecycle > Lifecycle::Member).then_some("the agent is leaving or has left");

@@ -10,8 +10,8 @@ pub mod tags;
 use checker_types::ModelKind;
 use describe::key_value_operation;
 use describe::{
-    Assumptions, ConsistencyModel, Deadline, Describe, Epoch, Guarantee, Ledger, LegendLine, Need, NodeView, OwnVerb,
-    Reign, Said, Tag, Territory, WaitsFor, deadlines, scenario,
+    AckedWrites, Assumptions, CheckerOp, ConsistencyModel, Deadline, Describe, Epoch, EpochKind, Guarantee, LegendLine,
+    MessageView, NodeAction, NodeGroup, NodeView, Requirement, WaitsFor, deadlines, scenario,
 };
 use sim::{NodeId, Settings, World};
 use text::Text;
@@ -65,15 +65,15 @@ const SCENARIOS: &[(&str, &str)] = &[
 ];
 
 impl Describe for Zab {
-    const LEADS_BY: &'static str = "the highest epoch wins, then the highest zxid, then the highest server id";
+    const ELECTION_RULE: &'static str = "the highest epoch wins, then the highest zxid, then the highest server id";
     const ROLES: &'static [&'static str] = &["leader", "follower", "observer", "looking", "old", "client"];
     const CHINESE: &'static [&'static str] = &[include_str!("chinese.txt")];
-    const RELEASED: &'static [&'static str] = &[include_str!("released.txt")];
+    const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("released.txt")];
     const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[input::COMMANDS, input::RECONFIG_COMMANDS];
-    const TELLS_OPERATIONS: bool = false;
+    const NOTES_COVER_OPERATIONS: bool = false;
     const SCENARIOS: &'static [(&'static str, &'static str)] = SCENARIOS;
 
-    const NAMES: &'static [(&'static str, &'static str)] = &[
+    const GLOSSARY: &'static [(&'static str, &'static str)] = &[
         ("epoch", "A leader's term of office, shown as e4. Each new leader gets a higher epoch"),
         ("zxid", "Transaction id, shown as epoch:counter. 4:3 is the third transaction of epoch 4"),
         ("round", "The election round (logicalclock), which keeps votes of different elections apart"),
@@ -120,15 +120,15 @@ impl Describe for Zab {
         ),
     ];
 
-    fn answer(answer: &Self::Response) -> Text {
+    fn response_text(answer: &Self::Response) -> Text {
         answer.text()
     }
 
-    fn node(world: &World<Self>, id: NodeId) -> NodeView {
+    fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
         nodes::view(world, id)
     }
 
-    fn tag(world: &World<Self>, _from: NodeId, body: &Message) -> Tag {
+    fn message_view(world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
         tags::tag(body, world.config().first)
     }
 
@@ -142,11 +142,11 @@ impl Describe for Zab {
         standing::commands_a_quorum(world, id, follows).then(|| (id, Some(epoch(number))))
     }
 
-    fn ledger(world: &World<Self>) -> Ledger {
+    fn acked_writes(world: &World<Self>) -> AckedWrites {
         ledger::of(world, &world.ghost().acknowledged)
     }
 
-    fn territories(world: &World<Self>) -> Vec<Territory> {
+    fn node_groups(world: &World<Self>) -> Vec<NodeGroup> {
         standing::territories(world, &|client| standing::home(world, client))
     }
 
@@ -154,7 +154,7 @@ impl Describe for Zab {
         standing::waits(world)
     }
 
-    fn needs(world: &World<Self>) -> Vec<Need> {
+    fn requirements(world: &World<Self>) -> Vec<Requirement> {
         needs::leader(world, Self::leader(world).is_some())
     }
 
@@ -167,27 +167,27 @@ impl Describe for Zab {
     fn guarantee(_world: &World<Self>) -> Option<Guarantee> {
         Some(Guarantee {
             model: ModelKind::KeyValue,
-            property: ConsistencyModel::SequentiallyConsistent,
-            premises: Assumptions::default(),
+            consistency: ConsistencyModel::SequentiallyConsistent,
+            assumptions: Assumptions::default(),
         })
     }
 
-    fn said(call: &Call, answer: Option<&Self::Response>) -> Option<Said> {
+    fn checker_op(call: &Call, answer: Option<&Self::Response>) -> Option<CheckerOp> {
         let Call::Op(op) = call else { return None };
         let (function, value) = key_value_operation(op, answer);
-        Some(Said { function, value })
+        Some(CheckerOp { function, value })
     }
 
     /// Earlier releases have known bugs, so the fuzzer does not choose them.
-    fn is_proper(settings: &Settings) -> bool {
+    fn is_fuzzable(settings: &Settings) -> bool {
         settings.is("release", "3.9.3")
     }
 
-    fn verbs(world: &World<Self>, id: NodeId) -> Vec<OwnVerb> {
+    fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
         match world.node(id) {
             Some(Node::Client(_)) => [("Put", "put x 1"), ("Get", "get x"), ("Sync", "sync")]
                 .into_iter()
-                .map(|(word, input)| OwnVerb { word, input: input.to_owned(), refused: None })
+                .map(|(word, input)| NodeAction { label: word, input: input.to_owned(), disabled_reason: None })
                 .collect(),
             _ => Vec::new(),
         }
@@ -195,7 +195,7 @@ impl Describe for Zab {
 }
 
 pub fn epoch(number: u32) -> Epoch {
-    Epoch { of: Reign::Epoch, number: u64::from(number) }
+    Epoch { kind: EpochKind::Epoch, number: u64::from(number) }
 }
 
 /// The last committed zxid. A looking server has none until it has synchronized again.

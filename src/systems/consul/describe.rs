@@ -6,8 +6,9 @@ mod locks;
 mod nodes;
 
 use describe::{
-    Course, Deadline, Describe, Epoch, Fill, Ledger, LegendLine, Limit, Need, NodeView, Opinions, OwnVerb, Row, Said,
-    Shape, Store, Table, Tag, Territory, Trap, WaitsFor, deadlines, scenario,
+    AckedWrites, CheckerOp, Deadline, Describe, Epoch, FailpointPreset, Fill, LegendLine, MembershipMatrix,
+    MessageView, NodeAction, NodeGroup, NodeView, Requirement, Row, Shape, StoreMode, Table, TimeSeries, TimerPurpose,
+    WaitsFor, deadlines, scenario,
 };
 use raft::describe::{has_room, sides, tags as raft_tags, term};
 use raft::replicated::{copies, leader};
@@ -109,8 +110,8 @@ const NAMES: [(&str, &str); OWN_NAMES.len() + services::describe::NAMES.len()] =
 
 impl Describe for Consul {
     const FUZZ_FORGET: bool = true;
-    const HOLDS_FOR: &'static str = "session_ttl";
-    const LEADS_BY: &'static str = "the first candidate wins if its log is at least as up to date as a majority's";
+    const TTL_OPTION: &'static str = "session_ttl";
+    const ELECTION_RULE: &'static str = "the first candidate wins if its log is at least as up to date as a majority's";
     const ROLES: &'static [&'static str] = &[
         "leader",
         "follower",
@@ -127,38 +128,42 @@ impl Describe for Consul {
     ];
     const CHINESE: &'static [&'static str] =
         &[include_str!("chinese.txt"), raft::Raft::CHINESE[0], swim::Swim::CHINESE[0], services::describe::CHINESE];
-    const RELEASED: &'static [&'static str] =
-        &[include_str!("released.txt"), raft::Raft::RELEASED[0], swim::Swim::RELEASED[0], services::describe::RELEASED];
+    const LEGACY_SPELLINGS: &'static [&'static str] = &[
+        include_str!("released.txt"),
+        raft::Raft::LEGACY_SPELLINGS[0],
+        swim::Swim::LEGACY_SPELLINGS[0],
+        services::describe::RELEASED,
+    ];
     const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[crate::input::COMMANDS, services::COMMANDS];
     const START_FLAGS: &'static [(&'static str, &'static str)] = crate::input::START_FLAGS;
     const SCENARIOS: &'static [(&'static str, &'static str)] = SCENARIOS;
 
-    const NAMES: &'static [(&'static str, &'static str)] = &NAMES;
+    const GLOSSARY: &'static [(&'static str, &'static str)] = &NAMES;
 
-    const STORES: &'static [Store] = history::STORES;
+    const STORES: &'static [StoreMode] = history::STORES;
 
-    fn answer(answer: &Outcome) -> Text {
+    fn response_text(answer: &Outcome) -> Text {
         answer.text()
     }
 
-    fn copies(world: &World<Self>) -> Vec<u64> {
+    fn replica_hashes(world: &World<Self>) -> Vec<u64> {
         copies(world)
     }
 
-    fn said(operation: &Operation, answer: Option<&Outcome>) -> Option<Said> {
+    fn checker_op(operation: &Operation, answer: Option<&Outcome>) -> Option<CheckerOp> {
         history::said(operation, answer)
     }
 
-    fn node(world: &World<Self>, id: NodeId) -> NodeView {
+    fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
         nodes::view(world, id)
     }
 
-    fn tag(world: &World<Self>, _from: NodeId, body: &Message) -> Tag {
+    fn message_view(world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
         tag(world, body)
     }
 
     fn legend() -> Vec<LegendLine> {
-        let line = |shape, fill, words: &'static str| LegendLine { shape, fill, words: words.into() };
+        let line = |shape, fill, words: &'static str| LegendLine { shape, fill, label: words.into() };
         let mut lines = raft_tags::legend();
         lines.push(line(Shape::Decision, Fill::Reply { positive: true }, "write, response"));
         lines.push(line(Shape::Decision, Fill::Reply { positive: false }, "error response"));
@@ -170,28 +175,28 @@ impl Describe for Consul {
         sides::commands_a_quorum(world, leader).then(|| (leader.me, Some(term(leader.term))))
     }
 
-    fn ledger(world: &World<Self>) -> Ledger {
+    fn acked_writes(world: &World<Self>) -> AckedWrites {
         sides::ledger(world)
     }
 
-    fn territories(world: &World<Self>) -> Vec<Territory> {
+    fn node_groups(world: &World<Self>) -> Vec<NodeGroup> {
         sides::territories(world)
     }
 
-    fn needs(world: &World<Self>) -> Vec<Need> {
+    fn requirements(world: &World<Self>) -> Vec<Requirement> {
         sides::needs(world, Self::leader(world).is_some())
     }
 
     fn deadlines(world: &World<Self>) -> Vec<Deadline> {
         deadlines(world, |timer| match timer {
             Timer::Raft(timer) => sides::limit(timer),
-            Timer::Request(_) => Some(Limit::new("the request times out", "request_timeout")),
-            Timer::Lock(_) => Some(Limit::fixed("the lock is retried")),
-            Timer::Retry(_) => Some(Limit::fixed("the request is retried")),
-            Timer::KeepAlive(_) => Some(Limit::fixed("the connection is checked")),
-            Timer::Watch(_) => Some(Limit::fixed("the watch is retried")),
-            Timer::SessionExpiry(_) => Some(Limit::new("the session expires", "session_ttl")),
-            Timer::AntiEntropy => Some(Limit::new("the next anti-entropy sync starts", "sync_interval")),
+            Timer::Request(_) => Some(TimerPurpose::new("the request times out", "request_timeout")),
+            Timer::Lock(_) => Some(TimerPurpose::fixed("the lock is retried")),
+            Timer::Retry(_) => Some(TimerPurpose::fixed("the request is retried")),
+            Timer::KeepAlive(_) => Some(TimerPurpose::fixed("the connection is checked")),
+            Timer::Watch(_) => Some(TimerPurpose::fixed("the watch is retried")),
+            Timer::SessionExpiry(_) => Some(TimerPurpose::new("the session expires", "session_ttl")),
+            Timer::AntiEntropy => Some(TimerPurpose::new("the next anti-entropy sync starts", "sync_interval")),
             _ => None,
         })
     }
@@ -217,23 +222,23 @@ impl Describe for Consul {
         waits.extend(sides::servers_wait(world));
         for id in world.config().raft.server_ids() {
             let is_holding = matches!(world.node(id), Some(Node::Server(server)) if server.is_holding_requests());
-            if is_holding && waits.iter().all(|wait| wait.who.node != Some(id)) {
+            if is_holding && waits.iter().all(|wait| wait.waiter.node != Some(id)) {
                 let others = world.config().servers(world.config().datacenter(id)).filter(|other| *other != id);
-                waits.push(WaitsFor::new(id, text!("a leader"), others).needing(1));
+                waits.push(WaitsFor::new(id, text!("a leader"), others).requiring(1));
             }
         }
         waits
     }
 
-    fn is_proper(settings: &Settings) -> bool {
+    fn is_fuzzable(settings: &Settings) -> bool {
         has_room(settings)
     }
 
-    fn opinions(world: &World<Self>) -> Opinions {
+    fn membership(world: &World<Self>) -> MembershipMatrix {
         swim::describe::nodes::opinions(world, world.config().lan.agents, Node::lan)
     }
 
-    fn courses(world: &World<Self>) -> Vec<Course> {
+    fn time_series(world: &World<Self>) -> Vec<TimeSeries> {
         services::describe::courses(world)
     }
 
@@ -243,7 +248,7 @@ impl Describe for Consul {
         tables
     }
 
-    fn verbs(world: &World<Self>, id: NodeId) -> Vec<OwnVerb> {
+    fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
         let own = services::describe::verbs(world, id);
         if !own.is_empty() {
             return own;
@@ -263,12 +268,17 @@ impl Describe for Consul {
             ],
             _ => &[],
         };
-        words.iter().map(|(word, input)| OwnVerb { word, input: (*input).to_owned(), refused: None }).collect()
+        words
+            .iter()
+            .map(|(word, input)| NodeAction { label: word, input: (*input).to_owned(), disabled_reason: None })
+            .collect()
     }
 
-    fn traps(world: &World<Self>, id: NodeId) -> &'static [Trap] {
+    fn failpoints(world: &World<Self>, id: NodeId) -> &'static [FailpointPreset] {
         match world.node(id) {
-            Some(Node::Client(_)) => &[Trap { word: "Pause before writing", command: "pause", before: "Write" }],
+            Some(Node::Client(_)) => {
+                &[FailpointPreset { label: "Pause before writing", command: "pause", before: "Write" }]
+            }
             _ => &[],
         }
     }
@@ -281,7 +291,7 @@ fn clients(world: &World<Consul>) -> impl Iterator<Item = (NodeId, &Client)> {
     })
 }
 
-fn tag(world: &World<Consul>, body: &Message) -> Tag {
+fn tag(world: &World<Consul>, body: &Message) -> MessageView {
     let yes = Fill::Reply { positive: true };
     let no = Fill::Reply { positive: false };
     let mut rows = Vec::new();
@@ -315,5 +325,5 @@ fn tag(world: &World<Consul>, body: &Message) -> Tag {
         Message::Written { .. } => ("Rejected".to_owned(), Shape::Decision, no),
     };
     let shape = if body.is_routine() { Shape::Routine } else { shape };
-    Tag { label, shape, fill, epoch: None, rows }
+    MessageView { label, shape, fill, epoch: None, rows }
 }

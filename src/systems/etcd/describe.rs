@@ -5,8 +5,9 @@ mod nodes;
 mod store;
 
 use describe::{
-    Course, Deadline, Describe, Epoch, Fill, Ledger, LegendLine, Limit, Need, NodeView, OwnVerb, Row, Said, Shape,
-    Store, Table, Tag, Territory, Trap, WaitsFor, deadlines, scenario,
+    AckedWrites, CheckerOp, Deadline, Describe, Epoch, FailpointPreset, Fill, LegendLine, MessageView, NodeAction,
+    NodeGroup, NodeView, Requirement, Row, Shape, StoreMode, Table, TimeSeries, TimerPurpose, WaitsFor, deadlines,
+    scenario,
 };
 use raft::describe::{has_room, sides, tags as raft_tags, term};
 use raft::replicated::{copies, leader};
@@ -102,8 +103,8 @@ const NAMES: [(&str, &str); 15] = [
 ];
 
 impl Describe for Etcd {
-    const HOLDS_FOR: &'static str = "ttl";
-    const LEADS_BY: &'static str =
+    const TTL_OPTION: &'static str = "ttl";
+    const ELECTION_RULE: &'static str =
         "the first candidate to request votes wins, if its log is at least as up to date as a majority's";
     const ROLES: &'static [&'static str] = &[
         "leader",
@@ -125,36 +126,36 @@ impl Describe for Etcd {
         &[include_str!("chinese.txt"), raft::Raft::CHINESE[0], services::describe::CHINESE];
     const SCENARIOS: &'static [(&'static str, &'static str)] = SCENARIOS;
 
-    const RELEASED: &'static [&'static str] =
-        &[include_str!("released.txt"), raft::Raft::RELEASED[0], services::describe::RELEASED];
+    const LEGACY_SPELLINGS: &'static [&'static str] =
+        &[include_str!("released.txt"), raft::Raft::LEGACY_SPELLINGS[0], services::describe::RELEASED];
     const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[input::COMMANDS, services::COMMANDS];
 
     const START_FLAGS: &'static [(&'static str, &'static str)] =
         &[("restart n1 --force-new-cluster", "Start a member as a one-member cluster that keeps its data")];
 
-    const STORES: &'static [Store] = history::STORES;
+    const STORES: &'static [StoreMode] = history::STORES;
 
-    fn copies(world: &World<Self>) -> Vec<u64> {
+    fn replica_hashes(world: &World<Self>) -> Vec<u64> {
         copies(world)
     }
 
-    const NAMES: &'static [(&'static str, &'static str)] =
+    const GLOSSARY: &'static [(&'static str, &'static str)] =
         &concat::<_, { NAMES.len() + services::describe::NAMES.len() }>(&NAMES, &services::describe::NAMES);
 
-    fn node(world: &World<Self>, id: NodeId) -> NodeView {
+    fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
         nodes::view(world, id)
     }
 
-    fn tag(_world: &World<Self>, _from: NodeId, body: &Message) -> Tag {
+    fn message_view(_world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
         tag(body)
     }
 
-    fn answer(answer: &Outcome) -> Text {
+    fn response_text(answer: &Outcome) -> Text {
         answer.text()
     }
 
     fn legend() -> Vec<LegendLine> {
-        let line = |shape, fill, words: &'static str| LegendLine { shape, fill, words: words.into() };
+        let line = |shape, fill, words: &'static str| LegendLine { shape, fill, label: words.into() };
         let mut lines = raft_tags::legend();
         lines.push(line(Shape::Decision, Fill::Reply { positive: true }, "event or response"));
         lines.push(line(Shape::Decision, Fill::Reply { positive: false }, "error or cancellation"));
@@ -166,24 +167,24 @@ impl Describe for Etcd {
         sides::commands_a_quorum(world, leader).then(|| (leader.me, Some(term(leader.term))))
     }
 
-    fn ledger(world: &World<Self>) -> Ledger {
+    fn acked_writes(world: &World<Self>) -> AckedWrites {
         sides::ledger(world)
     }
 
-    fn territories(world: &World<Self>) -> Vec<Territory> {
+    fn node_groups(world: &World<Self>) -> Vec<NodeGroup> {
         sides::territories(world)
     }
 
-    fn needs(world: &World<Self>) -> Vec<Need> {
+    fn requirements(world: &World<Self>) -> Vec<Requirement> {
         sides::needs(world, Self::leader(world).is_some())
     }
 
     fn deadlines(world: &World<Self>) -> Vec<Deadline> {
         deadlines(world, |timer| match timer {
             Timer::Raft(timer) => sides::limit(timer),
-            Timer::Request(_) => Some(Limit::new("the request times out", "request_timeout")),
-            Timer::Retry(_) => Some(Limit::fixed("the client retries")),
-            Timer::Shutdown => Some(Limit::fixed("the member stops waiting and continues its shutdown")),
+            Timer::Request(_) => Some(TimerPurpose::new("the request times out", "request_timeout")),
+            Timer::Retry(_) => Some(TimerPurpose::fixed("the client retries")),
+            Timer::Shutdown => Some(TimerPurpose::fixed("the member stops waiting and continues its shutdown")),
             _ => None,
         })
     }
@@ -195,7 +196,7 @@ impl Describe for Etcd {
                 let what = text!("a response to `{call}`", call = Text::verbatim(&rpc.call));
                 waits.push(match rpc.member() {
                     Some(member) => WaitsFor::new(id, what, [member]),
-                    None => WaitsFor::new(id, what, client.balancer.members()).needing(1),
+                    None => WaitsFor::new(id, what, client.balancer.members()).requiring(1),
                 });
             }
             for lock in client.locks.iter().filter(|lock| lock.phase == Phase::Waiting) {
@@ -210,12 +211,12 @@ impl Describe for Etcd {
     }
 
     /// The liveness properties do not hold with a NOSPACE alarm or with two separate clusters.
-    fn is_proper(settings: &Settings) -> bool {
+    fn is_fuzzable(settings: &Settings) -> bool {
         let is_one_cluster = settings.is("initial_cluster_state", "existing");
         is_one_cluster && settings.number("quota") > 100_000 && settings.number("clients") > 0 && has_room(settings)
     }
 
-    fn courses(world: &World<Self>) -> Vec<Course> {
+    fn time_series(world: &World<Self>) -> Vec<TimeSeries> {
         services::describe::courses(world)
     }
 
@@ -223,11 +224,11 @@ impl Describe for Etcd {
         services::describe::tables(world)
     }
 
-    fn said(operation: &Operation, answer: Option<&Outcome>) -> Option<Said> {
+    fn checker_op(operation: &Operation, answer: Option<&Outcome>) -> Option<CheckerOp> {
         history::checker_op(operation, answer)
     }
 
-    fn verbs(world: &World<Self>, id: NodeId) -> Vec<OwnVerb> {
+    fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
         let own = services::describe::verbs(world, id);
         if !own.is_empty() {
             return own;
@@ -243,12 +244,17 @@ impl Describe for Etcd {
             ],
             _ => &[],
         };
-        words.iter().map(|(word, input)| OwnVerb { word, input: (*input).to_owned(), refused: None }).collect()
+        words
+            .iter()
+            .map(|(word, input)| NodeAction { label: word, input: (*input).to_owned(), disabled_reason: None })
+            .collect()
     }
 
-    fn traps(world: &World<Self>, id: NodeId) -> &'static [Trap] {
+    fn failpoints(world: &World<Self>, id: NodeId) -> &'static [FailpointPreset] {
         match world.node(id) {
-            Some(Node::Client(_)) => &[Trap { word: "Pause before next write", command: "pause", before: "Write" }],
+            Some(Node::Client(_)) => {
+                &[FailpointPreset { label: "Pause before next write", command: "pause", before: "Write" }]
+            }
             _ => &[],
         }
     }
@@ -261,7 +267,7 @@ fn clients(world: &World<Etcd>) -> impl Iterator<Item = (NodeId, &Client)> {
     })
 }
 
-fn tag(body: &Message) -> Tag {
+fn tag(body: &Message) -> MessageView {
     let yes = Fill::Reply { positive: true };
     let no = Fill::Reply { positive: false };
     let (label, shape, fill) = match body {
@@ -305,5 +311,5 @@ fn tag(body: &Message) -> Tag {
         }
         _ => Vec::new(),
     };
-    Tag { label, shape, fill, epoch: None, rows }
+    MessageView { label, shape, fill, epoch: None, rows }
 }

@@ -3,8 +3,8 @@
 mod nodes;
 
 use describe::{
-    Deadline, Describe, Epoch, Figure, Fill, Guarantee, LegendLine, Need, NodeView, OwnVerb, Said, Shape, Tag, Tenure,
-    Territory, Trap, WaitsFor, deadlines, scenario,
+    CheckerOp, Deadline, Describe, Epoch, FailpointPreset, Fill, Guarantee, LegendLine, MessageView, Metric,
+    NodeAction, NodeGroup, NodeView, Requirement, Shape, TrackValue, WaitsFor, deadlines, scenario,
 };
 use lock_queue::describe::{self as locks, ownership, parties, tags as lock_tags};
 use sim::{NodeId, World};
@@ -15,14 +15,14 @@ use super::invariants::leader;
 use super::{Answer, LockService, Message, Node, Operation, Timer};
 
 impl Describe for LockService {
-    const HOLDS_FOR: &'static str = "lease";
-    const LEADS_BY: &'static str = "the highest epoch wins, then the highest zxid, then the highest server id";
+    const TTL_OPTION: &'static str = "lease";
+    const ELECTION_RULE: &'static str = "the highest epoch wins, then the highest zxid, then the highest server id";
     const ROLES: &'static [&'static str] =
         &["leader", "follower", "looking", "old", "server", "holder", "believer", "waiter", "client", "resource"];
     const CHINESE: &'static [&'static str] =
         &[include_str!("chinese.txt"), lock_queue::LockQueue::CHINESE[0], zab::Zab::CHINESE[0]];
-    const RELEASED: &'static [&'static str] =
-        &[include_str!("released.txt"), lock_queue::LockQueue::RELEASED[0], zab::Zab::RELEASED[0]];
+    const LEGACY_SPELLINGS: &'static [&'static str] =
+        &[include_str!("released.txt"), lock_queue::LockQueue::LEGACY_SPELLINGS[0], zab::Zab::LEGACY_SPELLINGS[0]];
     const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = lock_queue::LockQueue::COMMANDS;
     const SCENARIOS: &'static [(&'static str, &'static str)] = &[
         ("leader_crashes", scenario!("scenarios/leader_crashes.txt")),
@@ -42,7 +42,7 @@ impl Describe for LockService {
         ("table_by_snapshot", scenario!("scenarios/table_by_snapshot.txt")),
     ];
 
-    const NAMES: &'static [(&'static str, &'static str)] = &[
+    const GLOSSARY: &'static [(&'static str, &'static str)] = &[
         (
             "lease",
             "How long a lock stays held without renewal; only the leader times it, and a new leader restarts it in full",
@@ -62,24 +62,24 @@ impl Describe for LockService {
         ("deduplication", "The lock table remembers each request until its client confirms the final response"),
     ];
 
-    fn answer(answer: &Answer) -> Text {
+    fn response_text(answer: &Answer) -> Text {
         match answer {
             Answer::Lock(answer) => answer.text(),
             Answer::Zab(outcomes) => Text::verbatim(outcomes.to_string()),
         }
     }
 
-    fn node(world: &World<Self>, id: NodeId) -> NodeView {
+    fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
         nodes::view(world, id)
     }
 
-    fn tag(world: &World<Self>, _from: NodeId, body: &Message) -> Tag {
+    fn message_view(world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
         match body {
             Message::Zab(body) => zab_tags::tag(body, world.config().zab.first),
             Message::Lock(body) => lock_tags::tag(body),
             Message::Redirect { leader } => {
                 let whom = leader.map_or("?", |leader| world.roster().name(leader));
-                Tag {
+                MessageView {
                     label: format!("REDIRECT {whom}"),
                     shape: Shape::Decision,
                     fill: Fill::Reply { positive: false },
@@ -91,14 +91,14 @@ impl Describe for LockService {
     }
 
     fn legend() -> Vec<LegendLine> {
-        let line = |shape, fill, words: &'static str| LegendLine { shape, fill, words: words.into() };
+        let line = |shape, fill, words: &'static str| LegendLine { shape, fill, label: words.into() };
         let (yes, no) = (Fill::Reply { positive: true }, Fill::Reply { positive: false });
         vec![
             line(Shape::Election, Fill::Request, "vote, new epoch"),
             line(Shape::Election, yes, "reply: leader known"),
             line(Shape::Proposal, Fill::Request, "request or proposal"),
             line(Shape::Proposal, yes, "ACK (on disk)"),
-            line(Shape::Decision, Fill::Agreed, "commit, grant"),
+            line(Shape::Decision, Fill::Committed, "commit, grant"),
             line(Shape::Decision, yes, "response"),
             line(Shape::Decision, no, "error response"),
             line(Shape::Bulk, Fill::Request, "lock table snapshot"),
@@ -112,11 +112,11 @@ impl Describe for LockService {
         standing::commands_a_quorum(world, id, follows).then(|| (id, Some(epoch(number))))
     }
 
-    fn territories(world: &World<Self>) -> Vec<Territory> {
+    fn node_groups(world: &World<Self>) -> Vec<NodeGroup> {
         standing::territories(world, &|client| home(world, client))
     }
 
-    fn needs(world: &World<Self>) -> Vec<Need> {
+    fn requirements(world: &World<Self>) -> Vec<Requirement> {
         needs::leader(world, Self::leader(world).is_some())
     }
 
@@ -134,11 +134,11 @@ impl Describe for LockService {
         waits
     }
 
-    fn tenures(world: &World<Self>) -> Vec<Tenure> {
+    fn tracks(world: &World<Self>) -> Vec<TrackValue> {
         ownership::tenures(world)
     }
 
-    fn figures(world: &World<Self>) -> Vec<Figure> {
+    fn metrics(world: &World<Self>) -> Vec<Metric> {
         ownership::figures(world)
     }
 
@@ -146,7 +146,7 @@ impl Describe for LockService {
         Some(locks::guarantee())
     }
 
-    fn said(operation: &Operation, answer: Option<&Answer>) -> Option<Said> {
+    fn checker_op(operation: &Operation, answer: Option<&Answer>) -> Option<CheckerOp> {
         let Operation::Lock(operation) = operation else { return None };
         let answer = match answer {
             Some(Answer::Lock(answer)) => Some(answer),
@@ -155,11 +155,11 @@ impl Describe for LockService {
         locks::said(operation, answer)
     }
 
-    fn traps(world: &World<Self>, id: NodeId) -> &'static [Trap] {
+    fn failpoints(world: &World<Self>, id: NodeId) -> &'static [FailpointPreset] {
         parties::traps(world, id)
     }
 
-    fn verbs(world: &World<Self>, id: NodeId) -> Vec<OwnVerb> {
+    fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
         parties::verbs(world, id)
     }
 }

@@ -7,8 +7,9 @@ mod registry;
 use checker_types::ModelKind;
 use describe::key_value_operation;
 use describe::{
-    Assumptions, ConsistencyModel, Course, Deadline, Describe, Epoch, Fill, Guarantee, Ledger, LegendLine, Limit, Need,
-    NodeView, OwnVerb, Row, Said, Shape, Store, Table, Tag, Territory, WaitsFor, deadlines, scenario,
+    AckedWrites, Assumptions, CheckerOp, ConsistencyModel, Deadline, Describe, Epoch, Fill, Guarantee, LegendLine,
+    MessageView, NodeAction, NodeGroup, NodeView, Requirement, Row, Shape, StoreMode, Table, TimeSeries, TimerPurpose,
+    WaitsFor, deadlines, scenario,
 };
 use machines::key_value;
 use raft::describe::{has_room, sides, tags as raft_tags, term};
@@ -69,18 +70,24 @@ const SCENARIOS: &[(&str, &str)] = &[
     ("rolling_restart_loses", scenario!("scenarios/rolling_restart_loses.txt")),
 ];
 
-const fn store(manner: &'static str, write: &'static str, read: &'static str) -> Store {
-    Store { manner, options: &[("servers", "5"), ("clients", "4"), ("judged", "on")], write, read, failover: "" }
+const fn store(manner: &'static str, write: &'static str, read: &'static str) -> StoreMode {
+    StoreMode {
+        description: manner,
+        options: &[("servers", "5"), ("clients", "4"), ("judged", "on")],
+        write,
+        read,
+        failover: "",
+    }
 }
 
-const STORES: &[Store] = &[
+const STORES: &[StoreMode] = &[
     store("ephemeral instances", "register KEY", "instance KEY WRITER"),
     store("persistent instances", "register KEY --persistent", "instance KEY WRITER"),
     store("configurations", "put KEY VALUE", "get KEY"),
 ];
 
 impl Describe for Nacos {
-    const LEADS_BY: &'static str = "the first candidate wins if its log is at least as up to date as a majority's";
+    const ELECTION_RULE: &'static str = "the first candidate wins if its log is at least as up to date as a majority's";
     const ROLES: &'static [&'static str] = &[
         "leader",
         "follower",
@@ -97,35 +104,35 @@ impl Describe for Nacos {
     ];
     const FUZZ_STOP: bool = true;
     const FUZZ_FORGET: bool = true;
-    const HOLDS_FOR: &'static str = "lock_ttl";
+    const TTL_OPTION: &'static str = "lock_ttl";
     const CHINESE: &'static [&'static str] =
         &[include_str!("chinese.txt"), raft::Raft::CHINESE[0], distro::describe::CHINESE, services::describe::CHINESE];
     const SCENARIOS: &'static [(&'static str, &'static str)] = SCENARIOS;
-    const RELEASED: &'static [&'static str] = &[
+    const LEGACY_SPELLINGS: &'static [&'static str] = &[
         include_str!("released.txt"),
-        raft::Raft::RELEASED[0],
+        raft::Raft::LEGACY_SPELLINGS[0],
         distro::describe::RELEASED,
         services::describe::RELEASED,
     ];
     const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[crate::input::COMMANDS, services::COMMANDS];
-    const STORES: &'static [Store] = STORES;
+    const STORES: &'static [StoreMode] = STORES;
 
-    const NAMES: &'static [(&'static str, &'static str)] = &NAMES;
+    const GLOSSARY: &'static [(&'static str, &'static str)] = &NAMES;
 
-    fn answer(answer: &Outcome) -> Text {
+    fn response_text(answer: &Outcome) -> Text {
         answer.text()
     }
 
-    fn node(world: &World<Self>, id: NodeId) -> NodeView {
+    fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
         nodes::view(world, id)
     }
 
-    fn tag(_world: &World<Self>, _from: NodeId, body: &Message) -> Tag {
+    fn message_view(_world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
         tag(body)
     }
 
     fn legend() -> Vec<LegendLine> {
-        let line = |shape, fill, words: &'static str| LegendLine { shape, fill, words: words.into() };
+        let line = |shape, fill, words: &'static str| LegendLine { shape, fill, label: words.into() };
         let mut lines = raft_tags::legend();
         lines.push(distro::describe::legend());
         lines.push(line(Shape::Decision, Fill::Reply { positive: true }, "push, response"));
@@ -138,25 +145,25 @@ impl Describe for Nacos {
         sides::commands_a_quorum(world, leader).then(|| (leader.me, Some(term(leader.term))))
     }
 
-    fn ledger(world: &World<Self>) -> Ledger {
+    fn acked_writes(world: &World<Self>) -> AckedWrites {
         sides::ledger(world)
     }
 
-    fn territories(world: &World<Self>) -> Vec<Territory> {
+    fn node_groups(world: &World<Self>) -> Vec<NodeGroup> {
         sides::territories(world)
     }
 
-    fn needs(world: &World<Self>) -> Vec<Need> {
+    fn requirements(world: &World<Self>) -> Vec<Requirement> {
         sides::needs(world, Self::leader(world).is_some())
     }
 
     fn deadlines(world: &World<Self>) -> Vec<Deadline> {
         deadlines(world, |timer| match timer {
             Timer::Raft(timer) => sides::limit(timer),
-            Timer::Request(_) => Some(Limit::new("times out its request", "request_timeout")),
-            Timer::Reconnect => Some(Limit::fixed("tries another server")),
-            Timer::Redo => Some(Limit::fixed("repeats its unconfirmed registrations and subscriptions")),
-            Timer::Exit => Some(Limit::new("finishes shutting down", "shutdown_time")),
+            Timer::Request(_) => Some(TimerPurpose::new("times out its request", "request_timeout")),
+            Timer::Reconnect => Some(TimerPurpose::fixed("tries another server")),
+            Timer::Redo => Some(TimerPurpose::fixed("repeats its unconfirmed registrations and subscriptions")),
+            Timer::Exit => Some(TimerPurpose::new("finishes shutting down", "shutdown_time")),
             _ => None,
         })
     }
@@ -169,7 +176,7 @@ impl Describe for Nacos {
     /// Excludes settings under which Nacos itself violates a property. Dead persistent instances stay listed under a
     /// protection threshold, and dead instances of either kind under empty-push protection. Nacos is not linearizable.
     /// Instances flap if their heartbeats are too rare, and a long expiry time outlasts the fuzzer's quiet period.
-    fn is_proper(settings: &Settings) -> bool {
+    fn is_fuzzable(settings: &Settings) -> bool {
         let has_traffic =
             settings.number("callers") > 0 && settings.number("instances") + settings.number("standby") > 0;
         let lists_dead = settings.is("registration", "persistent") || settings.is("push_empty_protection", "on");
@@ -182,7 +189,7 @@ impl Describe for Nacos {
             && has_room(settings)
     }
 
-    fn courses(world: &World<Self>) -> Vec<Course> {
+    fn time_series(world: &World<Self>) -> Vec<TimeSeries> {
         services::describe::courses(world)
     }
 
@@ -190,7 +197,7 @@ impl Describe for Nacos {
         registry::table(world).into_iter().chain(services::describe::tables(world)).collect()
     }
 
-    fn copies(world: &World<Self>) -> Vec<u64> {
+    fn replica_hashes(world: &World<Self>) -> Vec<u64> {
         servers(world).map(|(_, server)| server.fingerprint()).collect()
     }
 
@@ -198,22 +205,22 @@ impl Describe for Nacos {
     fn guarantee(world: &World<Self>) -> Option<Guarantee> {
         let guarantee = Guarantee {
             model: ModelKind::KeyValue,
-            property: ConsistencyModel::Linearizable,
-            premises: Assumptions::default(),
+            consistency: ConsistencyModel::Linearizable,
+            assumptions: Assumptions::default(),
         };
         world.config().is_checked.then_some(guarantee)
     }
 
-    fn said(operation: &Operation, answer: Option<&Outcome>) -> Option<Said> {
+    fn checker_op(operation: &Operation, answer: Option<&Outcome>) -> Option<CheckerOp> {
         let seen = match answer {
             Some(Outcome::Value(Some(value))) => Some(key_value::Response::Value(value.clone())),
             _ => None,
         };
         let (function, value) = key_value_operation(&operation.as_key_value()?, seen.as_ref());
-        Some(Said { function, value })
+        Some(CheckerOp { function, value })
     }
 
-    fn verbs(world: &World<Self>, id: NodeId) -> Vec<OwnVerb> {
+    fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
         let own = services::describe::verbs(world, id);
         if !own.is_empty() {
             return own;
@@ -232,7 +239,10 @@ impl Describe for Nacos {
             ],
             _ => &[],
         };
-        words.iter().map(|(word, input)| OwnVerb { word, input: (*input).to_owned(), refused: None }).collect()
+        words
+            .iter()
+            .map(|(word, input)| NodeAction { label: word, input: (*input).to_owned(), disabled_reason: None })
+            .collect()
     }
 }
 
@@ -304,7 +314,7 @@ fn wait(id: NodeId, node: &Node) -> Option<WaitsFor> {
     Some(WaitsFor::new(id, text!("a response from MySQL"), [datasource.mysql]))
 }
 
-fn tag(body: &Message) -> Tag {
+fn tag(body: &Message) -> MessageView {
     let (yes, no) = (Fill::Reply { positive: true }, Fill::Reply { positive: false });
     let name = || MESSAGES[usize::from(body.kind())].to_owned();
     let (label, shape, fill) = match body {
@@ -361,5 +371,5 @@ fn tag(body: &Message) -> Tag {
         Message::Push { service, info, .. } => vec![Row::new(Text::verbatim(service), info.text())],
         _ => Vec::new(),
     };
-    Tag { label, shape, fill, epoch: None, rows }
+    MessageView { label, shape, fill, epoch: None, rows }
 }

@@ -5,8 +5,9 @@ mod nodes;
 mod tree;
 
 use describe::{
-    Course, Deadline, Describe, Epoch, Fill, Ledger, LegendLine, Limit, Need, NodeView, OwnVerb, Row, Said, Shape,
-    Store, Table, Tag, Territory, Trap, WaitsFor, deadlines, scenario,
+    AckedWrites, CheckerOp, Deadline, Describe, Epoch, FailpointPreset, Fill, LegendLine, MessageView, NodeAction,
+    NodeGroup, NodeView, Requirement, Row, Shape, StoreMode, Table, TimeSeries, TimerPurpose, WaitsFor, deadlines,
+    scenario,
 };
 use machines::Machine;
 use sim::concat;
@@ -102,23 +103,23 @@ const NAMES: [(&str, &str); 10] = [
 impl Describe for ZooKeeper {
     const FUZZ_STOP: bool = true;
     const FUZZ_FORGET: bool = true;
-    const HOLDS_FOR: &'static str = "session_timeout";
-    const LEADS_BY: &'static str = "the highest epoch wins, then the highest zxid, then the highest server id";
+    const TTL_OPTION: &'static str = "session_timeout";
+    const ELECTION_RULE: &'static str = "the highest epoch wins, then the highest zxid, then the highest server id";
     const ROLES: &'static [&'static str] = &[
         "leader", "follower", "looking", "old", "server", "holder", "waiter", "client", "resource", "instance",
         "database", "caller", "scaler",
     ];
     const CHINESE: &'static [&'static str] =
         &[include_str!("chinese.txt"), zab::Zab::CHINESE[0], services::describe::CHINESE];
-    const RELEASED: &'static [&'static str] =
-        &[include_str!("released.txt"), zab::Zab::RELEASED[0], services::describe::RELEASED];
+    const LEGACY_SPELLINGS: &'static [&'static str] =
+        &[include_str!("released.txt"), zab::Zab::LEGACY_SPELLINGS[0], services::describe::RELEASED];
     const COMMANDS: &'static [&'static [(&'static str, &'static str)]] =
         &[input::COMMANDS, zab::RECONFIG_COMMANDS, services::COMMANDS];
     const SCENARIOS: &'static [(&'static str, &'static str)] = SCENARIOS;
 
-    const STORES: &'static [Store] = store::STORES;
+    const STORES: &'static [StoreMode] = store::STORES;
 
-    fn copies(world: &World<Self>) -> Vec<u64> {
+    fn replica_hashes(world: &World<Self>) -> Vec<u64> {
         let servers = world.roster().ids().filter_map(|id| match world.node(id) {
             Some(Node::Server(server)) => Some(server.zab.machine.digest()),
             _ => None,
@@ -126,29 +127,29 @@ impl Describe for ZooKeeper {
         servers.collect()
     }
 
-    const NAMES: &'static [(&'static str, &'static str)] =
+    const GLOSSARY: &'static [(&'static str, &'static str)] =
         &concat::<_, { NAMES.len() + services::describe::NAMES.len() }>(&NAMES, &services::describe::NAMES);
 
-    fn answer(answer: &Outcome) -> Text {
+    fn response_text(answer: &Outcome) -> Text {
         answer.text()
     }
 
-    fn node(world: &World<Self>, id: NodeId) -> NodeView {
+    fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
         nodes::view(world, id)
     }
 
-    fn tag(world: &World<Self>, _from: NodeId, body: &Message) -> Tag {
+    fn message_view(world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
         tag(world, body)
     }
 
     fn legend() -> Vec<LegendLine> {
-        let line = |shape, fill, words: &'static str| LegendLine { shape, fill, words: words.into() };
+        let line = |shape, fill, words: &'static str| LegendLine { shape, fill, label: words.into() };
         let (yes, no) = (Fill::Reply { positive: true }, Fill::Reply { positive: false });
         vec![
             line(Shape::Election, Fill::Request, "vote or new epoch"),
             line(Shape::Proposal, Fill::Request, "request or proposal"),
             line(Shape::Proposal, yes, "ACK"),
-            line(Shape::Decision, Fill::Agreed, "commit or reply"),
+            line(Shape::Decision, Fill::Committed, "commit or reply"),
             line(Shape::Decision, yes, "watch event"),
             line(Shape::Decision, no, "request rejected"),
             line(Shape::Bulk, Fill::Request, "snapshot"),
@@ -163,28 +164,28 @@ impl Describe for ZooKeeper {
         standing::commands_a_quorum(world, id, follows).then(|| (id, Some(epoch(number))))
     }
 
-    fn ledger(world: &World<Self>) -> Ledger {
+    fn acked_writes(world: &World<Self>) -> AckedWrites {
         ledger::of(world, &world.ghost().acknowledged)
     }
 
-    fn territories(world: &World<Self>) -> Vec<Territory> {
+    fn node_groups(world: &World<Self>) -> Vec<NodeGroup> {
         standing::territories(world, &|client| home(world, client))
     }
 
-    fn needs(world: &World<Self>) -> Vec<Need> {
+    fn requirements(world: &World<Self>) -> Vec<Requirement> {
         needs::leader(world, Self::leader(world).is_some())
     }
 
     fn deadlines(world: &World<Self>) -> Vec<Deadline> {
         deadlines(world, |timer| match timer {
             Timer::Zab(timer) => needs::limit(timer),
-            Timer::Read => Some(Limit::new("the client read timeout expires", "session_timeout")),
-            Timer::Retry => Some(Limit::fixed("the next server is tried")),
-            Timer::Write(_) => Some(Limit::fixed("the write to the resource times out")),
-            Timer::ReadOnly => Some(Limit::fixed("read-only mode starts")),
-            Timer::Cleanup => Some(Limit::fixed("pending requests fail with ConnectionLoss")),
-            Timer::SessionLost => Some(Limit::new("Curator gives up the session", "session_timeout")),
-            Timer::Recipe(_) => Some(Limit::fixed("Curator tries the request")),
+            Timer::Read => Some(TimerPurpose::new("the client read timeout expires", "session_timeout")),
+            Timer::Retry => Some(TimerPurpose::fixed("the next server is tried")),
+            Timer::Write(_) => Some(TimerPurpose::fixed("the write to the resource times out")),
+            Timer::ReadOnly => Some(TimerPurpose::fixed("read-only mode starts")),
+            Timer::Cleanup => Some(TimerPurpose::fixed("pending requests fail with ConnectionLoss")),
+            Timer::SessionLost => Some(TimerPurpose::new("Curator gives up the session", "session_timeout")),
+            Timer::Recipe(_) => Some(TimerPurpose::fixed("Curator tries the request")),
             Timer::SessionCheck | Timer::Ping | Timer::Isro | Timer::Service(_) => None,
         })
     }
@@ -225,7 +226,7 @@ impl Describe for ZooKeeper {
         waits
     }
 
-    fn courses(world: &World<Self>) -> Vec<Course> {
+    fn time_series(world: &World<Self>) -> Vec<TimeSeries> {
         services::describe::courses(world)
     }
 
@@ -234,15 +235,15 @@ impl Describe for ZooKeeper {
     }
 
     /// Fuzzing needs at least one client.
-    fn is_proper(settings: &Settings) -> bool {
+    fn is_fuzzable(settings: &Settings) -> bool {
         settings.number("clients") > 0
     }
 
-    fn said(operation: &Operation, answer: Option<&Outcome>) -> Option<Said> {
+    fn checker_op(operation: &Operation, answer: Option<&Outcome>) -> Option<CheckerOp> {
         store::said(operation, answer)
     }
 
-    fn verbs(world: &World<Self>, id: NodeId) -> Vec<OwnVerb> {
+    fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
         let own = services::describe::verbs(world, id);
         if !own.is_empty() {
             return own;
@@ -259,12 +260,17 @@ impl Describe for ZooKeeper {
             ],
             _ => &[],
         };
-        words.iter().map(|(word, input)| OwnVerb { word, input: (*input).to_owned(), refused: None }).collect()
+        words
+            .iter()
+            .map(|(word, input)| NodeAction { label: word, input: (*input).to_owned(), disabled_reason: None })
+            .collect()
     }
 
-    fn traps(world: &World<Self>, id: NodeId) -> &'static [Trap] {
+    fn failpoints(world: &World<Self>, id: NodeId) -> &'static [FailpointPreset] {
         match world.node(id) {
-            Some(Node::Client(_)) => &[Trap { word: "Pause before its next write", command: "pause", before: "WRITE" }],
+            Some(Node::Client(_)) => {
+                &[FailpointPreset { label: "Pause before its next write", command: "pause", before: "WRITE" }]
+            }
             _ => &[],
         }
     }
@@ -278,7 +284,7 @@ fn home(world: &World<ZooKeeper>, client: NodeId) -> Option<NodeId> {
     }
 }
 
-fn tag(world: &World<ZooKeeper>, body: &Message) -> Tag {
+fn tag(world: &World<ZooKeeper>, body: &Message) -> MessageView {
     let (yes, no) = (Fill::Reply { positive: true }, Fill::Reply { positive: false });
     let (label, shape, fill) = match body {
         Message::Zab(body) => return zab_tags::tag(body, world.config().zab.first),
@@ -314,5 +320,5 @@ fn tag(world: &World<ZooKeeper>, body: &Message) -> Tag {
         }
         _ => Vec::new(),
     };
-    Tag { label, shape, fill, epoch: None, rows }
+    MessageView { label, shape, fill, epoch: None, rows }
 }

@@ -1,6 +1,6 @@
 //! A minimal system with an orderly shutdown, a start flag and a constraint between its options.
 
-use describe::{Describe, Epoch, Fill, LegendLine, NodeView, Shape, Tag};
+use describe::{Describe, Epoch, Fill, LegendLine, MessageView, NodeView, Shape};
 use sim::{
     BootInfo, Context, Event, InvalidSetting, Milestone, NodeId, NodeKind, OptionSpec, Property, Protocol,
     ProtocolTypes, Roster, Route, SeededBug, Settings, Span, World,
@@ -116,18 +116,18 @@ impl Protocol for Daemon {
 impl Describe for Daemon {
     const SCENARIOS: &'static [(&'static str, &'static str)] = &[];
     const CHINESE: &'static [&'static str] = &[];
-    const NAMES: &'static [(&'static str, &'static str)] = &[];
+    const GLOSSARY: &'static [(&'static str, &'static str)] = &[];
     const ROLES: &'static [&'static str] = &[];
     const START_FLAGS: &'static [(&'static str, &'static str)] = &[("restart n1 --peers n1 n2", "Sets the peers")];
     const FUZZ_STOP: bool = true;
     const FUZZ_FORGET: bool = true;
 
-    fn node(world: &World<Self>, id: NodeId) -> NodeView {
+    fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
         NodeView { label: Text::verbatim(world.node(id).cloned().flatten().unwrap_or_default()), ..NodeView::default() }
     }
 
-    fn tag(_world: &World<Self>, _from: NodeId, (): &()) -> Tag {
-        Tag { label: String::new(), shape: Shape::Routine, fill: Fill::Request, epoch: None, rows: Vec::new() }
+    fn message_view(_world: &World<Self>, _from: NodeId, (): &()) -> MessageView {
+        MessageView { label: String::new(), shape: Shape::Routine, fill: Fill::Request, epoch: None, rows: Vec::new() }
     }
 
     fn legend() -> Vec<LegendLine> {

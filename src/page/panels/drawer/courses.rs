@@ -1,6 +1,6 @@
 //! What a system counts by itself: over time, on the timeline's own axis, and in tables.
 
-use describe::{Course, Table, Time};
+use describe::{Table, Time, TimeSeries};
 use text::Text;
 use worker_api::frame::Frame;
 use yew::{Html, html};
@@ -10,8 +10,8 @@ use crate::axis::Axis;
 use crate::words::digits;
 
 /// Bars upon each other, and below them what each part is and how many there are of it in all.
-pub fn course(course: &Course, axis: &Axis, playhead: f64) -> Html {
-    let Course { title, width, parts, bars } = course;
+pub fn course(course: &TimeSeries, axis: &Axis, playhead: f64) -> Html {
+    let TimeSeries { title, bucket_width: width, series: parts, buckets: bars } = course;
     let most = bars.iter().map(|bar| bar.iter().sum()).max().unwrap_or(0).max(1);
     let place = |index: usize| axis.at(Time(width.0 * index as u64)) * BARS as f64 * PITCH;
     let mut paths = vec![String::new(); parts.len()];
@@ -47,7 +47,7 @@ fn class(part: usize) -> String {
 
 /// Those beside the stage, or those among the charts.
 pub fn tables(frame: &Frame, is_beside: bool) -> Html {
-    html! { <>{ for frame.tables.iter().filter(|one| one.is_beside == is_beside).map(table) }</> }
+    html! { <>{ for frame.tables.iter().filter(|one| one.is_next_to_stage == is_beside).map(table) }</> }
 }
 
 /// It scrolls by itself, which the keyboard must be able to do as well.

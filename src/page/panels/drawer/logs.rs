@@ -1,6 +1,6 @@
 //! All nodes' logs, one below the other, with the same position in the same column.
 
-use describe::{Lane, LedgerEntry};
+use describe::{AckedWrite, LogView};
 use worker_api::frame::NodeFrame;
 use yew::{Callback, Html, html};
 
@@ -16,13 +16,13 @@ use crate::words::{Words, fill};
 const COLUMNS: u64 = 16;
 
 pub fn logs(words: &'static Words, seen: &Seen, on: &Callback<Intent>) -> Html {
-    let keepers: Vec<(&NodeFrame, &Lane)> =
-        seen.frame.nodes.iter().filter_map(|node| Some((node, node.view.lane.as_ref()?))).collect();
+    let keepers: Vec<(&NodeFrame, &LogView)> =
+        seen.frame.nodes.iter().filter_map(|node| Some((node, node.view.log.as_ref()?))).collect();
     if keepers.is_empty() {
         return html! { <p class="dim pad">{ words.no_logs }</p> };
     }
     let lost = lost(&seen.frame);
-    let end = keepers.iter().map(|(_, lane)| lane.before + lane.cells.len() as u64).max().unwrap_or_default();
+    let end = keepers.iter().map(|(_, lane)| lane.offset + lane.cells.len() as u64).max().unwrap_or_default();
     let begin = end.saturating_sub(COLUMNS);
     html! {
         <div class="logs" style={format!("--columns:{}", (end - begin).max(1))}>
@@ -34,16 +34,16 @@ pub fn logs(words: &'static Words, seen: &Seen, on: &Callback<Intent>) -> Html {
 
 fn log(
     words: &'static Words,
-    (node, lane): (&NodeFrame, &Lane),
+    (node, lane): (&NodeFrame, &LogView),
     begin: u64,
-    lost: &[LedgerEntry],
+    lost: &[AckedWrite],
     on: &Callback<Intent>,
 ) -> Html {
     let here = Selection::Node(node.id);
-    let position = |index: usize| lane.before + index as u64;
+    let position = |index: usize| lane.offset + index as u64;
     let cells = lane.cells.iter().enumerate().filter(|(index, _)| position(*index) >= begin);
     // Of what fell far behind only its end can be told.
-    let behind = lane.cells.last().filter(|_| lane.before + lane.cells.len() as u64 <= begin);
+    let behind = lane.cells.last().filter(|_| lane.offset + lane.cells.len() as u64 <= begin);
     let pointers = |index: usize| {
         let labels = lane.pointers.iter().filter(move |pointer| pointer.cell as usize == index);
         labels.map(|pointer| pointer.label.as_str()).collect::<Vec<_>>().join(" ")
@@ -58,8 +58,8 @@ fn log(
                 <p class="dim">{ words.log_empty }</p>
             } else {
                 <ol class="aligned">
-                    if lane.before > begin && !lane.snapshot.is_empty() {
-                        <li style={format!("grid-column:1/{}", lane.before - begin + 1)}>
+                    if lane.offset > begin && !lane.snapshot.is_empty() {
+                        <li style={format!("grid-column:1/{}", lane.offset - begin + 1)}>
                             <span class="cell snapshot">{ fill(words.log_snapshot, &[&lane.snapshot]) }</span>
                         </li>
                     }

@@ -1,6 +1,6 @@
 //! What is selected, in full.
 
-use describe::{Belief, Certainty, Gauge, Queue, Row, Standing, Tally, Vote};
+use describe::{BelievedLock, Certainty, Gauge, LockQueueView, RoleStyle, Row, Tally, Vote};
 use describe::{Span, Time};
 use itertools::Itertools;
 use worker_api::frame::{Flight, Frame, Health, Lane, LinkFrame, LinkState, NodeFrame, OperationFrame};
@@ -120,9 +120,9 @@ fn positions(node: &NodeFrame) -> Html {
 
 fn node_title(node: &NodeFrame, words: &Words) -> Html {
     let view = &node.view;
-    let crown = match view.standing {
-        Standing::Leader => html! { <span class={format!("crown x{}", tint(view.epoch))}>{ icon("crown") }</span> },
-        Standing::Alone => {
+    let crown = match view.role_style {
+        RoleStyle::Leader => html! { <span class={format!("crown x{}", tint(view.epoch))}>{ icon("crown") }</span> },
+        RoleStyle::UnconfirmedLeader => {
             html! { <span class={format!("crown x{}", tint(view.epoch))}>{ icon("crown-hollow") }</span> }
         }
         _ => Html::default(),
@@ -132,7 +132,7 @@ fn node_title(node: &NodeFrame, words: &Words) -> Html {
             { crown }<strong>{ &node.name }</strong>
             <span class="dim"><Terms text={with_detail(node, words)} /></span>
             if let Some(epoch) = view.epoch {
-                <span class={format!("chip t{}", tint(Some(epoch)))}>{ chip(epoch) }if view.behind { { " ▼" } }</span>
+                <span class={format!("chip t{}", tint(Some(epoch)))}>{ chip(epoch) }if view.has_stale_epoch { { " ▼" } }</span>
             }
         </>
     }
@@ -153,11 +153,11 @@ fn node_body(frame: &Frame, node: &NodeFrame, words: &'static Words, on: &Callba
         frame.operations.iter().filter(|operation| operation.id.client == node.id).collect();
     html! {
         <>
-            if let Some(lane) = &view.lane { <Cells key={node.name.clone()} {words} lane={lane.clone()} lost={lost(frame)} most={6} at={frame.at} /> }
+            if let Some(lane) = &view.log { <Cells key={node.name.clone()} {words} lane={lane.clone()} lost={lost(frame)} most={6} at={frame.at} /> }
             { unblocking(frame, node.id, None, words) }
             { for view.queues.iter().map(|queue| queue_row(queue, frame.at.time, words)) }
             { for view.beliefs.iter().map(|belief| belief_row(belief, frame.at.time, words)) }
-            { programs(&view.programs, words) }
+            { programs(&view.threads, words) }
             { for view.tallies.iter().map(|tally| tally_row(frame, tally, words)) }
             if !view.gauges.is_empty() { <ul class="gauges">{ for view.gauges.iter().map(|gauge| gauge_row(gauge, frame.at.time, words)) }</ul> }
             if !operations.is_empty() { <ul class="operations">{ for operations.iter().rev().take(6).map(|operation| operation_row(operation, on)) }</ul> }
@@ -176,8 +176,8 @@ fn group_body(frame: &Frame, group: Group, words: &Words) -> Html {
 }
 
 /// A resource in a line: who has it and until when, then who waits.
-fn queue_row(queue: &Queue, now: Time, words: &Words) -> Html {
-    let lasts = |gauge: &Option<Gauge>| Some(fill(words.time_left, &[&span_text(gauge.as_ref()?.ends.since(now))]));
+fn queue_row(queue: &LockQueueView, now: Time, words: &Words) -> Html {
+    let lasts = |gauge: &Option<Gauge>| Some(fill(words.time_left, &[&span_text(gauge.as_ref()?.ends_at.since(now))]));
     let holders = queue.holders.iter().map(|holder| {
         let by = if holder.certainty == Certainty::Waiting { words.offered_to } else { words.held_by };
         let token = holder.token.as_deref().unwrap_or_default();
@@ -197,13 +197,13 @@ fn queue_row(queue: &Queue, now: Time, words: &Words) -> Html {
     }
 }
 
-fn belief_row(belief: &Belief, now: Time, words: &Words) -> Html {
+fn belief_row(belief: &BelievedLock, now: Time, words: &Words) -> Html {
     let says = match belief.certainty {
         Certainty::Settled => words.holds,
         Certainty::Waiting => words.is_offered,
         _ => words.believes,
     };
-    let until = belief.gauge.as_ref().map(|gauge| span_text(gauge.ends.since(now)));
+    let until = belief.gauge.as_ref().map(|gauge| span_text(gauge.ends_at.since(now)));
     html! {
         <p class="belief"><b>{ says }</b>{ format!(" {} {}", belief.resource, belief.token.as_deref().unwrap_or_default()) }
             if let Some(until) = until { <small>{ until }</small> }</p>
@@ -229,14 +229,14 @@ pub fn rows(rows: impl Iterator<Item = Row>) -> Html {
 
 /// Who has given what is counted, first, and a notch where they are enough.
 fn tally_row(frame: &Frame, tally: &Tally, words: &Words) -> Html {
-    let given = tally.votes.iter().filter(|(_, vote)| *vote == Vote::Given).count();
+    let given = tally.votes.iter().filter(|(_, vote)| *vote == Vote::Granted).count();
     let votes = tally.votes.iter().copied().sorted_by_key(|(_, vote)| vote_order(*vote)).collect_vec();
     let notch = fill(words.enough, &[&tally.needed]);
     html! {
         <div class="tally">
             <div class="line-head"><span><Terms text={tally.title.to_string()} /></span><span class="right">{ fill(words.of, &[&given, &votes.len()]) }</span></div>
             <ul>{ for votes.iter().enumerate().map(|(i, (id, vote))| {
-                let class = match vote { Vote::Given => "given", Vote::Awaited => "awaited", Vote::Refused => "refused" };
+                let class = match vote { Vote::Granted => "given", Vote::Pending => "awaited", Vote::Rejected => "refused" };
                 html! {
                     <>
                         <li {class}><i></i>{ name(frame, *id) }</li>
@@ -249,7 +249,7 @@ fn tally_row(frame: &Frame, tally: &Tally, words: &Words) -> Html {
 }
 
 fn gauge_row(gauge: &Gauge, now: Time, words: &Words) -> Html {
-    let left = gauge.ends.since(now);
+    let left = gauge.ends_at.since(now);
     let share = if gauge.span.0 == 0 { 0.0 } else { (left.0 as f64 / gauge.span.0 as f64).clamp(0.0, 1.0) };
     let round = 37.7;
     html! {

@@ -1,6 +1,6 @@
 //! What the servers keep for all: a tree or a map, with whose each entry is and who watches it.
 
-use describe::{Leaf, Time};
+use describe::{Time, TreeEntry};
 use yew::{Html, html};
 
 use crate::state::seen::Seen;
@@ -18,8 +18,8 @@ pub fn kept(seen: &Seen, words: &'static Words) -> Html {
     }
 }
 
-fn row(leaf: &Leaf, now: Time, words: &'static Words) -> Html {
-    let left = leaf.gauge.as_ref().map(|gauge| span_text(gauge.ends.since(now)));
+fn row(leaf: &TreeEntry, now: Time, words: &'static Words) -> Html {
+    let left = leaf.gauge.as_ref().map(|gauge| span_text(gauge.ends_at.since(now)));
     html! {
         <li style={format!("--depth:{}", leaf.depth)}>
             <code>{ &leaf.name }</code>

@@ -177,7 +177,7 @@ pub fn verdict(words: &'static Words, seen: &Seen, on: &Callback<Intent>) -> Htm
     // That nothing wrong happens is half of it: where all stand still, nothing does.
     let sign =
         if frame.claims.iter().any(|claim| claim.over.is_some()) { "M5 9h8" } else { "M5.2 9.4l2.6 2.7 5.1-5.8" };
-    let blocked = frame.waits.iter().filter(|wait| wait.blocked.is_some()).count();
+    let blocked = frame.waits.iter().filter(|wait| wait.blocked_reason.is_some()).count();
     html! {
         <button class="verdict" onclick={Intent::ToggleDrawer(DrawerView::Promises).on_click(on)}>
             <svg width="18" height="18" viewBox="0 0 18 18" aria-hidden="true"><circle cx="9" cy="9" r="8.4" /><path d={sign} /></svg>

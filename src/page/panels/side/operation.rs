@@ -1,6 +1,6 @@
 //! A selected operation in full: what came of it, and the messages that it has caused.
 
-use describe::{Cell, CellState, OperationId, Row};
+use describe::{CellState, LogCell, OperationId, Row};
 use worker_api::frame::{Frame, OperationFrame, Outcome};
 use yew::{Callback, Html, html};
 
@@ -58,20 +58,20 @@ pub fn operation_body(
 
 /// What became of a write of which its client was not told, as far as logs are seen: `1:4 on n4 n5, not committed`.
 fn standing_in_logs(frame: &Frame, operation: &OperationFrame, words: &Words) -> Option<String> {
-    let lanes = || frame.nodes.iter().filter_map(|node| Some((node, node.view.lane.as_ref()?)));
+    let lanes = || frame.nodes.iter().filter_map(|node| Some((node, node.view.log.as_ref()?)));
     if operation.outcome != Outcome::Unknown || lanes().next().is_none() {
         return None;
     }
-    let is_it = |cell: &&Cell| {
+    let is_it = |cell: &&LogCell| {
         cell.title.strip_suffix(&operation.words).is_some_and(|before| before.is_empty() || before.ends_with(' '))
     };
-    let found: Vec<(&str, &Cell)> =
+    let found: Vec<(&str, &LogCell)> =
         lanes().filter_map(|(node, lane)| Some((node.name.as_str(), lane.cells.iter().rev().find(is_it)?))).collect();
     let Some((_, first)) = found.first() else {
         // Of a log that is not shown whole nothing is known.
-        return lanes().all(|(_, lane)| lane.before == 0).then(|| words.in_no_log.to_string());
+        return lanes().all(|(_, lane)| lane.offset == 0).then(|| words.in_no_log.to_string());
     };
-    let is_agreed = |(_, cell): &(&str, &Cell)| matches!(cell.state, CellState::Committed | CellState::Applied);
+    let is_agreed = |(_, cell): &(&str, &LogCell)| matches!(cell.state, CellState::Committed | CellState::Applied);
     let names: Vec<&str> = found.iter().map(|(name, _)| *name).collect();
     let stands = if found.iter().any(is_agreed) { words.agreed_at } else { words.not_agreed_at };
     Some(fill(stands, &[&first.label, &names.join(" ")]))
@@ -120,7 +120,7 @@ pub fn operation_row(operation: &OperationFrame, on: &Callback<Intent>) -> Html 
 
 #[cfg(test)]
 mod tests {
-    use describe::{Lane, NodeId, Time};
+    use describe::{LogView, NodeId, Time};
 
     use super::*;
     use crate::words::EN;
@@ -139,18 +139,18 @@ mod tests {
         let mut frame = Frame::cluster(2, 1);
         let says = |frame: &Frame| standing_in_logs(frame, &operation, &EN);
         assert_eq!(says(&frame), None, "nobody has a log");
-        frame.nodes.iter_mut().take(2).for_each(|node| node.view.lane = Some(Lane::default()));
+        frame.nodes.iter_mut().take(2).for_each(|node| node.view.log = Some(LogView::default()));
         assert_eq!(says(&frame).as_deref(), Some("none"));
-        let cell = |state| Cell { label: "1:4".into(), title: "1:4 put z 9".into(), epoch: None, state };
+        let cell = |state| LogCell { label: "1:4".into(), title: "1:4 put z 9".into(), epoch: None, state };
         let mut put = |node: usize, state| {
-            frame.nodes[node].view.lane = Some(Lane { cells: vec![cell(state)], ..Lane::default() });
+            frame.nodes[node].view.log = Some(LogView { cells: vec![cell(state)], ..LogView::default() });
             says(&frame)
         };
         assert_eq!(put(1, CellState::Durable).as_deref(), Some("1:4 on n2, not committed"));
         assert_eq!(put(0, CellState::Applied).as_deref(), Some("1:4 on n1 n2, committed"));
         // Raft's cells have the request alone as their title.
-        let cells = vec![Cell { title: "put z 9".into(), ..cell(CellState::Durable) }];
-        frame.nodes[0].view.lane = Some(Lane { cells, ..Lane::default() });
+        let cells = vec![LogCell { title: "put z 9".into(), ..cell(CellState::Durable) }];
+        frame.nodes[0].view.log = Some(LogView { cells, ..LogView::default() });
         assert_eq!(says(&frame).as_deref(), Some("1:4 on n1 n2, not committed"));
     }
 }

@@ -51,12 +51,12 @@ fn mend(words: &'static Words, frame: &Frame, prospect: &Prospect, on: &Callback
 
 /// What ends by itself for those who wait, and which option says when.
 pub fn deadlines(words: &'static Words, frame: &Frame) -> Html {
-    let mut next: Vec<_> = frame.deadlines.iter().filter(|deadline| deadline.ends > frame.at.time).collect();
-    next.sort_by_key(|deadline| deadline.ends);
+    let mut next: Vec<_> = frame.deadlines.iter().filter(|deadline| deadline.ends_at > frame.at.time).collect();
+    next.sort_by_key(|deadline| deadline.ends_at);
     let row = |deadline: &&describe::Deadline| {
-        let left = span_text(deadline.ends.since(frame.at.time));
+        let left = span_text(deadline.ends_at.since(frame.at.time));
         html! {
-            <p>{ fill(words.does_in, &[&name(frame, deadline.node), &deadline.does, &left]) }
+            <p>{ fill(words.does_in, &[&name(frame, deadline.node), &deadline.action, &left]) }
                 if let Some(option) = &deadline.option { { " " }<code title={words.set_by}>{ option }</code> }</p>
         }
     };

@@ -1,18 +1,18 @@
 //! Threads line by line, the line that each performs next marked.
 
-use describe::Program;
+use describe::ThreadView;
 use yew::{Html, html};
 
 use crate::words::Words;
 
-pub fn programs(programs: &[Program], words: &Words) -> Html {
+pub fn programs(programs: &[ThreadView], words: &Words) -> Html {
     if programs.is_empty() {
         return Html::default();
     }
     html! { <section class="programs" aria-label={words.programs}>{ for programs.iter().map(program) }</section> }
 }
 
-fn program(program: &Program) -> Html {
+fn program(program: &ThreadView) -> Html {
     let line = |(place, line): (usize, &String)| {
         let is_next = program.current == Some(place as u32);
         let is_past = program.current.is_none_or(|current| (place as u32) < current);

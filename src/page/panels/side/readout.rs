@@ -1,6 +1,6 @@
 //! What the experiment measures: time without a leader, operations by side, and the disks that hold each write.
 
-use describe::{LedgerEntry, WaitsFor};
+use describe::{AckedWrite, WaitsFor};
 use describe::{Span, Time};
 use worker_api::frame::{Frame, Outcome, Readout, Side};
 use yew::{Html, html};
@@ -121,8 +121,8 @@ fn ledger(words: &'static Words, seen: &Seen) -> Html {
     let note = if ledger.is_empty() { words.no_writes.to_string() } else { count };
     let shown = &ledger[ledger.len().saturating_sub(SQUARES)..];
     // A loss is never out of sight, however old.
-    let old_losses = ledger[..ledger.len() - shown.len()].iter().filter(|entry| entry.lost);
-    let oldest: Vec<&LedgerEntry> = old_losses.take(3).collect();
+    let old_losses = ledger[..ledger.len() - shown.len()].iter().filter(|entry| entry.is_lost);
+    let oldest: Vec<&AckedWrite> = old_losses.take(3).collect();
     let newest = &shown[oldest.len().min(shown.len())..];
     html! {
         <div class="ledger">
@@ -132,11 +132,11 @@ fn ledger(words: &'static Words, seen: &Seen) -> Html {
     }
 }
 
-fn square(entry: &LedgerEntry) -> Html {
-    let class = if entry.lost { "square lost".to_string() } else { format!("square t{}", tint(entry.epoch)) };
+fn square(entry: &AckedWrite) -> Html {
+    let class = if entry.is_lost { "square lost".to_string() } else { format!("square t{}", tint(entry.epoch)) };
     let of = entry.epoch.map(|epoch| format!("{} · ", chip(epoch))).unwrap_or_default();
     let title = format!("{of}{} · {} s", entry.label, digits::stamp(entry.at));
-    html! { <span {class} {title}>{ if entry.lost { "✕".to_string() } else { entry.holders.to_string() } }</span> }
+    html! { <span {class} {title}>{ if entry.is_lost { "✕".to_string() } else { entry.replicas.to_string() } }</span> }
 }
 
 /// A wait that lasts: what an ordinary operation takes is no news.
@@ -163,7 +163,7 @@ pub fn lasting_waits(frame: &Frame, playing: bool, since: &mut WaitingSince) -> 
         }
     }
     // What is blocked says so elsewhere.
-    let lasts = |wait: &WaitsFor, from: Time| wait.blocked.is_none() && (!playing || now.since(from) >= LASTING);
+    let lasts = |wait: &WaitsFor, from: Time| wait.blocked_reason.is_none() && (!playing || now.since(from) >= LASTING);
     since.iter().filter(|(wait, from)| lasts(wait, *from)).map(|(wait, _)| wait.clone()).collect()
 }
 
@@ -177,23 +177,23 @@ pub fn waits(words: &'static Words, frame: &Frame, waits: &[WaitsFor]) -> Html {
     }
     let mut told: Vec<Vec<&WaitsFor>> = Vec::new();
     for wait in waits {
-        match told.iter_mut().find(|told| told[0].what == wait.what) {
+        match told.iter_mut().find(|told| told[0].description == wait.description) {
             Some(together) => together.push(wait),
             None => told.push(vec![wait]),
         }
     }
     let sentence = |together: &Vec<&WaitsFor>| {
         let first = together[0];
-        let who: Vec<String> = together.iter().map(|wait| party_name(frame, &wait.who)).collect();
+        let who: Vec<String> = together.iter().map(|wait| party_name(frame, &wait.waiter)).collect();
         let from: Vec<String> = first.from.iter().map(|from| party_name(frame, from)).collect();
         // Whoever waits for its own disk waits for nobody.
         let others: &[String] = if from == who { &[] } else { &from };
         if together.len() > 1 {
-            fill(words.wait_together, &[&who.join(words.listed), &first.what])
+            fill(words.wait_together, &[&who.join(words.listed), &first.description])
         } else if others.is_empty() {
-            fill(words.waits, &[&who[0], &first.what])
+            fill(words.waits, &[&who[0], &first.description])
         } else {
-            fill(words.waits_from, &[&who[0], &first.what, &choice(words, first, others)])
+            fill(words.waits_from, &[&who[0], &first.description, &choice(words, first, others)])
         }
     };
     html! {

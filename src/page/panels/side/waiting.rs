@@ -20,7 +20,7 @@ pub fn blocked(frame: &Frame, words: &'static Words) -> Html {
         return Html::default();
     }
     let mut reasons: Vec<&str> = Vec::new();
-    for reason in frame.waits.iter().filter_map(|wait| wait.blocked.as_deref()) {
+    for reason in frame.waits.iter().filter_map(|wait| wait.blocked_reason.as_deref()) {
         if !reasons.contains(&reason) {
             reasons.push(reason);
         }
@@ -60,17 +60,17 @@ impl Picture {
     fn of(frame: &Frame, waits: &[&WaitsFor]) -> Picture {
         let mut picture = Picture::default();
         for wait in waits {
-            let from = picture.block(party_name(frame, &wait.who), &wait.who.words);
+            let from = picture.block(party_name(frame, &wait.waiter), &wait.waiter.status);
             let names: Vec<String> = wait.from.iter().map(|party| party_name(frame, party)).collect();
-            let waits_too = |name: &String| waits.iter().any(|other| party_name(frame, &other.who) == *name);
-            let is_crowd = names.len() > 2 && wait.from.iter().all(|party| party.words == wait.from[0].words);
+            let waits_too = |name: &String| waits.iter().any(|other| party_name(frame, &other.waiter) == *name);
+            let is_crowd = names.len() > 2 && wait.from.iter().all(|party| party.status == wait.from[0].status);
             if is_crowd && !names.iter().any(waits_too) {
                 // Many of whom nothing more is to be said are one box.
-                picture.point(from, names.join(" "), &wait.from[0].words);
+                picture.point(from, names.join(" "), &wait.from[0].status);
                 continue;
             }
             for (name, party) in names.into_iter().zip(&wait.from) {
-                picture.point(from, name, &party.words);
+                picture.point(from, name, &party.status);
             }
         }
         let stuck = never_freed(frame, waits);
@@ -141,12 +141,12 @@ impl Picture {
 /// Those that nobody frees as long as each of them waits: of whom they wait for, too few are not among them.
 fn never_freed(frame: &Frame, waits: &[&WaitsFor]) -> Vec<String> {
     let name = |party: &Party| party_name(frame, party);
-    let mut stuck: Vec<String> = waits.iter().map(|wait| name(&wait.who)).collect();
+    let mut stuck: Vec<String> = waits.iter().map(|wait| name(&wait.waiter)).collect();
     loop {
         let free = |wait: &&&WaitsFor| {
-            wait.from.iter().filter(|party| !stuck.contains(&name(party))).count() >= wait.needs as usize
+            wait.from.iter().filter(|party| !stuck.contains(&name(party))).count() >= wait.required as usize
         };
-        let freed: Vec<String> = waits.iter().filter(free).map(|wait| name(&wait.who)).collect();
+        let freed: Vec<String> = waits.iter().filter(free).map(|wait| name(&wait.waiter)).collect();
         let before = stuck.len();
         stuck.retain(|name| !freed.contains(name));
         if stuck.len() == before {
@@ -234,12 +234,12 @@ pub struct Stuck<'f> {
 
 impl<'f> Stuck<'f> {
     pub fn of(frame: &'f Frame) -> Option<Stuck<'f>> {
-        let stuck: Vec<&WaitsFor> = frame.waits.iter().filter(|wait| wait.blocked.is_some()).collect();
+        let stuck: Vec<&WaitsFor> = frame.waits.iter().filter(|wait| wait.blocked_reason.is_some()).collect();
         let is_stuck =
-            |party: &&Party| stuck.iter().any(|wait| party_name(frame, &wait.who) == party_name(frame, party));
+            |party: &&Party| stuck.iter().any(|wait| party_name(frame, &wait.waiter) == party_name(frame, party));
         let is_behind = |wait: &&WaitsFor| {
             let held_up = wait.from.iter().filter(is_stuck).count();
-            wait.blocked.is_none() && held_up > 0 && wait.from.len() - held_up < wait.needs as usize
+            wait.blocked_reason.is_none() && held_up > 0 && wait.from.len() - held_up < wait.required as usize
         };
         let waits: Vec<&WaitsFor> = frame.waits.iter().filter(is_behind).chain(stuck.iter().copied()).collect();
         let picture = Picture::of(frame, &waits);
@@ -247,8 +247,8 @@ impl<'f> Stuck<'f> {
     }
 
     pub fn graph(&self, words: &'static Words) -> Html {
-        let choice = self.waits.iter().find(|wait| wait.blocked.is_some() && wait.from.len() > 1);
-        let note = match (self.picture.circle.is_empty(), choice.map(|wait| wait.needs)) {
+        let choice = self.waits.iter().find(|wait| wait.blocked_reason.is_some() && wait.from.len() > 1);
+        let note = match (self.picture.circle.is_empty(), choice.map(|wait| wait.required)) {
             (false, _) => words.in_a_circle.to_owned(),
             (true, Some(1)) => words.any_one_frees.to_owned(),
             (true, Some(needs)) => fill(words.so_many_free, &[&needs]),
@@ -260,7 +260,7 @@ impl<'f> Stuck<'f> {
 
 /// `n1 or n2`, `2 of n1, n2, n3`, or all of them.
 pub fn choice(words: &Words, wait: &WaitsFor, from: &[String]) -> String {
-    match wait.needs as usize {
+    match wait.required as usize {
         0 | 1 => from.join(words.or),
         needs if needs >= from.len() => from.join(words.and),
         needs => fill(words.so_many_of, &[&needs, &from.join(words.listed)]),
@@ -270,11 +270,11 @@ pub fn choice(words: &Words, wait: &WaitsFor, from: &[String]) -> String {
 /// For what a node or one of its processes waits, and for what those do for whom it waits: the nearest first.
 pub fn behind<'f>(frame: &'f Frame, id: NodeId, process: Option<&str>) -> Vec<&'f WaitsFor> {
     let is_its = |who: &Party| who.node == Some(id) && process.is_none_or(|process| who.name.ends_with(process));
-    let mut found: Vec<&WaitsFor> = frame.waits.iter().filter(|wait| is_its(&wait.who)).collect();
+    let mut found: Vec<&WaitsFor> = frame.waits.iter().filter(|wait| is_its(&wait.waiter)).collect();
     let mut next = 0;
     while next < found.len() {
         let others: Vec<String> = found[next].from.iter().map(|party| party_name(frame, party)).collect();
-        let waits = frame.waits.iter().filter(|wait| others.contains(&party_name(frame, &wait.who)));
+        let waits = frame.waits.iter().filter(|wait| others.contains(&party_name(frame, &wait.waiter)));
         let new: Vec<&WaitsFor> = waits.filter(|wait| !found.contains(wait)).collect();
         found.extend(new);
         next += 1;
@@ -292,19 +292,19 @@ pub fn unblocking(frame: &Frame, id: NodeId, process: Option<&str>, words: &'sta
         return Html::default();
     }
     let answer = |wait: &&WaitsFor| {
-        let who = party_name(frame, &wait.who);
+        let who = party_name(frame, &wait.waiter);
         let from: Vec<String> = wait
             .from
             .iter()
-            .map(|party| match party.words.as_str() {
+            .map(|party| match party.status.as_str() {
                 "" => party_name(frame, party),
                 how => format!("{} ({how})", party_name(frame, party)),
             })
             .collect();
         let from = if from.is_empty() { words.nobody_known.to_string() } else { choice(words, wait, &from) };
-        html! { <li>{ with_code(&fill(words.waits_from, &[&who, &wait.what, &from])) }</li> }
+        html! { <li>{ with_code(&fill(words.waits_from, &[&who, &wait.description, &from])) }</li> }
     };
-    let blocked = waits.iter().find_map(|wait| wait.blocked.as_ref());
+    let blocked = waits.iter().find_map(|wait| wait.blocked_reason.as_ref());
     html! {
         <section class="unblocking">
             <h3 class="caption">{ words.what_would_unblock }</h3>
@@ -322,7 +322,7 @@ mod tests {
 
     fn wait(who: &'static str, from: &[&'static str]) -> WaitsFor {
         let from = from.iter().map(|name| Party::new(*name, "", None)).collect();
-        WaitsFor { who: Party::new(who, "", None), what: "".into(), from, needs: 1, blocked: None }
+        WaitsFor { waiter: Party::new(who, "", None), description: "".into(), from, required: 1, blocked_reason: None }
     }
 
     #[test]
@@ -352,7 +352,7 @@ mod tests {
         let of = |id: u16, from: &[u16]| WaitsFor::new(NodeId(id), "", from.iter().map(|id| NodeId(*id)));
         let mut frame = Frame::cluster(3, 1);
         frame.waits = vec![of(1, &[2]), of(3, &[0]), of(0, &[1, 2]), of(2, &[0])];
-        let found: Vec<Option<NodeId>> = behind(&frame, NodeId(3), None).iter().map(|wait| wait.who.node).collect();
+        let found: Vec<Option<NodeId>> = behind(&frame, NodeId(3), None).iter().map(|wait| wait.waiter.node).collect();
         assert_eq!(found, [3, 0, 1, 2].map(|id| Some(NodeId(id))), "each once, though they wait in a circle");
     }
 

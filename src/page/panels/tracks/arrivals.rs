@@ -23,7 +23,7 @@ pub fn arrivals(seen: &Seen, axis: &Axis, width: f64) -> Html {
         let stamp = &arrival.stamp;
         let class = match stamp.admission {
             Admission::Accepted => "taken",
-            Admission::Refused => "refused",
+            Admission::Rejected => "refused",
             Admission::Violation => "violating",
         };
         // Where many lie on one spot, the one that is not as usual is seen.
@@ -33,7 +33,7 @@ pub fn arrivals(seen: &Seen, axis: &Axis, width: f64) -> Html {
         let wide = text_width(&stamp.label) + PADDING;
         let roomy = next - x > wide / 2.0 + TICK && x - last > wide / 2.0 + 2.0;
         let wide = if roomy { wide } else { TICK };
-        let said = stamp.says.as_deref().unwrap_or(&stamp.title);
+        let said = stamp.reason.as_deref().unwrap_or(&stamp.title);
         let title =
             format!("{}: {} · {said} · {} s", name(&seen.frame, arrival.node), stamp.label, digits::stamp(arrival.at));
         squares.push(html! {

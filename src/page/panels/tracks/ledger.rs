@@ -1,6 +1,6 @@
 //! Acknowledged writes as squares: tinted by their epoch, with the number of disks that hold each where there is room.
 
-use describe::{LedgerEntry, Time};
+use describe::{AckedWrite, Time};
 use yew::{Html, html};
 
 use crate::axis::Axis;
@@ -21,14 +21,14 @@ pub fn ledger(seen: &Seen, axis: &Axis, width: f64) -> Html {
         let x = place(entry.at);
         let next = entries.get(i + 1).map_or(f64::MAX, |next| place(next.at));
         let roomy = next - x > WIDE + 2.0 && x - last > WIDE + 2.0;
-        if x - last < 2.0 && !entry.lost {
+        if x - last < 2.0 && !entry.is_lost {
             continue;
         }
         let wide = if roomy { WIDE } else { THIN.min((next - x - 1.0).max(1.5)) };
         paths[path_of(entry)].push_str(&format!("M{:.1} 8h{wide:.1}v13h-{wide:.1}z", x - wide / 2.0));
         if roomy {
             let class = format!("n{}", path_of(entry));
-            numbers.push(html! { <text {class} x={format!("{x:.1}")} y="18.4">{ if entry.lost { "✕".to_owned() } else { entry.holders.to_string() } }</text> });
+            numbers.push(html! { <text {class} x={format!("{x:.1}")} y="18.4">{ if entry.is_lost { "✕".to_owned() } else { entry.replicas.to_string() } }</text> });
         }
         last = x;
     }
@@ -53,6 +53,6 @@ pub fn ledger(seen: &Seen, axis: &Axis, width: f64) -> Html {
 }
 
 /// The five tints, and what is lost.
-fn path_of(entry: &LedgerEntry) -> usize {
-    if entry.lost { 5 } else { tint(entry.epoch) }
+fn path_of(entry: &AckedWrite) -> usize {
+    if entry.is_lost { 5 } else { tint(entry.epoch) }
 }

@@ -13,7 +13,7 @@ const TOP: f64 = 6.0;
 
 /// The steps of one level up to `end`; between its stretches there is nothing.
 pub fn steps(bars: &[&TenureBar], end: Time, axis: &Axis, width: f64) -> Html {
-    let amount = |bar: &TenureBar| f64::from(bar.tenure.words.parse::<u32>().unwrap_or_default());
+    let amount = |bar: &TenureBar| f64::from(bar.tenure.label.parse::<u32>().unwrap_or_default());
     let most = bars.iter().map(|bar| amount(bar)).fold(1.0, f64::max);
     let mut path = format!("M0 {BOTTOM}");
     let mut numbers = Vec::new();
@@ -26,8 +26,8 @@ pub fn steps(bars: &[&TenureBar], end: Time, axis: &Axis, width: f64) -> Html {
             path.push_str(&format!("V{BOTTOM}"));
         }
         path.push_str(&format!("H{left:.1}V{y:.1}H{right:.1}"));
-        if right - left > text_width(&bar.tenure.words) + 4.0 {
-            numbers.push(html! { <text x={format!("{:.1}", left + 3.0)} y={format!("{:.1}", y + 9.5)}>{ bar.tenure.words.as_str() }</text> });
+        if right - left > text_width(&bar.tenure.label) + 4.0 {
+            numbers.push(html! { <text x={format!("{:.1}", left + 3.0)} y={format!("{:.1}", y + 9.5)}>{ bar.tenure.label.as_str() }</text> });
         }
         before = to;
     }

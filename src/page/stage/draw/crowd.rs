@@ -1,6 +1,6 @@
 //! Many nodes: dots with their names, and what flies between two of them as one sign with a count.
 
-use describe::{NodeId, Shape, Standing, Time};
+use describe::{NodeId, RoleStyle, Shape, Time};
 use litemap::LiteMap;
 use worker_api::frame::{Flight, NodeFrame};
 
@@ -27,34 +27,34 @@ pub fn draw_dot(brush: &Brush, place: &Place, node: &NodeFrame, look: &NodeLook)
         brush.circle(place.at, radius + 8.0);
         brush.stroke(&palette.ink, 1.6);
     }
-    let leads = matches!(node.view.standing, Standing::Leader | Standing::Alone);
+    let leads = matches!(node.view.role_style, RoleStyle::Leader | RoleStyle::UnconfirmedLeader);
     brush.circle(place.at, radius);
-    brush.fill(match (down, node.view.standing) {
+    brush.fill(match (down, node.view.role_style) {
         (true, _) => &palette.down_fill,
-        (false, Standing::Leader) => &tint.solid,
+        (false, RoleStyle::Leader) => &tint.solid,
         (false, _) => &tint.pale,
     });
     if down {
         brush.stroke(&palette.down, 1.4);
         brush.cross(place.at, radius * 0.45, &palette.down, 1.6);
-    } else if node.view.standing == Standing::Looking {
+    } else if node.view.role_style == RoleStyle::Looking {
         brush.on.set_line_cap("round");
         brush.dash(&[0.1, 3.6]);
         brush.stroke(&tint.line, 2.0);
         brush.solid();
         brush.on.set_line_cap("butt");
     } else {
-        brush.stroke(&tint.line, if node.view.standing == Standing::Observer { 1.0 } else { 1.8 });
+        brush.stroke(&tint.line, if node.view.role_style == RoleStyle::Observer { 1.0 } else { 1.8 });
     }
     if leads && !down {
         brush.crown(place.at, radius * 1.15);
-        if node.view.standing == Standing::Leader {
+        if node.view.role_style == RoleStyle::Leader {
             brush.fill(&tint.on);
         } else {
             brush.stroke(&tint.line, 1.2);
         }
         brush.circle(place.at, radius + 3.2);
-        if node.view.standing == Standing::Alone {
+        if node.view.role_style == RoleStyle::UnconfirmedLeader {
             brush.dash(&[3.0, 2.4]);
         }
         brush.stroke(&tint.line, 1.4);
@@ -77,7 +77,7 @@ pub fn draw_dot(brush: &Brush, place: &Place, node: &NodeFrame, look: &NodeLook)
         _ if place.outward.y < 0.0 => (Align::Middle, at.y - 1.0),
         _ => (Align::Middle, at.y + 9.0),
     };
-    let behind = if node.view.behind && !down { " ▼" } else { "" };
+    let behind = if node.view.has_stale_epoch && !down { " ▼" } else { "" };
     let colour = if down { &palette.ink3 } else { &palette.ink };
     brush.text_over(&format!("{}{behind}", node.name), point(at.x, y), font, colour, align);
 }
@@ -117,12 +117,12 @@ pub fn draw_merged(brush: &Brush, layout: &Layout, (flight, count): (&Flight, us
 
 #[cfg(test)]
 mod tests {
-    use describe::{Fill, Tag};
+    use describe::{Fill, MessageView};
 
     use super::*;
 
     fn flight(number: u64, from: u16, to: u16, shape: Shape, arrives: u64) -> Flight {
-        let tag = Tag { label: String::new(), shape, fill: Fill::Request, epoch: None, rows: Vec::new() };
+        let tag = MessageView { label: String::new(), shape, fill: Fill::Request, epoch: None, rows: Vec::new() };
         let (from, to) = (NodeId(from), NodeId(to));
         let arrives = Some(Time(arrives));
         let called = String::new();

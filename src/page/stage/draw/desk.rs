@@ -1,6 +1,6 @@
 //! Beside a node what it keeps for others, where there is room: what it gives away, and the log that others read.
 
-use describe::{NodeKind, Queue, Time};
+use describe::{LockQueueView, NodeKind, Time};
 use worker_api::frame::NodeFrame;
 
 use super::{lane, queue};
@@ -21,7 +21,7 @@ const TOO_MUCH: f64 = 1_500.0;
 
 pub fn draw_desk(brush: &Brush, layout: &Layout, place: &Place, node: &NodeFrame, now: Time, words: &Words) {
     let Some(desk) = Desk::of(layout, place, node) else { return };
-    if let Some(((title, shown), at)) = node.view.lane_title.as_ref().zip(node.view.lane.as_ref()).zip(desk.lane) {
+    if let Some(((title, shown), at)) = node.view.log_title.as_ref().zip(node.view.log.as_ref()).zip(desk.lane) {
         lane::draw_lane(brush, at, lane::size(layout), title, shown);
     }
     for (queue, at) in desk.queues() {
@@ -46,7 +46,7 @@ fn area(layout: &Layout, at: Point, size: Point) -> Area {
 struct Desk<'a> {
     lane: Option<Point>,
     first: Point,
-    queues: &'a [Queue],
+    queues: &'a [LockQueueView],
 }
 
 impl<'a> Desk<'a> {
@@ -61,7 +61,7 @@ impl<'a> Desk<'a> {
         let size = point(WIDTH, queue::height(queues.len() == 1) * queues.len() as f64);
         let first = if queues.is_empty() { place.at } else { roomiest(layout, place, size, &[]).1 };
         let taken = if queues.is_empty() { Vec::new() } else { vec![area(layout, first, size)] };
-        let lane = node.view.lane_title.as_ref().map(|_| roomiest(layout, place, lane::size(layout), &taken));
+        let lane = node.view.log_title.as_ref().map(|_| roomiest(layout, place, lane::size(layout), &taken));
         let lane = lane.filter(|(cost, _)| *cost < TOO_MUCH).map(|(_, at)| at);
         Some(Desk { lane, first, queues })
     }
@@ -71,7 +71,7 @@ impl<'a> Desk<'a> {
     }
 
     /// Each queue and where its name begins.
-    fn queues(&self) -> impl Iterator<Item = (&'a Queue, Point)> + use<'a> {
+    fn queues(&self) -> impl Iterator<Item = (&'a LockQueueView, Point)> + use<'a> {
         let (first, high) = (self.first, queue::height(self.is_alone()));
         self.queues.iter().zip(0_u8..).map(move |(queue, row)| (queue, point(first.x, first.y + high * f64::from(row))))
     }

@@ -25,9 +25,9 @@ pub fn draw_emblem(brush: &Brush, at: Point, reach: f64, certainty: Certainty) {
             brush.path(&right, true);
             brush.hatch(at, reach, &palette.ink3, 3.6);
         }
-        Certainty::Refused => brush.cross(at, reach * 0.34, &palette.ink, 1.8),
+        Certainty::Rejected => brush.cross(at, reach * 0.34, &palette.ink, 1.8),
         Certainty::Waiting => brush.dash(&[2.6, 2.2]),
-        Certainty::Open => {}
+        Certainty::InProgress => {}
     }
     diamond(brush, at, reach);
     brush.stroke(&palette.ink, 1.5);

@@ -1,7 +1,7 @@
 //! Messages on their way, placed by the frame's own clock: never ahead of what the engine knows.
 
 use describe::Time;
-use describe::{Fill, Shape, Tag};
+use describe::{Fill, MessageView, Shape};
 use worker_api::frame::Flight;
 
 use super::link::stub_length;
@@ -54,13 +54,13 @@ pub fn draw_flight(brush: &Brush, layout: &Layout, flight: &Flight, now: Time, s
     draw_message(brush, at, direction, size, &flight.tag, flight.bytes);
 }
 
-pub fn draw_message(brush: &Brush, at: Point, direction: Point, size: f64, tag: &Tag, bytes: u32) {
+pub fn draw_message(brush: &Brush, at: Point, direction: Point, size: f64, tag: &MessageView, bytes: u32) {
     let palette = brush.palette;
     let tint = palette.tint(tag.epoch);
     let fill = match tag.fill {
         Fill::Request => &tint.pale,
         Fill::Reply { .. } => &palette.paper,
-        Fill::Agreed => &tint.solid,
+        Fill::Committed => &tint.solid,
     };
     let half = size / 2.0;
     let line = 1.8 * (size / 15.0).max(0.75);
@@ -98,13 +98,13 @@ pub fn draw_message(brush: &Brush, at: Point, direction: Point, size: f64, tag: 
     draw_sign(brush, at, half, tag, tint);
 }
 
-fn draw_sign(brush: &Brush, at: Point, half: f64, tag: &Tag, tint: &Tint) {
+fn draw_sign(brush: &Brush, at: Point, half: f64, tag: &MessageView, tint: &Tint) {
     let width = 1.8 * (half / 7.5).max(0.75);
     brush.on.set_line_cap("round");
     match (tag.fill, tag.shape) {
         (Fill::Reply { positive: true }, _) => brush.plus(at, half * 0.46, &tint.line, width),
         (Fill::Reply { positive: false }, _) => brush.minus(at, half * 0.46, &tint.line, width),
-        (Fill::Agreed, _) => brush.tick(at, half * 0.5, &tint.on, width),
+        (Fill::Committed, _) => brush.tick(at, half * 0.5, &tint.on, width),
         (Fill::Request, Shape::Decision) => brush.tick(at, half * 0.5, &tint.line, width),
         _ => {}
     }

@@ -53,7 +53,7 @@ pub fn draw_left(brush: &Brush, at: Point, radius: f64, gauge: &Gauge, now: Time
     if gauge.span.0 == 0 {
         return;
     }
-    let left = gauge.ends.since(now).0 as f64 / gauge.span.0 as f64;
+    let left = gauge.ends_at.since(now).0 as f64 / gauge.span.0 as f64;
     brush.circle(at, radius);
     brush.stroke(&brush.palette.line, 1.0);
     brush.arc_left(at, radius, left);

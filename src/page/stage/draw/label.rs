@@ -1,6 +1,6 @@
 //! The words about a node: its role, what else there is to say, and on a large screen its positions, its tally or its disk.
 
-use describe::{CellState, Emblem, Lane, NodeKind, NodeView, Span, Standing, Tally, Time};
+use describe::{Badge, CellState, LogView, NodeKind, NodeView, RoleStyle, Span, Tally, Time};
 use worker_api::frame::{Health, NodeFrame};
 
 use super::tally::{draw_tally, figures, given, tally_size};
@@ -50,7 +50,7 @@ enum Row<'a> {
     Positions(&'a NodeFrame),
     /// With its figures in words.
     Tally(&'a Tally, String),
-    Disk(&'a Lane),
+    Disk(&'a LogView),
     Timer(String),
 }
 
@@ -73,9 +73,9 @@ pub fn block<'a>(
     // Of servers the rim says that they follow; of whoever plays another part only words do.
     let plain = node.kind == NodeKind::Server
         && layout.has_several_servers()
-        && view.standing == Standing::Follower
+        && view.role_style == RoleStyle::Follower
         && node.health == Health::Up
-        && view.programs.is_empty();
+        && view.threads.is_empty();
     let unlabelled = match node.kind {
         NodeKind::Client | NodeKind::Instance if layout.pattern == Pattern::Service => {
             !look.selected && !layout.has_few(node.kind)
@@ -89,14 +89,14 @@ pub fn block<'a>(
     }
     let projected = layout.screen == Screen::Projector;
     let crowded = layout.has_many() && !look.selected;
-    let role = view.emblem.as_ref().map_or_else(|| role_words(node, look.words), |emblem| emblem_words(emblem, now));
-    let detail = view.emblem.as_ref().map_or(&view.detail, |emblem| &emblem.detail);
+    let role = view.badge.as_ref().map_or_else(|| role_words(node, look.words), |emblem| emblem_words(emblem, now));
+    let detail = view.badge.as_ref().map_or(&view.detail, |emblem| &emblem.detail);
     let detail = (!detail.is_empty() && node.health == Health::Up).then_some(detail.as_str());
     let mut rows = Vec::new();
     if layout.compact {
         // On a phone a dotted rim says that it looks, and there is room for one line.
         match detail {
-            Some(detail) if view.is_voting() || matches!(view.standing, Standing::Joining(_)) => {
+            Some(detail) if view.is_voting() || matches!(view.role_style, RoleStyle::Joining(_)) => {
                 rows.push(Row::Detail(detail));
             }
             _ => rows.push(Row::Role(role)),
@@ -107,7 +107,7 @@ pub fn block<'a>(
         rows.extend((!is_caller).then_some(Row::Role(role)));
         // Where many vote, needles and petals say for whom, and the arc that it waits.
         rows.extend(detail.filter(|_| !crowded || !view.is_voting()).map(Row::Detail));
-        match (&view.lane, view.is_voting()) {
+        match (&view.log, view.is_voting()) {
             (Some(lane), _) if down && !lane.cells.is_empty() => rows.push(Row::Disk(lane)),
             (_, true) => {
                 rows.extend(
@@ -139,7 +139,7 @@ pub fn block<'a>(
 
 /// Whether its positions stand beside it; of one that votes only if it has a history, which is what votes go by.
 pub fn has_positions(view: &NodeView) -> bool {
-    let has_history = || view.lane.as_ref().is_some_and(|lane| !lane.cells.is_empty());
+    let has_history = || view.log.as_ref().is_some_and(|lane| !lane.cells.is_empty());
     (view.last.is_some() || view.committed.is_some()) && (!view.is_voting() || has_history())
 }
 
@@ -268,7 +268,7 @@ impl Row<'_> {
 /// waits; always only where there is time to read it.
 fn timer_words(node: &NodeFrame, now: Time, look: &LabelLook) -> Option<String> {
     let gauge = node.view.gauges.first()?;
-    let left = gauge.ends.since(now);
+    let left = gauge.ends_at.since(now);
     let urgent = left.0 > 0 && left.0 * 10 < gauge.span.0;
     let decided =
         node.view.is_voting() && node.view.tallies.first().is_some_and(|tally| given(tally) >= tally.needed as usize);
@@ -289,9 +289,9 @@ pub fn clock_words(node: &NodeFrame) -> Option<String> {
     (!words.is_empty()).then(|| words.join(", "))
 }
 
-fn emblem_words(emblem: &Emblem, now: Time) -> String {
+fn emblem_words(emblem: &Badge, now: Time) -> String {
     let lasts = emblem.since.map(|since| format!(", {}", span_text(now.since(since)))).unwrap_or_default();
-    format!("{}{lasts}", emblem.words)
+    format!("{}{lasts}", emblem.label)
 }
 
 pub fn role_words(node: &NodeFrame, words: &Words) -> String {
@@ -321,7 +321,7 @@ fn positions_width(brush: &Brush, node: &NodeFrame) -> f64 {
 
 /// Its newest entry is not on its disk yet.
 fn is_on_its_way(node: &NodeFrame) -> bool {
-    let newest = node.view.lane.as_ref().and_then(|lane| lane.cells.last());
+    let newest = node.view.log.as_ref().and_then(|lane| lane.cells.last());
     newest.is_some_and(|cell| cell.state == CellState::Volatile)
 }
 
@@ -349,7 +349,7 @@ fn draw_positions(brush: &Brush, node: &NodeFrame, at: Point) {
 /// The width of the drum before a disk's cells.
 const DRUM: f64 = 19.0;
 
-fn newest(lane: &Lane) -> &[describe::Cell] {
+fn newest(lane: &LogView) -> &[describe::LogCell] {
     &lane.cells[lane.cells.len().saturating_sub(DISK_CELLS)..]
 }
 
@@ -357,12 +357,12 @@ fn cell_width(brush: &Brush, label: &str) -> f64 {
     (brush.measure(label, brush.palette.mono(500, 11.0)) + 10.0).max(28.0)
 }
 
-fn disk_width(brush: &Brush, lane: &Lane) -> f64 {
+fn disk_width(brush: &Brush, lane: &LogView) -> f64 {
     DRUM + newest(lane).iter().map(|cell| cell_width(brush, &cell.label) + 4.0).sum::<f64>() - 4.0
 }
 
 /// What a node that is down has left: a drum and the newest cells on it.
-fn draw_disk(brush: &Brush, lane: &Lane, at: Point) {
+fn draw_disk(brush: &Brush, lane: &LogView, at: Point) {
     let palette = brush.palette;
     let (w, h, bulge) = (13.0, 12.0, 2.4);
     let middle = at.x + w / 2.0;

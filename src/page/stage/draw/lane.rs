@@ -1,6 +1,6 @@
 //! A log that others read: what is forgotten of it, its newest entries, and who stands at which.
 
-use describe::{Cell, Lane};
+use describe::{LogCell, LogView};
 
 use crate::stage::brush::{Align, Brush};
 use crate::stage::place::geometry::{Point, Segment, point};
@@ -16,12 +16,12 @@ pub fn size(layout: &Layout) -> Point {
     point(PITCH * if layout.compact { 4.0 } else { 8.0 }, 66.0)
 }
 
-pub fn draw_lane(brush: &Brush, at: Point, size: Point, title: &str, lane: &Lane) {
+pub fn draw_lane(brush: &Brush, at: Point, size: Point, title: &str, lane: &LogView) {
     let palette = brush.palette;
     brush.text_over(title, at, palette.sans(500, 13.0), &palette.ink, Align::Left);
     let top = at.y + DROP;
     let room = (size.x / PITCH) as usize;
-    let is_cut = lane.before > 0 || lane.cells.len() > room;
+    let is_cut = lane.offset > 0 || lane.cells.len() > room;
     let first = lane.cells.len().saturating_sub(room - usize::from(is_cut));
     let place = |cell: usize| cell - first + usize::from(is_cut);
     let corner = |place: usize| point(at.x + PITCH * place as f64, top);
@@ -32,7 +32,7 @@ pub fn draw_lane(brush: &Brush, at: Point, size: Point, title: &str, lane: &Lane
     for (index, cell) in lane.cells.iter().enumerate().skip(first) {
         draw_cell(brush, corner(place(index)), cell);
     }
-    let behind = is_cut.then(|| (0, lane.behind.join(" ")));
+    let behind = is_cut.then(|| (0, lane.lagging.join(" ")));
     let standing = (first..lane.cells.len()).map(|cell| (place(cell), names(lane, cell)));
     let mut taken = [at.x - PITCH; 2];
     for (place, names) in behind.into_iter().chain(standing).filter(|(_, names)| !names.is_empty()) {
@@ -41,7 +41,7 @@ pub fn draw_lane(brush: &Brush, at: Point, size: Point, title: &str, lane: &Lane
     }
 }
 
-fn names(lane: &Lane, cell: usize) -> String {
+fn names(lane: &LogView, cell: usize) -> String {
     let here = lane.pointers.iter().filter(|pointer| pointer.cell as usize == cell);
     here.map(|pointer| pointer.label.as_str()).collect::<Vec<&str>>().join(" ")
 }
@@ -59,7 +59,7 @@ fn draw_names(brush: &Brush, foot: Point, names: &str, taken: &mut [f64; 2], rig
     brush.text_over(names, point(middle, foot.y - rise), font, &palette.ink, Align::Middle);
 }
 
-fn draw_cell(brush: &Brush, at: Point, cell: &Cell) {
+fn draw_cell(brush: &Brush, at: Point, cell: &LogCell) {
     let palette = brush.palette;
     brush.rounded(at.x, at.y, CELL.x, CELL.y, 2.5);
     brush.fill(&palette.ink2);

@@ -1,7 +1,7 @@
 //! What members take each other for, beside their ring: a row for each who believes, a column for each about whom. The graver it is,
 //! the broader and darker the bar; who refutes has a ring around its own cell.
 
-use describe::{NodeId, Opinion};
+use describe::{MemberStatus, NodeId};
 use worker_api::frame::Frame;
 
 use crate::stage::brush::{Align, Brush};
@@ -33,7 +33,7 @@ pub fn draw_matrix(brush: &Brush, layout: &Layout, frame: &Frame, selection: Opt
     let below = |sign: u16| {
         point(area.x + f64::from(sign % 3) * area.w / 3.0, area.y + area.h + 7.0 + f64::from(sign / 3) * 14.0)
     };
-    let runs = |sign: u16| opinions.runs.iter().filter(move |run| run.sign == sign);
+    let runs = |sign: u16| opinions.runs.iter().filter(move |run| run.status == sign);
     for (sign, (colour, share)) in (0..).zip(signs) {
         on.begin_path();
         runs(sign).for_each(|run| bar(run.column, run.row, share * cell.max(THINNEST), f64::from(run.length) * cell));
@@ -44,11 +44,11 @@ pub fn draw_matrix(brush: &Brush, layout: &Layout, frame: &Frame, selection: Opt
         brush.circle(point(corner.x + size / 2.0, corner.y + size / 2.0), (size * 0.4).max(4.0));
         brush.stroke(&palette.ink, 1.8);
     };
-    ring(below(Opinion::Refutes as u16), 10.0);
-    for along in runs(Opinion::Refutes as u16).map(|run| f64::from(run.row) * cell) {
+    ring(below(MemberStatus::Refuting as u16), 10.0);
+    for along in runs(MemberStatus::Refuting as u16).map(|run| f64::from(run.row) * cell) {
         ring(point(area.x + along, area.y + along), cell);
     }
-    for (sign, words) in (0..).zip(opinions.signs.iter().chain([&opinions.title])) {
+    for (sign, words) in (0..).zip(opinions.legend.iter().chain([&opinions.title])) {
         brush.text(words, point(below(sign).x + 14.0, below(sign).y + 9.0), font, &palette.ink2, Align::Left);
     }
     on.begin_path();

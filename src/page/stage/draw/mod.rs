@@ -28,6 +28,6 @@ use super::place::layout::{Layout, Place};
 
 /// What a node's lock tables, its log and writes fill.
 pub fn holdings(layout: &Layout, place: &Place, node: &NodeFrame) -> Vec<Area> {
-    let strip = node.view.strip.as_ref().and_then(|strip| strip::strip_area(layout, place, strip));
+    let strip = node.view.resource_log.as_ref().and_then(|strip| strip::strip_area(layout, place, strip));
     desk::desk_areas(layout, place, node).into_iter().chain(strip).collect()
 }

@@ -1,6 +1,6 @@
 //! A node: its shape is its kind, its rim its role, its hue its epoch, and grey is down.
 
-use describe::{Gauge, Standing};
+use describe::{Gauge, RoleStyle};
 use describe::{NodeKind, Time};
 use worker_api::frame::{Health, NodeFrame};
 
@@ -80,19 +80,19 @@ fn draw_living(brush: &Brush, layout: &Layout, place: &Place, node: &NodeFrame, 
         draw_waiting(brush, place, load);
     }
     trace(brush, place, 0.0);
-    match node.view.standing {
+    match node.view.role_style {
         _ if place.kind == NodeKind::Instance && node.view.load.is_none() => {
             brush.dash(&[3.0, 3.0]);
             brush.stroke(&palette.ink3, 1.4);
         }
-        Standing::Looking => {
+        RoleStyle::Looking => {
             brush.on.set_line_cap("round");
             brush.dash(&[0.1, 5.2 * s.max(0.8)]);
             brush.stroke(rim, 2.8 * s.max(0.7));
             brush.on.set_line_cap("butt");
         }
-        Standing::Observer => brush.stroke(rim, 1.2 * s.max(0.8)),
-        Standing::Joining(share) => {
+        RoleStyle::Observer => brush.stroke(rim, 1.2 * s.max(0.8)),
+        RoleStyle::Joining(share) => {
             brush.stroke(&palette.ghost, 2.2 * s);
             brush.arc_left(place.at, place.half.x, f64::from(share) / 100.0);
             brush.stroke(rim, 3.6 * s);
@@ -107,12 +107,12 @@ fn draw_living(brush: &Brush, layout: &Layout, place: &Place, node: &NodeFrame, 
     if node.inbox > 0 {
         draw_inbox(brush, place, node.inbox, s);
     }
-    let emblem = node.view.emblem.as_ref().filter(|_| server && node.health == Health::Up);
+    let emblem = node.view.badge.as_ref().filter(|_| server && node.health == Health::Up);
     if let Some(emblem) = emblem {
         draw_emblem(brush, point(place.at.x, place.at.y - 12.0 * s), 11.0 * s.max(0.75), emblem.certainty);
     }
     let lifted = emblem.is_some()
-        || matches!(node.view.standing, Standing::Leader | Standing::Alone)
+        || matches!(node.view.role_style, RoleStyle::Leader | RoleStyle::UnconfirmedLeader)
         || node.health == Health::Paused;
     let drop = if emblem.is_some() {
         12.0 * s
@@ -127,7 +127,7 @@ fn draw_living(brush: &Brush, layout: &Layout, place: &Place, node: &NodeFrame, 
         _ => 15.0 * s.clamp(0.75, 1.2),
     };
     let at = point(place.at.x, place.at.y + size * 0.36 + drop);
-    let is_dark = node.view.load.is_some_and(|load| load.waiting > 0);
+    let is_dark = node.view.load.is_some_and(|load| load.queued > 0);
     let colour = if is_dark { &palette.paper } else { &palette.ink };
     brush.text(&node.name, at, palette.sans(650, size), colour, Align::Middle);
 }
@@ -147,8 +147,8 @@ fn draw_role(brush: &Brush, place: &Place, node: &NodeFrame, tint: &Tint, s: f64
             brush.fill(&palette.ink);
         }
     }
-    match node.view.standing {
-        Standing::Leader => {
+    match node.view.role_style {
+        RoleStyle::Leader => {
             brush.circle(place.at, inner);
             brush.stroke(&tint.line, 2.2 * s.max(0.75));
             if node.health == Health::Up {
@@ -156,7 +156,7 @@ fn draw_role(brush: &Brush, place: &Place, node: &NodeFrame, tint: &Tint, s: f64
                 brush.fill(&tint.line);
             }
         }
-        Standing::Alone => {
+        RoleStyle::UnconfirmedLeader => {
             brush.circle(place.at, inner);
             brush.dash(&[3.2 * s, 2.6 * s]);
             brush.stroke(&tint.line, 1.2 * s.max(0.8));
@@ -166,7 +166,7 @@ fn draw_role(brush: &Brush, place: &Place, node: &NodeFrame, tint: &Tint, s: f64
                 brush.stroke(&tint.line, 1.5 * s.max(0.75));
             }
         }
-        Standing::Observer => {
+        RoleStyle::Observer => {
             brush.on.begin_path();
             let _ = brush.on.ellipse(above.x, above.y - 3.0 * s, 7.0 * s, 3.6 * s, 0.0, 0.0, std::f64::consts::TAU);
             brush.stroke(&tint.line, 1.3 * s.max(0.8));
@@ -182,7 +182,7 @@ fn draw_gauge(brush: &Brush, place: &Place, gauge: &Gauge, now: Time, s: f64) {
     if gauge.span.0 == 0 || place.kind != NodeKind::Server {
         return;
     }
-    let left = gauge.ends.since(now).0 as f64 / gauge.span.0 as f64;
+    let left = gauge.ends_at.since(now).0 as f64 / gauge.span.0 as f64;
     let radius = place.half.x + 7.0 * s.max(0.7);
     brush.circle(place.at, radius);
     brush.stroke(&brush.palette.line, 1.0);
@@ -274,7 +274,7 @@ fn draw_chip(brush: &Brush, layout: &Layout, place: &Place, words: &str, node: &
         if down { (&palette.down, &palette.ink3, &palette.down_fill) } else { (&tint.line, &tint.text, &tint.pale) };
     let font = palette.mono(600, 11.5 * k);
     let words_width = brush.measure(words, font);
-    let arrow = if node.view.behind && !down { 9.0 * k } else { 0.0 };
+    let arrow = if node.view.has_stale_epoch && !down { 9.0 * k } else { 0.0 };
     let (w, h) = ((words_width + arrow + 11.0 * k).max(26.0 * k), 16.0 * k);
     let (x, y) = (place.at.x - w / 2.0, place.at.y + place.half.y - h / 2.0);
     brush.rounded(x, y, w, h, h / 2.0);

@@ -1,7 +1,7 @@
 //! What a node has to do with each of the others, as a petal at its rim on that one's side: a vote that it asked for, or how it
 //! passes on its log.
 
-use describe::{Flow, NodeId, Petal, Vote};
+use describe::{NodeId, PeerStatus, ReplicationState, Vote};
 
 use crate::stage::brush::Brush;
 use crate::stage::palette::Tint;
@@ -24,20 +24,20 @@ pub fn petal(layout: &Layout, of: NodeId, other: NodeId) -> Option<Segment> {
     Some(Segment { a: place.at.plus(way, near), b: place.at.plus(way, near + LENGTH * s) })
 }
 
-pub fn draw_petal(brush: &Brush, axis: Segment, petal: Petal, tint: &Tint) {
+pub fn draw_petal(brush: &Brush, axis: Segment, petal: PeerStatus, tint: &Tint) {
     let s = axis.length() / LENGTH;
     match petal {
-        Petal::Vote(vote) => draw_vote(brush, axis, vote, s),
-        Petal::Flow(flow) => draw_flow(brush, axis, flow, tint, s),
+        PeerStatus::Vote(vote) => draw_vote(brush, axis, vote, s),
+        PeerStatus::Replication(flow) => draw_flow(brush, axis, flow, tint, s),
     }
 }
 
 fn draw_vote(brush: &Brush, axis: Segment, vote: Vote, s: f64) {
     let palette = brush.palette;
     brush.path(&leaf(axis, HALF_WIDTH * s), true);
-    brush.fill(if vote == Vote::Given { &palette.ink } else { &palette.paper });
+    brush.fill(if vote == Vote::Granted { &palette.ink } else { &palette.paper });
     brush.stroke(&palette.ink, 1.4);
-    if vote == Vote::Refused {
+    if vote == Vote::Rejected {
         brush.cross(middle(axis), 2.5 * s, &palette.ink, 1.4);
     }
 }
@@ -52,16 +52,16 @@ fn leaf(axis: Segment, half: f64) -> Vec<Point> {
     (0..=POINTS).map(|step| at(step, 1.0)).chain((1..POINTS).rev().map(|step| at(step, -1.0))).collect()
 }
 
-fn draw_flow(brush: &Brush, axis: Segment, flow: Flow, tint: &Tint, s: f64) {
+fn draw_flow(brush: &Brush, axis: Segment, flow: ReplicationState, tint: &Tint, s: f64) {
     let (way, right) = (axis.direction(), axis.direction().right());
     let at = middle(axis);
     match flow {
-        Flow::Probe => {
+        ReplicationState::Probe => {
             brush.circle(at, 3.6 * s);
             brush.fill(&brush.palette.paper);
             brush.stroke(&tint.line, 1.5);
         }
-        Flow::Stream => {
+        ReplicationState::Replicate => {
             for back in [-3.0, 2.0] {
                 let tip = at.plus(way, (back + 3.0) * s);
                 let end = |side: f64| tip.plus(way, -4.0 * s).plus(right, side * 4.0 * s);
@@ -69,7 +69,7 @@ fn draw_flow(brush: &Brush, axis: Segment, flow: Flow, tint: &Tint, s: f64) {
                 brush.stroke(&tint.line, 1.5);
             }
         }
-        Flow::Snapshot => {
+        ReplicationState::Snapshot => {
             let corner = |along: f64, side: f64| at.plus(way, along * 8.0 * s).plus(right, side * 3.4 * s);
             brush.path(&[corner(-1.0, -1.0), corner(1.0, -1.0), corner(1.0, 1.0), corner(-1.0, 1.0)], true);
             brush.fill(&tint.line);

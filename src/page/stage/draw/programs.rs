@@ -1,6 +1,6 @@
 //! What a node's threads are at, under it: each with its name, the line that it performs next, and how it stands.
 
-use describe::Program;
+use describe::ThreadView;
 use worker_api::frame::NodeFrame;
 
 use crate::stage::brush::{Align, Brush};
@@ -14,15 +14,15 @@ const MOST: usize = 6;
 pub fn draw_programs(brush: &Brush, layout: &Layout, node: &NodeFrame) {
     let Some(place) = layout.place(node.id) else { return };
     let down = node.health.is_down();
-    if node.view.programs.is_empty() || down {
+    if node.view.threads.is_empty() || down {
         return;
     }
     let palette = brush.palette;
     let (size, pitch) = if layout.compact { (11.0, 16.0) } else { (13.0, 20.0) };
     let (name, code) = (palette.sans(600, size), palette.mono(400, size));
     let words = palette.sans(400, size);
-    let shown = || node.view.programs.iter().take(MOST);
-    let widest = |font: Font, text: fn(&Program) -> &str| {
+    let shown = || node.view.threads.iter().take(MOST);
+    let widest = |font: Font, text: fn(&ThreadView) -> &str| {
         shown().map(|program| brush.measure(text(program), font)).fold(0.0, f64::max)
     };
     let (names, codes) = (widest(name, |program| &program.title), widest(code, current));
@@ -49,13 +49,13 @@ pub fn draw_programs(brush: &Brush, layout: &Layout, node: &NodeFrame) {
 }
 
 /// The line that is performed next.
-pub fn current(program: &Program) -> &str {
+pub fn current(program: &ThreadView) -> &str {
     let line = program.current.and_then(|current| program.lines.get(current as usize));
     line.map_or("–", String::as_str)
 }
 
 /// `t2: lock a, sleeps: t1 has a`
-pub fn spoken(program: &Program) -> String {
+pub fn spoken(program: &ThreadView) -> String {
     match program.current {
         Some(_) => format!("{}: {}, {}", program.title, current(program), program.state),
         None => format!("{}: {}", program.title, program.state),

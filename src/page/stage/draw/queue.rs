@@ -1,6 +1,6 @@
 //! What a node gives away: who has it, who waits in line as numbered tickets, and which token is next.
 
-use describe::{Certainty, Holder, Queue, Ticket, Time};
+use describe::{Certainty, Holder, LockQueueView, Time, Waiter};
 
 use super::key::{KEY, draw_key, draw_left};
 use crate::stage::brush::{Align, Brush};
@@ -18,11 +18,19 @@ pub fn height(is_alone: bool) -> f64 {
 }
 
 /// How wide its line of tickets is.
-pub fn width(queue: &Queue) -> f64 {
+pub fn width(queue: &LockQueueView) -> f64 {
     PITCH * queue.waiters.len() as f64
 }
 
-pub fn draw_queue(brush: &Brush, layout: &Layout, at: Point, queue: &Queue, now: Time, words: &Words, is_alone: bool) {
+pub fn draw_queue(
+    brush: &Brush,
+    layout: &Layout,
+    at: Point,
+    queue: &LockQueueView,
+    now: Time,
+    words: &Words,
+    is_alone: bool,
+) {
     let palette = brush.palette;
     let (plain, small) = (palette.sans(500, 13.0), palette.sans(400, 12.0));
     brush.text_over(&fill(words.lock_of, &[&queue.resource]), at, plain, &palette.ink, Align::Left);
@@ -72,13 +80,13 @@ fn draw_holder(brush: &Brush, at: Point, holder: &Holder, now: Time, words: &Wor
     }
     if let Some(gauge) = &holder.gauge {
         draw_left(brush, point(x + 8.0, at.y - 4.5), 9.0, gauge, now);
-        let left = span_text(gauge.ends.since(now));
+        let left = span_text(gauge.ends_at.since(now));
         brush.text_over(&left, point(x + 25.0, at.y), palette.mono(400, 12.5), &palette.ink2, Align::Left);
     }
 }
 
 /// A ticket with notches where it was torn off; its wait runs along the lower edge.
-fn draw_ticket(brush: &Brush, at: Point, turn: usize, ticket: &Ticket, now: Time) {
+fn draw_ticket(brush: &Brush, at: Point, turn: usize, ticket: &Waiter, now: Time) {
     let palette = brush.palette;
     let (w, h, notch) = (TICKET, 26.0, 4.0);
     let top = at.y - h / 2.0;
@@ -96,7 +104,7 @@ fn draw_ticket(brush: &Brush, at: Point, turn: usize, ticket: &Ticket, now: Time
     brush.fill(&palette.paper);
     brush.stroke(&palette.ink2, 1.4);
     if let Some(gauge) = ticket.gauge.as_ref().filter(|gauge| gauge.span.0 > 0) {
-        let left = (gauge.ends.since(now).0 as f64 / gauge.span.0 as f64).clamp(0.0, 1.0);
+        let left = (gauge.ends_at.since(now).0 as f64 / gauge.span.0 as f64).clamp(0.0, 1.0);
         let (a, b) = (point(at.x + 3.0, top + h - 2.5), point(at.x + 3.0 + (w - 6.0) * left, top + h - 2.5));
         let colour = if left < 0.1 { &palette.ink } else { &palette.ink4 };
         brush.line(Segment { a, b }, colour, 2.0);

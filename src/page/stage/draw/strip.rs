@@ -1,7 +1,7 @@
 //! What came to a resource, as squares with tokens beside it: filled is taken, hollow with a cross is refused, and
 //! vermilion got in and must not have.
 
-use describe::{Admission, Stamp, Strip};
+use describe::{Admission, ResourceLog, ResourceWrite};
 
 use crate::stage::brush::{Align, Brush};
 use crate::stage::place::geometry::{Area, Point, Segment, point};
@@ -10,8 +10,8 @@ use crate::stage::place::layout::{Layout, Place};
 const SIZE: (f64, f64) = (31.0, 24.0);
 const PITCH: f64 = 38.0;
 
-pub fn draw_strip(brush: &Brush, layout: &Layout, place: &Place, strip: &Strip) {
-    if strip.stamps.is_empty() {
+pub fn draw_strip(brush: &Brush, layout: &Layout, place: &Place, strip: &ResourceLog) {
+    if strip.writes.is_empty() {
         return;
     }
     let palette = brush.palette;
@@ -25,7 +25,7 @@ pub fn draw_strip(brush: &Brush, layout: &Layout, place: &Place, strip: &Strip) 
         draw_stamp(brush, point(left + PITCH * k * i as f64, top), stamp, k);
     }
     // The newest that is worth a word has it below, and a line up to it.
-    let telling = shown.iter().enumerate().rev().find_map(|(i, stamp)| Some((i, stamp.says.as_ref()?)));
+    let telling = shown.iter().enumerate().rev().find_map(|(i, stamp)| Some((i, stamp.reason.as_ref()?)));
     let Some((i, says)) = telling.filter(|_| !layout.compact) else { return };
     let middle = left + PITCH * i as f64 + SIZE.0 / 2.0;
     let (a, b) = (point(middle, top + SIZE.1 + 4.0), point(middle, top + SIZE.1 + 16.0));
@@ -39,7 +39,7 @@ pub fn draw_strip(brush: &Brush, layout: &Layout, place: &Place, strip: &Strip) 
 }
 
 /// What a strip fills with its title and its word.
-pub fn strip_area(layout: &Layout, place: &Place, strip: &Strip) -> Option<Area> {
+pub fn strip_area(layout: &Layout, place: &Place, strip: &ResourceLog) -> Option<Area> {
     let k = size(layout);
     let Point { x, y } = corner(layout, place);
     let count = newest(layout, x, strip).len();
@@ -58,12 +58,12 @@ fn corner(layout: &Layout, place: &Place) -> Point {
 }
 
 /// As many stamps as have room.
-fn newest<'a>(layout: &Layout, left: f64, strip: &'a Strip) -> &'a [Stamp] {
+fn newest<'a>(layout: &Layout, left: f64, strip: &'a ResourceLog) -> &'a [ResourceWrite] {
     let room = (((layout.width - left - 12.0) / (PITCH * size(layout))) as usize).max(1);
-    &strip.stamps[strip.stamps.len().saturating_sub(room)..]
+    &strip.writes[strip.writes.len().saturating_sub(room)..]
 }
 
-fn draw_stamp(brush: &Brush, at: Point, stamp: &Stamp, k: f64) {
+fn draw_stamp(brush: &Brush, at: Point, stamp: &ResourceWrite, k: f64) {
     let palette = brush.palette;
     let (w, h) = (SIZE.0 * k, SIZE.1 * k);
     let font = palette.mono(500, 11.5 * k.max(0.85));
@@ -74,7 +74,7 @@ fn draw_stamp(brush: &Brush, at: Point, stamp: &Stamp, k: f64) {
             brush.fill(&palette.ink2);
             brush.text(&stamp.label, words, font, &palette.paper, Align::Middle);
         }
-        Admission::Refused => {
+        Admission::Rejected => {
             brush.fill(&palette.paper);
             brush.stroke(&palette.ink3, 1.4);
             brush.text(&stamp.label, words, font, &palette.ink3, Align::Middle);

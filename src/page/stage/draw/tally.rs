@@ -15,7 +15,7 @@ const GAP: f64 = 9.0;
 const HEIGHT: f64 = 22.0;
 
 pub fn given(tally: &Tally) -> usize {
-    tally.votes.iter().filter(|(_, vote)| *vote == Vote::Given).count()
+    tally.votes.iter().filter(|(_, vote)| *vote == Vote::Granted).count()
 }
 
 /// `4 of 5`
@@ -26,9 +26,9 @@ pub fn figures(tally: &Tally, words: &Words) -> String {
 /// Given ones come first, then those that may still be given.
 pub fn vote_order(vote: Vote) -> u64 {
     match vote {
-        Vote::Given => 0,
-        Vote::Awaited => 1,
-        Vote::Refused => 2,
+        Vote::Granted => 0,
+        Vote::Pending => 1,
+        Vote::Rejected => 2,
     }
 }
 
@@ -50,9 +50,9 @@ pub fn draw_tally(brush: &Brush, tally: &Tally, figures: &str, at: Point) {
     for (i, vote) in votes.into_iter().enumerate() {
         let dot = point(start + i as f64 * PITCH, at.y);
         brush.circle(dot, DOT);
-        brush.fill(if vote == Vote::Given { &palette.ink } else { &palette.paper });
+        brush.fill(if vote == Vote::Granted { &palette.ink } else { &palette.paper });
         brush.stroke(&palette.ink2, 1.3);
-        if vote == Vote::Refused {
+        if vote == Vote::Rejected {
             brush.cross(dot, DOT * 0.45, &palette.ink2, 1.2);
         }
     }

@@ -1,7 +1,7 @@
 //! The sides of a partition: an outline around those who can hear each other, and its words as a pill upon it. A client
 //! stands outside of the servers, wherever it belongs: it has its side's outline around itself, and the side's first words.
 
-use describe::{NodeId, NodeKind, Territory};
+use describe::{NodeGroup, NodeId, NodeKind};
 use worker_api::frame::{Frame, LinkFrame};
 
 use crate::stage::brush::{Align, Brush};
@@ -16,7 +16,7 @@ use crate::words::{Words, fill};
 const ISLAND: f64 = 6.0;
 
 /// Opened so far, from 0 to 1: it grows out of its nodes.
-pub fn draw_territory(brush: &Brush, layout: &Layout, territory: &Territory, clients: &[&Place], opened: f64) {
+pub fn draw_territory(brush: &Brush, layout: &Layout, territory: &NodeGroup, clients: &[&Place], opened: f64) {
     let corners = corners(layout, territory);
     if corners.is_empty() {
         return;
@@ -32,22 +32,22 @@ pub fn draw_territory(brush: &Brush, layout: &Layout, territory: &Territory, cli
 }
 
 /// The side that can go on is washed and has the bolder outline.
-fn finish(brush: &Brush, layout: &Layout, territory: &Territory) {
+fn finish(brush: &Brush, layout: &Layout, territory: &NodeGroup) {
     let palette = brush.palette;
-    if territory.able {
+    if territory.can_progress {
         brush.fill(&palette.wash);
     }
     let scale = layout.scale().max(0.8);
-    brush.stroke(&palette.ink3, if territory.able { 1.6 } else { 1.2 } * scale);
+    brush.stroke(&palette.ink3, if territory.can_progress { 1.6 } else { 1.2 } * scale);
 }
 
 /// On which side of a split a client is: where servers can hear it, and if that is on several, where it is at home.
-pub fn side_of<'a>(sides: &'a [Territory], links: &[LinkFrame], client: NodeId) -> Option<&'a Territory> {
+pub fn side_of<'a>(sides: &'a [NodeGroup], links: &[LinkFrame], client: NodeId) -> Option<&'a NodeGroup> {
     let is_cut = |other: NodeId| {
         let pair = (client.min(other), client.max(other));
         links.iter().any(|link| (link.a, link.b) == pair && (link.a_to_b.cut || link.b_to_a.cut))
     };
-    let hears = |side: &&Territory| side.members.iter().any(|&other| other != client && !is_cut(other));
+    let hears = |side: &&NodeGroup| side.members.iter().any(|&other| other != client && !is_cut(other));
     let mut heard = sides.iter().filter(hears);
     let first = heard.next().filter(|_| sides.len() > 1)?;
     let several = heard.next().is_some();
@@ -60,18 +60,18 @@ pub fn tag_area(place: &Place) -> Area {
 }
 
 /// `3 of 5`
-pub fn share(territory: &Territory, words: &Words) -> Option<String> {
+pub fn share(territory: &NodeGroup, words: &Words) -> Option<String> {
     territory.share.map(|(here, all)| fill(words.of, &[&here, &all]))
 }
 
 /// `3 of 5: quorum`
-pub fn in_words(territory: &Territory, words: &Words) -> String {
+pub fn in_words(territory: &NodeGroup, words: &Words) -> String {
     let share = share(territory, words);
-    share.into_iter().chain([territory.says.to_string()]).collect::<Vec<_>>().join(words.colon)
+    share.into_iter().chain([territory.label.to_string()]).collect::<Vec<_>>().join(words.colon)
 }
 
 /// What stands at the outline of each of a side's clients: `3 of 5`, or with whom it stands where two sides have as many.
-pub fn tag(frame: &Frame, territory: &Territory, words: &Words) -> Option<String> {
+pub fn tag(frame: &Frame, territory: &NodeGroup, words: &Words) -> Option<String> {
     let alike = frame.territories.iter().filter(|other| other.share == territory.share).count();
     if alike < 2 {
         return share(territory, words);
@@ -82,15 +82,15 @@ pub fn tag(frame: &Frame, territory: &Territory, words: &Words) -> Option<String
 }
 
 /// In columns a client's key is where its tag would be.
-fn draw_tags(brush: &Brush, layout: &Layout, tag: &str, territory: &Territory, clients: &[&Place]) {
+fn draw_tags(brush: &Brush, layout: &Layout, tag: &str, territory: &NodeGroup, clients: &[&Place]) {
     let palette = brush.palette;
-    let font = palette.sans(if territory.able { 600 } else { 400 }, 11.0);
+    let font = palette.sans(if territory.can_progress { 600 } else { 400 }, 11.0);
     let w = brush.measure(tag, font) + 12.0;
     for place in clients.iter().filter(|_| layout.pattern != Pattern::Columns) {
         let Area { y, h, .. } = tag_area(place);
         brush.rounded(place.at.x - w / 2.0, y, w, h, h / 2.0);
         brush.fill(&palette.paper);
-        brush.stroke(&palette.ink3, if territory.able { 1.4 } else { 1.0 });
+        brush.stroke(&palette.ink3, if territory.can_progress { 1.4 } else { 1.0 });
         brush.text(tag, point(place.at.x, y + h / 2.0 + 4.0), font, &palette.ink, Align::Middle);
     }
 }
@@ -98,7 +98,7 @@ fn draw_tags(brush: &Brush, layout: &Layout, tag: &str, territory: &Territory, c
 pub fn draw_words(
     brush: &Brush,
     layout: &Layout,
-    (territory, words): (&Territory, &Words),
+    (territory, words): (&NodeGroup, &Words),
     (clients, tag): (&[&Place], Option<&str>),
     avoid: &[Area],
 ) {
@@ -114,29 +114,29 @@ pub fn draw_words(
     let size = if layout.compact { 11.0 } else { 13.0 };
     let (bold, plain) = (palette.sans(600, size), palette.sans(400, size));
     let (head, tail) = match share {
-        Some(share) => (format!("{share}{}", words.colon), territory.says.as_str()),
-        None => (territory.says.to_string(), ""),
+        Some(share) => (format!("{share}{}", words.colon), territory.label.as_str()),
+        None => (territory.label.to_string(), ""),
     };
-    let tail_font = if territory.able { bold } else { plain };
+    let tail_font = if territory.can_progress { bold } else { plain };
     let (head_width, tail_width) = (brush.measure(&head, bold), brush.measure(tail, tail_font));
     let (w, h) = (head_width + tail_width + 24.0, size + 11.0);
     let at = spot(layout, &corners, avoid, w, h);
     let (x, y) = (at.x - w / 2.0, at.y - h / 2.0);
     brush.rounded(x, y, w, h, h / 2.0);
     brush.fill(&palette.paper);
-    brush.stroke(&palette.ink3, if territory.able { 1.6 } else { 1.2 });
+    brush.stroke(&palette.ink3, if territory.can_progress { 1.6 } else { 1.2 });
     let base = at.y + size * 0.36;
     brush.text(&head, point(x + 12.0, base), bold, &palette.ink, Align::Left);
-    let tail_colour = if territory.able { &palette.ink } else { &palette.ink2 };
+    let tail_colour = if territory.can_progress { &palette.ink } else { &palette.ink2 };
     brush.text(tail, point(x + 12.0 + head_width, base), tail_font, tail_colour, Align::Left);
 }
 
 /// The straight stretches of a territory's outline, for words to keep off.
-pub fn sides(layout: &Layout, territory: &Territory) -> Vec<Segment> {
+pub fn sides(layout: &Layout, territory: &NodeGroup) -> Vec<Segment> {
     outline(&corners(layout, territory), layout.territory())
 }
 
-fn corners(layout: &Layout, territory: &Territory) -> Vec<Point> {
+fn corners(layout: &Layout, territory: &NodeGroup) -> Vec<Point> {
     let members = territory.members.iter().filter_map(|&id| layout.place(id));
     hull(
         &members
@@ -211,15 +211,15 @@ mod tests {
 
     #[test]
     fn a_client_is_where_it_can_be_heard() {
-        let side = |members: &[u16], words: &str| Territory {
+        let side = |members: &[u16], words: &str| NodeGroup {
             members: members.iter().copied().map(NodeId).collect(),
             share: None,
-            says: words.to_owned().into(),
-            able: false,
+            label: words.to_owned().into(),
+            can_progress: false,
         };
         // Its home is 2, whether it reaches that or not.
         let sides = [side(&[0, 1], "left"), side(&[2, 3], "right")];
-        let of = |links: &[LinkFrame]| side_of(&sides, links, NodeId(3)).map(|side| side.says.as_str());
+        let of = |links: &[LinkFrame]| side_of(&sides, links, NodeId(3)).map(|side| side.label.as_str());
         assert_eq!(of(&[]), Some("right"));
         assert_eq!(of(&[cut(2, 3)]), Some("left"));
         assert_eq!(of(&[cut(0, 3)]), Some("right"), "it hears both");

@@ -22,7 +22,7 @@ pub fn further(run: f64, milliseconds: f64) -> f64 {
 /// Whether a message is one of the many that are shown as a line.
 pub fn is_in_stream(frame: &Frame, flight: &Flight) -> bool {
     let calls = |from: NodeId, to: NodeId| {
-        let streams = frame.nodes.get(usize::from(from.0)).map(|node| &node.view.streams);
+        let streams = frame.nodes.get(usize::from(from.0)).map(|node| &node.view.call_streams);
         streams.is_some_and(|streams| streams.iter().any(|stream| stream.to == to))
     };
     flight.tag.shape == Shape::Routine && (calls(flight.from, flight.to) || calls(flight.to, flight.from))
@@ -49,10 +49,10 @@ pub fn ways(layout: &Layout, frame: &Frame) -> Vec<Way> {
         None => ways.push(Way { from, line, rate, failing, accuses: false }),
     };
     for node in &frame.nodes {
-        for stream in &node.view.streams {
+        for stream in &node.view.call_streams {
             let Some(place) = layout.place(stream.to) else { continue };
             let Some(start) = layout.place(node.id) else { continue };
-            if stream.is_accusation() {
+            if stream.is_suspicion() {
                 let line = Segment { a: start.at, b: place.at }.trimmed(start.half.x + 4.0, place.half.x + 6.0);
                 accusations.push(Way { from: node.id, line, rate: 0, failing: 0, accuses: true });
                 continue;
@@ -123,30 +123,30 @@ pub fn draw_streams(brush: &Brush, layout: &Layout, frame: &Frame, run: f64) {
 pub fn draw_level(brush: &Brush, place: &Place, load: &Load) {
     let palette = brush.palette;
     let Point { x: w, y: h } = place.half;
-    let level = 2.0 * h * f64::from(load.working.min(load.capacity)) / f64::from(load.capacity.max(1));
+    let level = 2.0 * h * f64::from(load.active.min(load.capacity)) / f64::from(load.capacity.max(1));
     brush.on.clip();
     brush.on.begin_path();
     brush.on.rect(place.at.x - w, place.at.y + h - level, 2.0 * w, level);
-    brush.fill(if load.waiting > 0 { &palette.ink2 } else { &palette.line2 });
+    brush.fill(if load.queued > 0 { &palette.ink2 } else { &palette.line2 });
 }
 
 /// A square for each who waits, or a few of them and a number.
 pub fn draw_waiting(brush: &Brush, place: &Place, load: &Load) {
-    if load.waiting == 0 {
+    if load.queued == 0 {
         return;
     }
     let (size, pitch) = (4.0, 6.0);
     let room = (2.0 * place.half.x / pitch) as u32;
-    let shown = if load.waiting > room { 2 } else { load.waiting };
+    let shown = if load.queued > room { 2 } else { load.queued };
     let (left, top) = (place.at.x - place.half.x + 1.0, place.at.y + place.half.y + 4.0);
     brush.on.begin_path();
     for turn in 0..shown {
         brush.on.rect(left + pitch * f64::from(turn), top, size, size);
     }
     brush.fill(&brush.palette.ink);
-    if shown < load.waiting {
+    if shown < load.queued {
         let at = point(left + 2.0 * pitch + 1.0, top + 6.0);
         let font = brush.palette.mono(600, 10.0);
-        brush.text(&load.waiting.to_string(), at, font, &brush.palette.ink, Align::Left);
+        brush.text(&load.queued.to_string(), at, font, &brush.palette.ink, Align::Left);
     }
 }

@@ -1,7 +1,7 @@
 //! Buttons over the canvas, transparent: one a node, one a link, one an operation in words, and while paused one a group of
 //! messages.
 
-use describe::{Epoch, NodeId, NodeKind, Reign};
+use describe::{Epoch, EpochKind, NodeId, NodeKind};
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, KeyboardEvent, MouseEvent};
 use worker_api::frame::{Frame, Health, LinkFrame, NodeFrame, OperationFrame, Outcome};
@@ -221,15 +221,15 @@ pub fn node_name(node: &NodeFrame, words: &Words) -> String {
         Health::Paused => parts.push(words.paused.into()),
         Health::Crashed | Health::PowerLost => parts.push(words.down.into()),
     }
-    parts.extend(node.view.programs.iter().filter(|program| program.current.is_some()).map(spoken));
+    parts.extend(node.view.threads.iter().filter(|program| program.current.is_some()).map(spoken));
     parts.join(words.comma)
 }
 
 fn epoch_words(epoch: Epoch, words: &Words) -> String {
-    let of = match epoch.of {
-        Reign::Epoch => words.epoch,
-        Reign::Term => words.term,
-        Reign::Promotion => words.promotion,
+    let of = match epoch.kind {
+        EpochKind::Epoch => words.epoch,
+        EpochKind::Term => words.term,
+        EpochKind::Promotion => words.promotion,
     };
     fill(of, &[&epoch.number])
 }

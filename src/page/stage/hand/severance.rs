@@ -1,6 +1,6 @@
 //! What a stroke across links, or a loop around nodes, says as script. Pure, so that it is tested without a pointer.
 
-use describe::sides::joined;
+use describe::reachability::connected_components;
 use describe::{NodeId, NodeKind};
 use worker_api::frame::{Frame, LinkFrame, LinkState};
 
@@ -84,7 +84,7 @@ fn sides(frame: &Frame, links: &[(NodeId, NodeId)]) -> Vec<Vec<NodeId>> {
     let servers: Vec<NodeId> = frame.nodes.iter().map(|node| node.id).filter(|&id| is_server(frame, id)).collect();
     let whole = frame.links.iter().filter(|link| !is_cut(link) && !links.contains(&(link.a, link.b)));
     let whole: Vec<(NodeId, NodeId)> = whole.map(|link| (link.a, link.b)).collect();
-    joined(&servers, &|one, other| whole.contains(&(one.min(other), one.max(other))))
+    connected_components(&servers, &|one, other| whole.contains(&(one.min(other), one.max(other))))
 }
 
 /// `partition n1 n2 | n3`: a group and the rest. Clients that were not picked out reach both sides, unless one was.

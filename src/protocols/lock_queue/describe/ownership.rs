@@ -1,7 +1,8 @@
 //! Who holds what, who waits, and who only believes: by the server's table and by each client's own clock.
 
 use describe::{
-    Admission, Belief, Certainty, Figure, Gauge, Holder, Queue, Reading, Stamp, Strip, Tenure, Ticket, Viewpoint,
+    Admission, BelievedLock, Certainty, Gauge, Holder, LockQueueView, Metric, MetricSource, ResourceLog, ResourceWrite,
+    TrackKind, TrackValue, Waiter,
 };
 use machines::key_value::Word;
 use machines::lock_table::{Grant, Lock};
@@ -23,7 +24,7 @@ pub fn token(number: u64) -> String {
 }
 
 pub fn gauge<S: Leased>(world: &World<S>, id: NodeId, timer: Timer, label: Text) -> Option<Gauge> {
-    armed(world, id, timer).map(|armed| Gauge { label, ends: armed.fires_at, span: armed.span })
+    armed(world, id, timer).map(|armed| Gauge { label, ends_at: armed.fires_at, span: armed.span })
 }
 
 /// Who has it, by the word of whoever decides.
@@ -36,7 +37,7 @@ fn certainty(grant: Grant) -> Certainty {
 }
 
 /// By resource: who has it, and who stands in line for it.
-pub fn queues<S: Leased>(world: &World<S>) -> Vec<Queue> {
+pub fn queues<S: Leased>(world: &World<S>) -> Vec<LockQueueView> {
     let Some(table) = S::table(world) else { return Vec::new() };
     let name = |client: u16| world.roster().name(NodeId(client)).to_owned();
     let kept = |timer, label| gauge(world, S::keeper(world)?, timer, label);
@@ -55,13 +56,13 @@ pub fn queues<S: Leased>(world: &World<S>) -> Vec<Queue> {
         }
     };
     let next_token = Some(token(table.last_token() + 1));
-    let queue = |(resource, lock): (&Word, &Lock)| Queue {
+    let queue = |(resource, lock): (&Word, &Lock)| LockQueueView {
         resource: resource.to_string(),
         holders: lock.grant.map(|grant| holder(resource, grant)).into_iter().collect(),
         waiters: lock
             .queue
             .iter()
-            .map(|ticket| Ticket {
+            .map(|ticket| Waiter {
                 name: name(ticket.request.client),
                 node: Some(NodeId(ticket.request.client)),
                 gauge: kept(Timer::Wait(ticket.request), text!("wait timeout")),
@@ -69,12 +70,12 @@ pub fn queues<S: Leased>(world: &World<S>) -> Vec<Queue> {
             .collect(),
         next_token: next_token.clone(),
     };
-    let queues: Vec<Queue> = table.locks().map(queue).collect();
+    let queues: Vec<LockQueueView> = table.locks().map(queue).collect();
     if !queues.is_empty() {
         return queues;
     }
     // Before anybody has asked there is no line, but there is something to ask for.
-    let free = |id| Queue {
+    let free = |id| LockQueueView {
         resource: S::locks(world.config()).resource_name(id).to_owned(),
         holders: Vec::new(),
         waiters: Vec::new(),
@@ -91,11 +92,11 @@ fn believed<S: Leased>(world: &World<S>, id: NodeId, acquisition: &Acquisition) 
     if has_stopped { Some(token) } else { acquisition.believes(now) }
 }
 
-pub fn beliefs<S: Leased>(world: &World<S>, id: NodeId, client: &Client) -> Vec<Belief> {
+pub fn beliefs<S: Leased>(world: &World<S>, id: NodeId, client: &Client) -> Vec<BelievedLock> {
     let belief = |(resource, acquisition): (&Word, &Acquisition)| {
         let number = believed(world, id, acquisition)?;
         let grant = grant(world, resource).filter(|grant| grant.token == number);
-        Some(Belief {
+        Some(BelievedLock {
             resource: resource.to_string(),
             token: Some(token(number)),
             certainty: grant.map_or(Certainty::Uncertain, certainty),
@@ -106,34 +107,34 @@ pub fn beliefs<S: Leased>(world: &World<S>, id: NodeId, client: &Client) -> Vec<
 }
 
 /// All who believe, each with what it believes.
-fn all_beliefs<S: Leased>(world: &World<S>) -> Vec<(NodeId, Belief)> {
+fn all_beliefs<S: Leased>(world: &World<S>) -> Vec<(NodeId, BelievedLock)> {
     clients(world)
         .flat_map(|(id, client, _)| beliefs(world, id, client).into_iter().map(move |belief| (id, belief)))
         .collect()
 }
 
-pub fn strip<S: Leased>(world: &World<S>, resource: &Resource) -> Strip {
+pub fn strip<S: Leased>(world: &World<S>, resource: &Resource) -> ResourceLog {
     let skipped = resource.strip.len().saturating_sub(STAMPS);
-    Strip {
+    ResourceLog {
         title: text!("writes, oldest first"),
         note: text!("highest token seen: #{highest}", highest = resource.highest),
-        stamps: resource.strip.iter().skip(skipped).map(|write| stamp(world, write)).collect(),
+        writes: resource.strip.iter().skip(skipped).map(|write| stamp(world, write)).collect(),
     }
 }
 
-fn stamp<S: Leased>(world: &World<S>, write: &resource::Stamp) -> Stamp {
+fn stamp<S: Leased>(world: &World<S>, write: &resource::Stamp) -> ResourceWrite {
     let admission = match (write.is_accepted, write.token < write.highest) {
-        (false, _) => Admission::Refused,
+        (false, _) => Admission::Rejected,
         (true, true) => Admission::Violation,
         (true, false) => Admission::Accepted,
     };
     let (stale, highest) = (write.token, write.highest);
     let says = match admission {
         Admission::Accepted => None,
-        Admission::Refused => Some(text!("stale #{stale} < #{highest}: rejected")),
+        Admission::Rejected => Some(text!("stale #{stale} < #{highest}: rejected")),
         Admission::Violation => Some(text!("stale #{stale} < #{highest}: accepted anyway")),
     };
-    Stamp {
+    ResourceWrite {
         label: token(write.token),
         title: text!(
             "{value} from {client}",
@@ -141,47 +142,49 @@ fn stamp<S: Leased>(world: &World<S>, write: &resource::Stamp) -> Stamp {
             client = world.roster().name(write.client)
         ),
         admission,
-        says,
+        reason: says,
     }
 }
 
 /// By resource: who has it by the server's table, then who believes so, then how many wait.
-pub fn tenures<S: Leased>(world: &World<S>) -> Vec<Tenure> {
+pub fn tenures<S: Leased>(world: &World<S>) -> Vec<TrackValue> {
     let mut tenures = Vec::new();
     let beliefs = all_beliefs(world);
     for id in world.roster().of_kind(NodeKind::Resource) {
         let resource = S::locks(world.config()).resource_name(id);
         if let Some(grant) = grant(world, resource) {
-            tenures.push(Tenure {
+            tenures.push(TrackValue {
                 subject: resource.to_owned(),
-                row: Text::default(),
-                words: format!("{} {}", world.roster().name(NodeId(grant.request.client)), token(grant.token)).into(),
+                track: Text::default(),
+                label: format!("{} {}", world.roster().name(NodeId(grant.request.client)), token(grant.token)).into(),
                 certainty: certainty(grant),
-                view: Viewpoint::Truth,
+                kind: TrackKind::Authoritative,
             });
         }
-        tenures.extend(beliefs.iter().filter(|(_, belief)| belief.resource == resource).map(|(who, belief)| Tenure {
-            subject: resource.to_owned(),
-            row: Text::data(world.roster().name(*who)),
-            words: belief.token.clone().unwrap_or_default().into(),
-            certainty: belief.certainty,
-            view: Viewpoint::Belief,
+        tenures.extend(beliefs.iter().filter(|(_, belief)| belief.resource == resource).map(|(who, belief)| {
+            TrackValue {
+                subject: resource.to_owned(),
+                track: Text::data(world.roster().name(*who)),
+                label: belief.token.clone().unwrap_or_default().into(),
+                certainty: belief.certainty,
+                kind: TrackKind::Belief,
+            }
         }));
         let waiting = S::table(world).map_or(0, |table| table.queue_len(resource));
         if waiting > 0 {
-            tenures.push(Tenure {
+            tenures.push(TrackValue {
                 subject: resource.to_owned(),
-                row: text!("{resource} waiters", resource = Text::verbatim(resource)),
-                words: Text::data(waiting),
+                track: text!("{resource} waiters", resource = Text::verbatim(resource)),
+                label: Text::data(waiting),
                 certainty: Certainty::Settled,
-                view: Viewpoint::Level,
+                kind: TrackKind::Level,
             });
         }
     }
     tenures
 }
 
-pub fn figures<S: Leased>(world: &World<S>) -> Vec<Figure> {
+pub fn figures<S: Leased>(world: &World<S>) -> Vec<Metric> {
     let beliefs = all_beliefs(world);
     let resources = || world.roster().of_kind(NodeKind::Resource);
     let name = |id: NodeId| S::locks(world.config()).resource_name(id);
@@ -201,14 +204,17 @@ pub fn figures<S: Leased>(world: &World<S>) -> Vec<Figure> {
         let request = ticket.request;
         u64::from(request.client) << 48 | u64::from(request.incarnation as u16) << 32 | u64::from(request.number)
     });
-    let figure = |label, reading, is_main| Figure { label, reading, is_main, is_bad: false };
+    let figure = |label, reading, is_main| Metric { label, source: reading, is_main, must_be_zero: false };
     vec![
-        figure("Two clients claim the lock", Reading::Total(twice.collect()), true),
-        figure("Holder on the server", Reading::Words(holders), true),
-        figure("Time held", Reading::Total(held.collect()), false),
-        figure("Longest wait", Reading::Longest(waiting.collect()), false),
-        figure("Acquisitions", Reading::Reached(HELD), false),
-        figure("Stale writes rejected", Reading::Reached(REFUSED), false),
-        Figure { is_bad: true, ..figure("Stale writes accepted", Reading::Reached(STALE_ACCEPTED), false) },
+        figure("Two clients claim the lock", MetricSource::TotalDuration(twice.collect()), true),
+        figure("Holder on the server", MetricSource::Text(holders), true),
+        figure("Time held", MetricSource::TotalDuration(held.collect()), false),
+        figure("Longest wait", MetricSource::LongestDuration(waiting.collect()), false),
+        figure("Acquisitions", MetricSource::MilestoneCount(HELD), false),
+        figure("Stale writes rejected", MetricSource::MilestoneCount(REFUSED), false),
+        Metric {
+            must_be_zero: true,
+            ..figure("Stale writes accepted", MetricSource::MilestoneCount(STALE_ACCEPTED), false)
+        },
     ]
 }

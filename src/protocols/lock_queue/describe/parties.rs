@@ -1,6 +1,6 @@
 //! What systems that lease locks have in common: clients, resources, the table, and who waits for whom.
 
-use describe::{Gauge, Limit, NodeView, OwnVerb, Party, Row, Trap, WaitsFor};
+use describe::{FailpointPreset, Gauge, NodeAction, NodeView, Party, Row, TimerPurpose, WaitsFor};
 use machines::key_value::Word;
 use machines::lock_table::{LockTable, RequestStatus};
 use sim::{NodeId, NodeKind, Time, World};
@@ -13,11 +13,12 @@ use crate::client::Client;
 use crate::leased::{Leased, believers, clients};
 use crate::resource::Resource;
 
-pub const CLIENT_TRAPS: &[Trap] = &[
-    Trap { word: "Pause before its next write", command: "pause", before: "WRITE" },
-    Trap { word: "Crash before accepting a grant", command: "crash", before: "ACCEPT" },
+pub const CLIENT_TRAPS: &[FailpointPreset] = &[
+    FailpointPreset { label: "Pause before its next write", command: "pause", before: "WRITE" },
+    FailpointPreset { label: "Crash before accepting a grant", command: "crash", before: "ACCEPT" },
 ];
-pub const SERVER_TRAPS: &[Trap] = &[Trap { word: "Crash before sending a grant", command: "crash", before: "GRANT" }];
+pub const SERVER_TRAPS: &[FailpointPreset] =
+    &[FailpointPreset { label: "Crash before sending a grant", command: "crash", before: "GRANT" }];
 
 /// `1st`, `2nd`, `11th`.
 fn ordinal(place: u32) -> Text {
@@ -155,23 +156,23 @@ pub fn resource_view<S: Leased>(world: &World<S>, id: NodeId, resource: &Resourc
         ),
         role: "resource".to_owned(),
         rows,
-        strip: Some(strip(world, resource)),
+        resource_log: Some(strip(world, resource)),
         ..NodeView::default()
     }
 }
 
 /// What servers and clients do once they have waited long enough.
-pub fn limit(timer: &Timer) -> Option<Limit> {
+pub fn limit(timer: &Timer) -> Option<TimerPurpose> {
     Some(match timer {
-        Timer::Redial => Limit::fixed("the lock server reconnects to the broker"),
-        Timer::Offer(resource) => Limit::new(
+        Timer::Redial => TimerPurpose::fixed("the lock server reconnects to the broker"),
+        Timer::Offer(resource) => TimerPurpose::new(
             text!("the offer of lock \"{resource}\" expires", resource = Text::verbatim(resource)),
             "grant_timeout",
         )
-        .freeing(text!("lock \"{resource}\"", resource = Text::verbatim(resource))),
-        Timer::Retry(_) => Limit::new("the client retries", "retry"),
-        Timer::Patience(_) => Limit::new("the lock request times out", "wait"),
-        Timer::Write(_) => Limit::new("the write times out", "write_timeout"),
+        .releasing(text!("lock \"{resource}\"", resource = Text::verbatim(resource))),
+        Timer::Retry(_) => TimerPurpose::new("the client retries", "retry"),
+        Timer::Patience(_) => TimerPurpose::new("the lock request times out", "wait"),
+        Timer::Write(_) => TimerPurpose::new("the write times out", "write_timeout"),
         _ => return None,
     })
 }
@@ -194,11 +195,11 @@ pub fn waits<S: Leased>(world: &World<S>) -> Vec<WaitsFor> {
         for ticket in &lock.queue {
             let who = NodeId(ticket.request.client);
             waits.push(WaitsFor {
-                who: Party::new(Text::default(), text!("waiting for lock \"{resource}\""), Some(who)),
-                what: text!("lock \"{resource}\""),
+                waiter: Party::new(Text::default(), text!("waiting for lock \"{resource}\""), Some(who)),
+                description: text!("lock \"{resource}\""),
                 from: vec![Party::new(Text::default(), holds.clone(), Some(holder))],
-                needs: 1,
-                blocked: table.find_cycle(who.0).map(|circle| circle_words(world, &circle)),
+                required: 1,
+                blocked_reason: table.find_cycle(who.0).map(|circle| circle_words(world, &circle)),
             });
         }
     }
@@ -236,13 +237,14 @@ fn circle_words<S: Leased>(world: &World<S>, circle: &[(u16, Word)]) -> Text {
     text!("deadlock ({waits}), which only a lease expiry or a wait timeout can break")
 }
 
-pub fn verbs<S: Leased>(world: &World<S>, id: NodeId) -> Vec<OwnVerb> {
+pub fn verbs<S: Leased>(world: &World<S>, id: NodeId) -> Vec<NodeAction> {
     if world.roster().get(id).kind != NodeKind::Client {
         return Vec::new();
     }
     let holds = believers(world).iter().any(|(who, _, _)| *who == id);
     let without = (!holds).then(|| text!("lock not held"));
-    let verb = |word, input: &str, refused| OwnVerb { word, input: input.to_owned(), refused };
+    let verb =
+        |word, input: &str, refused| NodeAction { label: word, input: input.to_owned(), disabled_reason: refused };
     vec![
         verb("Lock", "lock printer", None),
         verb("Write", "write printer hello", without.clone()),
@@ -250,7 +252,7 @@ pub fn verbs<S: Leased>(world: &World<S>, id: NodeId) -> Vec<OwnVerb> {
     ]
 }
 
-pub fn traps<S: Leased>(world: &World<S>, id: NodeId) -> &'static [Trap] {
+pub fn traps<S: Leased>(world: &World<S>, id: NodeId) -> &'static [FailpointPreset] {
     match world.roster().get(id).kind {
         NodeKind::Client => CLIENT_TRAPS,
         NodeKind::Server => SERVER_TRAPS,

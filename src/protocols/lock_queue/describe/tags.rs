@@ -1,6 +1,6 @@
 //! Messages in flight.
 
-use describe::{Fill, LegendLine, Row, Shape, Tag};
+use describe::{Fill, LegendLine, MessageView, Row, Shape};
 use machines::lock_table::Notification;
 use text::{Text, text};
 
@@ -9,10 +9,10 @@ use crate::message::{Message, Order};
 const YES: Fill = Fill::Reply { positive: true };
 const NO: Fill = Fill::Reply { positive: false };
 
-pub fn tag(body: &Message) -> Tag {
+pub fn tag(body: &Message) -> MessageView {
     let (label, shape, fill) = words(body);
     let shape = if body.is_routine() { Shape::Routine } else { shape };
-    Tag { label, shape, fill, epoch: None, rows: rows(body) }
+    MessageView { label, shape, fill, epoch: None, rows: rows(body) }
 }
 
 fn words(body: &Message) -> (String, Shape, Fill) {
@@ -28,7 +28,7 @@ fn words(body: &Message) -> (String, Shape, Fill) {
         Message::PublishAck { .. } => ("PUBLISH_ACK".to_owned(), Shape::Routine, YES),
         Message::News { news, .. } => news_words(*news),
         Message::Write { token, .. } => (format!("WRITE #{token}"), Shape::Proposal, Fill::Request),
-        Message::Written { token, .. } => (format!("WRITTEN #{token}"), Shape::Decision, Fill::Agreed),
+        Message::Written { token, .. } => (format!("WRITTEN #{token}"), Shape::Decision, Fill::Committed),
         Message::Refused { token, .. } => (format!("REFUSED #{token}"), Shape::Decision, NO),
     }
 }
@@ -36,7 +36,7 @@ fn words(body: &Message) -> (String, Shape, Fill) {
 fn news_words(news: Notification) -> (String, Shape, Fill) {
     match news {
         Notification::Queued { place } => (format!("QUEUED {place}"), Shape::Decision, YES),
-        Notification::Granted { token, .. } => (format!("GRANT #{token}"), Shape::Decision, Fill::Agreed),
+        Notification::Granted { token, .. } => (format!("GRANT #{token}"), Shape::Decision, Fill::Committed),
         Notification::Renewed { token } => (format!("RENEWED #{token}"), Shape::Routine, YES),
         Notification::Lost { token } => (format!("LOST #{token}"), Shape::Decision, NO),
         Notification::Released { token } => (format!("RELEASED #{token}"), Shape::Decision, YES),
@@ -84,10 +84,10 @@ fn order_rows(order: &Order) -> Vec<Row> {
 }
 
 pub fn legend() -> Vec<LegendLine> {
-    let line = |shape, fill, words: &'static str| LegendLine { shape, fill, words: words.into() };
+    let line = |shape, fill, words: &'static str| LegendLine { shape, fill, label: words.into() };
     vec![
         line(Shape::Proposal, Fill::Request, "lock request or write"),
-        line(Shape::Decision, Fill::Agreed, "grant or write ack"),
+        line(Shape::Decision, Fill::Committed, "grant or write ack"),
         line(Shape::Decision, YES, "response"),
         line(Shape::Decision, NO, "rejection"),
         line(Shape::Routine, Fill::Request, "renewals and acks"),

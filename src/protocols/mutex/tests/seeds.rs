@@ -72,7 +72,7 @@ fn history(run: &Run) -> (History, usize) {
         history.events += 1;
         match told {
             HistoryEvent::Invoked(body) => {
-                let said = Mutex::said(body, None);
+                let said = Mutex::checker_op(body, None);
                 let place = said.is_some().then_some(history.operations.len());
                 assert!(asked.insert(*operation, Some((body, place))).is_none(), "{operation:?} was asked already");
                 history.operations.extend(said.map(|said| Operation {
@@ -90,7 +90,7 @@ fn history(run: &Run) -> (History, usize) {
                 let Some(operation) = place.map(|place| &mut history.operations[place]) else { continue };
                 match completion {
                     Completion::Ok(answer) => {
-                        let said = Mutex::said(body, Some(answer)).expect("what was told when it was asked");
+                        let said = Mutex::checker_op(body, Some(answer)).expect("what was told when it was asked");
                         operation.function = said.function.into();
                         operation.outcome = Outcome::Ok { at, value: said.value };
                     }
@@ -106,7 +106,8 @@ fn history(run: &Run) -> (History, usize) {
 fn ruling(run: &Run) -> Verdict {
     let guarantee = Mutex::guarantee(&run.world).expect("one machine's locks are promised");
     let goes_on = &mut |tried| tried < 200_000;
-    let verdict = models::check(&history(run).0, guarantee.model, &guarantee.premises, guarantee.property, goes_on);
+    let verdict =
+        models::check(&history(run).0, guarantee.model, &guarantee.assumptions, guarantee.consistency, goes_on);
     verdict.expect("it understands what it is told").verdict
 }
 

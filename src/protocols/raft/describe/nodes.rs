@@ -1,6 +1,6 @@
 //! One node: what stands at it and in the inspector.
 
-use describe::{Cell, CellState, Gauge, Lane, NodeView, Petal, Pointer, Row, Standing, Tally, Vote};
+use describe::{CellState, Gauge, LogCell, LogPointer, LogView, NodeView, PeerStatus, RoleStyle, Row, Tally, Vote};
 use sim::{NodeId, World};
 use text::{Text, text};
 
@@ -53,38 +53,40 @@ pub fn server_view<P: Replicated>(world: &World<P>, server: &Server<P::Machine>)
     let name = |id: NodeId| world.roster().name(id);
     let is_member = server.members.everyone().contains(&server.me);
     let (label, role, standing) = match (&server.phase, server.lead) {
-        (Phase::Leader(_), _) if behind => (text!("stale, t{term}", term = server.term), "old", Standing::Alone),
-        (Phase::Leader(_), _) => (text!("leading"), "leader", Standing::Leader),
-        (Phase::Candidate(VoteTracker { is_pre: true, .. }), _) => {
-            (text!("PreCandidate"), "candidate", Standing::Looking)
+        (Phase::Leader(_), _) if behind => {
+            (text!("stale, t{term}", term = server.term), "old", RoleStyle::UnconfirmedLeader)
         }
-        (Phase::Candidate(_), _) => (text!("candidate, t{term}", term = server.term), "candidate", Standing::Looking),
-        _ if !is_member => (text!("not a member"), "spare", Standing::Observer),
-        _ if server.members.learners.contains(&server.me) => (text!("learner"), "learner", Standing::Observer),
-        (_, Some(leader)) => (text!("following {leader}", leader = name(leader)), "follower", Standing::Follower),
-        _ => (text!("no leader"), "follower", Standing::Follower),
+        (Phase::Leader(_), _) => (text!("leading"), "leader", RoleStyle::Leader),
+        (Phase::Candidate(VoteTracker { is_pre: true, .. }), _) => {
+            (text!("PreCandidate"), "candidate", RoleStyle::Looking)
+        }
+        (Phase::Candidate(_), _) => (text!("candidate, t{term}", term = server.term), "candidate", RoleStyle::Looking),
+        _ if !is_member => (text!("not a member"), "spare", RoleStyle::Observer),
+        _ if server.members.learners.contains(&server.me) => (text!("learner"), "learner", RoleStyle::Observer),
+        (_, Some(leader)) => (text!("following {leader}", leader = name(leader)), "follower", RoleStyle::Follower),
+        _ => (text!("no leader"), "follower", RoleStyle::Follower),
     };
     let incoming = server.incoming.as_ref().map(crate::snapshots::Incoming::percent);
     NodeView {
         label,
         detail: incoming.map_or_else(Text::default, |percent| text!("snapshot {percent} %")),
         role: role.to_owned(),
-        standing: incoming.map_or(standing, Standing::Joining),
+        role_style: incoming.map_or(standing, RoleStyle::Joining),
         epoch: Some(term(server.term)),
-        behind,
+        has_stale_epoch: behind,
         last: Some(server.log.last().index.to_string()),
         committed: Some(server.committed.to_string()),
-        lane: Some(pointed_lane(server)),
+        log: Some(pointed_lane(server)),
         rows: rows(world, server),
         tallies: tallies(server),
-        petals: petals(server),
+        peers: petals(server),
         gauges: gauges(world, server.me),
         ..NodeView::default()
     }
 }
 
 /// Its log, with the places up to which it is committed and durable.
-fn pointed_lane<M: Machine>(server: &Server<M>) -> Lane {
+fn pointed_lane<M: Machine>(server: &Server<M>) -> LogView {
     let mut lane = cells(&server.log, |index| {
         if index <= server.applied {
             CellState::Applied
@@ -97,22 +99,22 @@ fn pointed_lane<M: Machine>(server: &Server<M>) -> Lane {
         }
     });
     for (index, label) in [(server.committed, "committed"), (server.disk.durable, "durable")] {
-        if index > lane.before {
-            lane.pointers.push(Pointer { cell: (index - lane.before - 1) as u32, label: label.into() });
+        if index > lane.offset {
+            lane.pointers.push(LogPointer { cell: (index - lane.offset - 1) as u32, label: label.into() });
         }
     }
     lane
 }
 
-fn cells<M: Machine>(log: &Log<M>, state: impl Fn(u64) -> CellState) -> Lane {
-    let cell = |(index, entry): (u64, &Entry<M>)| Cell {
+fn cells<M: Machine>(log: &Log<M>, state: impl Fn(u64) -> CellState) -> LogView {
+    let cell = |(index, entry): (u64, &Entry<M>)| LogCell {
         label: index.to_string(),
         title: entry.request.as_ref().map_or_else(|| text!("no-op entry"), |request| Text::verbatim(request.words())),
         epoch: Some(term(entry.term)),
         state: state(index),
     };
     let base = log.base().index;
-    Lane::newest(log.last().index, base, base, |before| log.iter_from(before + 1).map(cell).collect())
+    LogView::tail(log.last().index, base, base, |before| log.iter_from(before + 1).map(cell).collect())
 }
 
 fn rows<P: Replicated>(world: &World<P>, server: &Server<P::Machine>) -> Vec<Row> {
@@ -158,24 +160,24 @@ fn leader_rows<P: Replicated>(world: &World<P>, leader: &Leader) -> Vec<Row> {
 }
 
 /// Whom it has asked for a vote, or how it leads on each of the others.
-fn petals<M: Machine>(server: &Server<M>) -> Vec<(NodeId, Petal)> {
+fn petals<M: Machine>(server: &Server<M>) -> Vec<(NodeId, PeerStatus)> {
     match &server.phase {
         Phase::Candidate(VoteTracker { votes, .. }) => {
             let others = server.members.electorate().into_iter().filter(|id| *id != server.me);
             let petal = |id| match votes.get(&id) {
-                Some(true) => Petal::Vote(Vote::Given),
-                Some(false) => Petal::Vote(Vote::Refused),
-                None => Petal::Vote(Vote::Awaited),
+                Some(true) => PeerStatus::Vote(Vote::Granted),
+                Some(false) => PeerStatus::Vote(Vote::Rejected),
+                None => PeerStatus::Vote(Vote::Pending),
             };
             others.map(|id| (id, petal(id))).collect()
         }
         Phase::Leader(leader) => {
             let flow = |progress: &crate::progress::Progress| match progress.state {
-                ProgressState::Probe => describe::Flow::Probe,
-                ProgressState::Replicate => describe::Flow::Stream,
-                ProgressState::Snapshot(_) => describe::Flow::Snapshot,
+                ProgressState::Probe => describe::ReplicationState::Probe,
+                ProgressState::Replicate => describe::ReplicationState::Replicate,
+                ProgressState::Snapshot(_) => describe::ReplicationState::Snapshot,
             };
-            leader.followers.iter().map(|(id, progress)| (*id, Petal::Flow(flow(progress)))).collect()
+            leader.followers.iter().map(|(id, progress)| (*id, PeerStatus::Replication(flow(progress)))).collect()
         }
         Phase::Follower => Vec::new(),
     }
@@ -191,9 +193,9 @@ fn tallies<M: Machine>(server: &Server<M>) -> Vec<Tally> {
         Phase::Candidate(VoteTracker { is_pre, votes }) => {
             let title = if *is_pre { text!("pre-votes") } else { text!("votes in t{term}", term = server.term) };
             tally(title, &|id| match votes.get(&id) {
-                Some(true) => Vote::Given,
-                Some(false) => Vote::Refused,
-                None => Vote::Awaited,
+                Some(true) => Vote::Granted,
+                Some(false) => Vote::Rejected,
+                None => Vote::Pending,
             })
         }
         Phase::Leader(leader) if server.log.last().index > server.committed => {
@@ -202,7 +204,7 @@ fn tallies<M: Machine>(server: &Server<M>) -> Vec<Tally> {
                 Some(progress) => progress.matched >= next,
                 None => leader.own_match >= next,
             };
-            let vote = |id| if has(id) { Vote::Given } else { Vote::Awaited };
+            let vote = |id| if has(id) { Vote::Granted } else { Vote::Pending };
             tally(text!("entry {next} needs {needed} of {voters} acks", voters = voters.len()), &vote)
         }
         _ => Vec::new(),
@@ -218,9 +220,9 @@ pub fn disk_view<P: Replicated>(world: &World<P>, id: NodeId) -> NodeView {
         label: text!("down"),
         role: "follower".to_owned(),
         epoch: Some(term(stable.state.term)),
-        behind: stable.state.term < newest,
+        has_stale_epoch: stable.state.term < newest,
         last: Some(stable.log.last().index.to_string()),
-        lane: Some(cells(&stable.log, |_| CellState::Durable)),
+        log: Some(cells(&stable.log, |_| CellState::Durable)),
         rows: vec![
             Row::new("persisted term", stable.state.term),
             Row::new("persisted vote", vote),

@@ -1,6 +1,6 @@
 //! Messages in flight.
 
-use describe::{Epoch, Fill, LegendLine, Row, Shape, Tag};
+use describe::{Epoch, Fill, LegendLine, MessageView, Row, Shape};
 use text::Text;
 
 use super::term;
@@ -10,9 +10,9 @@ use crate::{Machine, Message};
 const YES: Fill = Fill::Reply { positive: true };
 const NO: Fill = Fill::Reply { positive: false };
 
-pub fn tag<M: Machine>(body: &Message<M>) -> Tag {
+pub fn tag<M: Machine>(body: &Message<M>) -> MessageView {
     let (label, shape, fill) = words(body);
-    Tag { label, shape, fill, epoch: body.term().map(term).filter(|_| !is_local(body)), rows: rows(body) }
+    MessageView { label, shape, fill, epoch: body.term().map(term).filter(|_| !is_local(body)), rows: rows(body) }
 }
 
 /// A vote that is only asked about begins no term.
@@ -28,7 +28,7 @@ fn words<M: Machine>(body: &Message<M>) -> (String, Shape, Fill) {
             (if *granted { "yes" } else { "no" }.to_owned(), Shape::Election, if *granted { YES } else { NO })
         }
         Message::App { prev, entries, commit, .. } if entries.is_empty() => {
-            let fill = if *commit > 0 { Fill::Agreed } else { Fill::Request };
+            let fill = if *commit > 0 { Fill::Committed } else { Fill::Request };
             (format!("{name} {}", prev.index), if *commit > 0 { Shape::Decision } else { Shape::Proposal }, fill)
         }
         Message::App { prev, entries, .. } => {
@@ -54,7 +54,7 @@ fn words<M: Machine>(body: &Message<M>) -> (String, Shape, Fill) {
         Message::ReadIndexResp { index, .. } => (format!("{name} {index}"), Shape::Proposal, YES),
         Message::ClientRequest { call, .. } => (call.to_string(), Shape::Proposal, Fill::Request),
         Message::ClientResponse { reply, .. } | Message::PropResp { reply, .. } => match reply {
-            Reply::Done { answer, .. } => (answer.to_string(), Shape::Decision, Fill::Agreed),
+            Reply::Done { answer, .. } => (answer.to_string(), Shape::Decision, Fill::Committed),
             Reply::Failed { .. } => ("Error".to_owned(), Shape::Decision, NO),
         },
         Message::LinkHeartbeat => (name.to_owned(), Shape::Routine, Fill::Request),
@@ -90,12 +90,12 @@ fn rows<M: Machine>(body: &Message<M>) -> Vec<Row> {
 }
 
 fn term_words(number: u32) -> String {
-    let Epoch { of, number } = term(number);
+    let Epoch { kind: of, number } = term(number);
     format!("{}{number}", of.letter())
 }
 
 pub fn legend() -> Vec<LegendLine> {
-    let line = |shape, fill, words: &'static str| LegendLine { shape, fill, words: words.into() };
+    let line = |shape, fill, words: &'static str| LegendLine { shape, fill, label: words.into() };
     vec![
         line(Shape::Election, Fill::Request, "vote request"),
         line(Shape::Election, YES, "vote granted"),
@@ -103,7 +103,7 @@ pub fn legend() -> Vec<LegendLine> {
         line(Shape::Proposal, Fill::Request, "append entries"),
         line(Shape::Proposal, YES, "append acknowledged"),
         line(Shape::Proposal, NO, "append rejected"),
-        line(Shape::Decision, Fill::Agreed, "committed"),
+        line(Shape::Decision, Fill::Committed, "committed"),
         line(Shape::Bulk, Fill::Request, "snapshot"),
         line(Shape::Routine, Fill::Request, "heartbeat"),
     ]

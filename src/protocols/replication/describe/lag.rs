@@ -1,6 +1,6 @@
 //! How far a server is with the log, beside how far its primary is.
 
-use describe::Progress;
+use describe::LogProgress;
 use sim::World;
 use text::{Text, text};
 
@@ -44,10 +44,10 @@ pub fn words(world: &World<Replication>, server: &Server) -> Text {
 }
 
 /// For scripts.
-pub fn progress(world: &World<Replication>, server: &Server) -> Vec<Progress> {
+pub fn progress(world: &World<Replication>, server: &Server) -> Vec<LogProgress> {
     let BackupProgress { written, flushed, applied } = reach(world, server);
     [("written", written), ("flushed", flushed), ("applied", applied)]
         .into_iter()
-        .map(|(word, upto)| Progress { word: word.to_owned(), upto })
+        .map(|(word, upto)| LogProgress { stage: word.to_owned(), upto })
         .collect()
 }

@@ -1,6 +1,6 @@
 //! One node: what stands at it and in the inspector.
 
-use describe::{Cell, CellState, Gauge, Lane, NodeView, Pointer, Row, Standing, Tally, Vote};
+use describe::{CellState, Gauge, LogCell, LogPointer, LogView, NodeView, RoleStyle, Row, Tally, Vote};
 use sim::{NodeId, World};
 use text::{Text, text};
 
@@ -41,7 +41,7 @@ fn gauges(world: &World<Replication>, id: NodeId) -> Vec<Gauge> {
         .host(id)
         .timers()
         .filter_map(|(timer, armed)| {
-            Some(Gauge { label: label(timer)?.into(), ends: armed.fires_at, span: armed.span })
+            Some(Gauge { label: label(timer)?.into(), ends_at: armed.fires_at, span: armed.span })
         })
         .take(GAUGES)
         .collect()
@@ -63,9 +63,9 @@ fn server_view(world: &World<Replication>, server: &Server) -> NodeView {
     let number = server.promotion.number;
     let behind = number < highest(world);
     let (label, standing) = match &server.duty {
-        Duty::Primary(_) if behind => (text!("primary, superseded"), Standing::Alone),
-        Duty::Primary(primary) if primary.is_alone => (text!("primary, asynchronous"), Standing::Leader),
-        Duty::Primary(_) => (text!("primary"), Standing::Leader),
+        Duty::Primary(_) if behind => (text!("primary, superseded"), RoleStyle::UnconfirmedLeader),
+        Duty::Primary(primary) if primary.is_alone => (text!("primary, asynchronous"), RoleStyle::Leader),
+        Duty::Primary(_) => (text!("primary"), RoleStyle::Leader),
         Duty::Backup(backup) => backup_words(world, server, backup),
     };
     let log = server.journal.log();
@@ -73,12 +73,12 @@ fn server_view(world: &World<Replication>, server: &Server) -> NodeView {
         label,
         detail: lag::words(world, server),
         role: if is_primary(server) { "primary" } else { "backup" }.to_owned(),
-        standing,
+        role_style: standing,
         epoch: Some(epoch(number)),
-        behind,
+        has_stale_epoch: behind,
         last: Some(log.last().index.to_string()),
         committed: Some(server.committed.to_string()),
-        lane: Some(lane(world, server)),
+        log: Some(lane(world, server)),
         progress: lag::progress(world, server),
         rows: rows(world, server),
         tallies: tallies(server),
@@ -86,19 +86,19 @@ fn server_view(world: &World<Replication>, server: &Server) -> NodeView {
     }
 }
 
-fn backup_words(world: &World<Replication>, server: &Server, backup: &Backup) -> (Text, Standing) {
+fn backup_words(world: &World<Replication>, server: &Server, backup: &Backup) -> (Text, RoleStyle) {
     if backup.was_promoted {
-        return (text!("backup, being promoted"), Standing::Follower);
+        return (text!("backup, being promoted"), RoleStyle::Follower);
     }
     let primary = name(world, server.promotion.primary.filter(|primary| *primary != server.me));
     match &backup.incoming {
-        Some(incoming) => (text!("backup of {primary}, snapshot"), Standing::Joining(incoming.percent())),
-        None if backup.suspects => (text!("backup of {primary}, timed out"), Standing::Follower),
-        None => (text!("backup of {primary}"), Standing::Follower),
+        Some(incoming) => (text!("backup of {primary}, snapshot"), RoleStyle::Joining(incoming.percent())),
+        None if backup.suspects => (text!("backup of {primary}, timed out"), RoleStyle::Follower),
+        None => (text!("backup of {primary}"), RoleStyle::Follower),
     }
 }
 
-fn lane(world: &World<Replication>, server: &Server) -> Lane {
+fn lane(world: &World<Replication>, server: &Server) -> LogView {
     let (log, durable) = (server.journal.log(), server.journal.durable());
     let mut lane = cells(log, |index| {
         if index <= server.applied {
@@ -111,10 +111,10 @@ fn lane(world: &World<Replication>, server: &Server) -> Lane {
             CellState::Volatile
         }
     });
-    let before = lane.before;
+    let before = lane.offset;
     let mut point = |index: u64, label: Text| {
         if index > before {
-            lane.pointers.push(Pointer { cell: (index - before - 1) as u32, label });
+            lane.pointers.push(LogPointer { cell: (index - before - 1) as u32, label });
         }
     };
     point(server.committed, text!("committed"));
@@ -126,14 +126,14 @@ fn lane(world: &World<Replication>, server: &Server) -> Lane {
     lane
 }
 
-fn cells(log: &Log, state: impl Fn(u64) -> CellState) -> Lane {
-    let cell = |(index, entry): (u64, &Entry)| Cell {
+fn cells(log: &Log, state: impl Fn(u64) -> CellState) -> LogView {
+    let cell = |(index, entry): (u64, &Entry)| LogCell {
         label: index.to_string(),
         title: Text::verbatim(format!("{}:{index} {}", entry.promotion, entry.op)),
         epoch: Some(epoch(entry.promotion)),
         state: state(index),
     };
-    Lane::newest(log.last().index, log.base(), log.base(), |before| log.iter_from(before + 1).map(cell).collect())
+    LogView::tail(log.last().index, log.base(), log.base(), |before| log.iter_from(before + 1).map(cell).collect())
 }
 
 fn rows(world: &World<Replication>, server: &Server) -> Vec<Row> {
@@ -185,7 +185,7 @@ fn tallies(server: &Server) -> Vec<Tally> {
 
 /// On whose disks an entry is, as far as the primary knows.
 fn votes(server: &Server, primary: &Primary, index: u64) -> Vec<(NodeId, Vote)> {
-    let vote = |held: u64| if held >= index { Vote::Given } else { Vote::Awaited };
+    let vote = |held: u64| if held >= index { Vote::Granted } else { Vote::Pending };
     let mut votes: Vec<_> = primary.followers.iter().map(|(peer, follower)| (*peer, vote(follower.held))).collect();
     votes.push((server.me, vote(server.journal.durable())));
     votes.sort_by_key(|(id, _)| *id);
@@ -204,11 +204,11 @@ fn disk_view(world: &World<Replication>, id: NodeId) -> NodeView {
     NodeView {
         label,
         role: role.to_owned(),
-        standing: Standing::Follower,
+        role_style: RoleStyle::Follower,
         epoch: Some(epoch(promotion.number)),
-        behind: promotion.number < highest(world),
+        has_stale_epoch: promotion.number < highest(world),
         last: Some(stable.log.last().index.to_string()),
-        lane: Some(cells(&stable.log, |_| CellState::Durable)),
+        log: Some(cells(&stable.log, |_| CellState::Durable)),
         rows: vec![
             Row::new("epoch on disk", epoch_and_primary(world, promotion)),
             Row::new("last entry on disk", Text::data(stable.log.last())),

@@ -1,7 +1,7 @@
 //! The whole: which side of a split can go on, and who waits for whom.
 
-use describe::sides::{Nearness, among};
-use describe::{Limit, Need, Territory, WaitsFor};
+use describe::reachability::{Reachability, unambiguous_server};
+use describe::{NodeGroup, Requirement, TimerPurpose, WaitsFor};
 use sim::{NodeId, World};
 use text::{Text, text};
 
@@ -12,14 +12,14 @@ use crate::node::{Duty, Node};
 use crate::{Replication, Timer};
 
 /// The sides of a split; none unless servers are split.
-pub fn territories(world: &World<Replication>) -> Vec<Territory> {
+pub fn territories(world: &World<Replication>) -> Vec<NodeGroup> {
     let servers = world.config().servers();
-    let home = |client| among(world, client, (0..servers).map(NodeId));
-    let sides = Nearness::of(world, &|id| id.0 < servers, &home).sides();
+    let home = |client| unambiguous_server(world, client, (0..servers).map(NodeId));
+    let sides = Reachability::of(world, &|id| id.0 < servers, &home).sides();
     sides.into_iter().map(|side| territory(world, side)).collect()
 }
 
-fn territory(world: &World<Replication>, members: Vec<NodeId>) -> Territory {
+fn territory(world: &World<Replication>, members: Vec<NodeId>) -> NodeGroup {
     let all = world.config().servers();
     let here: Vec<NodeId> = members.iter().copied().filter(|id| id.0 < all).collect();
     let up = here.iter().filter(|id| world.host(**id).is_up()).count();
@@ -39,37 +39,37 @@ fn territory(world: &World<Replication>, members: Vec<NodeId>) -> Territory {
         (false, true) => text!("primary {names}, writable", names = Text::list(primaries)),
         (false, false) => text!("primary {names}, writes rejected", names = Text::list(primaries)),
     };
-    Territory { share: Some((here.len() as u32, all.into())), says, members, able }
+    NodeGroup { share: Some((here.len() as u32, all.into())), label: says, members, can_progress: able }
 }
 
 /// A primary, and around it as many backups as its writes must have. Nobody takes its place unless a person says so.
-pub fn needs(world: &World<Replication>) -> Vec<Need> {
+pub fn needs(world: &World<Replication>) -> Vec<Requirement> {
     let config = world.config();
     let Some(newest) = world.ghost().newest() else { return Vec::new() };
     let primary = newest.primary;
     let leads = server(world, primary).is_some_and(is_primary) && world.host(primary).is_up();
-    let mut needs = vec![Need::one_of("primary", [primary], leads)];
+    let mut needs = vec![Requirement::one_of("primary", [primary], leads)];
     if leads && config.durability == Durability::Required && config.needed() > 0 {
         let backups = (0..config.servers()).map(NodeId).filter(|id| *id != primary);
         let reached =
             backups.clone().filter(|id| world.host(*id).is_up() && world.network().is_connected(primary, *id));
         let is_met = reached.count() >= usize::from(config.needed());
-        needs.push(Need {
-            enough: config.needed().into(),
-            ..Need::one_of("enough backups", backups, is_met).by(primary)
+        needs.push(Requirement {
+            threshold: config.needed().into(),
+            ..Requirement::one_of("enough backups", backups, is_met).reachable_from(primary)
         });
     }
     needs
 }
 
 /// What servers and clients do once they have waited long enough.
-pub fn limit(timer: &Timer) -> Option<Limit> {
+pub fn limit(timer: &Timer) -> Option<TimerPurpose> {
     Some(match timer {
-        Timer::Silence => Limit::new("suspects that its primary has failed", "failure_timeout"),
-        Timer::Redial(_) => Limit::fixed("reconnects to a backup"),
-        Timer::Request => Limit::new("times out its request", "request_timeout"),
-        Timer::Retry => Limit::fixed("tries another server"),
-        Timer::Wait(_) => Limit::new("falls back to asynchronous replication", "semi_sync_timeout"),
+        Timer::Silence => TimerPurpose::new("suspects that its primary has failed", "failure_timeout"),
+        Timer::Redial(_) => TimerPurpose::fixed("reconnects to a backup"),
+        Timer::Request => TimerPurpose::new("times out its request", "request_timeout"),
+        Timer::Retry => TimerPurpose::fixed("tries another server"),
+        Timer::Wait(_) => TimerPurpose::new("falls back to asynchronous replication", "semi_sync_timeout"),
         Timer::Heartbeat => return None,
     })
 }
@@ -106,7 +106,7 @@ fn server_waits(world: &World<Replication>, id: NodeId) -> Option<WaitsFor> {
             } else {
                 text!("{missing} more acknowledgements of write {index}")
             };
-            Some(WaitsFor::new(id, what, from).needing(missing.max(1) as u32))
+            Some(WaitsFor::new(id, what, from).requiring(missing.max(1) as u32))
         }
         Duty::Backup(backup) if backup.suspects => {
             Some(WaitsFor::new(id, "its primary or a failover", server.promotion.primary))

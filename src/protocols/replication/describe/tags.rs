@@ -1,6 +1,6 @@
 //! Messages in flight.
 
-use describe::{Fill, LegendLine, Row, Shape, Tag};
+use describe::{Fill, LegendLine, MessageView, Row, Shape};
 use text::{Text, text};
 
 use super::epoch;
@@ -9,9 +9,9 @@ use crate::message::{Message, Reply};
 const YES: Fill = Fill::Reply { positive: true };
 const NO: Fill = Fill::Reply { positive: false };
 
-pub fn tag(body: &Message) -> Tag {
+pub fn tag(body: &Message) -> MessageView {
     let (label, shape, fill) = words(body);
-    Tag { label, shape, fill, epoch: body.promotion().map(epoch), rows: rows(body) }
+    MessageView { label, shape, fill, epoch: body.promotion().map(epoch), rows: rows(body) }
 }
 
 fn words(body: &Message) -> (String, Shape, Fill) {
@@ -39,8 +39,8 @@ fn words(body: &Message) -> (String, Shape, Fill) {
         Message::Cancel { .. } => ("CANCEL".to_owned(), Shape::Proposal, NO),
         Message::Request { op, .. } => (op.to_string(), Shape::Proposal, Fill::Request),
         Message::Reply { reply, .. } => match reply {
-            Reply::Done { answer, .. } => (answer.to_string(), Shape::Decision, Fill::Agreed),
-            Reply::DoneWithWarning { answer, .. } => (format!("{answer}, warning"), Shape::Decision, Fill::Agreed),
+            Reply::Done { answer, .. } => (answer.to_string(), Shape::Decision, Fill::Committed),
+            Reply::DoneWithWarning { answer, .. } => (format!("{answer}, warning"), Shape::Decision, Fill::Committed),
             Reply::Redirect { primary: Some(primary) } => (format!("redirect n{}", primary.0 + 1), Shape::Decision, NO),
             Reply::Redirect { primary: None } => ("redirect".to_owned(), Shape::Decision, NO),
             Reply::Refused(_) => ("rejected".to_owned(), Shape::Decision, NO),
@@ -93,11 +93,11 @@ fn rows(body: &Message) -> Vec<Row> {
 }
 
 pub fn legend() -> Vec<LegendLine> {
-    let line = |shape, fill, words: &'static str| LegendLine { shape, fill, words: words.into() };
+    let line = |shape, fill, words: &'static str| LegendLine { shape, fill, label: words.into() };
     vec![
         line(Shape::Proposal, Fill::Request, "request, log entries"),
         line(Shape::Proposal, YES, "ack: flushed"),
-        line(Shape::Decision, Fill::Agreed, "success"),
+        line(Shape::Decision, Fill::Committed, "success"),
         line(Shape::Decision, NO, "error or redirect"),
         line(Shape::Election, Fill::Request, "primary handshake"),
         line(Shape::Election, YES, "backup joins"),

@@ -1,6 +1,6 @@
 //! What the viewer is told.
 
-use describe::{CellState, Describe, Standing, Vote};
+use describe::{CellState, Describe, RoleStyle, Vote};
 use sim::{CrashKind, Fault, NodeId, Span};
 use text::Text;
 
@@ -21,17 +21,17 @@ fn a_write_in_progress_shows_what_it_waits_for() {
     run.fault(Fault::SlowDisk { node: NodeId(2), by: SECOND });
     run.input(3, "put x 1");
     run.run_for(Span::millis(100));
-    let primary = Replication::node(&run.world, NodeId(0));
-    assert_eq!((primary.label.as_str(), primary.standing), ("primary", Standing::Leader));
+    let primary = Replication::node_view(&run.world, NodeId(0));
+    assert_eq!((primary.label.as_str(), primary.role_style), ("primary", RoleStyle::Leader));
     assert_eq!((primary.last.as_deref(), primary.committed.as_deref()), (Some("1"), Some("0")));
     let tally = &primary.tallies[0];
     assert_eq!((tally.title.as_str(), tally.needed), ("write 1 needs 3 replicas", 3));
-    assert_eq!(tally.votes[2], (NodeId(2), Vote::Awaited));
-    let backup = Replication::node(&run.world, NodeId(2));
-    assert_eq!(backup.lane.expect("a log").cells[0].state, CellState::Volatile);
+    assert_eq!(tally.votes[2], (NodeId(2), Vote::Pending));
+    let backup = Replication::node_view(&run.world, NodeId(2));
+    assert_eq!(backup.log.expect("a log").cells[0].state, CellState::Volatile);
     let waits = Replication::waits(&run.world);
-    assert_eq!(waits[0].what, "a response to put x 1");
-    assert_eq!(waits[1].what, "1 more acknowledgement of write 1");
+    assert_eq!(waits[0].description, "a response to put x 1");
+    assert_eq!(waits[1].description, "1 more acknowledgement of write 1");
     assert_eq!(waits[1].nodes().collect::<Vec<_>>(), [NodeId(2)]);
 }
 
@@ -41,24 +41,27 @@ fn two_primaries_show_as_one_and_one_superseded() {
     run.set_partitioned(&[0, 3], &[1, 2, 4], true);
     run.input(3, "put x 1");
     run.run_for(SECOND.times(3));
-    assert_eq!(Replication::ledger(&run.world).kept, 1);
+    assert_eq!(Replication::acked_writes(&run.world).kept, 1);
     run.input(1, "promote");
     run.run_for(SECOND);
-    let old = Replication::node(&run.world, NodeId(0));
-    assert_eq!((old.label.as_str(), old.standing, old.behind), ("primary, superseded", Standing::Alone, true));
+    let old = Replication::node_view(&run.world, NodeId(0));
+    assert_eq!(
+        (old.label.as_str(), old.role_style, old.has_stale_epoch),
+        ("primary, superseded", RoleStyle::UnconfirmedLeader, true)
+    );
     assert_eq!(
         Replication::leader(&run.world).map(|(id, epoch)| (id, epoch.map(|e| e.number))),
         Some((NodeId(1), Some(2)))
     );
-    let ledger = Replication::ledger(&run.world);
-    assert_eq!((ledger.kept, ledger.lost, ledger.entries[0].holders, ledger.entries[0].lost), (0, 1, 1, true));
-    let sides = Replication::territories(&run.world).into_iter().map(|side| (side.share, side.says));
+    let ledger = Replication::acked_writes(&run.world);
+    assert_eq!((ledger.kept, ledger.lost, ledger.entries[0].replicas, ledger.entries[0].is_lost), (0, 1, 1, true));
+    let sides = Replication::node_groups(&run.world).into_iter().map(|side| (side.share, side.label));
     assert_eq!(
         sides.collect::<Vec<_>>(),
         [(Some((1, 3)), "primary n1, writable".into()), (Some((2, 3)), "primary n2, writable".into())]
     );
-    let promote = &Replication::verbs(&run.world, NodeId(0))[0];
-    assert_eq!(promote.refused.as_deref(), Some("n1 is already the primary"));
+    let promote = &Replication::node_actions(&run.world, NodeId(0))[0];
+    assert_eq!(promote.disabled_reason.as_deref(), Some("n1 is already the primary"));
 }
 
 #[test]
@@ -67,18 +70,18 @@ fn a_server_that_is_down_shows_its_disk() {
     run.input(3, "put x 1");
     run.run_for(SECOND);
     run.crash(0, CrashKind::PowerLoss);
-    let view = Replication::node(&run.world, NodeId(0));
+    let view = Replication::node_view(&run.world, NodeId(0));
     assert_eq!((view.label.as_str(), view.last.as_deref()), ("last role: primary", Some("1")));
-    assert_eq!(view.lane.expect("a log").cells[0].state, CellState::Durable);
+    assert_eq!(view.log.expect("a log").cells[0].state, CellState::Durable);
     assert_eq!(Replication::leader(&run.world), None);
 }
 
 #[test]
 fn a_backup_shows_how_far_it_is_beside_its_primary() {
     let mut run = run("asynchronous");
-    let detail = |run: &Run, id: u16| Replication::node(&run.world, NodeId(id)).detail;
+    let detail = |run: &Run, id: u16| Replication::node_view(&run.world, NodeId(id)).detail;
     let reach = |run: &Run, id: u16| -> Vec<u64> {
-        Replication::node(&run.world, NodeId(id)).progress.iter().map(|progress| progress.upto).collect()
+        Replication::node_view(&run.world, NodeId(id)).progress.iter().map(|progress| progress.upto).collect()
     };
     assert_eq!((detail(&run, 0), detail(&run, 2)), (Text::default(), Text::default()), "there is no log yet");
     run.fault(Fault::SlowDisk { node: NodeId(2), by: SECOND });
@@ -91,7 +94,7 @@ fn a_backup_shows_how_far_it_is_beside_its_primary() {
     assert_eq!((reach(&run, 0), reach(&run, 2)), (vec![3, 3, 3], vec![3, 0, 0]));
     run.run_for(SECOND.times(4));
     assert_eq!(detail(&run, 2), "flushed 3, applied 3 of 3");
-    let known = Replication::node(&run.world, NodeId(0)).rows;
+    let known = Replication::node_view(&run.world, NodeId(0)).rows;
     let known = known.into_iter().find(|row| row.label == "n3").expect("its backup has a row");
     assert_eq!(known.value, "sent 3, written 3, flushed 3, applied 3");
     run.crash(0, CrashKind::PowerLoss);
@@ -110,9 +113,9 @@ fn what_a_former_primary_has_alone_is_no_part_of_the_log_that_it_follows() {
     run.run_for(SECOND);
     run.fault(Fault::SlowDisk { node: NodeId(0), by: SECOND });
     run.set_partitioned(&[0], &[1, 2], false);
-    while !Replication::node(&run.world, NodeId(0)).label.starts_with("backup of n2") {
+    while !Replication::node_view(&run.world, NodeId(0)).label.starts_with("backup of n2") {
         run.run_for(Span::millis(1));
     }
-    let view = Replication::node(&run.world, NodeId(0));
+    let view = Replication::node_view(&run.world, NodeId(0));
     assert_eq!((view.last.as_deref(), view.progress[0].upto), (Some("3"), 0));
 }

@@ -1,6 +1,9 @@
 //! The view of an agent and of its member list.
 
-use describe::{Certainty, NodeView, Opinion, Opinions, Progress, Row, Standing, Stream, Tenure, Viewpoint, gauges};
+use describe::{
+    CallStream, Certainty, LogProgress, MemberStatus, MembershipMatrix, NodeView, RoleStyle, Row, TrackKind,
+    TrackValue, gauges,
+};
 use sim::{NodeId, Protocol, Span, Time, World};
 use text::{Text, text};
 
@@ -14,18 +17,18 @@ pub fn view(world: &World<Swim>, id: NodeId) -> NodeView {
         return NodeView { label: text!("member"), role: "agent".to_owned(), ..NodeView::default() };
     };
     let (label, standing) = match agent.lifecycle {
-        Lifecycle::Joining => ("joining", Standing::Looking),
-        Lifecycle::Member => ("member", Standing::Follower),
+        Lifecycle::Joining => ("joining", RoleStyle::Looking),
+        Lifecycle::Member => ("member", RoleStyle::Follower),
         Lifecycle::Leaving | Lifecycle::BroadcastingDeparture | Lifecycle::PropagatingLeave => {
-            ("leaving", Standing::Follower)
+            ("leaving", RoleStyle::Follower)
         }
-        Lifecycle::Shutdown => ("has left", Standing::Observer),
+        Lifecycle::Shutdown => ("has left", RoleStyle::Observer),
     };
     NodeView {
         label: label.into(),
         detail: detail(world, agent),
         role: "agent".to_owned(),
-        standing,
+        role_style: standing,
         gauges: gauges(world, id, |timer| match timer {
             Timer::Suspicion(_) => Some("suspicion timeout"),
             Timer::ProbeDeadline => Some("probe deadline"),
@@ -33,7 +36,7 @@ pub fn view(world: &World<Swim>, id: NodeId) -> NodeView {
         }),
         progress: progress(agent),
         rows: rows(world, agent),
-        streams: suspicion_streams(agent, members(world)),
+        call_streams: suspicion_streams(agent, members(world)),
         ..NodeView::default()
     }
 }
@@ -60,9 +63,9 @@ fn refutes<P: Protocol>(world: &World<P>, agent: &Agent) -> bool {
 }
 
 /// Counters for script conditions such as `n3 has failed 1`.
-fn progress(agent: &Agent) -> Vec<Progress> {
+fn progress(agent: &Agent) -> Vec<LogProgress> {
     let suspected = |peer: &Peer| peer.state.health == Health::Suspect;
-    let of = |word: &str, upto: u32| Progress { word: word.to_owned(), upto: u64::from(upto) };
+    let of = |word: &str, upto: u32| LogProgress { stage: word.to_owned(), upto: u64::from(upto) };
     vec![
         of("alive", agent.count(|peer| peer.status == Status::Alive) - agent.count(suspected)),
         of("suspected", agent.count(suspected)),
@@ -101,24 +104,24 @@ pub fn opinions<'a, P: Protocol>(
     world: &'a World<P>,
     members: u16,
     agent: impl Fn(&'a P::Node) -> Option<&'a Agent>,
-) -> Opinions {
+) -> MembershipMatrix {
     let now = |id: NodeId| world.host(id).clock.monotonic(world.now());
-    Opinions::of(members, |by, about| {
+    MembershipMatrix::from_fn(members, |by, about| {
         let agent = world.node(by).and_then(&agent).filter(|agent| agent.lifecycle < Lifecycle::Shutdown);
         let Some(Peer { state, status, since, .. }) = agent.map(|agent| *agent.peer(about)) else {
-            return [Some(Opinion::Unknown), None];
+            return [Some(MemberStatus::Unknown), None];
         };
         let opinion = match (state.health, status) {
-            _ if by == about && agent.is_some_and(|agent| refutes(world, agent)) => Some(Opinion::Refutes),
+            _ if by == about && agent.is_some_and(|agent| refutes(world, agent)) => Some(MemberStatus::Refuting),
             (Health::Alive, _) => None,
-            (Health::Suspect, _) => Some(Opinion::Suspect),
+            (Health::Suspect, _) => Some(MemberStatus::Suspect),
             // Serf still lists members that memberlist has reaped.
-            (_, Status::Left | Status::Leaving) => Some(Opinion::Left),
-            (Health::Dead | Health::Left, _) | (_, Status::Failed) => Some(Opinion::Dead),
-            (Health::Unknown, _) => Some(Opinion::Unknown),
+            (_, Status::Left | Status::Leaving) => Some(MemberStatus::Left),
+            (Health::Dead | Health::Left, _) | (_, Status::Failed) => Some(MemberStatus::Dead),
+            (Health::Unknown, _) => Some(MemberStatus::Unknown),
         };
         let is_new = by != about && since > Time::ZERO && now(by).since(since) < NEW;
-        [opinion, is_new.then_some(Opinion::New)]
+        [opinion, is_new.then_some(MemberStatus::JustUpdated)]
     })
 }
 
@@ -127,10 +130,10 @@ const MAX_SUSPECTS: usize = 3;
 const MAX_SUSPECTING_AGENTS: usize = 40;
 
 /// The suspicions that the agent's own probes raised or confirmed.
-pub fn suspicion_streams<'a>(agent: &Agent, all: impl Iterator<Item = &'a Agent>) -> Vec<Stream> {
+pub fn suspicion_streams<'a>(agent: &Agent, all: impl Iterator<Item = &'a Agent>) -> Vec<CallStream> {
     let own = |agent: &Agent| {
         let own = agent.suspicions.iter().filter(|suspicion| suspicion.from.contains(&agent.me));
-        own.map(|suspicion| Stream::accusing(suspicion.about)).take(MAX_SUSPECTS).collect::<Vec<Stream>>()
+        own.map(|suspicion| CallStream::suspicion(suspicion.about)).take(MAX_SUSPECTS).collect::<Vec<CallStream>>()
     };
     let streams = own(agent);
     let is_followed = || all.filter(|other| !own(other).is_empty()).count() <= MAX_SUSPECTING_AGENTS;
@@ -141,7 +144,7 @@ pub fn suspicion_streams<'a>(agent: &Agent, all: impl Iterator<Item = &'a Agent>
 const MAX_LANES: usize = 60;
 
 /// Timeline values: members that any agent suspects, or that a majority considers dead.
-pub fn tenures(world: &World<Swim>) -> Vec<Tenure> {
+pub fn tenures(world: &World<Swim>) -> Vec<TrackValue> {
     if world.roster().len() > MAX_LANES {
         return Vec::new();
     }
@@ -161,7 +164,7 @@ pub fn tenures(world: &World<Swim>) -> Vec<Tenure> {
             _ => ("suspected", Certainty::Uncertain),
         };
         let (subject, words) = (world.roster().name(id).to_owned(), Text::from(words));
-        Some(Tenure { subject, row: Text::default(), words, certainty, view: Viewpoint::Truth })
+        Some(TrackValue { subject, track: Text::default(), label: words, certainty, kind: TrackKind::Authoritative })
     };
     world.roster().ids().filter_map(judged).collect()
 }

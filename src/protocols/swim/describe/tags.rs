@@ -1,17 +1,17 @@
 //! Message labels. Messages are drawn as dots unless they carry a suspicion, a death or a refutation.
 
-use describe::{Fill, LegendLine, Row, Shape, Tag};
+use describe::{Fill, LegendLine, MessageView, Row, Shape};
 use sim::{NodeId, Protocol, World};
 use text::Text;
 
 use crate::message::{Body, MESSAGES, Message, Rumour};
 
 const SUSPECT: (Shape, Fill) = (Shape::Proposal, Fill::Request);
-const DEAD: (Shape, Fill) = (Shape::Decision, Fill::Agreed);
+const DEAD: (Shape, Fill) = (Shape::Decision, Fill::Committed);
 const REFUTES: (Shape, Fill) = (Shape::Proposal, Fill::Reply { positive: true });
 
 /// The label of a gossip message, in any system that embeds SWIM.
-pub fn tag<P: Protocol>(world: &World<P>, message: &Message) -> Tag {
+pub fn tag<P: Protocol>(world: &World<P>, message: &Message) -> MessageView {
     let name = |id: &NodeId| world.roster().name(*id);
     let words = |rumour: &Rumour| match rumour {
         Rumour::Alive { about, incarnation } => format!("ALIVE {} {incarnation}", name(about)),
@@ -36,7 +36,7 @@ pub fn tag<P: Protocol>(world: &World<P>, message: &Message) -> Tag {
         (_, None) => (Shape::Routine, Fill::Request),
     };
     let short = MESSAGES[usize::from(message.body.kind())];
-    Tag {
+    MessageView {
         label: most_severe.map_or_else(|| short.to_uppercase(), words),
         shape,
         fill,
@@ -51,7 +51,7 @@ pub fn tag<P: Protocol>(world: &World<P>, message: &Message) -> Tag {
 }
 
 pub fn legend() -> Vec<LegendLine> {
-    let line = |(shape, fill), words: &'static str| LegendLine { shape, fill, words: words.into() };
+    let line = |(shape, fill), words: &'static str| LegendLine { shape, fill, label: words.into() };
     vec![
         line(SUSPECT, "suspect message"),
         line(DEAD, "dead or left message"),

@@ -9,8 +9,8 @@ mod waiting;
 use checker_types::ModelKind;
 use checker_types::Value;
 use describe::{
-    Assumptions, ConsistencyModel, Deadline, Describe, Epoch, Figure, Guarantee, LegendLine, NodeView, OwnVerb, Said,
-    Tag, Tenure, Territory, Trap, WaitsFor, deadlines, scenario,
+    Assumptions, CheckerOp, ConsistencyModel, Deadline, Describe, Epoch, FailpointPreset, Guarantee, LegendLine,
+    MessageView, Metric, NodeAction, NodeGroup, NodeView, TrackValue, WaitsFor, deadlines, scenario,
 };
 use machines::bank::{Account, INITIAL_BALANCE, Transaction};
 use sim::{NodeId, NodeKind, World};
@@ -52,16 +52,16 @@ const SCENARIOS: &[(&str, &str)] = &[
     ("late_yes_revives", scenario!("../scenarios/late_yes_revives.txt")),
 ];
 
-const fn dies(word: &'static str, before: &'static str) -> Trap {
-    Trap { word, command: "crash", before }
+const fn dies(word: &'static str, before: &'static str) -> FailpointPreset {
+    FailpointPreset { label: word, command: "crash", before }
 }
 
-const COORDINATOR_TRAPS: &[Trap] = &[
+const COORDINATOR_TRAPS: &[FailpointPreset] = &[
     dies("Crash before PREPARE", "PREPARE"),
     dies("Crash before logging the decision", "sync"),
     dies("Crash before sending the decision", "DECISION"),
 ];
-const PARTICIPANT_TRAPS: &[Trap] = &[
+const PARTICIPANT_TRAPS: &[FailpointPreset] = &[
     dies("Crash before logging the prepare record", "sync"),
     dies("Crash before voting", "VOTE"),
     dies("Crash before ACK", "ACK"),
@@ -70,14 +70,14 @@ const PARTICIPANT_TRAPS: &[Trap] = &[
 impl Describe for TwoPhaseCommit {
     const ROLES: &'static [&'static str] = &["coordinator", "participant", "client"];
     const CHINESE: &'static [&'static str] = &[include_str!("../chinese.txt")];
-    const RELEASED: &'static [&'static str] = &[include_str!("../released.txt")];
+    const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("../released.txt")];
     const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[crate::input::COMMANDS];
     const HAS_LEADER: bool = false;
     const SCENARIOS: &'static [(&'static str, &'static str)] = SCENARIOS;
     const PROJECTIONS: &'static [&'static str] = &["twophase"];
     /// One transaction over all participants, in a network that keeps every message ever sent.
-    const EXPLORING: &'static [(&'static str, &'static str)] = &[("delivery", "set"), ("clients", "1")];
-    const NAMES: &'static [(&'static str, &'static str)] = &[
+    const MODEL_CHECK_OPTIONS: &'static [(&'static str, &'static str)] = &[("delivery", "set"), ("clients", "1")];
+    const GLOSSARY: &'static [(&'static str, &'static str)] = &[
         ("coordinator", "The server that collects the votes and decides the outcome (transaction manager)"),
         ("participant", "A server that stores some of a transaction's rows (resource manager)"),
         ("prepare", "Phase one: the coordinator asks each participant to guarantee that it can commit"),
@@ -97,7 +97,7 @@ impl Describe for TwoPhaseCommit {
     ];
 
     /// A transaction was called `T1`, which nobody told from `t1` when it was said aloud.
-    fn in_todays_words(words: &str) -> String {
+    fn migrate_label(words: &str) -> String {
         let today = |word: &str| match word.strip_prefix('T').map(str::parse::<u64>) {
             Some(Ok(number)) => format!("tx{number}"),
             _ => word.to_owned(),
@@ -105,18 +105,18 @@ impl Describe for TwoPhaseCommit {
         words.split(' ').map(today).collect::<Vec<_>>().join(" ")
     }
 
-    fn answer(answer: &Answer) -> Text {
+    fn response_text(answer: &Answer) -> Text {
         match answer {
             Answer::Committed => text!("committed"),
             Answer::Read(_) => Text::data(answer),
         }
     }
 
-    fn node(world: &World<Self>, id: NodeId) -> NodeView {
+    fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
         nodes::view(world, id)
     }
 
-    fn tag(_world: &World<Self>, _from: NodeId, body: &Message) -> Tag {
+    fn message_view(_world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
         tags::tag(body)
     }
 
@@ -128,7 +128,7 @@ impl Describe for TwoPhaseCommit {
         None
     }
 
-    fn territories(world: &World<Self>) -> Vec<Territory> {
+    fn node_groups(world: &World<Self>) -> Vec<NodeGroup> {
         waiting::territories(world)
     }
 
@@ -140,11 +140,11 @@ impl Describe for TwoPhaseCommit {
         waiting::waits(world)
     }
 
-    fn tenures(world: &World<Self>) -> Vec<Tenure> {
+    fn tracks(world: &World<Self>) -> Vec<TrackValue> {
         progress::tenures(world)
     }
 
-    fn figures(world: &World<Self>) -> Vec<Figure> {
+    fn metrics(world: &World<Self>) -> Vec<Metric> {
         progress::figures(world)
     }
 
@@ -152,13 +152,13 @@ impl Describe for TwoPhaseCommit {
         Some(projection::code)
     }
 
-    fn offer(config: &Config, _client: NodeId, _ordinal: u32) -> Option<Input> {
+    fn model_check_input(config: &Config, _client: NodeId, _ordinal: u32) -> Option<Input> {
         let everywhere = (0..config.participants).map(|letter| (Account(letter as u8), 1));
         let order = Transaction::Write { values: everywhere.collect(), read: Vec::new() };
         Some(Input::Ask { order, via: NodeId(0) })
     }
 
-    fn choices(node: &Node) -> Vec<Input> {
+    fn spontaneous_inputs(node: &Node) -> Vec<Input> {
         let Node::Server(server) = node else { return Vec::new() };
         let may_refuse = server.active.values().any(|active| !active.is_bound());
         let may_give_up = server.coordinated.values().any(super::coordinator::Coordinated::is_undecided);
@@ -166,7 +166,7 @@ impl Describe for TwoPhaseCommit {
         refusal.into_iter().chain(may_give_up.then_some(Input::GiveUp)).collect()
     }
 
-    fn traps(world: &World<Self>, id: NodeId) -> &'static [Trap] {
+    fn failpoints(world: &World<Self>, id: NodeId) -> &'static [FailpointPreset] {
         match world.roster().get(id).kind {
             NodeKind::Client => &[],
             NodeKind::Coordinator => COORDINATOR_TRAPS,
@@ -178,10 +178,10 @@ impl Describe for TwoPhaseCommit {
     fn guarantee(_world: &World<Self>) -> Option<Guarantee> {
         let accounts = (b'a'..=b'z').map(|letter| (account(Account(letter - b'a')), Value::Int(INITIAL_BALANCE)));
         let premises = Assumptions { initial: Some(Value::map(accounts)), ..Assumptions::default() };
-        Some(Guarantee { model: ModelKind::Bank, property: ConsistencyModel::Linearizable, premises })
+        Some(Guarantee { model: ModelKind::Bank, consistency: ConsistencyModel::Linearizable, assumptions: premises })
     }
 
-    fn said(order: &Transaction, answer: Option<&Answer>) -> Option<Said> {
+    fn checker_op(order: &Transaction, answer: Option<&Answer>) -> Option<CheckerOp> {
         let known = match answer {
             Some(Answer::Read(balances)) => &balances[..],
             _ => &[],
@@ -190,12 +190,15 @@ impl Describe for TwoPhaseCommit {
         Some(match order {
             Transaction::Transfer { from, to, amount } => {
                 let fields = [("from", account(*from)), ("to", account(*to)), ("amount", Value::Int(*amount))];
-                Said { function: "transfer", value: Value::map(fields.map(|(name, value)| (Value::text(name), value))) }
+                CheckerOp {
+                    function: "transfer",
+                    value: Value::map(fields.map(|(name, value)| (Value::text(name), value))),
+                }
             }
             Transaction::Read(_) => {
                 let balances = known.iter().map(|(of, balance)| (account(*of), Value::Int(*balance)));
                 let value = answer.map_or(Value::Nil, |_| Value::map(balances));
-                Said { function: "read", value }
+                CheckerOp { function: "read", value }
             }
             Transaction::Write { values, read } => {
                 let part = |what: &str, of: Account, balance: Option<i64>| {
@@ -203,12 +206,12 @@ impl Describe for TwoPhaseCommit {
                 };
                 let writes = values.iter().map(|(of, balance)| part("write", *of, Some(*balance)));
                 let reads = read.iter().map(|of| part("read", *of, balance(*of)));
-                Said { function: "txn", value: Value::list(reads.chain(writes)) }
+                CheckerOp { function: "txn", value: Value::list(reads.chain(writes)) }
             }
         })
     }
 
-    fn verbs(world: &World<Self>, id: NodeId) -> Vec<OwnVerb> {
+    fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
         verbs::verbs(world, id)
     }
 }

@@ -1,7 +1,7 @@
 //! One node in the viewer's words.
 
 use crate::strict_locks::Mode;
-use describe::{Cell, CellState, Gauge, Lane, NodeView, Row, Tally, Vote};
+use describe::{CellState, Gauge, LogCell, LogView, NodeView, Row, Tally, Vote};
 use sim::{NodeId, NodeKind, World};
 use text::{Text, text};
 
@@ -27,7 +27,7 @@ pub fn view(world: &TheWorld, id: NodeId) -> NodeView {
     };
     view.gauges = gauges(world, id);
     if world.roster().get(id).kind != NodeKind::Client {
-        view.lane = Some(lane(world, id));
+        view.log = Some(lane(world, id));
     }
     view
 }
@@ -48,7 +48,7 @@ fn running(world: &TheWorld, server: &Server) -> NodeView {
         role: role.to_owned(),
         rows: rows(world, server),
         queues: queues(world, server),
-        emblem: if role == "coordinator" { None } else { emblem(world, server) },
+        badge: if role == "coordinator" { None } else { emblem(world, server) },
         tallies: server.coordinated.iter().filter(|(_, it)| !it.has_ended()).map(|(tx, it)| tally(*tx, it)).collect(),
         ..NodeView::default()
     }
@@ -149,17 +149,17 @@ fn active_words(world: &TheWorld, active: &Active) -> Text {
 
 fn tally(tx: Tx, it: &Coordinated) -> Tally {
     let vote = |vote: Option<Ballot>| match vote {
-        Some(Ballot::Yes | Ballot::ReadOnly) => Vote::Given,
-        Some(Ballot::No(_)) => Vote::Refused,
-        None => Vote::Awaited,
+        Some(Ballot::Yes | Ballot::ReadOnly) => Vote::Granted,
+        Some(Ballot::No(_)) => Vote::Rejected,
+        None => Vote::Pending,
     };
     let acknowledged = it.phase == Phase::Committed;
     let votes = it.parts.iter().map(|part| {
         let shown = match (acknowledged, part.acked) {
             (false, _) => vote(part.vote),
-            (true, true) if part.undone => Vote::Refused,
-            (true, true) => Vote::Given,
-            (true, false) => Vote::Awaited,
+            (true, true) if part.undone => Vote::Rejected,
+            (true, true) => Vote::Granted,
+            (true, false) => Vote::Pending,
         };
         (part.node, shown)
     });
@@ -189,7 +189,7 @@ fn down(world: &TheWorld, id: NodeId) -> NodeView {
     NodeView {
         label: promised.or(decided).unwrap_or_else(|| role.into()),
         role: role.to_owned(),
-        emblem: emblem_on_disk(stable),
+        badge: emblem_on_disk(stable),
         ..NodeView::default()
     }
 }
@@ -206,18 +206,18 @@ fn gauges(world: &TheWorld, id: NodeId) -> Vec<Gauge> {
                 Timer::Doubt(tx) => text!("{tx} inquiry"),
                 Timer::Answer => Text::default(),
             },
-            ends: armed.fires_at,
+            ends_at: armed.fires_at,
             span: armed.span,
         })
         .collect()
 }
 
 /// What the disk knows of each transaction, and then the records that it does not have yet.
-fn lane(world: &TheWorld, id: NodeId) -> Lane {
+fn lane(world: &TheWorld, id: NodeId) -> LogView {
     let disk = &world.host(id).disk;
     let stable = disk.stable();
-    let mut cells: Vec<Cell> = Vec::new();
-    let mut add = |label: String, title: Text, state| cells.push(Cell { label, title, epoch: None, state });
+    let mut cells: Vec<LogCell> = Vec::new();
+    let mut add = |label: String, title: Text, state| cells.push(LogCell { label, title, epoch: None, state });
     for (tx, outcome) in stable.outcomes.latest(SHOWN) {
         if outcome.has_committed() {
             add(format!("{tx} ✓"), text!("{tx} committed"), CellState::Applied);
@@ -244,5 +244,5 @@ fn lane(world: &TheWorld, id: NodeId) -> Lane {
         add(label, title, CellState::Volatile);
     }
     let before = cells.len().saturating_sub(2 * SHOWN);
-    Lane { before: before as u64, cells: cells.split_off(before), ..Lane::default() }
+    LogView { offset: before as u64, cells: cells.split_off(before), ..LogView::default() }
 }

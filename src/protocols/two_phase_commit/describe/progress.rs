@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use describe::{Certainty, Emblem, Figure, Holder, Queue, Reading, Tenure, Ticket, Viewpoint};
+use describe::{Badge, Certainty, Holder, LockQueueView, Metric, MetricSource, TrackKind, TrackValue, Waiter};
 use itertools::Itertools;
 use sim::{NodeId, Time, World};
 use text::{Text, text};
@@ -53,23 +53,25 @@ fn state(world: &TheWorld, tx: Tx) -> (Text, Certainty) {
     let ended = |wanted: Outcome| servers(world).any(|server| server.outcomes.get(tx) == Some(wanted));
     let is_settled = servers(world).any(|server| server.settled.contains_key(&tx));
     match phase {
-        Some(Phase::Working) => (text!("working"), Certainty::Open),
-        Some(Phase::Open) => (text!("open"), Certainty::Open),
-        Some(Phase::Prepared) => (text!("prepared"), Certainty::Open),
-        Some(Phase::Voting) => (text!("voting"), Certainty::Open),
-        Some(Phase::Deciding) => (text!("logging commit"), Certainty::Open),
+        Some(Phase::Working) => (text!("working"), Certainty::InProgress),
+        Some(Phase::Open) => (text!("open"), Certainty::InProgress),
+        Some(Phase::Prepared) => (text!("prepared"), Certainty::InProgress),
+        Some(Phase::Voting) => (text!("voting"), Certainty::InProgress),
+        Some(Phase::Deciding) => (text!("logging commit"), Certainty::InProgress),
         Some(Phase::Committed | Phase::Forgotten) => (text!("committed"), Certainty::Settled),
-        Some(Phase::Heuristic) => (text!("heuristic outcome"), Certainty::Refused),
-        Some(Phase::Aborted(why)) => (text!("aborted: {reason}", reason = Text::from(why.words())), Certainty::Refused),
+        Some(Phase::Heuristic) => (text!("heuristic outcome"), Certainty::Rejected),
+        Some(Phase::Aborted(why)) => {
+            (text!("aborted: {reason}", reason = Text::from(why.words())), Certainty::Rejected)
+        }
         None if is_settled => (text!("resolved manually"), Certainty::Uncertain),
         None if ended(Outcome::Committed) => (text!("committed"), Certainty::Settled),
-        None if ended(Outcome::Aborted) => (text!("aborted"), Certainty::Refused),
-        None => (text!("working"), Certainty::Open),
+        None if ended(Outcome::Aborted) => (text!("aborted"), Certainty::Rejected),
+        None => (text!("working"), Certainty::InProgress),
     }
 }
 
 /// A row for each transaction that has not ended, and for the last of each client.
-pub fn tenures(world: &TheWorld) -> Vec<Tenure> {
+pub fn tenures(world: &TheWorld) -> Vec<TrackValue> {
     let open = servers(world).flat_map(|server| {
         let coordinated = server.coordinated.iter().filter(|(_, it)| !it.has_ended()).map(|(tx, _)| *tx);
         server.active.keys().copied().chain(coordinated)
@@ -87,24 +89,24 @@ pub fn tenures(world: &TheWorld) -> Vec<Tenure> {
     }
     let row = |tx: Tx| {
         let (words, certainty) = state(world, tx);
-        Tenure {
+        TrackValue {
             subject: "transactions".to_owned(),
-            row: format!("{tx} {}", world.roster().name(client(world, tx))).into(),
-            words,
+            track: format!("{tx} {}", world.roster().name(client(world, tx))).into(),
+            label: words,
             certainty,
-            view: Viewpoint::Truth,
+            kind: TrackKind::Authoritative,
         }
     };
     rows.into_iter().map(row).collect()
 }
 
 /// The transaction that binds a participant most, or the last that ended.
-pub fn emblem(world: &TheWorld, server: &Server) -> Option<Emblem> {
+pub fn emblem(world: &TheWorld, server: &Server) -> Option<Badge> {
     let Some((tx, active)) = most_binding(server) else {
         let (tx, outcome) = server.outcomes.last()?;
         let (certainty, word) = match outcome {
             Outcome::Committed => (Certainty::Settled, "committed"),
-            Outcome::Aborted => (Certainty::Refused, "aborted"),
+            Outcome::Aborted => (Certainty::Rejected, "aborted"),
             Outcome::ReadOnly => return None,
             Outcome::Settled { commit } => {
                 let certainty = if server.settled.contains_key(&tx) {
@@ -112,28 +114,28 @@ pub fn emblem(world: &TheWorld, server: &Server) -> Option<Emblem> {
                 } else if commit {
                     Certainty::Settled
                 } else {
-                    Certainty::Refused
+                    Certainty::Rejected
                 };
                 (certainty, if commit { "committed manually" } else { "rolled back manually" })
             }
         };
-        return Some(Emblem {
+        return Some(Badge {
             certainty,
-            words: text!("{tx} {state}", state = Text::from(word)),
+            label: text!("{tx} {state}", state = Text::from(word)),
             since: None,
             detail: text!("no locks"),
         });
     };
     let certainty = match active.stage {
         Stage::Locking => Certainty::Waiting,
-        Stage::Working | Stage::Preparing => Certainty::Open,
+        Stage::Working | Stage::Preparing => Certainty::InProgress,
         Stage::Prepared => Certainty::Uncertain,
         Stage::Committing | Stage::Settling => Certainty::Settled,
     };
     let (held, blocked) = (server.locks.held_by(tx), server.locks.blocked_by(tx).len());
-    Some(Emblem {
+    Some(Badge {
         certainty,
-        words: text!("{tx} {state}", state = super::nodes::stage_words(active.stage)),
+        label: text!("{tx} {state}", state = super::nodes::stage_words(active.stage)),
         since: (active.stage == Stage::Prepared).then(|| since(world, server.me, active)),
         detail: text!("locks {held}, blocks {blocked}"),
     })
@@ -155,20 +157,20 @@ fn since(world: &TheWorld, id: NodeId, active: &Active) -> Time {
 }
 
 /// What the disk of one that is down would tell.
-pub fn emblem_on_disk(stable: &Stable) -> Option<Emblem> {
+pub fn emblem_on_disk(stable: &Stable) -> Option<Badge> {
     let tx = stable.prepared.keys().next()?;
     let detail = text!("prepare record on disk");
-    Some(Emblem { certainty: Certainty::Uncertain, words: text!("{tx} in doubt"), since: None, detail })
+    Some(Badge { certainty: Certainty::Uncertain, label: text!("{tx} in doubt"), since: None, detail })
 }
 
 /// The rows that are locked at a participant.
-pub fn queues(world: &TheWorld, server: &Server) -> Vec<Queue> {
+pub fn queues(world: &TheWorld, server: &Server) -> Vec<LockQueueView> {
     let node = |tx: Tx| Some(client(world, tx));
     let certainty = |tx: &Tx| match server.active.get(tx).map(|active| active.stage) {
         Some(Stage::Prepared) => Certainty::Uncertain,
         _ => Certainty::Settled,
     };
-    let queue = |(account, lock): (machines::bank::Account, &crate::strict_locks::Lock<Tx>)| Queue {
+    let queue = |(account, lock): (machines::bank::Account, &crate::strict_locks::Lock<Tx>)| LockQueueView {
         resource: account.to_string(),
         holders: lock
             .holders
@@ -184,14 +186,14 @@ pub fn queues(world: &TheWorld, server: &Server) -> Vec<Queue> {
         waiters: lock
             .waiters
             .iter()
-            .map(|(tx, _)| Ticket { name: tx.to_string(), node: node(*tx), gauge: None })
+            .map(|(tx, _)| Waiter { name: tx.to_string(), node: node(*tx), gauge: None })
             .collect(),
         next_token: None,
     };
     server.locks.iter().map(queue).collect()
 }
 
-pub fn figures(world: &TheWorld) -> Vec<Figure> {
+pub fn figures(world: &TheWorld) -> Vec<Metric> {
     let doubts = |server: &'_ Server| -> Vec<Tx> {
         let doubtful = server.active.iter().filter(|(_, active)| active.stage == Stage::Prepared);
         doubtful.map(|(tx, _)| *tx).collect()
@@ -208,14 +210,14 @@ pub fn figures(world: &TheWorld) -> Vec<Figure> {
     for server in servers(world) {
         waiting.extend(server.locks.iter().flat_map(|(_, lock)| lock.waiters.iter().map(|(tx, _)| *tx)));
     }
-    let figure = |label, reading, is_main| Figure { label, reading, is_main, is_bad: false };
+    let figure = |label, reading, is_main| Metric { label, source: reading, is_main, must_be_zero: false };
     vec![
-        figure("Longest time in doubt", Reading::Longest(in_doubt.clone()), true),
-        figure("Locks held in doubt", Reading::Count(held), true),
-        figure("Blocked by those locks", Reading::Count(behind.len() as u64), true),
-        figure("Commit decisions", Reading::Reached(DECIDED_COMMIT), false),
-        figure("Abort decisions", Reading::Reached(DECIDED_ABORT), false),
-        figure("In-doubt branches", Reading::Count(in_doubt.len() as u64), false),
-        figure("Transactions waiting for locks", Reading::Count(waiting.len() as u64), false),
+        figure("Longest time in doubt", MetricSource::LongestDuration(in_doubt.clone()), true),
+        figure("Locks held in doubt", MetricSource::Count(held), true),
+        figure("Blocked by those locks", MetricSource::Count(behind.len() as u64), true),
+        figure("Commit decisions", MetricSource::MilestoneCount(DECIDED_COMMIT), false),
+        figure("Abort decisions", MetricSource::MilestoneCount(DECIDED_ABORT), false),
+        figure("In-doubt branches", MetricSource::Count(in_doubt.len() as u64), false),
+        figure("Transactions waiting for locks", MetricSource::Count(waiting.len() as u64), false),
     ]
 }

@@ -1,12 +1,12 @@
 //! Messages in flight.
 
-use describe::{Fill, LegendLine, Row, Shape, Tag};
+use describe::{Fill, LegendLine, MessageView, Row, Shape};
 use text::Text;
 
 use super::super::Message;
 use super::super::message::{Ballot, Goal, MESSAGES};
 
-pub fn tag(body: &Message) -> Tag {
+pub fn tag(body: &Message) -> MessageView {
     let (words, shape, fill) = look(body);
     let name = MESSAGES[usize::from(body.kind())];
     let label = match body {
@@ -27,7 +27,7 @@ pub fn tag(body: &Message) -> Tag {
             format!("{name} {tx} {words}")
         }
     };
-    Tag { label, shape, fill, epoch: None, rows: rows(body) }
+    MessageView { label, shape, fill, epoch: None, rows: rows(body) }
 }
 
 fn look(body: &Message) -> (&'static str, Shape, Fill) {
@@ -43,14 +43,14 @@ fn look(body: &Message) -> (&'static str, Shape, Fill) {
         Message::Vote { vote: Ballot::Yes, .. } => ("yes", Shape::Election, reply(true)),
         Message::Vote { vote: Ballot::ReadOnly, .. } => ("read-only", Shape::Election, reply(true)),
         Message::Vote { vote: Ballot::No(_), .. } => ("no", Shape::Election, reply(false)),
-        Message::Decision { commit: true, .. } => ("commit", Shape::Decision, Fill::Agreed),
+        Message::Decision { commit: true, .. } => ("commit", Shape::Decision, Fill::Committed),
         Message::Decision { commit: false, .. } => ("abort", Shape::Decision, reply(false)),
         Message::Ack { .. } => ("", Shape::Decision, reply(true)),
         Message::Heuristic { commit: true, .. } => ("committed", Shape::Decision, reply(false)),
         Message::Heuristic { commit: false, .. } => ("not committed", Shape::Decision, reply(false)),
         Message::Inquiry { .. } => ("", Shape::Routine, Fill::Request),
         Message::Unknown { .. } => ("", Shape::Routine, reply(false)),
-        Message::Outcome { outcome: Ok(_), .. } => ("committed", Shape::Decision, Fill::Agreed),
+        Message::Outcome { outcome: Ok(_), .. } => ("committed", Shape::Decision, Fill::Committed),
         Message::Outcome { outcome: Err(_), .. } => ("aborted", Shape::Decision, reply(false)),
     }
 }
@@ -71,13 +71,13 @@ fn rows(body: &Message) -> Vec<Row> {
 }
 
 pub fn legend() -> Vec<LegendLine> {
-    let line = |shape, fill, words: &'static str| LegendLine { shape, fill, words: words.into() };
+    let line = |shape, fill, words: &'static str| LegendLine { shape, fill, label: words.into() };
     vec![
         line(Shape::Proposal, Fill::Request, "work"),
         line(Shape::Election, Fill::Request, "prepare"),
         line(Shape::Election, Fill::Reply { positive: true }, "yes vote"),
         line(Shape::Election, Fill::Reply { positive: false }, "no vote"),
-        line(Shape::Decision, Fill::Agreed, "commit"),
+        line(Shape::Decision, Fill::Committed, "commit"),
         line(Shape::Decision, Fill::Reply { positive: false }, "abort"),
         line(Shape::Routine, Fill::Request, "outcome inquiry"),
         line(Shape::Routine, Fill::Reply { positive: false }, "outcome not known"),

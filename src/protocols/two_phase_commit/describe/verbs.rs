@@ -1,6 +1,6 @@
 //! What a person can ask of each node, as it stands.
 
-use describe::OwnVerb;
+use describe::NodeAction;
 use sim::{NodeId, NodeKind, World};
 use text::text;
 
@@ -10,7 +10,7 @@ use super::super::coordinator::{Coordinated, Phase};
 use super::super::node::{Node, Server};
 use super::super::participant::Stage;
 
-pub fn verbs(world: &World<TwoPhaseCommit>, id: NodeId) -> Vec<OwnVerb> {
+pub fn verbs(world: &World<TwoPhaseCommit>, id: NodeId) -> Vec<NodeAction> {
     match world.node(id) {
         Some(Node::Client(client)) => of_client(client),
         Some(Node::Server(server)) => of_server(server, world.roster().get(id).kind == NodeKind::Coordinator),
@@ -18,11 +18,11 @@ pub fn verbs(world: &World<TwoPhaseCommit>, id: NodeId) -> Vec<OwnVerb> {
     }
 }
 
-fn verb(word: &'static str, input: impl Into<String>) -> OwnVerb {
-    OwnVerb { word, input: input.into(), refused: None }
+fn verb(word: &'static str, input: impl Into<String>) -> NodeAction {
+    NodeAction { label: word, input: input.into(), disabled_reason: None }
 }
 
-fn of_client(client: &Client) -> Vec<OwnVerb> {
+fn of_client(client: &Client) -> Vec<NodeAction> {
     let mut verbs = vec![verb("Transfer", "transfer a b 30"), verb("Write", "write a 1 b 2"), verb("Read", "read a b")];
     if client.current.as_ref().is_some_and(Current::is_open) {
         verbs.extend([verb("Prepare", "prepare"), verb("Commit", "commit"), verb("Roll back", "rollback")]);
@@ -32,11 +32,11 @@ fn of_client(client: &Client) -> Vec<OwnVerb> {
     verbs
 }
 
-fn of_server(server: &Server, is_dedicated: bool) -> Vec<OwnVerb> {
+fn of_server(server: &Server, is_dedicated: bool) -> Vec<NodeAction> {
     let is_undecided = server.coordinated.values().any(Coordinated::is_undecided);
     let refused = (!is_undecided).then(|| text!("it is not coordinating an undecided transaction"));
     let mut verbs = if is_dedicated { Vec::new() } else { vec![verb("Vote no", "vote no")] };
-    verbs.push(OwnVerb { refused, ..verb("Abort", "give up") });
+    verbs.push(NodeAction { disabled_reason: refused, ..verb("Abort", "give up") });
     let prepared = server.coordinated.iter().find(|(_, it)| it.phase == Phase::Prepared);
     let in_doubt = server.active.iter().find(|(_, active)| active.stage == Stage::Prepared);
     // Offered only where there is something to end: a hunt asks what is offered at the start, and settles nothing by hand.

@@ -1,7 +1,7 @@
 //! Who is in doubt, what it holds, who waits for that, and whose return would resolve it.
 
-use describe::sides::{Nearness, among};
-use describe::{Limit, Party, Territory, WaitsFor};
+use describe::reachability::{Reachability, unambiguous_server};
+use describe::{NodeGroup, Party, TimerPurpose, WaitsFor};
 use sim::{NodeId, NodeKind, World};
 use text::{Text, text};
 
@@ -73,13 +73,13 @@ fn reason(world: &TheWorld, me: NodeId, id: NodeId, tx: Tx, coordinator: NodeId)
 }
 
 /// What servers and clients do once they have waited long enough.
-pub fn limit(timer: &Timer) -> Option<Limit> {
+pub fn limit(timer: &Timer) -> Option<TimerPurpose> {
     Some(match timer {
-        Timer::Votes(tx) => Limit::fixed(text!("aborts {tx} (vote timeout)")),
-        Timer::Resend(tx) => Limit::fixed(text!("resends the decision for {tx}")),
-        Timer::Work(tx) => Limit::fixed(text!("aborts {tx} (work timeout)")),
-        Timer::Doubt(tx) => Limit::fixed(text!("asks for the outcome of {tx} again")),
-        Timer::Answer => Limit::fixed("times out its request"),
+        Timer::Votes(tx) => TimerPurpose::fixed(text!("aborts {tx} (vote timeout)")),
+        Timer::Resend(tx) => TimerPurpose::fixed(text!("resends the decision for {tx}")),
+        Timer::Work(tx) => TimerPurpose::fixed(text!("aborts {tx} (work timeout)")),
+        Timer::Doubt(tx) => TimerPurpose::fixed(text!("asks for the outcome of {tx} again")),
+        Timer::Answer => TimerPurpose::fixed("times out its request"),
     })
 }
 
@@ -104,7 +104,13 @@ pub fn waits(world: &TheWorld) -> Vec<WaitsFor> {
                 let from: Vec<Party> = lock.holders.iter().map(|(tx, _)| at(world, server, *tx)).collect();
                 let needs = from.len() as u32;
                 let who = Party::new(waiter.to_string(), text!("needs {account}"), client_of(world, *waiter));
-                waits.push(WaitsFor { who, what: text!("the lock on {account}"), from, needs, blocked: None });
+                waits.push(WaitsFor {
+                    waiter: who,
+                    description: text!("the lock on {account}"),
+                    from,
+                    required: needs,
+                    blocked_reason: None,
+                });
             }
         }
     }
@@ -158,11 +164,11 @@ impl Doubt {
             _ => None,
         });
         let wait = |server: &Server| WaitsFor {
-            who: at(world, server, self.tx),
-            what: text!("the outcome of {tx}", tx = self.tx),
+            waiter: at(world, server, self.tx),
+            description: text!("the outcome of {tx}", tx = self.tx),
             from: from.clone(),
-            needs: 1,
-            blocked: blocked.clone(),
+            required: 1,
+            blocked_reason: blocked.clone(),
         };
         servers.map(wait).collect()
     }
@@ -180,14 +186,14 @@ fn client_of(world: &TheWorld, tx: Tx) -> Option<NodeId> {
 }
 
 /// The sides of a split, each with those that are in doubt and find nobody who could tell them; without a split they alone.
-pub fn territories(world: &TheWorld) -> Vec<Territory> {
-    let stuck = waits(world).into_iter().filter(|wait| wait.blocked.is_some());
-    let mut stuck: Vec<NodeId> = stuck.filter_map(|wait| wait.who.node).collect();
+pub fn territories(world: &TheWorld) -> Vec<NodeGroup> {
+    let stuck = waits(world).into_iter().filter(|wait| wait.blocked_reason.is_some());
+    let mut stuck: Vec<NodeId> = stuck.filter_map(|wait| wait.waiter.node).collect();
     stuck.sort();
     stuck.dedup();
     let is_server = |id| world.roster().get(id).kind != NodeKind::Client;
-    let home = |client| among(world, client, world.roster().ids().filter(|id| is_server(*id)));
-    let mut sides = Nearness::of(world, &is_server, &home).sides();
+    let home = |client| unambiguous_server(world, client, world.roster().ids().filter(|id| is_server(*id)));
+    let mut sides = Reachability::of(world, &is_server, &home).sides();
     if sides.is_empty() && !stuck.is_empty() {
         sides.push(stuck.clone());
     }
@@ -195,7 +201,7 @@ pub fn territories(world: &TheWorld) -> Vec<Territory> {
         let here: Vec<NodeId> = stuck.iter().copied().filter(|id| members.contains(id)).collect();
         let able = here.is_empty();
         let says = if able { text!("none in doubt") } else { text!("{nodes} in doubt", nodes = names(world, &here)) };
-        Territory { members, share: None, says, able }
+        NodeGroup { members, share: None, label: says, can_progress: able }
     };
     sides.into_iter().map(territory).collect()
 }

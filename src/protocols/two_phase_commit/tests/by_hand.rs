@@ -31,7 +31,7 @@ fn prepared() -> Run {
 
 /// The words on the buttons of a node.
 fn offered(run: &Run, node: u16) -> Vec<&'static str> {
-    TwoPhaseCommit::verbs(&run.world, NodeId(node)).iter().map(|verb| verb.word).collect()
+    TwoPhaseCommit::node_actions(&run.world, NodeId(node)).iter().map(|verb| verb.label).collect()
 }
 
 #[test]
@@ -136,7 +136,7 @@ fn settle_at_random(seed: u64) -> bool {
             0 | 1 => seeds::disturb(&mut run, &mut dice),
             2 => {
                 let node = dice.below(u64::from(run.world.config().participants) + 1) as u16;
-                let verbs = TwoPhaseCommit::verbs(&run.world, NodeId(node)).into_iter();
+                let verbs = TwoPhaseCommit::node_actions(&run.world, NodeId(node)).into_iter();
                 let inputs: Vec<String> = verbs.map(|verb| verb.input).filter(|it| it.contains(" prepared ")).collect();
                 if !inputs.is_empty() {
                     let input: &String = dice.choose(&inputs);

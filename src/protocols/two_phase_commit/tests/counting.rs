@@ -32,11 +32,11 @@ fn next(world: &World<TwoPhaseCommit>, is_asked: bool) -> Vec<Action<TwoPhaseCom
     let mut actions = world.enabled_actions();
     actions.retain(|action| !matches!(action, Action::Queued(QueuedEvent::Fire { .. })));
     for node in world.roster().ids() {
-        let choices = world.node(node).map(TwoPhaseCommit::choices).unwrap_or_default();
+        let choices = world.node(node).map(TwoPhaseCommit::spontaneous_inputs).unwrap_or_default();
         actions.extend(choices.into_iter().map(|input| Action::Input { node, input }));
     }
     let client = world.roster().of_kind(NodeKind::Client).next().filter(|_| !is_asked);
-    let offer = |node| Some(Action::Input { node, input: TwoPhaseCommit::offer(world.config(), node, 0)? });
+    let offer = |node| Some(Action::Input { node, input: TwoPhaseCommit::model_check_input(world.config(), node, 0)? });
     actions.extend(client.and_then(offer));
     actions
 }

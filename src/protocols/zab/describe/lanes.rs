@@ -1,6 +1,6 @@
 //! A server's log as a lane of cells.
 
-use describe::{Cell, CellState, Lane};
+use describe::{CellState, LogCell, LogView};
 use text::Text;
 
 use super::epoch;
@@ -10,7 +10,7 @@ use crate::server::Server;
 use crate::zxid::Zxid;
 
 /// The log of a server that is up.
-pub fn lane<M: Machine>(server: &Server<M>) -> Lane {
+pub fn lane<M: Machine>(server: &Server<M>) -> LogView {
     let (log, durable) = (server.journal.log(), server.journal.durable());
     cells(log, |index, zxid| {
         if zxid <= server.committed && index <= server.applied.index {
@@ -25,13 +25,13 @@ pub fn lane<M: Machine>(server: &Server<M>) -> Lane {
     })
 }
 
-pub fn cells<M: Machine>(log: &Log<M>, state: impl Fn(u64, Zxid) -> CellState) -> Lane {
+pub fn cells<M: Machine>(log: &Log<M>, state: impl Fn(u64, Zxid) -> CellState) -> LogView {
     let base = log.base();
-    let cell = |(index, txn): (u64, &Txn<M>)| Cell {
+    let cell = |(index, txn): (u64, &Txn<M>)| LogCell {
         label: txn.zxid.to_string(),
         title: Text::verbatim(format!("{} {}", txn.zxid, txn.command)),
         epoch: Some(epoch(txn.zxid.epoch)),
         state: state(index, txn.zxid),
     };
-    Lane::newest(log.last().index, base.index, base.zxid, |before| log.iter_from(before + 1).map(cell).collect())
+    LogView::tail(log.last().index, base.index, base.zxid, |before| log.iter_from(before + 1).map(cell).collect())
 }

@@ -1,6 +1,6 @@
 //! Acknowledged writes, and how many disks hold each.
 
-use describe::{Ledger, LedgerEntry};
+use describe::{AckedWrite, AckedWrites};
 use sim::ChunkedLog;
 use sim::World;
 
@@ -11,20 +11,20 @@ use crate::replicated::{Replicated, members};
 /// The number of recent writes that are listed individually.
 const SHOWN: u64 = 400;
 
-pub fn of<P: Replicated>(world: &World<P>, acknowledged: &ChunkedLog<Acknowledged>) -> Ledger {
+pub fn of<P: Replicated>(world: &World<P>, acknowledged: &ChunkedLog<Acknowledged>) -> AckedWrites {
     let members = members(world);
     let entry = |(_, write): (u64, &Acknowledged)| {
         let holds = |id| P::disk(world.host(id).disk.stable()).holds(write.zxid);
-        LedgerEntry {
+        AckedWrite {
             label: write.zxid.counter.to_string(),
             epoch: Some(epoch(write.zxid.epoch)),
             at: write.at,
-            holders: members.voters.keys().filter(|id| holds(**id)).count() as u32,
-            lost: !members.has_quorum(&holds),
+            replicas: members.voters.keys().filter(|id| holds(**id)).count() as u32,
+            is_lost: !members.has_quorum(&holds),
         }
     };
     let first = acknowledged.next_index().saturating_sub(SHOWN);
-    let entries: Vec<LedgerEntry> = acknowledged.iter_from(first).map(entry).collect();
-    let lost = entries.iter().filter(|entry| entry.lost).count() as u32;
-    Ledger { entries, kept: acknowledged.len() as u32 - lost, lost, voters: members.voters.len() as u32 }
+    let entries: Vec<AckedWrite> = acknowledged.iter_from(first).map(entry).collect();
+    let lost = entries.iter().filter(|entry| entry.is_lost).count() as u32;
+    AckedWrites { entries, kept: acknowledged.len() as u32 - lost, lost, voters: members.voters.len() as u32 }
 }

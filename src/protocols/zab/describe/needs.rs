@@ -1,31 +1,31 @@
 //! The quorum that the cluster needs, and the descriptions of timeouts.
 
-use describe::{Limit, Need};
+use describe::{Requirement, TimerPurpose};
 use sim::{NodeId, World};
 
 use crate::Timer;
 use crate::replicated::{Replicated, members};
 
 /// A leader needs more than half of the weight. Returns nothing for hierarchical quorums, which no single threshold describes.
-pub fn leader<P: Replicated>(world: &World<P>, is_met: bool) -> Vec<Need> {
+pub fn leader<P: Replicated>(world: &World<P>, is_met: bool) -> Vec<Requirement> {
     let members = members(world);
     if members.voters.values().any(|share| share.group > 0) {
         return Vec::new();
     }
     let voices: Vec<(NodeId, u32)> = members.voters.iter().map(|(id, share)| (*id, share.weight.into())).collect();
     let enough = voices.iter().map(|(_, weight)| weight).sum::<u32>() / 2 + 1;
-    vec![Need { voices, enough, ..Need::majority("leader", [], is_met) }]
+    vec![Requirement { weights: voices, threshold: enough, ..Requirement::majority("leader", [], is_met) }]
 }
 
-pub fn limit(timer: &Timer) -> Option<Limit> {
+pub fn limit(timer: &Timer) -> Option<TimerPurpose> {
     Some(match timer {
-        Timer::Notify => Limit::new("the vote is resent", "notification_max"),
-        Timer::Finalize => Limit::new("finalizeWait ends", "finalize_wait"),
-        Timer::Read => Limit::new("the leader connection times out", "sync_limit"),
-        Timer::Reconnect => Limit::fixed("the leader connection is retried"),
-        Timer::Init => Limit::new("initLimit expires", "init_limit"),
-        Timer::Request => Limit::new("the request times out", "session_timeout"),
-        Timer::Retry => Limit::fixed("the next server is tried"),
+        Timer::Notify => TimerPurpose::new("the vote is resent", "notification_max"),
+        Timer::Finalize => TimerPurpose::new("finalizeWait ends", "finalize_wait"),
+        Timer::Read => TimerPurpose::new("the leader connection times out", "sync_limit"),
+        Timer::Reconnect => TimerPurpose::fixed("the leader connection is retried"),
+        Timer::Init => TimerPurpose::new("initLimit expires", "init_limit"),
+        Timer::Request => TimerPurpose::new("the request times out", "session_timeout"),
+        Timer::Retry => TimerPurpose::fixed("the next server is tried"),
         Timer::Elect(_) | Timer::Tick => return None,
     })
 }

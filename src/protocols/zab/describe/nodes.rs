@@ -1,6 +1,6 @@
 //! The label and the inspector rows of one node.
 
-use describe::{CellState, Gauge, Lane, NodeView, Pointer, Row, Standing, Tally, Vote};
+use describe::{CellState, Gauge, LogPointer, LogView, NodeView, RoleStyle, Row, Tally, Vote};
 use sim::{NodeId, World};
 use text::{Text, text};
 
@@ -48,23 +48,25 @@ fn server_view(world: &World<Zab>, server: &Server) -> NodeView {
     let behind = number < highest(world);
     let votes = server.is_voter();
     let (label, role, standing) = match &server.phase {
-        Phase::Looking(_) if server.is_spare() => (text!("looking, no vote"), "observer", Standing::Observer),
-        Phase::Looking(_) if !votes => (text!("observer, looking"), "observer", Standing::Observer),
-        Phase::Looking(_) => (text!("looking, round {round}", round = server.round), "looking", Standing::Looking),
+        Phase::Looking(_) if server.is_spare() => (text!("looking, no vote"), "observer", RoleStyle::Observer),
+        Phase::Looking(_) if !votes => (text!("observer, looking"), "observer", RoleStyle::Observer),
+        Phase::Looking(_) => (text!("looking, round {round}", round = server.round), "looking", RoleStyle::Looking),
         Phase::Learning(learner) if learner.is_observer => {
-            (text!("observing {leader}", leader = name(learner.leader)), "observer", Standing::Observer)
+            (text!("observing {leader}", leader = name(learner.leader)), "observer", RoleStyle::Observer)
         }
         Phase::Learning(learner) if server.is_spare() => {
-            (text!("following {leader}, no vote", leader = name(learner.leader)), "observer", Standing::Observer)
+            (text!("following {leader}, no vote", leader = name(learner.leader)), "observer", RoleStyle::Observer)
         }
         Phase::Learning(learner) => {
-            (text!("following {leader}", leader = name(learner.leader)), "follower", Standing::Follower)
+            (text!("following {leader}", leader = name(learner.leader)), "follower", RoleStyle::Follower)
         }
         Phase::Leading(leader) => match leader.step {
-            Step::Broadcast if behind => (text!("stale leader, e{epoch}", epoch = number), "old", Standing::Alone),
-            Step::Broadcast => (text!("leading"), "leader", Standing::Leader),
+            Step::Broadcast if behind => {
+                (text!("stale leader, e{epoch}", epoch = number), "old", RoleStyle::UnconfirmedLeader)
+            }
+            Step::Broadcast => (text!("leading"), "leader", RoleStyle::Leader),
             // It is not established yet, and another server may still become the leader.
-            _ => (text!("elected"), "leader", Standing::Looking),
+            _ => (text!("elected"), "leader", RoleStyle::Looking),
         },
     };
     let (detail, standing) = progress(world, server, standing);
@@ -72,12 +74,12 @@ fn server_view(world: &World<Zab>, server: &Server) -> NodeView {
         label,
         detail,
         role: role.to_owned(),
-        standing,
+        role_style: standing,
         epoch: Some(epoch(number)),
-        behind,
+        has_stale_epoch: behind,
         last: Some(server.journal.log().last().zxid.to_string()),
         committed: committed(server),
-        lane: Some(pointed_lane(server)),
+        log: Some(pointed_lane(server)),
         rows: rows(world, server),
         tallies: tallies(world, server),
         vote_for: match &server.phase {
@@ -89,8 +91,8 @@ fn server_view(world: &World<Zab>, server: &Server) -> NodeView {
 }
 
 /// A server's progress towards serving: a label and, for a learner, a fraction.
-fn progress(world: &World<Zab>, server: &Server, settled: Standing) -> (Text, Standing) {
-    let joining = |share: u8, what: Text| (what, Standing::Joining(share));
+fn progress(world: &World<Zab>, server: &Server, settled: RoleStyle) -> (Text, RoleStyle) {
+    let joining = |share: u8, what: Text| (what, RoleStyle::Joining(share));
     match &server.phase {
         Phase::Looking(looking) if !looking.is_started => (text!("flushing its log"), settled),
         Phase::Looking(_) if !server.is_voter() => (text!("has no vote"), settled),
@@ -123,13 +125,13 @@ fn progress(world: &World<Zab>, server: &Server, settled: Standing) -> (Text, St
 }
 
 /// The log, with markers for the committed and durable positions.
-fn pointed_lane(server: &Server) -> Lane {
+fn pointed_lane(server: &Server) -> LogView {
     let (log, durable) = (server.journal.log(), server.journal.durable());
     let mut lane = lane(server);
-    let before = lane.before;
+    let before = lane.offset;
     let mut point = |index: u64, label: &'static str| {
         if index > before {
-            lane.pointers.push(Pointer { cell: (index - before - 1) as u32, label: label.into() });
+            lane.pointers.push(LogPointer { cell: (index - before - 1) as u32, label: label.into() });
         }
     };
     if let Some(committed) = log.floor(server.committed) {
@@ -246,7 +248,7 @@ fn tallies(world: &World<Zab>, server: &Server) -> Vec<Tally> {
 }
 
 fn tally(title: Text, members: &Members, given: &dyn Fn(NodeId) -> bool) -> Tally {
-    let vote = |id| if given(id) { Vote::Given } else { Vote::Awaited };
+    let vote = |id| if given(id) { Vote::Granted } else { Vote::Pending };
     let votes = members.voters.keys().map(|id| (*id, vote(*id))).collect();
     Tally { title, needed: members.lacking(&|_| false), votes }
 }
@@ -259,9 +261,9 @@ fn disk_view(world: &World<Zab>, id: NodeId) -> NodeView {
         label: text!("down"),
         role: role.to_owned(),
         epoch: Some(epoch(stable.current)),
-        behind: stable.current < highest(world),
+        has_stale_epoch: stable.current < highest(world),
         last: Some(stable.last().zxid.to_string()),
-        lane: Some(cells(&stable.log, |_, _| CellState::Durable)),
+        log: Some(cells(&stable.log, |_, _| CellState::Durable)),
         rows: vec![
             Row::new("acceptedEpoch on disk", stable.accepted),
             Row::new("currentEpoch on disk", stable.current),

@@ -1,7 +1,7 @@
 //! Cluster-wide views: which side of a partition has a quorum, and what each node is waiting for.
 
-use describe::sides::{Nearness, first_reached, too_few};
-use describe::{Party, Row, Standing, Territory, WaitsFor};
+use describe::reachability::{Reachability, first_reachable, quorum_shortfall};
+use describe::{NodeGroup, Party, RoleStyle, Row, WaitsFor};
 use sim::{NodeId, NodeKind, Protocol, World};
 use text::{Text, text};
 
@@ -17,9 +17,9 @@ use crate::server::{Node, Phase, Server};
 use crate::zxid::Zxid;
 
 /// The sides of a partition; empty unless servers are partitioned. `home` assigns each client to a server.
-pub fn territories<P: Replicated>(world: &World<P>, home: &Home<'_>) -> Vec<Territory> {
+pub fn territories<P: Replicated>(world: &World<P>, home: &Home<'_>) -> Vec<NodeGroup> {
     let voters = members(world);
-    let sides = Nearness::of(world, &|id| P::zab(world.config()).is_server(id), home).sides();
+    let sides = Reachability::of(world, &|id| P::zab(world.config()).is_server(id), home).sides();
     sides.into_iter().map(|side| territory(world, &voters, side)).collect()
 }
 
@@ -31,21 +31,21 @@ pub fn standing_of<'a, M: Machine>(
     epoch: u32,
     behind: bool,
     name: &dyn Fn(NodeId) -> &'a str,
-) -> (Text, &'static str, Standing) {
+) -> (Text, &'static str, RoleStyle) {
     match &server.phase {
-        Phase::Looking(_) => (text!("looking"), "looking", Standing::Looking),
+        Phase::Looking(_) => (text!("looking"), "looking", RoleStyle::Looking),
         Phase::Learning(learner) if server.is_serving() && server.is_spare() => {
-            (text!("following {leader}, no vote", leader = name(learner.leader)), "follower", Standing::Observer)
+            (text!("following {leader}, no vote", leader = name(learner.leader)), "follower", RoleStyle::Observer)
         }
         Phase::Learning(learner) if server.is_serving() => {
-            (text!("following {leader}", leader = name(learner.leader)), "follower", Standing::Follower)
+            (text!("following {leader}", leader = name(learner.leader)), "follower", RoleStyle::Follower)
         }
         Phase::Learning(learner) => {
-            (text!("joining {leader}", leader = name(learner.leader)), "follower", Standing::Joining(50))
+            (text!("joining {leader}", leader = name(learner.leader)), "follower", RoleStyle::Joining(50))
         }
-        Phase::Leading(_) if !server.is_serving() => (text!("elected"), "leader", Standing::Looking),
-        Phase::Leading(_) if behind => (text!("stale leader, e{epoch}"), "old", Standing::Alone),
-        Phase::Leading(_) => (text!("leading"), "leader", Standing::Leader),
+        Phase::Leading(_) if !server.is_serving() => (text!("elected"), "leader", RoleStyle::Looking),
+        Phase::Leading(_) if behind => (text!("stale leader, e{epoch}"), "old", RoleStyle::UnconfirmedLeader),
+        Phase::Leading(_) => (text!("leading"), "leader", RoleStyle::Leader),
     }
 }
 
@@ -72,7 +72,7 @@ pub fn commands_a_quorum<P: Replicated>(
 
 /// The server on whose side a client is drawn: its own, or else any reachable one.
 pub fn stands_with<P: Protocol>(world: &World<P>, client: NodeId, server: NodeId) -> Option<NodeId> {
-    first_reached(world, client, [server].into_iter().chain(world.roster().of_kind(NodeKind::Server)))
+    first_reachable(world, client, [server].into_iter().chain(world.roster().of_kind(NodeKind::Server)))
 }
 
 pub fn home(world: &World<Zab>, client: NodeId) -> Option<NodeId> {
@@ -82,11 +82,11 @@ pub fn home(world: &World<Zab>, client: NodeId) -> Option<NodeId> {
     }
 }
 
-fn territory<P: Protocol>(world: &World<P>, voters: &Members, members: Vec<NodeId>) -> Territory {
+fn territory<P: Protocol>(world: &World<P>, voters: &Members, members: Vec<NodeId>) -> NodeGroup {
     let up = voters_up(world, voters, &members);
     let able = voters.has_quorum(&|id| up.contains(&id));
     let says = if able { text!("quorum") } else { text!("no quorum") };
-    Territory { members, share: Some((up.len() as u32, voters.voters.len() as u32)), says, able }
+    NodeGroup { members, share: Some((up.len() as u32, voters.voters.len() as u32)), label: says, can_progress: able }
 }
 
 fn voters_up<P: Protocol>(world: &World<P>, voters: &Members, group: &[NodeId]) -> Vec<NodeId> {
@@ -119,12 +119,12 @@ pub fn servers_wait<'a, P: Replicated, M: Machine>(
     servers: impl Iterator<Item = &'a Server<M>>,
 ) -> Vec<WaitsFor> {
     let voters = members(world);
-    let groups = Nearness::of(world, &|id| P::zab(world.config()).is_server(id), home).groups();
+    let groups = Reachability::of(world, &|id| P::zab(world.config()).is_server(id), home).groups();
     let waits = servers.filter_map(|server| {
         let wait = server_waits(server)?;
         let is_for_itself = wait.from == [Party::node(server.me)];
         let group = groups.iter().find(|group| group.contains(&server.me)).filter(|_| !is_for_itself);
-        Some(WaitsFor { blocked: group.and_then(|group| no_quorum(world, &voters, group)), ..wait })
+        Some(WaitsFor { blocked_reason: group.and_then(|group| no_quorum(world, &voters, group)), ..wait })
     });
     waits.collect()
 }
@@ -133,7 +133,7 @@ fn no_quorum<P: Protocol>(world: &World<P>, voters: &Members, group: &[NodeId]) 
     let up = voters_up(world, voters, group);
     let names: Vec<&str> = up.iter().map(|id| world.roster().name(*id)).collect();
     if voters.is_majority() {
-        return too_few(&names, voters.voters.len());
+        return quorum_shortfall(&names, voters.voters.len());
     }
     let is_lost = !up.is_empty() && !voters.has_quorum(&|id| up.contains(&id));
     is_lost.then(|| {
@@ -193,5 +193,5 @@ fn server_waits<M: Machine>(server: &Server<M>) -> Option<WaitsFor> {
 /// A wait for as many servers as are missing for a quorum.
 fn of_a_quorum(electorate: &Electorate, id: NodeId, what: Text, has: &dyn Fn(NodeId) -> bool) -> WaitsFor {
     let missing = electorate.voters().into_iter().filter(|other| !has(*other));
-    WaitsFor::new(id, what, missing).needing(electorate.lacking(has).max(1))
+    WaitsFor::new(id, what, missing).requiring(electorate.lacking(has).max(1))
 }

@@ -1,6 +1,6 @@
 //! Messages in flight.
 
-use describe::{Epoch, Fill, LegendLine, Row, Shape, Tag};
+use describe::{Epoch, Fill, LegendLine, MessageView, Row, Shape};
 use text::{Text, text};
 
 use super::epoch;
@@ -12,9 +12,9 @@ const YES: Fill = Fill::Reply { positive: true };
 const NO: Fill = Fill::Reply { positive: false };
 
 /// `first` is the roster index of the first server.
-pub fn tag<M: Machine>(body: &Message<M>, first: u16) -> Tag {
+pub fn tag<M: Machine>(body: &Message<M>, first: u16) -> MessageView {
     let (label, shape, fill) = words(body, first);
-    Tag { label, shape, fill, epoch: edge(body), rows: rows(body) }
+    MessageView { label, shape, fill, epoch: edge(body), rows: rows(body) }
 }
 
 fn words<M: Machine>(body: &Message<M>, first: u16) -> (String, Shape, Fill) {
@@ -28,28 +28,30 @@ fn words<M: Machine>(body: &Message<M>, first: u16) -> (String, Shape, Fill) {
         Message::ObserverInfo { accepted, .. } => (format!("OBSERVERINFO e{accepted}"), Shape::Election, Fill::Request),
         Message::LeaderInfo { epoch } => (format!("LEADERINFO e{epoch}"), Shape::Election, Fill::Request),
         Message::AckEpoch { last, .. } => (format!("ACKEPOCH {last}"), Shape::Election, YES),
-        Message::Diff { last } => (format!("DIFF {last}"), Shape::Decision, Fill::Agreed),
-        Message::Trunc { to } => (format!("TRUNC {to}"), Shape::Decision, Fill::Agreed),
+        Message::Diff { last } => (format!("DIFF {last}"), Shape::Decision, Fill::Committed),
+        Message::Trunc { to } => (format!("TRUNC {to}"), Shape::Decision, Fill::Committed),
         Message::Snap { place, .. } => (format!("SNAP {}", place.zxid), Shape::Bulk, Fill::Request),
         Message::Chunk { offset, bytes } => {
             (format!("CHUNK {}", *offset as usize + bytes.len()), Shape::Bulk, Fill::Request)
         }
         Message::NewLeader { epoch, .. } => (format!("NEWLEADER e{epoch}"), Shape::Proposal, Fill::Request),
-        Message::UpToDate => ("UPTODATE".to_owned(), Shape::Decision, Fill::Agreed),
+        Message::UpToDate => ("UPTODATE".to_owned(), Shape::Decision, Fill::Committed),
         Message::Proposal(txn) => (format!("PROP {}", txn.zxid), Shape::Proposal, Fill::Request),
         Message::Ack { zxid } => (format!("ACK {zxid}"), Shape::Proposal, YES),
-        Message::Commit { zxid } => (format!("COMMIT {zxid}"), Shape::Decision, Fill::Agreed),
-        Message::CommitAndActivate { zxid, .. } => (format!("COMMITANDACTIVATE {zxid}"), Shape::Decision, Fill::Agreed),
-        Message::InformAndActivate { txn, .. } => {
-            (format!("INFORMANDACTIVATE {}", txn.zxid), Shape::Decision, Fill::Agreed)
+        Message::Commit { zxid } => (format!("COMMIT {zxid}"), Shape::Decision, Fill::Committed),
+        Message::CommitAndActivate { zxid, .. } => {
+            (format!("COMMITANDACTIVATE {zxid}"), Shape::Decision, Fill::Committed)
         }
-        Message::Inform(txn) => (format!("INFORM {}", txn.zxid), Shape::Decision, Fill::Agreed),
+        Message::InformAndActivate { txn, .. } => {
+            (format!("INFORMANDACTIVATE {}", txn.zxid), Shape::Decision, Fill::Committed)
+        }
+        Message::Inform(txn) => (format!("INFORM {}", txn.zxid), Shape::Decision, Fill::Committed),
         Message::Ping => ("PING".to_owned(), Shape::Routine, Fill::Request),
         Message::Request(request) => (request.write.to_string(), Shape::Proposal, Fill::Request),
         Message::Sync { .. } => ("SYNC".to_owned(), Shape::Proposal, Fill::Request),
         Message::ClientRequest { call, .. } => (call.to_string(), Shape::Proposal, Fill::Request),
         Message::Reply { reply, .. } => match reply {
-            Reply::Done { answer, .. } => (answer.to_string(), Shape::Decision, Fill::Agreed),
+            Reply::Done { answer, .. } => (answer.to_string(), Shape::Decision, Fill::Committed),
             Reply::Refused { why, .. } => (why.words().to_owned(), Shape::Decision, NO),
             Reply::NotServing => ("not serving".to_owned(), Shape::Decision, NO),
             Reply::ServerBehind => ("server behind".to_owned(), Shape::Decision, NO),
@@ -102,13 +104,13 @@ fn rows<M: Machine>(body: &Message<M>) -> Vec<Row> {
 }
 
 pub fn legend() -> Vec<LegendLine> {
-    let line = |shape, fill, words: &'static str| LegendLine { shape, fill, words: words.into() };
+    let line = |shape, fill, words: &'static str| LegendLine { shape, fill, label: words.into() };
     vec![
         line(Shape::Election, Fill::Request, "vote or new epoch"),
         line(Shape::Election, YES, "vote reply or ACKEPOCH"),
         line(Shape::Proposal, Fill::Request, "request or proposal"),
         line(Shape::Proposal, YES, "ACK"),
-        line(Shape::Decision, Fill::Agreed, "commit or reply"),
+        line(Shape::Decision, Fill::Committed, "commit or reply"),
         line(Shape::Decision, NO, "request rejected"),
         line(Shape::Bulk, Fill::Request, "snapshot"),
         line(Shape::Routine, Fill::Request, "ping"),

@@ -1,6 +1,6 @@
 //! The views.
 
-use describe::{Describe, Standing, Vote};
+use describe::{Describe, RoleStyle, Vote};
 use sim::{CrashKind, Fault, NodeId, Span};
 
 use super::Run;
@@ -12,8 +12,8 @@ const SECOND: Span = Span::seconds(1);
 fn an_election_shows_votes_and_the_wait() {
     let mut run = Run::new(1, &[], &[]);
     run.run_for(Span::millis(50));
-    let view = Zab::node(&run.world, NodeId(0));
-    assert_eq!((view.label.as_str(), view.standing), ("looking, round 1", Standing::Looking));
+    let view = Zab::node_view(&run.world, NodeId(0));
+    assert_eq!((view.label.as_str(), view.role_style), ("looking, round 1", RoleStyle::Looking));
     assert_eq!((view.detail.as_str(), view.vote_for), ("votes for n5", Some(NodeId(4))));
     assert_eq!((view.tallies[0].title.as_str(), view.tallies[0].needed), ("votes for n5 in round 1", 3));
     assert!(view.gauges.iter().any(|gauge| gauge.label == "finalizeWait"), "{:?}", view.gauges);
@@ -31,18 +31,21 @@ fn a_partition_shows_an_old_leader_and_who_has_a_quorum() {
     while Zab::leader(&run.world).is_none_or(|(id, _)| id == NodeId(4)) {
         run.run_for(Span::millis(1));
     }
-    let old = Zab::node(&run.world, NodeId(4));
-    assert_eq!((old.label.as_str(), old.standing, old.behind), ("stale leader, e1", Standing::Alone, true));
+    let old = Zab::node_view(&run.world, NodeId(4));
+    assert_eq!(
+        (old.label.as_str(), old.role_style, old.has_stale_epoch),
+        ("stale leader, e1", RoleStyle::UnconfirmedLeader, true)
+    );
     assert_eq!((old.last.as_deref(), old.committed.as_deref()), (Some("1:2"), Some("1:1")));
     assert_eq!(old.tallies[0].title, "1:2 needs 3 of 5 ACKs");
-    assert_eq!(old.tallies[0].votes[1], (NodeId(1), Vote::Awaited));
-    assert_eq!(Zab::node(&run.world, NodeId(0)).label, "following n5");
-    let sides = Zab::territories(&run.world).into_iter().map(|side| (side.share, side.says));
+    assert_eq!(old.tallies[0].votes[1], (NodeId(1), Vote::Pending));
+    assert_eq!(Zab::node_view(&run.world, NodeId(0)).label, "following n5");
+    let sides = Zab::node_groups(&run.world).into_iter().map(|side| (side.share, side.label));
     let [two, three] = [(Some((2, 5)), "no quorum".into()), (Some((3, 5)), "quorum".into())];
     assert_eq!(sides.collect::<Vec<_>>(), [two, three]);
-    let ledger = Zab::ledger(&run.world);
-    assert_eq!((ledger.kept, ledger.lost, ledger.entries[0].holders), (1, 0, 5));
-    assert!(Zab::waits(&run.world).iter().any(|waits| waits.what == "a quorum of ACKs for proposal 1:2"));
+    let ledger = Zab::acked_writes(&run.world);
+    assert_eq!((ledger.kept, ledger.lost, ledger.entries[0].replicas), (1, 0, 5));
+    assert!(Zab::waits(&run.world).iter().any(|waits| waits.description == "a quorum of ACKs for proposal 1:2"));
 }
 
 #[test]
@@ -52,8 +55,8 @@ fn a_server_that_is_down_shows_its_disk() {
     run.input(3, "put x 1");
     run.run_for(SECOND);
     run.crash(0, CrashKind::PowerLoss);
-    let view = Zab::node(&run.world, NodeId(0));
+    let view = Zab::node_view(&run.world, NodeId(0));
     assert_eq!((view.label.as_str(), view.last.as_deref()), ("down", Some("1:1")));
     run.fault(Fault::Restart { node: NodeId(0) });
-    assert_eq!(Zab::node(&run.world, NodeId(0)).standing, Standing::Looking);
+    assert_eq!(Zab::node_view(&run.world, NodeId(0)).role_style, RoleStyle::Looking);
 }

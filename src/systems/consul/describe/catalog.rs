@@ -35,5 +35,5 @@ pub fn tables(world: &World<Consul>) -> Vec<Table> {
         })
         .collect_vec();
     let rows = nodes.into_iter().take(MAX_ROWS).map(row).collect();
-    vec![Table { title: text!("Catalog"), columns, rows, is_beside: true }]
+    vec![Table { title: text!("Catalog"), columns, rows, is_next_to_stage: true }]
 }

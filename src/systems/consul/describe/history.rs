@@ -1,21 +1,27 @@
 //! The read modes for the CAP comparison, and the history as the checker reads it.
 
 use checker_types::Value;
-use describe::{Said, Store};
+use describe::{CheckerOp, StoreMode};
 
 use crate::rpc::{Datacenter, Method, Rpc};
 use crate::store::{Body, Request};
 use crate::{Operation, Outcome};
 
-const fn store(manner: &'static str, read: &'static str) -> Store {
-    Store { manner, options: &[("servers", "5"), ("clients", "4")], write: "put KEY VALUE", read, failover: "" }
+const fn store(manner: &'static str, read: &'static str) -> StoreMode {
+    StoreMode {
+        description: manner,
+        options: &[("servers", "5"), ("clients", "4")],
+        write: "put KEY VALUE",
+        read,
+        failover: "",
+    }
 }
 
-pub const STORES: &[Store] =
+pub const STORES: &[StoreMode] =
     &[store("", "get KEY"), store("consistent reads", "get KEY --consistent"), store("stale reads", "get KEY --stale")];
 
 /// Converts a plain KV operation for the checker. Keys in dc2 are registers of their own.
-pub fn said(operation: &Operation, answer: Option<&Outcome>) -> Option<Said> {
+pub fn said(operation: &Operation, answer: Option<&Outcome>) -> Option<CheckerOp> {
     let Operation::Rpc(Rpc { method: Method::Store(request), .. }, datacenter) = operation else { return None };
     let prefix = if *datacenter == Datacenter::Dc2 { "dc2/" } else { "" };
     let pair = |key: &str, value: Value| Value::list([Value::text(&format!("{prefix}{key}")), value]);
@@ -34,5 +40,5 @@ pub fn said(operation: &Operation, answer: Option<&Outcome>) -> Option<Said> {
         }
         _ => return None,
     };
-    Some(Said { function, value })
+    Some(CheckerOp { function, value })
 }

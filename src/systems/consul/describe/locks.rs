@@ -1,6 +1,6 @@
 //! Lock holders, according to the store and according to the clients.
 
-use describe::{Belief, Certainty, Gauge, Holder, Queue};
+use describe::{BelievedLock, Certainty, Gauge, Holder, LockQueueView};
 use machines::key_value::Word;
 use raft::replicated::leader;
 use sim::{NodeId, Span, World};
@@ -13,7 +13,7 @@ use crate::server::Server;
 use crate::{Consul, Node};
 
 /// The locks that a client believes it holds.
-pub fn beliefs(world: &World<Consul>, id: NodeId, client: &Client) -> Vec<Belief> {
+pub fn beliefs(world: &World<Consul>, id: NodeId, client: &Client) -> Vec<BelievedLock> {
     let clock = world.host(id).clock.monotonic(world.now());
     let span = Span::seconds(world.config().session_ttl);
     let store = leader(world).map(|leader| &leader.machine);
@@ -23,10 +23,10 @@ pub fn beliefs(world: &World<Consul>, id: NodeId, client: &Client) -> Vec<Belief
         // Without the watchdog, nothing happens at the holder when the TTL runs out.
         let gauge = lock.session.as_ref().filter(|_| world.config().has_lock_watchdog).map(|session| Gauge {
             label: text!("session {session}", session = session.id),
-            ends: world.now() + (session.renewed_at + span).since(clock),
+            ends_at: world.now() + (session.renewed_at + span).since(clock),
             span,
         });
-        Belief {
+        BelievedLock {
             resource: lock.key.to_string(),
             token: Some(format!("#{}", lock.acquired_at)),
             certainty: if is_holder { Certainty::Settled } else { Certainty::Uncertain },
@@ -43,18 +43,18 @@ pub fn is_delayed(world: &World<Consul>, key: &Word) -> bool {
 }
 
 /// The locked keys, each with the time that its session has left on the leader's clock.
-pub fn queues(world: &World<Consul>, server: &Server) -> Vec<Queue> {
+pub fn queues(world: &World<Consul>, server: &Server) -> Vec<LockQueueView> {
     let store = &server.raft.machine;
     let now = world.host(server.raft.me).clock.monotonic(world.now());
     let held = store.keys.iter().filter_map(|(key, entry)| Some((key, entry.session?)));
-    Queue::first_come(held.map(|(key, id)| {
+    LockQueueView::from_fifo(held.map(|(key, id)| {
         let node = clients(world)
             .find(|(_, client)| client.locks.iter().any(|lock| lock.session_id() == Some(id)))
             .map(|(node, _)| node);
         let expiry = server.leader.as_ref().and_then(|leader| leader.session_expiries.get(&id));
         let gauge = expiry.zip(store.sessions.get(&id)).map(|(end, session)| Gauge {
             label: text!("session {session}", session = id),
-            ends: world.now() + end.since(now),
+            ends_at: world.now() + end.since(now),
             span: Span::seconds(2 * session.ttl),
         });
         let holder = Holder {

@@ -1,6 +1,6 @@
 //! A node's label and inspector rows.
 
-use describe::{NodeView, Row, Strip};
+use describe::{NodeView, ResourceLog, Row};
 use raft::describe::nodes::{disk_view, server_view};
 use raft::replicated::leader;
 use sim::{NodeId, World};
@@ -22,7 +22,7 @@ pub fn view(world: &World<Consul>, id: NodeId) -> NodeView {
     let mut view = by_role(world, id);
     let member = |id| world.node(id).and_then(Node::lan);
     if let Some(own) = member(id) {
-        view.streams.extend(suspicion_streams(own, world.roster().ids().filter_map(member)));
+        view.call_streams.extend(suspicion_streams(own, world.roster().ids().filter_map(member)));
         if view.detail.is_empty() {
             view.detail = detail(world, own);
         }
@@ -115,11 +115,11 @@ fn client_view(world: &World<Consul>, id: NodeId, client: &Client) -> NodeView {
 fn resource_view(world: &World<Consul>, resource: &Resource) -> NodeView {
     let token = |token: u64| format!("#{token}");
     let highest = token(resource.fence.highest);
-    let mut strip = Strip::of(&resource.fence, token, |id| world.roster().name(id));
+    let mut strip = ResourceLog::from_fence(&resource.fence, token, |id| world.roster().name(id));
     strip.note = text!("highest token seen: {highest}");
     NodeView {
         label: text!("highest token {highest}"),
-        strip: Some(strip),
+        resource_log: Some(strip),
         rows: vec![Row::new("highest token", highest)],
         ..plain("resource")
     }

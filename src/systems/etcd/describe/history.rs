@@ -1,7 +1,7 @@
 //! etcd in the comparison of stores: its read modes, and its operations as a checker reads them.
 
 use checker_types::Value;
-use describe::{Said, Store};
+use describe::{CheckerOp, StoreMode};
 use raft::Call;
 
 use crate::store::{Body, Keys, Pick, Range, Request};
@@ -9,14 +9,14 @@ use crate::{Operation, Outcome};
 
 const CLUSTER: &[(&str, &str)] = &[("members", "5"), ("clients", "4")];
 
-const fn store(manner: &'static str, read: &'static str) -> Store {
-    Store { manner, options: CLUSTER, write: "put KEY VALUE", read, failover: "" }
+const fn store(manner: &'static str, read: &'static str) -> StoreMode {
+    StoreMode { description: manner, options: CLUSTER, write: "put KEY VALUE", read, failover: "" }
 }
 
-pub const STORES: &[Store] = &[store("", "get KEY"), store("serializable reads", "get KEY --consistency=s")];
+pub const STORES: &[StoreMode] = &[store("", "get KEY"), store("serializable reads", "get KEY --consistency=s")];
 
 /// Maps puts, deletes and current reads of a single key to register operations, and all others to `None`.
-pub fn checker_op(operation: &Operation, answer: Option<&Outcome>) -> Option<Said> {
+pub fn checker_op(operation: &Operation, answer: Option<&Outcome>) -> Option<CheckerOp> {
     let Operation::Call(Call::Execute(request) | Call::Local(request)) = operation else { return None };
     let pair = |key: &str, value: Value| Value::list([Value::text(key), value]);
     let (function, value) = match request {
@@ -34,5 +34,5 @@ pub fn checker_op(operation: &Operation, answer: Option<&Outcome>) -> Option<Sai
         }
         _ => return None,
     };
-    Some(Said { function, value })
+    Some(CheckerOp { function, value })
 }

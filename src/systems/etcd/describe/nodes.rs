@@ -1,6 +1,6 @@
 //! The view of one node, on the stage and in the inspector.
 
-use describe::{Belief, Certainty, Gauge, NodeView, Progress, Row, Strip};
+use describe::{BelievedLock, Certainty, Gauge, LogProgress, NodeView, ResourceLog, Row};
 use raft::describe::nodes::{disk_view, server_view};
 use raft::replicated::leader;
 use sim::{NodeId, World};
@@ -53,9 +53,9 @@ fn member_view(world: &World<Etcd>, server: &Server) -> NodeView {
     NodeView {
         last: None,
         committed: Some(store.revision.to_string()),
-        lane: Some(lane(world, server, leads)),
-        lane_title: leads.then(|| text!("revisions")),
-        progress: vec![Progress { word: "revision".to_owned(), upto: store.revision }],
+        log: Some(lane(world, server, leads)),
+        log_title: leads.then(|| text!("revisions")),
+        progress: vec![LogProgress { stage: "revision".to_owned(), upto: store.revision }],
         detail: match server.shutdown {
             Some(_) => text!("shutting down"),
             None if store.alarms.is_empty() => view.detail,
@@ -80,7 +80,7 @@ fn client_view(world: &World<Etcd>, id: NodeId, client: &Client) -> NodeView {
     let clock = world.host(id).clock.monotonic(world.now());
     let left = |lease: u64| Gauge {
         label: text!("lease {lease}"),
-        ends: world.now() + client.session.deadline.since(clock),
+        ends_at: world.now() + client.session.deadline.since(clock),
         span: client.session.ttl,
     };
     let leader_store = leader(world).map(|leader| &leader.machine);
@@ -93,7 +93,7 @@ fn client_view(world: &World<Etcd>, id: NodeId, client: &Client) -> NodeView {
         }
         role = "holder";
         let has_key = leader_store.is_none_or(|store| store.pairs().any(|pair| pair.key == lock.key));
-        beliefs.push(Belief {
+        beliefs.push(BelievedLock {
             resource: lock.name.to_string(),
             token: Some(format!("#{}", lock.revision)),
             certainty: if has_key { Certainty::Settled } else { Certainty::Uncertain },
@@ -131,12 +131,12 @@ fn client_view(world: &World<Etcd>, id: NodeId, client: &Client) -> NodeView {
 fn resource_view(world: &World<Etcd>, resource: &Resource) -> NodeView {
     let revision = |token: u64| format!("#{token}");
     let highest = revision(resource.fence.highest);
-    let mut strip = Strip::of(&resource.fence, revision, |id| world.roster().name(id));
+    let mut strip = ResourceLog::from_fence(&resource.fence, revision, |id| world.roster().name(id));
     strip.note = text!("highest fencing token: {highest}");
     NodeView {
         label: text!("highest token {highest}"),
         role: "resource".to_owned(),
-        strip: Some(strip),
+        resource_log: Some(strip),
         rows: vec![Row::new("highest fencing token", highest)],
         ..NodeView::default()
     }

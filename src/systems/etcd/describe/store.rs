@@ -1,6 +1,6 @@
 //! Views of the store: the revision history with its watchers, the keys, and the lock queues.
 
-use describe::{Cell, CellState, Certainty, Gauge, Holder, Lane, Leaf, Pointer, Queue};
+use describe::{CellState, Certainty, Gauge, Holder, LockQueueView, LogCell, LogPointer, LogView, TreeEntry};
 use sim::{NodeId, Span, World};
 use text::{Text, text};
 
@@ -18,24 +18,24 @@ pub fn change_text(change: &Change) -> Text {
 }
 
 /// The revision lane, with this member's watchers, or with all watchers at the leader.
-pub fn lane(world: &World<Etcd>, server: &Server, leads: bool) -> Lane {
+pub fn lane(world: &World<Etcd>, server: &Server, leads: bool) -> LogView {
     let store = &server.raft.machine;
-    let mut lane = Lane::newest(store.revision, store.compacted, store.compacted, |before| {
+    let mut lane = LogView::tail(store.revision, store.compacted, store.compacted, |before| {
         let changes = store.changes(&Keys::under(""), before + 1);
         (before + 1..=store.revision)
             .map(|revision| {
                 let here: Vec<Text> =
                     changes.iter().filter(|change| change.revision == revision).map(change_text).collect();
-                Cell { label: revision.to_string(), title: Text::list(here), epoch: None, state: CellState::Applied }
+                LogCell { label: revision.to_string(), title: Text::list(here), epoch: None, state: CellState::Applied }
             })
             .collect()
     });
     let member = (!leads).then_some(server.raft.me);
     for (id, seen) in watchers(world, member, store.revision) {
         let label = world.roster().name(id).to_owned();
-        match seen.checked_sub(lane.before + 1) {
-            Some(cell) => lane.pointers.push(Pointer { cell: cell as u32, label: label.into() }),
-            None => lane.behind.push(label),
+        match seen.checked_sub(lane.offset + 1) {
+            Some(cell) => lane.pointers.push(LogPointer { cell: cell as u32, label: label.into() }),
+            None => lane.lagging.push(label),
         }
     }
     lane
@@ -60,14 +60,14 @@ fn gauge(world: &World<Etcd>, server: &Server, lease: u64) -> Option<Gauge> {
     let (end, ttl) = (server.lessor.expiry.get(&lease)?, server.raft.machine.leases.get(&lease)?);
     let now = world.host(server.raft.me).clock.monotonic(world.now());
     let ends = world.now() + end.since(now);
-    Some(Gauge { label: text!("lease {lease}"), ends, span: Span::seconds(*ttl) })
+    Some(Gauge { label: text!("lease {lease}"), ends_at: ends, span: Span::seconds(*ttl) })
 }
 
 /// The maximum number of keys that the panel lists.
 const MAX_LEAVES: usize = 24;
 
 /// The leader's keys, each with its lease's owner and its watchers.
-pub fn leaves(world: &World<Etcd>, server: &Server) -> Vec<Leaf> {
+pub fn leaves(world: &World<Etcd>, server: &Server) -> Vec<TreeEntry> {
     let name = |id: NodeId| world.roster().name(id).to_owned();
     let leaf = |pair: Pair| {
         let owner = pair.lease.map(|lease| {
@@ -76,7 +76,7 @@ pub fn leaves(world: &World<Etcd>, server: &Server) -> Vec<Leaf> {
         });
         let is_watched = |watch: &Watch| watch.keys.has(&pair.key);
         let watchers = clients(world).filter(|(_, client)| client.watches.iter().any(is_watched));
-        Leaf {
+        TreeEntry {
             depth: 0,
             name: pair.key.to_string(),
             value: pair.value.to_string(),
@@ -96,11 +96,11 @@ fn lock_of(pair: &Pair) -> Option<(&str, u64)> {
 }
 
 /// The lock queues, and the other keys that are attached to a lease.
-pub fn queues(world: &World<Etcd>, server: &Server) -> Vec<Queue> {
+pub fn queues(world: &World<Etcd>, server: &Server) -> Vec<LockQueueView> {
     let owner = |lease: u64| clients(world).find(|(_, client)| client.session.lease == Some(lease)).map(|(id, _)| id);
     let mut leased: Vec<Pair> = server.raft.machine.pairs().filter(|pair| pair.lease.is_some()).collect();
     leased.sort_unstable_by_key(|pair| pair.created);
-    Queue::first_come(leased.iter().map(|pair| {
+    LockQueueView::from_fifo(leased.iter().map(|pair| {
         let (resource, lease) = lock_of(pair).unwrap_or((&*pair.key, pair.lease.unwrap_or_default()));
         let node = owner(lease);
         let holder = Holder {

@@ -35,14 +35,14 @@ fn server_view(world: &World<LockService>, id: NodeId, server: &Server) -> NodeV
     NodeView {
         label,
         role: role.to_owned(),
-        standing,
+        role_style: standing,
         epoch: Some(epoch(number)),
-        behind,
+        has_stale_epoch: behind,
         gauges: keeper_gauges(world, id),
         queues: if is_keeper { queues(world) } else { Vec::new() },
         last: Some(server.zab.journal.log().last().zxid.to_string()),
         committed: committed(&server.zab),
-        lane: Some(lane(&server.zab)),
+        log: Some(lane(&server.zab)),
         rows,
         ..NodeView::default()
     }

@@ -1,6 +1,6 @@
 //! Views of locks: their holders and queues at the leader, and what each client believes.
 
-use describe::{Belief, Certainty, Gauge, Holder, Queue, Ticket, WaitsFor};
+use describe::{BelievedLock, Certainty, Gauge, Holder, LockQueueView, Waiter, WaitsFor};
 use machines::key_value::Word;
 use sim::{NodeId, Time, World};
 use text::text;
@@ -14,11 +14,11 @@ use raft::replicated::leader;
 
 fn gauge(world: &World<Nacos>, node: NodeId, label: &'static str, until: Time) -> Gauge {
     let clock = world.host(node).clock.monotonic(world.now());
-    Gauge { label: label.into(), ends: world.now() + until.since(clock), span: world.config().lock_ttl }
+    Gauge { label: label.into(), ends_at: world.now() + until.since(clock), span: world.config().lock_ttl }
 }
 
 /// The locks as the leader has them.
-pub fn queues(world: &World<Nacos>, server: &Server) -> Vec<Queue> {
+pub fn queues(world: &World<Nacos>, server: &Server) -> Vec<LockQueueView> {
     let name = |id: NodeId| world.roster().name(id).to_owned();
     let queue = |(resource, lock): (&Word, &Lock)| {
         let client = lock.holder.client;
@@ -27,8 +27,8 @@ pub fn queues(world: &World<Nacos>, server: &Server) -> Vec<Queue> {
         let holder =
             Holder { name: name(client), node: Some(client), token, certainty: Certainty::Settled, gauge: ends };
         let waiters = lock.waiting.iter().map(|one| one.client);
-        let ticket = |client| Ticket { name: name(client), node: Some(client), gauge: None };
-        Queue {
+        let ticket = |client| Waiter { name: name(client), node: Some(client), gauge: None };
+        LockQueueView {
             resource: resource.to_string(),
             holders: vec![holder],
             waiters: waiters.map(ticket).collect(),
@@ -38,14 +38,14 @@ pub fn queues(world: &World<Nacos>, server: &Server) -> Vec<Queue> {
     server.raft.machine.locks.held.iter().map(queue).collect()
 }
 
-pub fn beliefs(world: &World<Nacos>, client: &Client, me: NodeId) -> Vec<Belief> {
+pub fn beliefs(world: &World<Nacos>, client: &Client, me: NodeId) -> Vec<BelievedLock> {
     let agreed = leader(world).map(|leader| &leader.machine.locks);
     let mut beliefs = Vec::new();
     for lock in &client.locks {
         let Some(token) = lock.token else { continue };
         let is_confirmed =
             agreed.is_none_or(|locks| locks.held_by(me).any(|(name, held)| *name == lock.name && held.token == token));
-        beliefs.push(Belief {
+        beliefs.push(BelievedLock {
             resource: lock.name.to_string(),
             token: Some(format!("#{token}")),
             certainty: if is_confirmed { Certainty::Settled } else { Certainty::Uncertain },

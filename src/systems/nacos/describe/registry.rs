@@ -41,7 +41,7 @@ pub fn table(world: &World<Nacos>) -> Option<Table> {
     let title = text!("Registry: ✓ healthy, ✕ unhealthy, ‖ offline, – absent");
     let names = nodes.iter().map(|id| Text::data(world.roster().name(*id)));
     let columns = [Text::default()].into_iter().chain(names).chain([text!("responsible")]).collect();
-    (!rows.is_empty()).then_some(Table { title, columns, rows, is_beside: true })
+    (!rows.is_empty()).then_some(Table { title, columns, rows, is_next_to_stage: true })
 }
 
 fn sorted_unique<T: Ord + Copy>(mut all: Vec<T>) -> Vec<T> {

@@ -1,6 +1,6 @@
 //! The label and the inspector rows of one node.
 
-use describe::{Belief, Certainty, Gauge, NodeView, Progress, Row, Standing, Strip};
+use describe::{BelievedLock, Certainty, Gauge, LogProgress, NodeView, ResourceLog, RoleStyle, Row};
 use sim::{NodeId, World};
 use text::{Text, text};
 use zab::Zxid;
@@ -57,13 +57,13 @@ fn server_view(world: &World<ZooKeeper>, id: NodeId, server: &Server) -> NodeVie
     NodeView {
         label,
         role: role.to_owned(),
-        standing,
+        role_style: standing,
         epoch: Some(epoch(number)),
-        behind,
+        has_stale_epoch: behind,
         last: Some(server.zab.journal.log().last().zxid.to_string()),
         committed: committed(&server.zab),
-        lane: Some(lane(&server.zab)),
-        progress: vec![Progress { word: "nodes".to_owned(), upto: tree.nodes.len() as u64 - 1 }],
+        log: Some(lane(&server.zab)),
+        progress: vec![LogProgress { stage: "nodes".to_owned(), upto: tree.nodes.len() as u64 - 1 }],
         queues: if leads { queues(world) } else { Vec::new() },
         tree: if leads { leaves(world) } else { Vec::new() },
         rows,
@@ -78,24 +78,24 @@ fn client_view(world: &World<ZooKeeper>, id: NodeId, client: &Client) -> NodeVie
     // The client can assume that its session lasts until then.
     let left = session.id.map(|id| Gauge {
         label: text!("session {id}"),
-        ends: world.now() + (client.connection.last_heard + session.timeout).since(now),
+        ends_at: world.now() + (client.connection.last_heard + session.timeout).since(now),
         span: session.timeout,
     });
     let is_sure = session.is_connected();
     let (label, standing) = match (is_sure, session.id) {
-        (true, _) if session.is_read_only => ("connected, read-only", Standing::Observer),
-        (true, _) => ("connected", Standing::Follower),
-        (_, Some(_)) => ("suspended", Standing::Looking),
-        _ if session.is_expired => ("expired", Standing::Observer),
-        _ if client.connection.state == State::Closed => ("client", Standing::Follower),
-        _ => ("connecting", Standing::Looking),
+        (true, _) if session.is_read_only => ("connected, read-only", RoleStyle::Observer),
+        (true, _) => ("connected", RoleStyle::Follower),
+        (_, Some(_)) => ("suspended", RoleStyle::Looking),
+        _ if session.is_expired => ("expired", RoleStyle::Observer),
+        _ if client.connection.state == State::Closed => ("client", RoleStyle::Follower),
+        _ => ("connecting", RoleStyle::Looking),
     };
     let mut role = "client";
     let mut beliefs = Vec::new();
     for recipe in &client.recipes {
         if recipe.phase == Phase::Held && matches!(recipe.kind, Kind::Lock | Kind::LeaderLatch | Kind::ReadLock) {
             role = "holder";
-            beliefs.push(Belief {
+            beliefs.push(BelievedLock {
                 resource: recipe.name.to_string(),
                 token: recipe.token().map(|zxid| format!("#{zxid}")),
                 certainty: if is_sure { Certainty::Settled } else { Certainty::Uncertain },
@@ -120,7 +120,7 @@ fn client_view(world: &World<ZooKeeper>, id: NodeId, client: &Client) -> NodeVie
     NodeView {
         label: label.into(),
         role: role.to_owned(),
-        standing,
+        role_style: standing,
         session: left,
         beliefs,
         rows,
@@ -131,12 +131,12 @@ fn client_view(world: &World<ZooKeeper>, id: NodeId, client: &Client) -> NodeVie
 fn resource_view(world: &World<ZooKeeper>, resource: &Resource) -> NodeView {
     let zxid = |token: u64| format!("#{}", Zxid::of_number(token));
     let highest = zxid(resource.fence.highest);
-    let mut strip = Strip::of(&resource.fence, zxid, |id| world.roster().name(id));
+    let mut strip = ResourceLog::from_fence(&resource.fence, zxid, |id| world.roster().name(id));
     strip.note = text!("highest fencing token seen: {highest}");
     NodeView {
         label: text!("fencing token {highest}"),
         role: "resource".to_owned(),
-        strip: Some(strip),
+        resource_log: Some(strip),
         rows: vec![Row::new("highest fencing token", highest)],
         ..NodeView::default()
     }

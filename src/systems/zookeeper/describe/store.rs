@@ -1,14 +1,14 @@
 //! ZooKeeper as a key-value store: for comparisons with other systems, and for the history checker.
 
 use checker_types::Value;
-use describe::{Said, Store};
+use describe::{CheckerOp, StoreMode};
 use zab::Call;
 
 use crate::tree::{Body, Life, Request};
 use crate::{Operation, Outcome};
 
-pub const STORES: &[Store] = &[Store {
-    manner: "",
+pub const STORES: &[StoreMode] = &[StoreMode {
+    description: "",
     options: &[("servers", "5"), ("clients", "4")],
     write: "put KEY VALUE",
     read: "get KEY",
@@ -16,11 +16,11 @@ pub const STORES: &[Store] = &[Store {
 }];
 
 /// Maps an operation on one znode's data to a register operation. Returns None for all others.
-pub fn said(operation: &Operation, answer: Option<&Outcome>) -> Option<Said> {
+pub fn said(operation: &Operation, answer: Option<&Outcome>) -> Option<CheckerOp> {
     let pair = |path: &str, value: Value| Value::list([Value::text(path), value]);
     let request = match operation {
         Operation::Put { path, data } => {
-            return Some(Said { function: "put", value: pair(path, Value::text(data)) });
+            return Some(CheckerOp { function: "put", value: pair(path, Value::text(data)) });
         }
         Operation::Call(Call::Op(txn)) => &txn.request,
         _ => return None,
@@ -37,5 +37,5 @@ pub fn said(operation: &Operation, answer: Option<&Outcome>) -> Option<Said> {
         },
         _ => return None,
     };
-    Some(Said { function, value })
+    Some(CheckerOp { function, value })
 }

@@ -1,6 +1,6 @@
 //! The leader's tree, with the owners and watchers of its znodes.
 
-use describe::{Certainty, Gauge, Holder, Leaf, Queue};
+use describe::{Certainty, Gauge, Holder, LockQueueView, TreeEntry};
 use machines::key_value::Word;
 use sim::{NodeId, World};
 use text::{Text, text};
@@ -20,7 +20,7 @@ pub fn gauge(world: &World<ZooKeeper>, at: NodeId, server: &Server, session: u64
     let end = server.tracker.deadlines.get(&session)?;
     let now = world.host(at).clock.monotonic(world.now());
     let span = *server.zab.machine.sessions.get(&session)?;
-    Some(Gauge { label: text!("session {id}", id = session), ends: world.now() + end.since(now), span })
+    Some(Gauge { label: text!("session {id}", id = session), ends_at: world.now() + end.since(now), span })
 }
 
 fn client_of(world: &World<ZooKeeper>, session: u64) -> Option<NodeId> {
@@ -33,13 +33,13 @@ fn owner_name(world: &World<ZooKeeper>, session: u64) -> Text {
         .map_or_else(|| text!("session {id}", id = session), |id| Text::data(world.roster().name(id)))
 }
 
-pub fn leaves(world: &World<ZooKeeper>) -> Vec<Leaf> {
+pub fn leaves(world: &World<ZooKeeper>) -> Vec<TreeEntry> {
     let Some((at, server)) = leader(world) else { return Vec::new() };
     let name = |id: NodeId| world.roster().name(id).to_owned();
     let tree = &server.zab.machine;
     let leaf = |(path, node): (&Word, &Znode)| {
         let watchers = clients(world).filter(|(_, client)| client.watches.iter().any(|watch| watch.path == *path));
-        Leaf {
+        TreeEntry {
             depth: path.matches('/').count() as u32 - 1,
             name: path.rsplit('/').next().unwrap_or_default().to_owned(),
             value: node.data.to_string(),
@@ -52,7 +52,7 @@ pub fn leaves(world: &World<ZooKeeper>) -> Vec<Leaf> {
 }
 
 /// Lock queues in sequence order: the holder, then the waiters.
-pub fn queues(world: &World<ZooKeeper>) -> Vec<Queue> {
+pub fn queues(world: &World<ZooKeeper>) -> Vec<LockQueueView> {
     let Some((at, server)) = leader(world) else { return Vec::new() };
     let is_lock_znode = |path: &str| path.contains("lock-") || path.contains("share-");
     let nodes = server.zab.machine.nodes.iter().filter(|(path, node)| node.owner.is_some() && is_lock_znode(path));
@@ -60,7 +60,7 @@ pub fn queues(world: &World<ZooKeeper>) -> Vec<Queue> {
     nodes.sort_by(|(one, _), (other, _)| {
         (parent(one), sequence_number(one)).cmp(&(parent(other), sequence_number(other)))
     });
-    Queue::first_come(nodes.into_iter().map(|(path, node)| {
+    LockQueueView::from_fifo(nodes.into_iter().map(|(path, node)| {
         let session = node.owner.unwrap_or_default();
         let client = client_of(world, session);
         let holder = Holder {
