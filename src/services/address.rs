@@ -4,7 +4,7 @@ use std::fmt;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Address {
-    /// Counted from 0: `i1` is the first.
+    /// The zero-based index: 0 is `i1`.
     pub instance: u16,
     /// When it was started, in milliseconds of its own clock.
     pub incarnation: u64,

@@ -6,15 +6,17 @@ use sim::{Completion, Event, NodeId, OperationId, Span, Time};
 use text::Text;
 
 use super::balancer::{Balancer, Endpoint};
-use super::instance::KEYS;
+use super::instance::KEY_COUNT;
 use super::message::{CHANNEL, Status};
-use super::{Address, Answer, Config, Ctx, Ending, Input, Message, Operation, Output, Services, Timer, config};
+use super::{
+    Address, AttemptOutcome, Config, Ctx, Input, Message, Operation, Output, Response, Services, Timer, config,
+};
 
 /// The retry budget: one retry per this many requests, plus a burst of `RETRY_BURST`.
 pub const REQUESTS_PER_RETRY: u64 = 5;
 const RETRY_BURST: u64 = 10;
 /// Above this rate, requests are shown as a stream instead of one by one.
-pub const TRAFFIC_RATE: u64 = 5;
+pub const MAX_INDIVIDUAL_RATE: u64 = 5;
 /// The refresh interval of a load balancer that caches the instance list.
 const REFRESH_INTERVAL: Span = Span::seconds(30);
 
@@ -30,18 +32,18 @@ pub struct Caller {
     pub targets: Vec<Target>,
     endpoints: Vec<Endpoint>,
     balancer: Balancer,
-    links: Vec<Link>,
+    links: Vec<LinkState>,
     /// Attempts, oldest first. One that has ended stays until all earlier ones have.
     attempts: VecDeque<Attempt>,
     last_number: u64,
     is_timer_set: bool,
     /// The retry budget. A request adds 1 and a retry costs `REQUESTS_PER_RETRY`.
-    budget: u64,
+    retry_budget: u64,
     pub calls: u64,
-    pub answered: u64,
+    pub succeeded: u64,
     pub retries: u64,
     /// Requests that failed after all retries.
-    pub lost: u64,
+    pub failed: u64,
     /// Responses that arrived after their attempt had timed out.
     pub late_responses: u64,
 }
@@ -50,46 +52,46 @@ pub struct Caller {
 pub struct Target {
     pub address: Address,
     /// When it was discovered. `None` for the initial instances, which need no slow start.
-    since: Option<Time>,
-    /// Slow start: the requests sent to it; then an even share of all requests and its allowance, both in thousandths.
-    taken: u64,
-    share: u64,
+    discovered_at: Option<Time>,
+    /// Slow start: the requests sent to it, and in thousandths its even share of all requests and its allowance.
+    requests_sent: u64,
+    even_share: u64,
     allowance: u64,
     /// The rates of attempts and of failed attempts.
-    pub sent: PerSecond,
-    pub failing: PerSecond,
+    pub sent: RateCounter,
+    pub failing: RateCounter,
 }
 
 /// Counts events per second.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub struct PerSecond {
+pub struct RateCounter {
     second: u64,
-    now: u32,
-    before: u32,
+    current: u32,
+    previous: u32,
 }
 
-impl PerSecond {
-    fn count(&mut self, now: Time) {
-        let second = now.0 / 1_000_000;
+impl RateCounter {
+    fn increment(&mut self, current: Time) {
+        let second = current.0 / 1_000_000;
         if second != self.second {
-            self.before = if second == self.second + 1 { self.now } else { 0 };
-            (self.second, self.now) = (second, 0);
+            self.previous = if second == self.second + 1 { self.current } else { 0 };
+            (self.second, self.current) = (second, 0);
         }
-        self.now += 1;
+        self.current += 1;
     }
 
     /// The count of the last complete second.
-    pub fn at(&self, now: Time) -> u32 {
-        match (now.0 / 1_000_000).saturating_sub(self.second) {
-            0 => self.before,
-            1 => self.now,
+    pub fn last_second(&self, current: Time) -> u32 {
+        match (current.0 / 1_000_000).saturating_sub(self.second) {
+            0 => self.previous,
+            1 => self.current,
             _ => 0,
         }
     }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-enum Link {
+enum LinkState {
     Closed,
     Connecting,
     Connected,
@@ -117,20 +119,20 @@ impl Caller {
             targets: Vec::new(),
             endpoints: Vec::new(),
             balancer: Balancer::new(config.policy),
-            links: vec![Link::Closed; usize::from(config.instances())],
+            links: vec![LinkState::Closed; usize::from(config.instance_count())],
             attempts: VecDeque::new(),
             // Starts above the numbers of earlier incarnations, whose responses may still arrive.
             last_number: ctx.monotonic().0,
             is_timer_set: false,
-            budget: RETRY_BURST * REQUESTS_PER_RETRY,
+            retry_budget: RETRY_BURST * REQUESTS_PER_RETRY,
             calls: 0,
-            answered: 0,
+            succeeded: 0,
             retries: 0,
-            lost: 0,
+            failed: 0,
             late_responses: 0,
         };
         caller.set_rate(config.rate, ctx);
-        if config.flaws.balancer_remembers {
+        if config.bugs.balancer_remembers {
             ctx.set_timer(Timer::Refresh, REFRESH_INTERVAL);
         }
         caller
@@ -145,7 +147,7 @@ impl Caller {
                     self.call(None, ctx);
                 }
             }
-            Event::Timer(Timer::Overdue) => self.on_timeout(ctx),
+            Event::Timer(Timer::Timeout) => self.on_timeout(ctx),
             Event::Timer(Timer::Refresh) => {
                 ctx.set_timer(Timer::Refresh, REFRESH_INTERVAL);
                 self.refresh_balancer(ctx);
@@ -158,8 +160,8 @@ impl Caller {
                 self.call(Some(operation), ctx);
             }
             Event::Input(Input::Rate(rate)) => self.set_rate(rate, ctx),
-            Event::Connected { peer, .. } => self.on_link(peer, Link::Connected, ctx),
-            Event::Disconnected { peer, .. } => self.on_link(peer, Link::Closed, ctx),
+            Event::Connected { peer, .. } => self.on_link(peer, LinkState::Connected, ctx),
+            Event::Disconnected { peer, .. } => self.on_link(peer, LinkState::Closed, ctx),
             _ => {}
         }
     }
@@ -176,10 +178,10 @@ impl Caller {
     }
 
     /// Replaces the instance list, ignoring unknown addresses. An instance without a weight gets [`Config::weight`].
-    pub fn learn(&mut self, instances: Vec<(Address, Option<u32>)>, ctx: &mut Ctx<'_>) {
+    pub fn set_instances(&mut self, instances: Vec<(Address, Option<u32>)>, ctx: &mut Ctx<'_>) {
         let (addresses, weights): (Vec<Address>, Vec<u32>) = instances
             .into_iter()
-            .filter(|(address, _)| address.instance < self.config.instances())
+            .filter(|(address, _)| address.instance < self.config.instance_count())
             .map(|(address, weight)| (address, weight.unwrap_or(self.config.weight(address.instance))))
             .unzip();
         if addresses == self.listed && weights == self.weights {
@@ -190,10 +192,10 @@ impl Caller {
         if self.listed.len() < removed.len() {
             removed.retain(|address| !self.listed.contains(address));
             let template = if removed.len() == 1 { "instance {0} removed" } else { "instances {0} removed" };
-            ctx.mark_as(config::FORGOTTEN, template, [Text::list(removed.iter().map(Text::data)).into()]);
+            ctx.mark_as(config::INSTANCE_DELISTED, template, [Text::list(removed.iter().map(Text::data)).into()]);
         }
         ctx.output(Output::Listed(self.listed.clone()));
-        if !self.config.flaws.balancer_remembers || self.targets.is_empty() {
+        if !self.config.bugs.balancer_remembers || self.targets.is_empty() {
             self.refresh_balancer(ctx);
         }
     }
@@ -201,22 +203,22 @@ impl Caller {
     /// Copies the instance list and its weights to the load balancer.
     fn refresh_balancer(&mut self, ctx: &mut Ctx<'_>) {
         let now = ctx.monotonic();
-        let mut before: Vec<(Target, Endpoint)> = self.targets.drain(..).zip(self.endpoints.drain(..)).collect();
+        let mut previous: Vec<(Target, Endpoint)> = self.targets.drain(..).zip(self.endpoints.drain(..)).collect();
         for (&address, &weight) in self.listed.iter().zip(&self.weights) {
-            let known = before.iter().position(|(target, _)| target.address == address);
-            let (target, endpoint) = known.map(|index| before.swap_remove(index)).unwrap_or_else(|| {
-                let since = (address.incarnation > 0).then_some(now);
-                let name = u64::from(address.instance) << 48 | address.incarnation;
+            let known = previous.iter().position(|(target, _)| target.address == address);
+            let (target, endpoint) = known.map(|index| previous.swap_remove(index)).unwrap_or_else(|| {
+                let discovered_at = (address.incarnation > 0).then_some(now);
+                let id = u64::from(address.instance) << 48 | address.incarnation;
                 let target = Target {
                     address,
-                    since,
-                    taken: 0,
-                    share: 0,
+                    discovered_at,
+                    requests_sent: 0,
+                    even_share: 0,
                     allowance: 0,
-                    sent: PerSecond::default(),
-                    failing: PerSecond::default(),
+                    sent: RateCounter::default(),
+                    failing: RateCounter::default(),
                 };
-                (target, Endpoint { name, ..Endpoint::default() })
+                (target, Endpoint { id, ..Endpoint::default() })
             });
             self.targets.push(target);
             self.endpoints.push(Endpoint { weight, ..endpoint });
@@ -226,25 +228,25 @@ impl Caller {
 
     /// The progress of an instance's slow start in thousandths, or `None` once it has ended.
     pub fn slow_start_progress(&self, target: &Target, now: Time) -> Option<u64> {
-        let passed = now.since(target.since?).0 * 1_000;
-        passed.checked_div(self.config.warm_up.0).filter(|share| *share < 1_000)
+        let elapsed = now.since(target.discovered_at?).0 * 1_000;
+        elapsed.checked_div(self.config.warm_up.0).filter(|share| *share < 1_000)
     }
 
     /// The targets that may get the next request: all but those that have used up their slow-start allowance.
     fn eligible(&self, now: Time) -> Vec<u32> {
         let is_eligible = |index: &u32| {
             let target = &self.targets[*index as usize];
-            let is_new = self.slow_start_progress(target, now).is_some() && !self.config.flaws.no_slow_start;
-            !is_new || (target.taken + 1) * 1_000 <= target.allowance
+            let is_new = self.slow_start_progress(target, now).is_some() && !self.config.bugs.no_slow_start;
+            !is_new || (target.requests_sent + 1) * 1_000 <= target.allowance
         };
         (0..self.targets.len() as u32).filter(is_eligible).collect()
     }
 
     fn call(&mut self, operation: Option<OperationId>, ctx: &mut Ctx<'_>) {
         self.calls += 1;
-        self.budget = (self.budget + 1).min(RETRY_BURST * REQUESTS_PER_RETRY);
+        self.retry_budget = (self.retry_budget + 1).min(RETRY_BURST * REQUESTS_PER_RETRY);
         let is_hot = self.config.has_hot_key && ctx.random("hot", 2) == 0;
-        let key = if is_hot { 0 } else { ctx.random("key", KEYS) as u16 };
+        let key = if is_hot { 0 } else { ctx.random("key", KEY_COUNT) as u16 };
         self.send_attempt(key, 0, operation, ctx);
     }
 
@@ -255,8 +257,8 @@ impl Caller {
         if !has_choice {
             eligible = (0..self.targets.len() as u32).collect();
         }
-        let draw = |bound| ctx.random("balancer", bound);
-        let Some(index) = self.balancer.choose(&mut self.endpoints, &eligible, u64::from(key), draw) else {
+        let sample = |bound| ctx.random("balancer", bound);
+        let Some(index) = self.balancer.choose(&mut self.endpoints, &eligible, u64::from(key), sample) else {
             self.fail(operation, Completion::Failed("no instances available"), ctx);
             return;
         };
@@ -265,12 +267,13 @@ impl Caller {
             for index in 0..self.targets.len() {
                 let slow_start_progress = self.slow_start_progress(&self.targets[index], now).unwrap_or(1_000);
                 let target = &mut self.targets[index];
-                target.share += even;
+                target.even_share += even;
                 target.allowance += even * slow_start_progress / 1_000;
             }
             let target = &mut self.targets[index as usize];
-            target.taken += 1;
-            let (address, respects_warm_up) = (target.address, target.taken * 1_000 <= target.share / 2 + 3_000);
+            target.requests_sent += 1;
+            let (address, respects_warm_up) =
+                (target.address, target.requests_sent * 1_000 <= target.even_share / 2 + 3_000);
             if self
                 .slow_start_progress(&self.targets[index as usize], now)
                 .is_some_and(|slow_start_progress| slow_start_progress < 500)
@@ -280,7 +283,7 @@ impl Caller {
         }
         self.endpoints[index as usize].outstanding += 1;
         let target = &mut self.targets[index as usize];
-        target.sent.count(now);
+        target.sent.increment(now);
         let address = target.address;
         self.last_number += 1;
         self.attempts.push_back(Attempt {
@@ -294,14 +297,14 @@ impl Caller {
         });
         if !self.is_timer_set {
             self.is_timer_set = true;
-            ctx.set_timer(Timer::Overdue, self.config.call_timeout);
+            ctx.set_timer(Timer::Timeout, self.config.call_timeout);
         }
         let link = &mut self.links[usize::from(address.instance)];
         match link {
-            Link::Connected => self.send(self.last_number, ctx),
-            Link::Connecting => {}
-            Link::Closed => {
-                *link = Link::Connecting;
+            LinkState::Connected => self.send(self.last_number, ctx),
+            LinkState::Connecting => {}
+            LinkState::Closed => {
+                *link = LinkState::Connecting;
                 ctx.connect(self.config.node(address.instance), CHANNEL);
             }
         }
@@ -315,12 +318,12 @@ impl Caller {
         let index = number - self.first_number();
         let attempt = &mut self.attempts[index as usize];
         attempt.is_sent = true;
-        let is_traffic = self.rate > TRAFFIC_RATE && attempt.operation.is_none();
+        let is_traffic = self.rate > MAX_INDIVIDUAL_RATE && attempt.operation.is_none();
         let call = Message::Call { number, incarnation: attempt.address.incarnation, key: attempt.key, is_traffic };
         ctx.send(self.config.node(attempt.address.instance), call);
     }
 
-    fn on_link(&mut self, peer: NodeId, link: Link, ctx: &mut Ctx<'_>) {
+    fn on_link(&mut self, peer: NodeId, link: LinkState, ctx: &mut Ctx<'_>) {
         let Some(instance) = self.config.instance(peer) else { return };
         self.links[usize::from(instance)] = link;
         let first_number = self.first_number();
@@ -336,16 +339,16 @@ impl Caller {
             let address = self.attempts[(number - self.first_number()) as usize].address;
             // An instance that was removed while connecting gets no request.
             let is_known = self.targets.iter().any(|target| target.address == address);
-            if link == Link::Connected && is_known {
+            if link == LinkState::Connected && is_known {
                 self.send(number, ctx);
-            } else if let Some(attempt) = self.end_attempt(number, Ending::Failed, ctx) {
+            } else if let Some(attempt) = self.end_attempt(number, AttemptOutcome::Failed, ctx) {
                 self.retry_or_fail(attempt, Completion::Indeterminate("connection lost"), ctx);
             }
         }
     }
 
     /// Ends an attempt and returns it, unless it has already ended.
-    fn end_attempt(&mut self, number: u64, status: Ending, ctx: &mut Ctx<'_>) -> Option<Attempt> {
+    fn end_attempt(&mut self, number: u64, status: AttemptOutcome, ctx: &mut Ctx<'_>) -> Option<Attempt> {
         let index = number.checked_sub(self.first_number())? as usize;
         let attempt = self.attempts.get_mut(index).filter(|attempt| !attempt.has_ended)?;
         attempt.has_ended = true;
@@ -356,8 +359,8 @@ impl Caller {
         if let Some(index) = self.targets.iter().position(|target| target.address == attempt.address) {
             let endpoint = &mut self.endpoints[index];
             endpoint.outstanding = endpoint.outstanding.saturating_sub(1);
-            if status != Ending::Succeeded {
-                self.targets[index].failing.count(ctx.monotonic());
+            if status != AttemptOutcome::Succeeded {
+                self.targets[index].failing.increment(ctx.monotonic());
             }
         }
         let latency_micros = ctx.monotonic().since(attempt.started_at).0 as u32;
@@ -367,9 +370,9 @@ impl Caller {
 
     fn on_response(&mut self, number: u64, status: Status, ctx: &mut Ctx<'_>) {
         let ending = match status {
-            Status::Done => Ending::Succeeded,
-            Status::Overloaded => Ending::Rejected,
-            Status::NotFound => Ending::Failed,
+            Status::Done => AttemptOutcome::Succeeded,
+            Status::Overloaded => AttemptOutcome::Rejected,
+            Status::NotFound => AttemptOutcome::Failed,
         };
         let Some(attempt) = self.end_attempt(number, ending, ctx) else {
             self.late_responses += u64::from(status == Status::Done);
@@ -377,9 +380,9 @@ impl Caller {
         };
         match status {
             Status::Done => {
-                self.answered += 1;
+                self.succeeded += 1;
                 if let Some(operation) = attempt.operation {
-                    ctx.complete(operation, Completion::Ok(Answer(attempt.address)));
+                    ctx.complete(operation, Completion::Ok(Response(attempt.address)));
                 }
             }
             Status::Overloaded => self.retry_or_fail(attempt, Completion::Failed("overloaded"), ctx),
@@ -399,24 +402,24 @@ impl Caller {
             .zip(first_number..=last_number)
             .take_while(|(attempt, _)| attempt.started_at + limit <= now);
         for number in expired.map(|(_, number)| number).collect::<Vec<u64>>() {
-            if let Some(attempt) = self.end_attempt(number, Ending::TimedOut, ctx) {
+            if let Some(attempt) = self.end_attempt(number, AttemptOutcome::TimedOut, ctx) {
                 self.retry_or_fail(attempt, Completion::Indeterminate("timed out"), ctx);
             }
         }
         self.is_timer_set = false;
         if let Some(next) = self.attempts.front() {
             self.is_timer_set = true;
-            ctx.set_timer(Timer::Overdue, (next.started_at + limit).since(now));
+            ctx.set_timer(Timer::Timeout, (next.started_at + limit).since(now));
         }
     }
 
-    fn retry_or_fail(&mut self, attempt: Attempt, failure: Completion<Answer>, ctx: &mut Ctx<'_>) {
-        let has_budget = self.budget >= REQUESTS_PER_RETRY || self.config.flaws.no_retry_budget;
+    fn retry_or_fail(&mut self, attempt: Attempt, failure: Completion<Response>, ctx: &mut Ctx<'_>) {
+        let has_budget = self.retry_budget >= REQUESTS_PER_RETRY || self.config.bugs.no_retry_budget;
         if attempt.retry_count >= self.config.retries || !has_budget {
             self.fail(attempt.operation, failure, ctx);
             return;
         }
-        self.budget = self.budget.saturating_sub(REQUESTS_PER_RETRY);
+        self.retry_budget = self.retry_budget.saturating_sub(REQUESTS_PER_RETRY);
         self.retries += 1;
         let (retries, calls) = (self.retries, self.calls);
         ctx.output(Output::Retried {
@@ -427,8 +430,8 @@ impl Caller {
         self.send_attempt(attempt.key, attempt.retry_count + 1, attempt.operation, ctx);
     }
 
-    fn fail(&mut self, operation: Option<OperationId>, failure: Completion<Answer>, ctx: &mut Ctx<'_>) {
-        self.lost += 1;
+    fn fail(&mut self, operation: Option<OperationId>, failure: Completion<Response>, ctx: &mut Ctx<'_>) {
+        self.failed += 1;
         if let Some(operation) = operation {
             ctx.complete(operation, failure);
         }

@@ -4,13 +4,13 @@ use sim::{Milestone, NodeId, NodeKind, OptionSpec, SeededBug, Settings, Span};
 
 use super::Role;
 use super::balancer::Policy;
-use super::input::FASTEST;
+use super::input::MAX_RATE;
 
 pub const OPTIONS: [OptionSpec; 16] = [
     OptionSpec::number("instances", "0", 0, 60, "Initial number of service instances"),
     OptionSpec::number("standby", "0", 0, 20, "Number of standby instances that can be started"),
     OptionSpec::number("callers", "0", 0, 8, "Number of callers (service consumers)"),
-    OptionSpec::number("rate", "10", 0, FASTEST, "Requests per second from each caller"),
+    OptionSpec::number("rate", "10", 0, MAX_RATE, "Requests per second from each caller"),
     OptionSpec::choice("balancer", "round_robin", "Load balancing policy", &Policy::NAMES),
     OptionSpec::number("capacity", "4", 1, 64, "Concurrent requests per instance"),
     OptionSpec::number("backlog", "20", 0, 1_000, "Queue length per instance; further requests are rejected"),
@@ -47,7 +47,7 @@ pub const OPTIONS: [OptionSpec; 16] = [
     ),
 ];
 
-pub const FLAWS: [SeededBug; 5] = [
+pub const SEEDED_BUGS: [SeededBug; 5] = [
     SeededBug {
         name: "registers_for_good",
         title: "Instances register without a lease, so dead instances stay registered",
@@ -80,20 +80,21 @@ pub const FLAWS: [SeededBug; 5] = [
     },
 ];
 
-pub const UP: &str = "instance ready";
-pub const LEFT: &str = "instance stopped";
-pub const FORGOTTEN: &str = "instance delisted";
+pub const INSTANCE_READY: &str = "instance ready";
+pub const INSTANCE_STOPPED: &str = "instance stopped";
+pub const INSTANCE_DELISTED: &str = "instance delisted";
 pub const SCALED: &str = "scaled";
 
 pub const MILESTONES: [Milestone; 4] = [
-    Milestone { name: UP, title: "A newly started instance is ready for requests" },
-    Milestone { name: LEFT, title: "A drained instance has shut down" },
-    Milestone { name: FORGOTTEN, title: "A caller removes an instance from its list" },
+    Milestone { name: INSTANCE_READY, title: "A newly started instance is ready for requests" },
+    Milestone { name: INSTANCE_STOPPED, title: "A drained instance has shut down" },
+    Milestone { name: INSTANCE_DELISTED, title: "A caller removes an instance from its list" },
     Milestone { name: SCALED, title: "The autoscaler starts or drains instances" },
 ];
 
+/// The enabled seeded bugs; see [`SEEDED_BUGS`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Flaws {
+pub struct Bugs {
     pub registers_for_good: bool,
     pub balancer_remembers: bool,
     pub stops_at_once: bool,
@@ -103,16 +104,17 @@ pub struct Flaws {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Scaling {
-    ByHand,
-    ByLoad,
-    Hasty,
+    Manual,
+    Auto,
+    /// Autoscaling without a stabilization window.
+    Unstabilized,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Config {
-    /// The first instance's place in the roster; the others follow, then the database, the callers and the scaler.
-    pub first: u16,
-    pub running: u16,
+    /// The roster index of the first instance. The others follow, then the database, the callers and the scaler.
+    pub first_node: u16,
+    pub initial_instances: u16,
     pub standby: u16,
     pub callers: u16,
     pub rate: u64,
@@ -123,22 +125,22 @@ pub struct Config {
     pub call_timeout: Span,
     pub retries: u32,
     pub warm_up: Span,
-    pub weak: u16,
+    pub weak_instances: u16,
     pub has_hot_key: bool,
-    pub miss: Span,
+    pub cache_miss_penalty: Span,
     pub database: u32,
     pub scaling: Scaling,
-    pub flaws: Flaws,
+    pub bugs: Bugs,
 }
 
 impl Config {
-    /// `first` is the number of nodes that stand before them in the roster.
-    pub fn new(settings: &Settings, first: u16) -> Config {
+    /// `first_node` is the number of nodes before the first instance in the roster.
+    pub fn new(settings: &Settings, first_node: u16) -> Config {
         let number = |name| settings.number(name) as u32;
-        let flaw = |name| settings.has_bug(name);
+        let has_bug = |name| settings.has_bug(name);
         Config {
-            first,
-            running: number("instances") as u16,
+            first_node,
+            initial_instances: number("instances") as u16,
             standby: number("standby") as u16,
             callers: number("callers") as u16,
             rate: settings.number("rate"),
@@ -149,64 +151,64 @@ impl Config {
             call_timeout: settings.span("call_timeout"),
             retries: number("retries"),
             warm_up: settings.span("warm_up"),
-            weak: number("weak") as u16,
+            weak_instances: number("weak") as u16,
             has_hot_key: settings.is("keys", "hot"),
-            miss: Span::millis(settings.number("miss")),
+            cache_miss_penalty: Span::millis(settings.number("miss")),
             database: number("database"),
             scaling: match () {
-                () if settings.is("scaling", "by_load") => Scaling::ByLoad,
-                () if settings.is("scaling", "hasty") => Scaling::Hasty,
-                () => Scaling::ByHand,
+                () if settings.is("scaling", "by_load") => Scaling::Auto,
+                () if settings.is("scaling", "hasty") => Scaling::Unstabilized,
+                () => Scaling::Manual,
             },
-            flaws: Flaws {
-                registers_for_good: flaw("registers_for_good"),
-                balancer_remembers: flaw("balancer_remembers"),
-                stops_at_once: flaw("stops_at_once"),
-                no_retry_budget: flaw("no_retry_budget"),
-                no_slow_start: flaw("no_slow_start"),
+            bugs: Bugs {
+                registers_for_good: has_bug("registers_for_good"),
+                balancer_remembers: has_bug("balancer_remembers"),
+                stops_at_once: has_bug("stops_at_once"),
+                no_retry_budget: has_bug("no_retry_budget"),
+                no_slow_start: has_bug("no_slow_start"),
             },
         }
     }
 
     /// The roles and their node counts, in roster order.
-    pub fn parts(&self) -> [(Role, NodeKind, u16); 4] {
+    pub fn role_counts(&self) -> [(Role, NodeKind, u16); 4] {
         [
-            (Role::Instance, NodeKind::Instance, self.instances()),
+            (Role::Instance, NodeKind::Instance, self.instance_count()),
             (Role::Database, NodeKind::Resource, u16::from(self.has_database())),
             (Role::Caller, NodeKind::Client, self.callers),
-            (Role::Scaler, NodeKind::Client, u16::from(self.instances() > 0 && self.scaling != Scaling::ByHand)),
+            (Role::Scaler, NodeKind::Client, u16::from(self.instance_count() > 0 && self.scaling != Scaling::Manual)),
         ]
     }
 
     /// The number of instances, including standby ones.
-    pub fn instances(&self) -> u16 {
-        self.running + self.standby
+    pub fn instance_count(&self) -> u16 {
+        self.initial_instances + self.standby
     }
 
     pub fn has_database(&self) -> bool {
-        self.database > 0 && self.instances() > 0
+        self.database > 0 && self.instance_count() > 0
     }
 
     pub fn node(&self, instance: u16) -> NodeId {
-        NodeId(self.first + instance)
+        NodeId(self.first_node + instance)
     }
 
     /// The instance that runs on `node`, if any.
     pub fn instance(&self, node: NodeId) -> Option<u16> {
-        node.0.checked_sub(self.first).filter(|instance| *instance < self.instances())
+        node.0.checked_sub(self.first_node).filter(|instance| *instance < self.instance_count())
     }
 
     /// The database's node, which follows the instances in the roster.
     pub fn database(&self) -> Option<NodeId> {
-        self.has_database().then(|| self.node(self.instances()))
+        self.has_database().then(|| self.node(self.instance_count()))
     }
 
     /// The configured weight of an instance, in hundredths.
     pub fn weight(&self, instance: u16) -> u32 {
-        if instance < self.weak { 50 } else { 100 }
+        if instance < self.weak_instances { 50 } else { 100 }
     }
 
     pub fn capacity(&self, instance: u16) -> u32 {
-        if instance < self.weak { self.capacity.div_ceil(2) } else { self.capacity }
+        if instance < self.weak_instances { self.capacity.div_ceil(2) } else { self.capacity }
     }
 }

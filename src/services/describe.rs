@@ -4,18 +4,18 @@ use describe::{CallStream, Fill, Load, LogProgress, MessageView, NodeAction, Nod
 use sim::{NodeId, Time, World};
 use text::{Text, text};
 
-use super::caller::{Caller, TRAFFIC_RATE};
-use super::course::{Bar, Course as Counted};
+use super::caller::{Caller, MAX_INDIVIDUAL_RATE};
+use super::histogram::{Histogram as Counted, Outcomes};
 use super::instance::{Instance, Phase};
 use super::message::Status;
 use super::scaler::Scaler;
-use super::{Message, Part, Role, Served};
+use super::{Application, Message, Role, ServiceSystem};
 
 pub const CHINESE: &str = include_str!("chinese.txt");
 
-pub const RELEASED: &str = include_str!("released.txt");
+pub const LEGACY_SPELLINGS: &str = include_str!("released.txt");
 
-pub const NAMES: [(&str, &str); 5] = [
+pub const GLOSSARY: [(&str, &str); 5] = [
     ("instance", "One of the processes that provide a service; it gets a new address when it restarts"),
     ("caller", "A service consumer: it discovers instances through the registry and balances requests across them"),
     ("balancer", "The client-side load balancer, which picks an instance for each request"),
@@ -23,31 +23,31 @@ pub const NAMES: [(&str, &str); 5] = [
     ("slow start", "Traffic to a new instance is ramped up while it warms up"),
 ];
 
-/// The view of the node's part, if it has one, followed by the rows of the registry's client.
-pub fn view<P: Served>(world: &World<P>, id: NodeId, own: NodeView) -> NodeView {
+/// The view of the node's application, if it has one, followed by the rows of the registry's client.
+pub fn node_view<P: ServiceSystem>(world: &World<P>, id: NodeId, client_view: NodeView) -> NodeView {
     let now = world.host(id).clock.monotonic(world.now());
-    let mut view = match world.node(id).and_then(P::part) {
-        Some(Part::Instance(instance)) => instance_view(world, instance, now),
-        Some(Part::Caller(caller)) => caller_view(world, caller, now),
-        Some(Part::Scaler(scaler)) => scaler_view(scaler),
-        None => return own,
+    let mut view = match world.node(id).and_then(P::application) {
+        Some(Application::Instance(instance)) => instance_view(world, instance, now),
+        Some(Application::Caller(caller)) => caller_view(world, caller, now),
+        Some(Application::Scaler(scaler)) => scaler_view(scaler),
+        None => return client_view,
     };
-    view.rows.extend(own.rows);
+    view.rows.extend(client_view.rows);
     view
 }
 
-/// The view of a node that is down.
-pub fn plain(role: Role) -> NodeView {
-    let word = match role {
+/// A view with only the role, as for a node that is down.
+pub fn role_view(role: Role) -> NodeView {
+    let label = match role {
         Role::Instance => "instance",
         Role::Database => "database",
         Role::Caller => "caller",
         Role::Scaler => "scaler",
     };
-    NodeView { label: word.into(), role: word.to_owned(), ..NodeView::default() }
+    NodeView { label: label.into(), role: label.to_owned(), ..NodeView::default() }
 }
 
-fn instance_view<P: Served>(world: &World<P>, instance: &Instance, now: Time) -> NodeView {
+fn instance_view<P: ServiceSystem>(world: &World<P>, instance: &Instance, now: Time) -> NodeView {
     let role = if instance.is_database() { Role::Database } else { Role::Instance };
     let (label, detail) = match instance.phase {
         _ if instance.is_database() => ("database", ""),
@@ -55,13 +55,13 @@ fn instance_view<P: Served>(world: &World<P>, instance: &Instance, now: Time) ->
         Phase::Starting => ("starting", ""),
         Phase::Serving if instance.remaining_warm_up(now).0 > 0 => ("instance", "warming up"),
         Phase::Serving => ("instance", ""),
-        Phase::Leaving => ("draining", ""),
+        Phase::Draining => ("draining", ""),
     };
     let load = Load {
         active: instance.working.len() as u32,
         capacity: instance.capacity(),
         queued: instance.waiting.len() as u32,
-        queue_capacity: P::services(world.config()).backlog,
+        queue_capacity: P::service_config(world.config()).backlog,
     };
     let mut rows = vec![
         Row::new("active requests", format!("{} / {}", load.active, load.capacity)),
@@ -69,42 +69,43 @@ fn instance_view<P: Served>(world: &World<P>, instance: &Instance, now: Time) ->
     ];
     if !instance.is_database() {
         rows.push(Row::new("address", Text::data(instance.address)));
-        let course = P::remembered(world.ghost()).courses.get(usize::from(instance.address.instance));
-        let total = course.map(Counted::total).unwrap_or_default();
-        rows.extend(OUTCOMES.iter().zip(numbers(&total)).map(|(part, number)| Row::new(*part, number)));
+        let histogram = P::service_ghost(world.ghost()).histograms.get(usize::from(instance.address.instance));
+        let total = histogram.map(Counted::total).unwrap_or_default();
+        rows.extend(OUTCOMES.iter().zip(outcome_counts(&total)).map(|(outcome, number)| Row::new(*outcome, number)));
     }
     let load = (instance.phase != Phase::Off).then_some(load);
-    NodeView { label: label.into(), detail: detail.into(), rows, load, ..plain(role) }
+    NodeView { label: label.into(), detail: detail.into(), rows, load, ..role_view(role) }
 }
 
-fn caller_view<P: Served>(world: &World<P>, caller: &Caller, now: Time) -> NodeView {
-    let config = P::services(world.config());
-    let streams = caller.targets.iter().filter(|_| caller.rate > TRAFFIC_RATE).filter_map(|target| {
-        let rate = target.sent.at(now);
-        let stream = CallStream { to: config.node(target.address.instance), rate, failing: target.failing.at(now) };
+fn caller_view<P: ServiceSystem>(world: &World<P>, caller: &Caller, now: Time) -> NodeView {
+    let config = P::service_config(world.config());
+    let streams = caller.targets.iter().filter(|_| caller.rate > MAX_INDIVIDUAL_RATE).filter_map(|target| {
+        let rate = target.sent.last_second(now);
+        let stream =
+            CallStream { to: config.node(target.address.instance), rate, failing: target.failing.last_second(now) };
         (rate > 0).then_some(stream)
     });
-    let progress = [("called", caller.calls), ("answered", caller.answered), ("lost", caller.lost)];
-    let progress = progress.map(|(word, upto)| LogProgress { stage: word.to_owned(), upto }).to_vec();
+    let progress = [("called", caller.calls), ("answered", caller.succeeded), ("lost", caller.failed)];
+    let progress = progress.map(|(label, upto)| LogProgress { stage: label.to_owned(), upto }).to_vec();
     let mut rows = vec![
         Row::new("requests", caller.calls),
-        Row::new("ok", caller.answered),
+        Row::new("ok", caller.succeeded),
         Row::new("retries", caller.retries),
-        Row::new("failed after retries", caller.lost),
+        Row::new("failed after retries", caller.failed),
         Row::new("late responses", caller.late_responses),
         Row::new("balancer", Text::verbatim(config.policy.name())),
     ];
     let known: Vec<Text> = caller.listed.iter().take(8).map(Text::data).collect();
     rows.push(Row::new("known instances", if known.is_empty() { text!("none") } else { Text::list(known) }));
     let detail = text!("{rate} req/s", rate = caller.rate);
-    NodeView { detail, rows, progress, call_streams: streams.collect(), ..plain(Role::Caller) }
+    NodeView { detail, rows, progress, call_streams: streams.collect(), ..role_view(Role::Caller) }
 }
 
 fn scaler_view(scaler: &Scaler) -> NodeView {
-    NodeView { detail: text!("target: {count}", count = scaler.wanted), ..plain(Role::Scaler) }
+    NodeView { detail: text!("target: {count}", count = scaler.desired_instances), ..role_view(Role::Scaler) }
 }
 
-pub fn tag(message: &Message) -> MessageView {
+pub fn message_view(message: &Message) -> MessageView {
     let reply = |positive| (Shape::Decision, Fill::Reply { positive });
     let (label, (shape, fill)) = match message {
         Message::Call { .. } => ("Call", (Shape::Proposal, Fill::Request)),
@@ -119,59 +120,59 @@ pub fn tag(message: &Message) -> MessageView {
     MessageView { label: label.to_owned(), shape, fill, epoch: None, rows: Vec::new() }
 }
 
-pub fn verbs<P: Served>(world: &World<P>, id: NodeId) -> Vec<NodeAction> {
-    let part = world.node(id).and_then(P::part);
-    let words: &[(&'static str, &str)] = match part {
-        Some(Part::Caller(_)) => &[("Call", "call"), ("100 req/s", "rate 100"), ("Stop traffic", "rate 0")],
-        Some(Part::Instance(instance)) if instance.is_database() => &[],
-        Some(Part::Instance(instance)) if instance.phase == Phase::Off => &[("Start", "start")],
-        Some(Part::Instance(_)) => &[("Drain", "drain")],
-        Some(Part::Scaler(_)) | None => &[],
+pub fn node_actions<P: ServiceSystem>(world: &World<P>, id: NodeId) -> Vec<NodeAction> {
+    let application = world.node(id).and_then(P::application);
+    let labels: &[(&'static str, &str)] = match application {
+        Some(Application::Caller(_)) => &[("Call", "call"), ("100 req/s", "rate 100"), ("Stop traffic", "rate 0")],
+        Some(Application::Instance(instance)) if instance.is_database() => &[],
+        Some(Application::Instance(instance)) if instance.phase == Phase::Off => &[("Start", "start")],
+        Some(Application::Instance(_)) => &[("Drain", "drain")],
+        Some(Application::Scaler(_)) | None => &[],
     };
-    words
+    labels
         .iter()
-        .map(|(word, input)| NodeAction { label: word, input: (*input).to_owned(), disabled_reason: None })
+        .map(|(label, input)| NodeAction { label, input: (*input).to_owned(), disabled_reason: None })
         .collect()
 }
 
 const OUTCOMES: [&str; 5] = ["ok", "timed out", "rejected", "failed", "to dead instances"];
 
-fn numbers(bar: &Bar) -> [u32; 5] {
-    [bar.answered, bar.late, bar.refused, bar.failed, bar.dead]
+fn outcome_counts(bar: &Outcomes) -> [u32; 5] {
+    [bar.succeeded, bar.timed_out, bar.rejected, bar.failed, bar.to_dead_instance]
 }
 
 /// Request outcomes over time, summed over all instances.
-pub fn courses<P: Served>(world: &World<P>) -> Vec<TimeSeries> {
-    let courses = &P::remembered(world.ghost()).courses;
+pub fn time_series<P: ServiceSystem>(world: &World<P>) -> Vec<TimeSeries> {
+    let histograms = &P::service_ghost(world.ghost()).histograms;
     // An instance without recent requests has narrower bars.
-    let Some(width) = courses.iter().map(|course| course.width).max() else { return Vec::new() };
-    let mut bars: Vec<Bar> = Vec::new();
-    for course in courses {
-        let each = (width.0 / course.width.0) as usize;
-        for (index, bar) in course.bars.iter().enumerate() {
-            let index = index / each;
-            bars.resize(bars.len().max(index + 1), Bar::default());
+    let Some(bucket_width) = histograms.iter().map(|histogram| histogram.width).max() else { return Vec::new() };
+    let mut bars: Vec<Outcomes> = Vec::new();
+    for histogram in histograms {
+        let bars_per_bar = (bucket_width.0 / histogram.width.0) as usize;
+        for (index, bar) in histogram.bars.iter().enumerate() {
+            let index = index / bars_per_bar;
+            bars.resize(bars.len().max(index + 1), Outcomes::default());
             bars[index].add(bar);
         }
     }
     vec![TimeSeries {
         title: text!("requests"),
-        bucket_width: width,
-        series: OUTCOMES.iter().map(|part| Text::from(*part)).collect(),
-        buckets: bars.iter().map(|bar| numbers(bar).to_vec()).collect(),
+        bucket_width,
+        series: OUTCOMES.iter().map(|outcome| Text::from(*outcome)).collect(),
+        buckets: bars.iter().map(|bar| outcome_counts(bar).to_vec()).collect(),
     }]
 }
 
-pub fn tables<P: Served>(world: &World<P>) -> Vec<Table> {
-    let ghost = P::remembered(world.ghost());
-    let owned = |words: &[&'static str]| words.iter().copied().map(Text::from).collect();
+pub fn tables<P: ServiceSystem>(world: &World<P>) -> Vec<Table> {
+    let ghost = P::service_ghost(world.ghost());
+    let owned = |labels: &[&'static str]| labels.iter().copied().map(Text::from).collect();
     let mut tables = Vec::new();
-    let config = P::services(world.config());
-    let rows = ghost.courses.iter().zip(0..config.instances()).map(|(course, instance)| {
-        let total = course.total();
-        let mean = total.took.checked_div(total.answered).unwrap_or_default();
+    let config = P::service_config(world.config());
+    let rows = ghost.histograms.iter().zip(0..config.instance_count()).map(|(histogram, instance)| {
+        let total = histogram.total();
+        let mean = total.total_latency_ms.checked_div(total.succeeded).unwrap_or_default();
         let mut row = vec![Text::data(world.roster().name(config.node(instance)))];
-        row.extend(numbers(&total).map(Text::from));
+        row.extend(outcome_counts(&total).map(Text::from));
         row.push(format!("{mean} ms").into());
         row
     });
@@ -187,10 +188,10 @@ pub fn tables<P: Served>(world: &World<P>) -> Vec<Table> {
             is_next_to_stage: false,
         });
     }
-    if !ghost.deaths.is_empty() {
-        let rows = ghost.deaths.iter().map(|death| {
+    if !ghost.crashes.is_empty() {
+        let rows = ghost.crashes.iter().map(|death| {
             let mut row = vec![Text::data(death.address), death.calls.into()];
-            row.extend(death.blame(world.now()).iter().map(|span| format!("{} ms", span.0 / 1_000).into()));
+            row.extend(death.stage_durations(world.now()).iter().map(|span| format!("{} ms", span.0 / 1_000).into()));
             row
         });
         let columns = [

@@ -3,94 +3,102 @@
 use sim::{NodeId, Observation, PropertyChecks, Span, Time, TraceEvent};
 use text::text;
 
-use super::course::{Bar, Course};
-use super::{Address, Ending, Message, Output, Served};
+use super::histogram::{Histogram, Outcomes};
+use super::{Address, AttemptOutcome, Message, Output, ServiceSystem};
 
 /// The invariants that are checked as events happen.
 #[derive(Clone, Copy)]
 pub enum Invariant {
-    Gone,
-    Drained,
-    Retries,
-    Newcomers,
+    NoCallAfterRemoval,
+    GracefulDrain,
+    RetryBudget,
+    SlowStart,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Ghost {
     /// The node of the first instance, once one was ready.
-    first: Option<u16>,
+    first_node: Option<u16>,
     /// By instance.
-    pub courses: Vec<Course>,
+    pub histograms: Vec<Histogram>,
     /// The running instances.
     alive: Vec<Address>,
     /// Each caller's instance list.
     lists: Vec<(NodeId, Vec<Address>)>,
-    pub deaths: Vec<Death>,
-    pub judgements: PropertyChecks,
+    pub crashes: Vec<InstanceCrash>,
+    pub checks: PropertyChecks,
 }
 
 /// An instance that crashed, and when each stage removed it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Death {
+pub struct InstanceCrash {
     pub address: Address,
     pub at: Time,
     /// When its registration ended: the first server of the registry dropped it.
-    ended: Option<Time>,
+    expired_at: Option<Time>,
     /// When the last server dropped it.
-    dropped: Option<Time>,
+    replicated_at: Option<Time>,
     /// When the last caller was notified.
-    notified: Option<Time>,
+    notified_at: Option<Time>,
     /// When the last request was sent to it.
-    called: Option<Time>,
+    last_called_at: Option<Time>,
     pub calls: u32,
 }
 
 /// The number of crashes that are kept.
-const MAX_DEATHS: usize = 20;
+const MAX_CRASHES: usize = 20;
 
-impl Death {
-    fn new(address: Address, at: Time) -> Death {
-        Death { address, at, ended: None, dropped: None, notified: None, called: None, calls: 0 }
+impl InstanceCrash {
+    fn new(address: Address, at: Time) -> InstanceCrash {
+        InstanceCrash {
+            address,
+            at,
+            expired_at: None,
+            replicated_at: None,
+            notified_at: None,
+            last_called_at: None,
+            calls: 0,
+        }
     }
 
     /// The duration of each stage: registration expiry, replication, notification and balancer cache. An unfinished
     /// stage lasts until `now`.
-    pub fn blame(&self, now: Time) -> [Span; 4] {
+    pub fn stage_durations(&self, now: Time) -> [Span; 4] {
         let mut from = self.at;
-        let last = self.called.or(self.notified);
-        [self.ended, self.dropped, self.notified, last].map(|until| {
+        let last = self.last_called_at.or(self.notified_at);
+        [self.expired_at, self.replicated_at, self.notified_at, last].map(|until| {
             let until = until.unwrap_or(now).max(from);
-            let kept = until.since(from);
+            let duration = until.since(from);
             from = until;
-            kept
+            duration
         })
     }
 }
 
 impl Ghost {
-    pub fn witness<P: Served>(&mut self, seen: &Observation<'_, P>) {
-        match seen.event {
+    pub fn observe<P: ServiceSystem>(&mut self, observation: &Observation<'_, P>) {
+        match observation.event {
             TraceEvent::Sent { to, body, .. } => {
-                if let Some(Message::Call { incarnation, .. }) = P::said(body) {
-                    let instance = self.first.and_then(|first| to.0.checked_sub(first));
+                if let Some(Message::Call { incarnation, .. }) = P::as_service_message(body) {
+                    let instance = self.first_node.and_then(|first_node| to.0.checked_sub(first_node));
                     let address = instance.map(|instance| Address { instance, incarnation: *incarnation });
-                    address.into_iter().for_each(|address| self.on_called(seen.node, address, seen.now));
+                    address.into_iter().for_each(|address| self.on_called(observation.node, address, observation.now));
                 }
             }
             TraceEvent::Output { output } => {
-                if let Some(output) = P::told(output) {
-                    self.on_output(seen.node, output, seen.now);
+                if let Some(output) = P::as_service_output(output) {
+                    self.on_output(observation.node, output, observation.now);
                 }
             }
             TraceEvent::Crashed { .. } => {
-                self.lists.retain(|(caller, _)| *caller != seen.node);
-                let instance = self.first.and_then(|first| seen.node.0.checked_sub(first));
+                self.lists.retain(|(caller, _)| *caller != observation.node);
+                let instance = self.first_node.and_then(|first_node| observation.node.0.checked_sub(first_node));
                 let died = self.alive.iter().position(|address| Some(address.instance) == instance);
                 if let Some(index) = died {
                     let address = self.alive.remove(index);
-                    self.deaths.push(Death::new(address, seen.now));
-                    let excess = self.deaths.len().saturating_sub(MAX_DEATHS);
-                    self.deaths.drain(..excess);
+                    self.crashes.push(InstanceCrash::new(address, observation.now));
+                    let excess = self.crashes.len().saturating_sub(MAX_CRASHES);
+                    self.crashes.drain(..excess);
                 }
             }
             _ => {}
@@ -98,10 +106,10 @@ impl Ghost {
     }
 
     /// Records that a registry server no longer lists `address`.
-    pub fn on_dropped(&mut self, address: Address, now: Time) {
-        for death in self.deaths.iter_mut().filter(|death| death.address == address) {
-            death.ended.get_or_insert(now);
-            death.dropped = Some(now);
+    pub fn on_delisted(&mut self, address: Address, now: Time) {
+        for crash in self.crashes.iter_mut().filter(|crash| crash.address == address) {
+            crash.expired_at.get_or_insert(now);
+            crash.replicated_at = Some(now);
         }
     }
 
@@ -109,44 +117,44 @@ impl Ghost {
         // Database queries come from instances, which have no list.
         let Some((_, list)) = self.lists.iter().find(|(node, _)| *node == caller) else { return };
         let is_known = list.contains(&address);
-        self.judgements.check(Invariant::Gone as u8, is_known, &[caller], || {
+        self.checks.check(Invariant::NoCallAfterRemoval as u8, is_known, &[caller], || {
             text!("sent a request to {address} after learning that it was removed")
         });
-        for death in self.deaths.iter_mut().filter(|death| death.address == address) {
-            death.called = Some(now);
-            death.calls += 1;
+        for crash in self.crashes.iter_mut().filter(|crash| crash.address == address) {
+            crash.last_called_at = Some(now);
+            crash.calls += 1;
         }
     }
 
     fn on_output(&mut self, node: NodeId, output: &Output, now: Time) {
         match output {
             Output::Up(address) => {
-                self.first = Some(node.0 - address.instance);
+                self.first_node = Some(node.0 - address.instance);
                 self.alive.push(*address);
             }
             Output::Down(_) => {}
             Output::Left { address, unfinished } => {
                 self.alive.retain(|other| other != address);
-                self.judgements.check(Invariant::Drained as u8, *unfinished == 0, &[node], || {
+                self.checks.check(Invariant::GracefulDrain as u8, *unfinished == 0, &[node], || {
                     text!("stopped with requests in flight: {unfinished}")
                 });
             }
             Output::SentToNewInstance { address, respects_warm_up } => {
-                self.judgements.check(Invariant::Newcomers as u8, *respects_warm_up, &[node], || {
+                self.checks.check(Invariant::SlowStart as u8, *respects_warm_up, &[node], || {
                     text!("sent a full share of traffic to {address}, which has just started")
                 });
             }
             Output::Retried { retries, calls, is_within_budget } => {
-                self.judgements.check(Invariant::Retries as u8, *is_within_budget, &[node], || {
+                self.checks.check(Invariant::RetryBudget as u8, *is_within_budget, &[node], || {
                     text!("sent {again} retries for {calls} requests", again = retries)
                 });
             }
             Output::Listed(list) => {
-                for death in &mut self.deaths {
-                    if !list.contains(&death.address)
-                        && self.lists.iter().any(|(caller, before)| *caller == node && before.contains(&death.address))
+                for crash in &mut self.crashes {
+                    if !list.contains(&crash.address)
+                        && self.lists.iter().any(|(caller, before)| *caller == node && before.contains(&crash.address))
                     {
-                        death.notified = Some(now);
+                        crash.notified_at = Some(now);
                     }
                 }
                 self.lists.retain(|(caller, _)| *caller != node);
@@ -154,19 +162,21 @@ impl Ghost {
             }
             Output::CallEnded { address, status, latency_micros } => {
                 let is_dead = !self.alive.contains(address);
-                let mut bar = Bar::default();
+                let mut outcomes = Outcomes::default();
                 match status {
-                    Ending::Succeeded => (bar.answered, bar.took) = (1, latency_micros / 1_000),
-                    Ending::Rejected => bar.refused = 1,
-                    Ending::TimedOut | Ending::Failed if is_dead => bar.dead = 1,
-                    Ending::TimedOut => bar.late = 1,
-                    Ending::Failed => bar.failed = 1,
+                    AttemptOutcome::Succeeded => {
+                        (outcomes.succeeded, outcomes.total_latency_ms) = (1, latency_micros / 1_000)
+                    }
+                    AttemptOutcome::Rejected => outcomes.rejected = 1,
+                    AttemptOutcome::TimedOut | AttemptOutcome::Failed if is_dead => outcomes.to_dead_instance = 1,
+                    AttemptOutcome::TimedOut => outcomes.timed_out = 1,
+                    AttemptOutcome::Failed => outcomes.failed = 1,
                 }
                 let index = usize::from(address.instance);
-                if self.courses.len() <= index {
-                    self.courses.resize_with(index + 1, Course::default);
+                if self.histograms.len() <= index {
+                    self.histograms.resize_with(index + 1, Histogram::default);
                 }
-                self.courses[index].add(now, &bar);
+                self.histograms[index].add(now, &outcomes);
             }
         }
     }

@@ -5,7 +5,7 @@ use std::fmt;
 use text::{Text, text};
 
 /// The highest request rate of a caller, per second.
-pub const FASTEST: u64 = 1_000;
+pub const MAX_RATE: u64 = 1_000;
 
 /// An example and a description of every command that [`Input::parse`] accepts.
 pub const COMMANDS: &[(&str, &str)] = &[
@@ -37,8 +37,8 @@ impl Input {
             ["start"] => Ok(Input::Start),
             ["drain"] => Ok(Input::Drain),
             ["rate", rate] => match rate.parse() {
-                Ok(rate) if rate <= FASTEST => Ok(Input::Rate(rate)),
-                _ => Err(text!("invalid rate `{rate}`; expected a number from 0 to {most}", most = FASTEST)),
+                Ok(rate) if rate <= MAX_RATE => Ok(Input::Rate(rate)),
+                _ => Err(text!("invalid rate `{rate}`; expected a number from 0 to {most}", most = MAX_RATE)),
             },
             _ => return None,
         })

@@ -17,7 +17,7 @@ const COLD_PENALTY: u64 = 3;
 /// A database query takes the service time divided by this.
 const QUERY_TIME_DIVISOR: u64 = 4;
 /// The number of distinct request keys.
-pub const KEYS: u64 = 64 * 16;
+pub const KEY_COUNT: u64 = 64 * 16;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Phase {
@@ -26,7 +26,7 @@ pub enum Phase {
     Starting,
     Serving,
     /// Deregistered, but still serving requests.
-    Leaving,
+    Draining,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -61,7 +61,7 @@ pub struct Work {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum Stage {
-    Until(Time),
+    ProcessingUntil(Time),
     /// Waiting for the database, or for a connection to it.
     Database {
         is_sent: bool,
@@ -77,7 +77,7 @@ impl Instance {
             is_database: false,
             ..Instance::database(config)
         };
-        if instance < config.running {
+        if instance < config.initial_instances {
             this.start(ctx);
         }
         this
@@ -88,7 +88,7 @@ impl Instance {
             config,
             phase: Phase::Serving,
             is_database: true,
-            address: Address { instance: config.instances(), incarnation: 0 },
+            address: Address { instance: config.instance_count(), incarnation: 0 },
             ready_at: Time::ZERO,
             working: Vec::new(),
             waiting: VecDeque::new(),
@@ -103,8 +103,8 @@ impl Instance {
     }
 
     /// Whether it accepts connections.
-    pub fn listens(&self) -> bool {
-        matches!(self.phase, Phase::Serving | Phase::Leaving)
+    pub fn is_listening(&self) -> bool {
+        matches!(self.phase, Phase::Serving | Phase::Draining)
     }
 
     pub fn capacity(&self) -> u32 {
@@ -113,8 +113,8 @@ impl Instance {
 
     /// The remaining warm-up time. The initial instances are already warm.
     pub fn remaining_warm_up(&self, now: Time) -> Span {
-        let passed = now.since(self.ready_at);
-        if self.address.incarnation == 0 { Span::ZERO } else { Span(self.config.warm_up.0.saturating_sub(passed.0)) }
+        let elapsed = now.since(self.ready_at);
+        if self.address.incarnation == 0 { Span::ZERO } else { Span(self.config.warm_up.0.saturating_sub(elapsed.0)) }
     }
 
     pub fn step(&mut self, event: Event<Services>, ctx: &mut Ctx<'_>) {
@@ -122,7 +122,7 @@ impl Instance {
             Event::Message { from, body } => self.on_message(from, body, ctx),
             Event::Timer(Timer::Ready) => self.on_ready(ctx),
             Event::Timer(Timer::Done) => self.on_done(ctx),
-            Event::Timer(Timer::Leave) => self.stop_if_idle(ctx),
+            Event::Timer(Timer::GracePeriod) => self.stop_if_idle(ctx),
             Event::Input(Input::Start) => self.start(ctx),
             Event::Input(Input::Drain) => self.drain(ctx),
             Event::Connected { peer, .. } => {
@@ -143,7 +143,7 @@ impl Instance {
         match body {
             Message::Call { number, incarnation, key, is_traffic } => {
                 let request = Request { from, number, key, is_traffic };
-                if incarnation != self.address.incarnation || !self.listens() {
+                if incarnation != self.address.incarnation || !self.is_listening() {
                     Self::reply(&request, Status::NotFound, ctx);
                 } else if self.working.len() < self.capacity() as usize {
                     self.start_work(request, ctx);
@@ -193,7 +193,7 @@ impl Instance {
             self.ready_at = ctx.monotonic();
             ctx.note("{0} is ready for requests", [ctx.me().into()]);
             if self.address.incarnation > 0 {
-                ctx.mark(config::UP);
+                ctx.mark(config::INSTANCE_READY);
             }
             ctx.output(Output::Up(self.address));
         }
@@ -202,11 +202,11 @@ impl Instance {
     /// Deregisters, and stops after the grace period.
     fn drain(&mut self, ctx: &mut Ctx<'_>) {
         if self.phase == Phase::Serving && !self.is_database {
-            self.phase = Phase::Leaving;
+            self.phase = Phase::Draining;
             ctx.note("{0} starts draining (requests in flight: {1})", [ctx.me().into(), self.in_flight().into()]);
             ctx.output(Output::Down(self.address));
-            ctx.set_timer(Timer::Leave, GRACE_PERIOD);
-            if self.config.flaws.stops_at_once {
+            ctx.set_timer(Timer::GracePeriod, GRACE_PERIOD);
+            if self.config.bugs.stops_at_once {
                 self.stop(ctx);
             }
         }
@@ -219,7 +219,7 @@ impl Instance {
 
     fn stop_if_idle(&mut self, ctx: &mut Ctx<'_>) {
         if self.in_flight() > 0 {
-            ctx.set_timer(Timer::Leave, self.config.service_time);
+            ctx.set_timer(Timer::GracePeriod, self.config.service_time);
         } else {
             self.stop(ctx);
         }
@@ -228,11 +228,11 @@ impl Instance {
     fn stop(&mut self, ctx: &mut Ctx<'_>) {
         ctx.output(Output::Left { address: self.address, unfinished: self.in_flight() });
         ctx.note("{0} shuts down", [ctx.me().into()]);
-        ctx.mark(config::LEFT);
+        ctx.mark(config::INSTANCE_STOPPED);
         self.phase = Phase::Off;
         self.working.clear();
         self.waiting.clear();
-        ctx.cancel_timer(Timer::Leave);
+        ctx.cancel_timer(Timer::GracePeriod);
         ctx.cancel_timer(Timer::Done);
         for peer in std::mem::take(&mut self.peers) {
             ctx.close(peer, CHANNEL);
@@ -251,19 +251,19 @@ impl Instance {
         let (word, bit) = (usize::from(request.key / 64) % 16, 1 << (request.key % 64));
         if !self.is_database && self.cached_keys[word] & bit == 0 {
             self.cached_keys[word] |= bit;
-            duration += self.config.miss.0;
+            duration += self.config.cache_miss_penalty.0;
         }
         self.last_work_id += 1;
         self.working.push(Work {
             number: self.last_work_id,
             request,
-            stage: Stage::Until(now + Span(duration.max(1))),
+            stage: Stage::ProcessingUntil(now + Span(duration.max(1))),
         });
     }
 
     fn schedule_completion(&mut self, ctx: &mut Ctx<'_>) {
         let ends = self.working.iter().filter_map(|work| match work.stage {
-            Stage::Until(time) => Some(time),
+            Stage::ProcessingUntil(time) => Some(time),
             Stage::Database { .. } => None,
         });
         if let Some(next) = ends.min() {
@@ -276,7 +276,7 @@ impl Instance {
         let has_database = !self.is_database && self.config.has_database();
         let mut done = Vec::new();
         self.working.retain_mut(|work| {
-            let is_done = matches!(work.stage, Stage::Until(time) if time <= now);
+            let is_done = matches!(work.stage, Stage::ProcessingUntil(time) if time <= now);
             if is_done && has_database {
                 work.stage = Stage::Database { is_sent: false };
             } else if is_done {

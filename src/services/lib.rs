@@ -4,8 +4,13 @@
 //! A dead instance is removed in four stages: its registration expires, the registry's servers replicate the removal,
 //! callers are notified, and their load balancers refresh. [`ghost`] measures each stage.
 //!
-//! [`instance`] serves requests, [`caller`] sends them, [`balancer`] picks an instance, and [`scaler`] starts and
-//! drains instances. The registry's client implements [`Carrier`], and its system implements [`Served`].
+//! Each node runs an [`Application`]: [`instance`] serves requests, [`caller`] sends them, [`balancer`] picks an
+//! instance, and [`scaler`] starts and drains instances. The registry's client implements [`ServiceHost`], and its
+//! system implements [`ServiceSystem`].
+//!
+//! The invariants ([`properties`]) are that callers stop using a removed instance, a draining instance finishes its
+//! requests, retries stay within their budget, and a new instance gets a slow start.
+//!
 //! `docs/services.md` has the commands, limits and common misconceptions.
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
@@ -13,19 +18,19 @@
 pub mod address;
 pub mod balancer;
 pub mod caller;
-pub mod carrier;
+pub mod host;
 pub mod config;
-pub mod course;
+pub mod histogram;
 pub mod describe;
 pub mod ghost;
 pub mod input;
 pub mod instance;
-pub mod invariants;
+pub mod properties;
 pub mod message;
 pub mod scaler;
 #[cfg(test)]
 mod tests;
-pub mod trial;
+pub mod testing;
 
 use std::fmt;
 
@@ -34,9 +39,9 @@ use text::Inspect;
 
 pub use address::Address;
 use caller::Caller;
-pub use carrier::Carrier;
 pub use config::Config;
 pub use ghost::Ghost;
+pub use host::ServiceHost;
 pub use input::{COMMANDS, Input};
 use instance::Instance;
 pub use message::Message;
@@ -65,15 +70,15 @@ pub enum Timer {
     /// Instance: the next request has been processed.
     Done,
     /// Instance: the grace period of a drain has ended.
-    Leave,
+    GracePeriod,
     /// Caller: the next request is due.
     Call,
     /// Caller: the oldest pending request times out.
-    Overdue,
+    Timeout,
     /// Caller: the load balancer refreshes its cached list.
     Refresh,
     /// Scaler: the load is evaluated.
-    Look,
+    Autoscale,
 }
 
 /// This component has no disk records.
@@ -96,12 +101,12 @@ pub enum Output {
     /// A caller retried a request.
     Retried { retries: u64, calls: u64, is_within_budget: bool },
     /// An attempt has ended.
-    CallEnded { address: Address, status: Ending, latency_micros: u32 },
+    CallEnded { address: Address, status: AttemptOutcome, latency_micros: u32 },
 }
 
 /// The outcome of one attempt, as the caller sees it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
-pub enum Ending {
+pub enum AttemptOutcome {
     Succeeded,
     TimedOut,
     /// The instance was overloaded.
@@ -122,9 +127,9 @@ impl fmt::Display for Operation {
 
 /// The instance that served a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Answer(pub Address);
+pub struct Response(pub Address);
 
-impl fmt::Display for Answer {
+impl fmt::Display for Response {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}", self.0)
     }
@@ -137,7 +142,7 @@ impl ProtocolTypes for Services {
     type Input = Input;
     type Output = Output;
     type Operation = Operation;
-    type Response = Answer;
+    type Response = Response;
 
     const MESSAGES: &'static [&'static str] = &message::MESSAGES;
 
@@ -161,11 +166,11 @@ impl ProtocolTypes for Services {
         match timer {
             Timer::Ready => "ready",
             Timer::Done => "done",
-            Timer::Leave => "leave",
+            Timer::GracePeriod => "leave",
             Timer::Call => "call",
-            Timer::Overdue => "timeout",
+            Timer::Timeout => "timeout",
             Timer::Refresh => "refresh",
-            Timer::Look => "autoscale",
+            Timer::Autoscale => "autoscale",
         }
         .to_owned()
     }
@@ -173,39 +178,41 @@ impl ProtocolTypes for Services {
 
 /// The application that runs on a node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Part {
+pub enum Application {
     Instance(Instance),
     Caller(Caller),
     Scaler(Scaler),
 }
 
-impl Part {
-    pub fn boot(role: Role, config: Config, ctx: &mut Ctx<'_>) -> Part {
+impl Application {
+    pub fn boot(role: Role, config: Config, ctx: &mut Ctx<'_>) -> Application {
         match role {
-            Role::Instance => Part::Instance(Instance::boot(config, ctx)),
-            Role::Database => Part::Instance(Instance::database(config)),
-            Role::Caller => Part::Caller(Caller::boot(config, ctx)),
-            Role::Scaler => Part::Scaler(Scaler::boot(config, ctx)),
+            Role::Instance => Application::Instance(Instance::boot(config, ctx)),
+            Role::Database => Application::Instance(Instance::database(config)),
+            Role::Caller => Application::Caller(Caller::boot(config, ctx)),
+            Role::Scaler => Application::Scaler(Scaler::boot(config, ctx)),
         }
     }
 
     pub fn step(&mut self, event: Event<Services>, ctx: &mut Ctx<'_>) {
         match self {
-            Part::Instance(instance) => instance.step(event, ctx),
-            Part::Caller(caller) => caller.step(event, ctx),
-            Part::Scaler(scaler) => scaler.step(event, ctx),
+            Application::Instance(instance) => instance.step(event, ctx),
+            Application::Caller(caller) => caller.step(event, ctx),
+            Application::Scaler(scaler) => scaler.step(event, ctx),
         }
     }
 
     /// Whether the node accepts connections from callers.
-    pub fn listens(&self) -> bool {
-        !matches!(self, Part::Instance(instance) if !instance.listens())
+    pub fn is_listening(&self) -> bool {
+        !matches!(self, Application::Instance(instance) if !instance.is_listening())
     }
 
     /// The address of an instance that is serving and should be registered.
-    pub fn is_up(&self) -> Option<Address> {
+    pub fn serving_address(&self) -> Option<Address> {
         match self {
-            Part::Instance(instance) if instance.phase == instance::Phase::Serving && !instance.is_database() => {
+            Application::Instance(instance)
+                if instance.phase == instance::Phase::Serving && !instance.is_database() =>
+            {
                 Some(instance.address)
             }
             _ => None,
@@ -213,44 +220,44 @@ impl Part {
     }
 
     /// Gives a caller its new instance list, with the registry's weights if it has any.
-    pub fn learn(&mut self, instances: Vec<(Address, Option<u32>)>, ctx: &mut Ctx<'_>) {
-        if let Part::Caller(caller) = self {
-            caller.learn(instances, ctx);
+    pub fn set_instances(&mut self, instances: Vec<(Address, Option<u32>)>, ctx: &mut Ctx<'_>) {
+        if let Application::Caller(caller) = self {
+            caller.set_instances(instances, ctx);
         }
     }
 }
 
 /// Gives the properties and views of this crate access to a system that has a registry.
-pub trait Served: Protocol {
-    fn services(config: &Self::Config) -> &Config;
-    fn part(node: &Self::Node) -> Option<&Part>;
-    fn remembered(ghost: &Self::Ghost) -> &Ghost;
-    fn said(message: &Self::Message) -> Option<&Message>;
-    fn timed(timer: &Self::Timer) -> Option<&Timer>;
-    fn asked(input: &Self::Input) -> Option<&Input>;
-    fn told(output: &Self::Output) -> Option<&Output>;
-    fn tell(output: Output) -> Self::Output;
+pub trait ServiceSystem: Protocol {
+    fn service_config(config: &Self::Config) -> &Config;
+    fn application(node: &Self::Node) -> Option<&Application>;
+    fn service_ghost(ghost: &Self::Ghost) -> &Ghost;
+    fn as_service_message(message: &Self::Message) -> Option<&Message>;
+    fn as_service_timer(timer: &Self::Timer) -> Option<&Timer>;
+    fn as_service_input(input: &Self::Input) -> Option<&Input>;
+    fn as_service_output(output: &Self::Output) -> Option<&Output>;
+    fn wrap_service_output(output: Output) -> Self::Output;
 }
 
-pub fn callers<P: Served>(world: &World<P>) -> impl Iterator<Item = (NodeId, &Caller)> {
-    world.roster().ids().filter_map(|id| match P::part(world.node(id)?)? {
-        Part::Caller(caller) => Some((id, caller)),
+pub fn callers<P: ServiceSystem>(world: &World<P>) -> impl Iterator<Item = (NodeId, &Caller)> {
+    world.roster().ids().filter_map(|id| match P::application(world.node(id)?)? {
+        Application::Caller(caller) => Some((id, caller)),
         _ => None,
     })
 }
 
-pub fn instances<P: Served>(world: &World<P>) -> impl Iterator<Item = (NodeId, &Instance)> {
-    world.roster().ids().filter_map(|id| match P::part(world.node(id)?)? {
-        Part::Instance(instance) => Some((id, instance)),
+pub fn instances<P: ServiceSystem>(world: &World<P>) -> impl Iterator<Item = (NodeId, &Instance)> {
+    world.roster().ids().filter_map(|id| match P::application(world.node(id)?)? {
+        Application::Instance(instance) => Some((id, instance)),
         _ => None,
     })
 }
 
 /// Appends the service's nodes to the roster.
-pub fn enlist<R>(roster: &mut Roster<R>, config: &Config, role: impl Fn(Role) -> R) {
-    for (part, kind, count) in config.parts() {
+pub fn add_to_roster<R>(roster: &mut Roster<R>, config: &Config, role: impl Fn(Role) -> R) {
+    for (service_role, kind, count) in config.role_counts() {
         for _ in 0..count {
-            roster.add(kind, role(part));
+            roster.add(kind, role(service_role));
         }
     }
 }

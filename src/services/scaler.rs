@@ -7,8 +7,8 @@ use super::config::Scaling;
 use super::message::Load;
 use super::{Config, Ctx, Message, Services, Timer, config};
 
-const INTERVAL: Span = Span::seconds(5);
-const HASTY_INTERVAL: Span = Span::seconds(1);
+const EVALUATION_INTERVAL: Span = Span::seconds(5);
+const UNSTABILIZED_INTERVAL: Span = Span::seconds(1);
 /// The target utilization, in percent.
 const TARGET_UTILIZATION: u32 = 60;
 /// Consecutive evaluations that must ask for fewer instances before one is drained.
@@ -20,20 +20,27 @@ pub struct Scaler {
     loads: Vec<Load>,
     /// Consecutive evaluations that asked for fewer instances.
     scale_in_streak: u32,
-    pub wanted: u32,
+    pub desired_instances: u32,
 }
 
 impl Scaler {
     pub fn boot(config: Config, ctx: &mut Ctx<'_>) -> Scaler {
-        let loads = vec![Load::default(); usize::from(config.instances())];
-        let scaler = Scaler { config, loads, scale_in_streak: 0, wanted: u32::from(config.running) };
+        let loads = vec![Load::default(); usize::from(config.instance_count())];
+        let scaler =
+            Scaler { config, loads, scale_in_streak: 0, desired_instances: u32::from(config.initial_instances) };
         scaler.poll_loads(ctx);
         scaler
     }
 
     fn poll_loads(&self, ctx: &mut Ctx<'_>) {
-        ctx.set_timer(Timer::Look, if self.config.scaling == Scaling::Hasty { HASTY_INTERVAL } else { INTERVAL });
-        ctx.broadcast((0..self.config.instances()).map(|instance| self.config.node(instance)), Message::LoadRequest);
+        ctx.set_timer(
+            Timer::Autoscale,
+            if self.config.scaling == Scaling::Unstabilized { UNSTABILIZED_INTERVAL } else { EVALUATION_INTERVAL },
+        );
+        ctx.broadcast(
+            (0..self.config.instance_count()).map(|instance| self.config.node(instance)),
+            Message::LoadRequest,
+        );
     }
 
     pub fn step(&mut self, event: Event<Services>, ctx: &mut Ctx<'_>) {
@@ -43,7 +50,7 @@ impl Scaler {
                     self.loads[usize::from(instance)] = load;
                 }
             }
-            Event::Timer(Timer::Look) => {
+            Event::Timer(Timer::Autoscale) => {
                 self.scale(ctx);
                 self.poll_loads(ctx);
             }
@@ -58,16 +65,22 @@ impl Scaler {
             return;
         }
         let busy: u32 = self.loads.iter().map(|load| load.working + load.waiting).sum();
-        let wanted = (busy * 100)
+        let desired_instances = (busy * 100)
             .div_ceil(self.config.capacity * TARGET_UTILIZATION)
-            .clamp(1, u32::from(self.config.instances()));
-        let is_hasty = self.config.scaling == Scaling::Hasty;
-        let current = if is_hasty { on } else { on + starting };
-        self.scale_in_streak = if wanted < current { self.scale_in_streak + 1 } else { 0 };
-        if wanted > current {
-            self.send_command(wanted, wanted - current, Message::Start, |load| !load.is_on && !load.is_starting, ctx);
-        } else if is_hasty && wanted < current {
-            self.send_command(wanted, current - wanted, Message::Drain, |load| load.is_on, ctx);
+            .clamp(1, u32::from(self.config.instance_count()));
+        let is_unstabilized = self.config.scaling == Scaling::Unstabilized;
+        let current = if is_unstabilized { on } else { on + starting };
+        self.scale_in_streak = if desired_instances < current { self.scale_in_streak + 1 } else { 0 };
+        if desired_instances > current {
+            self.send_command(
+                desired_instances,
+                desired_instances - current,
+                Message::Start,
+                |load| !load.is_on && !load.is_starting,
+                ctx,
+            );
+        } else if is_unstabilized && desired_instances < current {
+            self.send_command(desired_instances, current - desired_instances, Message::Drain, |load| load.is_on, ctx);
         } else if self.scale_in_streak >= STABILIZATION_WINDOW {
             self.scale_in_streak = 0;
             self.send_command(current - 1, 1, Message::Drain, |load| load.is_on, ctx);
@@ -77,14 +90,15 @@ impl Scaler {
     /// Starts the first, or drains the last, `count` instances that match `filter`.
     fn send_command(
         &mut self,
-        wanted: u32,
+        desired_instances: u32,
         count: u32,
         command: Message,
         filter: fn(&Load) -> bool,
         ctx: &mut Ctx<'_>,
     ) {
-        self.wanted = wanted;
-        let candidates = (0..self.config.instances()).filter(|instance| filter(&self.loads[usize::from(*instance)]));
+        self.desired_instances = desired_instances;
+        let candidates =
+            (0..self.config.instance_count()).filter(|instance| filter(&self.loads[usize::from(*instance)]));
         let mut candidates: Vec<u16> = candidates.collect();
         if command == Message::Drain {
             candidates.reverse();
@@ -98,9 +112,9 @@ impl Scaler {
         } else {
             "{0} scales in by {1} (target: {2})"
         };
-        ctx.note(template, [ctx.me().into(), (candidates.len() as u64).into(), wanted.into()]);
+        ctx.note(template, [ctx.me().into(), (candidates.len() as u64).into(), desired_instances.into()]);
         let summary = if command == Message::Start { "scaled out, target {0}" } else { "scaled in, target {0}" };
-        ctx.mark_as(config::SCALED, summary, [wanted.into()]);
+        ctx.mark_as(config::SCALED, summary, [desired_instances.into()]);
         ctx.broadcast(candidates.into_iter().map(|instance| self.config.node(instance)), command);
     }
 }

@@ -46,12 +46,12 @@ impl Policy {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Endpoint {
     /// A unique and stable identifier.
-    pub name: u64,
+    pub id: u64,
     pub weight: u32,
     /// Requests in flight.
     pub outstanding: u32,
-    /// The `current_weight` of smooth weighted round robin.
-    pub credit: i64,
+    /// The running total of smooth weighted round robin.
+    pub current_weight: i64,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -73,13 +73,13 @@ impl Balancer {
         }
     }
 
-    /// Picks one of the `eligible` indexes for a request. `draw` returns a uniform random number below its argument.
+    /// Picks one of the `eligible` indexes for a request. `sample` returns a uniform random number below its argument.
     pub fn choose(
         &mut self,
         endpoints: &mut [Endpoint],
         eligible: &[u32],
         key: u64,
-        mut draw: impl FnMut(u64) -> u64,
+        mut sample: impl FnMut(u64) -> u64,
     ) -> Option<u32> {
         let count = eligible.len() as u64;
         let &first = eligible.first()?;
@@ -92,13 +92,13 @@ impl Balancer {
                 let mut total = 0;
                 for &index in eligible {
                     let weight = i64::from(endpoints[index as usize].weight);
-                    endpoints[index as usize].credit += weight;
+                    endpoints[index as usize].current_weight += weight;
                     total += weight;
-                    if endpoints[index as usize].credit > endpoints[best as usize].credit {
+                    if endpoints[index as usize].current_weight > endpoints[best as usize].current_weight {
                         best = index;
                     }
                 }
-                endpoints[best as usize].credit -= total;
+                endpoints[best as usize].current_weight -= total;
                 best
             }
             Policy::Random => {
@@ -108,8 +108,8 @@ impl Balancer {
                     sum
                 });
                 let sums: Vec<u64> = sums.collect();
-                let drawn = draw(sum);
-                at(sums.partition_point(|sum| *sum <= drawn) as u64)
+                let sampled = sample(sum);
+                at(sums.partition_point(|sum| *sum <= sampled) as u64)
             }
             Policy::LeastOutstanding => {
                 let turn = u64::from(self.turn);
@@ -119,8 +119,8 @@ impl Balancer {
             }
             Policy::TwoChoices if count == 1 => first,
             Policy::TwoChoices => {
-                let one = draw(count);
-                let other = (one + 1 + draw(count - 1)) % count;
+                let one = sample(count);
+                let other = (one + 1 + sample(count - 1)) % count;
                 let (one, other) = (at(one), at(other));
                 if relative_load(&endpoints[other as usize]) < relative_load(&endpoints[one as usize]) {
                     other

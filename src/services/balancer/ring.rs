@@ -16,22 +16,22 @@ pub struct Ring {
 
 impl Ring {
     pub fn new(endpoints: &[Endpoint]) -> Ring {
-        let of_one = |(endpoint, index): (&Endpoint, u32)| {
-            let name = endpoint.name;
-            (0..VIRTUAL_NODES).map(move |point| (fold(&[name, point]), index))
+        let virtual_nodes = |(endpoint, index): (&Endpoint, u32)| {
+            let id = endpoint.id;
+            (0..VIRTUAL_NODES).map(move |point| (fold(&[id, point]), index))
         };
-        let mut points: Vec<(u64, u32)> = endpoints.iter().zip(0..).flat_map(of_one).collect();
+        let mut points: Vec<(u64, u32)> = endpoints.iter().zip(0..).flat_map(virtual_nodes).collect();
         points.sort_by_key(|point| *point);
         Ring { points }
     }
 
     pub fn endpoint(&self, key: u64, endpoints: &[Endpoint], eligible: &[u32]) -> Option<u32> {
-        let open = |index: &u32| u64::from(endpoints[*index as usize].outstanding);
-        let all = eligible.iter().map(open).sum::<u64>() + 1;
+        let outstanding = |index: &u32| u64::from(endpoints[*index as usize].outstanding);
+        let total = eligible.iter().map(outstanding).sum::<u64>() + 1;
         // At most 125% of the average load.
-        let bound = (all * 5).div_ceil(eligible.len() as u64 * 4);
+        let bound = (total * 5).div_ceil(eligible.len() as u64 * 4);
         let from = self.points.partition_point(|(at, _)| *at < mix(key));
         let successors = self.points[from..].iter().chain(&self.points[..from]).map(|(_, index)| *index);
-        successors.into_iter().find(|index| open(index) < bound && eligible.contains(index))
+        successors.into_iter().find(|index| outstanding(index) < bound && eligible.contains(index))
     }
 }

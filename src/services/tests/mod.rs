@@ -5,19 +5,19 @@ use sim::rng::Rng;
 use super::balancer::{Balancer, Endpoint, Policy};
 
 fn endpoints(weights: &[u32]) -> Vec<Endpoint> {
-    let endpoint = |(weight, name): (&u32, u64)| Endpoint { name, weight: *weight, ..Endpoint::default() };
+    let endpoint = |(weight, id): (&u32, u64)| Endpoint { id, weight: *weight, ..Endpoint::default() };
     weights.iter().zip(1..).map(endpoint).collect()
 }
 
-/// The endpoints chosen for `calls` requests with distinct keys. With `kept`, the requests stay outstanding.
-fn chosen(policy: Policy, endpoints: &mut [Endpoint], calls: u64, kept: bool) -> Vec<u32> {
+/// The endpoints chosen for `calls` requests with distinct keys.
+fn chosen(policy: Policy, endpoints: &mut [Endpoint], calls: u64, stay_outstanding: bool) -> Vec<u32> {
     let mut balancer = Balancer::new(policy);
     balancer.set_endpoints(endpoints);
     let eligible: Vec<u32> = (0..endpoints.len() as u32).collect();
-    let mut dice = Rng::new(7);
+    let mut rng = Rng::new(7);
     let choose = |key| {
-        let index = balancer.choose(endpoints, &eligible, key, |bound| dice.below(bound)).expect("somebody");
-        endpoints[index as usize].outstanding += u32::from(kept);
+        let index = balancer.choose(endpoints, &eligible, key, |bound| rng.below(bound)).expect("somebody");
+        endpoints[index as usize].outstanding += u32::from(stay_outstanding);
         index
     };
     (0..calls).map(choose).collect()
@@ -33,7 +33,7 @@ fn shares(policy: Policy, weights: &[u32], calls: u64) -> Vec<usize> {
 fn smooth_weighted_round_robin_interleaves() {
     let mut endpoints = endpoints(&[5, 1, 1]);
     assert_eq!(chosen(Policy::Weighted, &mut endpoints, 7, false), [0, 0, 1, 0, 2, 0, 0]);
-    assert!(endpoints.iter().all(|endpoint| endpoint.credit == 0), "a period ends as it began");
+    assert!(endpoints.iter().all(|endpoint| endpoint.current_weight == 0), "a period ends as it began");
 }
 
 #[test]
@@ -46,7 +46,7 @@ fn weighted_round_robin_is_exact_in_each_period() {
 }
 
 #[test]
-fn round_robin_gives_each_its_turn() {
+fn round_robin_is_even() {
     assert_eq!(shares(Policy::RoundRobin, &[1, 1, 1], 300), [100, 100, 100]);
 }
 
@@ -81,7 +81,7 @@ fn two_choices_are_much_better_than_one() {
 }
 
 /// How many of 1,000 keys are remapped when an eleventh instance is added.
-fn moved(policy: Policy) -> usize {
+fn remapped_keys(policy: Policy) -> usize {
     let before = chosen(policy, &mut endpoints(&[100; 10]), 1_000, false);
     let after = chosen(policy, &mut endpoints(&[100; 11]), 1_000, false);
     before.iter().zip(&after).filter(|(one, other)| one != other).count()
@@ -89,8 +89,8 @@ fn moved(policy: Policy) -> usize {
 
 #[test]
 fn consistent_hashing_remaps_keys_only_to_the_new_instance() {
-    assert!((50..140).contains(&moved(Policy::Consistent)), "{}", moved(Policy::Consistent));
-    assert!(moved(Policy::Modulo) > 850, "{}", moved(Policy::Modulo));
+    assert!((50..140).contains(&remapped_keys(Policy::Consistent)), "{}", remapped_keys(Policy::Consistent));
+    assert!(remapped_keys(Policy::Modulo) > 850, "{}", remapped_keys(Policy::Modulo));
     let before = chosen(Policy::Consistent, &mut endpoints(&[100; 10]), 1_000, false);
     let after = chosen(Policy::Consistent, &mut endpoints(&[100; 11]), 1_000, false);
     assert!(

@@ -165,8 +165,8 @@ const OWN_FLAWS: [SeededBug; 7] = [
     },
 ];
 
-pub const FLAWS: [SeededBug; OWN_FLAWS.len() + services::config::FLAWS.len()] =
-    concat(&OWN_FLAWS, &services::config::FLAWS);
+pub const FLAWS: [SeededBug; OWN_FLAWS.len() + services::config::SEEDED_BUGS.len()] =
+    concat(&OWN_FLAWS, &services::config::SEEDED_BUGS);
 
 pub const CATALOG_CORRECTED: &str = "catalog corrected";
 pub const SERF_CRITICAL: &str = "serfHealth critical";
@@ -286,7 +286,7 @@ impl Config {
         let names = [("lifeguard", "lifeguard"), ("tcp_pings", "tcp_pings")];
         let dc2_clients = u16::from(raft.has_two_clusters).min(clients);
         let lan = swim::Config {
-            agents: services.first + services.parts().iter().map(|(_, _, count)| count).sum::<u16>(),
+            agents: services.first_node + services.role_counts().iter().map(|(_, _, count)| count).sum::<u16>(),
             seeds: raft.voters,
             joins_all_seeds: true,
             outsiders: [(raft.voters, raft.spares), (raft.servers() + clients - dc2_clients, dc2_clients)],

@@ -105,8 +105,8 @@ const OWN_NAMES: [(&str, &str); 18] = [
     ("term", "Raft's election number, shown as t4; a term has at most one leader"),
 ];
 
-const NAMES: [(&str, &str); OWN_NAMES.len() + services::describe::NAMES.len()] =
-    concat(&OWN_NAMES, &services::describe::NAMES);
+const NAMES: [(&str, &str); OWN_NAMES.len() + services::describe::GLOSSARY.len()] =
+    concat(&OWN_NAMES, &services::describe::GLOSSARY);
 
 impl Describe for Consul {
     const FUZZ_FORGET: bool = true;
@@ -132,7 +132,7 @@ impl Describe for Consul {
         include_str!("released.txt"),
         raft::Raft::LEGACY_SPELLINGS[0],
         swim::Swim::LEGACY_SPELLINGS[0],
-        services::describe::RELEASED,
+        services::describe::LEGACY_SPELLINGS,
     ];
     const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[crate::input::COMMANDS, services::COMMANDS];
     const START_FLAGS: &'static [(&'static str, &'static str)] = crate::input::START_FLAGS;
@@ -239,7 +239,7 @@ impl Describe for Consul {
     }
 
     fn time_series(world: &World<Self>) -> Vec<TimeSeries> {
-        services::describe::courses(world)
+        services::describe::time_series(world)
     }
 
     fn tables(world: &World<Self>) -> Vec<Table> {
@@ -249,7 +249,7 @@ impl Describe for Consul {
     }
 
     fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
-        let own = services::describe::verbs(world, id);
+        let own = services::describe::node_actions(world, id);
         if !own.is_empty() {
             return own;
         }
@@ -298,7 +298,7 @@ fn tag(world: &World<Consul>, body: &Message) -> MessageView {
     let (label, shape, fill) = match body {
         Message::Raft(body) => return raft_tags::tag(body),
         Message::Gossip(body) | Message::WanGossip(body) => return swim::describe::tags::tag(world, body),
-        Message::Service(body) => return services::describe::tag(body),
+        Message::Service(body) => return services::describe::message_view(body),
         Message::Rpc { frame, .. } => match frame {
             Frame::Request { rpc, .. } => {
                 rows.extend((rpc.index > 0).then(|| Row::new("blocks until index exceeds", rpc.index)));

@@ -128,7 +128,7 @@ pub enum Outcome {
     Locked(u64),
     Done,
     Gossip(swim::Answer),
-    Service(services::Answer),
+    Service(services::Response),
 }
 
 impl fmt::Display for Operation {
@@ -272,7 +272,7 @@ impl Embeds<Services> for Consul {
         Operation::Service(child)
     }
 
-    fn wrap_response(child: services::Answer) -> Outcome {
+    fn wrap_response(child: services::Response) -> Outcome {
         Outcome::Service(child)
     }
 }
@@ -317,7 +317,7 @@ impl Protocol for Consul {
         for _ in 0..config.clients {
             roster.add(NodeKind::Client, Role::Client);
         }
-        services::enlist(&mut roster, &config.services, Role::Service);
+        services::add_to_roster(&mut roster, &config.services, Role::Service);
         if config.clients > 0 {
             roster.add(NodeKind::Resource, Role::Resource);
         }

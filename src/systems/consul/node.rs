@@ -1,7 +1,7 @@
 //! The node types, and how Raft's and the services' generic code reaches into them.
 
 use raft::replicated::Replicated;
-use services::{Part, Served};
+use services::{Application, ServiceSystem};
 use sim::{Event, NodeId};
 
 use super::client::Client;
@@ -45,7 +45,7 @@ impl Node {
     pub fn listens(&self, channel: u8) -> bool {
         match self {
             Node::Client(client) if channel == services::message::CHANNEL => {
-                client.part.as_ref().is_some_and(|part| part.listens())
+                client.part.as_ref().is_some_and(|part| part.is_listening())
             }
             _ => true,
         }
@@ -111,51 +111,51 @@ impl Replicated for Consul {
     }
 }
 
-impl Served for Consul {
-    fn services(config: &Config) -> &services::Config {
+impl ServiceSystem for Consul {
+    fn service_config(config: &Config) -> &services::Config {
         &config.services
     }
 
-    fn part(node: &Node) -> Option<&Part> {
+    fn application(node: &Node) -> Option<&Application> {
         match node {
             Node::Client(client) => client.part.as_deref(),
             _ => None,
         }
     }
 
-    fn remembered(ghost: &Ghost) -> &services::Ghost {
+    fn service_ghost(ghost: &Ghost) -> &services::Ghost {
         &ghost.services
     }
 
-    fn said(message: &Message) -> Option<&services::Message> {
+    fn as_service_message(message: &Message) -> Option<&services::Message> {
         match message {
             Message::Service(message) => Some(message),
             _ => None,
         }
     }
 
-    fn timed(timer: &Timer) -> Option<&services::Timer> {
+    fn as_service_timer(timer: &Timer) -> Option<&services::Timer> {
         match timer {
             Timer::Service(timer) => Some(timer),
             _ => None,
         }
     }
 
-    fn asked(input: &Input) -> Option<&services::Input> {
+    fn as_service_input(input: &Input) -> Option<&services::Input> {
         match input {
             Input::Service(input) => Some(input),
             _ => None,
         }
     }
 
-    fn told(output: &Output) -> Option<&services::Output> {
+    fn as_service_output(output: &Output) -> Option<&services::Output> {
         match output {
             Output::Service(output) => Some(output),
             _ => None,
         }
     }
 
-    fn tell(output: services::Output) -> Output {
+    fn wrap_service_output(output: services::Output) -> Output {
         Output::Service(output)
     }
 }

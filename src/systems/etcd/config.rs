@@ -101,8 +101,8 @@ const OWN_FLAWS: [SeededBug; 7] = [
     },
 ];
 
-pub const FLAWS: [SeededBug; OWN_FLAWS.len() + services::config::FLAWS.len()] =
-    concat(&OWN_FLAWS, &services::config::FLAWS);
+pub const FLAWS: [SeededBug; OWN_FLAWS.len() + services::config::SEEDED_BUGS.len()] =
+    concat(&OWN_FLAWS, &services::config::SEEDED_BUGS);
 
 pub const LOCK_ACQUIRED: &str = "lock acquired";
 pub const LOCK_RELEASED: &str = "lock released";

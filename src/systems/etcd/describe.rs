@@ -127,7 +127,7 @@ impl Describe for Etcd {
     const SCENARIOS: &'static [(&'static str, &'static str)] = SCENARIOS;
 
     const LEGACY_SPELLINGS: &'static [&'static str] =
-        &[include_str!("released.txt"), raft::Raft::LEGACY_SPELLINGS[0], services::describe::RELEASED];
+        &[include_str!("released.txt"), raft::Raft::LEGACY_SPELLINGS[0], services::describe::LEGACY_SPELLINGS];
     const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[input::COMMANDS, services::COMMANDS];
 
     const START_FLAGS: &'static [(&'static str, &'static str)] =
@@ -140,7 +140,7 @@ impl Describe for Etcd {
     }
 
     const GLOSSARY: &'static [(&'static str, &'static str)] =
-        &concat::<_, { NAMES.len() + services::describe::NAMES.len() }>(&NAMES, &services::describe::NAMES);
+        &concat::<_, { NAMES.len() + services::describe::GLOSSARY.len() }>(&NAMES, &services::describe::GLOSSARY);
 
     fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
         nodes::view(world, id)
@@ -217,7 +217,7 @@ impl Describe for Etcd {
     }
 
     fn time_series(world: &World<Self>) -> Vec<TimeSeries> {
-        services::describe::courses(world)
+        services::describe::time_series(world)
     }
 
     fn tables(world: &World<Self>) -> Vec<Table> {
@@ -229,7 +229,7 @@ impl Describe for Etcd {
     }
 
     fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
-        let own = services::describe::verbs(world, id);
+        let own = services::describe::node_actions(world, id);
         if !own.is_empty() {
             return own;
         }
@@ -272,7 +272,7 @@ fn tag(body: &Message) -> MessageView {
     let no = Fill::Reply { positive: false };
     let (label, shape, fill) = match body {
         Message::Raft(body) => return raft_tags::tag(body),
-        Message::Service(body) => return services::describe::tag(body),
+        Message::Service(body) => return services::describe::message_view(body),
         Message::Watch { keys, .. } => (format!("Watch {keys}"), Shape::Proposal, Fill::Request),
         Message::RequireLeader { xid, call } => {
             return raft_tags::tag(&raft::Message::ClientRequest { xid: *xid, call: call.clone() });

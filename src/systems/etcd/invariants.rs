@@ -85,9 +85,9 @@ const OWN: [Property<Etcd>; 6] = [
     ),
 ];
 
-pub const CLAIMS: [Property<Etcd>; COUNT + OWN.len() + services::invariants::COUNT] = {
+pub const CLAIMS: [Property<Etcd>; COUNT + OWN.len() + services::properties::PROPERTY_COUNT] = {
     let [a, b, c, d, e, f, g, h, i, j, k, l, m] = claims();
     let [n, o, p, q, w, x] = OWN;
-    let [r, s, t, u, v] = services::invariants::claims();
+    let [r, s, t, u, v] = services::properties::properties();
     [a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, w, x, r, s, t, u, v]
 };

@@ -106,7 +106,7 @@ pub enum Outcome {
     Store(Answer),
     /// The lock is held, with this fencing token.
     Locked(u64),
-    Service(services::Answer),
+    Service(services::Response),
     Ok,
 }
 
@@ -262,7 +262,7 @@ impl Embeds<Services> for Etcd {
         Operation::Service(child)
     }
 
-    fn wrap_response(child: services::Answer) -> Outcome {
+    fn wrap_response(child: services::Response) -> Outcome {
         Outcome::Service(child)
     }
 }
@@ -315,7 +315,7 @@ impl Protocol for Etcd {
         if config.clients > 0 {
             roster.add(NodeKind::Resource, Role::Resource);
         }
-        services::enlist(&mut roster, &config.services, Role::Service);
+        services::add_to_roster(&mut roster, &config.services, Role::Service);
         roster
     }
 

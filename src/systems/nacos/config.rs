@@ -145,8 +145,8 @@ const OWN_FLAWS: [SeededBug; 8] = [
 const FLAWS_WITH_DISTRO: [SeededBug; OWN_FLAWS.len() + distro::config::FLAWS.len()] =
     concat(&OWN_FLAWS, &distro::config::FLAWS);
 
-pub const FLAWS: [SeededBug; FLAWS_WITH_DISTRO.len() + services::config::FLAWS.len()] =
-    concat(&FLAWS_WITH_DISTRO, &services::config::FLAWS);
+pub const FLAWS: [SeededBug; FLAWS_WITH_DISTRO.len() + services::config::SEEDED_BUGS.len()] =
+    concat(&FLAWS_WITH_DISTRO, &services::config::SEEDED_BUGS);
 
 pub const UNHEALTHY: &str = "instance unhealthy";
 pub const REMOVED: &str = "instance removed";
@@ -246,7 +246,7 @@ impl Config {
         let clients = settings.number("clients") as u16;
         let servers = raft.servers();
         let services = services::Config::new(settings, servers + clients);
-        let nodes = servers + clients + services.parts().iter().map(|(.., count)| count).sum::<u16>();
+        let nodes = servers + clients + services.role_counts().iter().map(|(.., count)| count).sum::<u16>();
         let is_grpc = settings.is("sdk", "2.x");
         let threshold = settings.number("protect_threshold") as u32;
         Config {

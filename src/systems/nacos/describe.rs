@@ -112,7 +112,7 @@ impl Describe for Nacos {
         include_str!("released.txt"),
         raft::Raft::LEGACY_SPELLINGS[0],
         distro::describe::RELEASED,
-        services::describe::RELEASED,
+        services::describe::LEGACY_SPELLINGS,
     ];
     const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[crate::input::COMMANDS, services::COMMANDS];
     const STORES: &'static [StoreMode] = STORES;
@@ -190,7 +190,7 @@ impl Describe for Nacos {
     }
 
     fn time_series(world: &World<Self>) -> Vec<TimeSeries> {
-        services::describe::courses(world)
+        services::describe::time_series(world)
     }
 
     fn tables(world: &World<Self>) -> Vec<Table> {
@@ -221,7 +221,7 @@ impl Describe for Nacos {
     }
 
     fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
-        let own = services::describe::verbs(world, id);
+        let own = services::describe::node_actions(world, id);
         if !own.is_empty() {
             return own;
         }
@@ -271,8 +271,8 @@ const OWN_NAMES: [(&str, &str); 16] = [
 const WITH_DISTRO: [(&str, &str); OWN_NAMES.len() + distro::describe::NAMES.len()] =
     concat(&OWN_NAMES, &distro::describe::NAMES);
 
-const NAMES: [(&str, &str); WITH_DISTRO.len() + services::describe::NAMES.len()] =
-    concat(&WITH_DISTRO, &services::describe::NAMES);
+const NAMES: [(&str, &str); WITH_DISTRO.len() + services::describe::GLOSSARY.len()] =
+    concat(&WITH_DISTRO, &services::describe::GLOSSARY);
 
 /// The command that corresponds to a call, or `None` for background traffic that nobody waits for.
 fn command(api: &Api) -> Option<String> {
@@ -320,7 +320,7 @@ fn tag(body: &Message) -> MessageView {
     let (label, shape, fill) = match body {
         Message::Raft(body) => return raft_tags::tag(body),
         Message::Distro(body) => return distro::describe::tag(body),
-        Message::Service(body) => return services::describe::tag(body),
+        Message::Service(body) => return services::describe::message_view(body),
         Message::Request { request, .. } => match request {
             Request::Register { service, .. } => (format!("Register {service}"), Shape::Proposal, Fill::Request),
             Request::Deregister { service, .. } => (format!("Deregister {service}"), Shape::Proposal, Fill::Request),

@@ -67,11 +67,11 @@ impl Ghost {
     pub fn witness(&mut self, seen: &Observation<'_, Nacos>) {
         self.raft.witness(seen);
         self.distro.witness(seen);
-        self.services.witness(seen);
+        self.services.observe(seen);
         let node = seen.node;
         let is_on_connection = |body: &Message| body.route() == Route::Stream(CLIENT);
         match seen.event {
-            TraceEvent::Output { output: Output::Dropped(address) } => self.services.on_dropped(*address, seen.now),
+            TraceEvent::Output { output: Output::Dropped(address) } => self.services.on_delisted(*address, seen.now),
             TraceEvent::Output { output } => self.on_output(node, output),
             TraceEvent::Connected { peer, channel: CLIENT } if *peer < node => self.link(node, *peer).undelivered = 0,
             TraceEvent::Sent { to, body, .. } | TraceEvent::Unsent { to, body } if is_on_connection(body) => {

@@ -141,10 +141,10 @@ const OWN: [Property<Nacos>; 7] = [
 ];
 
 pub const CLAIMS: [Property<Nacos>;
-    raft::invariants::COUNT + distro::invariants::COUNT + OWN.len() + services::invariants::COUNT] = {
+    raft::invariants::COUNT + distro::invariants::COUNT + OWN.len() + services::properties::PROPERTY_COUNT] = {
     let [a, b, c, d, e, f, g, h, i, j, k, l, m] = raft::invariants::claims();
     let [n, o, p] = distro::invariants::claims();
     let [q1, q2, q3, q4, q5, q6, q7] = OWN;
-    let [u, v, w, x, y] = services::invariants::claims();
+    let [u, v, w, x, y] = services::properties::properties();
     [a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q1, q2, q3, q4, q5, q6, q7, u, v, w, x, y]
 };

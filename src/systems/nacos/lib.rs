@@ -125,7 +125,7 @@ pub enum Outcome {
     /// The lock's token.
     Locked(u64),
     Log(directory::Answer),
-    Service(services::Answer),
+    Service(services::Response),
 }
 
 impl Operation {
@@ -304,7 +304,7 @@ impl Embeds<Services> for Nacos {
         Operation::Service(child)
     }
 
-    fn wrap_response(child: services::Answer) -> Outcome {
+    fn wrap_response(child: services::Response) -> Outcome {
         Outcome::Service(child)
     }
 }
@@ -350,7 +350,7 @@ impl Protocol for Nacos {
         for _ in 0..config.clients {
             roster.add(NodeKind::Client, Role::Client);
         }
-        services::enlist(&mut roster, &config.services, Role::Service);
+        services::add_to_roster(&mut roster, &config.services, Role::Service);
         if config.mysql.is_some() {
             roster.add(NodeKind::Resource, Role::Mysql);
         }

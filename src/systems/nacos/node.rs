@@ -3,7 +3,7 @@
 use distro::DistroSystem;
 use raft::message::CLIENT;
 use raft::replicated::Replicated;
-use services::{Part, Served};
+use services::{Application, ServiceSystem};
 use sim::{Event, NodeId, World};
 
 use super::client::Client;
@@ -48,8 +48,10 @@ impl Node {
         match (self, channel) {
             (Node::Starting(_), _) => false,
             (Node::Server(server), CLIENT) => !server.is_stopping,
-            (Node::Client(client), services::message::CHANNEL) => client.part.as_deref().is_some_and(Part::listens),
-            (Node::Client(client), PROBE) => client.part.as_deref().is_none_or(Part::listens),
+            (Node::Client(client), services::message::CHANNEL) => {
+                client.part.as_deref().is_some_and(Application::is_listening)
+            }
+            (Node::Client(client), PROBE) => client.part.as_deref().is_none_or(Application::is_listening),
             _ => true,
         }
     }
@@ -161,51 +163,51 @@ impl DistroSystem for Nacos {
     }
 }
 
-impl Served for Nacos {
-    fn services(config: &Config) -> &services::Config {
+impl ServiceSystem for Nacos {
+    fn service_config(config: &Config) -> &services::Config {
         &config.services
     }
 
-    fn part(node: &Node) -> Option<&Part> {
+    fn application(node: &Node) -> Option<&Application> {
         match node {
             Node::Client(client) => client.part.as_deref(),
             _ => None,
         }
     }
 
-    fn remembered(ghost: &Ghost) -> &services::Ghost {
+    fn service_ghost(ghost: &Ghost) -> &services::Ghost {
         &ghost.services
     }
 
-    fn said(message: &Message) -> Option<&services::Message> {
+    fn as_service_message(message: &Message) -> Option<&services::Message> {
         match message {
             Message::Service(message) => Some(message),
             _ => None,
         }
     }
 
-    fn timed(timer: &Timer) -> Option<&services::Timer> {
+    fn as_service_timer(timer: &Timer) -> Option<&services::Timer> {
         match timer {
             Timer::Service(timer) => Some(timer),
             _ => None,
         }
     }
 
-    fn asked(input: &Input) -> Option<&services::Input> {
+    fn as_service_input(input: &Input) -> Option<&services::Input> {
         match input {
             Input::Service(input) => Some(input),
             _ => None,
         }
     }
 
-    fn told(output: &Output) -> Option<&services::Output> {
+    fn as_service_output(output: &Output) -> Option<&services::Output> {
         match output {
             Output::Service(output) => Some(output),
             _ => None,
         }
     }
 
-    fn tell(output: services::Output) -> Output {
+    fn wrap_service_output(output: services::Output) -> Output {
         Output::Service(output)
     }
 }

@@ -161,8 +161,8 @@ const OWN_FLAWS: [SeededBug; 12] = [
     },
 ];
 
-pub const FLAWS: [SeededBug; OWN_FLAWS.len() + services::config::FLAWS.len()] =
-    concat(&OWN_FLAWS, &services::config::FLAWS);
+pub const FLAWS: [SeededBug; OWN_FLAWS.len() + services::config::SEEDED_BUGS.len()] =
+    concat(&OWN_FLAWS, &services::config::SEEDED_BUGS);
 
 pub const CONNECTED: &str = "connected";
 pub const CONNECTED_READ_ONLY: &str = "connected, read-only";

@@ -112,7 +112,7 @@ impl Describe for ZooKeeper {
     const CHINESE: &'static [&'static str] =
         &[include_str!("chinese.txt"), zab::Zab::CHINESE[0], services::describe::CHINESE];
     const LEGACY_SPELLINGS: &'static [&'static str] =
-        &[include_str!("released.txt"), zab::Zab::LEGACY_SPELLINGS[0], services::describe::RELEASED];
+        &[include_str!("released.txt"), zab::Zab::LEGACY_SPELLINGS[0], services::describe::LEGACY_SPELLINGS];
     const COMMANDS: &'static [&'static [(&'static str, &'static str)]] =
         &[input::COMMANDS, zab::RECONFIG_COMMANDS, services::COMMANDS];
     const SCENARIOS: &'static [(&'static str, &'static str)] = SCENARIOS;
@@ -128,7 +128,7 @@ impl Describe for ZooKeeper {
     }
 
     const GLOSSARY: &'static [(&'static str, &'static str)] =
-        &concat::<_, { NAMES.len() + services::describe::NAMES.len() }>(&NAMES, &services::describe::NAMES);
+        &concat::<_, { NAMES.len() + services::describe::GLOSSARY.len() }>(&NAMES, &services::describe::GLOSSARY);
 
     fn response_text(answer: &Outcome) -> Text {
         answer.text()
@@ -227,7 +227,7 @@ impl Describe for ZooKeeper {
     }
 
     fn time_series(world: &World<Self>) -> Vec<TimeSeries> {
-        services::describe::courses(world)
+        services::describe::time_series(world)
     }
 
     fn tables(world: &World<Self>) -> Vec<Table> {
@@ -244,7 +244,7 @@ impl Describe for ZooKeeper {
     }
 
     fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
-        let own = services::describe::verbs(world, id);
+        let own = services::describe::node_actions(world, id);
         if !own.is_empty() {
             return own;
         }
@@ -288,7 +288,7 @@ fn tag(world: &World<ZooKeeper>, body: &Message) -> MessageView {
     let (yes, no) = (Fill::Reply { positive: true }, Fill::Reply { positive: false });
     let (label, shape, fill) = match body {
         Message::Zab(body) => return zab_tags::tag(body, world.config().zab.first),
-        Message::Service(body) => return services::describe::tag(body),
+        Message::Service(body) => return services::describe::message_view(body),
         Message::Resume { session, .. } => (format!("RESUME {session}"), Shape::Proposal, Fill::Request),
         Message::Resumed { timeout: Some(_) } => ("RESUMED".to_owned(), Shape::Decision, yes),
         Message::Resumed { timeout: None } => ("EXPIRED".to_owned(), Shape::Decision, no),

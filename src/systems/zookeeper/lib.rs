@@ -108,7 +108,7 @@ pub enum Outcome {
     Tree(Body),
     /// The zxid that created the recipe's znode, which is its fencing token.
     Acquired(Zxid),
-    Service(services::Answer),
+    Service(services::Response),
     Ok,
 }
 
@@ -246,7 +246,7 @@ impl Embeds<Services> for ZooKeeper {
         Operation::Service(child)
     }
 
-    fn wrap_response(child: services::Answer) -> Outcome {
+    fn wrap_response(child: services::Response) -> Outcome {
         Outcome::Service(child)
     }
 }
@@ -322,7 +322,7 @@ impl Protocol for ZooKeeper {
         if config.clients > 0 {
             roster.add(NodeKind::Resource, Role::Resource);
         }
-        services::enlist(&mut roster, &config.services, Role::Service);
+        services::add_to_roster(&mut roster, &config.services, Role::Service);
         roster
     }
 

@@ -8,7 +8,7 @@ mod session;
 pub mod watch;
 
 use machines::key_value::Word;
-use services::{Carrier, Part};
+use services::{Application, ServiceHost};
 use sim::{Event, NodeId, OperationId};
 use swim::{Lifecycle, Status, Swim};
 use text::Text;
@@ -45,7 +45,7 @@ pub struct Client {
     /// Writes to the resource that await a response.
     writes: Vec<(u64, OperationId)>,
     /// The service instance, caller or scaler on this node.
-    pub part: Option<Box<Part>>,
+    pub part: Option<Box<Application>>,
 }
 
 impl Client {
@@ -78,7 +78,7 @@ impl Client {
     }
 
     pub fn step(&mut self, event: Event<Consul>, ctx: &mut Ctx<'_>) {
-        let Some(event) = self.serve(event, ctx) else { return };
+        let Some(event) = self.dispatch_to_application(event, ctx) else { return };
         let mut finished = Vec::new();
         match gossip::classify(event, &self.config) {
             Ok((_, event)) => self.step_gossip(event, ctx),

@@ -2,7 +2,7 @@
 //!
 //! A watch delivers the current result, not every change. After an error it backs off and starts with a non-blocking read.
 
-use services::{Address, Carrier};
+use services::{Address, ServiceHost};
 use sim::Span;
 use text::Text;
 
@@ -77,7 +77,7 @@ impl Client {
             }
             watch.result = Some(answer.body.clone());
             if let (Body::Instances(instances), true) = (answer.body, is_discovery && is_changed) {
-                self.tell_caller(instances.iter().filter_map(|one| Address::parse(&one.address)).collect(), ctx);
+                self.set_instances(instances.iter().filter_map(|one| Address::parse(&one.address)).collect(), ctx);
             }
         }
         self.query_watch(id, ctx);

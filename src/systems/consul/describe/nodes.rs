@@ -33,13 +33,13 @@ pub fn view(world: &World<Consul>, id: NodeId) -> NodeView {
 fn by_role(world: &World<Consul>, id: NodeId) -> NodeView {
     match world.node(id) {
         Some(Node::Server(server)) => consul_server_view(world, server),
-        Some(Node::Client(client)) => services::describe::view(world, id, client_view(world, id, client)),
+        Some(Node::Client(client)) => services::describe::node_view(world, id, client_view(world, id, client)),
         Some(Node::Resource(resource)) => resource_view(world, resource),
         None => match world.roster().get(id).role {
             Role::Server => disk_view(world, id),
             Role::Client => plain("client"),
             Role::Resource => plain("resource"),
-            Role::Service(role) => services::describe::plain(role),
+            Role::Service(role) => services::describe::role_view(role),
         },
     }
 }

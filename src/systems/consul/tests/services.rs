@@ -1,6 +1,6 @@
 //! Service instances and callers with Consul as their registry.
 
-use ::services::trial;
+use ::services::testing;
 use sim::{CrashKind, Span};
 
 use crate::Consul;
@@ -8,13 +8,13 @@ use crate::Consul;
 /// Gossip, not a lease, decides how long a dead instance stays listed.
 #[test]
 fn dead_instance_is_listed_until_gossip_detects_it() {
-    let mut run = trial::run::<Consul>(1, &[], &[]);
+    let mut run = testing::run::<Consul>(1, &[], &[]);
     run.run_for(Span::seconds(20));
-    assert_eq!(trial::total(&run).dead, 0, "{run}");
+    assert_eq!(testing::total_outcomes(&run).to_dead_instance, 0, "{run}");
     run.crash(4, CrashKind::PowerLoss);
     run.run_for(Span::seconds(40));
-    let death = run.world.ghost().services.deaths.first().expect("one died");
-    let [registration, servers, lists, balancers] = death.blame(run.world.now());
+    let death = run.world.ghost().services.crashes.first().expect("one died");
+    let [registration, servers, lists, balancers] = death.stage_durations(run.world.now());
     assert!(registration > Span::seconds(4) && registration < Span::seconds(26), "{death:?}");
     assert!(servers + lists + balancers < Span::seconds(1), "{death:?}");
     run.assert_invariants();
@@ -22,15 +22,15 @@ fn dead_instance_is_listed_until_gossip_detects_it() {
 
 #[test]
 fn draining_loses_no_requests() {
-    trial::the_drained_lose_nothing::<Consul>();
+    testing::assert_draining_loses_no_request::<Consul>();
 }
 
 #[test]
 fn properties_hold() {
-    trial::promises_hold::<Consul>(20);
+    testing::assert_properties_hold::<Consul>(20);
 }
 
 #[test]
 fn seeded_bugs_are_found() {
-    trial::mistakes_are_found::<Consul>(60);
+    testing::assert_seeded_bugs_are_found::<Consul>(60);
 }

@@ -9,7 +9,7 @@ pub mod watch;
 
 use machines::key_value::Word;
 use raft::Call;
-use services::{Carrier, Part};
+use services::{Application, ServiceHost};
 use sim::{Completion, Event, NodeId, OperationId};
 use text::Text;
 
@@ -38,7 +38,7 @@ pub struct Client {
     /// The pending writes to the resource.
     writes: Vec<(u64, OperationId)>,
     /// Its role in a service, if it has one.
-    pub part: Option<Box<Part>>,
+    pub part: Option<Box<Application>>,
 }
 
 impl Client {
@@ -57,7 +57,7 @@ impl Client {
     }
 
     pub fn step(&mut self, event: Event<Etcd>, ctx: &mut Ctx<'_>) {
-        match self.serve(event, ctx) {
+        match self.dispatch_to_application(event, ctx) {
             Some(Event::Input(input)) => self.on_input(input, ctx),
             Some(Event::Message { from, body }) => self.on_message(from, body, ctx),
             Some(Event::Timer(timer)) => self.on_timer(timer, ctx),

@@ -2,7 +2,7 @@
 //! list-watch cache.
 
 use machines::key_value::Word;
-use services::{Address, Carrier, Part, Role};
+use services::{Address, Application, Role, ServiceHost};
 
 use super::watch::Kind;
 use super::{Client, Purpose};
@@ -21,16 +21,16 @@ fn key(address: Address) -> Word {
     format!("{PREFIX}{address}").into()
 }
 
-impl Carrier for Client {
+impl ServiceHost for Client {
     type System = Etcd;
 
-    fn carried(&mut self) -> &mut Option<Box<Part>> {
+    fn application(&mut self) -> &mut Option<Box<Application>> {
         &mut self.part
     }
 
     fn register_instance(&mut self, address: Address, ctx: &mut Ctx<'_>) {
         let value: Word = self.config.services.weight(address.instance).to_string().into();
-        if self.config.services.flaws.registers_for_good {
+        if self.config.services.bugs.registers_for_good {
             let request = Request::Put { key: key(address), value, lease: None };
             self.request(request, Purpose::Registration, ctx);
         } else {
@@ -53,7 +53,7 @@ impl Carrier for Client {
 
 impl Client {
     pub fn start_service(&mut self, role: Role, ctx: &mut Ctx<'_>) {
-        self.carry(role, self.config.services, ctx);
+        self.boot_application(role, self.config.services, ctx);
         if role == Role::Caller {
             self.cache(PREFIX, ctx);
         }
@@ -62,7 +62,7 @@ impl Client {
 
     /// Registers a running instance under a new lease after its session has ended.
     pub(super) fn register_again(&mut self, ctx: &mut Ctx<'_>) {
-        if let Some(address) = self.part.as_ref().and_then(|part| part.is_up()) {
+        if let Some(address) = self.part.as_ref().and_then(|part| part.serving_address()) {
             // A pending put still names the old lease.
             self.cancel_rpcs(&|purpose| purpose == Purpose::Registration, ctx);
             self.register_instance(address, ctx);
@@ -79,6 +79,6 @@ impl Client {
             _ => None,
         });
         let known = cache.into_iter().flat_map(|cache| cache.keys()).filter_map(|key| address(key)).collect();
-        self.tell_caller(known, ctx);
+        self.set_instances(known, ctx);
     }
 }

@@ -21,13 +21,13 @@ const MAX_KEYS: usize = 8;
 pub fn view(world: &World<Etcd>, id: NodeId) -> NodeView {
     match world.node(id) {
         Some(Node::Server(server)) => member_view(world, server),
-        Some(Node::Client(client)) => services::describe::view(world, id, client_view(world, id, client)),
+        Some(Node::Client(client)) => services::describe::node_view(world, id, client_view(world, id, client)),
         Some(Node::Resource(resource)) => resource_view(world, resource),
         None => match world.roster().get(id).role {
             Role::Server => disk_view(world, id),
             Role::Client => plain("client"),
             Role::Resource => plain("resource"),
-            Role::Service(role) => services::describe::plain(role),
+            Role::Service(role) => services::describe::role_view(role),
         },
     }
 }

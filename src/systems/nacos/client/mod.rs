@@ -12,7 +12,7 @@ pub mod service;
 pub mod subscriptions;
 
 use raft::message::CLIENT;
-use services::{Carrier, Part};
+use services::{Application, ServiceHost};
 use sim::{Completion, Event, NodeId, OperationId, Time};
 use text::Text;
 
@@ -54,7 +54,7 @@ pub struct Client {
     pub snapshot: Configurations,
     pub locks: Vec<Lock>,
     /// The instance, caller or scaler that uses this client.
-    pub part: Option<Box<Part>>,
+    pub part: Option<Box<Application>>,
 }
 
 impl Client {
@@ -79,7 +79,7 @@ impl Client {
     }
 
     pub fn step(&mut self, event: Event<Nacos>, ctx: &mut Ctx<'_>) {
-        let Some(event) = self.serve(event, ctx) else { return };
+        let Some(event) = self.dispatch_to_application(event, ctx) else { return };
         match event {
             Event::Input(input) => self.on_input(input, ctx),
             Event::Message { from, body } => self.on_message(from, body, ctx),

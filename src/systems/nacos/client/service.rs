@@ -2,7 +2,7 @@
 //! subscribe.
 
 use raft::message::CLIENT;
-use services::{Address, Carrier, Part, Role};
+use services::{Address, Application, Role, ServiceHost};
 use text::Text;
 
 use super::Client;
@@ -13,10 +13,10 @@ use crate::{Ctx, Nacos, Timer};
 
 pub const SERVICE: &str = "app";
 
-impl Carrier for Client {
+impl ServiceHost for Client {
     type System = Nacos;
 
-    fn carried(&mut self) -> &mut Option<Box<Part>> {
+    fn application(&mut self) -> &mut Option<Box<Application>> {
         &mut self.part
     }
 
@@ -48,7 +48,7 @@ impl Carrier for Client {
 
 impl Client {
     pub fn start_part(&mut self, role: Role, ctx: &mut Ctx<'_>) {
-        self.carry(role, self.config.services, ctx);
+        self.boot_application(role, self.config.services, ctx);
         if role == Role::Caller {
             self.subscribe(SERVICE.into(), None, ctx);
         }
@@ -57,18 +57,18 @@ impl Client {
     fn instance(&self, address: Address) -> Instance {
         let config = self.config.services;
         let weight = Weight(config.weight(address.instance));
-        Instance { is_checked: !config.flaws.registers_for_good, ..Instance::new(address.to_string(), weight) }
+        Instance { is_checked: !config.bugs.registers_for_good, ..Instance::new(address.to_string(), weight) }
     }
 
     /// Whether the node's process listens at `address`. A restarted instance has a new one.
     pub(super) fn serves(&self, address: &str) -> bool {
         match self.part.as_deref() {
-            Some(Part::Instance(instance)) => instance.listens() && instance.address.to_string() == address,
+            Some(Application::Instance(instance)) => instance.is_listening() && instance.address.to_string() == address,
             _ => true,
         }
     }
 
     fn registers_persistent(&self) -> bool {
-        self.config.is_persistent || self.config.services.flaws.registers_for_good
+        self.config.is_persistent || self.config.services.bugs.registers_for_good
     }
 }

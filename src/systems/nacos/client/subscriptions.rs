@@ -4,7 +4,7 @@
 //! also polls (`HostReactor.UpdateTask`); a 2.x client does so only if `pull` is set.
 
 use machines::key_value::Word;
-use services::{Address, Carrier};
+use services::{Address, ServiceHost};
 use sim::{NodeId, OperationId, Span, Time};
 use text::Text;
 
@@ -127,7 +127,7 @@ impl Client {
         one.cached = Some(info.clone());
         if **service == *SERVICE && self.is_caller() {
             let instances = info.selected().filter_map(|one| Some((Address::parse(&one.address)?, one.weight.0)));
-            self.tell_caller_weighted(instances.collect(), ctx);
+            self.set_weighted_instances(instances.collect(), ctx);
         }
         true
     }

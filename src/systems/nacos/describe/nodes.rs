@@ -15,14 +15,14 @@ use crate::{Nacos, Node, Role};
 pub fn view(world: &World<Nacos>, id: NodeId) -> NodeView {
     match world.node(id) {
         Some(Node::Server(server)) => server_with_clients(world, server),
-        Some(Node::Client(client)) => services::describe::view(world, id, client_view(world, id, client)),
+        Some(Node::Client(client)) => services::describe::node_view(world, id, client_view(world, id, client)),
         Some(Node::Starting(_)) => NodeView { label: "starting".into(), ..disk_view(world, id) },
         Some(Node::Mysql(mysql)) => NodeView { rows: configuration_rows(&mysql.rows).collect(), ..plain("mysql") },
         None => match world.roster().get(id).role {
             Role::Server => disk_view(world, id),
             Role::Mysql => plain("mysql"),
             Role::Client => plain("client"),
-            Role::Service(role) => services::describe::plain(role),
+            Role::Service(role) => services::describe::role_view(role),
         },
     }
 }

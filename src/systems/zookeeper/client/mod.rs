@@ -13,7 +13,7 @@ mod retry;
 pub mod session;
 pub mod watches;
 
-use services::{Carrier, Part};
+use services::{Application, ServiceHost};
 use sim::{DisconnectReason, Event, NodeId, OperationId};
 use text::Text;
 use zab::message::Reply;
@@ -54,7 +54,7 @@ pub struct Client {
     /// Pending writes to the resource.
     writes: Vec<(u64, OperationId)>,
     /// The service instance, caller or scaler that runs in this process.
-    pub part: Option<Box<Part>>,
+    pub part: Option<Box<Application>>,
 }
 
 impl Client {
@@ -79,7 +79,7 @@ impl Client {
     }
 
     pub fn step(&mut self, event: Event<ZooKeeper>, ctx: &mut Ctx<'_>) {
-        let Some(event) = self.serve(event, ctx) else { return };
+        let Some(event) = self.dispatch_to_application(event, ctx) else { return };
         let Connection { server, state, .. } = self.connection;
         match event {
             Event::Input(input) => self.on_input(input, ctx),

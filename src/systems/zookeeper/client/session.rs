@@ -132,7 +132,7 @@ impl Client {
         self.last_zxid_seen = Zxid::NONE;
         self.watches.clear();
         self.fail_requests(error, false, ctx);
-        let is_registered = self.part.as_ref().is_some_and(|part| part.is_up().is_some());
+        let is_registered = self.part.as_ref().is_some_and(|part| part.serving_address().is_some());
         if self.is_stopping {
             ctx.exit();
         } else if is_registered || !self.queue.is_empty() || !self.recipes.is_empty() || !self.caches.is_empty() {

@@ -20,14 +20,14 @@ use crate::{Node, Role, ZooKeeper};
 pub fn view(world: &World<ZooKeeper>, id: NodeId) -> NodeView {
     match world.node(id) {
         Some(Node::Server(server)) => server_view(world, id, server),
-        Some(Node::Client(client)) => services::describe::view(world, id, client_view(world, id, client)),
+        Some(Node::Client(client)) => services::describe::node_view(world, id, client_view(world, id, client)),
         Some(Node::Resource(resource)) => resource_view(world, resource),
         None => {
             let role = match world.roster().get(id).role {
                 Role::Server => "server",
                 Role::Client => "client",
                 Role::Resource => "resource",
-                Role::Service(role) => return services::describe::plain(role),
+                Role::Service(role) => return services::describe::role_view(role),
             };
             let end = world.host(id).disk.stable().last().zxid;
             let rows = if role == "server" { vec![Row::new("last zxid on disk", end)] } else { Vec::new() };

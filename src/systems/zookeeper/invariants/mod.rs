@@ -85,9 +85,9 @@ const OWN: [Property<ZooKeeper>; 13] = [
     ),
 ];
 
-pub const CLAIMS: [Property<ZooKeeper>; OWN.len() + services::invariants::COUNT] = {
+pub const CLAIMS: [Property<ZooKeeper>; OWN.len() + services::properties::PROPERTY_COUNT] = {
     let [a, b, c, d, e, f, g, h, i, j, k, l, m] = OWN;
-    let [n, o, p, q, r] = services::invariants::claims();
+    let [n, o, p, q, r] = services::properties::properties();
     [a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r]
 };
 

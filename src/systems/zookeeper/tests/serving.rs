@@ -1,34 +1,34 @@
 //! Service discovery with ZooKeeper as the registry.
 
-use services::trial;
+use services::testing;
 use sim::{Fault, NodeId, PropertyResult, Span};
 
 use crate::ZooKeeper;
 
 #[test]
 fn the_dead_are_remembered() {
-    trial::the_dead_are_remembered::<ZooKeeper>();
+    testing::assert_dead_instance_is_called_until_expiry::<ZooKeeper>();
 }
 
 #[test]
 fn the_drained_lose_nothing() {
-    trial::the_drained_lose_nothing::<ZooKeeper>();
+    testing::assert_draining_loses_no_request::<ZooKeeper>();
 }
 
 #[test]
 fn promises_hold() {
-    trial::promises_hold::<ZooKeeper>(20);
+    testing::assert_properties_hold::<ZooKeeper>(20);
 }
 
 #[test]
 fn mistakes_are_found() {
-    trial::mistakes_are_found::<ZooKeeper>(20);
+    testing::assert_seeded_bugs_are_found::<ZooKeeper>(20);
 }
 
 /// The znode of the previous session may still exist when an instance registers again.
 #[test]
 fn an_instance_is_registered_under_its_new_session() {
-    let mut run = trial::run::<ZooKeeper>(1, &[("instances", "1")], &[]);
+    let mut run = testing::run::<ZooKeeper>(1, &[("instances", "1")], &[]);
     run.run_for(Span::seconds(2));
     run.set_partitioned(&[0], &[1, 2, 3, 4], true);
     run.fault(Fault::Pause { node: NodeId(2) });
