@@ -1,4 +1,4 @@
-//! The backup: it follows the highest promotion it has heard of, and says what its disk holds.
+//! The backup role: follows the highest epoch it has seen, appends the primary's entries and acknowledges them.
 
 use sim::NodeId;
 use text::Text;
@@ -6,132 +6,140 @@ use text::Text;
 use super::Timer;
 use super::config;
 use super::disk::{self, Promotion};
-use super::join::Incoming;
 use super::log::{Entry, Position};
 use super::message::Message;
-use super::node::{Ctx, Duty, Server};
+use super::node::{Ctx, Server, ServerRole};
 use super::reason::Reason;
+use super::snapshot::IncomingSnapshot;
 
+/// The volatile state of a server in the backup role.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Backup {
-    /// The primary has called over the present connection, and wants to hear what is here.
-    pub was_called: bool,
-    /// The log is a beginning of the primary's, over the present connection.
+    /// The primary has sent `Lead` on the current connection and expects a `Join`.
+    pub received_lead: bool,
+    /// On the current connection, the log is known to be a prefix of the primary's.
     pub is_matched: bool,
-    /// It has been so since the process began: how far all is committed is known.
+    /// The log has matched a primary's at least once since boot, so the commit index is known and reads may be served.
     pub has_joined: bool,
-    /// A snapshot that comes in.
-    pub incoming: Option<Incoming>,
-    /// The primary has been silent for too long.
-    pub suspects: bool,
-    /// The operator has promoted this server; the disk does not know it yet.
+    /// The snapshot being received, if any.
+    pub incoming: Option<IncomingSnapshot>,
+    /// The failure timeout has expired without a message from the primary.
+    pub suspects_primary: bool,
+    /// The operator has promoted this server, which becomes primary once the promotion and its log are durable.
     pub was_promoted: bool,
 }
 
 impl Server {
-    pub fn backup(&mut self) -> Option<&mut Backup> {
-        match &mut self.duty {
-            Duty::Backup(backup) => Some(backup),
-            Duty::Primary(_) => None,
+    pub fn backup_mut(&mut self) -> Option<&mut Backup> {
+        match &mut self.role {
+            ServerRole::Backup(backup_mut) => Some(backup_mut),
+            ServerRole::Primary(_) => None,
         }
     }
 
+    /// Whether a snapshot received from the primary is being written to disk.
     pub fn is_installing(&self) -> bool {
-        self.saving.as_ref().is_some_and(|saving| saving.installs)
+        self.unsynced_snapshot.as_ref().is_some_and(|saving| saving.is_from_primary)
     }
 
-    /// The log cannot be taken back below the newest snapshot, nor below one on its way to the disk.
-    pub fn floor(&self) -> u64 {
-        let saving = self.saving.as_ref().map_or(0, |saving| saving.snapshot.index());
+    /// Returns the index below which the log cannot be truncated: that of the newest snapshot, durable or not.
+    pub fn truncation_floor(&self) -> u64 {
+        let saving = self.unsynced_snapshot.as_ref().map_or(0, |saving| saving.snapshot.index());
         self.snapshot.index().max(saving)
     }
 
-    pub fn await_primary(&mut self, ctx: &mut Ctx<'_>) {
+    /// Restarts the failure timer if another server is the primary; cancels it otherwise.
+    pub fn reset_failure_timer(&mut self, ctx: &mut Ctx<'_>) {
         if self.promotion.primary.is_some_and(|primary| primary != self.me) {
-            ctx.set_timer(Timer::Silence, self.config.failure_timeout);
+            ctx.set_timer(Timer::Failure, self.config.failure_timeout);
         } else {
-            ctx.cancel_timer(Timer::Silence);
+            ctx.cancel_timer(Timer::Failure);
         }
     }
 
-    /// The operator's word. Numbers are dealt out in turn, as ballots are: with three servers, 1, 4, 7 belong to n1 and
-    /// 2, 5, 8 to n2; so that no two servers ever act under one number, whatever each has heard.
+    /// Handles the operator's `promote`: starts this server's next epoch above every epoch it has seen.
+    ///
+    /// Epochs are assigned round-robin, like Paxos ballots: of three servers, n1 owns 1, 4, 7 and n2 owns 2, 5, 8. Two
+    /// servers therefore never use the same epoch, even if they have not heard of each other's promotion.
     pub fn on_promote(&mut self, ctx: &mut Ctx<'_>) {
-        let Duty::Backup(backup) = &self.duty else {
+        let ServerRole::Backup(backup_mut) = &self.role else {
             ctx.note("{0} is already the primary", [self.me.into()]);
             return;
         };
-        if backup.was_promoted || self.is_installing() {
+        if backup_mut.was_promoted || self.is_installing() {
             ctx.note("{0} cannot be promoted during another promotion or a snapshot install", [self.me.into()]);
             return;
         }
-        let (servers, mine) = (u64::from(self.config.servers()), u64::from(self.me.0) + 1);
-        let seen = self.promotion.number;
-        let number = seen + 1 + (mine + servers - (seen + 1) % servers) % servers;
-        self.duty = Duty::Backup(Backup { was_promoted: true, has_joined: backup.has_joined, ..Backup::default() });
-        self.adopt(Promotion { number, primary: Some(self.me) }, ctx);
-        self.await_primary(ctx);
+        let (servers, own_number) = (u64::from(self.config.server_count()), u64::from(self.me.0) + 1);
+        let highest_seen = self.promotion.number;
+        let number = highest_seen + 1 + (own_number + servers - (highest_seen + 1) % servers) % servers;
+        self.role =
+            ServerRole::Backup(Backup { was_promoted: true, has_joined: backup_mut.has_joined, ..Backup::default() });
+        self.persist_promotion(Promotion { number, primary: Some(self.me) }, ctx);
+        self.reset_failure_timer(ctx);
     }
 
-    /// Follows a higher promotion; says so once the disk has it.
+    /// Becomes a backup in a higher epoch, stepping down if necessary. `Join` is sent only once the epoch is durable.
     pub fn follow(&mut self, promotion: Promotion, ctx: &mut Ctx<'_>) {
-        if matches!(self.duty, Duty::Primary(_)) {
+        if matches!(self.role, ServerRole::Primary(_)) {
             ctx.mark(config::SUPERSEDED);
             ctx.note("{0} learns of epoch {1} and steps down", [self.me.into(), promotion.number.into()]);
             self.step_down(Reason::Superseded, ctx);
         }
-        let has_joined = self.backup().is_some_and(|backup| backup.has_joined);
-        self.duty = Duty::Backup(Backup { has_joined, ..Backup::default() });
-        self.adopt(promotion, ctx);
-        self.await_primary(ctx);
+        let has_joined = self.backup_mut().is_some_and(|backup_mut| backup_mut.has_joined);
+        self.role = ServerRole::Backup(Backup { has_joined, ..Backup::default() });
+        self.persist_promotion(promotion, ctx);
+        self.reset_failure_timer(ctx);
     }
 
     pub fn on_lead(&mut self, from: NodeId, promotion: u64, ctx: &mut Ctx<'_>) {
         let offered = Promotion { number: promotion, primary: Some(from) };
         if promotion > self.promotion.number {
             self.follow(offered, ctx);
-        } else if !self.obeys(from, promotion, ctx) {
+        } else if !self.check_primary(from, promotion, ctx) {
             return;
         }
-        self.drop_incoming(ctx);
-        if let Some(backup) = self.backup() {
-            backup.was_called = true;
-            backup.is_matched = false;
+        self.discard_incoming_snapshot(ctx);
+        if let Some(backup_mut) = self.backup_mut() {
+            backup_mut.received_lead = true;
+            backup_mut.is_matched = false;
         }
-        self.join(ctx);
+        self.send_join(ctx);
     }
 
-    /// Whether a primary's word counts here; if not, it is told why.
-    pub fn obeys(&mut self, from: NodeId, promotion: u64, ctx: &mut Ctx<'_>) -> bool {
-        let known = self.promotion;
-        if known == (Promotion { number: promotion, primary: Some(from) }) {
-            ctx.set_timer(Timer::Silence, self.config.failure_timeout);
-            if let Some(backup) = self.backup() {
-                backup.suspects = false;
+    /// Returns whether `from` is the primary of the current epoch, and if so restarts the failure timer.
+    ///
+    /// A primary with a stale epoch is sent `Superseded`, unless this server's own promotion is not yet durable.
+    pub fn check_primary(&mut self, from: NodeId, promotion: u64, ctx: &mut Ctx<'_>) -> bool {
+        let current = self.promotion;
+        if current == (Promotion { number: promotion, primary: Some(from) }) {
+            ctx.set_timer(Timer::Failure, self.config.failure_timeout);
+            if let Some(backup_mut) = self.backup_mut() {
+                backup_mut.suspects_primary = false;
             }
             return true;
         }
-        if promotion < known.number && (self.adopting.is_none() || known.primary != Some(self.me)) {
+        if promotion < current.number && (self.unsynced_promotion.is_none() || current.primary != Some(self.me)) {
             ctx.note(
                 "{2} rejects primary {0}: epoch {1} is stale (current epoch {3})",
-                [from.into(), promotion.into(), self.me.into(), known.number.into()],
+                [from.into(), promotion.into(), self.me.into(), current.number.into()],
             );
-            ctx.send(from, Message::Superseded { by: known.number, primary: known.primary });
+            ctx.send(from, Message::Superseded { by: current.number, primary: current.primary });
         } else {
             ctx.note("{0} is not ready to follow {1} and ignores its message", [self.me.into(), from.into()]);
         }
         false
     }
 
-    /// Tells the primary what is here, once that is settled.
-    pub fn join(&mut self, ctx: &mut Ctx<'_>) {
+    /// Sends `Join` if the primary has asked for it and no promotion or snapshot install is waiting for the disk.
+    pub fn send_join(&mut self, ctx: &mut Ctx<'_>) {
         let Promotion { number: promotion, primary: Some(primary) } = self.promotion else { return };
-        let is_settled = self.adopting.is_none() && !self.is_installing();
-        if !is_settled || !self.backup().is_some_and(|backup| backup.was_called) {
+        let is_persisted = self.unsynced_promotion.is_none() && !self.is_installing();
+        if !is_persisted || !self.backup_mut().is_some_and(|backup_mut| backup_mut.received_lead) {
             return;
         }
-        let (runs, floor) = (self.journal.log().runs().to_vec(), self.floor());
-        ctx.send(primary, Message::Join { promotion, runs, floor });
+        let (runs, truncation_floor) = (self.journal.log().runs().to_vec(), self.truncation_floor());
+        ctx.send(primary, Message::Join { promotion, runs, floor: truncation_floor });
     }
 
     pub fn on_append(
@@ -143,90 +151,94 @@ impl Server {
         committed: u64,
         ctx: &mut Ctx<'_>,
     ) {
-        if !self.obeys(from, promotion, ctx) {
+        if !self.check_primary(from, promotion, ctx) {
             return;
         }
-        let is_matched = self.backup().is_some_and(|backup| backup.is_matched);
+        let is_matched = self.backup_mut().is_some_and(|backup_mut| backup_mut.is_matched);
         let log = self.journal.log();
-        let follows =
-            if is_matched { log.last() == previous } else { log.holds(previous) && self.floor() <= previous.index };
-        ctx.expect(follows, "appended entries do not continue the backup's log");
-        if !follows {
+        let is_contiguous = if is_matched {
+            log.last() == previous
+        } else {
+            log.contains(previous) && self.truncation_floor() <= previous.index
+        };
+        ctx.expect(is_contiguous, "appended entries do not continue the backup's log");
+        if !is_contiguous {
             return;
         }
         if !is_matched {
             self.match_log(previous.index, ctx);
         }
-        let is_written = !entries.is_empty();
+        let has_entries = !entries.is_empty();
         for entry in entries {
             self.journal.append(entry, ctx);
         }
-        if is_written {
+        if has_entries {
             ctx.sync(disk::LOG);
         }
-        self.learn_committed(committed);
-        if !is_written || self.config.flaws.ack_before_sync {
-            self.on_progress(ctx);
+        self.advance_commit_index(committed);
+        if !has_entries || self.config.bugs.ack_before_sync {
+            self.on_log_flushed(ctx);
         }
     }
 
-    /// The first word after a `Join` tells where the logs part. What is behind that point goes.
-    fn match_log(&mut self, agreed: u64, ctx: &mut Ctx<'_>) {
-        if let Some(backup) = self.backup() {
-            backup.is_matched = true;
-            backup.has_joined = true;
+    /// Truncates the log after `common_index`. The first `Append` after a `Join` marks the point of divergence.
+    fn match_log(&mut self, common_index: u64, ctx: &mut Ctx<'_>) {
+        if let Some(backup_mut) = self.backup_mut() {
+            backup_mut.is_matched = true;
+            backup_mut.has_joined = true;
         }
         let last = self.journal.log().last().index;
-        if last <= agreed {
+        if last <= common_index {
             return;
         }
         ctx.mark(config::WRITES_DISCARDED);
         ctx.note(
             "{0} truncates its log from {1} to {2} (commit index {3}): the new primary does not have those entries",
-            [self.me.into(), last.into(), agreed.into(), self.committed.into()],
+            [self.me.into(), last.into(), common_index.into(), self.committed.into()],
         );
-        self.journal.cut_after(agreed, ctx);
+        self.journal.truncate_after(common_index, ctx);
         ctx.sync(disk::LOG);
-        self.committed = self.committed.min(agreed);
-        if self.applied > agreed {
+        self.committed = self.committed.min(common_index);
+        if self.applied > common_index {
             self.machine = self.snapshot.state.clone();
             self.applied = self.snapshot.index();
         }
     }
 
-    fn learn_committed(&mut self, committed: u64) {
+    fn advance_commit_index(&mut self, committed: u64) {
         let known = committed.min(self.journal.log().last().index);
         self.committed = self.committed.max(known);
     }
 
-    /// Says what this disk holds of the primary's log.
-    pub fn confirm(&mut self, ctx: &mut Ctx<'_>) {
-        let (promotion, reach) = (self.promotion.number, self.reach());
+    /// Reports progress to the primary, provided that the log matches and the epoch is durable.
+    pub fn send_ack(&mut self, ctx: &mut Ctx<'_>) {
+        let (promotion, progress) = (self.promotion.number, self.progress());
         let Some(primary) = self.promotion.primary else { return };
-        if self.adopting.is_none() && self.backup().is_some_and(|backup| backup.is_matched) {
-            ctx.send(primary, Message::Ack { promotion, progress: reach });
+        if self.unsynced_promotion.is_none() && self.backup_mut().is_some_and(|backup_mut| backup_mut.is_matched) {
+            ctx.send(primary, Message::Ack { promotion, progress });
         }
     }
 
-    pub fn on_beat(&mut self, from: NodeId, promotion: u64, committed: u64, ctx: &mut Ctx<'_>) {
-        if !self.obeys(from, promotion, ctx) {
+    pub fn on_heartbeat(&mut self, from: NodeId, promotion: u64, committed: u64, ctx: &mut Ctx<'_>) {
+        if !self.check_primary(from, promotion, ctx) {
             return;
         }
-        if self.backup().is_some_and(|backup| backup.is_matched) {
-            self.learn_committed(committed);
-            self.apply(ctx);
+        if self.backup_mut().is_some_and(|backup_mut| backup_mut.is_matched) {
+            self.advance_commit_index(committed);
+            self.apply_committed(ctx);
         }
-        if self.adopting.is_none() {
+        if self.unsynced_promotion.is_none() {
             ctx.send(from, Message::HeartbeatAck { promotion, applied: self.applied });
         }
     }
 
-    pub fn on_silence(&mut self, ctx: &mut Ctx<'_>) {
+    /// Suspects the primary. There is no automatic failover: promotion is up to the operator.
+    pub fn on_failure_timeout(&mut self, ctx: &mut Ctx<'_>) {
         let me = self.me;
         let Some(primary) = self.promotion.primary else { return };
-        let Some(backup) = self.backup() else { return };
-        if !backup.suspects {
-            backup.suspects = true;
+        let Some(backup_mut) = self.backup_mut() else { return };
+        if !backup_mut.suspects_primary {
+            backup_mut.suspects_primary = true;
             ctx.mark_as(config::SUSPECTED, "primary {0} suspected", [primary.into()]);
             ctx.note(
                 "{0} gets no heartbeat from {1}, which may be crashed, partitioned or slow; failover is up to the \
@@ -236,15 +248,15 @@ impl Server {
         }
     }
 
-    pub fn on_primary_lost(&mut self, primary: NodeId, why: &'static str, ctx: &mut Ctx<'_>) {
+    pub fn on_primary_lost(&mut self, primary: NodeId, reason: &'static str, ctx: &mut Ctx<'_>) {
         ctx.note(
             "{0} loses its connection to {1} ({2}) and waits for it to reconnect",
-            [self.me.into(), primary.into(), Text::from(why).into()],
+            [self.me.into(), primary.into(), Text::from(reason).into()],
         );
-        self.drop_incoming(ctx);
-        if let Some(backup) = self.backup() {
-            backup.is_matched = false;
-            backup.was_called = false;
+        self.discard_incoming_snapshot(ctx);
+        if let Some(backup_mut) = self.backup_mut() {
+            backup_mut.is_matched = false;
+            backup_mut.received_lead = false;
         }
     }
 }

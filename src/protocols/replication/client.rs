@@ -1,7 +1,7 @@
-//! The client: one operation at a time, sent to the server that it believes can answer.
+//! The client: runs one operation at a time, follows redirects and fails over to the next server.
 //!
-//! A write that was sent and not answered is *unknown*: it may have happened, or may yet. Only one that was never sent,
-//! or that a server refused before it was in any log, is *refused*.
+//! A write that was sent but got no response is *indeterminate*: it may have been applied, or may be applied later. A
+//! write has *failed* only if it was never sent, or if a server rejected it before logging it.
 
 use std::collections::{BTreeSet, VecDeque};
 
@@ -9,64 +9,65 @@ use machines::key_value::Op;
 use sim::{Completion, Event, NodeId, OperationId, Span};
 use text::Text;
 
-use super::config::{Config, Reads};
+use super::config::{Config, ReadRouting};
 use super::ghost::Output;
 use super::log::Position;
 use super::message::{Message, Reply};
 use super::node::Ctx;
 use super::{Input, Replication, Timer};
 
-/// Operations that wait for their turn; more are turned away.
-const QUEUE: usize = 16;
-/// How long to wait before another server is tried.
-const RETRY: Span = Span::millis(100);
+/// Operations beyond this limit are dropped.
+const MAX_QUEUED_OPERATIONS: usize = 16;
+/// The delay before trying another server.
+const RETRY_DELAY: Span = Span::millis(100);
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     me: NodeId,
     config: Config,
-    /// Where it reads, if any server may be read.
-    pub home: NodeId,
-    /// Whom it takes for the primary.
+    /// The server that reads go to with `reads anywhere`.
+    pub read_server: NodeId,
+    /// The server presumed to be the primary.
     pub primary: NodeId,
-    /// The newest position whose effect it knows; kept only in sessions.
+    /// The newest log position that this client has observed. Stays at zero without sessions.
     pub session_position: Position,
-    pub current: Option<Current>,
+    pub pending: Option<PendingRequest>,
     pub queue: VecDeque<Op>,
-    linked: BTreeSet<NodeId>,
+    connected_peers: BTreeSet<NodeId>,
 }
 
-/// The operation under way.
+/// The operation in progress.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Current {
+pub struct PendingRequest {
     pub operation: OperationId,
     pub op: Op,
     pub target: NodeId,
     pub is_sent: bool,
-    /// Servers tried so far.
-    hops: u16,
+    /// The number of times the request has been sent on to another server.
+    attempts: u16,
 }
 
 impl Client {
     pub fn boot(config: Config, me: NodeId) -> Client {
-        let ordinal = me.0 - config.servers();
-        let home = if config.reads == Reads::Anywhere { NodeId(ordinal % config.servers()) } else { NodeId(0) };
+        let ordinal = me.0 - config.server_count();
+        let read_server =
+            if config.reads == ReadRouting::Anywhere { NodeId(ordinal % config.server_count()) } else { NodeId(0) };
         Client {
             me,
             config,
-            home,
+            read_server,
             primary: NodeId(0),
             session_position: Position::default(),
-            current: None,
+            pending: None,
             queue: VecDeque::new(),
-            linked: BTreeSet::new(),
+            connected_peers: BTreeSet::new(),
         }
     }
 
     pub fn step(&mut self, event: Event<Replication>, ctx: &mut Ctx<'_>) {
         match event {
-            Event::Input(Input::Ask(op)) => self.on_ask(op, ctx),
-            Event::Input(Input::Use(server)) => self.on_use(server, ctx),
+            Event::Input(Input::Execute(op)) => self.on_operation(op, ctx),
+            Event::Input(Input::UseServer(server)) => self.on_use(server, ctx),
             Event::Input(Input::Cancel) => self.on_cancel(ctx),
             Event::Input(input) => {
                 ctx.note(
@@ -79,13 +80,13 @@ impl Client {
             Event::Connected { peer, .. } => self.on_connected(peer, ctx),
             Event::Disconnected { peer, .. } => self.on_lost(peer, ctx),
             Event::Timer(Timer::Request) => self.on_request_timeout(ctx),
-            Event::Timer(Timer::Retry) => self.attempt(ctx),
+            Event::Timer(Timer::Retry) => self.try_send(ctx),
             Event::Timer(_) | Event::Durable { .. } => {}
         }
     }
 
-    fn on_ask(&mut self, op: Op, ctx: &mut Ctx<'_>) {
-        if self.queue.len() >= QUEUE {
+    fn on_operation(&mut self, op: Op, ctx: &mut Ctx<'_>) {
+        if self.queue.len() >= MAX_QUEUED_OPERATIONS {
             ctx.note(
                 "{0} drops `{1}`: its request queue is full",
                 [self.me.into(), Text::verbatim(op.to_string()).into()],
@@ -93,96 +94,97 @@ impl Client {
             return;
         }
         self.queue.push_back(op);
-        self.start(ctx);
+        self.start_next(ctx);
     }
 
     fn on_use(&mut self, server: NodeId, ctx: &mut Ctx<'_>) {
-        if server.0 >= self.config.servers() {
+        if server.0 >= self.config.server_count() {
             ctx.note("{0} ignores the command: unknown server", [self.me.into()]);
             return;
         }
-        self.home = server;
+        self.read_server = server;
         self.primary = server;
     }
 
-    /// Its process has lost patience. What was sent is not taken back by that: the server answers how it stands.
+    /// Cancels the pending request. One that was already sent is not undone: the server responds with its outcome.
     fn on_cancel(&mut self, ctx: &mut Ctx<'_>) {
-        match &self.current {
+        match &self.pending {
             None => ctx.note("{0} has no pending request", [self.me.into()]),
-            Some(current) if current.is_sent => {
-                ctx.send(current.target, Message::Cancel { number: current.operation.number });
+            Some(pending) if pending.is_sent => {
+                ctx.send(pending.target, Message::Cancel { number: pending.operation.number });
             }
             Some(_) => self.finish(Completion::Failed("cancelled before sending"), ctx),
         }
     }
 
-    fn start(&mut self, ctx: &mut Ctx<'_>) {
-        if self.current.is_some() {
+    fn start_next(&mut self, ctx: &mut Ctx<'_>) {
+        if self.pending.is_some() {
             return;
         }
         let Some(op) = self.queue.pop_front() else { return };
         let operation = ctx.invoke(op.clone());
-        let reads_home = op.is_read() && self.config.reads == Reads::Anywhere;
-        let target = if reads_home { self.home } else { self.primary };
-        self.current = Some(Current { operation, op, target, is_sent: false, hops: 0 });
+        let uses_read_server = op.is_read() && self.config.reads == ReadRouting::Anywhere;
+        let target = if uses_read_server { self.read_server } else { self.primary };
+        self.pending = Some(PendingRequest { operation, op, target, is_sent: false, attempts: 0 });
         ctx.set_timer(Timer::Request, self.config.request_timeout);
-        self.attempt(ctx);
+        self.try_send(ctx);
     }
 
-    fn attempt(&mut self, ctx: &mut Ctx<'_>) {
+    /// Sends the pending request, or first connects to its target.
+    fn try_send(&mut self, ctx: &mut Ctx<'_>) {
         let session_position = self.session_position;
-        let Some(current) = self.current.as_mut().filter(|current| !current.is_sent) else { return };
-        if self.linked.contains(&current.target) {
-            current.is_sent = true;
-            let (number, op) = (current.operation.number, current.op.clone());
-            ctx.send(current.target, Message::Request { number, op, session_position });
+        let Some(pending) = self.pending.as_mut().filter(|pending| !pending.is_sent) else { return };
+        if self.connected_peers.contains(&pending.target) {
+            pending.is_sent = true;
+            let (number, op) = (pending.operation.number, pending.op.clone());
+            ctx.send(pending.target, Message::Request { number, op, session_position });
         } else {
-            ctx.connect(current.target, 0);
+            ctx.connect(pending.target, 0);
         }
     }
 
     fn on_connected(&mut self, peer: NodeId, ctx: &mut Ctx<'_>) {
-        self.linked.insert(peer);
-        if self.current.as_ref().is_some_and(|current| current.target == peer) {
-            self.attempt(ctx);
+        self.connected_peers.insert(peer);
+        if self.pending.as_ref().is_some_and(|pending| pending.target == peer) {
+            self.try_send(ctx);
         }
     }
 
     fn on_lost(&mut self, peer: NodeId, ctx: &mut Ctx<'_>) {
-        self.linked.remove(&peer);
-        let Some(current) = self.current.as_ref().filter(|current| current.target == peer) else { return };
-        if current.is_sent && !current.op.is_read() {
-            self.primary = self.after(peer);
+        self.connected_peers.remove(&peer);
+        let Some(pending) = self.pending.as_ref().filter(|pending| pending.target == peer) else { return };
+        if pending.is_sent && !pending.op.is_read() {
+            self.primary = self.next_server(peer);
             self.finish(Completion::Indeterminate("connection lost"), ctx);
         } else {
             ctx.note("{0} cannot reach {1} and tries another server", [self.me.into(), peer.into()]);
-            self.turn_to(self.after(peer), ctx);
+            self.retry_with(self.next_server(peer), ctx);
         }
     }
 
-    fn after(&self, server: NodeId) -> NodeId {
-        NodeId((server.0 + 1) % self.config.servers())
+    fn next_server(&self, server: NodeId) -> NodeId {
+        NodeId((server.0 + 1) % self.config.server_count())
     }
 
-    /// Tries another server, in a moment and not for ever.
-    fn turn_to(&mut self, target: NodeId, ctx: &mut Ctx<'_>) {
-        let limit = 2 * self.config.servers();
-        let Some(current) = &mut self.current else { return };
-        current.hops += 1;
-        if current.hops > limit {
+    /// Retries on `target` after a delay. Fails the request once every server has been tried twice.
+    fn retry_with(&mut self, target: NodeId, ctx: &mut Ctx<'_>) {
+        let limit = 2 * self.config.server_count();
+        let Some(pending) = &mut self.pending else { return };
+        pending.attempts += 1;
+        if pending.attempts > limit {
             self.finish(Completion::Failed("no server accepted the request"), ctx);
             return;
         }
-        current.target = target;
-        current.is_sent = false;
-        if !current.op.is_read() || self.config.reads == Reads::Primary {
+        pending.target = target;
+        pending.is_sent = false;
+        if !pending.op.is_read() || self.config.reads == ReadRouting::Primary {
             self.primary = target;
         }
-        ctx.set_timer(Timer::Retry, RETRY);
+        ctx.set_timer(Timer::Retry, RETRY_DELAY);
     }
 
     fn on_reply(&mut self, from: NodeId, number: u64, reply: Reply, ctx: &mut Ctx<'_>) {
-        let Some(current) = self.current.as_ref().filter(|current| current.operation.number == number) else {
+        let Some(pending) = self.pending.as_ref().filter(|pending| pending.operation.number == number) else {
             ctx.note("{1} ignores a late response from {0}", [from.into(), self.me.into()]);
             return;
         };
@@ -200,21 +202,21 @@ impl Client {
                 }
                 self.finish(Completion::Ok(answer), ctx);
             }
-            Reply::Redirect { primary: Some(primary) } if current.hops == 0 => {
-                if let Some(current) = &mut self.current {
-                    (current.target, current.is_sent, current.hops) = (primary, false, 1);
+            Reply::Redirect { primary: Some(primary) } if pending.attempts == 0 => {
+                if let Some(pending) = &mut self.pending {
+                    (pending.target, pending.is_sent, pending.attempts) = (primary, false, 1);
                 }
                 self.primary = primary;
-                self.attempt(ctx);
+                self.try_send(ctx);
             }
             Reply::Redirect { primary } => {
-                let next = primary.filter(|primary| *primary != from).unwrap_or(self.after(from));
-                self.turn_to(next, ctx);
+                let next = primary.filter(|primary| *primary != from).unwrap_or(self.next_server(from));
+                self.retry_with(next, ctx);
             }
-            Reply::Refused(why) => self.finish(Completion::Failed(why.words()), ctx),
-            Reply::Indeterminate(why) => {
-                self.primary = self.after(from);
-                self.finish(Completion::Indeterminate(why.words()), ctx);
+            Reply::Refused(reason) => self.finish(Completion::Failed(reason.message()), ctx),
+            Reply::Indeterminate(reason) => {
+                self.primary = self.next_server(from);
+                self.finish(Completion::Indeterminate(reason.message()), ctx);
             }
             Reply::SessionLost => {
                 self.session_position = Position::default();
@@ -225,11 +227,11 @@ impl Client {
     }
 
     fn on_request_timeout(&mut self, ctx: &mut Ctx<'_>) {
-        let Some(current) = &self.current else { return };
-        let (target, is_sent) = (current.target, current.is_sent);
+        let Some(pending) = &self.pending else { return };
+        let (target, is_sent) = (pending.target, pending.is_sent);
         ctx.close(target, 0);
-        self.linked.remove(&target);
-        self.primary = self.after(target);
+        self.connected_peers.remove(&target);
+        self.primary = self.next_server(target);
         if is_sent {
             self.finish(Completion::Indeterminate("timed out"), ctx);
         } else {
@@ -238,10 +240,10 @@ impl Client {
     }
 
     fn finish(&mut self, completion: Completion<machines::key_value::Response>, ctx: &mut Ctx<'_>) {
-        let Some(current) = self.current.take() else { return };
+        let Some(pending) = self.pending.take() else { return };
         ctx.cancel_timer(Timer::Request);
         ctx.cancel_timer(Timer::Retry);
-        ctx.complete(current.operation, completion);
-        self.start(ctx);
+        ctx.complete(pending.operation, completion);
+        self.start_next(ctx);
     }
 }

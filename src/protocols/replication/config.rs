@@ -1,4 +1,4 @@
-//! What can be chosen before a run: options, flaws, and the milestones that scripts wait for.
+//! Options, seeded bugs and milestones.
 
 use sim::{Milestone, OptionRange, OptionSpec, SeededBug, Settings, Span};
 
@@ -89,7 +89,7 @@ pub const OPTIONS: &[OptionSpec] = &[
     },
 ];
 
-pub const FLAWS: &[SeededBug] = &[
+pub const SEEDED_BUGS: &[SeededBug] = &[
     SeededBug {
         name: "ack_before_sync",
         title: "A server acknowledges a write before fsync",
@@ -118,12 +118,12 @@ pub const SUSPECTED: &str = "primary suspected";
 pub const BACKUP_JOINED: &str = "backup joined";
 pub const BACKUP_LOST: &str = "backup lost";
 pub const WRITE_COMMITTED: &str = "write committed";
-pub const WRITE_REFUSED: &str = "write rejected";
+pub const WRITE_REJECTED: &str = "write rejected";
 pub const WAIT_CANCELLED: &str = "wait cancelled";
 pub const SEMI_SYNC_OFF: &str = "semi-sync off";
 pub const SEMI_SYNC_ON: &str = "semi-sync on";
 pub const WRITES_DISCARDED: &str = "writes discarded";
-pub const SNAPSHOT_BEGUN: &str = "snapshot started";
+pub const SNAPSHOT_STARTED: &str = "snapshot started";
 pub const SNAPSHOT_INSTALLED: &str = "snapshot installed";
 pub const SNAPSHOT_DISCARDED: &str = "snapshot discarded";
 
@@ -139,7 +139,7 @@ pub const MILESTONES: &[Milestone] = &[
     Milestone { name: BACKUP_JOINED, title: "A backup caught up to the primary's position at the time it joined" },
     Milestone { name: BACKUP_LOST, title: "The primary dropped an unresponsive backup" },
     Milestone { name: WRITE_COMMITTED, title: "A write reached the required number of replicas and can be applied" },
-    Milestone { name: WRITE_REFUSED, title: "A write was rejected because too few backups are available" },
+    Milestone { name: WRITE_REJECTED, title: "A write was rejected because too few backups are available" },
     Milestone {
         name: WAIT_CANCELLED,
         title: "A write became visible without backup acknowledgements because its wait was cancelled",
@@ -150,12 +150,12 @@ pub const MILESTONES: &[Milestone] = &[
     },
     Milestone { name: SEMI_SYNC_ON, title: "Enough backups caught up and semi-sync resumed" },
     Milestone { name: WRITES_DISCARDED, title: "A server truncated writes that the new primary does not have" },
-    Milestone { name: SNAPSHOT_BEGUN, title: "A snapshot transfer to a backup started" },
+    Milestone { name: SNAPSHOT_STARTED, title: "A snapshot transfer to a backup started" },
     Milestone { name: SNAPSHOT_INSTALLED, title: "A backup installed a snapshot" },
     Milestone { name: SNAPSHOT_DISCARDED, title: "A backup discarded an incomplete snapshot" },
 ];
 
-/// Whose disks must hold a write before it is acknowledged.
+/// The replication mode: which servers must flush a write before it is acknowledged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Mode {
     Asynchronous,
@@ -163,40 +163,43 @@ pub enum Mode {
     Synchronous,
 }
 
+/// The servers that may serve reads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Reads {
+pub enum ReadRouting {
     Primary,
     Anywhere,
 }
 
-/// Whether writes go on where too few backups answer.
+/// With too few backups, `Required` rejects writes and `Preferred` falls back to asynchronous replication.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Durability {
     Required,
     Preferred,
 }
 
-/// When the primary performs a write, and so shows it: before or after its wait for backups.
+/// Whether the primary makes a write visible after backups acknowledge it (`AfterSync`) or before (`AfterCommit`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum WaitPoint {
     AfterSync,
     AfterCommit,
 }
 
+/// The enabled seeded bugs; see [`SEEDED_BUGS`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Flaws {
+pub struct Bugs {
     pub ack_before_sync: bool,
     pub apply_out_of_order: bool,
     pub torn_snapshot_accepted: bool,
 }
 
+/// The parsed options of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Config {
     pub backups: u16,
     pub clients: u16,
     pub mode: Mode,
     pub acknowledgements: u16,
-    pub reads: Reads,
+    pub reads: ReadRouting,
     pub sessions: bool,
     pub heartbeat: Span,
     pub failure_timeout: Span,
@@ -206,7 +209,7 @@ pub struct Config {
     pub durability: Durability,
     pub semi_sync_timeout: Span,
     pub wait_point: WaitPoint,
-    pub flaws: Flaws,
+    pub bugs: Bugs,
 }
 
 impl Config {
@@ -221,7 +224,7 @@ impl Config {
                 _ => Mode::SemiSynchronous,
             },
             acknowledgements: (settings.number("acknowledgements") as u16).clamp(1, backups),
-            reads: if settings.is("reads", "anywhere") { Reads::Anywhere } else { Reads::Primary },
+            reads: if settings.is("reads", "anywhere") { ReadRouting::Anywhere } else { ReadRouting::Primary },
             sessions: settings.is("sessions", "on"),
             heartbeat: settings.span("heartbeat"),
             failure_timeout: settings.span("failure_timeout"),
@@ -239,7 +242,7 @@ impl Config {
             } else {
                 WaitPoint::AfterSync
             },
-            flaws: Flaws {
+            bugs: Bugs {
                 ack_before_sync: settings.has_bug("ack_before_sync"),
                 apply_out_of_order: settings.has_bug("apply_out_of_order"),
                 torn_snapshot_accepted: settings.has_bug("torn_snapshot_accepted"),
@@ -247,12 +250,12 @@ impl Config {
         }
     }
 
-    pub fn servers(&self) -> u16 {
+    pub fn server_count(&self) -> u16 {
         self.backups + 1
     }
 
-    /// How many backups must hold a write before it is acknowledged.
-    pub fn needed(&self) -> u16 {
+    /// Returns the number of backups that must flush a write before it is acknowledged.
+    pub fn required_acks(&self) -> u16 {
         match self.mode {
             Mode::Asynchronous => 0,
             Mode::SemiSynchronous => self.acknowledgements,
@@ -260,8 +263,8 @@ impl Config {
         }
     }
 
-    /// How many heartbeats without an answer mean that a backup is gone.
-    pub fn patience(&self) -> u64 {
+    /// Returns the number of unanswered heartbeats after which the primary drops a backup; at least 1.
+    pub fn max_missed_heartbeats(&self) -> u64 {
         (self.failure_timeout.0 / self.heartbeat.0.max(1)).max(1)
     }
 }

@@ -1,9 +1,9 @@
-//! How the protocol shows itself.
+//! Views, scenarios and the consistency guarantee.
 
 mod lag;
 mod nodes;
-mod standing;
-mod tags;
+mod availability;
+mod messages;
 
 use checker_types::ModelKind;
 use describe::key_value_operation;
@@ -15,12 +15,12 @@ use machines::key_value::{Op, Response};
 use sim::{NodeId, World};
 use text::{Text, text};
 
-use super::invariants::{is_held, servers};
-use super::node::{Duty, Node, Server};
-use super::{Message, Mode, Reads, Replication};
+use super::node::{Node, Server, ServerRole};
+use super::properties::{is_durable_on, servers};
+use super::{Message, Mode, ReadRouting, Replication};
 
-/// The newest acknowledged writes that a frame shows one by one.
-const LEDGER: u64 = 400;
+/// The number of most recent acknowledged writes that a frame lists individually.
+const MAX_LEDGER_ENTRIES: u64 = 400;
 
 const SCENARIOS: &[(&str, &str)] = &[
     ("opening", scenario!("scenarios/opening.txt")),
@@ -103,74 +103,74 @@ impl Describe for Replication {
     }
 
     fn message_view(_world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
-        tags::tag(body)
+        messages::message_view(body)
     }
 
     fn legend() -> Vec<LegendLine> {
-        tags::legend()
+        messages::legend()
     }
 
     fn leader(world: &World<Self>) -> Option<(NodeId, Option<Epoch>)> {
-        let newest = world.ghost().newest()?;
-        let leads = server(world, newest.primary)
+        let newest = world.ghost().newest_epoch()?;
+        let is_current_primary = server(world, newest.primary)
             .is_some_and(|server| server.promotion.number == newest.promotion && is_primary(server));
-        leads.then(|| (newest.primary, Some(epoch(newest.promotion))))
+        is_current_primary.then(|| (newest.primary, Some(epoch(newest.promotion))))
     }
 
     fn acked_writes(world: &World<Self>) -> AckedWrites {
         let ghost = world.ghost();
-        let first = ghost.acknowledged.next_index().saturating_sub(LEDGER);
-        let mut lost = ghost.forsaken;
+        let first = ghost.acknowledged.next_index().saturating_sub(MAX_LEDGER_ENTRIES);
+        let mut lost = ghost.writes_lost_in_failover;
         let mut entries = Vec::new();
         for (_, write) in ghost.acknowledged.iter_from(first) {
-            let holders = servers(world).filter(|server| is_held(world, *server, write.position)).count() as u32;
-            let is_forsaken = !ghost.was_inherited(write.position);
-            lost += u64::from(holders == 0 && !is_forsaken);
+            let replicas = servers(world).filter(|server| is_durable_on(world, *server, write.position)).count() as u32;
+            let is_lost_in_failover = !ghost.was_inherited(write.position);
+            lost += u64::from(replicas == 0 && !is_lost_in_failover);
             entries.push(AckedWrite {
                 label: write.position.index.to_string(),
                 epoch: Some(epoch(write.position.promotion)),
                 at: write.at,
-                replicas: holders,
-                is_lost: is_forsaken || holders == 0,
+                replicas,
+                is_lost: is_lost_in_failover || replicas == 0,
             });
         }
         let kept = ghost.acknowledged.len().saturating_sub(lost);
-        AckedWrites { entries, kept: kept as u32, lost: lost as u32, voters: u32::from(world.config().servers()) }
+        AckedWrites { entries, kept: kept as u32, lost: lost as u32, voters: u32::from(world.config().server_count()) }
     }
 
     fn node_groups(world: &World<Self>) -> Vec<NodeGroup> {
-        standing::territories(world)
+        availability::node_groups(world)
     }
 
     fn requirements(world: &World<Self>) -> Vec<Requirement> {
-        standing::needs(world)
+        availability::requirements(world)
     }
 
     fn deadlines(world: &World<Self>) -> Vec<Deadline> {
-        deadlines(world, standing::limit)
+        deadlines(world, availability::timer_purpose)
     }
 
     fn waits(world: &World<Self>) -> Vec<WaitsFor> {
-        standing::waits(world)
+        availability::waits(world)
     }
 
-    /// The guarantee ends with the first failover that can lose what clients have seen.
+    /// The guarantee ends at the first failover that can lose writes that clients have seen.
     fn guarantee(world: &World<Self>) -> Option<Guarantee> {
         let config = world.config();
-        let property = match config.reads {
-            Reads::Primary => ConsistencyModel::Linearizable,
-            Reads::Anywhere if config.sessions => ConsistencyModel::SequentiallyConsistent,
-            Reads::Anywhere => return None,
+        let consistency = match config.reads {
+            ReadRouting::Primary => ConsistencyModel::Linearizable,
+            ReadRouting::Anywhere if config.sessions => ConsistencyModel::SequentiallyConsistent,
+            ReadRouting::Anywhere => return None,
         };
-        (!may_have_lost(world)).then_some(Guarantee {
+        (!may_have_lost_writes(world)).then_some(Guarantee {
             model: ModelKind::KeyValue,
-            consistency: property,
+            consistency,
             assumptions: Assumptions::default(),
         })
     }
 
     fn guarantee_voided(world: &World<Self>) -> Option<&'static str> {
-        may_have_lost(world).then_some("the promoted backup may be missing acknowledged writes")
+        may_have_lost_writes(world).then_some("the promoted backup may be missing acknowledged writes")
     }
 
     fn checker_op(op: &Op, answer: Option<&Response>) -> Option<CheckerOp> {
@@ -180,15 +180,15 @@ impl Describe for Replication {
 
     fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
         match world.node(id) {
-            Some(Node::Server(server)) => server_verbs(world, server),
+            Some(Node::Server(server)) => server_actions(world, server),
             Some(Node::Client(client)) => {
-                let idle = client.current.is_none().then(|| text!("no request is pending"));
+                let idle = client.pending.is_none().then(|| text!("no request is pending"));
                 [("Put", "put x 1", None), ("Get", "get x", None), ("Cancel", "cancel", idle)]
                     .into_iter()
-                    .map(|(word, input, refused)| NodeAction {
-                        label: word,
+                    .map(|(label, input, disabled_reason)| NodeAction {
+                        label,
                         input: input.to_owned(),
-                        disabled_reason: refused,
+                        disabled_reason,
                     })
                     .collect()
             }
@@ -197,31 +197,31 @@ impl Describe for Replication {
     }
 }
 
-const fn store(manner: &'static str, options: &'static [(&'static str, &'static str)]) -> StoreMode {
-    StoreMode { description: manner, options, write: "put KEY VALUE", read: "get KEY", failover: "promote" }
+const fn store(description: &'static str, options: &'static [(&'static str, &'static str)]) -> StoreMode {
+    StoreMode { description, options, write: "put KEY VALUE", read: "get KEY", failover: "promote" }
 }
 
-/// A backup was promoted that need not have had all that clients had seen.
-fn may_have_lost(world: &World<Replication>) -> bool {
+/// Whether a failover has promoted a backup that may lack writes that clients have seen.
+fn may_have_lost_writes(world: &World<Replication>) -> bool {
     let ghost = world.ghost();
-    ghost.reigns.len() > 1 && (world.config().mode != Mode::Synchronous || ghost.was_shown_early)
+    ghost.epochs.len() > 1 && (world.config().mode != Mode::Synchronous || ghost.exposed_unconfirmed_write)
 }
 
-fn server_verbs(world: &World<Replication>, server: &Server) -> Vec<NodeAction> {
+fn server_actions(world: &World<Replication>, server: &Server) -> Vec<NodeAction> {
     let name = world.roster().name(server.me);
-    let (promote, demote) = match &server.duty {
-        Duty::Primary(_) => (Some(text!("{name} is already the primary")), None),
-        Duty::Backup(backup) if backup.was_promoted => {
-            let why = Some(text!("{name} is being promoted"));
-            (why.clone(), why)
+    let (promote, demote) = match &server.role {
+        ServerRole::Primary(_) => (Some(text!("{name} is already the primary")), None),
+        ServerRole::Backup(backup) if backup.was_promoted => {
+            let reason = Some(text!("{name} is being promoted"));
+            (reason.clone(), reason)
         }
-        Duty::Backup(_) if server.is_installing() => {
+        ServerRole::Backup(_) if server.is_installing() => {
             (Some(text!("{name} is installing a snapshot")), Some(text!("{name} is not the primary")))
         }
-        Duty::Backup(_) => (None, Some(text!("{name} is not the primary"))),
+        ServerRole::Backup(_) => (None, Some(text!("{name} is not the primary"))),
     };
-    let waits = matches!(&server.duty, Duty::Primary(primary) if !primary.waiting.is_empty());
-    let cancel = (!waits).then(|| text!("no write is pending on {name}"));
+    let has_pending_writes = matches!(&server.role, ServerRole::Primary(primary) if !primary.pending_writes.is_empty());
+    let cancel = (!has_pending_writes).then(|| text!("no write is pending on {name}"));
     vec![
         NodeAction { label: "Promote", input: "promote".to_owned(), disabled_reason: promote },
         NodeAction { label: "Demote", input: "demote".to_owned(), disabled_reason: demote },
@@ -237,7 +237,7 @@ fn server(world: &World<Replication>, id: NodeId) -> Option<&Server> {
 }
 
 fn is_primary(server: &Server) -> bool {
-    matches!(server.duty, Duty::Primary(_))
+    matches!(server.role, ServerRole::Primary(_))
 }
 
 fn epoch(promotion: u64) -> Epoch {

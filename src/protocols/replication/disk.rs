@@ -1,4 +1,4 @@
-//! What a server's disk holds, and the log as the server keeps it: in memory at once, on disk a sync later.
+//! Durable state, and the in-memory log that tracks how much of it has been flushed.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -8,24 +8,24 @@ use sim::{Context, NodeId};
 use text::Inspect;
 
 use super::Replication;
-use super::log::{Entry, Log, Position, Run};
+use super::log::{Entry, EpochRun, Log, Position};
 
 pub const LOG: u8 = 0;
 pub const PROMOTION: u8 = 1;
 pub const SNAPSHOT: u8 = 2;
 pub const FILES: &[&str] = &["log", "promotion", "snapshot"];
 
-/// The highest promotion that a server has heard of, and whom it made primary; nobody after a demotion.
+/// The highest epoch that a server has seen, and its primary. `primary` is `None` after a demotion.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub struct Promotion {
     pub number: u64,
     pub primary: Option<NodeId>,
 }
 
-/// The machine after all entries up to a position.
+/// The state machine after applying the log up to the end of `runs`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub struct Snapshot {
-    pub runs: Vec<Run>,
+    pub runs: Vec<EpochRun>,
     pub state: KeyValue,
 }
 
@@ -39,21 +39,22 @@ impl Snapshot {
     }
 }
 
+/// A write to one of the three files.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Record {
-    /// The next entry of the log.
+    /// Appends an entry to the log.
     Entry(Entry),
-    /// The entries after this number are void.
+    /// Discards the entries after this index.
     Truncate {
         after: u64,
     },
-    /// A snapshot covers the entries up to this number.
+    /// Discards the entries up to this index, which a snapshot covers.
     Compact {
         upto: u64,
     },
-    /// The log begins anew behind a snapshot that came from elsewhere.
+    /// Replaces the log with an empty one that starts after a snapshot received from the primary.
     Reset {
-        runs: Vec<Run>,
+        runs: Vec<EpochRun>,
     },
     Promotion(Promotion),
     Snapshot(Arc<Snapshot>),
@@ -69,7 +70,7 @@ impl Record {
     }
 }
 
-/// What would be found after a crash.
+/// The state that survives a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     pub promotion: Promotion,
@@ -84,8 +85,8 @@ impl Stable {
                 self.log.push(entry.clone());
             }
             Record::Truncate { after } => self.log.truncate_after(*after),
-            Record::Compact { upto } => self.log.forget_upto(*upto),
-            Record::Reset { runs } => self.log = Log::after(runs.clone()),
+            Record::Compact { upto } => self.log.compact_upto(*upto),
+            Record::Reset { runs } => self.log = Log::after_snapshot(runs.clone()),
             Record::Promotion(promotion) => self.promotion = *promotion,
             Record::Snapshot(snapshot) => self.snapshot = Arc::clone(snapshot),
         }
@@ -99,36 +100,36 @@ impl Stable {
         }
     }
 
-    /// Whether a write is here, as an entry or within a snapshot.
-    pub fn holds(&self, position: Position) -> bool {
-        self.log.holds(position) || super::log::holds(&self.snapshot.runs, position)
+    /// Whether the write at `position` is on this disk, in the log or in the snapshot.
+    pub fn contains(&self, position: Position) -> bool {
+        self.log.contains(position) || super::log::contains_position(&self.snapshot.runs, position)
     }
 
-    /// Log and snapshot are files of their own, so a crash can fall between them. The log is of use if it goes through
-    /// the snapshot's position; otherwise it begins anew behind the snapshot.
-    pub fn log_fits(&self) -> bool {
+    /// Whether the log contains the snapshot's position. Log and snapshot are separate files, so a crash can leave
+    /// them inconsistent; recovery then resets the log to start after the snapshot.
+    pub fn log_matches_snapshot(&self) -> bool {
         let snapshot = self.snapshot.position();
-        self.log.base() <= snapshot.index && self.log.holds(snapshot)
+        self.log.compacted_index() <= snapshot.index && self.log.contains(snapshot)
     }
 }
 
-/// The log in memory, with how much of it the disk holds.
+/// The in-memory log and its durable index.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Journal {
     log: Log,
-    durable: u64,
-    /// Records written and not yet durable: each one's number, and where the log ended after it.
+    durable_index: u64,
+    /// Unsynced appends, as the record number and the index of the entry.
     pending: VecDeque<(u64, u64)>,
-    /// The flaw: what is written counts as held.
-    hasty: bool,
+    /// Seeded bug: entries count as durable as soon as they are written.
+    ack_before_sync: bool,
 }
 
 impl Journal {
-    pub fn recover(stable: &Stable, hasty: bool, ctx: &mut Context<'_, Replication>) -> Journal {
+    pub fn recover(stable: &Stable, ack_before_sync: bool, ctx: &mut Context<'_, Replication>) -> Journal {
         let log = stable.log.clone();
-        let mut journal = Journal { durable: log.last().index, log, pending: VecDeque::new(), hasty };
-        if !stable.log_fits() {
-            journal.begin_anew(stable.snapshot.runs.clone(), ctx);
+        let mut journal = Journal { durable_index: log.last().index, log, pending: VecDeque::new(), ack_before_sync };
+        if !stable.log_matches_snapshot() {
+            journal.reset(stable.snapshot.runs.clone(), ctx);
         }
         journal
     }
@@ -137,11 +138,12 @@ impl Journal {
         &self.log
     }
 
-    /// The last entry that counts as held by this disk.
-    pub fn durable(&self) -> u64 {
-        if self.hasty { self.log.last().index } else { self.durable }
+    /// Returns the index of the last entry that counts as durable.
+    pub fn durable_index(&self) -> u64 {
+        if self.ack_before_sync { self.log.last().index } else { self.durable_index }
     }
 
+    /// Writes an entry without syncing, and returns its index.
     pub fn append(&mut self, entry: Entry, ctx: &mut Context<'_, Replication>) -> u64 {
         let record = ctx.write(Record::Entry(entry.clone()));
         let index = self.log.push(entry);
@@ -149,30 +151,30 @@ impl Journal {
         index
     }
 
-    pub fn cut_after(&mut self, index: u64, ctx: &mut Context<'_, Replication>) {
+    pub fn truncate_after(&mut self, index: u64, ctx: &mut Context<'_, Replication>) {
         ctx.write(Record::Truncate { after: index });
         self.log.truncate_after(index);
-        self.lower(index);
+        self.clamp_durable(index);
     }
 
-    pub fn forget_upto(&mut self, index: u64, ctx: &mut Context<'_, Replication>) {
+    pub fn compact_upto(&mut self, index: u64, ctx: &mut Context<'_, Replication>) {
         ctx.write(Record::Compact { upto: index });
         ctx.sync(LOG);
-        self.log.forget_upto(index);
+        self.log.compact_upto(index);
     }
 
-    /// Only after the snapshot that covers it is durable.
-    pub fn begin_anew(&mut self, runs: Vec<Run>, ctx: &mut Context<'_, Replication>) {
-        self.log = Log::after(runs.clone());
+    /// Restarts the log after a snapshot. The snapshot must already be durable.
+    pub fn reset(&mut self, runs: Vec<EpochRun>, ctx: &mut Context<'_, Replication>) {
+        self.log = Log::after_snapshot(runs.clone());
         ctx.write(Record::Reset { runs });
         ctx.sync(LOG);
         self.pending.clear();
-        self.durable = self.log.last().index;
+        self.durable_index = self.log.last().index;
     }
 
-    /// What is on its way to the disk no longer counts beyond a cut.
-    fn lower(&mut self, index: u64) {
-        self.durable = self.durable.min(index);
+    /// Caps the durable index, and the indexes of unsynced appends, after a truncation.
+    fn clamp_durable(&mut self, index: u64) {
+        self.durable_index = self.durable_index.min(index);
         for (_, end) in &mut self.pending {
             *end = index.min(*end);
         }
@@ -180,7 +182,7 @@ impl Journal {
 
     pub fn on_durable(&mut self, upto: u64) {
         while let Some((_, end)) = self.pending.pop_front_if(|(record, _)| *record <= upto) {
-            self.durable = end;
+            self.durable_index = end;
         }
     }
 }

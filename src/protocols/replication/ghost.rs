@@ -1,5 +1,5 @@
-//! What one state cannot tell, remembered for the claims: who led under which promotion and with what inheritance, what
-//! was acknowledged, what state each position has, and what each client has seen.
+//! Ghost state: the history that properties need and that no single state contains. It records each epoch's primary
+//! and initial log, the acknowledged writes, the state digest at each position, and each client's session position.
 
 use std::hash::{Hash, Hasher};
 
@@ -9,194 +9,196 @@ use sim::{NodeId, Observation, Time, TraceEvent};
 use text::Inspect;
 
 use super::Replication;
-use super::log::{Position, Run, holds};
+use super::log::{EpochRun, Position, contains_position};
 
-/// What nodes tell the ghost.
+/// Events that nodes report to the ghost state.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Output {
-    /// This server acts as primary from now on; it was given this history.
-    BecamePrimary { promotion: u64, runs: Vec<Run> },
-    /// The primary answers that a write is done: once it was on as many disks as the mode asks for, or sooner.
+    /// The server became primary, starting with this log.
+    BecamePrimary { promotion: u64, runs: Vec<EpochRun> },
+    /// The primary acknowledged a write. `is_confirmed` is false if it has fewer replicas than the mode requires.
     Acknowledged { position: Position, is_confirmed: bool },
-    /// The primary performs what is not yet on as many disks as the mode asks for.
+    /// The primary applies entries that have fewer replicas than the mode requires.
     AppliedBeforeCommit,
-    /// The machine stands at this position in this state.
+    /// The state machine has this digest at this position.
     Applied { position: Position, digest: u64 },
-    /// A client was given an answer from this position.
+    /// A client received a response from this position.
     ClientObserved { position: Position },
-    /// A client's session ended, and it was told so.
+    /// A client learned that its session was lost.
     SessionEnded,
 }
 
-/// All that was under one promotion number.
+/// The history of one epoch.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Reign {
+pub struct EpochRecord {
     pub promotion: u64,
     pub primary: NodeId,
-    /// The history with which it began.
-    pub inherited: Vec<Run>,
-    /// The newest write that it acknowledged as confirmed by its backups; earlier ones stand with it.
+    /// The primary's log at the start of the epoch.
+    pub inherited: Vec<EpochRun>,
+    /// The newest acknowledged write that had the required replicas. It implies all earlier ones.
     pub acknowledged: Option<Position>,
-    /// Of those the newest that every later primary had when it was promoted.
-    pub promised: Option<Position>,
-    /// The same of all that it acknowledged, confirmed or not: on its own disk at least.
-    pub promised_alone: Option<Position>,
-    /// The state at each of its positions, by index.
-    states: ChunkedLog<Option<u64>>,
+    /// The newest such write that every later primary had when it was promoted.
+    pub guaranteed: Option<Position>,
+    /// Like `guaranteed`, but including unconfirmed writes, which are only guaranteed to be on the primary.
+    pub guaranteed_on_primary: Option<Position>,
+    /// The state digest at each index written in this epoch.
+    state_digests: ChunkedLog<Option<u64>>,
 }
 
-/// An acknowledged write, for the ledger.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Acknowledged {
+pub struct AcknowledgedWrite {
     pub position: Position,
     pub at: Time,
 }
 
-/// Without the time: runs that differ only in when things happened are the same to a search.
-impl Hash for Acknowledged {
+/// Omits the time, so that the model checker merges states that differ only in timing.
+impl Hash for AcknowledgedWrite {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.position.hash(state);
     }
 }
 
+/// The ghost state of a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Ghost {
-    /// By promotion number, ascending.
-    pub reigns: Vec<Reign>,
-    pub acknowledged: ChunkedLog<Acknowledged>,
-    /// How many acknowledged writes a later primary never had.
-    pub forsaken: u64,
-    /// Clients may have seen what was not yet on as many disks as the mode asks for.
-    pub was_shown_early: bool,
-    seen: LiteMap<NodeId, Position>,
-    /// Two servers reached one position; one session had two answers.
-    pub was_compared: bool,
-    pub was_followed: bool,
-    /// The first of each kind.
+    /// In ascending order of epoch.
+    pub epochs: Vec<EpochRecord>,
+    pub acknowledged: ChunkedLog<AcknowledgedWrite>,
+    /// The number of acknowledged writes that a later primary did not have.
+    pub writes_lost_in_failover: u64,
+    /// Clients may have seen a write with fewer replicas than the mode requires.
+    pub exposed_unconfirmed_write: bool,
+    session_positions: LiteMap<NodeId, Position>,
+    /// Two servers have reached the same position, so `prefixes_agree` is not vacuous.
+    pub compared_states: bool,
+    /// A session has had two responses, so `reads_are_monotonic` is not vacuous.
+    pub compared_session_positions: bool,
+    /// The first violation of each kind.
     pub two_primaries: Option<(u64, NodeId, NodeId)>,
-    pub two_states: Option<(Position, NodeId)>,
-    pub went_back: Option<(NodeId, Position, Position)>,
+    pub divergence: Option<(Position, NodeId)>,
+    pub session_regression: Option<(NodeId, Position, Position)>,
 }
 
 impl Ghost {
-    pub fn witness(&mut self, witness: &Observation<'_, Replication>) {
-        let node = witness.node;
-        if matches!(witness.event, TraceEvent::Crashed { .. }) {
+    pub fn observe(&mut self, observation: &Observation<'_, Replication>) {
+        let node = observation.node;
+        if matches!(observation.event, TraceEvent::Crashed { .. }) {
             // A client's session ends with its process.
-            self.seen.remove(&node);
+            self.session_positions.remove(&node);
         }
-        let TraceEvent::Output { output } = witness.event else { return };
+        let TraceEvent::Output { output } = observation.event else { return };
         match output {
-            Output::BecamePrimary { promotion, runs } => self.on_leads(node, *promotion, runs),
+            Output::BecamePrimary { promotion, runs } => self.on_became_primary(node, *promotion, runs),
             Output::Acknowledged { position, is_confirmed } => {
-                self.acknowledged.push(Acknowledged { position: *position, at: witness.now });
+                self.acknowledged.push(AcknowledgedWrite { position: *position, at: observation.now });
                 self.on_acknowledged(*position, *is_confirmed);
             }
-            Output::AppliedBeforeCommit => self.was_shown_early = true,
-            Output::Applied { position, digest } => self.on_stands(node, *position, *digest),
-            Output::ClientObserved { position } => self.on_saw(node, *position),
+            Output::AppliedBeforeCommit => self.exposed_unconfirmed_write = true,
+            Output::Applied { position, digest } => self.on_applied(node, *position, *digest),
+            Output::ClientObserved { position } => self.on_client_observed(node, *position),
             Output::SessionEnded => {
-                self.seen.remove(&node);
+                self.session_positions.remove(&node);
             }
         }
     }
 
-    /// The reign of the highest promotion so far.
-    pub fn newest(&self) -> Option<&Reign> {
-        self.reigns.last()
+    /// Returns the highest epoch so far.
+    pub fn newest_epoch(&self) -> Option<&EpochRecord> {
+        self.epochs.last()
     }
 
-    pub fn reign(&self, promotion: u64) -> Option<&Reign> {
-        self.reigns.iter().find(|reign| reign.promotion == promotion)
+    pub fn epoch(&self, promotion: u64) -> Option<&EpochRecord> {
+        self.epochs.iter().find(|epoch| epoch.promotion == promotion)
     }
 
-    /// Whether the history that this promotion began with, or made, has the position.
-    fn includes(&self, promotion: u64, position: Position) -> bool {
+    /// Whether the log of this epoch contains `position`, either inherited or written in it.
+    fn epoch_contains(&self, promotion: u64, position: Position) -> bool {
         position.index == 0
             || position.promotion == promotion
-            || self.reign(promotion).is_some_and(|reign| holds(&reign.inherited, position))
+            || self.epoch(promotion).is_some_and(|epoch| contains_position(&epoch.inherited, position))
     }
 
-    /// Whether every later promotion was of a server that had the write.
+    /// Whether every later primary had the write when it was promoted.
     pub fn was_inherited(&self, position: Position) -> bool {
-        self.reigns
+        self.epochs
             .iter()
-            .filter(|reign| reign.promotion > position.promotion)
-            .all(|reign| holds(&reign.inherited, position))
+            .filter(|epoch| epoch.promotion > position.promotion)
+            .all(|epoch| contains_position(&epoch.inherited, position))
     }
 
-    fn on_leads(&mut self, primary: NodeId, promotion: u64, runs: &[Run]) {
-        if let Some(known) = self.reign(promotion) {
+    fn on_became_primary(&mut self, primary: NodeId, promotion: u64, runs: &[EpochRun]) {
+        if let Some(known) = self.epoch(promotion) {
             if known.primary != primary && self.two_primaries.is_none() {
                 self.two_primaries = Some((promotion, known.primary, primary));
             }
             return;
         }
-        // Of what was promised before, only what the new primary has is promised from now on.
-        for reign in self.reigns.iter_mut().filter(|reign| reign.promotion < promotion) {
-            let kept = runs.iter().find(|run| run.promotion == reign.promotion).map_or(0, |run| run.upto);
-            let cut = |promised: Option<Position>| {
-                promised.filter(|_| kept > 0).map(|p| Position { index: p.index.min(kept), ..p })
+        // Earlier writes stay guaranteed only as far as the new primary has them.
+        for record in self.epochs.iter_mut().filter(|record| record.promotion < promotion) {
+            let kept = runs.iter().find(|run| run.promotion == record.promotion).map_or(0, |run| run.upto);
+            let truncate = |guaranteed: Option<Position>| {
+                guaranteed.filter(|_| kept > 0).map(|p| Position { index: p.index.min(kept), ..p })
             };
-            (reign.promised, reign.promised_alone) = (cut(reign.promised), cut(reign.promised_alone));
+            (record.guaranteed, record.guaranteed_on_primary) =
+                (truncate(record.guaranteed), truncate(record.guaranteed_on_primary));
         }
         let first = runs.last().map_or(0, |run| run.upto) + 1;
-        let reign = Reign {
+        let record = EpochRecord {
             promotion,
             primary,
             inherited: runs.to_vec(),
             acknowledged: None,
-            promised: None,
-            promised_alone: None,
-            states: ChunkedLog::starting_at(first),
+            guaranteed: None,
+            guaranteed_on_primary: None,
+            state_digests: ChunkedLog::starting_at(first),
         };
-        let place = self.reigns.partition_point(|known| known.promotion < promotion);
-        self.reigns.insert(place, reign);
-        self.forsaken =
+        let insert_at = self.epochs.partition_point(|known| known.promotion < promotion);
+        self.epochs.insert(insert_at, record);
+        self.writes_lost_in_failover =
             self.acknowledged.iter().filter(|(_, write)| !self.was_inherited(write.position)).count() as u64;
     }
 
     fn on_acknowledged(&mut self, position: Position, is_confirmed: bool) {
         let inherited = self.was_inherited(position);
-        self.forsaken += u64::from(!inherited);
-        if let Some(reign) = self.reigns.iter_mut().find(|reign| reign.promotion == position.promotion) {
+        self.writes_lost_in_failover += u64::from(!inherited);
+        if let Some(epoch) = self.epochs.iter_mut().find(|epoch| epoch.promotion == position.promotion) {
             if inherited {
-                reign.promised_alone = reign.promised_alone.max(Some(position));
+                epoch.guaranteed_on_primary = epoch.guaranteed_on_primary.max(Some(position));
             }
             if is_confirmed {
-                reign.acknowledged = reign.acknowledged.max(Some(position));
-                reign.promised = reign.promised.max(Some(position).filter(|_| inherited));
+                epoch.acknowledged = epoch.acknowledged.max(Some(position));
+                epoch.guaranteed = epoch.guaranteed.max(Some(position).filter(|_| inherited));
             }
         }
     }
 
-    fn on_stands(&mut self, node: NodeId, position: Position, digest: u64) {
-        let Some(reign) = self.reigns.iter_mut().find(|reign| reign.promotion == position.promotion) else { return };
-        while reign.states.next_index() < position.index {
-            reign.states.push(None);
+    fn on_applied(&mut self, node: NodeId, position: Position, digest: u64) {
+        let Some(epoch) = self.epochs.iter_mut().find(|epoch| epoch.promotion == position.promotion) else { return };
+        while epoch.state_digests.next_index() < position.index {
+            epoch.state_digests.push(None);
         }
-        match reign.states.get(position.index) {
+        match epoch.state_digests.get(position.index) {
             Some(Some(known)) => {
-                self.was_compared = true;
-                if *known != digest && self.two_states.is_none() {
-                    self.two_states = Some((position, node));
+                self.compared_states = true;
+                if *known != digest && self.divergence.is_none() {
+                    self.divergence = Some((position, node));
                 }
             }
             Some(None) => {}
             None => {
-                reign.states.push(Some(digest));
+                epoch.state_digests.push(Some(digest));
             }
         }
     }
 
-    fn on_saw(&mut self, client: NodeId, position: Position) {
-        if let Some(&seen) = self.seen.get(&client) {
-            self.was_followed = true;
-            let forward = self.includes(position.promotion, seen) && position.index >= seen.index;
-            if !forward && self.went_back.is_none() {
-                self.went_back = Some((client, seen, position));
+    fn on_client_observed(&mut self, client: NodeId, position: Position) {
+        if let Some(&previous) = self.session_positions.get(&client) {
+            self.compared_session_positions = true;
+            let is_monotonic = self.epoch_contains(position.promotion, previous) && position.index >= previous.index;
+            if !is_monotonic && self.session_regression.is_none() {
+                self.session_regression = Some((client, previous, position));
             }
         }
-        self.seen.insert(client, position);
+        self.session_positions.insert(client, position);
     }
 }

@@ -1,4 +1,4 @@
-//! What people say to nodes: a client is asked for an operation, a server is promoted or demoted.
+//! User commands: operations for clients, promotion and demotion for servers.
 
 use std::fmt;
 
@@ -7,41 +7,43 @@ use sim::NodeId;
 use sim::random::below;
 use text::{Text, text};
 
+/// A command to a node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Input {
-    /// To a client: perform this.
-    Ask(Op),
-    /// To a client: speak to this server from now on.
-    Use(NodeId),
-    /// To a server, by the operator.
+    /// Client: runs an operation.
+    Execute(Op),
+    /// Client: sends requests to this server from now on.
+    UseServer(NodeId),
+    /// Server: becomes the primary in a new epoch.
     Promote,
+    /// Server: stops being the primary.
     Demote,
-    /// To a client: do not wait for the answer any longer. To a server, by the operator: let no write wait for backups.
+    /// Client: cancels the pending request. Server: stops all pending writes from waiting for backups.
     Cancel,
 }
 
 impl Input {
-    /// Reads an input as a script says it.
+    /// Parses a command in script syntax.
     ///
     /// # Errors
-    /// A sentence that says what is understood.
+    /// Returns a message that lists the accepted forms.
     pub fn parse(text: &str) -> Result<Input, Text> {
         match text.trim() {
             "promote" => Ok(Input::Promote),
             "demote" => Ok(Input::Demote),
             "cancel" => Ok(Input::Cancel),
             other => match other.strip_prefix("use ") {
-                Some(name) => server(name.trim()).map(Input::Use),
+                Some(name) => parse_server(name.trim()).map(Input::UseServer),
                 None => Op::parse(other)
-                    .map(Input::Ask)
-                    .map_err(|why| text!("{why}; server commands are `promote`, `demote` and `cancel`")),
+                    .map(Input::Execute)
+                    .map_err(|reason| text!("{reason}; server commands are `promote`, `demote` and `cancel`")),
             },
         }
     }
 }
 
-/// Servers come first in the roster, so that a name tells the place.
-fn server(name: &str) -> Result<NodeId, Text> {
+/// Parses a name such as `n2`. Servers come first in the roster, so the name determines the id.
+fn parse_server(name: &str) -> Result<NodeId, Text> {
     name.strip_prefix('n')
         .and_then(|number| number.parse::<u16>().ok())
         .and_then(|number| number.checked_sub(1))
@@ -52,8 +54,8 @@ fn server(name: &str) -> Result<NodeId, Text> {
 impl fmt::Display for Input {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Input::Ask(op) => op.fmt(f),
-            Input::Use(server) => write!(f, "use n{}", server.0 + 1),
+            Input::Execute(op) => op.fmt(f),
+            Input::UseServer(parse_server) => write!(f, "use n{}", parse_server.0 + 1),
             Input::Promote => f.write_str("promote"),
             Input::Demote => f.write_str("demote"),
             Input::Cancel => f.write_str("cancel"),
@@ -82,7 +84,7 @@ pub const WORKLOADS: &[(&str, &str)] = &[
 ];
 
 pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Input> {
-    workload_op(kind, below(bits, 3) as usize, bits & 1 == 0, client.0, ordinal).map(Input::Ask)
+    workload_op(kind, below(bits, 3) as usize, bits & 1 == 0, client.0, ordinal).map(Input::Execute)
 }
 
 #[cfg(test)]
@@ -90,12 +92,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn inputs_print_as_they_are_read() {
+    fn inputs_round_trip() {
         for line in ["promote", "demote", "cancel", "use n3", "put x 1", "get x", "cas x 1 2"] {
             assert_eq!(Input::parse(line).expect(line).to_string(), line);
         }
-        for wrong in ["use", "use c1", "use n0", "elect", "put x"] {
-            assert!(Input::parse(wrong).is_err(), "{wrong}");
+        for invalid in ["use", "use c1", "use n0", "elect", "put x"] {
+            assert!(Input::parse(invalid).is_err(), "{invalid}");
         }
     }
 }

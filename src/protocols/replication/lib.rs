@@ -1,104 +1,109 @@
 //! Primary-backup replication with manual failover. `docs/systems/replication.md` describes the model and its limits.
 //!
-//! One server, the *primary*, puts all writes in an order: its log. *Backups* copy the log, and every server performs
-//! it on a machine of its own, so that all come to the same state. Clients speak to the primary. Nobody votes: who is
-//! primary is the *operator's* word.
+//! The *primary* orders all writes in its log. *Backups* copy the log, and every server applies it to its own key-value
+//! state machine. There is no election: the *operator* chooses the primary.
 //!
-//! # A write, step by step
+//! [`Replication`] implements the protocol, with a [`Node`] per server or client. They exchange [`Message`]s and keep
+//! [`Stable`] on disk. [`Config`] holds the options, and [`Ghost`] the history that the properties check.
 //!
-//! The client sends a request. The primary writes an entry to its log and waits for its disk. Once the disk has it,
-//! the entry goes to the backups, which write it, wait for their disks, and say `ACK`. When as many disks have the
-//! entry as the mode asks for, it is *committed*: the primary performs it and answers. How far all is committed
-//! travels with the next entries and with the heartbeat, so a backup performs an entry a little later than the
-//! primary.
+//! # Invariants
 //!
-//! An entry leaves the primary only after its own disk has it. Sending it earlier would save the time of one sync and
-//! cost the rule that everything here leans on: *a position (promotion, number) never names two entries*. A primary
-//! that lost power could otherwise come back without an entry that others have, and make a second one in its place.
+//! - A log [`Position`] (epoch and index) never identifies two different entries.
+//! - Each epoch has at most one primary.
+//! - Servers that have applied the log up to the same position have the same state.
+//! - An acknowledged write is as durable as the mode requires (see below).
+//! - Within a session, reads are monotonic.
 //!
-//! # What each mode promises
+//! # The write path
 //!
-//! | mode | a write is acknowledged when it is on | it is lost when | what a partition stops |
+//! The primary appends the write to its log and syncs it. It then sends the entry to the backups, which append, sync
+//! and send `ACK`. Once the mode's number of replicas is reached, the entry is *committed*: the primary applies it and
+//! responds. The commit index is piggybacked on later appends and heartbeats, so backups apply entries slightly later.
+//!
+//! The primary sends an entry only after its own sync. Sending in parallel would save one sync's latency but break the
+//! first invariant: after a power loss the primary could lose an entry that backups have, and reuse its position.
+//!
+//! # Modes
+//!
+//! | Mode | Acknowledged once flushed by | Lost if | A partition blocks |
 //! |---|---|---|---|
-//! | asynchronous | the primary's disk | a server without it is promoted | nothing: both sides answer |
-//! | semi-synchronous, k | the primary's and k backups' disks | one of the others is promoted | writes, where there are fewer than k backups |
-//! | synchronous | every server's disk | never | all writes |
+//! | asynchronous | the primary | a server without it is promoted | nothing |
+//! | semi-synchronous | the primary and k backups | a server without it is promoted | writes with fewer than k backups |
+//! | synchronous | every server | never | all writes |
 //!
-//! In the first two, the promise ends with the operator: whoever promotes a server that lacks the write has given it
-//! up. Semi-synchronous mode lets him do better. Of N servers, any N − k have one among them that holds all that was
-//! acknowledged, and it is the one whose log has gone furthest; but he has to look at so many, and to choose that one.
-//! In synchronous mode any server will do, because all have everything. For the same reason one absent server stops all
-//! writes, and a freshly promoted primary cannot answer even reads before all have confirmed what it inherited.
+//! In the first two modes, promoting a server that lacks a write loses it. In semi-synchronous mode the operator can
+//! avoid that: among any N − k of N servers, the one with the most advanced log has every acknowledged write, but the
+//! operator has to inspect that many and choose it. In synchronous mode any server will do. For the same reason, one
+//! unavailable server blocks all writes, and a new primary cannot even serve reads until every backup has acknowledged
+//! its inherited log.
 //!
-//! A write is *refused* only while it is in no log. One that is in a log and not confirmed in time is *unknown*: it
-//! may be kept, and the client has to look.
+//! A write *fails* only if it is in no log. One that is logged but not acknowledged in time is *indeterminate*: it may
+//! still take effect, and the client has to read to find out.
 //!
-//! # How long a write waits
+//! # Unavailable backups
 //!
-//! A backup that is away can stop all writes, and databases differ in what they do about it.
+//! Databases differ in how they keep an unavailable backup from blocking writes.
 //!
-//! | | the write | its client | others see it |
+//! | Setting | The write | Its client gets | Visible to others |
 //! |---|---|---|---|
-//! | `data_durability required` | waits, and new ones are refused | hears nothing, or a refusal | once it is confirmed |
-//! | `preferred`, after `semi_sync_timeout` | stands on one disk, as all that follow | is told that it is done | from then on |
-//! | `cancel`, by the client or the operator | stands on one disk | is told so, with a warning | from then on |
-//! | `wait_point after_commit` | waits | hears nothing | at once |
+//! | `data_durability required` | waits; new ones are rejected | no response, or an error | once replicated |
+//! | `preferred`, after `semi_sync_timeout` | has one replica, as do later ones | success | from then on |
+//! | `cancel`, by client or operator | has one replica | success with a warning | from then on |
+//! | `wait_point after_commit` | waits | no response | immediately |
 //!
-//! The second is how MySQL falls back to asynchronous replication; once enough backups have caught up, writes wait
-//! again. Operators of PostgreSQL do the same by taking absent standbys off its list. The third is PostgreSQL's: a
-//! commit cannot be taken back, so to cancel it ends only the wait. Neither promises more than asynchronous mode does,
-//! whatever the mode; and none of the last three keeps from readers what a failover may undo.
+//! The second row is MySQL's fallback to asynchronous replication; writes wait again once enough backups have caught
+//! up. PostgreSQL operators do the same by removing unavailable standbys from the list. The third row is PostgreSQL's
+//! behaviour: a commit cannot be undone, so cancelling only ends the wait. In any mode, both guarantee no more than
+//! asynchronous replication. All of the last three rows expose writes that a failover may lose.
 //!
 //! # Reads
 //!
-//! The primary answers from its machine, that is, from what is committed. Where reads may go *anywhere*, a backup
-//! answers with what it has performed: older, never wrong. With *sessions*, a client tells how far it has seen, and a
-//! server lets it wait until it is there; so for one client time never goes back. If a failover has lost what the
-//! client saw, the session cannot go on, and the client is told so.
+//! The primary reads from its state machine, that is, committed state. With `reads anywhere`, a backup reads from its
+//! own, which may be stale. With `sessions on`, the client sends the newest position that it has seen, and the server
+//! delays the read until it has applied that position. If a failover has lost the position, the session ends with an
+//! error.
 //!
 //! # Promotion
 //!
-//! A promotion has a number, and the higher number wins. Numbers are dealt out in turn: of three servers, n1 has 1,
-//! 4, 7, …, n2 has 2, 5, 8, …; a promoted server takes its next one above all that it has heard of. So no two servers
-//! act under one number, even if two operators promote at once. A server writes a number down before it acts on it or
-//! answers to it.
+//! Each promotion starts a new *epoch*, and the higher epoch wins. Epochs are assigned round-robin: of three servers,
+//! n1 owns 1, 4, 7, … and n2 owns 2, 5, 8, …. A promoted server takes its next epoch above all that it has seen, so
+//! concurrent promotions never share one. A server persists an epoch before it sends any message in it.
 //!
-//! The new primary calls the others. Each tells it its history in *runs* (promotion 1 up to 7, promotion 3 up to 9);
-//! because positions are unique, the last position in both histories is where they part. What the backup has beyond
-//! it is void and is cut; what follows is sent. If the entries are no longer kept, or the backup has put them into a
-//! snapshot and cannot go back, it is sent a snapshot, part by part, with a checksum of the whole; half a snapshot is
-//! none.
+//! The new primary sends `LEAD`, and each backup replies with its log as *runs* (epoch 1 up to index 7, epoch 3 up to
+//! index 9). Positions are unique, so the logs diverge after the last position that both contain. The backup truncates
+//! there and receives the missing entries. If the primary has compacted them, or the backup's own snapshot prevents the
+//! truncation, the backup gets a checksummed snapshot in chunks instead. A partial snapshot is discarded.
 //!
-//! # Why an operator is not enough
+//! # Split brain
 //!
-//! The old primary need not be dead. Cut off or slow, it goes on, and so there are *two primaries*: the higher number
-//! wins when they meet, but until then both may acknowledge, and in asynchronous mode what the lower one acknowledged
-//! is thrown away. The number orders the two; it does not stop the first. To stop it, a promotion would have to take
-//! its backups away from it *before* it counts: to ask as many servers as every write must have, and to begin with
-//! the longest log among them. That is a quorum and an election. Semi-synchronous mode with half of the backups has
-//! the first half of that: a deposed primary can confirm nothing once most have left it. It lacks the second: nothing
-//! makes the operator choose the right server.
+//! The old primary may only be partitioned or slow, and then there are two primaries. The higher epoch wins when they
+//! meet, but until then both may acknowledge writes, and in asynchronous mode the old primary's are discarded. Epochs
+//! order the primaries; they do not fence the old one. Fencing would require a promotion to first claim a set of
+//! servers that intersects every write's replicas, and to start from the most advanced log among them. That is a quorum
+//! and an election. Semi-synchronous mode with half of the backups provides the first part: a deposed primary cannot
+//! commit once a majority has left it. It lacks the second: nothing forces the operator to choose the right server.
 //!
-//! # Names
+//! # Sources and terminology
 //!
-//! | here | elsewhere |
+//! The options follow MySQL's semisynchronous replication and PostgreSQL's synchronous streaming replication.
+//!
+//! | Here | Elsewhere |
 //! |---|---|
-//! | primary, backup | leader, follower; master, replica |
-//! | promotion number | epoch, term, timeline |
-//! | held | acknowledged |
+//! | primary, backup | leader, follower; source, replica; primary, standby |
+//! | epoch (`promotion` in messages and positions) | term, timeline |
 //! | written, flushed, applied | `write_lsn`, `flush_lsn` and `replay_lsn` in PostgreSQL's `pg_stat_replication` |
-//! | run | epoch boundary, timeline history |
-//! | cut | truncate, rewind |
+//! | runs | epoch boundaries, timeline history |
+//! | truncate | rewind |
 //! | `data_durability` | CloudNativePG's `dataDurability`; Patroni's `synchronous_mode_strict` is `required` |
 //! | `acknowledgements` | MySQL's `rpl_semi_sync_source_wait_for_replica_count`, PostgreSQL's `ANY k` standbys |
 //! | `semi_sync_timeout`, `wait_point` | MySQL's `rpl_semi_sync_source_timeout` and `…_wait_point` |
-//! | `cancel` | `pg_cancel_backend`, or a driver's time-out |
+//! | `cancel` | `pg_cancel_backend`, or a driver's timeout |
 //!
-//! # Where to read on
+//! # Modules
 //!
-//! `config` is what can be chosen; `log` and `disk` are what is kept; `message` what is said; `node` what both duties
-//! share, `primary`, `waiting`, `backup`, `join`, `request` and `client` the rest; `invariants` are the promises above
-//! as claims, with `ghost` for what one state cannot tell; `scenarios` the stories.
+//! Start with `message` and `node`, then `primary` and `backup`. `request` and `pending_write` handle client requests,
+//! `snapshot` transfers state, `log` and `disk` store it, and `properties` checks runs with the help of
+//! `ghost`.
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
@@ -109,8 +114,8 @@ mod describe;
 mod disk;
 mod ghost;
 mod input;
-mod invariants;
-mod join;
+mod properties;
+mod snapshot;
 mod log;
 mod message;
 mod node;
@@ -119,7 +124,7 @@ mod reason;
 mod request;
 #[cfg(test)]
 mod tests;
-mod waiting;
+mod pending_write;
 
 use machines::key_value::{Op, Response};
 use sim::{
@@ -128,7 +133,7 @@ use sim::{
 };
 use text::Text;
 
-pub use config::{Config, Durability, Mode, Reads, WaitPoint};
+pub use config::{Config, Durability, Mode, ReadRouting, WaitPoint};
 pub use disk::{Promotion, Record, Stable};
 pub use ghost::{Ghost, Output};
 pub use input::Input;
@@ -136,30 +141,32 @@ pub use log::{Entry, Position};
 pub use message::Message;
 pub use node::Node;
 
-/// The system, as a type.
+/// The primary-backup replication protocol.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Replication;
 
+/// A node's fixed role in the roster. Whether a server is primary or backup changes during a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Role {
     Server,
     Client,
 }
 
+/// The timers of servers and clients.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
-    /// Primary: time to say that it is there.
+    /// Primary: the heartbeat interval.
     Heartbeat,
-    /// Backup: the primary has been silent for too long.
-    Silence,
-    /// Primary: time to seek a lost backup again.
-    Redial(NodeId),
-    /// Client: the answer has not come in time.
+    /// Backup: the failure timeout for its primary.
+    Failure,
+    /// Primary: the backoff before reconnecting to a backup.
+    Reconnect(NodeId),
+    /// Client: the request timeout.
     Request,
-    /// Client: time to try another server.
+    /// Client: the delay before trying another server.
     Retry,
-    /// Primary: this write has waited for backups for too long; or all that it began with, whose last entry this is.
-    Wait(u64),
+    /// Primary: the semi-sync timeout of the write at this index, or of the inherited log that ends there.
+    SemiSync(u64),
 }
 
 impl ProtocolTypes for Replication {
@@ -197,11 +204,11 @@ impl ProtocolTypes for Replication {
     fn timer_name(timer: &Timer) -> String {
         match timer {
             Timer::Heartbeat => "heartbeat".to_owned(),
-            Timer::Silence => "failure timeout".to_owned(),
-            Timer::Redial(peer) => format!("reconnect n{}", peer.0 + 1),
+            Timer::Failure => "failure timeout".to_owned(),
+            Timer::Reconnect(peer) => format!("reconnect n{}", peer.0 + 1),
             Timer::Request => "request".to_owned(),
             Timer::Retry => "retry".to_owned(),
-            Timer::Wait(index) => format!("wait {index}"),
+            Timer::SemiSync(index) => format!("wait {index}"),
         }
     }
 }
@@ -224,7 +231,7 @@ impl Protocol for Replication {
     }
 
     fn seeded_bugs() -> &'static [SeededBug] {
-        config::FLAWS
+        config::SEEDED_BUGS
     }
 
     fn milestones() -> &'static [Milestone] {
@@ -232,7 +239,7 @@ impl Protocol for Replication {
     }
 
     fn properties() -> &'static [Property<Self>] {
-        invariants::CLAIMS
+        properties::PROPERTIES
     }
 
     fn configure(settings: &Settings) -> Config {
@@ -241,7 +248,7 @@ impl Protocol for Replication {
 
     fn roster(config: &Config) -> Roster<Role> {
         let mut roster = Roster::default();
-        for _ in 0..config.servers() {
+        for _ in 0..config.server_count() {
             roster.add(NodeKind::Server, Role::Server);
         }
         for _ in 0..config.clients {
@@ -276,7 +283,7 @@ impl Protocol for Replication {
 
     const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
 
-    fn observe(ghost: &mut Ghost, seen: Observation<'_, Self>) {
-        ghost.witness(&seen);
+    fn observe(ghost: &mut Ghost, observation: Observation<'_, Self>) {
+        ghost.observe(&observation);
     }
 }

@@ -1,4 +1,4 @@
-//! The log: positions, and where two logs part.
+//! The replicated log, and how to find the point where two logs diverge.
 
 use std::fmt;
 
@@ -6,10 +6,10 @@ use machines::key_value::Op;
 use sim::ChunkedLog;
 use text::Inspect;
 
-/// A place in the log: the promotion under which the entry was made, and its number.
+/// A log position: the epoch in which the entry was written, and its index.
 ///
-/// No two entries share a position: a promotion number belongs to one server, and that server lets an entry leave only
-/// once its own disk holds it. So logs that have a position in common are equal up to there.
+/// Positions are unique, because an epoch belongs to one server and that server sends an entry only once it is durable.
+/// Two logs that share a position are therefore identical up to it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Position {
     pub promotion: u64,
@@ -24,33 +24,34 @@ impl fmt::Display for Position {
     }
 }
 
+/// A write, with the epoch in which it was logged.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Entry {
     pub promotion: u64,
     pub op: Op,
 }
 
-/// Neighbouring entries made under one promotion; `upto` is the last of them.
+/// Consecutive entries of one epoch. `upto` is the index of the last.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
-pub struct Run {
+#[inspect(name = "Run")]
+pub struct EpochRun {
     pub promotion: u64,
     pub upto: u64,
 }
 
-/// Whether these runs contain a position.
-pub fn holds(runs: &[Run], position: Position) -> bool {
+pub fn contains_position(runs: &[EpochRun], position: Position) -> bool {
     promotion_at(runs, position.index) == Some(position.promotion)
 }
 
-fn promotion_at(runs: &[Run], index: u64) -> Option<u64> {
+fn promotion_at(runs: &[EpochRun], index: u64) -> Option<u64> {
     if index == 0 {
         return Some(0);
     }
     runs.iter().find(|run| run.upto >= index).map(|run| run.promotion)
 }
 
-/// The last number up to which two logs are the same.
-pub fn agreement(ours: &[Run], theirs: &[Run]) -> u64 {
+/// Returns the highest index up to which the two logs are identical.
+pub fn common_prefix_len(ours: &[EpochRun], theirs: &[EpochRun]) -> u64 {
     theirs
         .iter()
         .rev()
@@ -61,51 +62,51 @@ pub fn agreement(ours: &[Run], theirs: &[Run]) -> u64 {
         .unwrap_or(0)
 }
 
-/// Entries with their history: the runs tell under which promotion each was made, even of those long forgotten.
+/// Log entries and their epochs. `runs` also covers compacted entries.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Log {
     entries: ChunkedLog<Entry>,
-    runs: Vec<Run>,
+    runs: Vec<EpochRun>,
 }
 
 impl Log {
-    /// A log that begins after a snapshot.
-    pub fn after(runs: Vec<Run>) -> Log {
-        let base = runs.last().map_or(0, |run| run.upto);
-        Log { entries: ChunkedLog::starting_at(base + 1), runs }
+    /// Returns an empty log that continues after a snapshot with these runs.
+    pub fn after_snapshot(runs: Vec<EpochRun>) -> Log {
+        let compacted_index = runs.last().map_or(0, |run| run.upto);
+        Log { entries: ChunkedLog::starting_at(compacted_index + 1), runs }
     }
 
     pub fn last(&self) -> Position {
         self.runs.last().map_or(Position::default(), |run| Position { promotion: run.promotion, index: run.upto })
     }
 
-    /// The number of the last entry that is no longer there.
-    pub fn base(&self) -> u64 {
+    /// Returns the index of the last compacted entry, or 0.
+    pub fn compacted_index(&self) -> u64 {
         self.entries.first_index() - 1
     }
 
-    /// How many entries are there.
+    /// Returns the number of entries that have not been compacted.
     pub fn len(&self) -> u64 {
         self.entries.len()
     }
 
-    pub fn runs(&self) -> &[Run] {
+    pub fn runs(&self) -> &[EpochRun] {
         &self.runs
     }
 
-    pub fn runs_upto(&self, index: u64) -> Vec<Run> {
+    pub fn runs_upto(&self, index: u64) -> Vec<EpochRun> {
         let mut runs = self.runs.clone();
-        cut_runs(&mut runs, index);
+        truncate_runs(&mut runs, index);
         runs
     }
 
-    /// The position of an entry that is, or was, in this log.
-    pub fn at(&self, index: u64) -> Option<Position> {
+    /// Returns the position at `index`, even if the entry has been compacted.
+    pub fn position_at(&self, index: u64) -> Option<Position> {
         promotion_at(&self.runs, index).map(|promotion| Position { promotion, index })
     }
 
-    pub fn holds(&self, position: Position) -> bool {
-        holds(&self.runs, position)
+    pub fn contains(&self, position: Position) -> bool {
+        contains_position(&self.runs, position)
     }
 
     pub fn get(&self, index: u64) -> Option<&Entry> {
@@ -121,24 +122,25 @@ impl Log {
         let index = self.entries.push(entry);
         match self.runs.last_mut() {
             Some(run) if run.promotion == promotion => run.upto = index,
-            _ => self.runs.push(Run { promotion, upto: index }),
+            _ => self.runs.push(EpochRun { promotion, upto: index }),
         }
         index
     }
 
+    /// Discards the entries after `index`, but never truncates below the compacted index.
     pub fn truncate_after(&mut self, index: u64) {
-        let index = index.max(self.base());
+        let index = index.max(self.compacted_index());
         self.entries.truncate_after(index);
-        cut_runs(&mut self.runs, index);
+        truncate_runs(&mut self.runs, index);
     }
 
-    /// Lets go of entries that a snapshot covers.
-    pub fn forget_upto(&mut self, index: u64) {
+    /// Discards the entries up to `index`, which a snapshot must cover.
+    pub fn compact_upto(&mut self, index: u64) {
         self.entries.compact_through(index);
     }
 }
 
-fn cut_runs(runs: &mut Vec<Run>, index: u64) {
+fn truncate_runs(runs: &mut Vec<EpochRun>, index: u64) {
     let kept = runs.iter().position(|run| run.upto >= index).map_or(runs.len(), |found| found + 1);
     runs.truncate(kept);
     if index == 0 {
@@ -153,8 +155,8 @@ fn cut_runs(runs: &mut Vec<Run>, index: u64) {
 mod tests {
     use super::*;
 
-    fn runs(pairs: &[(u64, u64)]) -> Vec<Run> {
-        pairs.iter().map(|&(promotion, upto)| Run { promotion, upto }).collect()
+    fn runs(pairs: &[(u64, u64)]) -> Vec<EpochRun> {
+        pairs.iter().map(|&(promotion, upto)| EpochRun { promotion, upto }).collect()
     }
 
     fn log(pairs: &[(u64, u64)]) -> Log {
@@ -168,7 +170,7 @@ mod tests {
     }
 
     #[test]
-    fn logs_agree_up_to_the_last_position_that_they_share() {
+    fn common_prefix_ends_at_the_last_shared_position() {
         for (ours, theirs, expected) in [
             (&[][..], &[][..], 0),
             (&[(1, 5)], &[], 0),
@@ -179,29 +181,29 @@ mod tests {
             (&[(1, 5), (2, 8), (4, 9)], &[(1, 5), (2, 7), (3, 12)], 7),
             (&[(2, 8)], &[(1, 5)], 0),
         ] {
-            assert_eq!(agreement(&runs(ours), &runs(theirs)), expected, "{ours:?} {theirs:?}");
-            assert_eq!(agreement(&runs(theirs), &runs(ours)), expected, "{theirs:?} {ours:?}");
+            assert_eq!(common_prefix_len(&runs(ours), &runs(theirs)), expected, "{ours:?} {theirs:?}");
+            assert_eq!(common_prefix_len(&runs(theirs), &runs(ours)), expected, "{theirs:?} {ours:?}");
         }
     }
 
     #[test]
-    fn runs_follow_the_entries() {
+    fn runs_track_appends_truncation_and_compaction() {
         let mut log = log(&[(1, 3), (4, 5)]);
         assert_eq!(log.last(), Position { promotion: 4, index: 5 });
-        assert_eq!(log.at(3), Some(Position { promotion: 1, index: 3 }));
-        assert_eq!((log.at(0), log.at(6)), (Some(Position::default()), None));
+        assert_eq!(log.position_at(3), Some(Position { promotion: 1, index: 3 }));
+        assert_eq!((log.position_at(0), log.position_at(6)), (Some(Position::default()), None));
         log.truncate_after(3);
         assert_eq!(log.runs(), runs(&[(1, 3)]));
-        log.forget_upto(2);
-        assert_eq!((log.base(), log.len(), log.holds(Position { promotion: 1, index: 1 })), (2, 1, true));
+        log.compact_upto(2);
+        assert_eq!((log.compacted_index(), log.len(), log.contains(Position { promotion: 1, index: 1 })), (2, 1, true));
         log.truncate_after(0);
         assert_eq!((log.len(), log.last().index), (0, 2), "what a snapshot covers is not cut");
     }
 
     #[test]
-    fn a_log_after_a_snapshot_goes_on_behind_it() {
-        let mut log = Log::after(runs(&[(1, 3), (2, 6)]));
-        assert_eq!((log.base(), log.last(), log.len()), (6, Position { promotion: 2, index: 6 }, 0));
+    fn a_log_continues_after_its_snapshot() {
+        let mut log = Log::after_snapshot(runs(&[(1, 3), (2, 6)]));
+        assert_eq!((log.compacted_index(), log.last(), log.len()), (6, Position { promotion: 2, index: 6 }, 0));
         assert_eq!(log.push(Entry { promotion: 2, op: Op::Get { key: "x".into() } }), 7);
         assert_eq!(log.runs(), runs(&[(1, 3), (2, 7)]));
     }

@@ -1,4 +1,4 @@
-//! What servers and clients say to one another, all of it over connections: in order, and lost only with them.
+//! Messages. All travel over connections, so they arrive in order and are lost only with the connection.
 
 use std::sync::Arc;
 
@@ -6,74 +6,76 @@ use machines::key_value::{Op, Response};
 use sim::NodeId;
 use text::Inspect;
 
-use super::log::{Entry, Position, Run};
+use super::log::{Entry, EpochRun, Position};
 use super::reason::Reason;
 
+/// A message between servers, or between a client and a server. `promotion` is the sender's epoch.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Message {
-    /// Primary to a server it has just reached: follow me under this promotion.
+    /// Primary to a newly connected server: starts the handshake.
     Lead { promotion: u64 },
-    /// Backup to primary: here is my whole history, in runs; go on from where we agree. Below `floor` it cannot go
-    /// back, because a snapshot of its own has swallowed the entries.
-    Join { promotion: u64, runs: Vec<Run>, floor: u64 },
-    /// Primary to backup: the entries that follow `previous`, and how far all is committed. The first after a `Join`
-    /// also says where the logs part: what the backup has after `previous` is void.
+    /// Backup to primary: its log as runs. It cannot truncate below `floor`, the index of its own snapshot.
+    Join { promotion: u64, runs: Vec<EpochRun>, floor: u64 },
+    /// Primary to backup: the entries after `previous`, and the commit index. The first `Append` after a `Join` also
+    /// makes the backup truncate its log after `previous`.
     Append { promotion: u64, previous: Position, entries: Vec<Entry>, committed: u64 },
-    /// Backup to primary: my disk holds more.
+    /// Backup to primary: more entries are flushed.
     Ack { promotion: u64, progress: BackupProgress },
-    /// Primary to backup: I am there.
+    /// Primary to backup: a heartbeat with the commit index.
     Heartbeat { promotion: u64, committed: u64 },
-    /// Backup to primary: so am I, and I have performed all up to here.
+    /// Backup to primary: the heartbeat response, with the applied index.
     HeartbeatAck { promotion: u64, applied: u64 },
-    /// To whoever acts under a lower promotion: another server has been made primary.
+    /// To a primary with a stale epoch: the newer epoch and its primary.
     Superseded { by: u64, primary: Option<NodeId> },
-    /// Primary to backup: a part of a snapshot. The next is sent once this one is confirmed.
-    Chunk { promotion: u64, part: Part },
-    /// Backup to primary: I have the snapshot up to this byte.
+    /// Primary to backup: a snapshot chunk. The next is sent once this one is acknowledged.
+    Chunk { promotion: u64, part: SnapshotChunk },
+    /// Backup to primary: the snapshot has been received up to this byte offset.
     ChunkAck { promotion: u64, upto: u32 },
-    /// Client to server. `session_position` is the newest position whose effect the client knows; the beginning if it keeps none.
+    /// Client to server. `session_position` is the newest position that the client has seen; zero without sessions.
     Request { number: u64, op: Op, session_position: Position },
-    /// Client to server: do not wait any longer.
+    /// Client to server: stop waiting and respond now.
     Cancel { number: u64 },
     /// Server to client.
     Reply { number: u64, reply: Reply },
 }
 
-/// How far a backup is with its primary's log.
+/// A backup's progress in its primary's log.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub struct BackupProgress {
-    /// The last entry that it has received and written.
+    /// The last index received and written.
     pub written: u64,
-    /// The last that its disk holds.
+    /// The last index flushed to disk.
     pub flushed: u64,
-    /// The last that its machine has performed.
+    /// The last index applied to the state machine.
     pub applied: u64,
 }
 
-/// Some bytes of a snapshot. Each part says what the whole is, so that none can be taken for a part of another.
+/// A chunk of a snapshot. It identifies the whole snapshot, so chunks of different snapshots cannot be mixed up.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
-pub struct Part {
-    pub runs: Vec<Run>,
+#[inspect(name = "Part")]
+pub struct SnapshotChunk {
+    pub runs: Vec<EpochRun>,
     pub offset: u32,
     pub bytes: Arc<[u8]>,
-    /// Of the whole: its length and its checksum.
+    /// The length and checksum of the whole snapshot.
     pub length: u32,
     pub checksum: u64,
 }
 
+/// A server's response to a request.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Reply {
-    /// Performed; the server's machine then stood at this position.
+    /// The operation was applied; `at` is the state machine's position at that time.
     Done { answer: Response, at: Position },
-    /// The same, with a warning: its wait for backups was cancelled, and it may be on no other disk.
+    /// Like `Done`, but the wait for backups was cancelled, so the write may have only one replica.
     DoneWithWarning { answer: Response, at: Position },
-    /// Ask that one.
+    /// The server is a backup. `primary` is its primary, if it knows one.
     Redirect { primary: Option<NodeId> },
-    /// It was not performed and will not be.
+    /// The operation was not applied and never will be.
     Refused(Reason),
-    /// It stands in a log, and nobody knows yet whether it will stay there.
+    /// The write is in a log, and may or may not survive.
     Indeterminate(Reason),
-    /// This server will never have what the client has seen.
+    /// This server will never reach the client's session position.
     SessionLost,
 }
 
@@ -110,7 +112,7 @@ impl Message {
         }
     }
 
-    /// Bytes on the wire.
+    /// Returns the simulated size in bytes.
     pub fn size(&self) -> u32 {
         let body = match self {
             Message::Join { runs, .. } => 16 * runs.len(),
@@ -122,7 +124,7 @@ impl Message {
         48 + body as u32
     }
 
-    /// The promotion under which a server says this; none for what clients and servers say to one another.
+    /// Returns the message's epoch, or `None` for messages to and from clients.
     pub fn promotion(&self) -> Option<u64> {
         match self {
             Message::Lead { promotion }

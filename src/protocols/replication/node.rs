@@ -1,4 +1,4 @@
-//! A node: a server, in one duty or the other, or a client. What is common to both duties stands here.
+//! Nodes, and the server logic that primary and backup share: event dispatch, applying entries and compaction.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -21,6 +21,7 @@ use super::{Input, Replication, Role, Timer};
 
 pub type Ctx<'a> = Context<'a, Replication>;
 
+/// A running server or client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Node {
     Server(Box<Server>),
@@ -28,7 +29,7 @@ pub enum Node {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Duty {
+pub enum ServerRole {
     Primary(Primary),
     Backup(Backup),
 }
@@ -37,33 +38,33 @@ pub enum Duty {
 pub struct Server {
     pub me: NodeId,
     pub config: Config,
-    /// The highest promotion heard of. Nothing is said under it before the disk has it.
+    /// The highest epoch seen. No message is sent in an epoch until it is durable.
     pub promotion: Promotion,
-    /// The number of its record, until that is durable.
-    pub adopting: Option<u64>,
+    /// The record number of `promotion`, until it is durable.
+    pub unsynced_promotion: Option<u64>,
     pub journal: Journal,
-    /// The last entry that may be performed: as many disks have it as the mode asks for, or its wait was cut short.
+    /// The commit index: the last entry that has the required replicas, or that no longer waits for them.
     pub committed: u64,
-    /// The last entry that the machine has performed: committed, and on this disk.
+    /// The last entry applied to the state machine. It is both committed and durable here.
     pub applied: u64,
     pub machine: KeyValue,
-    /// The newest snapshot that the disk holds; the log goes on behind it or through it.
+    /// The newest durable snapshot. The log contains its position or starts right after it.
     pub snapshot: Arc<Snapshot>,
-    pub saving: Option<Saving>,
-    /// Servers to which a connection is open, as far as this end knows.
-    pub linked: BTreeSet<NodeId>,
-    /// Reads that wait until the machine has what their client has seen.
-    pub parked: Vec<Request>,
-    pub duty: Duty,
+    pub unsynced_snapshot: Option<UnsyncedSnapshot>,
+    /// Servers with an open connection, as seen from this end.
+    pub connected_peers: BTreeSet<NodeId>,
+    /// Reads waiting for the state machine to reach their session position.
+    pub delayed_reads: Vec<Request>,
+    pub role: ServerRole,
 }
 
-/// A snapshot on its way to the disk.
+/// A snapshot that is written but not yet durable.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Saving {
+pub struct UnsyncedSnapshot {
     pub record: u64,
     pub snapshot: Arc<Snapshot>,
-    /// It came from the primary, and this server will start over from it.
-    pub installs: bool,
+    /// It was received from the primary and will replace this server's log and state.
+    pub is_from_primary: bool,
 }
 
 impl Node {
@@ -83,33 +84,34 @@ impl Node {
 }
 
 impl Server {
-    /// A blank disk is told by the configuration that the first server is the first primary; any other disk knows.
+    /// Recovers from disk. With a blank disk, the server starts in epoch 1 with n1 as the primary.
     fn boot(config: Config, stable: &Stable, ctx: &mut Ctx<'_>) -> Server {
-        let first = stable.promotion.number == 0;
-        let promotion = if first { Promotion { number: 1, primary: Some(NodeId(0)) } } else { stable.promotion };
+        let is_first_boot = stable.promotion.number == 0;
+        let promotion =
+            if is_first_boot { Promotion { number: 1, primary: Some(NodeId(0)) } } else { stable.promotion };
         let snapshot = Arc::clone(&stable.snapshot);
         let mut server = Server {
             me: ctx.me(),
             config,
             promotion,
-            adopting: None,
-            journal: Journal::recover(stable, config.flaws.ack_before_sync, ctx),
+            unsynced_promotion: None,
+            journal: Journal::recover(stable, config.bugs.ack_before_sync, ctx),
             committed: snapshot.index(),
             applied: snapshot.index(),
             machine: snapshot.state.clone(),
             snapshot,
-            saving: None,
-            linked: BTreeSet::new(),
-            parked: Vec::new(),
-            duty: Duty::Backup(Backup::default()),
+            unsynced_snapshot: None,
+            connected_peers: BTreeSet::new(),
+            delayed_reads: Vec::new(),
+            role: ServerRole::Backup(Backup::default()),
         };
-        if first {
-            server.adopt(promotion, ctx);
-            server.await_primary(ctx);
+        if is_first_boot {
+            server.persist_promotion(promotion, ctx);
+            server.reset_failure_timer(ctx);
         } else if promotion.primary == Some(server.me) {
-            server.lead(ctx);
+            server.become_primary(ctx);
         } else {
-            server.await_primary(ctx);
+            server.reset_failure_timer(ctx);
         }
         server
     }
@@ -117,14 +119,14 @@ impl Server {
     fn step(&mut self, event: Event<Replication>, ctx: &mut Ctx<'_>) {
         match event {
             Event::Message { from, body } => self.on_message(from, body, ctx),
-            Event::Timer(Timer::Heartbeat) => self.on_heartbeat(ctx),
-            Event::Timer(Timer::Silence) => self.on_silence(ctx),
-            Event::Timer(Timer::Redial(peer)) => self.on_redial(peer, ctx),
-            Event::Timer(Timer::Wait(_)) => self.on_waited(ctx),
+            Event::Timer(Timer::Heartbeat) => self.on_heartbeat_timer(ctx),
+            Event::Timer(Timer::Failure) => self.on_failure_timeout(ctx),
+            Event::Timer(Timer::Reconnect(peer)) => self.on_reconnect_timer(peer, ctx),
+            Event::Timer(Timer::SemiSync(_)) => self.on_semi_sync_timeout(ctx),
             Event::Timer(Timer::Request | Timer::Retry) => {}
             Event::Input(Input::Promote) => self.on_promote(ctx),
             Event::Input(Input::Demote) => self.on_demote(ctx),
-            Event::Input(Input::Cancel) => self.cancel_all(ctx),
+            Event::Input(Input::Cancel) => self.cancel_all_waits(ctx),
             Event::Input(input) => {
                 ctx.note(
                     "{0} is a server; `{1}` is a client command",
@@ -135,7 +137,7 @@ impl Server {
             Event::Durable { file: disk::PROMOTION, upto } => self.on_promotion_durable(upto, ctx),
             Event::Durable { upto, .. } => self.on_snapshot_durable(upto, ctx),
             Event::Connected { peer, .. } => self.on_connected(peer, ctx),
-            Event::Disconnected { peer, reason: why, .. } => self.on_lost(peer, why.as_str(), ctx),
+            Event::Disconnected { peer, reason, .. } => self.on_lost(peer, reason.as_str(), ctx),
         }
     }
 
@@ -145,12 +147,12 @@ impl Server {
             Message::Append { promotion, previous, entries, committed } => {
                 self.on_append(from, promotion, previous, entries, committed, ctx);
             }
-            Message::Heartbeat { promotion, committed } => self.on_beat(from, promotion, committed, ctx),
+            Message::Heartbeat { promotion, committed } => self.on_heartbeat(from, promotion, committed, ctx),
             Message::Chunk { promotion, part } => self.on_chunk(from, promotion, part, ctx),
             Message::Join { promotion, runs, floor } => self.on_join(from, promotion, &runs, floor, ctx),
-            Message::Ack { promotion, progress: reach } => self.on_held(from, promotion, reach, ctx),
-            Message::HeartbeatAck { promotion, applied } => self.on_alive(from, promotion, applied, ctx),
-            Message::ChunkAck { promotion, upto } => self.on_got(from, promotion, upto, ctx),
+            Message::Ack { promotion, progress } => self.on_ack(from, promotion, progress, ctx),
+            Message::HeartbeatAck { promotion, applied } => self.on_heartbeat_ack(from, promotion, applied, ctx),
+            Message::ChunkAck { promotion, upto } => self.on_chunk_ack(from, promotion, upto, ctx),
             Message::Superseded { by, primary } => self.on_superseded(from, by, primary, ctx),
             Message::Request { number, op, session_position } => {
                 self.on_request(Request { client: from, number, op, session_position }, ctx);
@@ -161,57 +163,60 @@ impl Server {
     }
 
     pub fn is_server(&self, peer: NodeId) -> bool {
-        peer.0 < self.config.servers()
+        peer.0 < self.config.server_count()
     }
 
-    pub fn others(&self) -> impl Iterator<Item = NodeId> + use<> {
+    pub fn peers(&self) -> impl Iterator<Item = NodeId> + use<> {
         let me = self.me;
-        (0..self.config.servers()).map(NodeId).filter(move |peer| *peer != me)
+        (0..self.config.server_count()).map(NodeId).filter(move |peer| *peer != me)
     }
 
-    /// Takes a promotion over and writes it down; what follows from it waits for the disk.
-    pub fn adopt(&mut self, promotion: Promotion, ctx: &mut Ctx<'_>) {
+    /// Adopts an epoch and starts syncing it. `on_promotion_durable` continues from there.
+    pub fn persist_promotion(&mut self, promotion: Promotion, ctx: &mut Ctx<'_>) {
         self.promotion = promotion;
-        self.adopting = Some(ctx.write(Record::Promotion(promotion)));
+        self.unsynced_promotion = Some(ctx.write(Record::Promotion(promotion)));
         ctx.sync(disk::PROMOTION);
     }
 
     fn on_promotion_durable(&mut self, upto: u64, ctx: &mut Ctx<'_>) {
-        if self.adopting.is_none_or(|record| record > upto) {
+        if self.unsynced_promotion.is_none_or(|record| record > upto) {
             return;
         }
-        self.adopting = None;
+        self.unsynced_promotion = None;
         if self.promotion.primary == Some(self.me) {
-            self.lead_once_settled(ctx);
+            self.maybe_become_primary(ctx);
         } else {
-            self.join(ctx);
+            self.send_join(ctx);
         }
     }
 
-    /// A promoted server leads when its disk has both the promotion and the whole log that it begins with.
-    fn lead_once_settled(&mut self, ctx: &mut Ctx<'_>) {
-        let is_next = self.promotion.primary == Some(self.me) && matches!(self.duty, Duty::Backup(_));
-        if is_next && self.adopting.is_none() && self.journal.durable() == self.journal.log().last().index {
-            self.lead(ctx);
+    /// Becomes primary if this server was promoted and both the promotion and its whole log are durable.
+    fn maybe_become_primary(&mut self, ctx: &mut Ctx<'_>) {
+        let is_promoted = self.promotion.primary == Some(self.me) && matches!(self.role, ServerRole::Backup(_));
+        if is_promoted
+            && self.unsynced_promotion.is_none()
+            && self.journal.durable_index() == self.journal.log().last().index
+        {
+            self.become_primary(ctx);
         }
     }
 
     fn on_log_durable(&mut self, upto: u64, ctx: &mut Ctx<'_>) {
         self.journal.on_durable(upto);
-        self.on_progress(ctx);
-        self.lead_once_settled(ctx);
+        self.on_log_flushed(ctx);
+        self.maybe_become_primary(ctx);
     }
 
-    /// More of the log counts as held by this disk.
-    pub fn on_progress(&mut self, ctx: &mut Ctx<'_>) {
-        match self.duty {
-            Duty::Primary(_) => {
-                self.commit(ctx);
-                self.feed_all(ctx);
+    /// Reacts to a higher durable index.
+    pub fn on_log_flushed(&mut self, ctx: &mut Ctx<'_>) {
+        match self.role {
+            ServerRole::Primary(_) => {
+                self.advance_commit(ctx);
+                self.replicate_to_all(ctx);
             }
-            Duty::Backup(_) => {
-                self.confirm(ctx);
-                self.apply(ctx);
+            ServerRole::Backup(_) => {
+                self.send_ack(ctx);
+                self.apply_committed(ctx);
             }
         }
     }
@@ -228,43 +233,43 @@ impl Server {
         if !self.is_server(peer) {
             return;
         }
-        self.linked.insert(peer);
-        if let Duty::Primary(_) = self.duty {
-            self.greet(peer, ctx);
+        self.connected_peers.insert(peer);
+        if let ServerRole::Primary(_) = self.role {
+            self.send_lead(peer, ctx);
         }
     }
 
-    fn on_lost(&mut self, peer: NodeId, why: &'static str, ctx: &mut Ctx<'_>) {
+    fn on_lost(&mut self, peer: NodeId, reason: &'static str, ctx: &mut Ctx<'_>) {
         if !self.is_server(peer) {
-            self.parked.retain(|request| request.client != peer);
+            self.delayed_reads.retain(|request| request.client != peer);
             return;
         }
-        self.linked.remove(&peer);
-        match self.duty {
-            Duty::Primary(_) => self.on_backup_lost(peer, why, ctx),
-            Duty::Backup(_) if self.promotion.primary == Some(peer) => self.on_primary_lost(peer, why, ctx),
-            Duty::Backup(_) => {}
+        self.connected_peers.remove(&peer);
+        match self.role {
+            ServerRole::Primary(_) => self.on_backup_lost(peer, reason, ctx),
+            ServerRole::Backup(_) if self.promotion.primary == Some(peer) => self.on_primary_lost(peer, reason, ctx),
+            ServerRole::Backup(_) => {}
         }
     }
 
-    pub fn reach(&self) -> BackupProgress {
+    pub fn progress(&self) -> BackupProgress {
         let written = self.journal.log().last().index;
-        BackupProgress { written, flushed: self.journal.durable(), applied: self.applied }
+        BackupProgress { written, flushed: self.journal.durable_index(), applied: self.applied }
     }
 
     pub fn applied_position(&self) -> Position {
-        self.journal.log().at(self.applied).unwrap_or_default()
+        self.journal.log().position_at(self.applied).unwrap_or_default()
     }
 
-    /// Performs what is committed and on this disk.
-    pub fn apply(&mut self, ctx: &mut Ctx<'_>) {
-        let upto = self.committed.min(self.journal.durable());
+    /// Applies the entries that are committed and durable here, then retries delayed reads.
+    pub fn apply_committed(&mut self, ctx: &mut Ctx<'_>) {
+        let upto = self.committed.min(self.journal.durable_index());
         if upto <= self.applied {
             return;
         }
-        if self.config.flaws.apply_out_of_order && matches!(self.duty, Duty::Backup(_)) {
-            self.apply_in_two_lanes(upto);
-            self.stand(ctx);
+        if self.config.bugs.apply_out_of_order && matches!(self.role, ServerRole::Backup(_)) {
+            self.apply_out_of_order(upto);
+            self.report_applied(ctx);
         } else {
             while self.applied < upto {
                 self.applied += 1;
@@ -273,21 +278,21 @@ impl Server {
                     return;
                 };
                 let answer = self.machine.apply(&entry.op);
-                self.stand(ctx);
-                self.answer_writer(answer, ctx);
+                self.report_applied(ctx);
+                self.record_write_result(answer, ctx);
             }
         }
-        for request in std::mem::take(&mut self.parked) {
+        for request in std::mem::take(&mut self.delayed_reads) {
             self.on_request(request, ctx);
         }
-        self.compact(ctx);
+        self.maybe_compact(ctx);
     }
 
-    /// The flaw: entries of even number are performed first.
-    fn apply_in_two_lanes(&mut self, upto: u64) {
-        for lane in [0, 1] {
+    /// Seeded bug: applies the entries with even indexes first.
+    fn apply_out_of_order(&mut self, upto: u64) {
+        for parity in [0, 1] {
             for (index, entry) in self.journal.log().iter_from(self.applied + 1) {
-                if index <= upto && index % 2 == lane {
+                if index <= upto && index % 2 == parity {
                     self.machine.apply(&entry.op);
                 }
             }
@@ -295,47 +300,52 @@ impl Server {
         self.applied = upto;
     }
 
-    pub fn stand(&self, ctx: &mut Ctx<'_>) {
+    pub fn report_applied(&self, ctx: &mut Ctx<'_>) {
         ctx.output(Output::Applied { position: self.applied_position(), digest: self.machine.digest() });
     }
 
-    /// Once twice as much stands in the log as is to be kept, a snapshot takes the older half's place. Not while a backup
-    /// waits to hear where its log parts from the primary's: it could not go back behind a snapshot.
-    fn compact(&mut self, ctx: &mut Ctx<'_>) {
+    /// Starts a snapshot once the log holds twice `keep_entries` applied entries, so that the older half can be
+    /// compacted. An unmatched backup must not: it may have to truncate, and cannot do so below a snapshot.
+    fn maybe_compact(&mut self, ctx: &mut Ctx<'_>) {
         let keep = self.config.keep_entries;
-        let is_unsure = matches!(&self.duty, Duty::Backup(backup) if !backup.is_matched);
-        if is_unsure || self.saving.is_some() || self.applied < self.journal.log().base() + 2 * keep {
+        let is_unmatched = matches!(&self.role, ServerRole::Backup(backup) if !backup.is_matched);
+        if is_unmatched
+            || self.unsynced_snapshot.is_some()
+            || self.applied < self.journal.log().compacted_index() + 2 * keep
+        {
             return;
         }
         let runs = self.journal.log().runs_upto(self.applied);
         let snapshot = Arc::new(Snapshot { runs, state: self.machine.clone() });
         let record = ctx.write(Record::Snapshot(Arc::clone(&snapshot)));
         ctx.sync(disk::SNAPSHOT);
-        self.saving = Some(Saving { record, snapshot, installs: false });
+        self.unsynced_snapshot = Some(UnsyncedSnapshot { record, snapshot, is_from_primary: false });
     }
 
     fn on_snapshot_durable(&mut self, upto: u64, ctx: &mut Ctx<'_>) {
-        let Some(saved) = self.saving.take_if(|saving| saving.record <= upto) else { return };
+        let Some(saved) = self.unsynced_snapshot.take_if(|unsynced_snapshot| unsynced_snapshot.record <= upto) else {
+            return;
+        };
         self.snapshot = saved.snapshot;
-        if saved.installs {
-            self.install(ctx);
+        if saved.is_from_primary {
+            self.install_snapshot(ctx);
             return;
         }
-        let forgotten = self.snapshot.index().saturating_sub(self.config.keep_entries);
+        let compact_upto = self.snapshot.index().saturating_sub(self.config.keep_entries);
         ctx.note(
             "{0} has a snapshot at {1} and compacts its log up to {2}",
-            [self.me.into(), self.snapshot.position().to_string().into(), forgotten.into()],
+            [self.me.into(), self.snapshot.position().to_string().into(), compact_upto.into()],
         );
-        self.journal.forget_upto(forgotten, ctx);
+        self.journal.compact_upto(compact_upto, ctx);
     }
 
     fn on_demote(&mut self, ctx: &mut Ctx<'_>) {
-        let Duty::Primary(_) = self.duty else {
+        let ServerRole::Primary(_) = self.role else {
             ctx.note("{0} cannot be demoted: it is not the primary", [self.me.into()]);
             return;
         };
         ctx.mark(config::DEMOTED);
         self.step_down(Reason::Demoted, ctx);
-        self.adopt(Promotion { number: self.promotion.number, primary: None }, ctx);
+        self.persist_promotion(Promotion { number: self.promotion.number, primary: None }, ctx);
     }
 }

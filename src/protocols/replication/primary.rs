@@ -1,4 +1,4 @@
-//! The primary: it orders the writes, feeds its backups, and answers once enough disks hold a write.
+//! The primary role: replicates the log to the backups and advances the commit index.
 
 use litemap::LiteMap;
 use sim::NodeId;
@@ -7,315 +7,334 @@ use text::Text;
 use super::Timer;
 use super::config;
 use super::ghost::Output;
-use super::join::Transfer;
-use super::log::{Entry, Run, agreement};
+use super::log::{Entry, EpochRun, common_prefix_len};
 use super::message::{BackupProgress, Message, Reply};
-use super::node::{Ctx, Duty, Server};
+use super::node::{Ctx, Server, ServerRole};
+use super::pending_write::PendingWrite;
 use super::reason::Reason;
-use super::waiting::Waiting;
+use super::snapshot::OutgoingSnapshot;
 
-/// Entries in one message, and entries under way to one backup.
-const BATCH: usize = 16;
-const WINDOW: u64 = 128;
+const MAX_ENTRIES_PER_APPEND: usize = 16;
+/// The flow control window per backup.
+const MAX_INFLIGHT_ENTRIES: u64 = 128;
 
+/// The volatile state of a server in the primary role.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Primary {
-    pub followers: LiteMap<NodeId, Follower>,
-    /// Who waits for which entry.
-    pub waiting: LiteMap<u64, Waiting>,
-    /// The last entry known to be on as many disks as the mode asks for.
+    pub backups: LiteMap<NodeId, PeerState>,
+    /// Writes whose clients have no response yet, by log index.
+    pub pending_writes: LiteMap<u64, PendingWrite>,
+    /// The last index known to have as many replicas as the mode requires.
     pub confirmed: u64,
-    /// The last entry whose wait for backups has begun.
-    pub timed: u64,
-    /// Backups have taken too long, and until enough of them have caught up no write waits for them.
-    pub is_alone: bool,
-    /// What was in the log when this server began to lead. Reads wait until that is committed: some of it may have been
-    /// acknowledged by a predecessor.
-    pub inherited: u64,
+    /// The last index considered for a semi-sync timer.
+    pub timer_index: u64,
+    /// Semi-sync has timed out: writes do not wait for backups until enough of them have caught up.
+    pub is_async_fallback: bool,
+    /// The last index when this server became primary. Reads are rejected until it is applied, because an earlier
+    /// primary may have acknowledged some of those entries.
+    pub inherited_index: u64,
     pub is_ready: bool,
 }
 
-/// A backup as its primary knows it.
+/// The primary's view of one backup.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Follower {
-    pub stage: Stage,
-    /// The last entry sent, and the last that its disk is known to hold.
+pub struct PeerState {
+    pub state: ReplicationState,
+    /// The last index sent.
     pub sent: u64,
-    pub held: u64,
-    /// What it said last of how far it has written and performed.
+    /// The last index that the backup has acknowledged as flushed.
+    pub flushed: u64,
+    /// The written and applied indexes that the backup last reported.
     pub written: u64,
     pub applied: u64,
-    /// Heartbeats since it was last heard.
-    pub missed: u64,
-    /// Calls in vain, for the back-off.
-    pub attempts: u8,
-    /// It has joined once it holds this.
-    pub joins_at: Option<u64>,
+    /// Heartbeats sent since the backup's last message.
+    pub missed_heartbeats: u64,
+    /// Consecutive connection failures, for the backoff.
+    pub reconnect_attempts: u8,
+    /// The backup counts as joined once it has flushed this index.
+    pub catch_up_index: Option<u64>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub enum Stage {
+pub enum ReplicationState {
     /// No connection.
     #[default]
-    Away,
-    /// Told who leads; its answer is awaited.
-    Greeted,
-    /// Given a snapshot, part by part.
-    Snapshot(Transfer),
-    /// Given entries as they become durable here.
-    Fed,
+    Disconnected,
+    /// `Lead` was sent, and `Join` is expected.
+    Handshaking,
+    /// A snapshot is being sent.
+    Snapshot(OutgoingSnapshot),
+    /// Entries are sent as they become durable on the primary.
+    Replicating,
 }
 
-impl Follower {
-    pub fn is_fed(&self) -> bool {
-        self.stage == Stage::Fed
+impl PeerState {
+    pub fn is_replicating(&self) -> bool {
+        self.state == ReplicationState::Replicating
     }
 
-    /// It was called, or has all of a snapshot. One that was paused may answer several calls at once.
+    /// Whether a `Join` is expected: after `Lead` or a complete snapshot. A backup that was paused may respond to
+    /// several `Lead` messages at once.
     fn may_join(&self) -> bool {
-        match &self.stage {
-            Stage::Greeted => true,
-            Stage::Snapshot(transfer) => transfer.is_confirmed(),
-            Stage::Away | Stage::Fed => false,
+        match &self.state {
+            ReplicationState::Handshaking => true,
+            ReplicationState::Snapshot(transfer) => transfer.is_complete(),
+            ReplicationState::Disconnected | ReplicationState::Replicating => false,
         }
     }
 }
 
 impl Server {
-    /// Begins to lead; the promotion is on disk.
-    pub fn lead(&mut self, ctx: &mut Ctx<'_>) {
-        let was_promoted = matches!(&self.duty, Duty::Backup(backup) if backup.was_promoted);
+    /// Becomes the primary. The promotion must be durable.
+    pub fn become_primary(&mut self, ctx: &mut Ctx<'_>) {
+        let was_promoted = matches!(&self.role, ServerRole::Backup(backup) if backup.was_promoted);
         let log = self.journal.log();
-        let followers = self.others().map(|peer| (peer, Follower::default())).collect();
-        let inherited = log.last().index;
+        let backups = self.peers().map(|peer| (peer, PeerState::default())).collect();
+        let inherited_index = log.last().index;
         ctx.output(Output::BecamePrimary { promotion: self.promotion.number, runs: log.runs().to_vec() });
-        let (confirmed, timed) = (self.committed, inherited);
-        self.duty = Duty::Primary(Primary { followers, inherited, confirmed, timed, ..Primary::default() });
-        self.begin_wait(inherited, ctx);
-        ctx.cancel_timer(Timer::Silence);
+        let (confirmed, timer_index) = (self.committed, inherited_index);
+        self.role =
+            ServerRole::Primary(Primary { backups, inherited_index, confirmed, timer_index, ..Primary::default() });
+        self.start_semi_sync_timer(inherited_index, ctx);
+        ctx.cancel_timer(Timer::Failure);
         ctx.set_timer(Timer::Heartbeat, self.config.heartbeat);
         if was_promoted {
             ctx.mark(config::PROMOTED);
         }
-        for peer in self.others() {
-            if self.linked.contains(&peer) {
-                self.greet(peer, ctx);
+        for peer in self.peers() {
+            if self.connected_peers.contains(&peer) {
+                self.send_lead(peer, ctx);
             } else {
                 ctx.connect(peer, 0);
             }
         }
-        for request in std::mem::take(&mut self.parked) {
+        for request in std::mem::take(&mut self.delayed_reads) {
             self.reply(&request, Reply::Refused(Reason::NotReady), ctx);
         }
-        self.commit(ctx);
+        self.advance_commit(ctx);
     }
 
-    /// Ends to lead. Whoever waits is told that nobody knows.
-    pub fn step_down(&mut self, why: Reason, ctx: &mut Ctx<'_>) {
-        let Duty::Primary(primary) = std::mem::replace(&mut self.duty, Duty::Backup(super::backup::Backup::default()))
+    /// Becomes a backup. All pending writes are reported as indeterminate.
+    pub fn step_down(&mut self, reason: Reason, ctx: &mut Ctx<'_>) {
+        let ServerRole::Primary(primary) =
+            std::mem::replace(&mut self.role, ServerRole::Backup(super::backup::Backup::default()))
         else {
             return;
         };
-        self.end_wait(primary.inherited, ctx);
-        for (index, waiting) in primary.waiting {
-            self.end_wait(index, ctx);
-            self.reply(&waiting.request, Reply::Indeterminate(why), ctx);
+        self.cancel_semi_sync_timer(primary.inherited_index, ctx);
+        for (index, write) in primary.pending_writes {
+            self.cancel_semi_sync_timer(index, ctx);
+            self.reply(&write.request, Reply::Indeterminate(reason), ctx);
         }
         ctx.cancel_timer(Timer::Heartbeat);
-        for peer in self.others() {
-            ctx.cancel_timer(Timer::Redial(peer));
+        for peer in self.peers() {
+            ctx.cancel_timer(Timer::Reconnect(peer));
         }
     }
 
-    pub fn greet(&mut self, peer: NodeId, ctx: &mut Ctx<'_>) {
+    pub fn send_lead(&mut self, peer: NodeId, ctx: &mut Ctx<'_>) {
         let promotion = self.promotion.number;
-        let Some(follower) = self.follower(peer) else { return };
-        *follower = Follower { stage: Stage::Greeted, held: follower.held, ..Follower::default() };
-        ctx.cancel_timer(Timer::Redial(peer));
+        let Some(peer_state_mut) = self.peer_state_mut(peer) else { return };
+        *peer_state_mut =
+            PeerState { state: ReplicationState::Handshaking, flushed: peer_state_mut.flushed, ..PeerState::default() };
+        ctx.cancel_timer(Timer::Reconnect(peer));
         ctx.send(peer, Message::Lead { promotion });
     }
 
-    pub fn follower(&mut self, peer: NodeId) -> Option<&mut Follower> {
-        match &mut self.duty {
-            Duty::Primary(primary) => primary.followers.get_mut(&peer),
-            Duty::Backup(_) => None,
+    pub fn peer_state_mut(&mut self, peer: NodeId) -> Option<&mut PeerState> {
+        match &mut self.role {
+            ServerRole::Primary(primary) => primary.backups.get_mut(&peer),
+            ServerRole::Backup(_) => None,
         }
     }
 
-    /// What a backup says counts only under the promotion by which this server leads.
-    pub fn hears(&mut self, from: NodeId, promotion: u64, ctx: &mut Ctx<'_>) -> Option<&mut Follower> {
-        if promotion != self.promotion.number || matches!(self.duty, Duty::Backup(_)) {
+    /// Returns the sender's state and resets its missed heartbeats, or `None` if this server is not the primary of the
+    /// message's epoch.
+    pub fn check_backup(&mut self, from: NodeId, promotion: u64, ctx: &mut Ctx<'_>) -> Option<&mut PeerState> {
+        if promotion != self.promotion.number || matches!(self.role, ServerRole::Backup(_)) {
             ctx.note(
                 "{2} ignores {0}: it is not the primary of epoch {1}",
                 [from.into(), promotion.into(), self.me.into()],
             );
             return None;
         }
-        let follower = self.follower(from)?;
-        follower.missed = 0;
-        Some(follower)
+        let peer_state_mut = self.peer_state_mut(from)?;
+        peer_state_mut.missed_heartbeats = 0;
+        Some(peer_state_mut)
     }
 
-    pub fn on_alive(&mut self, from: NodeId, promotion: u64, applied: u64, ctx: &mut Ctx<'_>) {
-        if let Some(follower) = self.hears(from, promotion, ctx) {
-            follower.applied = applied;
+    pub fn on_heartbeat_ack(&mut self, from: NodeId, promotion: u64, applied: u64, ctx: &mut Ctx<'_>) {
+        if let Some(peer_state_mut) = self.check_backup(from, promotion, ctx) {
+            peer_state_mut.applied = applied;
         }
     }
 
-    pub fn on_join(&mut self, from: NodeId, promotion: u64, runs: &[Run], floor: u64, ctx: &mut Ctx<'_>) {
-        let Some(follower) = self.hears(from, promotion, ctx) else { return };
-        if !follower.may_join() {
+    /// Finds the point of divergence, and starts replicating from there or sends a snapshot.
+    pub fn on_join(&mut self, from: NodeId, promotion: u64, runs: &[EpochRun], floor: u64, ctx: &mut Ctx<'_>) {
+        let Some(peer_state_mut) = self.check_backup(from, promotion, ctx) else { return };
+        if !peer_state_mut.may_join() {
             ctx.note("{0} has already joined; its duplicate JOIN is ignored", [from.into()]);
             return;
         }
         let log = self.journal.log();
-        let (agreed, theirs) = (agreement(log.runs(), runs), runs.last().map_or(0, |run| run.upto));
-        if agreed < log.base() || agreed < floor {
-            self.send_snapshot(from, agreed, ctx);
+        let (common_index, backup_last_index) =
+            (common_prefix_len(log.runs(), runs), runs.last().map_or(0, |run| run.upto));
+        if common_index < log.compacted_index() || common_index < floor {
+            self.send_snapshot(from, common_index, ctx);
             return;
         }
         ctx.note(
             "The logs of {0} and {1} match up to {2}; {1} is at {3} and gets the missing entries",
-            [self.me.into(), from.into(), agreed.into(), theirs.into()],
+            [self.me.into(), from.into(), common_index.into(), backup_last_index.into()],
         );
-        let target = self.journal.durable();
-        let Some(follower) = self.follower(from) else { return };
-        follower.stage = Stage::Fed;
-        follower.sent = agreed;
-        follower.held = follower.held.min(agreed);
-        follower.joins_at = Some(target);
-        // Even without entries: the backup learns where the logs part.
-        self.append_to(from, ctx);
-        self.feed(from, ctx);
-        self.commit(ctx);
+        let target = self.journal.durable_index();
+        let Some(peer_state_mut) = self.peer_state_mut(from) else { return };
+        peer_state_mut.state = ReplicationState::Replicating;
+        peer_state_mut.sent = common_index;
+        peer_state_mut.flushed = peer_state_mut.flushed.min(common_index);
+        peer_state_mut.catch_up_index = Some(target);
+        // Sent even if empty: it tells the backup where to truncate.
+        self.send_append(from, ctx);
+        self.replicate_to(from, ctx);
+        self.advance_commit(ctx);
     }
 
-    /// Sends what is on this disk and not yet with a backup. Only what is durable here ever leaves: so a primary that
-    /// loses power never makes a second entry at a position that others know.
-    pub fn feed(&mut self, peer: NodeId, ctx: &mut Ctx<'_>) {
+    /// Sends a backup the durable entries that it lacks, up to the flow control window. Unsynced entries are never
+    /// sent, so a primary that loses power cannot reuse a position that others know.
+    pub fn replicate_to(&mut self, peer: NodeId, ctx: &mut Ctx<'_>) {
         loop {
-            let durable = self.journal.durable();
-            let Some(follower) = self.follower(peer) else { return };
-            if !follower.is_fed() || follower.sent >= durable || follower.sent >= follower.held + WINDOW {
+            let durable = self.journal.durable_index();
+            let Some(peer_state_mut) = self.peer_state_mut(peer) else { return };
+            if !peer_state_mut.is_replicating()
+                || peer_state_mut.sent >= durable
+                || peer_state_mut.sent >= peer_state_mut.flushed + MAX_INFLIGHT_ENTRIES
+            {
                 return;
             }
-            self.append_to(peer, ctx);
+            self.send_append(peer, ctx);
         }
     }
 
-    pub fn feed_all(&mut self, ctx: &mut Ctx<'_>) {
-        for peer in self.others() {
-            self.feed(peer, ctx);
+    pub fn replicate_to_all(&mut self, ctx: &mut Ctx<'_>) {
+        for peer in self.peers() {
+            self.replicate_to(peer, ctx);
         }
     }
 
-    fn append_to(&mut self, peer: NodeId, ctx: &mut Ctx<'_>) {
-        let (promotion, committed, durable) = (self.promotion.number, self.committed, self.journal.durable());
-        let Some(sent) = self.follower(peer).map(|follower| follower.sent) else { return };
+    fn send_append(&mut self, peer: NodeId, ctx: &mut Ctx<'_>) {
+        let (promotion, committed, durable) = (self.promotion.number, self.committed, self.journal.durable_index());
+        let Some(sent) = self.peer_state_mut(peer).map(|peer_state_mut| peer_state_mut.sent) else { return };
         let log = self.journal.log();
-        let previous = log.at(sent).unwrap_or_default();
+        let previous = log.position_at(sent).unwrap_or_default();
         let entries: Vec<Entry> = log
             .iter_from(sent + 1)
             .take_while(|(index, _)| *index <= durable)
-            .take(BATCH)
+            .take(MAX_ENTRIES_PER_APPEND)
             .map(|(_, entry)| entry.clone())
             .collect();
         let upto = sent + entries.len() as u64;
-        if let Some(follower) = self.follower(peer) {
-            follower.sent = upto;
+        if let Some(peer_state_mut) = self.peer_state_mut(peer) {
+            peer_state_mut.sent = upto;
         }
         ctx.send(peer, Message::Append { promotion, previous, entries, committed });
     }
 
-    pub fn on_held(&mut self, from: NodeId, promotion: u64, reach: BackupProgress, ctx: &mut Ctx<'_>) {
-        let Some(follower) = self.hears(from, promotion, ctx) else { return };
-        follower.held = follower.held.max(reach.flushed);
-        (follower.written, follower.applied) = (reach.written, reach.applied);
-        if follower.joins_at.take_if(|target| *target <= reach.flushed).is_some() {
+    pub fn on_ack(&mut self, from: NodeId, promotion: u64, progress: BackupProgress, ctx: &mut Ctx<'_>) {
+        let Some(peer_state_mut) = self.check_backup(from, promotion, ctx) else { return };
+        peer_state_mut.flushed = peer_state_mut.flushed.max(progress.flushed);
+        (peer_state_mut.written, peer_state_mut.applied) = (progress.written, progress.applied);
+        if peer_state_mut.catch_up_index.take_if(|target| *target <= progress.flushed).is_some() {
             ctx.mark_as(config::BACKUP_JOINED, "backup {0} joined", [from.into()]);
         }
-        self.feed(from, ctx);
-        self.commit(ctx);
+        self.replicate_to(from, ctx);
+        self.advance_commit(ctx);
     }
 
-    /// The last entry that is on as many disks as the mode asks for.
-    fn confirmed_point(&self, primary: &Primary) -> u64 {
-        let mut held: Vec<u64> = primary.followers.values().map(|follower| follower.held).collect();
-        held.sort_unstable();
-        let durable = self.journal.durable();
-        match self.config.needed() {
+    /// Returns the last index that has as many replicas as the mode requires.
+    fn replicated_index(&self, primary: &Primary) -> u64 {
+        let mut flushed: Vec<u64> = primary.backups.values().map(|peer_state_mut| peer_state_mut.flushed).collect();
+        flushed.sort_unstable();
+        let durable = self.journal.durable_index();
+        match self.config.required_acks() {
             0 => durable,
-            needed => durable.min(held.into_iter().rev().nth(usize::from(needed) - 1).unwrap_or(0)),
+            needed => durable.min(flushed.into_iter().rev().nth(usize::from(needed) - 1).unwrap_or(0)),
         }
     }
 
     pub fn has_enough_backups(&self) -> bool {
-        let Duty::Primary(primary) = &self.duty else { return false };
-        let fed = primary.followers.values().filter(|follower| follower.is_fed()).count();
-        fed >= usize::from(self.config.needed())
+        let ServerRole::Primary(primary) = &self.role else { return false };
+        let replicating = primary.backups.values().filter(|peer_state_mut| peer_state_mut.is_replicating()).count();
+        replicating >= usize::from(self.config.required_acks())
     }
 
-    pub fn commit(&mut self, ctx: &mut Ctx<'_>) {
-        let Duty::Primary(primary) = &self.duty else { return };
-        self.on_confirmed(self.confirmed_point(primary), ctx);
-        let Duty::Primary(primary) = &self.duty else { return };
-        let (point, confirmed) = (self.commit_point(primary), primary.confirmed);
-        if point > self.committed {
-            self.committed = point;
+    /// Advances the commit index, applies entries, responds to clients and checks whether the primary is ready.
+    pub fn advance_commit(&mut self, ctx: &mut Ctx<'_>) {
+        let ServerRole::Primary(primary) = &self.role else { return };
+        self.on_replicated(self.replicated_index(primary), ctx);
+        let ServerRole::Primary(primary) = &self.role else { return };
+        let (commit_index, confirmed) = (self.target_commit_index(primary), primary.confirmed);
+        if commit_index > self.committed {
+            self.committed = commit_index;
             ctx.mark(config::WRITE_COMMITTED);
-            if point > confirmed {
+            if commit_index > confirmed {
                 ctx.output(Output::AppliedBeforeCommit);
             }
         }
-        self.apply(ctx);
-        self.answer_writers(ctx);
+        self.apply_committed(ctx);
+        self.reply_to_finished_writes(ctx);
         let enough = self.has_enough_backups();
-        let Duty::Primary(primary) = &mut self.duty else { return };
-        let inherited = primary.inherited;
-        if !primary.is_ready && (enough || primary.is_alone) && self.applied >= inherited {
+        let ServerRole::Primary(primary) = &mut self.role else { return };
+        let inherited = primary.inherited_index;
+        if !primary.is_ready && (enough || primary.is_async_fallback) && self.applied >= inherited {
             primary.is_ready = true;
             ctx.mark(config::PRIMARY_READY);
-            self.end_wait(inherited, ctx);
+            self.cancel_semi_sync_timer(inherited, ctx);
         }
     }
 
-    pub fn on_heartbeat(&mut self, ctx: &mut Ctx<'_>) {
-        let Duty::Primary(primary) = &mut self.duty else { return };
-        let patience = self.config.patience();
-        let mut silent = Vec::new();
-        let mut present = Vec::new();
-        for (peer, follower) in primary.followers.iter_mut().filter(|(_, follower)| follower.stage != Stage::Away) {
-            follower.missed += 1;
-            if follower.missed > patience { silent.push(*peer) } else { present.push(*peer) }
+    /// Sends heartbeats, and drops the backups that have missed too many.
+    pub fn on_heartbeat_timer(&mut self, ctx: &mut Ctx<'_>) {
+        let ServerRole::Primary(primary) = &mut self.role else { return };
+        let max_missed = self.config.max_missed_heartbeats();
+        let mut timed_out = Vec::new();
+        let mut alive = Vec::new();
+        for (peer, peer_state_mut) in primary
+            .backups
+            .iter_mut()
+            .filter(|(_, peer_state_mut)| peer_state_mut.state != ReplicationState::Disconnected)
+        {
+            peer_state_mut.missed_heartbeats += 1;
+            if peer_state_mut.missed_heartbeats > max_missed { timed_out.push(*peer) } else { alive.push(*peer) }
         }
         ctx.set_timer(Timer::Heartbeat, self.config.heartbeat);
-        ctx.broadcast(present, Message::Heartbeat { promotion: self.promotion.number, committed: self.committed });
-        for peer in silent {
+        ctx.broadcast(alive, Message::Heartbeat { promotion: self.promotion.number, committed: self.committed });
+        for peer in timed_out {
             ctx.close(peer, 0);
-            self.linked.remove(&peer);
+            self.connected_peers.remove(&peer);
             self.on_backup_lost(peer, "heartbeat timeout", ctx);
         }
     }
 
-    pub fn on_backup_lost(&mut self, peer: NodeId, why: &'static str, ctx: &mut Ctx<'_>) {
+    /// Resets the backup's state and schedules a reconnect with exponential backoff.
+    pub fn on_backup_lost(&mut self, peer: NodeId, reason: &'static str, ctx: &mut Ctx<'_>) {
         let (heartbeat, limit) = (self.config.heartbeat, self.config.failure_timeout);
         let me = self.me;
-        let Some(follower) = self.follower(peer) else { return };
-        if follower.is_fed() {
+        let Some(peer_state_mut) = self.peer_state_mut(peer) else { return };
+        if peer_state_mut.is_replicating() {
             ctx.mark_as(config::BACKUP_LOST, "backup {0} lost", [peer.into()]);
             ctx.note(
                 "{0} drops its connection to {1} ({2}) and will reconnect",
-                [me.into(), peer.into(), Text::from(why).into()],
+                [me.into(), peer.into(), Text::from(reason).into()],
             );
         }
-        let attempts = follower.attempts.saturating_add(1);
-        *follower = Follower { held: follower.held, attempts, ..Follower::default() };
-        let wait = heartbeat.times(1 << u64::from(attempts.min(4) - 1)).min(limit);
-        ctx.set_timer(Timer::Redial(peer), wait);
+        let reconnect_attempts = peer_state_mut.reconnect_attempts.saturating_add(1);
+        *peer_state_mut = PeerState { flushed: peer_state_mut.flushed, reconnect_attempts, ..PeerState::default() };
+        let backoff = heartbeat.times(1 << u64::from(reconnect_attempts.min(4) - 1)).min(limit);
+        ctx.set_timer(Timer::Reconnect(peer), backoff);
     }
 
-    pub fn on_redial(&mut self, peer: NodeId, ctx: &mut Ctx<'_>) {
-        if matches!(self.duty, Duty::Primary(_)) && !self.linked.contains(&peer) {
+    pub fn on_reconnect_timer(&mut self, peer: NodeId, ctx: &mut Ctx<'_>) {
+        if matches!(self.role, ServerRole::Primary(_)) && !self.connected_peers.contains(&peer) {
             ctx.connect(peer, 0);
         }
     }

@@ -1,4 +1,4 @@
-//! Why a server rejects a request or cannot tell its outcome.
+//! Reasons for a rejected or indeterminate request.
 
 use text::Inspect;
 
@@ -15,8 +15,8 @@ pub enum Reason {
 }
 
 impl Reason {
-    /// The message shown to users.
-    pub fn words(self) -> &'static str {
+    /// Returns the message shown to users.
+    pub fn message(self) -> &'static str {
         match self {
             Reason::NotReady => "the primary is not ready",
             Reason::TooFewBackups => "not enough backups available",

@@ -1,4 +1,4 @@
-//! How far a server is with the log, beside how far its primary is.
+//! Replication lag: a server's progress relative to its primary's log.
 
 use describe::LogProgress;
 use sim::World;
@@ -6,12 +6,12 @@ use text::{Text, text};
 
 use super::{is_primary, server};
 use crate::Replication;
-use crate::log::agreement;
+use crate::log::common_prefix_len;
 use crate::message::BackupProgress;
-use crate::node::{Duty, Server};
+use crate::node::{Server, ServerRole};
 
-/// The last entry that the primary of this backup has; none where that one is not there to compare with.
-pub fn goal(world: &World<Replication>, backup: &Server) -> Option<u64> {
+/// Returns the last log index of this backup's primary, or `None` if that server is down or no longer primary.
+pub fn primary_last_index(world: &World<Replication>, backup: &Server) -> Option<u64> {
     Some(primary(world, backup)?.journal.log().last().index)
 }
 
@@ -20,34 +20,34 @@ fn primary<'a>(world: &'a World<Replication>, backup: &Server) -> Option<&'a Ser
     server(world, primary).filter(|server| is_primary(server))
 }
 
-/// In positions of the primary's log: what a backup has beyond that is no part of it.
-fn reach(world: &World<Replication>, server: &Server) -> BackupProgress {
-    let reach = server.reach();
-    let Some(primary) = primary(world, server) else { return reach };
-    let shared = agreement(primary.journal.log().runs(), server.journal.log().runs());
+/// Returns the server's progress in its primary's log. Entries after the point of divergence do not count.
+fn shared_progress(world: &World<Replication>, server: &Server) -> BackupProgress {
+    let progress = server.progress();
+    let Some(primary) = primary(world, server) else { return progress };
+    let shared = common_prefix_len(primary.journal.log().runs(), server.journal.log().runs());
     BackupProgress {
-        written: reach.written.min(shared),
-        flushed: reach.flushed.min(shared),
-        applied: reach.applied.min(shared),
+        written: progress.written.min(shared),
+        flushed: progress.flushed.min(shared),
+        applied: progress.applied.min(shared),
     }
 }
 
-/// For the stage; nothing of a primary, and nothing before there is a log.
-pub fn words(world: &World<Replication>, server: &Server) -> Text {
-    let BackupProgress { flushed, applied, written } = reach(world, server);
-    match (&server.duty, goal(world, server)) {
-        (Duty::Primary(_), _) | (_, Some(0)) => Text::default(),
+/// Returns the lag caption for the stage; empty for a primary and for an empty log.
+pub fn lag_text(world: &World<Replication>, server: &Server) -> Text {
+    let BackupProgress { flushed, applied, written } = shared_progress(world, server);
+    match (&server.role, primary_last_index(world, server)) {
+        (ServerRole::Primary(_), _) | (_, Some(0)) => Text::default(),
         (_, None) if written == 0 => Text::default(),
         (_, None) => text!("flushed {flushed}, applied {applied}"),
-        (_, Some(goal)) => text!("flushed {flushed}, applied {applied} of {goal}"),
+        (_, Some(last_index)) => text!("flushed {flushed}, applied {applied} of {last_index}"),
     }
 }
 
-/// For scripts.
+/// Returns the written, flushed and applied indexes, for conditions in scripts.
 pub fn progress(world: &World<Replication>, server: &Server) -> Vec<LogProgress> {
-    let BackupProgress { written, flushed, applied } = reach(world, server);
+    let BackupProgress { written, flushed, applied } = shared_progress(world, server);
     [("written", written), ("flushed", flushed), ("applied", applied)]
         .into_iter()
-        .map(|(word, upto)| LogProgress { stage: word.to_owned(), upto })
+        .map(|(label, upto)| LogProgress { stage: label.to_owned(), upto })
         .collect()
 }

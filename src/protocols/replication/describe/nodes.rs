@@ -1,4 +1,4 @@
-//! One node: what stands at it and in the inspector.
+//! Node views for the stage and the inspector.
 
 use describe::{CellState, Gauge, LogCell, LogPointer, LogView, NodeView, RoleStyle, Row, Tally, Vote};
 use sim::{NodeId, World};
@@ -9,14 +9,13 @@ use crate::backup::Backup;
 use crate::client::Client;
 use crate::disk::{Promotion, Stable};
 use crate::log::{Entry, Log};
-use crate::node::{Duty, Node, Server};
-use crate::primary::{Follower, Primary, Stage};
+use crate::node::{Node, Server, ServerRole};
+use crate::primary::{PeerState, Primary, ReplicationState};
 use crate::{Replication, Role, Timer};
 
-/// Keys that the inspector lists.
-const KEYS: usize = 6;
-/// Of several writes that wait, the first tells.
-const GAUGES: usize = 2;
+const MAX_KEYS_SHOWN: usize = 6;
+/// Several writes may have a semi-sync timer; the first one is enough to show.
+const MAX_GAUGES: usize = 2;
 
 pub fn view(world: &World<Replication>, id: NodeId) -> NodeView {
     let mut view = match world.node(id) {
@@ -32,23 +31,23 @@ pub fn view(world: &World<Replication>, id: NodeId) -> NodeView {
 fn gauges(world: &World<Replication>, id: NodeId) -> Vec<Gauge> {
     let label = |timer: &Timer| match timer {
         Timer::Heartbeat => Some("heartbeat"),
-        Timer::Silence => Some("failure timeout"),
+        Timer::Failure => Some("failure timeout"),
         Timer::Request => Some("request timeout"),
-        Timer::Wait(_) => Some("semi-sync timeout"),
-        Timer::Redial(_) | Timer::Retry => None,
+        Timer::SemiSync(_) => Some("semi-sync timeout"),
+        Timer::Reconnect(_) | Timer::Retry => None,
     };
     world
         .host(id)
         .timers()
-        .filter_map(|(timer, armed)| {
-            Some(Gauge { label: label(timer)?.into(), ends_at: armed.fires_at, span: armed.span })
+        .filter_map(|(timer, pending)| {
+            Some(Gauge { label: label(timer)?.into(), ends_at: pending.fires_at, span: pending.span })
         })
-        .take(GAUGES)
+        .take(MAX_GAUGES)
         .collect()
 }
 
-fn highest(world: &World<Replication>) -> u64 {
-    world.ghost().newest().map_or(0, |reign| reign.promotion)
+fn highest_epoch(world: &World<Replication>) -> u64 {
+    world.ghost().newest_epoch().map_or(0, |record| record.promotion)
 }
 
 fn name(world: &World<Replication>, id: Option<NodeId>) -> Text {
@@ -61,24 +60,26 @@ fn epoch_and_primary(world: &World<Replication>, promotion: Promotion) -> Text {
 
 fn server_view(world: &World<Replication>, server: &Server) -> NodeView {
     let number = server.promotion.number;
-    let behind = number < highest(world);
-    let (label, standing) = match &server.duty {
-        Duty::Primary(_) if behind => (text!("primary, superseded"), RoleStyle::UnconfirmedLeader),
-        Duty::Primary(primary) if primary.is_alone => (text!("primary, asynchronous"), RoleStyle::Leader),
-        Duty::Primary(_) => (text!("primary"), RoleStyle::Leader),
-        Duty::Backup(backup) => backup_words(world, server, backup),
+    let has_stale_epoch = number < highest_epoch(world);
+    let (label, role_style) = match &server.role {
+        ServerRole::Primary(_) if has_stale_epoch => (text!("primary, superseded"), RoleStyle::UnconfirmedLeader),
+        ServerRole::Primary(primary) if primary.is_async_fallback => {
+            (text!("primary, asynchronous"), RoleStyle::Leader)
+        }
+        ServerRole::Primary(_) => (text!("primary"), RoleStyle::Leader),
+        ServerRole::Backup(backup) => backup_label(world, server, backup),
     };
     let log = server.journal.log();
     NodeView {
         label,
-        detail: lag::words(world, server),
+        detail: lag::lag_text(world, server),
         role: if is_primary(server) { "primary" } else { "backup" }.to_owned(),
-        role_style: standing,
+        role_style,
         epoch: Some(epoch(number)),
-        has_stale_epoch: behind,
+        has_stale_epoch,
         last: Some(log.last().index.to_string()),
         committed: Some(server.committed.to_string()),
-        log: Some(lane(world, server)),
+        log: Some(log_view(world, server)),
         progress: lag::progress(world, server),
         rows: rows(world, server),
         tallies: tallies(server),
@@ -86,21 +87,21 @@ fn server_view(world: &World<Replication>, server: &Server) -> NodeView {
     }
 }
 
-fn backup_words(world: &World<Replication>, server: &Server, backup: &Backup) -> (Text, RoleStyle) {
+fn backup_label(world: &World<Replication>, server: &Server, backup: &Backup) -> (Text, RoleStyle) {
     if backup.was_promoted {
         return (text!("backup, being promoted"), RoleStyle::Follower);
     }
     let primary = name(world, server.promotion.primary.filter(|primary| *primary != server.me));
     match &backup.incoming {
         Some(incoming) => (text!("backup of {primary}, snapshot"), RoleStyle::Joining(incoming.percent())),
-        None if backup.suspects => (text!("backup of {primary}, timed out"), RoleStyle::Follower),
+        None if backup.suspects_primary => (text!("backup of {primary}, timed out"), RoleStyle::Follower),
         None => (text!("backup of {primary}"), RoleStyle::Follower),
     }
 }
 
-fn lane(world: &World<Replication>, server: &Server) -> LogView {
-    let (log, durable) = (server.journal.log(), server.journal.durable());
-    let mut lane = cells(log, |index| {
+fn log_view(world: &World<Replication>, server: &Server) -> LogView {
+    let (log, durable) = (server.journal.log(), server.journal.durable_index());
+    let mut view = cells(log, |index| {
         if index <= server.applied {
             CellState::Applied
         } else if index <= server.committed {
@@ -111,19 +112,19 @@ fn lane(world: &World<Replication>, server: &Server) -> LogView {
             CellState::Volatile
         }
     });
-    let before = lane.offset;
-    let mut point = |index: u64, label: Text| {
+    let before = view.offset;
+    let mut add_pointer = |index: u64, label: Text| {
         if index > before {
-            lane.pointers.push(LogPointer { cell: (index - before - 1) as u32, label });
+            view.pointers.push(LogPointer { cell: (index - before - 1) as u32, label });
         }
     };
-    point(server.committed, text!("committed"));
-    if let Duty::Primary(primary) = &server.duty {
-        for (peer, follower) in &primary.followers {
-            point(follower.held.min(log.last().index), Text::data(world.roster().name(*peer)));
+    add_pointer(server.committed, text!("committed"));
+    if let ServerRole::Primary(primary) = &server.role {
+        for (peer, peer_state) in &primary.backups {
+            add_pointer(peer_state.flushed.min(log.last().index), Text::data(world.roster().name(*peer)));
         }
     }
-    lane
+    view
 }
 
 fn cells(log: &Log, state: impl Fn(u64) -> CellState) -> LogView {
@@ -133,7 +134,9 @@ fn cells(log: &Log, state: impl Fn(u64) -> CellState) -> LogView {
         epoch: Some(epoch(entry.promotion)),
         state: state(index),
     };
-    LogView::tail(log.last().index, log.base(), log.base(), |before| log.iter_from(before + 1).map(cell).collect())
+    LogView::tail(log.last().index, log.compacted_index(), log.compacted_index(), |before| {
+        log.iter_from(before + 1).map(cell).collect()
+    })
 }
 
 fn rows(world: &World<Replication>, server: &Server) -> Vec<Row> {
@@ -141,58 +144,65 @@ fn rows(world: &World<Replication>, server: &Server) -> Vec<Row> {
     let mut rows = vec![
         Row::new("epoch", epoch_and_primary(world, server.promotion)),
         Row::new("last entry", Text::data(log.last())),
-        Row::new("flushed", server.journal.durable()),
+        Row::new("flushed", server.journal.durable_index()),
         Row::new("committed", server.committed),
         Row::new("applied", server.applied),
     ];
-    rows.extend(lag::goal(world, server).map(|goal| Row::new("primary's last index", goal)));
+    rows.extend(lag::primary_last_index(world, server).map(|last_index| Row::new("primary's last index", last_index)));
     if server.snapshot.index() > 0 {
         rows.push(Row::new("snapshot at", Text::data(server.snapshot.position())));
-        rows.push(Row::new("first log index", log.base() + 1));
+        rows.push(Row::new("first log index", log.compacted_index() + 1));
     }
-    if let Duty::Primary(primary) = &server.duty {
-        for (peer, follower) in &primary.followers {
-            let stage = match &follower.stage {
-                Stage::Away => text!("not connected"),
-                Stage::Greeted => text!("handshaking"),
-                Stage::Snapshot(transfer) => {
-                    text!("snapshot, {sent} of {total} bytes", sent = transfer.confirmed, total = transfer.bytes.len())
+    if let ServerRole::Primary(primary) = &server.role {
+        for (peer, peer_state) in &primary.backups {
+            let state = match &peer_state.state {
+                ReplicationState::Disconnected => text!("not connected"),
+                ReplicationState::Handshaking => text!("handshaking"),
+                ReplicationState::Snapshot(transfer) => {
+                    text!(
+                        "snapshot, {sent} of {total} bytes",
+                        sent = transfer.acked_bytes,
+                        total = transfer.bytes.len()
+                    )
                 }
-                Stage::Fed => {
-                    let Follower { sent, written, held, applied, .. } = follower;
-                    text!("sent {sent}, written {written}, flushed {held}, applied {applied}")
+                ReplicationState::Replicating => {
+                    let PeerState { sent, written, flushed, applied, .. } = peer_state;
+                    text!("sent {sent}, written {written}, flushed {flushed}, applied {applied}")
                 }
             };
-            rows.push(Row::new(Text::data(world.roster().name(*peer)), stage));
+            rows.push(Row::new(Text::data(world.roster().name(*peer)), state));
         }
     }
-    rows.extend(server.machine.iter().take(KEYS).map(|(key, value)| Row::new(format!("{key} ="), Text::data(value))));
-    if server.machine.len() > KEYS as u64 {
-        rows.push(Row::new("more keys", server.machine.len() - KEYS as u64));
+    rows.extend(
+        server.machine.iter().take(MAX_KEYS_SHOWN).map(|(key, value)| Row::new(format!("{key} ="), Text::data(value))),
+    );
+    if server.machine.len() > MAX_KEYS_SHOWN as u64 {
+        rows.push(Row::new("more keys", server.machine.len() - MAX_KEYS_SHOWN as u64));
     }
     rows
 }
 
 fn tallies(server: &Server) -> Vec<Tally> {
-    let Duty::Primary(primary) = &server.duty else { return Vec::new() };
+    let ServerRole::Primary(primary) = &server.role else { return Vec::new() };
     let index = primary.confirmed + 1;
-    if primary.is_alone || index > server.journal.log().last().index {
+    if primary.is_async_fallback || index > server.journal.log().last().index {
         return Vec::new();
     }
-    let needed = u32::from(server.config.needed()) + 1;
+    let needed = u32::from(server.config.required_acks()) + 1;
     vec![Tally { title: text!("write {index} needs {needed} replicas"), needed, votes: votes(server, primary, index) }]
 }
 
-/// On whose disks an entry is, as far as the primary knows.
+/// Returns, for each server, whether the primary knows that it has flushed the entry at `index`.
 fn votes(server: &Server, primary: &Primary, index: u64) -> Vec<(NodeId, Vote)> {
-    let vote = |held: u64| if held >= index { Vote::Granted } else { Vote::Pending };
-    let mut votes: Vec<_> = primary.followers.iter().map(|(peer, follower)| (*peer, vote(follower.held))).collect();
-    votes.push((server.me, vote(server.journal.durable())));
+    let vote = |flushed: u64| if flushed >= index { Vote::Granted } else { Vote::Pending };
+    let mut votes: Vec<_> =
+        primary.backups.iter().map(|(peer, peer_state)| (*peer, vote(peer_state.flushed))).collect();
+    votes.push((server.me, vote(server.journal.durable_index())));
     votes.sort_by_key(|(id, _)| *id);
     votes
 }
 
-/// What the disk of a server that is down would tell.
+/// Returns the view of a crashed server, from its disk.
 fn disk_view(world: &World<Replication>, id: NodeId) -> NodeView {
     let stable: &Stable = world.host(id).disk.stable();
     let promotion = stable.promotion;
@@ -206,7 +216,7 @@ fn disk_view(world: &World<Replication>, id: NodeId) -> NodeView {
         role: role.to_owned(),
         role_style: RoleStyle::Follower,
         epoch: Some(epoch(promotion.number)),
-        has_stale_epoch: promotion.number < highest(world),
+        has_stale_epoch: promotion.number < highest_epoch(world),
         last: Some(stable.log.last().index.to_string()),
         log: Some(cells(&stable.log, |_| CellState::Durable)),
         rows: vec![
@@ -220,13 +230,13 @@ fn disk_view(world: &World<Replication>, id: NodeId) -> NodeView {
 
 fn client_view(world: &World<Replication>, client: &Client) -> NodeView {
     let mut rows = vec![Row::new("presumed primary", name(world, Some(client.primary)))];
-    if client.home != client.primary {
-        rows.push(Row::new("reads from", name(world, Some(client.home))));
+    if client.read_server != client.primary {
+        rows.push(Row::new("reads from", name(world, Some(client.read_server))));
     }
     if world.config().sessions {
         rows.push(Row::new("session position", Text::data(client.session_position)));
     }
-    if let Some(current) = &client.current {
+    if let Some(current) = &client.pending {
         let (op, server) = (Text::verbatim(current.op.to_string()), world.roster().name(current.target));
         rows.push(Row::new("pending request", text!("{op}, sent to {server}")));
     }

@@ -1,10 +1,10 @@
-//! Runs through the world itself: behaviours one by one, then seeds.
+//! Tests that run the protocol in the simulator.
 
-mod appearance;
-mod behaviours;
-mod flaws;
+mod views;
+mod failover;
+mod seeded_bugs;
 mod seeds;
-mod waits;
+mod semi_sync;
 
 use super::Replication;
 

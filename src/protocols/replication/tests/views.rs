@@ -1,4 +1,4 @@
-//! What the viewer is told.
+//! Node views, waits and acknowledged writes, as shown on the page.
 
 use describe::{CellState, Describe, RoleStyle, Vote};
 use sim::{CrashKind, Fault, NodeId, Span};
@@ -16,7 +16,7 @@ fn run(mode: &str) -> Run {
 }
 
 #[test]
-fn a_write_in_progress_shows_what_it_waits_for() {
+fn a_pending_write_shows_its_missing_acknowledgements() {
     let mut run = run("synchronous");
     run.fault(Fault::SlowDisk { node: NodeId(2), by: SECOND });
     run.input(3, "put x 1");
@@ -36,7 +36,7 @@ fn a_write_in_progress_shows_what_it_waits_for() {
 }
 
 #[test]
-fn two_primaries_show_as_one_and_one_superseded() {
+fn the_older_of_two_primaries_is_shown_as_superseded() {
     let mut run = run("asynchronous");
     run.set_partitioned(&[0, 3], &[1, 2, 4], true);
     run.input(3, "put x 1");
@@ -65,7 +65,7 @@ fn two_primaries_show_as_one_and_one_superseded() {
 }
 
 #[test]
-fn a_server_that_is_down_shows_its_disk() {
+fn a_crashed_server_shows_its_disk() {
     let mut run = run("asynchronous");
     run.input(3, "put x 1");
     run.run_for(SECOND);
@@ -77,10 +77,10 @@ fn a_server_that_is_down_shows_its_disk() {
 }
 
 #[test]
-fn a_backup_shows_how_far_it_is_beside_its_primary() {
+fn a_backup_shows_its_replication_lag() {
     let mut run = run("asynchronous");
     let detail = |run: &Run, id: u16| Replication::node_view(&run.world, NodeId(id)).detail;
-    let reach = |run: &Run, id: u16| -> Vec<u64> {
+    let progress = |run: &Run, id: u16| -> Vec<u64> {
         Replication::node_view(&run.world, NodeId(id)).progress.iter().map(|progress| progress.upto).collect()
     };
     assert_eq!((detail(&run, 0), detail(&run, 2)), (Text::default(), Text::default()), "there is no log yet");
@@ -91,7 +91,7 @@ fn a_backup_shows_how_far_it_is_beside_its_primary() {
     }
     assert_eq!(detail(&run, 0), "");
     assert_eq!(detail(&run, 2), "flushed 0, applied 0 of 3");
-    assert_eq!((reach(&run, 0), reach(&run, 2)), (vec![3, 3, 3], vec![3, 0, 0]));
+    assert_eq!((progress(&run, 0), progress(&run, 2)), (vec![3, 3, 3], vec![3, 0, 0]));
     run.run_for(SECOND.times(4));
     assert_eq!(detail(&run, 2), "flushed 3, applied 3 of 3");
     let known = Replication::node_view(&run.world, NodeId(0)).rows;
@@ -102,7 +102,7 @@ fn a_backup_shows_how_far_it_is_beside_its_primary() {
 }
 
 #[test]
-fn what_a_former_primary_has_alone_is_no_part_of_the_log_that_it_follows() {
+fn divergent_entries_do_not_count_as_progress() {
     let mut run = run("asynchronous");
     run.set_partitioned(&[0], &[1, 2], true);
     for value in 1..=3 {

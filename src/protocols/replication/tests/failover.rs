@@ -1,4 +1,4 @@
-//! One behaviour a test.
+//! Replication, failover and catch-up in each mode.
 
 use sim::{CrashKind, Fault, NodeId, PropertyResult, Span};
 
@@ -6,16 +6,16 @@ use super::Run;
 
 const SECOND: Span = Span::seconds(1);
 
-fn mode(name: &str) -> Run {
+fn start(name: &str) -> Run {
     let mut run = Run::new(1, &[("mode", name), ("jitter", "off")], &[]);
     run.run_for(SECOND);
     run
 }
 
 #[test]
-fn every_mode_boots_replicates_and_answers() {
+fn every_mode_replicates_and_responds() {
     for name in ["asynchronous", "semi_synchronous", "synchronous"] {
-        let mut run = mode(name);
+        let mut run = start(name);
         run.saw("primary ready");
         assert_eq!(run.count("backup joined"), 2, "{name}");
         for (command, answer) in
@@ -34,7 +34,7 @@ fn every_mode_boots_replicates_and_answers() {
 
 #[test]
 fn a_promoted_backup_takes_over_and_the_old_primary_rejoins() {
-    let mut run = mode("semi_synchronous");
+    let mut run = start("semi_synchronous");
     run.input(3, "put x 1");
     run.run_for(SECOND);
     run.crash(0, CrashKind::Process);
@@ -56,8 +56,8 @@ fn a_promoted_backup_takes_over_and_the_old_primary_rejoins() {
 }
 
 #[test]
-fn asynchronous_failover_loses_what_only_the_old_primary_had() {
-    let mut run = mode("asynchronous");
+fn asynchronous_failover_loses_unreplicated_writes() {
+    let mut run = start("asynchronous");
     run.set_partitioned(&[0], &[1, 2], true);
     run.input(3, "put x lost");
     run.run_for(SECOND.times(3));
@@ -82,8 +82,8 @@ fn asynchronous_failover_loses_what_only_the_old_primary_had() {
 }
 
 #[test]
-fn synchronous_mode_refuses_under_a_partition_and_two_primaries_cannot_both_write() {
-    let mut run = mode("synchronous");
+fn synchronous_mode_rejects_writes_on_both_sides_of_a_partition() {
+    let mut run = start("synchronous");
     run.set_partitioned(&[0, 3], &[1, 2, 4], true);
     run.input(3, "put x 1");
     run.run_for(SECOND.times(4));
@@ -105,7 +105,7 @@ fn synchronous_mode_refuses_under_a_partition_and_two_primaries_cannot_both_writ
 }
 
 #[test]
-fn a_stale_backup_joins_by_log_and_a_staler_one_by_snapshot() {
+fn a_lagging_backup_catches_up_by_log_or_by_snapshot() {
     for (keep, way) in [("100", "gets the missing entries"), ("2", "snapshot installed")] {
         let mut run = Run::new(1, &[("keep_entries", keep), ("snapshot_chunk", "8"), ("jitter", "off")], &[]);
         run.run_for(SECOND);
@@ -123,7 +123,7 @@ fn a_stale_backup_joins_by_log_and_a_staler_one_by_snapshot() {
 }
 
 #[test]
-fn half_a_snapshot_is_thrown_away_and_sent_again() {
+fn a_partial_snapshot_is_discarded_and_resent() {
     let options = [("keep_entries", "2"), ("snapshot_chunk", "8"), ("jitter", "off")];
     let mut run = Run::new(1, &options, &[]);
     run.run_for(SECOND);
@@ -146,7 +146,7 @@ fn half_a_snapshot_is_thrown_away_and_sent_again() {
 }
 
 #[test]
-fn a_read_elsewhere_is_stale_unless_its_session_has_seen_more() {
+fn backup_reads_are_stale_without_sessions() {
     for (sessions, answer) in [("on", "Value(\"1\")"), ("off", "Absent")] {
         let options = [("reads", "anywhere"), ("sessions", sessions), ("jitter", "off"), ("mode", "asynchronous")];
         let mut run = Run::new(1, &options, &[]);
@@ -164,8 +164,8 @@ fn a_read_elsewhere_is_stale_unless_its_session_has_seen_more() {
 }
 
 #[test]
-fn a_demoted_primary_serves_nobody_until_another_is_promoted() {
-    let mut run = mode("asynchronous");
+fn writes_fail_between_a_demotion_and_the_next_promotion() {
+    let mut run = start("asynchronous");
     run.input(3, "put x 1");
     run.run_for(SECOND);
     run.input(0, "demote");

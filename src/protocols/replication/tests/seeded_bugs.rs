@@ -1,4 +1,4 @@
-//! Each flaw violates its claim, and without it the same run keeps it.
+//! Each seeded bug violates its property, and the same run without the bug does not.
 
 use sim::{CrashKind, Fault, NodeId, Span};
 
@@ -7,16 +7,16 @@ use super::Run;
 const SECOND: Span = Span::seconds(1);
 
 #[track_caller]
-fn violates(flaw: &str, claim: &str, run: impl Fn(&[&str]) -> Run) {
+fn assert_violates(bug: &str, property: &str, run: impl Fn(&[&str]) -> Run) {
     run(&[]).assert_invariants();
-    let flawed = run(&[flaw]);
-    assert!(flawed.violations.iter().any(|(name, _)| *name == claim), "{:?}", flawed.trace.lines);
+    let buggy = run(&[bug]);
+    assert!(buggy.violations.iter().any(|(name, _)| *name == property), "{:?}", buggy.trace.lines);
 }
 
 #[test]
-fn acknowledging_before_the_sync_loses_a_write_to_a_power_failure() {
-    violates("ack_before_sync", "acknowledged_writes_survive", |flaws| {
-        let mut run = Run::new(1, &[("mode", "asynchronous"), ("jitter", "off")], flaws);
+fn ack_before_sync_loses_a_write_on_power_loss() {
+    assert_violates("ack_before_sync", "acknowledged_writes_survive", |bugs| {
+        let mut run = Run::new(1, &[("mode", "asynchronous"), ("jitter", "off")], bugs);
         run.run_for(SECOND);
         run.fault(Fault::SlowDisk { node: NodeId(0), by: Span::millis(200) });
         run.input(3, "put x 1");
@@ -28,9 +28,9 @@ fn acknowledging_before_the_sync_loses_a_write_to_a_power_failure() {
 }
 
 #[test]
-fn applying_out_of_order_leaves_two_states_at_one_position() {
-    violates("apply_out_of_order", "prefixes_agree", |flaws| {
-        let mut run = Run::new(1, &[("mode", "asynchronous"), ("jitter", "off")], flaws);
+fn applying_out_of_order_makes_replicas_diverge() {
+    assert_violates("apply_out_of_order", "prefixes_agree", |bugs| {
+        let mut run = Run::new(1, &[("mode", "asynchronous"), ("jitter", "off")], bugs);
         run.run_for(SECOND);
         run.fault(Fault::SlowDisk { node: NodeId(2), by: Span::millis(200) });
         for value in ["1", "2", "3", "4"] {
@@ -42,9 +42,9 @@ fn applying_out_of_order_leaves_two_states_at_one_position() {
 }
 
 #[test]
-fn a_torn_snapshot_leaves_two_states_at_one_position() {
-    violates("torn_snapshot_accepted", "prefixes_agree", |flaws| {
-        let mut run = Run::new(1, &[("keep_entries", "2"), ("snapshot_chunk", "8"), ("jitter", "off")], flaws);
+fn a_torn_snapshot_makes_replicas_diverge() {
+    assert_violates("torn_snapshot_accepted", "prefixes_agree", |bugs| {
+        let mut run = Run::new(1, &[("keep_entries", "2"), ("snapshot_chunk", "8"), ("jitter", "off")], bugs);
         run.run_for(SECOND);
         run.crash(2, CrashKind::Process);
         for i in 0..12 {

@@ -1,4 +1,4 @@
-//! Messages in flight.
+//! Message views and their legend.
 
 use describe::{Fill, LegendLine, MessageView, Row, Shape};
 use text::{Text, text};
@@ -9,12 +9,12 @@ use crate::message::{Message, Reply};
 const YES: Fill = Fill::Reply { positive: true };
 const NO: Fill = Fill::Reply { positive: false };
 
-pub fn tag(body: &Message) -> MessageView {
-    let (label, shape, fill) = words(body);
+pub fn message_view(body: &Message) -> MessageView {
+    let (label, shape, fill) = label_and_style(body);
     MessageView { label, shape, fill, epoch: body.promotion().map(epoch), rows: rows(body) }
 }
 
-fn words(body: &Message) -> (String, Shape, Fill) {
+fn label_and_style(body: &Message) -> (String, Shape, Fill) {
     match body {
         Message::Lead { promotion } => (format!("LEAD p{promotion}"), Shape::Election, Fill::Request),
         Message::Join { runs, .. } => (format!("JOIN {}", runs.last().map_or(0, |run| run.upto)), Shape::Election, YES),
@@ -28,7 +28,7 @@ fn words(body: &Message) -> (String, Shape, Fill) {
             };
             (label, Shape::Proposal, Fill::Request)
         }
-        Message::Ack { progress: reach, .. } => (format!("ACK {}", reach.flushed), Shape::Proposal, YES),
+        Message::Ack { progress, .. } => (format!("ACK {}", progress.flushed), Shape::Proposal, YES),
         Message::Heartbeat { .. } => ("HEARTBEAT".to_owned(), Shape::Routine, Fill::Request),
         Message::HeartbeatAck { .. } => ("HEARTBEAT_ACK".to_owned(), Shape::Routine, YES),
         Message::Chunk { part, .. } => {
@@ -70,8 +70,8 @@ fn rows(body: &Message) -> Vec<Row> {
             }));
             rows
         }
-        Message::Ack { progress: reach, .. } => {
-            vec![Row::new("written", reach.written), Row::new("applied", reach.applied)]
+        Message::Ack { progress, .. } => {
+            vec![Row::new("written", progress.written), Row::new("applied", progress.applied)]
         }
         Message::HeartbeatAck { applied, .. } => vec![Row::new("applied", *applied)],
         Message::Heartbeat { committed, .. } => vec![Row::new("committed", *committed)],
@@ -85,15 +85,15 @@ fn rows(body: &Message) -> Vec<Row> {
         Message::Reply { reply: Reply::Done { at, .. } | Reply::DoneWithWarning { at, .. }, .. } => {
             vec![Row::new("at position", Text::data(at))]
         }
-        Message::Reply { reply: Reply::Refused(why) | Reply::Indeterminate(why), .. } => {
-            vec![Row::new("reason", why.words())]
+        Message::Reply { reply: Reply::Refused(reason) | Reply::Indeterminate(reason), .. } => {
+            vec![Row::new("reason", reason.message())]
         }
         _ => Vec::new(),
     }
 }
 
 pub fn legend() -> Vec<LegendLine> {
-    let line = |shape, fill, words: &'static str| LegendLine { shape, fill, label: words.into() };
+    let line = |shape, fill, label: &'static str| LegendLine { shape, fill, label: label.into() };
     vec![
         line(Shape::Proposal, Fill::Request, "request, log entries"),
         line(Shape::Proposal, YES, "ack: flushed"),

@@ -1,4 +1,4 @@
-//! The claims: what is promised, and nothing more. Each says when it has nothing to judge.
+//! Properties. Each is vacuous until the run has exercised it.
 
 use sim::{Expectation, NodeId, Property, PropertyResult, World};
 use text::{Text, text};
@@ -6,9 +6,9 @@ use text::{Text, text};
 use super::Replication;
 use super::config::Mode;
 use super::log::Position;
-use super::node::{Duty, Node};
+use super::node::{Node, ServerRole};
 
-pub const CLAIMS: &[Property<Replication>] = &[
+pub const PROPERTIES: &[Property<Replication>] = &[
     Property {
         name: "acknowledged_writes_survive",
         description: "An acknowledged write is on the primary and on as many backups as the mode requires (none if its wait \
@@ -48,31 +48,31 @@ pub const CLAIMS: &[Property<Replication>] = &[
     },
 ];
 
-fn violated(says: Text, nodes: Vec<NodeId>) -> PropertyResult {
-    PropertyResult::Violated { message: says, nodes }
+fn violated(message: Text, nodes: Vec<NodeId>) -> PropertyResult {
+    PropertyResult::Violated { message, nodes }
 }
 
 pub fn servers(world: &World<Replication>) -> impl Iterator<Item = NodeId> + use<> {
-    (0..world.config().servers()).map(NodeId)
+    (0..world.config().server_count()).map(NodeId)
 }
 
-/// Whether a server would still have the write after a crash now.
-pub fn is_held(world: &World<Replication>, server: NodeId, position: Position) -> bool {
-    world.host(server).disk.stable().holds(position)
+/// Whether the write would survive if `server` crashed now.
+pub fn is_durable_on(world: &World<Replication>, server: NodeId, position: Position) -> bool {
+    world.host(server).disk.stable().contains(position)
 }
 
-/// It is enough to look at the newest acknowledged write of each reign, and at the newest that its backups confirmed: a
-/// log that has it has all before it.
+/// Checks only each epoch's newest acknowledged write and newest confirmed write: a log that contains an entry
+/// contains all earlier ones.
 fn acknowledged_writes_survive(world: &World<Replication>) -> PropertyResult {
     let (ghost, config) = (world.ghost(), world.config());
-    let copies = usize::from(config.needed()) + 1;
+    let min_replicas = usize::from(config.required_acks()) + 1;
     let is_unconditional = config.mode == Mode::Synchronous;
     let mut verdict = PropertyResult::Vacuous;
-    for reign in &ghost.reigns {
-        let confirmed = if is_unconditional { reign.acknowledged } else { reign.promised };
-        for (position, copies) in [(confirmed, copies), (reign.promised_alone, 1)] {
+    for epoch in &ghost.epochs {
+        let confirmed = if is_unconditional { epoch.acknowledged } else { epoch.guaranteed };
+        for (position, min_replicas) in [(confirmed, min_replicas), (epoch.guaranteed_on_primary, 1)] {
             let Some(position) = position else { continue };
-            verdict = survives(world, position, copies);
+            verdict = check_replicas(world, position, min_replicas);
             if verdict != PropertyResult::Holds {
                 return verdict;
             }
@@ -81,15 +81,16 @@ fn acknowledged_writes_survive(world: &World<Replication>) -> PropertyResult {
     verdict
 }
 
-/// Whether a write is on so many disks, and on the newest primary's.
-fn survives(world: &World<Replication>, position: Position, copies: usize) -> PropertyResult {
-    let missing: Vec<NodeId> = servers(world).filter(|server| !is_held(world, *server, position)).collect();
-    let held = usize::from(world.config().servers()) - missing.len();
-    if held < copies {
-        let says = text!("acknowledged write {position} has too few replicas: {held} of {copies} required");
-        return violated(says, missing);
+/// Checks that a write is on at least `min_replicas` disks, including the newest primary's.
+fn check_replicas(world: &World<Replication>, position: Position, min_replicas: usize) -> PropertyResult {
+    let missing: Vec<NodeId> = servers(world).filter(|server| !is_durable_on(world, *server, position)).collect();
+    let replicas = usize::from(world.config().server_count()) - missing.len();
+    if replicas < min_replicas {
+        let message =
+            text!("acknowledged write {position} has too few replicas: {replicas} of {min_replicas} required");
+        return violated(message, missing);
     }
-    if let Some(newest) = world.ghost().newest().filter(|newest| missing.contains(&newest.primary)) {
+    if let Some(newest) = world.ghost().newest_epoch().filter(|newest| missing.contains(&newest.primary)) {
         let name = world.roster().name(newest.primary);
         return violated(text!("acknowledged write {position} is missing on primary {name}"), missing);
     }
@@ -97,7 +98,7 @@ fn survives(world: &World<Replication>, position: Position, copies: usize) -> Pr
 }
 
 fn prefixes_agree(world: &World<Replication>) -> PropertyResult {
-    match world.ghost().two_states {
+    match world.ghost().divergence {
         Some((position, node)) => {
             let name = world.roster().name(node);
             violated(
@@ -105,18 +106,18 @@ fn prefixes_agree(world: &World<Replication>) -> PropertyResult {
                 vec![node],
             )
         }
-        None if !world.ghost().was_compared => PropertyResult::Vacuous,
+        None if !world.ghost().compared_states => PropertyResult::Vacuous,
         None => PropertyResult::Holds,
     }
 }
 
 fn reads_are_monotonic(world: &World<Replication>) -> PropertyResult {
-    match world.ghost().went_back {
-        Some((client, seen, then)) => {
+    match world.ghost().session_regression {
+        Some((client, previous, current)) => {
             let name = world.roster().name(client);
-            violated(text!("{name} saw position {seen}, then got a response from position {then}"), vec![client])
+            violated(text!("{name} saw position {previous}, then got a response from position {current}"), vec![client])
         }
-        None if !world.ghost().was_followed => PropertyResult::Vacuous,
+        None if !world.ghost().compared_session_positions => PropertyResult::Vacuous,
         None => PropertyResult::Holds,
     }
 }
@@ -127,7 +128,7 @@ fn one_primary_per_promotion(world: &World<Replication>) -> PropertyResult {
             let (a, b) = (world.roster().name(one), world.roster().name(other));
             violated(text!("{a} and {b} were both primary in epoch {promotion}"), vec![one, other])
         }
-        None if world.ghost().reigns.is_empty() => PropertyResult::Vacuous,
+        None if world.ghost().epochs.is_empty() => PropertyResult::Vacuous,
         None => PropertyResult::Holds,
     }
 }
@@ -137,13 +138,14 @@ fn a_write_is_acknowledged(world: &World<Replication>) -> PropertyResult {
 }
 
 fn backups_catch_up(world: &World<Replication>) -> PropertyResult {
-    let Some(newest) = world.ghost().newest() else { return PropertyResult::Vacuous };
+    let Some(newest) = world.ghost().newest_epoch() else { return PropertyResult::Vacuous };
     let server = |id: NodeId| match world.node(id) {
         Some(Node::Server(server)) => Some(server),
         _ => None,
     };
-    let all_run = servers(world).all(|id| world.host(id).is_up());
-    let Some(primary) = server(newest.primary).filter(|primary| all_run && matches!(primary.duty, Duty::Primary(_)))
+    let all_up = servers(world).all(|id| world.host(id).is_up());
+    let Some(primary) =
+        server(newest.primary).filter(|primary| all_up && matches!(primary.role, ServerRole::Primary(_)))
     else {
         return PropertyResult::Vacuous;
     };

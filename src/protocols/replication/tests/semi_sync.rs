@@ -1,4 +1,4 @@
-//! How the wait of a write for its backups ends.
+//! The ways in which a write's wait for backups ends.
 
 use sim::{PropertyResult, Span};
 
@@ -6,10 +6,10 @@ use super::Run;
 
 const SECOND: Span = Span::seconds(1);
 
-/// A primary that is cut off from its backups, and clients that reach all.
-fn cut_off(options: &[(&str, &str)]) -> Run {
-    let patient = [("request_timeout", "60s"), ("jitter", "off")];
-    let mut run = Run::new(1, &[&patient, options].concat(), &[]);
+/// Returns a run with a pending write on a primary that is partitioned from its backups. Clients reach all servers.
+fn isolated_primary(options: &[(&str, &str)]) -> Run {
+    let defaults = [("request_timeout", "60s"), ("jitter", "off")];
+    let mut run = Run::new(1, &[&defaults, options].concat(), &[]);
     run.run_for(SECOND);
     run.set_partitioned(&[0], &[1, 2], true);
     run.input(3, "put x 1");
@@ -17,7 +17,7 @@ fn cut_off(options: &[(&str, &str)]) -> Run {
     run
 }
 
-fn reads(run: &mut Run, answer: &str) {
+fn assert_reads(run: &mut Run, answer: &str) {
     run.input(4, "get x");
     run.run_for(Span::millis(100));
     let last = run.trace.lines.iter().rfind(|line| line.starts_with("#4 Done"));
@@ -25,15 +25,15 @@ fn reads(run: &mut Run, answer: &str) {
 }
 
 #[test]
-fn where_backups_are_preferred_the_primary_gives_up_after_its_timeout_and_waits_again_once_they_are_back() {
+fn preferred_durability_falls_back_to_async_and_resumes_semi_sync() {
     for mode in ["semi_synchronous", "synchronous"] {
-        let mut run = cut_off(&[("mode", mode), ("data_durability", "preferred")]);
+        let mut run = isolated_primary(&[("mode", mode), ("data_durability", "preferred")]);
         run.run_for(SECOND.times(9));
         assert_eq!((run.count("semi-sync off"), run.count("#3 Done")), (0, 0), "{mode}");
-        reads(&mut run, "Absent");
+        assert_reads(&mut run, "Absent");
         run.run_for(SECOND);
         assert_eq!((run.count("semi-sync off"), run.count("#3 Done(Ok)")), (1, 1), "{mode}");
-        reads(&mut run, "Value(\"1\")");
+        assert_reads(&mut run, "Value(\"1\")");
         run.input(3, "put x 2");
         run.run_for(Span::millis(100));
         assert_eq!(run.count("#3 Done(Ok)"), 2, "{mode}: the next one does not wait");
@@ -49,7 +49,7 @@ fn where_backups_are_preferred_the_primary_gives_up_after_its_timeout_and_waits_
 }
 
 #[test]
-fn a_promoted_server_without_backups_serves_after_the_timeout_where_they_are_preferred() {
+fn an_isolated_new_primary_serves_only_with_preferred_durability() {
     for (durability, answers) in [("required", 0), ("preferred", 1)] {
         let mut run = Run::new(1, &[("data_durability", durability), ("jitter", "off")], &[]);
         run.run_for(SECOND);
@@ -65,19 +65,19 @@ fn a_promoted_server_without_backups_serves_after_the_timeout_where_they_are_pre
 }
 
 #[test]
-fn a_cancelled_wait_leaves_the_write_in_place_and_shows_it() {
+fn a_cancelled_wait_makes_the_write_visible() {
     for (node, input) in [(3, "cancel"), (0, "cancel")] {
-        let mut run = cut_off(&[]);
-        reads(&mut run, "Absent");
+        let mut run = isolated_primary(&[]);
+        assert_reads(&mut run, "Absent");
         run.input(node, input);
         run.run_for(Span::millis(100));
         run.saw("wait cancelled");
         run.saw("#3 Done(Ok)");
         run.saw("gets a warning");
-        reads(&mut run, "Value(\"1\")");
+        assert_reads(&mut run, "Value(\"1\")");
         run.input(1, "promote");
         run.run_for(SECOND);
-        assert_eq!(run.world.ghost().forsaken, 1);
+        assert_eq!(run.world.ghost().writes_lost_in_failover, 1);
         run.set_partitioned(&[0], &[1, 2], false);
         run.run_for(SECOND.times(5));
         run.assert_invariants();
@@ -86,7 +86,7 @@ fn a_cancelled_wait_leaves_the_write_in_place_and_shows_it() {
 }
 
 #[test]
-fn a_cancelled_read_is_refused_and_an_idle_client_has_nothing_to_cancel() {
+fn cancel_fails_a_delayed_read_and_is_a_no_op_when_idle() {
     let mut run = Run::new(1, &[("reads", "anywhere"), ("mode", "asynchronous"), ("jitter", "off")], &[]);
     run.run_for(SECOND);
     run.input(3, "cancel");
@@ -104,10 +104,10 @@ fn a_cancelled_read_is_refused_and_an_idle_client_has_nothing_to_cancel() {
 }
 
 #[test]
-fn others_see_a_write_before_its_backups_hold_it_only_after_commit() {
+fn only_after_commit_exposes_unreplicated_writes() {
     for (wait_point, answer) in [("after_sync", "Absent"), ("after_commit", "Value(\"1\")")] {
-        let mut run = cut_off(&[("wait_point", wait_point)]);
-        reads(&mut run, answer);
+        let mut run = isolated_primary(&[("wait_point", wait_point)]);
+        assert_reads(&mut run, answer);
         assert_eq!(run.count("#3 Done"), 0, "{wait_point}: its own client waits");
         run.set_partitioned(&[0], &[1, 2], false);
         run.run_for(SECOND.times(5));
