@@ -1,12 +1,12 @@
-//! What can be chosen before a run: options, flaws, and the milestones that scripts wait for.
+//! Options, seeded bugs and milestones.
 
 use sim::{Milestone, OptionRange, OptionSpec, SeededBug, Settings, Span};
 
-use super::line::{Line, parse_program};
-use super::memory::Rules;
+use super::memory::LockRules;
+use super::program::{Instruction, parse_program};
 
-const SWITCH: OptionRange = OptionRange::Choice(&["on", "off"]);
-const MINUTES: Span = Span::seconds(600);
+const ON_OFF: OptionRange = OptionRange::Choice(&["on", "off"]);
+const MAX_DURATION: Span = Span::seconds(600);
 
 pub const OPTIONS: &[OptionSpec] = &[
     OptionSpec {
@@ -37,13 +37,13 @@ pub const OPTIONS: &[OptionSpec] = &[
         name: "reentrant",
         title: "Reentrant (recursive) locks: the owner may lock again and must unlock as many times",
         default: "off",
-        range: SWITCH,
+        range: ON_OFF,
     },
     OptionSpec {
         name: "detection",
         title: "Deadlock detection: a lock call that would deadlock fails with EDEADLK",
         default: "off",
-        range: SWITCH,
+        range: ON_OFF,
     },
     OptionSpec {
         name: "processes",
@@ -55,7 +55,7 @@ pub const OPTIONS: &[OptionSpec] = &[
         name: "robust",
         title: "Robust mutex: if the owner dies, the next thread acquires the lock with EOWNERDEAD",
         default: "on",
-        range: SWITCH,
+        range: ON_OFF,
     },
     OptionSpec {
         name: "locks",
@@ -73,23 +73,23 @@ pub const OPTIONS: &[OptionSpec] = &[
         name: "instruction",
         title: "Time per instruction",
         default: "1ms",
-        range: OptionRange::Span { from: Span::micros(1), to: MINUTES },
+        range: OptionRange::Span { from: Span::micros(1), to: MAX_DURATION },
     },
     OptionSpec {
         name: "wake",
         title: "Wake-up latency of a blocked thread",
         default: "3ms",
-        range: OptionRange::Span { from: Span::micros(1), to: MINUTES },
+        range: OptionRange::Span { from: Span::micros(1), to: MAX_DURATION },
     },
     OptionSpec {
         name: "silence",
         title: "Timeout after which a silent remote owner is presumed dead (seeded bug `silence_is_death` only)",
         default: "2s",
-        range: OptionRange::Span { from: Span::millis(1), to: MINUTES },
+        range: OptionRange::Span { from: Span::millis(1), to: MAX_DURATION },
     },
 ];
 
-pub const FLAWS: &[SeededBug] = &[
+pub const SEEDED_BUGS: &[SeededBug] = &[
     SeededBug {
         name: "no_lock",
         title: "Lock and unlock do nothing",
@@ -134,25 +134,25 @@ pub const FLAWS: &[SeededBug] = &[
     },
 ];
 
-pub const TAKEN: &str = "lock acquired";
-pub const WAITS: &str = "thread blocked";
+pub const ACQUIRED: &str = "lock acquired";
+pub const BLOCKED: &str = "thread blocked";
 pub const RELEASED: &str = "lock released";
-pub const HANDED: &str = "lock handed over";
+pub const HANDED_OVER: &str = "lock handed over";
 pub const WOKEN: &str = "thread woken";
 pub const GAVE_UP: &str = "thread gave up";
 pub const DEADLOCK: &str = "deadlock";
 pub const KILLED: &str = "process killed";
 pub const OWNER_DIED: &str = "owner died";
 pub const UPDATE_LOST: &str = "update lost";
-pub const ENDED: &str = "program ended";
-pub const SILENCE: &str = "owner presumed dead";
-pub const MACHINE_LOST: &str = "connection lost";
+pub const PROGRAM_ENDED: &str = "program ended";
+pub const PRESUMED_DEAD: &str = "owner presumed dead";
+pub const CONNECTION_LOST: &str = "connection lost";
 
 pub const MILESTONES: &[Milestone] = &[
-    Milestone { name: TAKEN, title: "A thread acquires a lock" },
-    Milestone { name: WAITS, title: "A thread blocks in a lock's wait queue" },
+    Milestone { name: ACQUIRED, title: "A thread acquires a lock" },
+    Milestone { name: BLOCKED, title: "A thread blocks in a lock's wait queue" },
     Milestone { name: RELEASED, title: "A thread releases a lock" },
-    Milestone { name: HANDED, title: "A lock is handed directly to a waiter that has not run yet" },
+    Milestone { name: HANDED_OVER, title: "A lock is handed directly to a waiter that has not run yet" },
     Milestone { name: WOKEN, title: "A lock becomes free, and a waiter is woken to retry" },
     Milestone { name: GAVE_UP, title: "A waiter times out or is interrupted" },
     Milestone { name: DEADLOCK, title: "Threads wait for each other's locks in a cycle" },
@@ -162,43 +162,45 @@ pub const MILESTONES: &[Milestone] = &[
         name: UPDATE_LOST,
         title: "A store overwrites a value that another thread wrote after this thread's load",
     },
-    Milestone { name: ENDED, title: "A thread finishes its program" },
-    Milestone { name: SILENCE, title: "A lock is revoked from a silent remote owner" },
-    Milestone { name: MACHINE_LOST, title: "The connection to the other machine is lost" },
+    Milestone { name: PROGRAM_ENDED, title: "A thread finishes its program" },
+    Milestone { name: PRESUMED_DEAD, title: "A lock is revoked from a silent remote owner" },
+    Milestone { name: CONNECTION_LOST, title: "The connection to the other machine is lost" },
 ];
 
+/// The enabled seeded bugs that affect instructions. Those inside the lock are part of [`LockRules`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Flaws {
+pub struct Bugs {
     pub no_lock: bool,
     pub test_then_set: bool,
     pub silence_is_death: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Start {
+pub enum InitialProgram {
     None,
     Counter,
     Unlocked,
     Inverted,
 }
 
+/// The parsed options of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Config {
     pub machines: u16,
     pub threads: u8,
-    pub start: Start,
-    pub rules: Rules,
-    /// A lock that would close a circle of waits is refused.
-    pub detects: bool,
-    /// Each thread is a process of its own.
-    pub has_processes: bool,
-    /// The second machine's threads ask for the first one's locks.
+    pub initial_program: InitialProgram,
+    pub rules: LockRules,
+    /// A lock call that would deadlock fails with EDEADLK.
+    pub detects_deadlock: bool,
+    /// Each thread is a separate process and can be killed alone.
+    pub process_per_thread: bool,
+    /// The second machine's threads use the first machine's locks over the network.
     pub shares_locks: bool,
-    pub draws: bool,
-    pub instruction: Span,
-    pub wake: Span,
-    pub silence: Span,
-    pub flaws: Flaws,
+    pub random_timing: bool,
+    pub instruction_time: Span,
+    pub wake_latency: Span,
+    pub remote_owner_timeout: Span,
+    pub bugs: Bugs,
 }
 
 impl Config {
@@ -206,29 +208,29 @@ impl Config {
         Config {
             machines: settings.number("machines") as u16,
             threads: settings.number("threads") as u8,
-            start: match settings.text("program") {
-                "counter" => Start::Counter,
-                "unlocked" => Start::Unlocked,
-                "inverted" => Start::Inverted,
-                _ => Start::None,
+            initial_program: match settings.text("program") {
+                "counter" => InitialProgram::Counter,
+                "unlocked" => InitialProgram::Unlocked,
+                "inverted" => InitialProgram::Inverted,
+                _ => InitialProgram::None,
             },
-            rules: Rules {
+            rules: LockRules {
                 is_fair: settings.is("handover", "fair"),
                 is_reentrant: settings.is("reentrant", "on"),
                 is_robust: settings.is("robust", "on"),
-                trusts_unlocks: settings.has_bug("unlock_by_anyone"),
-                serves_the_last: settings.has_bug("last_come_first_served"),
-                keeps_given_up: settings.has_bug("given_up_stays"),
+                unlock_by_anyone: settings.has_bug("unlock_by_anyone"),
+                serves_lifo: settings.has_bug("last_come_first_served"),
+                keeps_cancelled_waiters: settings.has_bug("given_up_stays"),
                 loses_wakeups: settings.has_bug("wakeup_lost"),
             },
-            detects: settings.is("detection", "on"),
-            has_processes: settings.is("processes", "each"),
+            detects_deadlock: settings.is("detection", "on"),
+            process_per_thread: settings.is("processes", "each"),
             shares_locks: settings.is("locks", "first"),
-            draws: settings.is("scheduling", "drawn"),
-            instruction: settings.span("instruction"),
-            wake: settings.span("wake"),
-            silence: settings.span("silence"),
-            flaws: Flaws {
+            random_timing: settings.is("scheduling", "drawn"),
+            instruction_time: settings.span("instruction"),
+            wake_latency: settings.span("wake"),
+            remote_owner_timeout: settings.span("silence"),
+            bugs: Bugs {
                 no_lock: settings.has_bug("no_lock"),
                 test_then_set: settings.has_bug("test_then_set"),
                 silence_is_death: settings.has_bug("silence_is_death"),
@@ -236,14 +238,14 @@ impl Config {
         }
     }
 
-    /// What a thread begins with.
-    pub fn program(&self, thread: u8) -> Vec<Line> {
-        let text = match self.start {
-            Start::None => return Vec::new(),
-            Start::Counter => "lock a; add; unlock a",
-            Start::Unlocked => "add",
-            Start::Inverted if thread.is_multiple_of(2) => "lock a; lock b; add; unlock b; unlock a",
-            Start::Inverted => "lock b; lock a; add; unlock a; unlock b",
+    /// Returns the thread's initial program.
+    pub fn program(&self, thread: u8) -> Vec<Instruction> {
+        let text = match self.initial_program {
+            InitialProgram::None => return Vec::new(),
+            InitialProgram::Counter => "lock a; add; unlock a",
+            InitialProgram::Unlocked => "add",
+            InitialProgram::Inverted if thread.is_multiple_of(2) => "lock a; lock b; add; unlock b; unlock a",
+            InitialProgram::Inverted => "lock b; lock a; add; unlock a; unlock b",
         };
         parse_program(text).unwrap_or_default()
     }

@@ -1,4 +1,4 @@
-//! How the protocol shows itself.
+//! Views, scenarios and the consistency guarantee.
 
 mod ownership;
 
@@ -12,13 +12,13 @@ use describe::{
 use sim::{NodeId, Settings, Time, World};
 use text::{Text, text};
 
-use super::invariants::hopeless;
-use super::line::{Line, Name};
 use super::machine::Machine;
-use super::memory::{Lock, Owner};
+use super::memory::{Lock, ThreadId};
 use super::message::{MESSAGES, Message, Reply};
-use super::thread::{State, Thread};
-use super::{Answer, Mutex, Node, Operation, Timer};
+use super::program::{Instruction, LockName};
+use super::properties::stuck_reason;
+use super::thread::{Thread, ThreadState};
+use super::{Mutex, Node, Operation, Response, Timer};
 
 impl Describe for Mutex {
     const ROLES: &'static [&'static str] = &["machine"];
@@ -69,8 +69,8 @@ impl Describe for Mutex {
     const MODEL_CHECK_OPTIONS: &'static [(&'static str, &'static str)] =
         &[("program", "counter"), ("threads", "2"), ("connections", "given")];
 
-    fn response_text(answer: &Answer) -> Text {
-        answer.text()
+    fn response_text(response: &Response) -> Text {
+        response.text()
     }
 
     fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
@@ -81,11 +81,11 @@ impl Describe for Mutex {
     }
 
     fn message_view(_world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
-        tag(body)
+        message_view(body)
     }
 
     fn legend() -> Vec<LegendLine> {
-        let line = |shape, fill, words: &'static str| LegendLine { shape, fill, label: words.into() };
+        let line = |shape, fill, label: &'static str| LegendLine { shape, fill, label: label.into() };
         vec![
             line(Shape::Proposal, Fill::Request, "lock or unlock"),
             line(Shape::Decision, Fill::Reply { positive: true }, "success"),
@@ -98,20 +98,20 @@ impl Describe for Mutex {
     }
 
     fn failed_components(world: &World<Self>) -> Vec<Text> {
-        let machines = super::invariants::machines(world);
-        let all =
-            machines.flat_map(|machine| (0..).zip(&machine.threads).map(|(place, at)| (machine.owner(place), at)));
-        let dead = all.filter(|(_, thread)| thread.state == State::Dead);
-        dead.map(|(who, _)| text!("{who} dead", who = who.text())).collect()
+        let machines = super::properties::machines(world);
+        let all = machines
+            .flat_map(|machine| (0..).zip(&machine.threads).map(|(index, thread)| (machine.thread_id(index), thread)));
+        let dead = all.filter(|(_, thread)| thread.state == ThreadState::Dead);
+        dead.map(|(id, _)| text!("{who} dead", who = id.text())).collect()
     }
 
     fn deadlines(world: &World<Self>) -> Vec<Deadline> {
         deadlines(world, |timer| match timer {
-            Timer::Patience(thread) => Some(TimerPurpose::fixed(text!(
+            Timer::LockTimeout(thread) => Some(TimerPurpose::fixed(text!(
                 "the lock wait of {thread} times out",
                 thread = format!("t{}", thread + 1)
             ))),
-            Timer::Silence(name) => {
+            Timer::RemoteOwnerTimeout(name) => {
                 let limit = TimerPurpose::new(text!("the remote owner of lock {name} is presumed dead"), "silence");
                 Some(limit.releasing(text!("lock {name}")))
             }
@@ -120,52 +120,51 @@ impl Describe for Mutex {
     }
 
     fn waits(world: &World<Self>) -> Vec<WaitsFor> {
-        super::invariants::locks(world)
+        super::properties::locks(world)
             .flat_map(|(machine, name, lock)| {
                 let owner = lock
                     .owner
                     .map(|owner| Party::new(owner.text(), text!("holds lock {name}"), Some(NodeId(owner.machine))));
-                lock.line.iter().map(move |who| WaitsFor {
-                    waiter: Party::new(who.text(), text!("waiting for lock {name}"), Some(NodeId(who.machine))),
+                lock.waiters.iter().map(move |id| WaitsFor {
+                    waiter: Party::new(id.text(), text!("waiting for lock {name}"), Some(NodeId(id.machine))),
                     description: text!("lock {name}"),
                     from: owner.iter().cloned().collect(),
                     required: 1,
-                    blocked_reason: blocked(world, machine, name, *who),
+                    blocked_reason: blocked_reason(world, machine, name, *id),
                 })
             })
             .collect()
     }
 
     fn tracks(world: &World<Self>) -> Vec<TrackValue> {
-        ownership::tenures(world)
+        ownership::tracks(world)
     }
 
     fn metrics(world: &World<Self>) -> Vec<Metric> {
-        ownership::figures(world)
+        ownership::metrics(world)
     }
 
     fn projection(name: &str) -> Option<fn(&World<Self>) -> u64> {
         (name == "threads").then_some(|world| {
-            let threads = super::invariants::machines(world).map(|machine| &machine.threads);
+            let threads = super::properties::machines(world).map(|machine| &machine.threads);
             sim::fingerprint::hash_of(&threads.collect::<Vec<_>>())
         })
     }
 
-    /// Without the lock an update may be lost, locks taken in opposite orders close a circle, and a second machine is where a
-    /// mutex ends: it can die with the lock, and nobody is told. What silence means is asked where it has the first one's lock.
+    /// Excludes settings that violate properties by design: unlocked increments lose updates, opposite lock orders
+    /// deadlock, and a second machine can crash with a lock unnoticed. `silence_is_death` needs a remote lock to show.
     fn is_fuzzable(settings: &Settings) -> bool {
         let in_order = !settings.is("program", "unlocked") && !settings.is("program", "inverted");
         let is_shared = settings.number("machines") > 1 && settings.is("locks", "first");
         in_order && if settings.has_bug("silence_is_death") { is_shared } else { settings.number("machines") == 1 }
     }
 
-    /// Where the first machine's locks are asked for by message, what a lost machine holds is nobody's knowledge, and one that
-    /// comes back is taken for who it was.
+    /// There is no guarantee for remote locks: the locks of a disconnected machine are in an unknown state, and a
+    /// restarted machine is mistaken for its previous incarnation.
     fn guarantee(world: &World<Self>) -> Option<Guarantee> {
         let config = world.config();
-        let premises = Assumptions { is_reentrant: config.rules.is_reentrant, ..Assumptions::default() };
-        let guarantee =
-            Guarantee { model: ModelKind::Mutex, consistency: ConsistencyModel::Linearizable, assumptions: premises };
+        let assumptions = Assumptions { is_reentrant: config.rules.is_reentrant, ..Assumptions::default() };
+        let guarantee = Guarantee { model: ModelKind::Mutex, consistency: ConsistencyModel::Linearizable, assumptions };
         (config.machines == 1 || !config.shares_locks).then_some(guarantee)
     }
 
@@ -173,11 +172,13 @@ impl Describe for Mutex {
         Some(format!("t{}", operation.thread + 1))
     }
 
-    fn checker_op(operation: &Operation, answer: Option<&Answer>) -> Option<CheckerOp> {
-        let (function, lock) = match (operation.line, answer) {
-            (Line::Lock { lock, .. } | Line::Try { lock }, Some(Answer::OwnerDied)) => ("inherit", lock),
-            (Line::Lock { lock, .. } | Line::Try { lock }, _) => ("acquire", lock),
-            (Line::Unlock { lock }, _) => ("release", lock),
+    fn checker_op(operation: &Operation, response: Option<&Response>) -> Option<CheckerOp> {
+        let (function, lock) = match (operation.line, response) {
+            (Instruction::Lock { lock, .. } | Instruction::Try { lock }, Some(Response::OwnerDied)) => {
+                ("inherit", lock)
+            }
+            (Instruction::Lock { lock, .. } | Instruction::Try { lock }, _) => ("acquire", lock),
+            (Instruction::Unlock { lock }, _) => ("release", lock),
             _ => return None,
         };
         let Operation { machine, boot_time, .. } = operation;
@@ -186,44 +187,48 @@ impl Describe for Mutex {
             lock += &format!(" of n{} since {boot_time}", machine + 1);
         }
         let lock = Value::Symbol(lock.into());
-        // Whoever asks names it; the answer has only to be seen.
-        let value = if answer.is_none() { Value::list([lock, Value::Nil]) } else { lock };
+        // The invocation names the lock; the response only has to be observed.
+        let value = if response.is_none() { Value::list([lock, Value::Nil]) } else { lock };
         Some(CheckerOp { function, value })
     }
 
     fn node_actions(_world: &World<Self>, _id: NodeId) -> Vec<NodeAction> {
         [("Lock, add, unlock", "any lock a; add; unlock a")]
             .into_iter()
-            .map(|(word, input)| NodeAction { label: word, input: input.to_owned(), disabled_reason: None })
+            .map(|(label, input)| NodeAction { label, input: input.to_owned(), disabled_reason: None })
             .collect()
     }
 }
 
-/// Why this one waits in vain, if its time is never over nor that of another in its circle. Of an owner on another machine
-/// silence may be taken for death.
-fn blocked(world: &World<Mutex>, machine: &Machine, name: Name, who: Owner) -> Option<Text> {
+/// Returns the reason why `waiter` is blocked forever. Returns `None` if it or a thread in its cycle has a timeout, or
+/// if the owner is remote and may therefore be presumed dead.
+fn blocked_reason(world: &World<Mutex>, machine: &Machine, name: LockName, waiter: ThreadId) -> Option<Text> {
     let owner = machine.memory.locks.get(&name)?.owner;
-    let circle = machine.memory.circle(who).or_else(|| machine.memory.circle(owner?));
-    let mut members = circle.into_iter().flatten().map(|(member, _)| member).chain([who]);
-    let gives_up =
-        |at: Owner| world.host(NodeId(at.machine)).timers().any(|(timer, _)| *timer == Timer::Patience(at.thread));
-    if members.any(gives_up) || owner.is_some_and(|owner| owner.machine != machine.me.0) {
+    let cycle = machine.memory.wait_cycle(waiter).or_else(|| machine.memory.wait_cycle(owner?));
+    let mut members = cycle.into_iter().flatten().map(|(member, _)| member).chain([waiter]);
+    let has_timeout = |id: ThreadId| {
+        world.host(NodeId(id.machine)).timers().any(|(timer, _)| *timer == Timer::LockTimeout(id.thread))
+    };
+    if members.any(has_timeout) || owner.is_some_and(|owner| owner.machine != machine.me.0) {
         return None;
     }
-    hopeless(world, machine, name, who)
+    stuck_reason(world, machine, name, waiter)
 }
 
 fn view(world: &World<Mutex>, machine: &Machine) -> NodeView {
     let memory = &machine.memory;
     let mut parts = Vec::new();
-    if machine.me == super::machine::FIRST {
+    if machine.me == super::machine::FIRST_MACHINE {
         parts.push(Text::verbatim(format!("x = {}", memory.x)));
     }
-    parts.extend(memory.locks.iter().filter_map(|(name, lock)| lock_words(*name, lock)));
-    for (place, thread) in machine.threads.iter().enumerate() {
-        if machine.me != super::machine::FIRST && machine.config.shares_locks {
+    parts.extend(memory.locks.iter().filter_map(|(name, lock)| lock_status(*name, lock)));
+    for (index, thread) in machine.threads.iter().enumerate() {
+        if machine.me != super::machine::FIRST_MACHINE && machine.config.shares_locks {
             parts.extend(
-                thread.holds.keys().map(|name| text!("{owner} holds lock {name}", owner = format!("t{}", place + 1))),
+                thread
+                    .held_locks
+                    .keys()
+                    .map(|name| text!("{owner} holds lock {name}", owner = format!("t{}", index + 1))),
             );
         }
     }
@@ -231,13 +236,13 @@ fn view(world: &World<Mutex>, machine: &Machine) -> NodeView {
         parts.push(text!("machine"));
     }
     let mut rows: Vec<Row> = Vec::new();
-    if machine.me == super::machine::FIRST {
+    if machine.me == super::machine::FIRST_MACHINE {
         rows.push(Row::new(Text::verbatim("x"), memory.x));
     }
     for (name, lock) in &memory.locks {
-        rows.push(Row::new(text!("lock {name}"), lock_words(*name, lock).unwrap_or_else(|| text!("free"))));
+        rows.push(Row::new(text!("lock {name}"), lock_status(*name, lock).unwrap_or_else(|| text!("free"))));
     }
-    if world.config().machines > 1 && machine.me != super::machine::FIRST {
+    if world.config().machines > 1 && machine.me != super::machine::FIRST_MACHINE {
         rows.push(Row::new(Text::data("n1"), if machine.is_connected { "connected" } else { "disconnected" }));
     }
     NodeView {
@@ -248,21 +253,21 @@ fn view(world: &World<Mutex>, machine: &Machine) -> NodeView {
             .threads
             .iter()
             .enumerate()
-            .map(|(place, thread)| program(machine, place as u8, thread))
+            .map(|(index, thread)| program_view(machine, index as u8, thread))
             .collect(),
         queues: ownership::queues(machine),
         ..NodeView::default()
     }
 }
 
-/// `t1 holds lock a, 2 waiting`; `None` for a free, consistent lock without waiters.
-fn lock_words(name: Name, lock: &Lock) -> Option<Text> {
-    if lock.is_lost {
+/// Returns a status such as `t1 holds lock a, 2 waiting`; `None` for a free, consistent lock without waiters.
+fn lock_status(name: LockName, lock: &Lock) -> Option<Text> {
+    if lock.is_unrecoverable {
         return Some(text!("lock {name} is unrecoverable"));
     }
-    let waiters = match lock.line.len() {
+    let waiters = match lock.waiters.len() {
         0 => None,
-        1 => Some(text!("{thread} waiting", thread = lock.line[0].text())),
+        1 => Some(text!("{thread} waiting", thread = lock.waiters[0].text())),
         count => Some(text!("{count} waiting")),
     };
     let free = text!("lock {name} is free");
@@ -270,44 +275,47 @@ fn lock_words(name: Name, lock: &Lock) -> Option<Text> {
         (Some(owner), _) => (text!("{owner} holds lock {name}", owner = owner.text()), waiters),
         (None, Some(woken)) => (free, Some(text!("{thread} woken", thread = woken.text()))),
         (None, None) if waiters.is_some() => (free, waiters),
-        (None, None) if lock.is_orphaned => (free, Some(text!("owner died"))),
+        (None, None) if lock.is_inconsistent => (free, Some(text!("owner died"))),
         (None, None) => return None,
     };
     Some(Text::clauses([state].into_iter().chain(detail)))
 }
 
-fn program(machine: &Machine, place: u8, thread: &Thread) -> ThreadView {
-    let current = (thread.line().is_some() && thread.state != State::Dead).then_some(thread.next);
+fn program_view(machine: &Machine, index: u8, thread: &Thread) -> ThreadView {
+    let current =
+        (thread.instruction().is_some() && thread.state != ThreadState::Dead).then_some(thread.program_counter);
     let state = match thread.state {
-        State::Idle if thread.program.is_empty() => text!("idle"),
-        State::Idle => text!("finished"),
-        State::Runs => text!("running"),
-        State::Tested => text!("saw the lock free"),
-        State::Waits => match thread.awaits() {
+        ThreadState::Idle if thread.program.is_empty() => text!("idle"),
+        ThreadState::Idle => text!("finished"),
+        ThreadState::Running => text!("running"),
+        ThreadState::SawLockFree => text!("saw the lock free"),
+        ThreadState::Blocked => match thread.awaited_lock() {
             Some(name) => text!("blocked on lock {name}"),
             None => text!("blocked"),
         },
-        State::Woken => text!("woken to retry"),
-        State::Given { .. } => text!("handed the lock, waking up"),
-        State::Asks => text!("waiting for n1"),
-        State::Dead => text!("process killed"),
+        ThreadState::Woken => text!("woken to retry"),
+        ThreadState::HandedOver { .. } => text!("handed the lock, waking up"),
+        ThreadState::AwaitingRemote => text!("waiting for n1"),
+        ThreadState::Dead => text!("process killed"),
     };
     let mut parts = vec![state];
-    if let Some(owner) =
-        thread.awaits().filter(|_| thread.state == State::Waits).and_then(|name| machine.memory.owner(name))
+    if let Some(owner) = thread
+        .awaited_lock()
+        .filter(|_| thread.state == ThreadState::Blocked)
+        .and_then(|name| machine.memory.owner(name))
     {
         parts.push(text!("held by {owner}", owner = owner.text()));
     }
-    parts.extend(thread.holds.keys().map(|name| text!("holds lock {name}")));
-    if thread.line() == Some(Line::Store) {
+    parts.extend(thread.held_locks.keys().map(|name| text!("holds lock {name}")));
+    if thread.instruction() == Some(Instruction::Store) {
         parts.push(Text::verbatim(format!("r = {}", thread.register)));
     }
     let state = Text::clauses(parts);
     let lines = thread.program.iter().map(ToString::to_string).collect();
-    ThreadView { title: format!("t{}", place + 1), state, lines, current }
+    ThreadView { title: format!("t{}", index + 1), state, lines, current }
 }
 
-fn tag(body: &Message) -> MessageView {
+fn message_view(body: &Message) -> MessageView {
     let name = MESSAGES[usize::from(body.kind())];
     let thread = match body {
         Message::Request { thread, .. } | Message::Cancel { thread, .. } | Message::Response { thread, .. } => {
@@ -317,9 +325,9 @@ fn tag(body: &Message) -> MessageView {
     let mut rows = vec![Row::new("thread", format!("t{thread}"))];
     let (label, shape, fill) = match body {
         Message::Request { line, register, .. } => {
-            let is_data = matches!(line, Line::Load | Line::Store);
+            let is_data = matches!(line, Instruction::Load | Instruction::Store);
             rows.push(Row::new("instruction", Text::verbatim(line.to_string())));
-            if *line == Line::Store {
+            if *line == Instruction::Store {
                 rows.push(Row::new(Text::verbatim("r"), *register));
             }
             (format!("{name} t{thread}"), if is_data { Shape::Bulk } else { Shape::Proposal }, Fill::Request)
@@ -329,7 +337,7 @@ fn tag(body: &Message) -> MessageView {
             let positive = !matches!(reply, Reply::Refused(_));
             match reply {
                 Reply::Value(value) => rows.push(Row::new(Text::verbatim("x"), *value)),
-                Reply::Refused(why) => rows.push(Row::new("error", why.reason())),
+                Reply::Refused(errno) => rows.push(Row::new("error", errno.reason())),
                 Reply::Locked { .. } | Reply::Released => {}
             }
             (format!("{name} t{thread}"), Shape::Decision, Fill::Reply { positive })

@@ -1,45 +1,46 @@
-//! What one state cannot tell, remembered for the claims.
+//! Ghost state: the history that properties need and that no single state contains.
 
 use sim::{Observation, TraceEvent};
 use text::{Text, text};
 
 use super::Mutex;
-use super::line::Name;
-use super::memory::{Handed, Owner};
+use super::memory::{NextWaiter, ThreadId};
+use super::program::LockName;
 
-/// What machines tell the ghost.
+/// Events that machines report to the ghost state.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Output {
     Released {
-        lock: Name,
-        by: Owner,
-        owner: Option<Owner>,
+        lock: LockName,
+        by: ThreadId,
+        owner: Option<ThreadId>,
     },
-    /// Somebody of the line was given the lock, or woken for it.
+    /// A waiter was handed the lock, or woken to retry.
     HandedOff {
-        lock: Name,
-        handed: Handed,
+        lock: LockName,
+        handed: NextWaiter,
     },
     Stored {
-        by: Owner,
+        by: ThreadId,
         read: u64,
         found: u64,
     },
 }
 
+/// The ghost state of a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Ghost {
     pub has_released: bool,
     pub has_stored: bool,
-    /// The first of each kind, as a sentence.
+    /// The first violation of each kind, as a message.
     pub foreign_release: Option<Text>,
-    pub out_of_turn: Option<Text>,
-    pub update_lost: Option<Text>,
+    pub fifo_violation: Option<Text>,
+    pub lost_update: Option<Text>,
 }
 
 impl Ghost {
-    pub fn witness(&mut self, witness: &Observation<'_, Mutex>) {
-        let TraceEvent::Output { output } = witness.event else { return };
+    pub fn observe(&mut self, observation: &Observation<'_, Mutex>) {
+        let TraceEvent::Output { output } = observation.event else { return };
         match output {
             Output::Released { lock, by, owner } => {
                 self.has_released = true;
@@ -52,9 +53,9 @@ impl Ghost {
                 }
             }
             Output::HandedOff { lock, handed } => {
-                let Handed { to, first, .. } = handed;
-                if to != first && self.out_of_turn.is_none() {
-                    self.out_of_turn = Some(text!(
+                let NextWaiter { to, first, .. } = handed;
+                if to != first && self.fifo_violation.is_none() {
+                    self.fifo_violation = Some(text!(
                         "lock {lock} went to {to} although {first} had waited longer",
                         to = to.text(),
                         first = first.text()
@@ -63,13 +64,13 @@ impl Ghost {
             }
             Output::Stored { by, read, found } => {
                 self.has_stored = true;
-                if read != found && self.update_lost.is_none() {
-                    let says = text!(
+                if read != found && self.lost_update.is_none() {
+                    let message = text!(
                         "{by} read x = {read} and wrote {written}, overwriting the value {found} that was stored in between",
                         by = by.text(),
                         written = read + 1
                     );
-                    self.update_lost = Some(says);
+                    self.lost_update = Some(message);
                 }
             }
         }

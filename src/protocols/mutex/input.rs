@@ -1,48 +1,50 @@
-//! What people say to a machine: programs for its threads, and what becomes of them.
+//! User commands, and the operations and responses of the history.
 
 use std::fmt;
 
 use sim::{NodeId, Time};
 use text::{Text, text};
 
-use super::line::{Line, parse_program, write_program};
+use super::program::{Instruction, parse_program, write_program};
 
+/// A command to a machine.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Input {
-    /// A thread, or any that has nothing to do, is given these lines.
-    Run { thread: Option<u8>, lines: Vec<Line> },
-    /// Whatever the thread waits for, it waits no longer.
+    /// Appends instructions to a thread's program; `None` picks any idle thread.
+    Run { thread: Option<u8>, lines: Vec<Instruction> },
+    /// Interrupts the thread's wait for a lock.
     Interrupt { thread: u8 },
-    /// The thread's process dies.
+    /// Kills the thread's process.
     Kill { thread: u8 },
 }
 
-/// One line of a thread, for the history.
+/// One executed instruction, as recorded in the history.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Operation {
     pub thread: u8,
-    pub line: Line,
-    /// The thread's machine, and since when that has been up: its locks are of that life.
+    pub line: Instruction,
+    /// The thread's machine and its boot time. A restarted machine has new locks.
     pub machine: u16,
     pub boot_time: Time,
 }
 
+/// The result of a successful instruction.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Answer {
+pub enum Response {
     Locked,
-    /// EOWNERDEAD.
+    /// The lock was acquired with EOWNERDEAD.
     OwnerDied,
     Released,
-    /// What the shared variable was read as, or is now.
+    /// The value loaded from or stored to the shared variable.
     Value(u64),
     Consistent,
 }
 
 impl Input {
-    /// Reads an input as a script says it.
+    /// Parses a command in script syntax.
     ///
     /// # Errors
-    /// A sentence that says what is understood.
+    /// Returns a message that lists the accepted forms.
     pub fn parse(text: &str) -> Result<Input, Text> {
         let (first, rest) = text.trim().split_once(' ').unwrap_or((text.trim(), ""));
         let rest = rest.trim();
@@ -55,7 +57,7 @@ impl Input {
             return Ok(Input::Run { thread: None, lines: parse_program(rest)? });
         }
         let number = first.strip_prefix('t').and_then(|number| number.parse::<u8>().ok());
-        let Some(thread) = number.and_then(|number| number.checked_sub(1)).filter(|place| *place < 6) else {
+        let Some(thread) = number.and_then(|number| number.checked_sub(1)).filter(|index| *index < 6) else {
             return Err(text!(
                 "unknown thread `{first}`; expected `t1` to `t6` or `any`, as in `t1 lock a; add; unlock a`"
             ));
@@ -90,20 +92,20 @@ impl fmt::Display for Operation {
     }
 }
 
-impl Answer {
-    /// The answer as users read it.
+impl Response {
+    /// Returns the text shown to users.
     pub fn text(&self) -> Text {
         match self {
-            Answer::Locked => text!("locked"),
-            Answer::OwnerDied => text!("locked, previous owner died (EOWNERDEAD)"),
-            Answer::Released => text!("released"),
-            Answer::Value(value) => Text::data(value),
-            Answer::Consistent => text!("marked consistent"),
+            Response::Locked => text!("locked"),
+            Response::OwnerDied => text!("locked, previous owner died (EOWNERDEAD)"),
+            Response::Released => text!("released"),
+            Response::Value(value) => Text::data(value),
+            Response::Consistent => text!("marked consistent"),
         }
     }
 }
 
-impl fmt::Display for Answer {
+impl fmt::Display for Response {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.text())
     }
@@ -132,11 +134,11 @@ pub const WORKLOADS: &[(&str, &str)] = &[
 ];
 
 pub fn workload(kind: &str, _machine: NodeId, _ordinal: u64, bits: u64) -> Option<Input> {
-    let (work, patience) = (1 + bits % 16, 1 + bits / 16 % 16);
+    let (work, timeout) = (1 + bits % 16, 1 + bits / 16 % 16);
     let program = match kind {
         "counter" => "lock a; add; unlock a".to_owned(),
         "nested" => "lock a; lock b; add; unlock b; unlock a".to_owned(),
-        "impatient" => format!("lock a for {patience}ms; work {work}ms; add; unlock a"),
+        "impatient" => format!("lock a for {timeout}ms; work {work}ms; add; unlock a"),
         "careless" => "unlock a".to_owned(),
         _ => return None,
     };
@@ -148,7 +150,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn inputs_print_as_they_are_read() {
+    fn inputs_round_trip() {
         for line in [
             "t1 lock a; add; unlock a",
             "t2 lock b for 50ms; work 10ms; unlock b",
@@ -159,10 +161,10 @@ mod tests {
         ] {
             assert_eq!(Input::parse(line).expect(line).to_string(), line);
         }
-        for wrong in
+        for invalid in
             ["", "t1", "t0 add", "t7 add", "x add", "t1 lock d", "t1 lock a for", "t1 add;", "t1 work 0s", "any"]
         {
-            assert!(Input::parse(wrong).is_err(), "{wrong}");
+            assert!(Input::parse(invalid).is_err(), "{invalid}");
         }
     }
 }

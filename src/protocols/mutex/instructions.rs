@@ -1,169 +1,177 @@
-//! What each line does: one atomic step on this machine's own memory.
+//! Instruction execution. Each instruction is one atomic step on the machine's own memory.
 
 use sim::{Completion, Span};
 
-use super::input::Answer;
-use super::line::{Line, Name};
-use super::machine::{FIRST, Machine};
-use super::memory::{Attempt, Owner, Passed, describe_cycle};
+use super::input::Response;
+use super::machine::{FIRST_MACHINE, Machine};
+use super::memory::{Handoff, LockResult, ThreadId, describe_cycle};
 use super::message::Errno;
-use super::thread::State;
+use super::program::{Instruction, LockName};
+use super::thread::ThreadState;
 use super::{Ctx, Output, Timer, config};
 
 impl Machine {
+    /// Executes the thread's next instruction, or finishes the one that it was woken for.
     pub fn on_step(&mut self, thread: u8, ctx: &mut Ctx<'_>) {
-        let at = self.thread(thread);
-        let (state, Some(line)) = (at.state, at.line()) else { return };
-        if state == State::Runs && self.is_told(line) {
+        let state = self.thread_mut(thread);
+        let (status, Some(line)) = (state.state, state.instruction()) else { return };
+        if status == ThreadState::Running && self.is_recorded(line) {
             self.invoke(thread, line, ctx);
         }
-        match (state, line) {
-            (State::Given { owner_died }, Line::Lock { lock, .. }) => self.on_locked(thread, lock, owner_died, ctx),
-            (State::Runs | State::Tested | State::Woken, line) if self.is_elsewhere(line) => {
-                self.ask(thread, line, ctx);
+        match (status, line) {
+            (ThreadState::HandedOver { owner_died }, Instruction::Lock { lock, .. }) => {
+                self.on_locked(thread, lock, owner_died, ctx)
             }
-            (State::Runs | State::Tested | State::Woken, line) => self.perform(thread, line, ctx),
+            (ThreadState::Running | ThreadState::SawLockFree | ThreadState::Woken, line) if self.is_remote(line) => {
+                self.send_remote_request(thread, line, ctx);
+            }
+            (ThreadState::Running | ThreadState::SawLockFree | ThreadState::Woken, line) => {
+                self.execute(thread, line, ctx)
+            }
             _ => {}
         }
     }
 
-    fn perform(&mut self, thread: u8, line: Line, ctx: &mut Ctx<'_>) {
+    fn execute(&mut self, thread: u8, line: Instruction, ctx: &mut Ctx<'_>) {
         match line {
-            Line::Lock { .. } | Line::Try { .. } | Line::Unlock { .. } if self.config.flaws.no_lock => {
-                self.go_on(thread, Span::ZERO, ctx);
+            Instruction::Lock { .. } | Instruction::Try { .. } | Instruction::Unlock { .. }
+                if self.config.bugs.no_lock =>
+            {
+                self.advance(thread, Span::ZERO, ctx);
             }
-            Line::Lock { lock, timeout } => self.on_lock(thread, lock, timeout, ctx),
-            Line::Try { lock } => match self.attempt(thread, lock) {
-                Attempt::Taken { owner_died } => self.on_locked(thread, lock, owner_died, ctx),
-                Attempt::Busy => self.refuse(thread, Errno::Busy, ctx),
-                Attempt::Refused(why) => self.refuse(thread, why, ctx),
+            Instruction::Lock { lock, timeout } => self.on_lock(thread, lock, timeout, ctx),
+            Instruction::Try { lock } => match self.try_lock(thread, lock) {
+                LockResult::Acquired { owner_died } => self.on_locked(thread, lock, owner_died, ctx),
+                LockResult::Busy => self.fail(thread, Errno::Busy, ctx),
+                LockResult::Failed(errno) => self.fail(thread, errno, ctx),
             },
-            Line::Unlock { lock } => self.on_unlock(thread, lock, ctx),
-            Line::Load => {
+            Instruction::Unlock { lock } => self.on_unlock(thread, lock, ctx),
+            Instruction::Load => {
                 let value = self.memory.x;
-                self.thread(thread).register = value;
-                self.answer(thread, Completion::Ok(Answer::Value(value)), ctx);
-                self.go_on(thread, Span::ZERO, ctx);
+                self.thread_mut(thread).register = value;
+                self.complete(thread, Completion::Ok(Response::Value(value)), ctx);
+                self.advance(thread, Span::ZERO, ctx);
             }
-            Line::Store => {
-                let read = self.thread(thread).register;
-                let value = self.store(self.owner(thread), read, ctx);
-                self.answer(thread, Completion::Ok(Answer::Value(value)), ctx);
-                self.go_on(thread, Span::ZERO, ctx);
+            Instruction::Store => {
+                let read = self.thread_mut(thread).register;
+                let value = self.store(self.thread_id(thread), read, ctx);
+                self.complete(thread, Completion::Ok(Response::Value(value)), ctx);
+                self.advance(thread, Span::ZERO, ctx);
             }
-            Line::Work(span) => self.go_on(thread, span, ctx),
-            Line::Consistent { lock } => {
-                if self.make_consistent(lock, self.owner(thread), ctx) {
-                    self.answer(thread, Completion::Ok(Answer::Consistent), ctx);
-                    self.go_on(thread, Span::ZERO, ctx);
+            Instruction::Work(span) => self.advance(thread, span, ctx),
+            Instruction::Consistent { lock } => {
+                if self.make_consistent(lock, self.thread_id(thread), ctx) {
+                    self.complete(thread, Completion::Ok(Response::Consistent), ctx);
+                    self.advance(thread, Span::ZERO, ctx);
                 } else {
-                    self.refuse(thread, Errno::AlreadyConsistent, ctx);
+                    self.fail(thread, Errno::AlreadyConsistent, ctx);
                 }
             }
         }
     }
 
-    /// With the flaw, a lock that is free is seen to be so in one step and taken, unseen, in the next.
-    fn attempt(&mut self, thread: u8, lock: Name) -> Attempt {
-        let (who, rules) = (self.owner(thread), self.config.rules);
-        if self.thread(thread).state == State::Tested {
-            return self.memory.take(lock, who);
+    /// Tries to acquire the lock. With `test_then_set`, a thread that saw it free takes it without checking again.
+    fn try_lock(&mut self, thread: u8, lock: LockName) -> LockResult {
+        let (caller, rules) = (self.thread_id(thread), self.config.rules);
+        if self.thread_mut(thread).state == ThreadState::SawLockFree {
+            return self.memory.force_lock(lock, caller);
         }
-        self.memory.attempt(lock, who, rules)
+        self.memory.try_lock(lock, caller, rules)
     }
 
-    fn on_lock(&mut self, thread: u8, lock: Name, timeout: Option<Span>, ctx: &mut Ctx<'_>) {
-        let state = self.thread(thread).state;
-        if self.config.flaws.test_then_set && state == State::Runs && self.memory.owner(lock).is_none() {
-            self.thread(thread).state = State::Tested;
-            tell(
+    fn on_lock(&mut self, thread: u8, lock: LockName, timeout: Option<Span>, ctx: &mut Ctx<'_>) {
+        let state = self.thread_mut(thread).state;
+        if self.config.bugs.test_then_set && state == ThreadState::Running && self.memory.owner(lock).is_none() {
+            self.thread_mut(thread).state = ThreadState::SawLockFree;
+            note_lock(
                 "{0} sees that lock {1} is free and will set it in its next instruction",
-                self.owner(thread),
+                self.thread_id(thread),
                 lock,
                 ctx,
             );
             self.schedule(thread, Span::ZERO, ctx);
             return;
         }
-        match self.attempt(thread, lock) {
-            Attempt::Taken { owner_died } => self.on_locked(thread, lock, owner_died, ctx),
-            Attempt::Refused(why) => self.refuse(thread, why, ctx),
-            Attempt::Busy => {
-                self.memory.enqueue(lock, self.owner(thread));
-                if !self.admits_wait(self.owner(thread), lock, ctx) {
-                    self.refuse(thread, Errno::WouldDeadlock, ctx);
+        match self.try_lock(thread, lock) {
+            LockResult::Acquired { owner_died } => self.on_locked(thread, lock, owner_died, ctx),
+            LockResult::Failed(errno) => self.fail(thread, errno, ctx),
+            LockResult::Busy => {
+                self.memory.enqueue(lock, self.thread_id(thread));
+                if !self.check_deadlock(self.thread_id(thread), lock, ctx) {
+                    self.fail(thread, Errno::WouldDeadlock, ctx);
                     return;
                 }
-                self.thread(thread).state = State::Waits;
-                ctx.mark_as(config::WAITS, "{0} blocked on lock {1}", [self.owner(thread).into(), lock.into()]);
-                if let Some(span) = timeout.filter(|_| state == State::Runs) {
-                    ctx.set_timer(Timer::Patience(thread), span);
+                self.thread_mut(thread).state = ThreadState::Blocked;
+                ctx.mark_as(config::BLOCKED, "{0} blocked on lock {1}", [self.thread_id(thread).into(), lock.into()]);
+                if let Some(span) = timeout.filter(|_| state == ThreadState::Running) {
+                    ctx.set_timer(Timer::LockTimeout(thread), span);
                 }
             }
         }
     }
 
-    /// Whether one who stands in line from now on may: with detection, a circle is not closed.
-    pub fn admits_wait(&mut self, who: Owner, lock: Name, ctx: &mut Ctx<'_>) -> bool {
-        let Some(circle) = self.memory.circle(who) else {
+    /// Reports a deadlock if the newly queued `caller` closes a cycle, and returns whether it may keep waiting. With
+    /// deadlock detection it may not, and is removed from the queue.
+    pub fn check_deadlock(&mut self, caller: ThreadId, lock: LockName, ctx: &mut Ctx<'_>) -> bool {
+        let Some(cycle) = self.memory.wait_cycle(caller) else {
             if let Some(owner) = self.memory.owner(lock) {
-                let words = [who.into(), owner.into(), lock.into()];
-                ctx.note("{0} blocks on lock {2}, held by {1}", words);
+                let args = [caller.into(), owner.into(), lock.into()];
+                ctx.note("{0} blocks on lock {2}, held by {1}", args);
             }
             return true;
         };
-        let waits = describe_cycle(&circle);
+        let waits = describe_cycle(&cycle);
         ctx.mark_as(config::DEADLOCK, "deadlock: {0}", [waits.clone().into()]);
         ctx.note("Deadlock detected: {0}", [waits.into()]);
-        if self.config.detects {
-            let passed = self.memory.leave(lock, who, self.config.rules);
-            ctx.expect(passed == Passed::Nobody, "a thread that just joined the wait queue was already woken");
+        if self.config.detects_deadlock {
+            let handoff = self.memory.cancel_wait(lock, caller, self.config.rules);
+            ctx.expect(handoff == Handoff::NoWaiter, "a thread that just joined the wait queue was already woken");
         }
-        !self.config.detects
+        !self.config.detects_deadlock
     }
 
-    /// The thread has the lock, and knows it from here on.
-    pub fn on_locked(&mut self, thread: u8, lock: Name, owner_died: bool, ctx: &mut Ctx<'_>) {
-        let (boot_time, who) = (self.boot_time, self.owner(thread));
-        let was_given = matches!(self.thread(thread).state, State::Given { .. });
-        self.thread(thread).hold(lock, boot_time);
-        ctx.cancel_timer(Timer::Patience(thread));
-        ctx.mark_as(config::TAKEN, "{0} acquired lock {1}", [who.into(), lock.into()]);
+    /// Completes the lock call of a thread that now owns the lock.
+    pub fn on_locked(&mut self, thread: u8, lock: LockName, owner_died: bool, ctx: &mut Ctx<'_>) {
+        let (boot_time, caller) = (self.boot_time, self.thread_id(thread));
+        let was_handed_over = matches!(self.thread_mut(thread).state, ThreadState::HandedOver { .. });
+        self.thread_mut(thread).record_acquire(lock, boot_time);
+        ctx.cancel_timer(Timer::LockTimeout(thread));
+        ctx.mark_as(config::ACQUIRED, "{0} acquired lock {1}", [caller.into(), lock.into()]);
         if owner_died {
-            ctx.mark_as(config::OWNER_DIED, "{0} got EOWNERDEAD on lock {1}", [who.into(), lock.into()]);
+            ctx.mark_as(config::OWNER_DIED, "{0} got EOWNERDEAD on lock {1}", [caller.into(), lock.into()]);
         }
-        tell_taken(who, lock, was_given, owner_died, ctx);
-        let answer = if owner_died { Answer::OwnerDied } else { Answer::Locked };
-        self.answer(thread, Completion::Ok(answer), ctx);
-        self.go_on(thread, Span::ZERO, ctx);
+        note_acquired(caller, lock, was_handed_over, owner_died, ctx);
+        let response = if owner_died { Response::OwnerDied } else { Response::Locked };
+        self.complete(thread, Completion::Ok(response), ctx);
+        self.advance(thread, Span::ZERO, ctx);
     }
 
-    fn on_unlock(&mut self, thread: u8, lock: Name, ctx: &mut Ctx<'_>) {
-        let who = self.owner(thread);
-        match self.release(who, lock, ctx) {
-            Ok(passed) => {
-                self.thread(thread).let_go(lock);
-                self.answer(thread, Completion::Ok(Answer::Released), ctx);
-                self.go_on(thread, Span::ZERO, ctx);
-                self.follow(lock, passed, ctx);
+    fn on_unlock(&mut self, thread: u8, lock: LockName, ctx: &mut Ctx<'_>) {
+        let caller = self.thread_id(thread);
+        match self.release(caller, lock, ctx) {
+            Ok(handoff) => {
+                self.thread_mut(thread).record_release(lock);
+                self.complete(thread, Completion::Ok(Response::Released), ctx);
+                self.advance(thread, Span::ZERO, ctx);
+                self.apply_handoff(lock, handoff, ctx);
             }
-            Err(why) => self.refuse(thread, why, ctx),
+            Err(errno) => self.fail(thread, errno, ctx),
         }
     }
 
-    pub fn release(&mut self, who: Owner, lock: Name, ctx: &mut Ctx<'_>) -> Result<Passed, Errno> {
+    pub fn release(&mut self, caller: ThreadId, lock: LockName, ctx: &mut Ctx<'_>) -> Result<Handoff, Errno> {
         let owner = self.memory.owner(lock);
-        let passed = self.memory.release(lock, who, self.config.rules)?;
-        ctx.output(Output::Released { lock, by: who, owner });
-        if self.memory.owner(lock) != Some(who) {
-            ctx.mark_as(config::RELEASED, "{0} released lock {1}", [who.into(), lock.into()]);
-            tell_released(who, lock, &passed, ctx);
+        let handoff = self.memory.release(lock, caller, self.config.rules)?;
+        ctx.output(Output::Released { lock, by: caller, owner });
+        if self.memory.owner(lock) != Some(caller) {
+            ctx.mark_as(config::RELEASED, "{0} released lock {1}", [caller.into(), lock.into()]);
+            note_released(caller, lock, &handoff, ctx);
         }
-        Ok(passed)
+        Ok(handoff)
     }
 
-    /// Writes what was read and one more; what others have stored since is lost.
-    pub fn store(&mut self, by: Owner, read: u64, ctx: &mut Ctx<'_>) -> u64 {
+    /// Stores and returns `read + 1`. Values that other threads stored after the load are lost.
+    pub fn store(&mut self, by: ThreadId, read: u64, ctx: &mut Ctx<'_>) -> u64 {
         let found = std::mem::replace(&mut self.memory.x, read + 1);
         ctx.output(Output::Stored { by, read, found });
         if found != read {
@@ -180,68 +188,69 @@ impl Machine {
         read + 1
     }
 
-    pub fn make_consistent(&mut self, lock: Name, who: Owner, ctx: &mut Ctx<'_>) -> bool {
-        let kept = self.memory.lock(lock);
-        let was_orphaned = kept.owner == Some(who) && std::mem::take(&mut kept.is_orphaned);
+    /// Implements `pthread_mutex_consistent`. Returns false unless `caller` owns the lock and it is inconsistent.
+    pub fn make_consistent(&mut self, lock: LockName, caller: ThreadId, ctx: &mut Ctx<'_>) -> bool {
+        let state = self.memory.lock_mut(lock);
+        let was_orphaned = state.owner == Some(caller) && std::mem::take(&mut state.is_inconsistent);
         if was_orphaned {
-            tell("{0} marks lock {1} as consistent", who, lock, ctx);
+            note_lock("{0} marks lock {1} as consistent", caller, lock, ctx);
         }
         was_orphaned
     }
 
-    /// Whether a line asks for anything: it then stands in the history.
-    fn is_told(&self, line: Line) -> bool {
-        let does_nothing = match line {
-            Line::Work(_) => true,
-            Line::Lock { .. } | Line::Try { .. } | Line::Unlock { .. } => self.config.flaws.no_lock,
-            Line::Load | Line::Store | Line::Consistent { .. } => false,
+    /// Whether the instruction is recorded as an operation in the history. Local no-ops are not.
+    fn is_recorded(&self, line: Instruction) -> bool {
+        let is_no_op = match line {
+            Instruction::Work(_) => true,
+            Instruction::Lock { .. } | Instruction::Try { .. } | Instruction::Unlock { .. } => self.config.bugs.no_lock,
+            Instruction::Load | Instruction::Store | Instruction::Consistent { .. } => false,
         };
-        !does_nothing || self.is_elsewhere(line)
+        !is_no_op || self.is_remote(line)
     }
 
-    /// Whether a line is about another machine's memory.
-    fn is_elsewhere(&self, line: Line) -> bool {
+    /// Whether the instruction accesses another machine's memory.
+    fn is_remote(&self, line: Instruction) -> bool {
         let is_shared = match line {
-            Line::Load | Line::Store => true,
-            Line::Work(_) => false,
+            Instruction::Load | Instruction::Store => true,
+            Instruction::Work(_) => false,
             _ => self.config.shares_locks,
         };
-        self.me != FIRST && is_shared
+        self.me != FIRST_MACHINE && is_shared
     }
 }
 
-/// One sentence about a thread and a lock.
-pub fn tell(template: &'static str, who: Owner, lock: Name, ctx: &mut Ctx<'_>) {
-    ctx.note(template, [who.into(), lock.into()]);
+/// Adds a note whose arguments are a thread and a lock.
+pub fn note_lock(template: &'static str, caller: ThreadId, lock: LockName, ctx: &mut Ctx<'_>) {
+    ctx.note(template, [caller.into(), lock.into()]);
 }
 
-pub fn tell_taken(who: Owner, lock: Name, was_given: bool, owner_died: bool, ctx: &mut Ctx<'_>) {
-    let template = match (owner_died, was_given) {
+pub fn note_acquired(caller: ThreadId, lock: LockName, was_handed_over: bool, owner_died: bool, ctx: &mut Ctx<'_>) {
+    let template = match (owner_died, was_handed_over) {
         (true, _) => "{0} acquires lock {1} with EOWNERDEAD: the previous owner died",
         (_, true) => "{0} wakes up holding lock {1}",
         _ => "{0} acquires lock {1}",
     };
-    tell(template, who, lock, ctx);
+    note_lock(template, caller, lock, ctx);
 }
 
-fn tell_released(who: Owner, lock: Name, passed: &Passed, ctx: &mut Ctx<'_>) {
-    match passed {
-        Passed::Nobody => tell("{0} releases lock {1}", who, lock, ctx),
-        Passed::Lost(_) => {
-            tell(
+fn note_released(caller: ThreadId, lock: LockName, handoff: &Handoff, ctx: &mut Ctx<'_>) {
+    match handoff {
+        Handoff::NoWaiter => note_lock("{0} releases lock {1}", caller, lock, ctx),
+        Handoff::Unrecoverable(_) => {
+            note_lock(
                 "{0} releases lock {1} without marking it consistent, so it becomes permanently unusable",
-                who,
+                caller,
                 lock,
                 ctx,
             );
         }
-        Passed::To(next) => {
+        Handoff::To(next) => {
             let template = if next.is_granted {
                 "{0} releases lock {1} and hands it over to {2}"
             } else {
                 "{0} releases lock {1} and wakes {2} to retry"
             };
-            ctx.note(template, [who.into(), lock.into(), next.to.into()]);
+            ctx.note(template, [caller.into(), lock.into(), next.to.into()]);
         }
     }
 }

@@ -1,65 +1,79 @@
-//! The lock of one machine: threads that share memory, a mutex, and the variable that it is for.
-//!
+//! A POSIX-style mutex on one machine: threads, locks and the shared variable that they protect.
 //! `docs/systems/mutex.md` lists the simplifications and common misconceptions.
 //!
-//! # What is simulated
-//! A *node* is a machine. Its threads are timers, and each firing performs one atomic instruction: a load, a store, an
-//! attempt to take a lock. Which timer fires next is the scheduler's choice, so that every interleaving of instructions is a
-//! run, and a person who holds the clock fires them by hand. `x = x + 1` is two instructions, `r = x` and `x = r + 1`;
-//! between the two lies everything that a mutex is for.
+//! [`Mutex`] implements the protocol. Each [`Node`] is a machine, an [`Input`] gives one of its threads a program, and
+//! every executed instruction is an [`Operation`] in the history. [`Config`] holds the options.
+//!
+//! # Threads
+//! A thread is a timer, and each firing executes one atomic instruction: a load, a store or a lock attempt. The order of
+//! firings is the schedule, so every interleaving is a possible run, and a user who holds the clock can step threads
+//! manually. `x = x + 1` is two instructions, `r = x` and `x = r + 1`, so it needs the lock.
 //!
 //! # The lock
-//! It is free, or it has an owner and a line of waiters, who sleep. A release hands it to the first in line (`fair`), or
-//! frees it and wakes the first, who must still come to it before anybody else does (`barging`). A waiter may time out or be
-//! interrupted. An owner may take a *reentrant* lock again. Two locks taken in opposite orders end in a circle of waits,
-//! which is seen when it closes, and with `detection` refused. Between processes the lock lies in memory that they share: if
-//! the owner's process dies, a *robust* mutex goes to the next and tells it so (EOWNERDEAD), for what the lock guards may be
-//! half done; released without that being put right (`consistent a`), nobody has it any more (ENOTRECOVERABLE). These are
-//! POSIX's rules: `pthread_mutex_lock`, `pthread_mutexattr_setrobust`, `pthread_mutex_consistent`.
+//! A lock is free, or has an owner and a queue of blocked waiters. Unlocking either hands it to the first waiter
+//! (`fair`), or frees it and wakes the first waiter, which then races with running threads (`barging`). A waiter may
+//! time out or be interrupted. The owner of a *reentrant* lock may lock it again. Taking two locks in opposite orders
+//! can deadlock; the cycle is reported when it closes, and with `detection` that lock call fails.
 //!
-//! # What is promised
-//! M1 one holder; M2 only the owner unlocks; M3 first come, first served among those who wait; M4 no wake-up is lost; M5 who
-//! has given up is never given the lock; and what all of it is for, that no update is lost. The claims are in `invariants`.
-//! Threads see less: what they asked, and what they were answered. By that alone the locks are linearizable, each a mutex of
-//! one life of its machine's memory, where whoever is told EOWNERDEAD takes it from a dead owner.
+//! Processes share the lock through shared memory. If the owner's process dies, the next thread acquires a *robust*
+//! mutex with EOWNERDEAD, because the protected state may be inconsistent. Unlocking it without `consistent a` makes it
+//! permanently unusable (ENOTRECOVERABLE).
 //!
-//! # What handing over costs
-//! A lock that is handed over belongs to a thread that has yet to wake up: nobody uses it meanwhile. A barging lock is
-//! taken by whoever runs, and a thread that releases and takes it again keeps it, while the first in line finds it taken
-//! each time that it wakes. The tests measure both: fairness costs a waking a handover, barging costs the waiter its turn.
+//! Sources: POSIX `pthread_mutex_lock`, `pthread_mutexattr_setrobust` and `pthread_mutex_consistent`.
 //!
-//! # Counted
-//! With `program=counter` each thread takes the lock, adds one, releases it: four instructions. Let n threads run it, fair.
+//! # Invariants
+//! - M1: a lock has at most one holder.
+//! - M2: only the owner unlocks.
+//! - M3: waiters are served in FIFO order.
+//! - M4: no wakeup is lost.
+//! - M5: a waiter that gave up is never granted the lock.
+//! - As a result, no update is lost.
 //!
-//! *States.* Who has finished remembers nothing, so it only matters which d have: C(n, d) ways. A free lock has no waiters,
-//! which gives 2^n states. Else one of the n−d others is its owner, before its load, its store or its release, or, handed the
-//! lock by another (d > 0), about to wake up; of the n−d−1 that are left w wait, in the order in which they came. So
-//! `S(n) = 2^n + Σ_{d<n} C(n,d) · (n−d) · (3 + [d>0]) · Σ_{w≤n−d−1} (n−d−1)!/(n−d−1−w)!`: S(2) = 24 and S(3) = 113.
+//! [`properties`] checks these on the machine's state. Threads observe only their calls and results. That history is
+//! linearizable, with one mutex per lock name and machine incarnation, where EOWNERDEAD takes over from a dead owner.
 //!
-//! *Interleavings.* Fix who has the lock in which order (n! ways). The owners' instructions make a chain of 4n, for a
-//! handed-over lock is woken up to where a free one is taken. The j-th comes to the lock in the gap g(j) of that chain: at
-//! latest when the one before it has released (g = 4(j−1), and takes it), else while it is held (and sleeps); and not before
-//! g(j−1), for the line is in order. Counting those sequences gives 8 interleavings of two threads and 150 of three. Without
-//! the lock, n threads of two instructions have (2n)!/2^n: 6 and 90, of which only n! lose no update.
+//! # The cost of fairness
+//! After a handoff, the lock is idle until its new owner wakes up. A barging lock goes to any running thread, so one
+//! that unlocks and locks again keeps it, and the first waiter finds it taken each time it wakes. The tests measure
+//! both: fairness costs one wakeup per handoff, and barging starves waiters.
 //!
-//! Both are tests, which walk the whole graph of runs, and `netsplit explore mutex` counts the states.
+//! # State and interleaving counts
+//! With `program=counter`, each of n threads runs four instructions: lock, load, store, unlock. Assume a fair lock.
 //!
-//! # Where it ends
-//! A mutex is memory, and memory is of one machine and one life. Restart the machine, and lock and variable are gone
-//! together. A second machine's mutex of the same name is another mutex. And if the second machine asks for the first one's
-//! lock by message, all is well until one falls silent with the lock: dead, slow and cut off look the same from here. To
-//! wait for it may be for ever; to stop waiting may let two in. That is where `lock_queue` begins.
+//! *States.* A finished thread has no state, so only the set of d finished threads matters: C(n, d) choices. A free lock
+//! has no waiters, which gives 2^n states. Otherwise one of the other n−d threads owns it, and is before its load, its
+//! store or its unlock, or is waking up after a handoff (only if d > 0). Of the remaining n−d−1 threads, w are queued
+//! in some order. So S(2) = 24 and S(3) = 113, by
+//!
+//! ```text
+//! S(n) = 2^n + Σ_{d<n} C(n,d) · (n−d) · (3 + [d>0]) · Σ_{w≤n−d−1} (n−d−1)!/(n−d−1−w)!
+//! ```
+//!
+//! *Interleavings.* Fix the order of owners (n! choices). Their instructions form a chain of 4n steps, since waking up
+//! after a handoff replaces the step that takes a free lock. The j-th owner calls lock in gap g(j) of that chain: at
+//! the latest after its predecessor's unlock (g = 4(j−1), and it takes the lock), otherwise while the lock is held (and
+//! it blocks), and not before g(j−1), since the queue is FIFO. Counting these sequences gives 8 interleavings for two
+//! threads and 150 for three. Without the lock, n threads of two instructions have (2n)!/2^n interleavings (6 and 90),
+//! of which only n! lose no update.
+//!
+//! Tests check both counts against the full state graph, and `netsplit explore mutex` reports the states.
+//!
+//! # Limits of a mutex
+//! A mutex lives in one machine's memory. A restart loses both the lock and the variable, and a second machine's mutex
+//! of the same name is a different mutex. Requesting the first machine's lock over the network works until an owner
+//! goes silent: crashed, slow and partitioned are indistinguishable. Waiting may block forever, and revoking the lock
+//! may admit two holders. The `lock_queue` crate addresses this with leases and fencing tokens.
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
 mod config;
 mod describe;
-mod elsewhere;
+mod remote;
 mod ghost;
 mod input;
 mod instructions;
-pub mod invariants;
-mod line;
+pub mod properties;
+mod program;
 mod machine;
 mod memory;
 mod message;
@@ -75,34 +89,37 @@ use text::Text;
 
 pub use config::Config;
 pub use ghost::{Ghost, Output};
-pub use input::{Answer, Input, Operation};
-use line::Name;
+pub use input::{Input, Operation, Response};
 use machine::Machine;
 pub use message::Message;
+use program::LockName;
 
-/// The system, as a type.
+/// The mutex protocol.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Mutex;
 
+/// Every node is a machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Role {
     Machine,
 }
 
+/// A running machine.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Node(Box<Machine>);
 
+/// The timers of a machine. A `u8` is a thread's index.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
-    /// A thread performs its next instruction.
+    /// The thread executes its next instruction.
     Step(u8),
-    /// A thread has waited for as long as it would.
-    Patience(u8),
-    /// The flaw: nothing was heard of the machine that has this lock.
-    Silence(Name),
+    /// The thread's timed lock call expires.
+    LockTimeout(u8),
+    /// Seeded bug: the remote owner of this lock has been silent for too long.
+    RemoteOwnerTimeout(LockName),
 }
 
-/// Nothing is on disk: a mutex is memory.
+/// Uninhabited: a mutex has no durable state.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Record {}
 
@@ -115,7 +132,7 @@ impl ProtocolTypes for Mutex {
     type Input = Input;
     type Output = Output;
     type Operation = Operation;
-    type Response = Answer;
+    type Response = Response;
 
     const MESSAGES: &'static [&'static str] = message::MESSAGES;
 
@@ -130,8 +147,8 @@ impl ProtocolTypes for Mutex {
     fn timer_name(timer: &Timer) -> String {
         match timer {
             Timer::Step(thread) => format!("t{}", thread + 1),
-            Timer::Patience(thread) => format!("t{} deadline", thread + 1),
-            Timer::Silence(lock) => format!("expiry {lock}"),
+            Timer::LockTimeout(thread) => format!("t{} deadline", thread + 1),
+            Timer::RemoteOwnerTimeout(lock) => format!("expiry {lock}"),
         }
     }
 
@@ -158,7 +175,7 @@ impl Protocol for Mutex {
     }
 
     fn seeded_bugs() -> &'static [SeededBug] {
-        config::FLAWS
+        config::SEEDED_BUGS
     }
 
     fn milestones() -> &'static [Milestone] {
@@ -166,7 +183,7 @@ impl Protocol for Mutex {
     }
 
     fn properties() -> &'static [Property<Self>] {
-        invariants::CLAIMS
+        properties::PROPERTIES
     }
 
     fn configure(settings: &Settings) -> Config {
@@ -203,7 +220,7 @@ impl Protocol for Mutex {
 
     const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
 
-    fn observe(ghost: &mut Ghost, seen: Observation<'_, Self>) {
-        ghost.witness(&seen);
+    fn observe(ghost: &mut Ghost, observation: Observation<'_, Self>) {
+        ghost.observe(&observation);
     }
 }

@@ -1,33 +1,33 @@
-//! A machine: its memory and its threads. A thread's timer fires one atomic instruction, and which timer fires next is the
-//! scheduler's choice: whatever is wrong between two instructions shows itself in some order of them.
+//! A machine: its memory and its threads. Each firing of a thread's timer executes one atomic instruction, so the
+//! order of firings is the thread schedule, and every race shows up in some order.
 
 use sim::{Completion, Event, NodeId, OperationId, Span, Time};
 use text::Text;
 
-use super::input::{Answer, Operation};
-use super::instructions::tell;
-use super::line::{Line, Name};
-use super::memory::{Memory, Owner, Passed};
+use super::input::{Operation, Response};
+use super::instructions::note_lock;
+use super::memory::{Handoff, Memory, ThreadId};
 use super::message::{Errno, Message, Reply};
-use super::thread::{State, Thread};
+use super::program::{Instruction, LockName};
+use super::thread::{Thread, ThreadState};
 use super::{Config, Ctx, Input, Mutex, Output, Timer, config};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Machine {
     pub me: NodeId,
     pub config: Config,
-    /// Since when it has been up, by its own clock: memory is of one life.
+    /// The boot time on the machine's own clock. It distinguishes the locks of different incarnations.
     pub boot_time: Time,
-    /// The highest number of an operation in its former lives.
-    pub base: u64,
+    /// The highest operation number used before the last restart.
+    pub operation_base: u64,
     pub memory: Memory,
     pub threads: Vec<Thread>,
-    /// Connected to the other machine, as far as this end knows.
+    /// Whether the connection to the other machine is open, as seen from this end.
     pub is_connected: bool,
 }
 
-/// The machine that the shared variable lies on.
-pub const FIRST: NodeId = NodeId(0);
+/// The machine that has the shared variable.
+pub const FIRST_MACHINE: NodeId = NodeId(0);
 
 impl Machine {
     pub fn boot(config: Config, ctx: &mut Ctx<'_>) -> Machine {
@@ -36,15 +36,15 @@ impl Machine {
             me,
             config,
             boot_time: ctx.monotonic(),
-            base: ctx.last_operation_number(),
-            memory: Memory::of(me.0),
+            operation_base: ctx.last_operation_number(),
+            memory: Memory::new(me.0),
             threads: vec![Thread::default(); usize::from(config.threads)],
             is_connected: false,
         };
-        for thread in 0..config.threads {
-            let lines = config.program(thread);
+        for thread_mut in 0..config.threads {
+            let lines = config.program(thread_mut);
             if !lines.is_empty() {
-                machine.load(thread, &lines, ctx);
+                machine.load_program(thread_mut, &lines, ctx);
             }
         }
         machine
@@ -52,237 +52,244 @@ impl Machine {
 
     pub fn step(&mut self, event: Event<Mutex>, ctx: &mut Ctx<'_>) {
         match event {
-            Event::Timer(Timer::Step(thread)) => self.on_step(thread, ctx),
-            Event::Timer(Timer::Patience(thread)) => self.give_up(thread, Errno::TimedOut, ctx),
-            Event::Timer(Timer::Silence(lock)) => self.on_silence(lock, ctx),
+            Event::Timer(Timer::Step(thread_mut)) => self.on_step(thread_mut, ctx),
+            Event::Timer(Timer::LockTimeout(thread_mut)) => self.stop_waiting(thread_mut, Errno::TimedOut, ctx),
+            Event::Timer(Timer::RemoteOwnerTimeout(lock)) => self.on_remote_owner_timeout(lock, ctx),
             Event::Input(input) => self.on_input(&input, ctx),
-            Event::Message { from, body: Message::Request { thread, line, register } } => {
-                self.on_ask(Owner { machine: from.0, thread }, line, register, ctx);
+            Event::Message { from, body: Message::Request { thread: thread_mut, line, register } } => {
+                self.on_remote_request(ThreadId { machine: from.0, thread: thread_mut }, line, register, ctx);
             }
-            Event::Message { from, body: Message::Cancel { thread, lock } } => {
-                self.on_leave(Owner { machine: from.0, thread }, lock, ctx);
+            Event::Message { from, body: Message::Cancel { thread: thread_mut, lock } } => {
+                self.on_remote_cancel(ThreadId { machine: from.0, thread: thread_mut }, lock, ctx);
             }
-            Event::Message { body: Message::Response { thread, reply }, .. } => self.on_answer(thread, reply, ctx),
+            Event::Message { body: Message::Response { thread: thread_mut, reply }, .. } => {
+                self.on_remote_response(thread_mut, reply, ctx)
+            }
             Event::Connected { .. } => self.on_connected(ctx),
             Event::Disconnected { peer, .. } => self.on_lost(peer, ctx),
             Event::Durable { .. } => {}
         }
     }
 
-    pub fn owner(&self, thread: u8) -> Owner {
-        Owner { machine: self.me.0, thread }
+    pub fn thread_id(&self, thread_mut: u8) -> ThreadId {
+        ThreadId { machine: self.me.0, thread: thread_mut }
     }
 
-    pub fn thread(&mut self, thread: u8) -> &mut Thread {
-        &mut self.threads[usize::from(thread)]
+    pub fn thread_mut(&mut self, thread_mut: u8) -> &mut Thread {
+        &mut self.threads[usize::from(thread_mut)]
     }
 
     fn on_input(&mut self, input: &Input, ctx: &mut Ctx<'_>) {
-        let idle = || self.threads.iter().position(|thread| !thread.is_busy()).map(|place| place as u8);
+        let idle = || self.threads.iter().position(|thread_mut| !thread_mut.is_busy()).map(|index| index as u8);
         match input {
-            Input::Run { thread, lines } => match thread.or_else(idle) {
+            Input::Run { thread: thread_mut, lines } => match thread_mut.or_else(idle) {
                 None => ctx.note("All threads of {0} are busy", [self.me.into()]),
-                Some(thread) if thread >= self.config.threads => self.say_missing(thread, ctx),
-                Some(thread) => self.load(thread, lines, ctx),
+                Some(thread_mut) if thread_mut >= self.config.threads => self.note_unknown_thread(thread_mut, ctx),
+                Some(thread_mut) => self.load_program(thread_mut, lines, ctx),
             },
-            Input::Interrupt { thread } | Input::Kill { thread } if *thread >= self.config.threads => {
-                self.say_missing(*thread, ctx);
+            Input::Interrupt { thread: thread_mut } | Input::Kill { thread: thread_mut }
+                if *thread_mut >= self.config.threads =>
+            {
+                self.note_unknown_thread(*thread_mut, ctx);
             }
-            Input::Interrupt { thread } => self.give_up(*thread, Errno::Interrupted, ctx),
-            Input::Kill { thread } => self.on_kill(*thread, ctx),
+            Input::Interrupt { thread: thread_mut } => self.stop_waiting(*thread_mut, Errno::Interrupted, ctx),
+            Input::Kill { thread: thread_mut } => self.on_kill(*thread_mut, ctx),
         }
     }
 
-    fn say_missing(&self, thread: u8, ctx: &mut Ctx<'_>) {
-        ctx.note("{0} has no thread t{1}", [self.me.into(), (u64::from(thread) + 1).into()]);
+    fn note_unknown_thread(&self, thread_mut: u8, ctx: &mut Ctx<'_>) {
+        ctx.note("{0} has no thread t{1}", [self.me.into(), (u64::from(thread_mut) + 1).into()]);
     }
 
-    fn load(&mut self, thread: u8, lines: &[Line], ctx: &mut Ctx<'_>) {
-        let was_busy = self.thread(thread).is_busy();
-        self.thread(thread).load(lines);
+    fn load_program(&mut self, thread_mut: u8, lines: &[Instruction], ctx: &mut Ctx<'_>) {
+        let was_busy = self.thread_mut(thread_mut).is_busy();
+        self.thread_mut(thread_mut).load(lines);
         if !was_busy {
-            self.schedule(thread, Span::ZERO, ctx);
+            self.schedule(thread_mut, Span::ZERO, ctx);
         }
     }
 
-    /// The next instruction of a thread comes after an instruction's time.
-    pub fn schedule(&mut self, thread: u8, extra: Span, ctx: &mut Ctx<'_>) {
-        let instruction = self.config.instruction;
-        let drawn = if self.config.draws { Span(ctx.random("instruction", instruction.0 + 1)) } else { Span::ZERO };
-        ctx.set_timer(Timer::Step(thread), instruction + drawn + extra);
+    /// Schedules the thread's next instruction after the instruction time plus `extra`.
+    pub fn schedule(&mut self, thread_mut: u8, extra: Span, ctx: &mut Ctx<'_>) {
+        let base = self.config.instruction_time;
+        let jitter = if self.config.random_timing { Span(ctx.random("instruction", base.0 + 1)) } else { Span::ZERO };
+        ctx.set_timer(Timer::Step(thread_mut), base + jitter + extra);
     }
 
-    /// Goes on behind the present line.
-    pub fn go_on(&mut self, thread: u8, extra: Span, ctx: &mut Ctx<'_>) {
-        self.thread(thread).next += 1;
-        self.resume(thread, extra, ctx);
+    /// Moves on to the next instruction.
+    pub fn advance(&mut self, thread_mut: u8, extra: Span, ctx: &mut Ctx<'_>) {
+        self.thread_mut(thread_mut).program_counter += 1;
+        self.resume(thread_mut, extra, ctx);
     }
 
-    pub fn resume(&mut self, thread: u8, extra: Span, ctx: &mut Ctx<'_>) {
+    /// Schedules the instruction at the program counter, or ends the program if there is none.
+    pub fn resume(&mut self, thread_mut: u8, extra: Span, ctx: &mut Ctx<'_>) {
         let me = self.me;
-        let at = self.thread(thread);
-        if at.line().is_some() {
-            at.state = State::Runs;
-            self.schedule(thread, extra, ctx);
+        let state = self.thread_mut(thread_mut);
+        if state.instruction().is_some() {
+            state.state = ThreadState::Running;
+            self.schedule(thread_mut, extra, ctx);
             return;
         }
-        at.state = State::Idle;
-        at.register = 0;
-        let holds = !at.holds.is_empty();
-        ctx.mark_as(config::ENDED, "{0} finished", [self.owner(thread).into()]);
+        state.state = ThreadState::Idle;
+        state.register = 0;
+        let holds = !state.held_locks.is_empty();
+        ctx.mark_as(config::PROGRAM_ENDED, "{0} finished", [self.thread_id(thread_mut).into()]);
         if holds {
-            let number = u64::from(thread) + 1;
+            let number = u64::from(thread_mut) + 1;
             ctx.note("Thread t{0} on {1} has finished without releasing its locks", [number.into(), me.into()]);
         }
     }
 
-    /// The present line of a thread. Its number tells where the thread stands and not which of them came first: that makes
-    /// no different states.
-    fn operation(&self, thread: u8) -> OperationId {
-        let at = &self.threads[usize::from(thread)];
-        let lines = u64::from(at.begun) + u64::from(at.next);
-        let number = self.base + lines * u64::from(self.config.threads) + u64::from(thread) + 1;
+    /// Returns the id of the thread's current instruction. It depends on the program counter and not on the order in
+    /// which threads ran, so equivalent states stay equal for the model checker.
+    fn operation_id(&self, thread_mut: u8) -> OperationId {
+        let state = &self.threads[usize::from(thread_mut)];
+        let lines = u64::from(state.previous_instructions) + u64::from(state.program_counter);
+        let number = self.operation_base + lines * u64::from(self.config.threads) + u64::from(thread_mut) + 1;
         OperationId { client: self.me, number }
     }
 
-    /// The thread begins its present line: it stands in the history from here on.
-    pub fn invoke(&self, thread: u8, line: Line, ctx: &mut Ctx<'_>) {
-        let body = Operation { thread, line, machine: self.me.0, boot_time: self.boot_time };
-        ctx.invoke_as(self.operation(thread).number, body);
+    /// Records the invocation of the thread's current instruction in the history.
+    pub fn invoke(&self, thread_mut: u8, line: Instruction, ctx: &mut Ctx<'_>) {
+        let body = Operation { thread: thread_mut, line, machine: self.me.0, boot_time: self.boot_time };
+        ctx.invoke_as(self.operation_id(thread_mut).number, body);
     }
 
-    /// The present line came to something.
-    pub fn answer(&self, thread: u8, completion: Completion<Answer>, ctx: &mut Ctx<'_>) {
-        ctx.complete(self.operation(thread), completion);
+    /// Records the completion of the thread's current instruction in the history.
+    pub fn complete(&self, thread_mut: u8, completion: Completion<Response>, ctx: &mut Ctx<'_>) {
+        ctx.complete(self.operation_id(thread_mut), completion);
     }
 
-    /// The line was refused; where it asked for a lock, what that guards is left out.
-    pub fn refuse(&mut self, thread: u8, why: Errno, ctx: &mut Ctx<'_>) {
-        let Some(line) = self.thread(thread).line() else { return };
-        self.answer(thread, Completion::Failed(why.reason()), ctx);
-        let who = self.owner(thread);
+    /// Fails the current instruction. A failed lock call skips its critical section.
+    pub fn fail(&mut self, thread_mut: u8, errno: Errno, ctx: &mut Ctx<'_>) {
+        let Some(line) = self.thread_mut(thread_mut).instruction() else { return };
+        self.complete(thread_mut, Completion::Failed(errno.reason()), ctx);
+        let caller = self.thread_id(thread_mut);
         ctx.note(
             "`{1}` fails in {0}: {2}",
-            [who.into(), Text::verbatim(line.to_string()).into(), Text::from(why.reason()).into()],
+            [caller.into(), Text::verbatim(line.to_string()).into(), Text::from(errno.reason()).into()],
         );
-        match line.asks() {
-            Some(lock) => self.thread(thread).skip(lock),
-            None => self.thread(thread).next += 1,
+        match line.acquires() {
+            Some(lock) => self.thread_mut(thread_mut).skip_critical_section(lock),
+            None => self.thread_mut(thread_mut).program_counter += 1,
         }
-        self.resume(thread, Span::ZERO, ctx);
+        self.resume(thread_mut, Span::ZERO, ctx);
     }
 
-    /// A waiter waits no longer, and does not get the lock.
-    fn give_up(&mut self, thread: u8, why: Errno, ctx: &mut Ctx<'_>) {
-        let (who, rules) = (self.owner(thread), self.config.rules);
-        let at = self.thread(thread);
-        let Some(lock) = at.awaits() else {
-            let number = u64::from(thread) + 1;
+    /// Ends a wait without the lock, after a timeout or an interrupt. A remote wait is cancelled by message.
+    fn stop_waiting(&mut self, thread_mut: u8, errno: Errno, ctx: &mut Ctx<'_>) {
+        let (caller, rules) = (self.thread_id(thread_mut), self.config.rules);
+        let state = self.thread_mut(thread_mut);
+        let Some(lock) = state.awaited_lock() else {
+            let number = u64::from(thread_mut) + 1;
             ctx.note("Thread t{0} on {1} is not waiting for a lock", [number.into(), self.me.into()]);
             return;
         };
-        let is_elsewhere = at.state == State::Asks;
-        if is_elsewhere && self.is_connected {
-            ctx.send(FIRST, Message::Cancel { thread, lock });
+        let is_remote = state.state == ThreadState::AwaitingRemote;
+        if is_remote && self.is_connected {
+            ctx.send(FIRST_MACHINE, Message::Cancel { thread: thread_mut, lock });
             return;
         }
-        ctx.cancel_timer(Timer::Patience(thread));
-        if is_elsewhere {
-            // The other machine has not been asked yet.
-            ctx.mark_as(config::GAVE_UP, "{0} stopped waiting for lock {1}", [who.into(), lock.into()]);
-            return self.refuse(thread, why, ctx);
+        ctx.cancel_timer(Timer::LockTimeout(thread_mut));
+        if is_remote {
+            // The request has not been sent yet.
+            ctx.mark_as(config::GAVE_UP, "{0} stopped waiting for lock {1}", [caller.into(), lock.into()]);
+            return self.fail(thread_mut, errno, ctx);
         }
-        ctx.cancel_timer(Timer::Step(thread));
-        ctx.mark_as(config::GAVE_UP, "{0} stopped waiting for lock {1}", [who.into(), lock.into()]);
-        let passed = self.memory.leave(lock, who, rules);
-        self.refuse(thread, why, ctx);
-        self.follow(lock, passed, ctx);
+        ctx.cancel_timer(Timer::Step(thread_mut));
+        ctx.mark_as(config::GAVE_UP, "{0} stopped waiting for lock {1}", [caller.into(), lock.into()]);
+        let handoff = self.memory.cancel_wait(lock, caller, rules);
+        self.fail(thread_mut, errno, ctx);
+        self.apply_handoff(lock, handoff, ctx);
     }
 
-    fn on_kill(&mut self, thread: u8, ctx: &mut Ctx<'_>) {
-        let (who, rules) = (self.owner(thread), self.config.rules);
-        if !self.config.has_processes {
+    fn on_kill(&mut self, thread_mut: u8, ctx: &mut Ctx<'_>) {
+        let (caller, rules) = (self.thread_id(thread_mut), self.config.rules);
+        if !self.config.process_per_thread {
             ctx.note("All threads of {0} share one process; crash the machine, or set `option processes each` to kill one thread", [self.me.into()]);
             return;
         }
-        let at = self.thread(thread);
-        if at.state == State::Dead {
-            ctx.note("{0} is already dead", [who.into()]);
+        let state = self.thread_mut(thread_mut);
+        if state.state == ThreadState::Dead {
+            ctx.note("{0} is already dead", [caller.into()]);
             return;
         }
-        let has_asked = at.has_asked();
-        at.state = State::Dead;
-        at.register = 0;
-        at.holds.clear();
-        match self.memory.locks.iter().find(|(_, lock)| lock.owner == Some(who)) {
+        let has_pending_operation = state.has_pending_operation();
+        state.state = ThreadState::Dead;
+        state.register = 0;
+        state.held_locks.clear();
+        match self.memory.locks.iter().find(|(_, lock)| lock.owner == Some(caller)) {
             Some((lock, _)) if rules.is_robust => {
-                tell("{0} dies holding lock {1}; the next owner will get EOWNERDEAD", who, *lock, ctx);
+                note_lock("{0} dies holding lock {1}; the next owner will get EOWNERDEAD", caller, *lock, ctx);
             }
-            Some((lock, _)) => tell("{0} dies holding lock {1}, which no other thread can release", who, *lock, ctx),
-            None => ctx.note("{0} dies while holding no lock", [who.into()]),
+            Some((lock, _)) => {
+                note_lock("{0} dies holding lock {1}, which no other thread can release", caller, *lock, ctx)
+            }
+            None => ctx.note("{0} dies while holding no lock", [caller.into()]),
         }
-        ctx.cancel_timer(Timer::Step(thread));
-        ctx.cancel_timer(Timer::Patience(thread));
-        ctx.mark_as(config::KILLED, "process of {0} killed", [who.into()]);
-        if has_asked {
-            self.answer(thread, Completion::Indeterminate("the process died"), ctx);
+        ctx.cancel_timer(Timer::Step(thread_mut));
+        ctx.cancel_timer(Timer::LockTimeout(thread_mut));
+        ctx.mark_as(config::KILLED, "process of {0} killed", [caller.into()]);
+        if has_pending_operation {
+            self.complete(thread_mut, Completion::Indeterminate("the process died"), ctx);
         }
-        for (lock, passed) in self.memory.bury(who, rules) {
-            self.follow(lock, passed, ctx);
+        for (lock, handoff) in self.memory.on_thread_death(caller, rules) {
+            self.apply_handoff(lock, handoff, ctx);
         }
     }
 
-    /// What a release, a death or a waiter's leaving leads to: the next one is given the lock, or woken.
-    pub fn follow(&mut self, lock: Name, passed: Passed, ctx: &mut Ctx<'_>) {
-        match passed {
-            Passed::Nobody => {}
-            Passed::To(handed) => {
+    /// Carries out the result of an unlock, a death or a cancelled wait: grants the lock, wakes a waiter or fails all.
+    pub fn apply_handoff(&mut self, lock: LockName, handoff: Handoff, ctx: &mut Ctx<'_>) {
+        match handoff {
+            Handoff::NoWaiter => {}
+            Handoff::To(handed) => {
                 let subjects = [handed.to.into(), lock.into()];
                 if handed.is_granted {
-                    ctx.mark_as(config::HANDED, "lock {1} handed over to {0}", subjects);
+                    ctx.mark_as(config::HANDED_OVER, "lock {1} handed over to {0}", subjects);
                 } else {
                     ctx.mark_as(config::WOKEN, "{0} woken to retry lock {1}", subjects);
                 }
                 ctx.output(Output::HandedOff { lock, handed });
-                let owner_died = self.memory.lock(lock).is_orphaned;
+                let owner_died = self.memory.lock_mut(lock).is_inconsistent;
                 if handed.to.machine == self.me.0 {
                     self.wake(handed.to.thread, lock, handed.is_granted, owner_died, ctx);
                 } else {
                     self.send_locked(handed.to, lock, owner_died, ctx);
                 }
             }
-            Passed::Lost(waiters) => {
+            Handoff::Unrecoverable(waiters) => {
                 for waiter in waiters {
                     if waiter.machine == self.me.0 {
-                        if self.thread(waiter.thread).awaits() != Some(lock) {
-                            // Only a flaw leaves one in line who waits no longer.
+                        if self.thread_mut(waiter.thread).awaited_lock() != Some(lock) {
+                            // Only a seeded bug leaves a thread in the queue after it stopped waiting.
                             continue;
                         }
-                        ctx.cancel_timer(Timer::Patience(waiter.thread));
+                        ctx.cancel_timer(Timer::LockTimeout(waiter.thread));
                         ctx.cancel_timer(Timer::Step(waiter.thread));
-                        self.refuse(waiter.thread, Errno::NotRecoverable, ctx);
+                        self.fail(waiter.thread, Errno::NotRecoverable, ctx);
                     } else {
-                        let answer =
+                        let response =
                             Message::Response { thread: waiter.thread, reply: Reply::Refused(Errno::NotRecoverable) };
-                        ctx.send(NodeId(waiter.machine), answer);
+                        ctx.send(NodeId(waiter.machine), response);
                     }
                 }
             }
         }
     }
 
-    fn wake(&mut self, thread: u8, lock: Name, is_granted: bool, owner_died: bool, ctx: &mut Ctx<'_>) {
-        let (wake, who) = (self.config.wake, self.owner(thread));
-        let at = self.thread(thread);
-        if at.awaits() != Some(lock) {
-            // Only a flaw leaves one in line who waits no longer: the lock is with a thread that does not know it.
-            tell("Lock {1} goes to {0}, which has stopped waiting and will never know", who, lock, ctx);
+    fn wake(&mut self, thread_mut: u8, lock: LockName, is_granted: bool, owner_died: bool, ctx: &mut Ctx<'_>) {
+        let (latency, caller) = (self.config.wake_latency, self.thread_id(thread_mut));
+        let state = self.thread_mut(thread_mut);
+        if state.awaited_lock() != Some(lock) {
+            // Only a seeded bug gets here: the lock now belongs to a thread that does not know it.
+            note_lock("Lock {1} goes to {0}, which has stopped waiting and will never know", caller, lock, ctx);
             return;
         }
-        at.state = if is_granted { State::Given { owner_died } } else { State::Woken };
+        state.state = if is_granted { ThreadState::HandedOver { owner_died } } else { ThreadState::Woken };
         if is_granted {
-            ctx.cancel_timer(Timer::Patience(thread));
+            ctx.cancel_timer(Timer::LockTimeout(thread_mut));
         }
-        ctx.set_timer(Timer::Step(thread), wake);
+        ctx.set_timer(Timer::Step(thread_mut), latency);
     }
 }

@@ -1,5 +1,5 @@
-//! What threads share: locks, each with its owner and the line of those who sleep until it is theirs, and the variable that
-//! they protect. Every function here is one atomic step; which thread runs next is for others to say.
+//! Shared memory: the locks, each with an owner and a wait queue, and the variable that they protect. Every function is
+//! one atomic step; scheduling is up to the caller.
 
 use std::collections::VecDeque;
 use std::fmt;
@@ -8,19 +8,19 @@ use litemap::LiteMap;
 use sim::NoteArg;
 use text::{Text, text};
 
-use super::line::Name;
 use super::message::Errno;
+use super::program::LockName;
 
-/// A thread: of which machine, and its place there.
+/// A thread, identified by its machine and its index there.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Owner {
+pub struct ThreadId {
     pub machine: u16,
     pub thread: u8,
 }
 
-impl Owner {
-    /// With its machine, where that may be any: `n1's t2`.
-    pub fn in_full(self) -> Text {
+impl ThreadId {
+    /// Returns the name with its machine, such as `n1's t2`.
+    pub fn qualified_name(self) -> Text {
         text!(
             "{machine}'s {thread}",
             machine = format!("n{}", self.machine + 1),
@@ -28,233 +28,244 @@ impl Owner {
         )
     }
 
-    /// The thread's name; on the first machine, without the machine.
+    /// Returns the thread's name, qualified unless it is on the first machine.
     pub fn text(self) -> Text {
-        if self.machine == 0 { Text::data(format!("t{}", self.thread + 1)) } else { self.in_full() }
+        if self.machine == 0 { Text::data(format!("t{}", self.thread + 1)) } else { self.qualified_name() }
     }
 }
 
-text::inspect_as_display!(Owner);
+text::inspect_as_display!(ThreadId);
 
-impl From<Owner> for NoteArg {
-    fn from(owner: Owner) -> NoteArg {
+impl From<ThreadId> for NoteArg {
+    fn from(owner: ThreadId) -> NoteArg {
         owner.text().into()
     }
 }
 
 /// Lists which thread waits for which lock in a deadlock.
-pub fn describe_cycle(cycle: &[(Owner, Name)]) -> Text {
-    Text::clauses(cycle.iter().map(|(who, name)| text!("{who} waits for lock {name}", who = who.text())))
+pub fn describe_cycle(cycle: &[(ThreadId, LockName)]) -> Text {
+    Text::clauses(cycle.iter().map(|(thread, name)| text!("{who} waits for lock {name}", who = thread.text())))
 }
 
-impl fmt::Display for Owner {
+impl fmt::Display for ThreadId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.text())
     }
 }
 
-/// How locks go about their work.
+/// The attributes of all locks, including seeded bugs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Rules {
-    /// A released lock is handed to the first in line; otherwise it is free, the first is woken, and whoever comes first
-    /// takes it.
+pub struct LockRules {
+    /// Unlocking hands the lock to the first waiter. Otherwise it frees the lock and wakes that waiter, which may lose
+    /// the race to another thread.
     pub is_fair: bool,
-    /// Its owner may take it again.
+    /// The owner may lock again.
     pub is_reentrant: bool,
-    /// When its owner dies it is free, and the next one is told.
+    /// If the owner dies, the lock is freed and the next owner gets EOWNERDEAD.
     pub is_robust: bool,
-    /// The flaws: anyone may unlock, the last who came is served first, who gave up stays in line, and a wake-up dies with
-    /// the waiter that it went to.
-    pub trusts_unlocks: bool,
-    pub serves_the_last: bool,
-    pub keeps_given_up: bool,
+    /// Seeded bug: unlock does not check the owner.
+    pub unlock_by_anyone: bool,
+    /// Seeded bug: the newest waiter is served first.
+    pub serves_lifo: bool,
+    /// Seeded bug: a waiter that gave up stays in the queue.
+    pub keeps_cancelled_waiters: bool,
+    /// Seeded bug: a woken waiter that gives up does not wake the next.
     pub loses_wakeups: bool,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Lock {
-    pub owner: Option<Owner>,
-    /// How many times its owner has taken it.
+    pub owner: Option<ThreadId>,
+    /// The recursion count.
     pub depth: u32,
-    /// First come, first in line.
-    pub line: VecDeque<Owner>,
-    /// Who of the line was woken to try again.
-    pub woken: Option<Owner>,
-    /// Its last owner died with it, and nobody has said that what it guards is whole again.
-    pub is_orphaned: bool,
-    /// It was released without that being said: nobody will ever have it again (ENOTRECOVERABLE).
-    pub is_lost: bool,
+    /// In arrival order.
+    pub waiters: VecDeque<ThreadId>,
+    /// The waiter that has been woken to retry.
+    pub woken: Option<ThreadId>,
+    /// The previous owner died holding the lock, and it has not been marked consistent since.
+    pub is_inconsistent: bool,
+    /// It was unlocked while inconsistent, so every lock call fails with ENOTRECOVERABLE.
+    pub is_unrecoverable: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Memory {
-    /// The machine that it is the memory of.
+    /// The machine that this memory belongs to.
     home: u16,
-    pub locks: LiteMap<Name, Lock>,
+    pub locks: LiteMap<LockName, Lock>,
     pub x: u64,
 }
 
-/// What an attempt to take a lock came to.
+/// The result of a lock attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Attempt {
-    Taken { owner_died: bool },
+pub enum LockResult {
+    Acquired { owner_died: bool },
     Busy,
-    Refused(Errno),
+    Failed(Errno),
 }
 
-/// Who is next, and whether the lock is its own already or has still to be taken.
+/// The waiter chosen after an unlock. Unless `is_granted`, it is only woken and must still acquire the lock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
-pub struct Handed {
-    pub to: Owner,
+#[inspect(name = "Handed")]
+pub struct NextWaiter {
+    pub to: ThreadId,
     pub is_granted: bool,
-    /// Who stood first in line.
-    pub first: Owner,
+    /// The head of the queue, which differs from `to` only with a seeded bug.
+    pub first: ThreadId,
 }
 
-/// What a release, or a death, leads to.
+/// The effect of an unlock, a cancelled wait or a death on the waiters.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Passed {
-    Nobody,
-    To(Handed),
-    /// The lock can never be had again: all who waited are told.
-    Lost(Vec<Owner>),
+pub enum Handoff {
+    NoWaiter,
+    To(NextWaiter),
+    /// The lock became unrecoverable, and these waiters must be failed.
+    Unrecoverable(Vec<ThreadId>),
 }
 
 impl Memory {
-    pub fn of(home: u16) -> Memory {
+    pub fn new(home: u16) -> Memory {
         Memory { home, locks: LiteMap::new(), x: 0 }
     }
 
-    pub fn lock(&mut self, name: Name) -> &mut Lock {
+    pub fn lock_mut(&mut self, name: LockName) -> &mut Lock {
         self.locks.entry(name).or_default()
     }
 
-    pub fn owner(&self, name: Name) -> Option<Owner> {
-        self.locks.get(&name).and_then(|lock| lock.owner)
+    pub fn owner(&self, name: LockName) -> Option<ThreadId> {
+        self.locks.get(&name).and_then(|lock_mut| lock_mut.owner)
     }
 
-    /// Takes the lock if it is free, whoever waits: where handing over is fair, a lock is never free while anybody waits.
-    pub fn attempt(&mut self, name: Name, who: Owner, rules: Rules) -> Attempt {
-        let lock = self.lock(name);
-        if lock.is_lost {
-            return Attempt::Refused(Errno::NotRecoverable);
+    /// Acquires the lock if it is free, regardless of waiters. A fair lock is never free while it has waiters.
+    pub fn try_lock(&mut self, name: LockName, caller: ThreadId, rules: LockRules) -> LockResult {
+        let lock_mut = self.lock_mut(name);
+        if lock_mut.is_unrecoverable {
+            return LockResult::Failed(Errno::NotRecoverable);
         }
-        match lock.owner {
-            None => self.take(name, who),
-            Some(owner) if owner == who && rules.is_reentrant => {
-                lock.depth += 1;
-                Attempt::Taken { owner_died: false }
+        match lock_mut.owner {
+            None => self.force_lock(name, caller),
+            Some(owner) if owner == caller && rules.is_reentrant => {
+                lock_mut.depth += 1;
+                LockResult::Acquired { owner_died: false }
             }
-            Some(_) => Attempt::Busy,
+            Some(_) => LockResult::Busy,
         }
     }
 
-    /// Takes the lock without looking.
-    pub fn take(&mut self, name: Name, who: Owner) -> Attempt {
-        let lock = self.lock(name);
-        lock.owner = Some(who);
-        lock.depth = 1;
-        lock.line.retain(|other| *other != who);
-        if lock.woken == Some(who) {
-            lock.woken = None;
+    /// Makes `caller` the owner without checking that the lock is free.
+    pub fn force_lock(&mut self, name: LockName, caller: ThreadId) -> LockResult {
+        let lock_mut = self.lock_mut(name);
+        lock_mut.owner = Some(caller);
+        lock_mut.depth = 1;
+        lock_mut.waiters.retain(|other| *other != caller);
+        if lock_mut.woken == Some(caller) {
+            lock_mut.woken = None;
         }
-        Attempt::Taken { owner_died: lock.is_orphaned }
+        LockResult::Acquired { owner_died: lock_mut.is_inconsistent }
     }
 
-    pub fn enqueue(&mut self, name: Name, who: Owner) {
-        let lock = self.lock(name);
-        if lock.woken == Some(who) {
-            lock.woken = None;
+    pub fn enqueue(&mut self, name: LockName, caller: ThreadId) {
+        let lock_mut = self.lock_mut(name);
+        if lock_mut.woken == Some(caller) {
+            lock_mut.woken = None;
         }
-        if !lock.line.contains(&who) {
-            lock.line.push_back(who);
+        if !lock_mut.waiters.contains(&caller) {
+            lock_mut.waiters.push_back(caller);
         }
     }
 
-    /// Releases the lock.
+    /// Unlocks once, and hands the lock off when the recursion count reaches zero.
     ///
     /// # Errors
-    /// Who asks is not its owner (EPERM).
-    pub fn release(&mut self, name: Name, who: Owner, rules: Rules) -> Result<Passed, Errno> {
-        let lock = self.lock(name);
-        if lock.owner.is_none() || lock.owner != Some(who) && !rules.trusts_unlocks {
+    /// Returns EPERM if `caller` is not the owner.
+    pub fn release(&mut self, name: LockName, caller: ThreadId, rules: LockRules) -> Result<Handoff, Errno> {
+        let lock_mut = self.lock_mut(name);
+        if lock_mut.owner.is_none() || lock_mut.owner != Some(caller) && !rules.unlock_by_anyone {
             return Err(Errno::NotOwner);
         }
-        lock.depth -= 1;
-        if lock.depth > 0 {
-            return Ok(Passed::Nobody);
+        lock_mut.depth -= 1;
+        if lock_mut.depth > 0 {
+            return Ok(Handoff::NoWaiter);
         }
-        lock.owner = None;
-        if lock.is_orphaned {
-            lock.is_lost = true;
-            lock.woken = None;
-            return Ok(Passed::Lost(lock.line.drain(..).collect()));
+        lock_mut.owner = None;
+        if lock_mut.is_inconsistent {
+            lock_mut.is_unrecoverable = true;
+            lock_mut.woken = None;
+            return Ok(Handoff::Unrecoverable(lock_mut.waiters.drain(..).collect()));
         }
-        Ok(self.hand_on(name, rules))
+        Ok(self.hand_off(name, rules))
     }
 
-    /// The lock has no owner: the next is given it, or woken. A waiter of another machine cannot race for a word in this
-    /// one's memory, and is always given it.
-    fn hand_on(&mut self, name: Name, rules: Rules) -> Passed {
+    /// Grants an ownerless lock to the next waiter, or wakes it. A remote waiter cannot race for a word in this
+    /// machine's memory, so it is always granted the lock.
+    fn hand_off(&mut self, name: LockName, rules: LockRules) -> Handoff {
         let home = self.home;
-        let lock = self.lock(name);
-        let Some(&first) = lock.line.front() else { return Passed::Nobody };
-        let next = if rules.serves_the_last { lock.line.back().copied().unwrap_or(first) } else { first };
-        let is_elsewhere = next.machine != home;
-        let is_granted = rules.is_fair || is_elsewhere;
+        let lock_mut = self.lock_mut(name);
+        let Some(&first) = lock_mut.waiters.front() else { return Handoff::NoWaiter };
+        let next = if rules.serves_lifo { lock_mut.waiters.back().copied().unwrap_or(first) } else { first };
+        let is_remote = next.machine != home;
+        let is_granted = rules.is_fair || is_remote;
         if is_granted {
-            self.take(name, next);
+            self.force_lock(name, next);
         } else {
-            lock.woken = Some(next);
+            lock_mut.woken = Some(next);
         }
-        Passed::To(Handed { to: next, is_granted, first })
+        Handoff::To(NextWaiter { to: next, is_granted, first })
     }
 
-    /// A waiter gives up. If it was to be the next, another one is.
-    pub fn leave(&mut self, name: Name, who: Owner, rules: Rules) -> Passed {
-        let lock = self.lock(name);
-        if rules.keeps_given_up {
-            return Passed::Nobody;
+    /// Removes a waiter from the queue. If it had been woken, the wakeup goes to the next waiter.
+    pub fn cancel_wait(&mut self, name: LockName, caller: ThreadId, rules: LockRules) -> Handoff {
+        let lock_mut = self.lock_mut(name);
+        if rules.keeps_cancelled_waiters {
+            return Handoff::NoWaiter;
         }
-        lock.line.retain(|other| *other != who);
-        if lock.woken == Some(who) {
-            lock.woken = None;
-            if lock.owner.is_none() && !rules.loses_wakeups {
-                return self.hand_on(name, rules);
+        lock_mut.waiters.retain(|other| *other != caller);
+        if lock_mut.woken == Some(caller) {
+            lock_mut.woken = None;
+            if lock_mut.owner.is_none() && !rules.loses_wakeups {
+                return self.hand_off(name, rules);
             }
         }
-        Passed::Nobody
+        Handoff::NoWaiter
     }
 
-    /// A thread is no more: it waits for nothing, and what it owned is free where locks are robust.
-    pub fn bury(&mut self, who: Owner, rules: Rules) -> Vec<(Name, Passed)> {
-        let names: Vec<Name> = self.locks.keys().copied().collect();
-        let mut passed = Vec::new();
+    /// Removes a dead thread from all queues and, if locks are robust, frees those that it owned.
+    pub fn on_thread_death(&mut self, caller: ThreadId, rules: LockRules) -> Vec<(LockName, Handoff)> {
+        let names: Vec<LockName> = self.locks.keys().copied().collect();
+        let mut handoffs = Vec::new();
         for name in names {
-            passed.push((name, self.leave(name, who, Rules { keeps_given_up: false, loses_wakeups: false, ..rules })));
-            let lock = self.lock(name);
-            if lock.owner == Some(who) && rules.is_robust {
-                lock.owner = None;
-                lock.is_orphaned = true;
-                passed.push((name, self.hand_on(name, rules)));
+            handoffs.push((
+                name,
+                self.cancel_wait(
+                    name,
+                    caller,
+                    LockRules { keeps_cancelled_waiters: false, loses_wakeups: false, ..rules },
+                ),
+            ));
+            let lock_mut = self.lock_mut(name);
+            if lock_mut.owner == Some(caller) && rules.is_robust {
+                lock_mut.owner = None;
+                lock_mut.is_inconsistent = true;
+                handoffs.push((name, self.hand_off(name, rules)));
             }
         }
-        passed
+        handoffs
     }
 
-    /// Threads that wait for one another in a circle, beginning with this one, each with the lock that it waits for.
-    pub fn circle(&self, who: Owner) -> Option<Vec<(Owner, Name)>> {
-        let mut path: Vec<(Owner, Name)> = Vec::new();
-        let mut at = who;
+    /// Returns the deadlock cycle that begins at `start`: each thread with the lock that it waits for.
+    pub fn wait_cycle(&self, start: ThreadId) -> Option<Vec<(ThreadId, LockName)>> {
+        let mut path: Vec<(ThreadId, LockName)> = Vec::new();
+        let mut current = start;
         loop {
-            let awaited = self.locks.iter().find(|(_, lock)| lock.owner.is_some() && lock.line.contains(&at));
-            let (name, lock) = awaited?;
-            path.push((at, *name));
-            at = lock.owner?;
-            if at == who {
+            let awaited =
+                self.locks.iter().find(|(_, lock_mut)| lock_mut.owner.is_some() && lock_mut.waiters.contains(&current));
+            let (name, lock_mut) = awaited?;
+            path.push((current, *name));
+            current = lock_mut.owner?;
+            if current == start {
                 return Some(path);
             }
-            if path.iter().any(|(other, _)| *other == at) {
+            if path.iter().any(|(other, _)| *other == current) {
                 return None;
             }
         }

@@ -1,23 +1,24 @@
-//! What machines say to one another: one asks for an instruction to be performed on the other's memory, and is answered.
+//! Messages for executing an instruction on the other machine's memory.
 
 use std::hash::{Hash, Hasher};
 
 use sim::Time;
 
-use super::line::{Line, Name};
+use super::program::{Instruction, LockName};
 
+/// A request from the second machine, or the first machine's response.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Message {
-    /// A thread's line, with what is in its register.
+    /// A thread's instruction and the value of its register.
     Request {
         thread: u8,
-        line: Line,
+        line: Instruction,
         register: u64,
     },
-    /// A thread waits no longer.
+    /// The thread has timed out or been interrupted.
     Cancel {
         thread: u8,
-        lock: Name,
+        lock: LockName,
     },
     Response {
         thread: u8,
@@ -27,7 +28,7 @@ pub enum Message {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Reply {
-    /// `boot_time`: since when the machine that the lock lies on has been up.
+    /// `boot_time` identifies the incarnation of the machine that has the lock.
     Locked {
         owner_died: bool,
         boot_time: Time,
@@ -37,7 +38,7 @@ pub enum Reply {
     Refused(Errno),
 }
 
-/// Why an instruction failed.
+/// The reason why an instruction failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, text::Inspect)]
 pub enum Errno {
     Busy,
@@ -51,7 +52,7 @@ pub enum Errno {
 }
 
 impl Errno {
-    /// The failure reason that users read.
+    /// Returns the message shown to users.
     pub fn reason(self) -> &'static str {
         match self {
             Errno::Busy => "busy (EBUSY)",
@@ -90,12 +91,12 @@ impl Message {
     pub fn kind(&self) -> u8 {
         match self {
             Message::Request { line, .. } => match line {
-                Line::Lock { .. } => 0,
-                Line::Try { .. } => 1,
-                Line::Unlock { .. } => 2,
-                Line::Load | Line::Work(_) => 3,
-                Line::Store => 4,
-                Line::Consistent { .. } => 5,
+                Instruction::Lock { .. } => 0,
+                Instruction::Try { .. } => 1,
+                Instruction::Unlock { .. } => 2,
+                Instruction::Load | Instruction::Work(_) => 3,
+                Instruction::Store => 4,
+                Instruction::Consistent { .. } => 5,
             },
             Message::Cancel { .. } => 6,
             Message::Response { reply, .. } => match reply {

@@ -1,101 +1,110 @@
-//! A thread: its program, how far it is, and what it believes to hold.
+//! A thread: its program, its state, and the locks that it believes it holds.
 
 use litemap::LiteMap;
 use sim::Time;
 
-use super::line::{Line, Name};
+use super::program::{Instruction, LockName};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub enum State {
-    /// No line is left.
+pub enum ThreadState {
+    /// The program has ended, or there is none.
     #[default]
     Idle,
-    Runs,
-    /// The flaw: it has seen the lock free, and takes it in a step of its own.
-    Tested,
-    /// Asleep in the lock's line.
-    Waits,
-    /// The lock is free, and it was woken to try again.
+    Running,
+    /// Seeded bug: it has seen the lock free, and will take it in a separate step.
+    SawLockFree,
+    /// In a lock's wait queue.
+    Blocked,
+    /// Woken to retry, because the lock became free.
     Woken,
-    /// The lock is its own, and it has not run since.
-    Given {
+    /// It has been handed the lock and has not run since.
+    HandedOver {
         owner_died: bool,
     },
-    /// Awaits another machine's answer.
-    Asks,
-    /// Its process is dead.
+    /// Waiting for the other machine's response.
+    AwaitingRemote,
+    /// Its process was killed.
     Dead,
 }
 
-/// How many times it has taken a lock, and in which life of the machine that the lock lies on.
+/// The recursion count of a held lock, and the boot time of the lock's machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Hold {
+pub struct HeldLock {
     pub depth: u32,
     pub boot_time: Time,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Thread {
-    pub program: Vec<Line>,
-    /// The line that is performed next.
-    pub next: u32,
-    /// How many lines its former programs had.
-    pub begun: u32,
-    pub state: State,
+    pub program: Vec<Instruction>,
+    /// The index of the next instruction.
+    pub program_counter: u32,
+    /// The total length of its earlier programs, which keeps operation numbers unique.
+    pub previous_instructions: u32,
+    pub state: ThreadState,
     pub register: u64,
-    pub holds: LiteMap<Name, Hold>,
+    pub held_locks: LiteMap<LockName, HeldLock>,
 }
 
 impl Thread {
-    pub fn line(&self) -> Option<Line> {
-        self.program.get(self.next as usize).copied()
+    pub fn instruction(&self) -> Option<Instruction> {
+        self.program.get(self.program_counter as usize).copied()
     }
 
-    /// Whether it has begun the present line, and has no answer yet.
-    pub fn has_asked(&self) -> bool {
-        matches!(self.state, State::Tested | State::Waits | State::Woken | State::Given { .. } | State::Asks)
+    /// Whether the current instruction has been invoked and has not completed.
+    pub fn has_pending_operation(&self) -> bool {
+        matches!(
+            self.state,
+            ThreadState::SawLockFree
+                | ThreadState::Blocked
+                | ThreadState::Woken
+                | ThreadState::HandedOver { .. }
+                | ThreadState::AwaitingRemote
+        )
     }
 
-    /// The lock that it waits for, asleep or woken.
-    pub fn awaits(&self) -> Option<Name> {
+    /// Returns the lock that the thread is waiting for, whether blocked, woken or remote.
+    pub fn awaited_lock(&self) -> Option<LockName> {
         match self.state {
-            State::Waits | State::Woken | State::Asks => self.line().and_then(Line::asks),
+            ThreadState::Blocked | ThreadState::Woken | ThreadState::AwaitingRemote => {
+                self.instruction().and_then(Instruction::acquires)
+            }
             _ => None,
         }
     }
 
     pub fn is_busy(&self) -> bool {
-        !matches!(self.state, State::Idle | State::Dead)
+        !matches!(self.state, ThreadState::Idle | ThreadState::Dead)
     }
 
-    /// Begins a program, or adds to the one that it is in.
-    pub fn load(&mut self, lines: &[Line]) {
+    /// Starts a program, or appends to the running one.
+    pub fn load(&mut self, lines: &[Instruction]) {
         if !self.is_busy() {
-            self.begun += self.program.len() as u32;
+            self.previous_instructions += self.program.len() as u32;
             self.program.clear();
-            self.next = 0;
-            self.state = State::Runs;
+            self.program_counter = 0;
+            self.state = ThreadState::Running;
         }
         self.program.extend_from_slice(lines);
     }
 
-    /// Goes on behind the line that releases this lock: what the lock guards is left out.
-    pub fn skip(&mut self, lock: Name) {
-        let from = self.next as usize + 1;
+    /// Moves the program counter past the next unlock of `lock`, or to the end of the program.
+    pub fn skip_critical_section(&mut self, lock: LockName) {
+        let from = self.program_counter as usize + 1;
         let guarded = self.program[from.min(self.program.len())..].iter();
-        let end = guarded.take_while(|line| **line != Line::Unlock { lock }).count();
-        self.next = (from + end + 1).min(self.program.len()) as u32;
+        let end = guarded.take_while(|instruction| **instruction != Instruction::Unlock { lock }).count();
+        self.program_counter = (from + end + 1).min(self.program.len()) as u32;
     }
 
-    pub fn hold(&mut self, lock: Name, boot_time: Time) {
-        self.holds.entry(lock).or_insert(Hold { depth: 0, boot_time }).depth += 1;
+    pub fn record_acquire(&mut self, lock: LockName, boot_time: Time) {
+        self.held_locks.entry(lock).or_insert(HeldLock { depth: 0, boot_time }).depth += 1;
     }
 
-    pub fn let_go(&mut self, lock: Name) {
-        if let Some(hold) = self.holds.get_mut(&lock) {
-            hold.depth -= 1;
-            if hold.depth == 0 {
-                self.holds.remove(&lock);
+    pub fn record_release(&mut self, lock: LockName) {
+        if let Some(record_acquire) = self.held_locks.get_mut(&lock) {
+            record_acquire.depth -= 1;
+            if record_acquire.depth == 0 {
+                self.held_locks.remove(&lock);
             }
         }
     }

@@ -1,35 +1,35 @@
-//! Who has a lock, who sleeps in its line, and who only believes: by the lock's own memory and by each thread's.
+//! Lock ownership for the stage, the timeline and the metrics: as recorded in the lock and as seen by each thread.
 
 use describe::{Certainty, Holder, LockQueueView, Metric, MetricSource, TrackKind, TrackValue, Waiter};
 use sim::{NodeId, World};
 use text::{Text, text};
 
 use crate::Mutex;
-use crate::config::{Config, HANDED, TAKEN, UPDATE_LOST};
-use crate::invariants::{locks, machines};
-use crate::line::Name;
+use crate::config::{ACQUIRED, Config, HANDED_OVER, UPDATE_LOST};
 use crate::machine::Machine;
-use crate::memory::{Lock, Owner};
+use crate::memory::{Lock, ThreadId};
+use crate::program::LockName;
+use crate::properties::{locks, machines};
 use crate::thread::Thread;
 
 pub fn queues(machine: &Machine) -> Vec<LockQueueView> {
-    let queue = |(name, lock): (&Name, &Lock)| LockQueueView {
-        resource: name.to_string(),
+    let queue = |(thread_name, lock): (&LockName, &Lock)| LockQueueView {
+        resource: thread_name.to_string(),
         holders: lock.owner.map(|owner| holder(machine.config, owner)).into_iter().collect(),
-        waiters: lock.line.iter().map(|owner| ticket(machine.config, *owner)).collect(),
+        waiters: lock.waiters.iter().map(|owner| waiter(machine.config, *owner)).collect(),
         next_token: None,
     };
     machine.memory.locks.iter().map(queue).collect()
 }
 
-/// Where there are several machines, of which one.
-fn name(config: Config, owner: Owner) -> Text {
-    if config.machines > 1 { owner.in_full() } else { owner.text() }
+/// Returns the thread's name, qualified with its machine if there are several.
+fn thread_name(config: Config, owner: ThreadId) -> Text {
+    if config.machines > 1 { owner.qualified_name() } else { owner.text() }
 }
 
-fn holder(config: Config, owner: Owner) -> Holder {
+fn holder(config: Config, owner: ThreadId) -> Holder {
     Holder {
-        name: name(config, owner).to_string(),
+        name: thread_name(config, owner).to_string(),
         node: Some(NodeId(owner.machine)),
         token: None,
         certainty: Certainty::Settled,
@@ -37,30 +37,30 @@ fn holder(config: Config, owner: Owner) -> Holder {
     }
 }
 
-fn ticket(config: Config, owner: Owner) -> Waiter {
-    Waiter { name: name(config, owner).to_string(), node: Some(NodeId(owner.machine)), gauge: None }
+fn waiter(config: Config, owner: ThreadId) -> Waiter {
+    Waiter { name: thread_name(config, owner).to_string(), node: Some(NodeId(owner.machine)), gauge: None }
 }
 
-/// By lock: who owns it by its own memory, then which threads take themselves for its owner.
-pub fn tenures(world: &World<Mutex>) -> Vec<TrackValue> {
-    let (config, mut tenures) = (*world.config(), Vec::new());
+/// Returns, for each lock, a track for its actual owner and one for each thread that believes it holds the lock.
+pub fn tracks(world: &World<Mutex>) -> Vec<TrackValue> {
+    let (config, mut tracks) = (*world.config(), Vec::new());
     for (home, lock_name, lock) in locks(world) {
         let subject = format!("lock {lock_name}");
-        tenures.extend(lock.owner.map(|owner| TrackValue {
+        tracks.extend(lock.owner.map(|owner| TrackValue {
             subject: subject.clone(),
             track: Text::default(),
-            label: name(config, owner),
+            label: thread_name(config, owner),
             certainty: Certainty::Settled,
             kind: TrackKind::Authoritative,
         }));
         for (owner, thread) in threads(world) {
-            // Machines that share nothing have locks of the same names.
-            let is_here = owner.machine == home.me.0 || home.config.shares_locks;
-            if is_here && thread.holds.contains_key(&lock_name) {
+            // Independent machines have separate locks with the same names.
+            let is_same_lock = owner.machine == home.me.0 || home.config.shares_locks;
+            if is_same_lock && thread.held_locks.contains_key(&lock_name) {
                 let certainty = if lock.owner == Some(owner) { Certainty::Settled } else { Certainty::Uncertain };
-                tenures.push(TrackValue {
+                tracks.push(TrackValue {
                     subject: subject.clone(),
-                    track: name(config, owner),
+                    track: thread_name(config, owner),
                     label: text!("holding"),
                     certainty,
                     kind: TrackKind::Belief,
@@ -68,34 +68,38 @@ pub fn tenures(world: &World<Mutex>) -> Vec<TrackValue> {
             }
         }
     }
-    tenures
+    tracks
 }
 
-fn threads(world: &World<Mutex>) -> impl Iterator<Item = (Owner, &Thread)> {
+fn threads(world: &World<Mutex>) -> impl Iterator<Item = (ThreadId, &Thread)> {
     machines(world).flat_map(|machine| {
-        let owner = |place: usize| Owner { machine: machine.me.0, thread: place as u8 };
-        machine.threads.iter().enumerate().map(move |(place, thread)| (owner(place), thread))
+        let owner = |index: usize| ThreadId { machine: machine.me.0, thread: index as u8 };
+        machine.threads.iter().enumerate().map(move |(index, thread)| (owner(index), thread))
     })
 }
 
-pub fn figures(world: &World<Mutex>) -> Vec<Metric> {
-    let number = |owner: Owner| u64::from(owner.machine) << 8 | u64::from(owner.thread);
+pub fn metrics(world: &World<Mutex>) -> Vec<Metric> {
+    let key = |owner: ThreadId| u64::from(owner.machine) << 8 | u64::from(owner.thread);
     let owners: Vec<Text> = locks(world)
         .filter_map(|(_, lock_name, lock)| {
-            Some(text!("{owner} holds lock {name}", owner = name(*world.config(), lock.owner?), name = lock_name))
+            Some(text!(
+                "{owner} holds lock {name}",
+                owner = thread_name(*world.config(), lock.owner?),
+                name = lock_name
+            ))
         })
         .collect();
     let owners = if owners.is_empty() { text!("none") } else { Text::clauses(owners) };
     let held = locks(world).filter(|(_, _, lock)| lock.owner.is_some());
     let held = held.map(|(home, lock_name, _)| u64::from(home.me.0) << 8 | lock_name.number()).collect();
-    let waiting = locks(world).flat_map(|(_, _, lock)| lock.line.iter().map(|owner| number(*owner))).collect();
-    let figure = |label, reading, is_main| Metric { label, source: reading, is_main, must_be_zero: false };
+    let waiting = locks(world).flat_map(|(_, _, lock)| lock.waiters.iter().map(|owner| key(*owner))).collect();
+    let metric = |label, source, is_main| Metric { label, source, is_main, must_be_zero: false };
     vec![
-        figure("Lock owner", MetricSource::Text(owners), true),
-        Metric { must_be_zero: true, ..figure("Lost updates", MetricSource::MilestoneCount(UPDATE_LOST), true) },
-        figure("Time held", MetricSource::TotalDuration(held), false),
-        figure("Longest wait", MetricSource::LongestDuration(waiting), false),
-        figure("Acquisitions", MetricSource::MilestoneCount(TAKEN), false),
-        figure("Handovers", MetricSource::MilestoneCount(HANDED), false),
+        metric("Lock owner", MetricSource::Text(owners), true),
+        Metric { must_be_zero: true, ..metric("Lost updates", MetricSource::MilestoneCount(UPDATE_LOST), true) },
+        metric("Time held", MetricSource::TotalDuration(held), false),
+        metric("Longest wait", MetricSource::LongestDuration(waiting), false),
+        metric("Acquisitions", MetricSource::MilestoneCount(ACQUIRED), false),
+        metric("Handovers", MetricSource::MilestoneCount(HANDED_OVER), false),
     ]
 }

@@ -1,7 +1,7 @@
-//! Runs through the world itself: every interleaving, then seeds, then what handing over costs.
+//! Tests that run the protocol in the simulator.
 
 mod interleavings;
-mod price;
+mod fairness;
 mod seeds;
 
 use super::Mutex;

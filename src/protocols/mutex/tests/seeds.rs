@@ -29,35 +29,35 @@ const PROGRAMS: &[&str] = &[
 ];
 
 fn play(seed: u64, machines: u16) -> Run {
-    let mut dice = Rng::new(seed);
+    let mut rng = Rng::new(seed);
     let options = [
         ("machines", if machines == 1 { "1" } else { "2" }),
-        ("threads", *dice.choose(&["2", "3", "4", "6"])),
-        ("handover", *dice.choose(&["fair", "barging"])),
-        ("reentrant", *dice.choose(&["on", "off"])),
-        ("detection", *dice.choose(&["on", "off"])),
-        ("processes", *dice.choose(&["one", "each"])),
-        ("scheduling", *dice.choose(&["drawn", "drawn", "even"])),
-        ("wake", *dice.choose(&["1us", "3ms", "20ms"])),
+        ("threads", *rng.choose(&["2", "3", "4", "6"])),
+        ("handover", *rng.choose(&["fair", "barging"])),
+        ("reentrant", *rng.choose(&["on", "off"])),
+        ("detection", *rng.choose(&["on", "off"])),
+        ("processes", *rng.choose(&["one", "each"])),
+        ("scheduling", *rng.choose(&["drawn", "drawn", "even"])),
+        ("wake", *rng.choose(&["1us", "3ms", "20ms"])),
     ];
     let mut run = Run::new(seed, &options, &[]);
     let threads = u64::from(run.world.config().threads);
     for _ in 0..120 {
-        let node = if machines == 1 { 0 } else { dice.below(2) as u16 };
-        let thread = 1 + dice.below(threads);
-        match dice.below(14) {
+        let node = if machines == 1 { 0 } else { rng.below(2) as u16 };
+        let thread = 1 + rng.below(threads);
+        match rng.below(14) {
             0 => run.input(node, &format!("t{thread} interrupt")),
             1 => run.input(node, &format!("t{thread} kill")),
-            2 if dice.below(20) == 0 => {
+            2 if rng.below(20) == 0 => {
                 run.crash(node, CrashKind::Process);
                 run.restart(node);
             }
             _ => {
-                let program = *dice.choose(PROGRAMS);
+                let program = *rng.choose(PROGRAMS);
                 run.input(node, &format!("t{thread} {program}"));
             }
         }
-        run.run_for(Span::micros(dice.below(9_000)));
+        run.run_for(Span::micros(rng.below(9_000)));
     }
     run.run_for(Span::seconds(60));
     run
@@ -73,8 +73,8 @@ fn history(run: &Run) -> (History, usize) {
         match told {
             HistoryEvent::Invoked(body) => {
                 let said = Mutex::checker_op(body, None);
-                let place = said.is_some().then_some(history.operations.len());
-                assert!(asked.insert(*operation, Some((body, place))).is_none(), "{operation:?} was asked already");
+                let index = said.is_some().then_some(history.operations.len());
+                assert!(asked.insert(*operation, Some((body, index))).is_none(), "{operation:?} was asked already");
                 history.operations.extend(said.map(|said| Operation {
                     process: Value::text(&format!("t{} of n{} since {}", body.thread, body.machine, body.boot_time)),
                     function: said.function.into(),
@@ -85,12 +85,12 @@ fn history(run: &Run) -> (History, usize) {
                 }));
             }
             HistoryEvent::Completed(completion) => {
-                let (body, place) =
+                let (body, index) =
                     asked.get_mut(operation).and_then(Option::take).expect("asked, and not answered yet");
-                let Some(operation) = place.map(|place| &mut history.operations[place]) else { continue };
+                let Some(operation) = index.map(|index| &mut history.operations[index]) else { continue };
                 match completion {
-                    Completion::Ok(answer) => {
-                        let said = Mutex::checker_op(body, Some(answer)).expect("what was told when it was asked");
+                    Completion::Ok(response) => {
+                        let said = Mutex::checker_op(body, Some(response)).expect("what was told when it was asked");
                         operation.function = said.function.into();
                         operation.outcome = Outcome::Ok { at, value: said.value };
                     }
@@ -170,16 +170,16 @@ fn an_operation_lasts_as_long_as_its_thread_waits() {
 /// A lock that is looked at before it is taken, and one that anybody may release, are not what threads are promised.
 #[test]
 fn the_judge_finds_what_is_no_mutex() {
-    for (flaw, programs) in [
+    for (bug, programs) in [
         ("test_then_set", ["lock a; add; unlock a", "lock a; add; unlock a"]),
         ("unlock_by_anyone", ["lock a; work 20ms; unlock a", "work 5ms; unlock a"]),
     ] {
-        for (flaws, ruled) in [(&[flaw][..], Verdict::Violated), (&[], Verdict::Holds)] {
-            let mut run = Run::new(1, &[], flaws);
+        for (bugs, ruled) in [(&[bug][..], Verdict::Violated), (&[], Verdict::Holds)] {
+            let mut run = Run::new(1, &[], bugs);
             run.input(0, &format!("t1 {}", programs[0]));
             run.input(0, &format!("t2 {}", programs[1]));
             run.run_for(Span::seconds(1));
-            assert_eq!(ruling(&run), ruled, "{flaw}");
+            assert_eq!(ruling(&run), ruled, "{bug}");
         }
     }
 }

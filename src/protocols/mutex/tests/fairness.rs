@@ -1,4 +1,4 @@
-//! What handing a lock over costs against leaving it to whoever comes first: neither breaks a claim.
+//! The cost of a fair lock compared with a barging one. Both satisfy every invariant.
 
 use sim::{NodeId, Span};
 
@@ -7,8 +7,8 @@ use crate::Node;
 
 const ROUNDS: usize = 10;
 
-/// Three threads that each take the lock ten times: how long until all are done, and how long the second thread waited for
-/// its first turn, in milliseconds.
+/// Runs three threads that each lock ten times. Returns the milliseconds until all have finished, and until the second
+/// thread first gets the lock.
 fn measure(handover: &str) -> (u64, u64) {
     let mut run = Run::new(1, &[("handover", handover), ("threads", "3")], &[]);
     let program = ["lock a; add; unlock a"; ROUNDS].join("; ");
@@ -20,7 +20,7 @@ fn measure(handover: &str) -> (u64, u64) {
         run.run_for(Span::millis(1));
         let Some(Node(machine)) = run.world.node(NodeId(0)) else { panic!("it is up") };
         let now = run.world.now().0 / 1_000;
-        if first_turn.is_none() && machine.threads[1].next > 0 {
+        if first_turn.is_none() && machine.threads[1].program_counter > 0 {
             first_turn = Some(now);
         }
         if machine.threads.iter().all(|thread| !thread.is_busy()) {
@@ -32,9 +32,9 @@ fn measure(handover: &str) -> (u64, u64) {
 }
 
 #[test]
-fn fairness_costs_a_waking_each_time_and_barging_costs_the_waiter_its_turn() {
+fn fairness_costs_throughput_and_barging_delays_waiters() {
     let measured = [("fair", measure("fair")), ("barging", measure("barging"))];
-    assert_eq!(measured, PRICE, "milliseconds until all are done, and until the second thread's first turn");
+    assert_eq!(measured, EXPECTED_MILLIS, "milliseconds until all are done, and until the second thread's first turn");
 }
 
-const PRICE: [(&str, (u64, u64)); 2] = [("fair", (178, 7)), ("barging", (124, 43))];
+const EXPECTED_MILLIS: [(&str, (u64, u64)); 2] = [("fair", (178, 7)), ("barging", (124, 43))];

@@ -1,17 +1,18 @@
-//! The claims: M1 to M5, what they are for, and that everybody comes to their turn.
+//! Properties: M1 to M5, no lost update, no deadlock, and liveness for waiters.
 
 use litemap::LiteMap;
 use sim::{Expectation, NodeId, Property, PropertyResult, World};
 use text::{Text, text};
 
 use super::ghost::Ghost;
-use super::line::Name;
-use super::machine::{FIRST, Machine};
-use super::memory::{Memory, Owner, describe_cycle};
-use super::thread::{State, Thread};
+use super::machine::{FIRST_MACHINE, Machine};
+use super::memory::{Memory, ThreadId, describe_cycle};
+use super::program::LockName;
+use super::thread::{Thread, ThreadState};
 use super::{Mutex, Node};
 
-pub const CLAIMS: &[Property<Mutex>] = &[
+/// The properties of the mutex.
+pub const PROPERTIES: &[Property<Mutex>] = &[
     Property {
         name: "one_holder",
         description: "Mutual exclusion: at most one thread believes it holds a lock",
@@ -22,13 +23,13 @@ pub const CLAIMS: &[Property<Mutex>] = &[
         name: "only_the_owner_unlocks",
         description: "Only the owner releases a lock",
         expectation: Expectation::Always,
-        check: |world| judge(world.ghost().has_released, world.ghost(), |ghost| ghost.foreign_release.as_ref()),
+        check: |world| check_ghost(world.ghost().has_released, world.ghost(), |ghost| ghost.foreign_release.as_ref()),
     },
     Property {
         name: "first_come_first_served",
         description: "FIFO fairness: waiters are served in arrival order (a thread that never waited may still barge)",
         expectation: Expectation::Always,
-        check: |world| judge(somebody_waits(world), world.ghost(), |ghost| ghost.out_of_turn.as_ref()),
+        check: |world| check_ghost(has_waiters(world), world.ghost(), |ghost| ghost.fifo_violation.as_ref()),
     },
     Property {
         name: "no_wakeup_is_lost",
@@ -46,13 +47,13 @@ pub const CLAIMS: &[Property<Mutex>] = &[
         name: "no_update_is_lost",
         description: "No lost update: no thread overwrites a value that was stored after its own load",
         expectation: Expectation::Always,
-        check: |world| judge(world.ghost().has_stored, world.ghost(), |ghost| ghost.update_lost.as_ref()),
+        check: |world| check_ghost(world.ghost().has_stored, world.ghost(), |ghost| ghost.lost_update.as_ref()),
     },
     Property {
         name: "no_circle_of_waits",
         description: "No deadlock: threads never wait for each other in a cycle",
         expectation: Expectation::Always,
-        check: no_circle_of_waits,
+        check: no_deadlock,
     },
     Property {
         name: "every_waiter_is_served",
@@ -62,53 +63,60 @@ pub const CLAIMS: &[Property<Mutex>] = &[
     },
 ];
 
-fn violated(says: Text, nodes: Vec<NodeId>) -> PropertyResult {
-    PropertyResult::Violated { message: says, nodes }
+fn violated(message: Text, nodes: Vec<NodeId>) -> PropertyResult {
+    PropertyResult::Violated { message, nodes }
 }
 
-fn judge(premise: bool, ghost: &Ghost, wrong: fn(&Ghost) -> Option<&Text>) -> PropertyResult {
-    match wrong(ghost) {
-        Some(says) => violated(says.clone(), vec![FIRST]),
-        None if premise => PropertyResult::Holds,
+fn check_ghost(is_exercised: bool, ghost: &Ghost, violation: fn(&Ghost) -> Option<&Text>) -> PropertyResult {
+    match violation(ghost) {
+        Some(message) => violated(message.clone(), vec![FIRST_MACHINE]),
+        None if is_exercised => PropertyResult::Holds,
         None => PropertyResult::Vacuous,
     }
 }
 
+/// Returns the machines that are running.
 pub fn machines(world: &World<Mutex>) -> impl Iterator<Item = &Machine> {
     world.roster().ids().filter_map(|id| world.node(id)).map(|Node(machine)| &**machine)
 }
 
-/// The locks of every machine that is up, each with the memory that it lies in.
-pub fn locks(world: &World<Mutex>) -> impl Iterator<Item = (&Machine, Name, &super::memory::Lock)> {
+/// Returns the locks of all running machines, each with its machine.
+pub fn locks(world: &World<Mutex>) -> impl Iterator<Item = (&Machine, LockName, &super::memory::Lock)> {
     machines(world).flat_map(|machine| machine.memory.locks.iter().map(move |(name, lock)| (machine, *name, lock)))
 }
 
-fn somebody_waits(world: &World<Mutex>) -> bool {
-    locks(world).any(|(_, _, lock)| !lock.line.is_empty())
+fn has_waiters(world: &World<Mutex>) -> bool {
+    locks(world).any(|(_, _, lock)| !lock.waiters.is_empty())
 }
 
-/// A belief counts in the life of the machine that it came from: memory that died took its locks with it.
+/// A thread's claim to a lock counts only until the lock's machine restarts, since its locks are lost with its memory.
 fn one_holder(world: &World<Mutex>) -> PropertyResult {
-    let mut holders: LiteMap<(NodeId, Name), Vec<Owner>> = LiteMap::new();
+    let mut holders: LiteMap<(NodeId, LockName), Vec<ThreadId>> = LiteMap::new();
     for machine in machines(world) {
-        let home = if machine.config.shares_locks { FIRST } else { machine.me };
+        let home = if machine.config.shares_locks { FIRST_MACHINE } else { machine.me };
         let Some(Node(host)) = world.node(home) else { continue };
-        for (place, thread) in machine.threads.iter().enumerate() {
-            // Who has asked to release it no longer acts on having it.
-            let gives_back = |name: &Name| {
-                thread.state == State::Asks && thread.line() == Some(super::line::Line::Unlock { lock: *name })
+        for (index, thread) in machine.threads.iter().enumerate() {
+            // A thread that has sent its unlock request no longer relies on the lock.
+            let is_releasing = |name: &LockName| {
+                thread.state == ThreadState::AwaitingRemote
+                    && thread.instruction() == Some(super::program::Instruction::Unlock { lock: *name })
             };
-            let held = thread.holds.iter().filter(|(name, hold)| hold.boot_time == host.boot_time && !gives_back(name));
+            let held =
+                thread.held_locks.iter().filter(|(name, hold)| hold.boot_time == host.boot_time && !is_releasing(name));
             for (name, _) in held {
-                holders.entry((home, *name)).or_default().push(machine.owner(place as u8));
+                holders.entry((home, *name)).or_default().push(machine.thread_id(index as u8));
             }
         }
     }
-    match holders.iter().find(|(_, who)| who.len() > 1) {
-        Some(((home, name), who)) => {
-            let nodes = who.iter().map(|who| NodeId(who.machine)).chain([*home]).collect();
+    match holders.iter().find(|(_, owners)| owners.len() > 1) {
+        Some(((home, name), owners)) => {
+            let nodes = owners.iter().map(|owners| NodeId(owners.machine)).chain([*home]).collect();
             violated(
-                text!("{first} and {second} both hold lock {name}", first = who[0].text(), second = who[1].text()),
+                text!(
+                    "{first} and {second} both hold lock {name}",
+                    first = owners[0].text(),
+                    second = owners[1].text()
+                ),
                 nodes,
             )
         }
@@ -119,30 +127,32 @@ fn one_holder(world: &World<Mutex>) -> PropertyResult {
 
 fn no_wakeup_is_lost(world: &World<Mutex>) -> PropertyResult {
     let mut verdict = PropertyResult::Vacuous;
-    for (machine, name, lock) in locks(world).filter(|(_, _, lock)| !lock.line.is_empty()) {
+    for (machine, name, lock) in locks(world).filter(|(_, _, lock)| !lock.waiters.is_empty()) {
         verdict = PropertyResult::Holds;
-        if lock.owner.is_none() && !lock.woken.is_some_and(|woken| lock.line.contains(&woken)) {
-            let says = text!(
+        if lock.owner.is_none() && !lock.woken.is_some_and(|woken| lock.waiters.contains(&woken)) {
+            let message = text!(
                 "lock {name} is free and {who} is waiting for it, but no thread was woken",
-                who = lock.line[0].text()
+                who = lock.waiters[0].text()
             );
-            return violated(says, vec![machine.me]);
+            return violated(message, vec![machine.me]);
         }
     }
     verdict
 }
 
-/// A thread that owns a lock has it, or is about to learn that it was given it.
+/// The owner of a lock either knows that it holds it, or is about to wake up with it.
 fn given_up_is_never_granted(world: &World<Mutex>) -> PropertyResult {
     let mut verdict = PropertyResult::Vacuous;
     for (machine, name, lock) in locks(world) {
         let Some(owner) = lock.owner.filter(|owner| owner.machine == machine.me.0) else { continue };
         verdict = PropertyResult::Holds;
         let thread: &Thread = &machine.threads[usize::from(owner.thread)];
-        let is_told =
-            matches!(thread.state, State::Given { .. }) && thread.line().and_then(|line| line.asks()) == Some(name);
-        let is_dead = thread.state == State::Dead || machine.config.has_processes && !machine.config.rules.is_robust;
-        if !thread.holds.contains_key(&name) && !is_told && !is_dead && !machine.config.rules.trusts_unlocks {
+        let is_waking_up = matches!(thread.state, ThreadState::HandedOver { .. })
+            && thread.instruction().and_then(|line| line.acquires()) == Some(name);
+        let is_dead =
+            thread.state == ThreadState::Dead || machine.config.process_per_thread && !machine.config.rules.is_robust;
+        if !thread.held_locks.contains_key(&name) && !is_waking_up && !is_dead && !machine.config.rules.unlock_by_anyone
+        {
             return violated(
                 text!("lock {name} was handed to {owner}, which had stopped waiting", owner = owner.text()),
                 vec![machine.me],
@@ -152,37 +162,37 @@ fn given_up_is_never_granted(world: &World<Mutex>) -> PropertyResult {
     verdict
 }
 
-fn no_circle_of_waits(world: &World<Mutex>) -> PropertyResult {
+fn no_deadlock(world: &World<Mutex>) -> PropertyResult {
     let mut verdict = PropertyResult::Vacuous;
     for machine in machines(world) {
         let memory: &Memory = &machine.memory;
-        for who in memory.locks.values().flat_map(|lock| &lock.line) {
+        for waiter in memory.locks.values().flat_map(|lock| &lock.waiters) {
             verdict = PropertyResult::Holds;
-            if let Some(circle) = memory.circle(*who) {
-                return violated(describe_cycle(&circle), vec![machine.me]);
+            if let Some(cycle) = memory.wait_cycle(*waiter) {
+                return violated(describe_cycle(&cycle), vec![machine.me]);
             }
         }
     }
     verdict
 }
 
-/// An owner that lives and waits for nothing may release yet; it is for its program to do so.
+/// A live owner that is not blocked may still unlock; that is up to its program, so it is not a violation.
 fn every_waiter_is_served(world: &World<Mutex>) -> PropertyResult {
     let mut verdict = PropertyResult::Vacuous;
     for (machine, name, lock) in locks(world) {
-        let Some(first) = lock.line.front() else { continue };
+        let Some(first) = lock.waiters.front() else { continue };
         verdict = PropertyResult::Holds;
-        if let Some(why) = hopeless(world, machine, name, *first) {
-            return violated(why, vec![machine.me]);
+        if let Some(reason) = stuck_reason(world, machine, name, *first) {
+            return violated(reason, vec![machine.me]);
         }
     }
     verdict
 }
 
-/// Why nobody releases a lock that this one waits for, as things are.
-pub fn hopeless(world: &World<Mutex>, machine: &Machine, name: Name, who: Owner) -> Option<Text> {
+/// Returns the reason why `caller` will never get the lock in the current state, if that is so.
+pub fn stuck_reason(world: &World<Mutex>, machine: &Machine, name: LockName, caller: ThreadId) -> Option<Text> {
     let lock = machine.memory.locks.get(&name)?;
-    let waiter = who.text();
+    let waiter = caller.text();
     let Some(owner) = lock.owner else {
         return lock.woken.is_none().then(|| text!("{waiter} is blocked on lock {name}, which is free"));
     };
@@ -191,11 +201,11 @@ pub fn hopeless(world: &World<Mutex>, machine: &Machine, name: Name, who: Owner)
         return Some(text!("{waiter} is blocked on lock {name}, held by {holder}, whose machine crashed"));
     };
     let thread = &host.threads[usize::from(owner.thread)];
-    let is_stuck = machine.memory.circle(who).is_some() || machine.memory.circle(owner).is_some();
+    let is_stuck = machine.memory.wait_cycle(caller).is_some() || machine.memory.wait_cycle(owner).is_some();
     match thread.state {
-        State::Dead => Some(text!("{waiter} is blocked on lock {name}, held by {holder}, which is dead")),
+        ThreadState::Dead => Some(text!("{waiter} is blocked on lock {name}, held by {holder}, which is dead")),
         _ if is_stuck => Some(text!("{waiter} is blocked on lock {name} by a deadlock")),
-        State::Idle if !thread.holds.contains_key(&name) => {
+        ThreadState::Idle if !thread.held_locks.contains_key(&name) => {
             Some(text!("{waiter} is blocked on lock {name}, and {holder} does not know that it holds it"))
         }
         _ => None,
