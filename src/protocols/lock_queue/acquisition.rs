@@ -1,40 +1,42 @@
-//! What a client wants of one lock, from asking to the end.
+//! The client's state for one lock, from the request to the release.
 
 use machines::key_value::Word;
 use machines::lock_table::RequestId;
 use sim::{OperationId, Span, Time};
 
-use super::message::Order;
+use super::message::LockCommand;
 
+/// One attempt by a client to acquire, hold and release a lock.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Acquisition {
     pub request: RequestId,
-    /// None waits for ever.
+    /// The wait timeout; `None` waits forever.
     pub wait: Option<Span>,
     pub lease: Span,
-    /// To work for so long once it is granted, then write and unlock.
+    /// If set, the client works for this long after the grant, then writes and unlocks.
     pub work: Option<Span>,
-    /// The flaw: it looks at no clock, and does not hear that its lock is lost.
+    /// Seeded bug: the client ignores both its local lease and the server's notice that the lock is lost.
     pub ignores_lease: bool,
-    /// The broker has confirmed what this stage asks.
-    pub is_stored: bool,
-    pub stage: Stage,
+    /// The broker has confirmed the command of the current state.
+    pub is_publish_confirmed: bool,
+    pub state: AcquisitionState,
 }
 
+/// The progress of a lock acquisition, as the client sees it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Stage {
-    Asking {
+pub enum AcquisitionState {
+    Requesting {
         operation: OperationId,
     },
     Waiting {
         operation: OperationId,
-        place: u32,
+        position: u32,
     },
-    /// It believes in its lock until this instant of its own clock.
+    /// The client considers the lock valid until `valid_until` on its own monotonic clock.
     Holding {
         token: u64,
-        until: Time,
-        /// The server has said that the lease began.
+        valid_until: Time,
+        /// The server has confirmed that the lease started.
         is_confirmed: bool,
     },
     Releasing {
@@ -45,43 +47,45 @@ pub enum Stage {
 }
 
 impl Acquisition {
-    /// What is sent, and sent again, until this stage is over.
-    pub fn order(&self, resource: &Word, now: Time) -> Order {
+    /// Returns the command that is sent, and retried, in the current state.
+    pub fn command(&self, resource: &Word, now: Time) -> LockCommand {
         let (request, resource) = (self.request, resource.clone());
-        match self.stage {
-            Stage::Asking { .. } | Stage::Waiting { .. } => Order::Acquire {
+        match self.state {
+            AcquisitionState::Requesting { .. } | AcquisitionState::Waiting { .. } => LockCommand::Acquire {
                 request,
                 resource,
                 wait: self.wait.map(|span| span.0),
                 lease: self.lease.0,
-                retry: matches!(self.stage, Stage::Waiting { .. }),
+                retry: matches!(self.state, AcquisitionState::Waiting { .. }),
             },
-            Stage::Holding { token, .. } => Order::Accept { request, resource, token, sent: now },
-            Stage::Releasing { token, .. } => Order::Release { request, resource, token },
-            Stage::Cancelling => Order::Cancel { request, resource },
+            AcquisitionState::Holding { token, .. } => LockCommand::Accept { request, resource, token, sent: now },
+            AcquisitionState::Releasing { token, .. } => LockCommand::Release { request, resource, token },
+            AcquisitionState::Cancelling => LockCommand::Cancel { request, resource },
         }
     }
 
-    /// The operation that its lock request still is.
-    pub fn asks(&self) -> Option<OperationId> {
-        match self.stage {
-            Stage::Asking { operation } | Stage::Waiting { operation, .. } => Some(operation),
+    /// Returns the lock operation, if it has not completed.
+    pub fn pending_lock_operation(&self) -> Option<OperationId> {
+        match self.state {
+            AcquisitionState::Requesting { operation } | AcquisitionState::Waiting { operation, .. } => Some(operation),
             _ => None,
         }
     }
 
-    /// The token in which it believes at this instant of its clock.
-    pub fn believes(&self, now: Time) -> Option<u64> {
-        match self.stage {
-            Stage::Holding { token, until, .. } => (now < until || self.ignores_lease).then_some(token),
+    /// Returns the fencing token if the client considers the lock valid at `now` on its own clock.
+    pub fn valid_token(&self, now: Time) -> Option<u64> {
+        match self.state {
+            AcquisitionState::Holding { token, valid_until, .. } => {
+                (now < valid_until || self.ignores_lease).then_some(token)
+            }
             _ => None,
         }
     }
 
-    /// For how long its clock has told it to believe no more.
+    /// Returns the time since the local lease expired, or zero.
     pub fn overdue(&self, now: Time) -> Span {
-        match self.stage {
-            Stage::Holding { until, .. } => now.since(until),
+        match self.state {
+            AcquisitionState::Holding { valid_until, .. } => now.since(valid_until),
             _ => Span::ZERO,
         }
     }

@@ -1,99 +1,102 @@
-//! The broker: a queue on disk, as RabbitMQ has it. What it has delivered it keeps until its consumer says `CONSUMER_ACK`, and delivers
-//! again when the connection to the consumer is gone: at once if somebody says so, else when heartbeats have been missed.
-//! Newer messages do not wait for that, and overtake.
+//! The broker: a durable queue with at-least-once delivery, modelled on RabbitMQ.
+//!
+//! A delivered message stays queued until the consumer sends `CONSUMER_ACK`. It is redelivered when the consumer's
+//! connection ends: immediately if the connection was closed, otherwise after the heartbeat timeout. Newer messages do
+//! not wait for that and can overtake it.
 
 use std::collections::VecDeque;
 
 use sim::{DisconnectReason, Event, NodeId, Span, Time};
 use text::Text;
 
-use super::delivery::Delivery;
+use super::delivery::BrokerLimits;
 use super::disk::{Queue, Record};
-use super::message::{Message, Order};
+use super::message::{LockCommand, Message};
 use super::{Ctx, LockQueue, Timer, config};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Broker {
-    limits: Delivery,
+    limits: BrokerLimits,
     pub queue: Queue,
-    /// Up to here the queue is on disk.
-    durable: u64,
+    /// Messages numbered below this are durable.
+    durable_upto: u64,
     /// Messages that are not yet durable, oldest first.
-    stored: VecDeque<Stored>,
+    unsynced: VecDeque<UnsyncedMessage>,
     pub consumer: Option<Consumer>,
-    /// The first message that was never delivered.
-    sent: u64,
-    /// Delivered in vain, in the order of the queue: they go before what is new.
-    returned: Vec<u64>,
-    /// Connections that are gone, and the broker does not know it; oldest first.
-    silent: VecDeque<Silent>,
-    /// A connection that was reset. If the same process consumes again, nothing is left on it; another life of it has another
-    /// address as a rule, and nobody answers for the old one.
-    reset: Option<Silent>,
+    /// The first message that has never been delivered.
+    next_undelivered: u64,
+    /// Messages to redeliver, in queue order. They are sent before new ones.
+    requeued: Vec<u64>,
+    /// Dead connections that the broker has not noticed yet, oldest first.
+    half_open: VecDeque<HalfOpenConnection>,
+    /// A connection that was reset. If the same process reconnects, its messages are requeued at once. A restarted
+    /// process usually has another address, so the old connection then stays half-open.
+    reset_connection: Option<HalfOpenConnection>,
 }
 
-/// A message whose record is not yet durable, and who waits for that.
+/// A published message that is not yet durable, and the publisher to confirm it to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-struct Stored {
+struct UnsyncedMessage {
     record: u64,
     publisher: NodeId,
 }
 
-/// A connection to the consumer.
+/// The connection to the consumer.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Consumer {
     node: NodeId,
-    /// When something last came from there.
-    heard: Time,
-    /// Delivered over this connection and not acknowledged, with the time of delivery.
+    /// The time of the last message from the consumer.
+    last_heard: Time,
+    /// The numbers and delivery times of the unacknowledged messages on this connection.
     unacked: VecDeque<(u64, Time)>,
 }
 
-/// What was delivered over a connection that is gone, as the broker does not know yet.
+/// A dead connection that the broker has not noticed, with its unacknowledged messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct Silent {
-    /// When so many heartbeats have been missed that the connection is taken for dead.
-    until: Time,
+struct HalfOpenConnection {
+    /// The time at which the heartbeat timeout expires.
+    expires_at: Time,
     unacked: Vec<u64>,
 }
 
 impl Broker {
-    /// It does not remember what was delivered: all may have been.
-    pub fn boot(limits: Delivery, queue: &Queue) -> Broker {
+    /// Recovers from disk. Deliveries are not persisted, so every queued message counts as redelivered.
+    pub fn boot(limits: BrokerLimits, queue: &Queue) -> Broker {
         Broker {
             limits,
             queue: queue.clone(),
-            durable: queue.next,
-            stored: VecDeque::new(),
+            durable_upto: queue.next_number,
+            unsynced: VecDeque::new(),
             consumer: None,
-            sent: queue.next,
-            returned: queue.orders().map(|(number, _)| number).collect(),
-            silent: VecDeque::new(),
-            reset: None,
+            next_undelivered: queue.next_number,
+            requeued: queue.commands().map(|(number, _)| number).collect(),
+            half_open: VecDeque::new(),
+            reset_connection: None,
         }
     }
 
-    /// How many messages were delivered and not acknowledged.
-    pub fn unacked(&self) -> usize {
-        let gone = self.silent.iter().chain(&self.reset).map(|silent| silent.unacked.len());
-        self.consumer.as_ref().map_or(0, |consumer| consumer.unacked.len()) + gone.sum::<usize>()
+    /// Returns the number of delivered but unacknowledged messages, on all connections.
+    pub fn unacked_count(&self) -> usize {
+        let on_dead_connections =
+            self.half_open.iter().chain(&self.reset_connection).map(|half_open| half_open.unacked.len());
+        self.consumer.as_ref().map_or(0, |consumer| consumer.unacked.len()) + on_dead_connections.sum::<usize>()
     }
 
     pub fn step(&mut self, event: Event<LockQueue>, ctx: &mut Ctx<'_>) {
         if let Event::Message { from, .. } = &event {
-            self.hear(*from, ctx);
+            self.record_heartbeat(*from, ctx);
         }
         match event {
-            Event::Message { from, body: Message::Order(order) } => self.on_order(from, order, ctx),
+            Event::Message { from, body: Message::Order(command) } => self.on_publish(from, command, ctx),
             Event::Message { from, body: Message::Consume { reconnect } } => self.on_consume(from, reconnect, ctx),
-            Event::Message { body: Message::ConsumerAck { number }, .. } => self.on_taken(number, ctx),
+            Event::Message { body: Message::ConsumerAck { number }, .. } => self.on_consumer_ack(number, ctx),
             Event::Message { body: Message::Heartbeat, .. } => {}
             Event::Message { .. } => ctx.expect(false, "the broker received a message meant for another role"),
             Event::Durable { upto, .. } => self.on_durable(upto, ctx),
-            Event::Disconnected { peer, reason: why, .. } => self.on_lost(peer, why, ctx),
-            Event::Timer(Timer::Heartbeat) => self.on_heartbeats_missed(ctx),
-            Event::Timer(Timer::Silence) => self.on_silence(ctx),
-            Event::Timer(Timer::Acknowledgement) => self.on_unacknowledged(ctx),
+            Event::Disconnected { peer, reason, .. } => self.on_lost(peer, reason, ctx),
+            Event::Timer(Timer::HeartbeatTimeout) => self.on_heartbeats_missed(ctx),
+            Event::Timer(Timer::HalfOpen) => self.on_half_open_timeout(ctx),
+            Event::Timer(Timer::ConsumerTimeout) => self.on_consumer_timeout(ctx),
             Event::Input(input) => {
                 ctx.note(
                     "{0} is the broker; only clients accept `{1}`",
@@ -104,26 +107,27 @@ impl Broker {
         }
     }
 
-    /// Whatever comes from the consumer counts as a heartbeat.
-    fn hear(&mut self, from: NodeId, ctx: &mut Ctx<'_>) {
+    /// Restarts the heartbeat timeout. Any message from the consumer counts as a heartbeat.
+    fn record_heartbeat(&mut self, from: NodeId, ctx: &mut Ctx<'_>) {
         if let Some(consumer) = self.consumer.as_mut().filter(|consumer| consumer.node == from) {
-            consumer.heard = ctx.monotonic();
-            ctx.set_timer(Timer::Heartbeat, self.limits.heartbeat);
+            consumer.last_heard = ctx.monotonic();
+            ctx.set_timer(Timer::HeartbeatTimeout, self.limits.heartbeat);
         }
     }
 
-    fn on_order(&mut self, publisher: NodeId, order: Order, ctx: &mut Ctx<'_>) {
-        self.stored.push_back(Stored { record: ctx.write(Record::Enqueued(order.clone())), publisher });
+    fn on_publish(&mut self, publisher: NodeId, command: LockCommand, ctx: &mut Ctx<'_>) {
+        self.unsynced.push_back(UnsyncedMessage { record: ctx.write(Record::Enqueued(command.clone())), publisher });
         ctx.sync(0);
-        self.queue.push(order);
+        self.queue.push(command);
     }
 
     fn on_durable(&mut self, upto: u64, ctx: &mut Ctx<'_>) {
-        while let Some(Stored { publisher, .. }) = self.stored.pop_front_if(|stored| stored.record <= upto) {
-            if let Some(order) = self.queue.get(self.durable).filter(|_| self.limits.confirms) {
-                ctx.send(publisher, Message::PublishAck { request: order.request(), kind: order.kind() });
+        while let Some(UnsyncedMessage { publisher, .. }) = self.unsynced.pop_front_if(|message| message.record <= upto)
+        {
+            if let Some(command) = self.queue.get(self.durable_upto).filter(|_| self.limits.publisher_confirms) {
+                ctx.send(publisher, Message::PublishAck { request: command.request(), kind: command.kind() });
             }
-            self.durable += 1;
+            self.durable_upto += 1;
         }
         self.deliver(ctx);
     }
@@ -132,48 +136,50 @@ impl Broker {
         if self.consumer.is_some() {
             return;
         }
-        self.consumer = Some(Consumer { node: from, heard: ctx.monotonic(), unacked: VecDeque::new() });
-        ctx.set_timer(Timer::Heartbeat, self.limits.heartbeat);
-        match self.reset.take() {
-            Some(reset) if reconnect => self.take_back(reset.unacked, true, ctx),
-            Some(reset) => self.await_silence(reset, ctx),
+        self.consumer = Some(Consumer { node: from, last_heard: ctx.monotonic(), unacked: VecDeque::new() });
+        ctx.set_timer(Timer::HeartbeatTimeout, self.limits.heartbeat);
+        match self.reset_connection.take() {
+            Some(reset_connection) if reconnect => self.requeue(reset_connection.unacked, true, ctx),
+            Some(reset_connection) => self.add_half_open(reset_connection, ctx),
             None => {}
         }
         self.deliver(ctx);
     }
 
-    /// What came back goes first.
+    /// Delivers the requeued messages, then the new durable ones.
     fn deliver(&mut self, ctx: &mut Ctx<'_>) {
         let Some(consumer) = &mut self.consumer else { return };
-        let again = self.returned.len();
-        if again > 0 {
+        let redeliveries = self.requeued.len();
+        if redeliveries > 0 {
             ctx.mark_as(
                 config::REDELIVERED,
                 "messages redelivered to {0}: {1}",
-                [consumer.node.into(), (again as u64).into()],
+                [consumer.node.into(), (redeliveries as u64).into()],
             );
-            ctx.note("{0} redelivers unacknowledged messages ({1})", [ctx.me().into(), (again as u64).into()]);
+            ctx.note("{0} redelivers unacknowledged messages ({1})", [ctx.me().into(), (redeliveries as u64).into()]);
         }
-        let had_none = consumer.unacked.is_empty();
-        let again = self.returned.drain(..).map(|number| (number, true));
-        for (number, redelivered) in again.chain((self.sent..self.durable).map(|number| (number, false))) {
-            let Some(order) = self.queue.get(number) else { continue };
-            ctx.send(consumer.node, Message::Deliver { number, redelivered, order: order.clone() });
+        let was_idle = consumer.unacked.is_empty();
+        let redeliveries = self.requeued.drain(..).map(|number| (number, true));
+        for (number, redelivered) in
+            redeliveries.chain((self.next_undelivered..self.durable_upto).map(|number| (number, false)))
+        {
+            let Some(command) = self.queue.get(number) else { continue };
+            ctx.send(consumer.node, Message::Deliver { number, redelivered, order: command.clone() });
             consumer.unacked.push_back((number, ctx.monotonic()));
         }
-        self.sent = self.durable;
-        if had_none && !consumer.unacked.is_empty() {
-            ctx.set_timer(Timer::Acknowledgement, self.limits.consumer_timeout);
+        self.next_undelivered = self.durable_upto;
+        if was_idle && !consumer.unacked.is_empty() {
+            ctx.set_timer(Timer::ConsumerTimeout, self.limits.consumer_timeout);
         }
     }
 
-    /// Only what was delivered over the present connection can be acknowledged.
-    fn on_taken(&mut self, number: u64, ctx: &mut Ctx<'_>) {
+    /// Removes an acknowledged message. Only deliveries on the current connection can be acknowledged.
+    fn on_consumer_ack(&mut self, number: u64, ctx: &mut Ctx<'_>) {
         let Some(consumer) = &mut self.consumer else { return };
-        let Some(place) = consumer.unacked.iter().position(|(other, _)| *other == number) else { return };
-        consumer.unacked.remove(place);
+        let Some(index) = consumer.unacked.iter().position(|(other, _)| *other == number) else { return };
+        consumer.unacked.remove(index);
         if consumer.unacked.is_empty() {
-            ctx.cancel_timer(Timer::Acknowledgement);
+            ctx.cancel_timer(Timer::ConsumerTimeout);
         }
         self.remove(number, ctx);
     }
@@ -184,69 +190,71 @@ impl Broker {
         ctx.sync(0);
     }
 
-    /// A process that ends closes its connections. Anything else the broker learns from silence alone: TCP itself would take a
-    /// quarter of an hour.
+    /// A process that exits closes its connections, which the broker notices at once. It detects any other failure
+    /// only by missed heartbeats, since TCP itself would take about 15 minutes.
     fn on_lost(&mut self, peer: NodeId, why: DisconnectReason, ctx: &mut Ctx<'_>) {
-        let Some(Consumer { heard, unacked, .. }) = self.consumer.take_if(|consumer| consumer.node == peer) else {
+        let Some(Consumer { last_heard, unacked: unacked_count, .. }) =
+            self.consumer.take_if(|consumer| consumer.node == peer)
+        else {
             return;
         };
-        self.forget_consumer(ctx);
-        let count = unacked.len() as u64;
-        let unacked = unacked.into_iter().map(|(number, _)| number).collect();
+        self.cancel_consumer_timers(ctx);
+        let count = unacked_count.len() as u64;
+        let unacked_count = unacked_count.into_iter().map(|(number, _)| number).collect();
         if why == DisconnectReason::Closed {
             ctx.note(
                 "{0} lost its consumer {1} (unacknowledged messages: {2})",
                 [ctx.me().into(), peer.into(), count.into()],
             );
-            return self.take_back(unacked, true, ctx);
+            return self.requeue(unacked_count, true, ctx);
         }
         if count == 0 {
             return;
         }
-        let silent = Silent { until: heard + self.limits.heartbeat, unacked };
+        let half_open = HalfOpenConnection { expires_at: last_heard + self.limits.heartbeat, unacked: unacked_count };
         if why == DisconnectReason::Reset {
-            self.reset = Some(silent);
+            self.reset_connection = Some(half_open);
         } else {
-            self.await_silence(silent, ctx);
+            self.add_half_open(half_open, ctx);
         }
     }
 
-    fn forget_consumer(&self, ctx: &mut Ctx<'_>) {
-        ctx.cancel_timer(Timer::Heartbeat);
-        ctx.cancel_timer(Timer::Acknowledgement);
+    fn cancel_consumer_timers(&self, ctx: &mut Ctx<'_>) {
+        ctx.cancel_timer(Timer::HeartbeatTimeout);
+        ctx.cancel_timer(Timer::ConsumerTimeout);
     }
 
-    fn await_silence(&mut self, silent: Silent, ctx: &mut Ctx<'_>) {
-        let count = silent.unacked.len() as u64;
+    fn add_half_open(&mut self, half_open: HalfOpenConnection, ctx: &mut Ctx<'_>) {
+        let count = half_open.unacked.len() as u64;
         ctx.note(
             "{0} has not noticed that a connection is dead (unacknowledged messages on it: {1})",
             [ctx.me().into(), count.into()],
         );
-        self.silent.push_back(silent);
-        self.set_silence(ctx);
+        self.half_open.push_back(half_open);
+        self.set_half_open_timer(ctx);
     }
 
-    fn set_silence(&self, ctx: &mut Ctx<'_>) {
-        if let Some(silent) = self.silent.front() {
-            ctx.set_timer(Timer::Silence, silent.until.since(ctx.monotonic()));
+    fn set_half_open_timer(&self, ctx: &mut Ctx<'_>) {
+        if let Some(half_open) = self.half_open.front() {
+            ctx.set_timer(Timer::HalfOpen, half_open.expires_at.since(ctx.monotonic()));
         }
     }
 
-    /// A connection that was gone long before is now known to be.
-    fn on_silence(&mut self, ctx: &mut Ctx<'_>) {
-        let Some(Silent { unacked, .. }) = self.silent.pop_front() else { return };
-        self.say_missed(ctx);
-        self.take_back(unacked, true, ctx);
-        self.set_silence(ctx);
+    /// Notices the oldest half-open connection and redelivers its messages.
+    fn on_half_open_timeout(&mut self, ctx: &mut Ctx<'_>) {
+        let Some(HalfOpenConnection { unacked: unacked_count, .. }) = self.half_open.pop_front() else { return };
+        self.note_heartbeats_missed(ctx);
+        self.requeue(unacked_count, true, ctx);
+        self.set_half_open_timer(ctx);
         self.deliver(ctx);
     }
 
     fn on_heartbeats_missed(&mut self, ctx: &mut Ctx<'_>) {
-        self.say_missed(ctx);
-        self.hang_up(true, ctx);
+        self.note_heartbeats_missed(ctx);
+        self.close_consumer(true, ctx);
     }
 
-    fn say_missed(&self, ctx: &mut Ctx<'_>) {
+    fn note_heartbeats_missed(&self, ctx: &mut Ctx<'_>) {
         ctx.mark(config::HEARTBEATS_MISSED);
         ctx.note(
             "{0} has received no heartbeat from its consumer for {1}",
@@ -254,46 +262,47 @@ impl Broker {
         );
     }
 
-    /// The oldest delivery may have waited for long enough, or one that is there no more had set the timer.
-    fn on_unacknowledged(&mut self, ctx: &mut Ctx<'_>) {
+    /// Closes the connection if the oldest delivery has timed out. The timer may have been set for a delivery that has
+    /// since been acknowledged, in which case it is set again.
+    fn on_consumer_timeout(&mut self, ctx: &mut Ctx<'_>) {
         let oldest = self.consumer.as_ref().and_then(|consumer| consumer.unacked.front());
         let Some((number, since)) = oldest.copied() else { return };
-        let left = (since + self.limits.consumer_timeout).since(ctx.monotonic());
-        if left > Span::ZERO {
-            ctx.set_timer(Timer::Acknowledgement, left);
+        let remaining = (since + self.limits.consumer_timeout).since(ctx.monotonic());
+        if remaining > Span::ZERO {
+            ctx.set_timer(Timer::ConsumerTimeout, remaining);
             return;
         }
-        ctx.mark_as(config::UNACKNOWLEDGED, "acknowledgement of message {0} timed out", [number.into()]);
+        ctx.mark_as(config::ACK_TIMED_OUT, "acknowledgement of message {0} timed out", [number.into()]);
         ctx.note(
             "{0} closes the connection: message {1} was not acknowledged in time",
             [ctx.me().into(), number.into()],
         );
-        self.hang_up(false, ctx);
+        self.close_consumer(false, ctx);
     }
 
-    fn hang_up(&mut self, has_failed: bool, ctx: &mut Ctx<'_>) {
-        let Some(Consumer { node, unacked, .. }) = self.consumer.take() else { return };
-        self.forget_consumer(ctx);
+    fn close_consumer(&mut self, counts_as_failure: bool, ctx: &mut Ctx<'_>) {
+        let Some(Consumer { node, unacked: unacked_count, .. }) = self.consumer.take() else { return };
+        self.cancel_consumer_timers(ctx);
         ctx.close(node, 0);
-        self.take_back(unacked.into_iter().map(|(number, _)| number).collect(), has_failed, ctx);
+        self.requeue(unacked_count.into_iter().map(|(number, _)| number).collect(), counts_as_failure, ctx);
     }
 
-    /// Messages return to their places in the queue. Only a connection that was lost counts as a failure; what has failed too often
-    /// may be what kills its consumer.
-    fn take_back(&mut self, messages: Vec<u64>, has_failed: bool, ctx: &mut Ctx<'_>) {
+    /// Returns messages to their places in the queue. Only a lost connection counts towards the delivery limit, beyond
+    /// which a message is dropped as a possible poison message.
+    fn requeue(&mut self, messages: Vec<u64>, counts_as_failure: bool, ctx: &mut Ctx<'_>) {
         for number in messages {
-            if has_failed {
+            if counts_as_failure {
                 ctx.write(Record::Failed { number });
                 ctx.sync(0);
             }
-            if has_failed && self.queue.fail(number) > self.limits.limit {
+            if counts_as_failure && self.queue.record_failure(number) > self.limits.delivery_limit {
                 ctx.mark_as(config::DROPPED, "message {0} dropped", [number.into()]);
                 ctx.note("{0} drops message {1}: delivery limit exceeded", [ctx.me().into(), number.into()]);
                 self.remove(number, ctx);
             } else {
-                self.returned.push(number);
+                self.requeued.push(number);
             }
         }
-        self.returned.sort();
+        self.requeued.sort();
     }
 }

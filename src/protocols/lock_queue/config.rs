@@ -1,13 +1,13 @@
-//! What can be chosen before a run: options, flaws, and the milestones that scripts wait for.
+//! Options, seeded bugs and milestones.
 
 use machines::lock_table::Rules;
 use sim::concat;
 use sim::{Milestone, NodeId, OptionRange, OptionSpec, SeededBug, Settings, Span};
 
-use super::delivery::{self, Delivery};
+use super::delivery::{self, BrokerLimits};
 
-/// What concerns locks, whoever keeps them.
-pub const LOCKS: &[OptionSpec] = &[
+/// The options of clients, leases and resources, shared with `lock_service`.
+pub const LOCK_OPTIONS: &[OptionSpec] = &[
     OptionSpec {
         name: "clients",
         title: "Number of clients",
@@ -70,9 +70,9 @@ pub const LOCKS: &[OptionSpec] = &[
     },
 ];
 
-pub const OPTIONS: [OptionSpec; LOCKS.len() + delivery::OPTIONS.len()] = concat(LOCKS, delivery::OPTIONS);
+pub const OPTIONS: [OptionSpec; LOCK_OPTIONS.len() + delivery::OPTIONS.len()] = concat(LOCK_OPTIONS, delivery::OPTIONS);
 
-pub const FLAWS: &[SeededBug] = &[
+pub const SEEDED_BUGS: &[SeededBug] = &[
     SeededBug {
         name: "no_fencing",
         title: "The resource does not check fencing tokens",
@@ -133,37 +133,40 @@ pub const QUEUED: &str = "request queued";
 pub const OFFERED: &str = "lock offered";
 pub const HELD: &str = "lock held";
 pub const RELEASED: &str = "lock released";
-pub const EXPIRED: &str = "lease expired";
-pub const PASSED: &str = "offer expired";
+pub const LEASE_EXPIRED: &str = "lease expired";
+pub const OFFER_EXPIRED: &str = "offer expired";
 pub const TIMED_OUT: &str = "waiter timed out";
 pub const CANCELLED: &str = "request cancelled";
-pub const REPEATED: &str = "duplicate request";
-pub const FORGOTTEN: &str = "request completed";
+pub const DUPLICATE_REQUEST: &str = "duplicate request";
+pub const REQUEST_COMPLETED: &str = "request completed";
 pub const STALE_RELEASE: &str = "stale release refused";
 pub const REDELIVERED: &str = "messages redelivered";
 pub const HEARTBEATS_MISSED: &str = "heartbeats missed";
-pub const UNACKNOWLEDGED: &str = "acknowledgement timed out";
+pub const ACK_TIMED_OUT: &str = "acknowledgement timed out";
 pub const DROPPED: &str = "message dropped";
 pub const CONFIRMED: &str = "message confirmed";
 pub const RECOVERED: &str = "server recovered";
 pub const DEADLOCK: &str = "deadlock";
 pub const GAVE_UP: &str = "client gave up its lock";
-pub const ACCEPTED: &str = "write accepted";
-pub const REFUSED: &str = "stale write refused";
-pub const STALE_ACCEPTED: &str = "stale write accepted";
+pub const WRITE_ACCEPTED: &str = "write accepted";
+pub const STALE_WRITE_REFUSED: &str = "stale write refused";
+pub const STALE_WRITE_ACCEPTED: &str = "stale write accepted";
 
 pub const MILESTONES: &[Milestone] = &[
     Milestone { name: QUEUED, title: "A request joins the wait queue" },
     Milestone { name: OFFERED, title: "The server offers a lock to a client" },
     Milestone { name: HELD, title: "The client acknowledges the offer, and its lease starts" },
     Milestone { name: RELEASED, title: "The holder releases the lock" },
-    Milestone { name: EXPIRED, title: "A lease expires without renewal" },
-    Milestone { name: PASSED, title: "An offer is not acknowledged in time, and the lock goes to the next waiter" },
+    Milestone { name: LEASE_EXPIRED, title: "A lease expires without renewal" },
+    Milestone {
+        name: OFFER_EXPIRED,
+        title: "An offer is not acknowledged in time, and the lock goes to the next waiter",
+    },
     Milestone { name: TIMED_OUT, title: "A request reaches its wait timeout" },
     Milestone { name: CANCELLED, title: "A client cancels its request" },
-    Milestone { name: REPEATED, title: "A duplicate request is detected and not applied again" },
+    Milestone { name: DUPLICATE_REQUEST, title: "A duplicate request is detected and not applied again" },
     Milestone {
-        name: FORGOTTEN,
+        name: REQUEST_COMPLETED,
         title: "The client confirms the final response, and the server drops the request's deduplication entry",
     },
     Milestone { name: STALE_RELEASE, title: "A release from a former holder is rejected" },
@@ -173,7 +176,7 @@ pub const MILESTONES: &[Milestone] = &[
         title: "The broker misses its consumer's heartbeats and considers the connection dead",
     },
     Milestone {
-        name: UNACKNOWLEDGED,
+        name: ACK_TIMED_OUT,
         title: "A delivery acknowledgement times out, and the broker closes the connection",
     },
     Milestone { name: DROPPED, title: "The broker drops a message that exceeded the delivery limit" },
@@ -184,13 +187,14 @@ pub const MILESTONES: &[Milestone] = &[
         name: GAVE_UP,
         title: "A client stops using its lock: the lease ran out on its own clock, or the server reported it lost",
     },
-    Milestone { name: ACCEPTED, title: "The resource accepts a write" },
-    Milestone { name: REFUSED, title: "The resource rejects a write with a stale fencing token" },
-    Milestone { name: STALE_ACCEPTED, title: "The resource accepts a write with a stale fencing token" },
+    Milestone { name: WRITE_ACCEPTED, title: "The resource accepts a write" },
+    Milestone { name: STALE_WRITE_REFUSED, title: "The resource rejects a write with a stale fencing token" },
+    Milestone { name: STALE_WRITE_ACCEPTED, title: "The resource accepts a write with a stale fencing token" },
 ];
 
+/// The enabled seeded bugs, except those of the lock table, which are in [`Config::rules`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Flaws {
+pub struct Bugs {
     pub no_fencing: bool,
     pub volatile_tokens: bool,
     pub grant_unacknowledged: bool,
@@ -199,6 +203,7 @@ pub struct Flaws {
     pub lease_ignored: bool,
 }
 
+/// The parsed options of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Config {
     pub clients: u16,
@@ -210,15 +215,15 @@ pub struct Config {
     pub grant_timeout: Span,
     pub retry: Span,
     pub write_timeout: Span,
-    /// The first resource's place in the roster; clients stand at its beginning.
+    /// The roster index of the first resource. Clients start at index 0.
     pub first_resource: u16,
     pub rules: Rules,
-    pub flaws: Flaws,
-    pub delivery: Delivery,
+    pub bugs: Bugs,
+    pub delivery: BrokerLimits,
 }
 
 impl Config {
-    /// Without a broker.
+    /// Parses [`LOCK_OPTIONS`] and the seeded bugs. The broker's limits are left at zero.
     pub fn new(settings: &Settings) -> Config {
         Config {
             clients: settings.number("clients") as u16,
@@ -237,7 +242,7 @@ impl Config {
                 trusts_releases: settings.has_bug("release_unchecked"),
                 keeps_timed_out: settings.has_bug("timed_out_is_granted"),
             },
-            flaws: Flaws {
+            bugs: Bugs {
                 no_fencing: settings.has_bug("no_fencing"),
                 volatile_tokens: settings.has_bug("volatile_tokens"),
                 grant_unacknowledged: settings.has_bug("grant_unacknowledged"),
@@ -245,7 +250,7 @@ impl Config {
                 wall_clock_leases: settings.has_bug("wall_clock_leases"),
                 lease_ignored: settings.has_bug("lease_ignored"),
             },
-            delivery: Delivery::default(),
+            delivery: BrokerLimits::default(),
         }
     }
 
@@ -257,10 +262,10 @@ impl Config {
         NodeId(self.clients + 1)
     }
 
-    /// The node that is the resource of this name.
+    /// Returns the node of the named resource, if it exists in this run.
     pub fn resource(&self, name: &str) -> Option<NodeId> {
-        let place = super::input::RESOURCES.iter().position(|known| *known == name)? as u16;
-        (place < self.resources).then_some(NodeId(self.first_resource + place))
+        let index = super::input::RESOURCES.iter().position(|known| *known == name)? as u16;
+        (index < self.resources).then_some(NodeId(self.first_resource + index))
     }
 
     pub fn resource_name(&self, id: NodeId) -> &'static str {

@@ -1,4 +1,4 @@
-//! How the broker delivers: RabbitMQ's limits, with its defaults.
+//! The broker's delivery limits, with RabbitMQ's defaults.
 
 use sim::{OptionRange, OptionSpec, Settings, Span};
 
@@ -29,22 +29,22 @@ pub const OPTIONS: &[OptionSpec] = &[
     },
 ];
 
-/// Where no broker is, there are no limits.
+/// The parsed broker options. The default value is for systems without a broker.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Delivery {
+pub struct BrokerLimits {
     pub heartbeat: Span,
     pub consumer_timeout: Span,
-    pub limit: u32,
-    pub confirms: bool,
+    pub delivery_limit: u32,
+    pub publisher_confirms: bool,
 }
 
-impl Delivery {
-    pub fn new(settings: &Settings) -> Delivery {
-        Delivery {
+impl BrokerLimits {
+    pub fn new(settings: &Settings) -> BrokerLimits {
+        BrokerLimits {
             heartbeat: settings.span("heartbeat"),
             consumer_timeout: settings.span("consumer_timeout"),
-            limit: settings.number("delivery_limit") as u32,
-            confirms: settings.is("publisher_confirms", "on"),
+            delivery_limit: settings.number("delivery_limit") as u32,
+            publisher_confirms: settings.is("publisher_confirms", "on"),
         }
     }
 }

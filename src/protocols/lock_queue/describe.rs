@@ -1,9 +1,9 @@
-//! How the protocol shows itself.
+//! Views, scenarios and the consistency guarantee. The public modules are generic over [`crate::leased::LeasedLocks`].
 
 mod nodes;
 pub mod ownership;
-pub mod parties;
-pub mod tags;
+pub mod common;
+pub mod messages;
 
 use checker_types::ModelKind;
 use checker_types::Value;
@@ -15,9 +15,9 @@ use sim::{NodeId, World};
 use text::Text;
 
 use super::node::Node;
-use super::{Answer, LockQueue, Message, Operation};
+use super::{LockQueue, Message, Operation, Response};
 
-/// A lease may end without its holder's knowledge, so what clients may rely on is the order of tokens.
+/// A lease can expire without its holder knowing, so clients can rely only on the order of fencing tokens.
 pub fn guarantee() -> Guarantee {
     Guarantee {
         model: ModelKind::FencedLock,
@@ -26,14 +26,15 @@ pub fn guarantee() -> Guarantee {
     }
 }
 
-pub fn said(operation: &Operation, answer: Option<&Answer>) -> Option<CheckerOp> {
+/// Converts an operation for the fenced-lock checker, which ignores unlocks.
+pub fn checker_op(operation: &Operation, response: Option<&Response>) -> Option<CheckerOp> {
     let (function, resource) = match operation {
         Operation::Lock(resource) => ("acquire", resource),
         Operation::Write(resource, _) => ("write", resource),
         Operation::Unlock(_) => return None,
     };
-    let value = match answer {
-        Some(Answer::Granted(token) | Answer::Written(token)) => {
+    let value = match response {
+        Some(Response::Granted(token) | Response::Written(token)) => {
             Value::list([Value::text(resource), Value::Int(token.cast_signed())])
         }
         _ => Value::Nil,
@@ -105,8 +106,8 @@ impl Describe for LockQueue {
         ("deadlock", "Clients wait for each other's locks in a cycle"),
     ];
 
-    fn response_text(answer: &Answer) -> Text {
-        answer.text()
+    fn response_text(response: &Response) -> Text {
+        response.text()
     }
 
     fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
@@ -114,18 +115,18 @@ impl Describe for LockQueue {
     }
 
     fn message_view(_world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
-        tags::tag(body)
+        messages::message_view(body)
     }
 
     fn legend() -> Vec<LegendLine> {
-        tags::legend()
+        messages::legend()
     }
 
-    /// The lock server leads as long as it takes orders.
+    /// The lock server counts as the leader while it is connected to the broker.
     fn leader(world: &World<Self>) -> Option<(NodeId, Option<Epoch>)> {
         let id = world.config().server();
         match world.node(id) {
-            Some(Node::Server(server)) if server.consumes => Some((id, None)),
+            Some(Node::Server(server)) if server.is_consuming => Some((id, None)),
             _ => None,
         }
     }
@@ -136,34 +137,34 @@ impl Describe for LockQueue {
     }
 
     fn deadlines(world: &World<Self>) -> Vec<Deadline> {
-        deadlines(world, parties::limit)
+        deadlines(world, common::timer_purpose)
     }
 
     fn waits(world: &World<Self>) -> Vec<WaitsFor> {
-        parties::waits(world)
+        common::waits(world)
     }
 
     fn tracks(world: &World<Self>) -> Vec<TrackValue> {
-        ownership::tenures(world)
+        ownership::tracks(world)
     }
 
     fn metrics(world: &World<Self>) -> Vec<Metric> {
-        ownership::figures(world)
+        ownership::metrics(world)
     }
 
     fn guarantee(_world: &World<Self>) -> Option<Guarantee> {
         Some(guarantee())
     }
 
-    fn checker_op(operation: &Operation, answer: Option<&Answer>) -> Option<CheckerOp> {
-        said(operation, answer)
+    fn checker_op(operation: &Operation, response: Option<&Response>) -> Option<CheckerOp> {
+        checker_op(operation, response)
     }
 
     fn failpoints(world: &World<Self>, id: NodeId) -> &'static [FailpointPreset] {
-        parties::traps(world, id)
+        common::failpoints(world, id)
     }
 
     fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
-        parties::verbs(world, id)
+        common::node_actions(world, id)
     }
 }

@@ -1,5 +1,4 @@
-//! What the disks hold: the broker its queue, the server its table, a resource its highest token, a client which of its
-//! lives it is in.
+//! Durable state: the broker's queue, the server's lock table, a resource's highest token and a client's incarnation.
 
 use std::sync::Arc;
 
@@ -7,74 +6,75 @@ use litemap::LiteMap;
 use machines::key_value::Word;
 use machines::lock_table::{LockTable, Op, Rules};
 
-use super::message::Order;
+use super::message::LockCommand;
 
+/// A write to a node's disk.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Record {
-    /// Broker: one more message in the queue.
-    Enqueued(Order),
-    /// Broker: this message is in the queue no more.
+    /// Broker: a message was published.
+    Enqueued(LockCommand),
+    /// Broker: a message was acknowledged or dropped.
     Removed { number: u64 },
-    /// Broker: this message was delivered over a connection that was lost.
+    /// Broker: a message was delivered on a connection that was then lost.
     Failed { number: u64 },
-    /// Server: an operation of the table.
+    /// Server: an operation changed the lock table.
     Applied(Op, Rules),
-    /// Server: the token counter is at zero, as if it had never been on disk.
+    /// Server, seeded bug: the token counter restarts at zero, as if it were not persisted.
     TokensReset,
-    /// Resource: a write.
+    /// Resource: an accepted write.
     Written { token: u64, value: Word },
-    /// Client.
+    /// Client: its new incarnation.
     Incarnation(u32),
 }
 
+/// The state that survives a crash. Each role uses only its own fields.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     pub queue: Queue,
     pub table: Arc<LockTable>,
-    pub highest: u64,
+    pub highest_token: u64,
     pub value: Option<Word>,
-    pub life: u32,
+    pub incarnation: u32,
 }
 
-/// Messages by their numbers.
+/// The broker's messages, by delivery tag.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Queue {
-    messages: LiteMap<u64, Queued>,
-    /// The number that the next one gets.
-    pub next: u64,
+    messages: LiteMap<u64, QueuedMessage>,
+    pub next_number: u64,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct Queued {
-    order: Order,
-    /// How often it was delivered over a connection that was lost.
+struct QueuedMessage {
+    command: LockCommand,
+    /// The number of deliveries on connections that were then lost.
     failures: u32,
 }
 
 impl Queue {
-    pub fn push(&mut self, order: Order) {
-        self.messages.insert(self.next, Queued { order, failures: 0 });
-        self.next += 1;
+    pub fn push(&mut self, command: LockCommand) {
+        self.messages.insert(self.next_number, QueuedMessage { command, failures: 0 });
+        self.next_number += 1;
     }
 
     pub fn remove(&mut self, number: u64) {
         self.messages.remove(&number);
     }
 
-    /// Counts a failure, and says how many there were.
-    pub fn fail(&mut self, number: u64) -> u32 {
+    /// Counts a failed delivery and returns the message's total.
+    pub fn record_failure(&mut self, number: u64) -> u32 {
         self.messages.get_mut(&number).map_or(0, |queued| {
             queued.failures += 1;
             queued.failures
         })
     }
 
-    pub fn get(&self, number: u64) -> Option<&Order> {
-        self.messages.get(&number).map(|queued| &queued.order)
+    pub fn get(&self, number: u64) -> Option<&LockCommand> {
+        self.messages.get(&number).map(|queued| &queued.command)
     }
 
-    pub fn orders(&self) -> impl Iterator<Item = (u64, &Order)> {
-        self.messages.iter().map(|(number, queued)| (*number, &queued.order))
+    pub fn commands(&self) -> impl Iterator<Item = (u64, &LockCommand)> {
+        self.messages.iter().map(|(number, queued)| (*number, &queued.command))
     }
 
     pub fn len(&self) -> usize {
@@ -85,20 +85,20 @@ impl Queue {
 impl Stable {
     pub fn replay(&mut self, record: &Record) {
         match record {
-            Record::Enqueued(order) => self.queue.push(order.clone()),
+            Record::Enqueued(command) => self.queue.push(command.clone()),
             Record::Removed { number } => self.queue.remove(*number),
             Record::Failed { number } => {
-                self.queue.fail(*number);
+                self.queue.record_failure(*number);
             }
             Record::Applied(op, rules) => {
                 Arc::make_mut(&mut self.table).apply(op, *rules);
             }
             Record::TokensReset => Arc::make_mut(&mut self.table).reset_token_counter(),
             Record::Written { token, value } => {
-                self.highest = self.highest.max(*token);
+                self.highest_token = self.highest_token.max(*token);
                 self.value = Some(value.clone());
             }
-            Record::Incarnation(life) => self.life = *life,
+            Record::Incarnation(incarnation) => self.incarnation = *incarnation,
         }
     }
 }

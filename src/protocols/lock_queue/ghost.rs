@@ -1,4 +1,4 @@
-//! What one state cannot tell, remembered for the claims.
+//! Ghost state: the history that properties need and that no single state contains.
 
 use std::collections::VecDeque;
 
@@ -10,15 +10,16 @@ use text::{Text, text};
 
 use super::LockQueue;
 
-/// One lock as a restarted server finds it: who has it with which token, and who waits.
+/// One lock as a restarted server finds it: the holder with its token, and the wait queue.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
-pub struct Found {
+#[inspect(name = "Found")]
+pub struct RecoveredLock {
     pub resource: Word,
     pub grant: Option<(RequestId, u64)>,
     pub line: Vec<RequestId>,
 }
 
-/// What nodes tell the ghost. The server tells it what its disk has, when it says it to the world.
+/// Events that nodes report to the ghost state. The server reports a change only once it is durable and visible.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Output {
     Enqueued {
@@ -28,9 +29,9 @@ pub enum Output {
     Dequeued {
         request: RequestId,
     },
-    /// After a restart the table is as the disk has it, which may be more than was said before.
+    /// The table after a restart. It may contain changes that became durable but were never reported.
     Recovered {
-        locks: Vec<Found>,
+        locks: Vec<RecoveredLock>,
     },
     Offered {
         request: RequestId,
@@ -53,16 +54,16 @@ pub enum Output {
         lasted: Span,
         term: Span,
     },
-    /// The client was told that its request is over.
+    /// The client was notified that its request timed out or was cancelled.
     EndReported {
         request: RequestId,
     },
-    /// A client sends a write, for so long after its clock told it to believe in its lock no more.
+    /// A client sent a write, `overdue` after its local lease expired (zero if it had not).
     WriteSent {
         token: u64,
         overdue: Span,
     },
-    /// The resource took a write.
+    /// The resource accepted a write.
     Accepted {
         client: NodeId,
         token: u64,
@@ -72,59 +73,60 @@ pub enum Output {
     },
 }
 
-/// How many requests are remembered one by one.
-const REMEMBERED: usize = 256;
+/// Older requests are no longer checked for duplicates or late grants.
+const MAX_TRACKED_REQUESTS: usize = 256;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-struct Seen {
+struct RequestRecord {
     request: RequestId,
     was_queued: bool,
     token: Option<u64>,
-    was_told_over: bool,
+    was_ended: bool,
 }
 
+/// The ghost state of a run. The counters show whether each property has been exercised.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Ghost {
-    seen: VecDeque<Seen>,
-    /// Who stands in line, in the order of the table.
-    lines: LiteMap<Word, VecDeque<RequestId>>,
+    requests: VecDeque<RequestRecord>,
+    /// The wait queue of each lock, in table order.
+    wait_queues: LiteMap<Word, VecDeque<RequestId>>,
     /// Grants that have not ended.
-    live: LiteMap<Word, (RequestId, u64)>,
-    newest: LiteMap<Word, u64>,
-    highest: LiteMap<NodeId, (u64, NodeId)>,
+    active_grants: LiteMap<Word, (RequestId, u64)>,
+    newest_tokens: LiteMap<Word, u64>,
+    highest_accepted: LiteMap<NodeId, (u64, NodeId)>,
     pub offers: u64,
-    pub turns: u64,
+    pub fifo_grants: u64,
     pub releases: u64,
-    pub overs: u64,
-    pub leases_over: u64,
+    pub ended_requests: u64,
+    pub expired_leases: u64,
     pub writes: u64,
     pub accepted: u64,
     pub refused: u64,
     pub stale_accepted: u64,
-    /// The first of each kind, as a sentence.
-    pub two_grants: Option<Text>,
-    pub token_fell: Option<Text>,
+    /// The first violation of each kind, as a message.
+    pub double_grant: Option<Text>,
+    pub token_regression: Option<Text>,
     pub stale_release: Option<Text>,
-    pub out_of_turn: Option<Text>,
+    pub fifo_violation: Option<Text>,
     pub served_twice: Option<Text>,
-    pub granted_after_over: Option<Text>,
+    pub granted_after_end: Option<Text>,
     pub stale_write: Option<(Text, NodeId, NodeId)>,
-    pub lease_cut_short: Option<Text>,
-    pub wrote_past_lease: Option<(Text, NodeId)>,
+    pub early_expiry: Option<Text>,
+    pub write_after_expiry: Option<(Text, NodeId)>,
 }
 
 impl Ghost {
-    pub fn witness(&mut self, witness: &Observation<'_, LockQueue>) {
-        if let TraceEvent::Output { output } = witness.event {
-            self.on_output(witness.node, output);
+    pub fn observe(&mut self, observation: &Observation<'_, LockQueue>) {
+        if let TraceEvent::Output { output } = observation.event {
+            self.on_output(observation.node, output);
         }
     }
 
-    /// A node has told something.
+    /// Records an event reported by `node`.
     pub fn on_output(&mut self, node: NodeId, output: &Output) {
         match output {
             Output::Enqueued { request, resource } => self.on_enqueued(*request, resource),
-            Output::Dequeued { request } => self.leave(*request),
+            Output::Dequeued { request } => self.dequeue(*request),
             Output::Recovered { locks } => self.on_recovered(locks),
             Output::Offered { request, resource, token, in_order } => {
                 self.on_offered(*request, resource, *token, *in_order);
@@ -134,22 +136,22 @@ impl Ghost {
                 self.on_ended(resource, *token, *how, *request_token)
             }
             Output::LeaseExpired { token, lasted, term } => {
-                self.leases_over += 1;
-                if lasted < term && self.lease_cut_short.is_none() {
-                    self.lease_cut_short = Some(text!("the {term} lease of token {token} expired after only {lasted}"));
+                self.expired_leases += 1;
+                if lasted < term && self.early_expiry.is_none() {
+                    self.early_expiry = Some(text!("the {term} lease of token {token} expired after only {lasted}"));
                 }
             }
             Output::EndReported { request } => {
-                self.overs += 1;
-                self.seen(*request).was_told_over = true;
+                self.ended_requests += 1;
+                self.requests(*request).was_ended = true;
             }
             Output::WriteSent { token, overdue } => {
                 self.writes += 1;
-                if *overdue > Span::ZERO && self.wrote_past_lease.is_none() {
-                    let says = text!(
+                if *overdue > Span::ZERO && self.write_after_expiry.is_none() {
+                    let message = text!(
                         "a write with token {token} was sent {overdue} after the lease ran out on the client's clock"
                     );
-                    self.wrote_past_lease = Some((says, node));
+                    self.write_after_expiry = Some((message, node));
                 }
             }
             Output::Accepted { client, token } => self.on_accepted(node, *client, *token),
@@ -157,97 +159,98 @@ impl Ghost {
         }
     }
 
-    fn seen(&mut self, request: RequestId) -> &mut Seen {
-        let place = self.seen.iter().position(|seen| seen.request == request).unwrap_or_else(|| {
-            if self.seen.len() == REMEMBERED {
-                self.seen.pop_front();
+    fn requests(&mut self, request: RequestId) -> &mut RequestRecord {
+        let index = self.requests.iter().position(|requests| requests.request == request).unwrap_or_else(|| {
+            if self.requests.len() == MAX_TRACKED_REQUESTS {
+                self.requests.pop_front();
             }
-            self.seen.push_back(Seen { request, was_queued: false, token: None, was_told_over: false });
-            self.seen.len() - 1
+            self.requests.push_back(RequestRecord { request, was_queued: false, token: None, was_ended: false });
+            self.requests.len() - 1
         });
-        &mut self.seen[place]
+        &mut self.requests[index]
     }
 
-    fn leave(&mut self, request: RequestId) {
-        for (_, line) in self.lines.iter_mut() {
-            if let Some(place) = line.iter().position(|other| *other == request) {
-                line.remove(place);
+    fn dequeue(&mut self, request: RequestId) {
+        for (_, line) in self.wait_queues.iter_mut() {
+            if let Some(index) = line.iter().position(|other| *other == request) {
+                line.remove(index);
             }
         }
     }
 
-    fn on_recovered(&mut self, locks: &[Found]) {
-        for Found { resource, grant, line } in locks {
-            self.lines.insert(resource.clone(), line.iter().copied().collect());
-            self.live.remove(resource);
+    fn on_recovered(&mut self, locks: &[RecoveredLock]) {
+        for RecoveredLock { resource, grant, line } in locks {
+            self.wait_queues.insert(resource.clone(), line.iter().copied().collect());
+            self.active_grants.remove(resource);
             for request in line {
-                self.seen(*request).was_queued = true;
+                self.requests(*request).was_queued = true;
             }
             if let Some((request, token)) = *grant {
-                self.live.insert(resource.clone(), (request, token));
-                self.seen(request).token = Some(token);
-                let newest = self.newest.entry(resource.clone()).or_default();
-                *newest = token.max(*newest);
+                self.active_grants.insert(resource.clone(), (request, token));
+                self.requests(request).token = Some(token);
+                let newest_tokens = self.newest_tokens.entry(resource.clone()).or_default();
+                *newest_tokens = token.max(*newest_tokens);
             }
         }
     }
 
     fn on_enqueued(&mut self, request: RequestId, resource: &Word) {
-        let seen = self.seen(request);
-        let twice = std::mem::replace(&mut seen.was_queued, true) || seen.token.is_some();
-        if twice && self.served_twice.is_none() {
+        let requests = self.requests(request);
+        let is_duplicate = std::mem::replace(&mut requests.was_queued, true) || requests.token.is_some();
+        if is_duplicate && self.served_twice.is_none() {
             self.served_twice = Some(text!("request {request} was queued twice"));
         }
-        self.lines.entry(resource.clone()).or_default().push_back(request);
+        self.wait_queues.entry(resource.clone()).or_default().push_back(request);
     }
 
     fn on_offered(&mut self, request: RequestId, resource: &Word, token: u64, in_order: bool) {
         self.offers += 1;
-        let seen = self.seen(request);
-        let (before, was_over) = (seen.token.replace(token), seen.was_told_over);
-        if let Some(before) = before.filter(|_| self.served_twice.is_none()) {
-            self.served_twice = Some(text!("request {request} was granted twice, with tokens {before} and {token}"));
+        let requests = self.requests(request);
+        let (previous_token, was_ended) = (requests.token.replace(token), requests.was_ended);
+        if let Some(previous_token) = previous_token.filter(|_| self.served_twice.is_none()) {
+            self.served_twice =
+                Some(text!("request {request} was granted twice, with tokens {previous_token} and {token}"));
         }
-        if was_over && self.granted_after_over.is_none() {
-            self.granted_after_over =
+        if was_ended && self.granted_after_end.is_none() {
+            self.granted_after_end =
                 Some(text!("request {request} was granted token {token} after it had timed out or been cancelled"));
         }
-        if in_order && let Some(first) = self.lines.get(resource).and_then(VecDeque::front).copied() {
-            self.turns += 1;
-            if first != request && self.out_of_turn.is_none() {
-                self.out_of_turn = Some(text!("request {request} was granted before the earlier request {first}"));
+        if in_order && let Some(first) = self.wait_queues.get(resource).and_then(VecDeque::front).copied() {
+            self.fifo_grants += 1;
+            if first != request && self.fifo_violation.is_none() {
+                self.fifo_violation = Some(text!("request {request} was granted before the earlier request {first}"));
             }
         }
-        self.leave(request);
-        if let Some((holder, live)) = self.live.insert(resource.clone(), (request, token))
-            && self.two_grants.is_none()
+        self.dequeue(request);
+        if let Some((holder, active_token)) = self.active_grants.insert(resource.clone(), (request, token))
+            && self.double_grant.is_none()
         {
-            self.two_grants = Some(text!(
-                "lock \"{resource}\" was granted to request {request} (token {token}) while request {holder} held it (token {live})",
+            self.double_grant = Some(text!(
+                "lock \"{resource}\" was granted to request {request} (token {token}) while request {holder} held it (token {active_token})",
                 resource = Text::verbatim(resource)
             ));
         }
-        let newest = self.newest.entry(resource.clone()).or_default();
-        if token <= *newest && self.token_fell.is_none() {
-            self.token_fell = Some(text!(
-                "lock \"{resource}\" was granted with token {token} after token {newest}",
+        let newest_tokens = self.newest_tokens.entry(resource.clone()).or_default();
+        if token <= *newest_tokens && self.token_regression.is_none() {
+            self.token_regression = Some(text!(
+                "lock \"{resource}\" was granted with token {token} after token {newest_tokens}",
                 resource = Text::verbatim(resource)
             ));
         }
-        *newest = token.max(*newest);
+        *newest_tokens = token.max(*newest_tokens);
     }
 
-    fn on_ended(&mut self, resource: &Word, token: u64, how: EndReason, said: u64) {
-        if self.live.get(resource).is_some_and(|(_, live)| *live == token) {
-            self.live.remove(resource);
+    fn on_ended(&mut self, resource: &Word, token: u64, how: EndReason, request_token: u64) {
+        if self.active_grants.get(resource).is_some_and(|(_, active_token)| *active_token == token) {
+            self.active_grants.remove(resource);
         }
         if how != EndReason::Released {
             return;
         }
         self.releases += 1;
-        if said != token && self.stale_release.is_none() {
+        if request_token != token && self.stale_release.is_none() {
             self.stale_release = Some(text!(
-                "a release with token {said} freed lock \"{resource}\", which was held with token {token}",
+                "a release with token {request_token} freed lock \"{resource}\", which was held with token {token}",
                 resource = Text::verbatim(resource)
             ));
         }
@@ -255,15 +258,15 @@ impl Ghost {
 
     fn on_accepted(&mut self, resource: NodeId, client: NodeId, token: u64) {
         self.accepted += 1;
-        let (highest, by) = self.highest.get(&resource).copied().unwrap_or((0, client));
-        if token < highest {
+        let (highest_accepted, by) = self.highest_accepted.get(&resource).copied().unwrap_or((0, client));
+        if token < highest_accepted {
             self.stale_accepted += 1;
             if self.stale_write.is_none() {
-                let says = text!("a write with token {token} was accepted after one with token {highest}");
-                self.stale_write = Some((says, client, by));
+                let message = text!("a write with token {token} was accepted after one with token {highest_accepted}");
+                self.stale_write = Some((message, client, by));
             }
         } else {
-            self.highest.insert(resource, (token, client));
+            self.highest_accepted.insert(resource, (token, client));
         }
     }
 }

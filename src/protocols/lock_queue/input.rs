@@ -1,4 +1,4 @@
-//! What people say to clients, and the operations that the history keeps.
+//! User commands, and the operations and responses of the history.
 
 use std::fmt;
 
@@ -7,20 +7,21 @@ use sim::random::below;
 use sim::{NodeId, Span};
 use text::{Text, text};
 
-/// What can be locked; as many of them exist as the option says.
+/// The resource names. The option `resources` says how many of them exist.
 pub const RESOURCES: [&str; 4] = ["printer", "scanner", "ledger", "orders"];
 
+/// A command to a client. A `wait` or `lease` of `None` means the configured default.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Input {
     Lock {
         resource: Word,
-        wait: Option<Patience>,
+        wait: Option<WaitLimit>,
         lease: Option<Span>,
     },
     Unlock {
         resource: Word,
     },
-    /// Takes a request back.
+    /// Withdraws a pending lock request.
     Cancel {
         resource: Word,
     },
@@ -28,19 +29,21 @@ pub enum Input {
         resource: Word,
         value: Word,
     },
-    /// Lock, work for this long, write, unlock.
+    /// Locks, works for this long, writes and unlocks.
     Use {
         resource: Word,
         work: Span,
     },
 }
 
+/// The wait timeout of a lock request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Patience {
+pub enum WaitLimit {
     For(Span),
     Forever,
 }
 
+/// A client operation, with the resource's name and, for a write, the value.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Operation {
     Lock(Word),
@@ -48,39 +51,40 @@ pub enum Operation {
     Write(Word, Word),
 }
 
+/// The result of a successful operation. The number is the fencing token.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Answer {
+pub enum Response {
     Granted(u64),
     Released,
     Written(u64),
 }
 
-fn resource(name: &str) -> Result<Word, Text> {
+fn parse_resource(name: &str) -> Result<Word, Text> {
     if RESOURCES.contains(&name) {
         return Ok(Word::from(name));
     }
     Err(text!("unknown resource `{name}`; expected one of {known}", known = Text::verbatim(RESOURCES.join(", "))))
 }
 
-fn span(text: &str) -> Result<Span, Text> {
+fn parse_span(text: &str) -> Result<Span, Text> {
     Span::parse(text)
-        .filter(|span| *span > Span::ZERO)
+        .filter(|parse_span| *parse_span > Span::ZERO)
         .ok_or_else(|| text!("invalid duration `{text}`; expected a positive one such as `5s`"))
 }
 
 impl Input {
-    /// Reads an input as a script says it.
+    /// Parses a command in script syntax.
     ///
     /// # Errors
-    /// A sentence that says what is understood.
+    /// Returns a message that lists the accepted forms.
     pub fn parse(text: &str) -> Result<Input, Text> {
         let words: Vec<&str> = text.split_whitespace().collect();
         match words[..] {
-            ["lock", name, ref rest @ ..] => lock(name, rest),
-            ["unlock", name] => Ok(Input::Unlock { resource: resource(name)? }),
-            ["cancel", name] => Ok(Input::Cancel { resource: resource(name)? }),
-            ["write", name, value] => Ok(Input::Write { resource: resource(name)?, value: Word::from(value) }),
-            ["use", name, "for", work] => Ok(Input::Use { resource: resource(name)?, work: span(work)? }),
+            ["lock", name, ref rest @ ..] => parse_lock(name, rest),
+            ["unlock", name] => Ok(Input::Unlock { resource: parse_resource(name)? }),
+            ["cancel", name] => Ok(Input::Cancel { resource: parse_resource(name)? }),
+            ["write", name, value] => Ok(Input::Write { resource: parse_resource(name)?, value: Word::from(value) }),
+            ["use", name, "for", work] => Ok(Input::Use { resource: parse_resource(name)?, work: parse_span(work)? }),
             _ => Err(text!(
                 "unknown client command `{text}`; expected `lock`, `unlock`, `cancel`, `write` or `use`, as in `lock printer`"
             )),
@@ -88,13 +92,13 @@ impl Input {
     }
 }
 
-fn lock(name: &str, rest: &[&str]) -> Result<Input, Text> {
+fn parse_lock(name: &str, rest: &[&str]) -> Result<Input, Text> {
     let (mut wait, mut lease) = (None, None);
     for pair in rest.chunks(2) {
         match *pair {
-            ["wait", "forever"] => wait = Some(Patience::Forever),
-            ["wait", text] => wait = Some(Patience::For(span(text)?)),
-            ["lease", text] => lease = Some(span(text)?),
+            ["wait", "forever"] => wait = Some(WaitLimit::Forever),
+            ["wait", text] => wait = Some(WaitLimit::For(parse_span(text)?)),
+            ["lease", text] => lease = Some(parse_span(text)?),
             _ => {
                 return Err(text!(
                     "invalid lock argument `{argument}`; expected `wait 5s` or `lease 10s`",
@@ -103,7 +107,7 @@ fn lock(name: &str, rest: &[&str]) -> Result<Input, Text> {
             }
         }
     }
-    Ok(Input::Lock { resource: resource(name)?, wait, lease })
+    Ok(Input::Lock { resource: parse_resource(name)?, wait, lease })
 }
 
 impl fmt::Display for Input {
@@ -112,11 +116,11 @@ impl fmt::Display for Input {
             Input::Lock { resource, wait, lease } => {
                 write!(f, "lock {resource}")?;
                 match wait {
-                    Some(Patience::For(span)) => write!(f, " wait {span}")?,
-                    Some(Patience::Forever) => f.write_str(" wait forever")?,
+                    Some(WaitLimit::For(parse_span)) => write!(f, " wait {parse_span}")?,
+                    Some(WaitLimit::Forever) => f.write_str(" wait forever")?,
                     None => {}
                 }
-                lease.map_or(Ok(()), |span| write!(f, " lease {span}"))
+                lease.map_or(Ok(()), |parse_span| write!(f, " lease {parse_span}"))
             }
             Input::Unlock { resource } => write!(f, "unlock {resource}"),
             Input::Cancel { resource } => write!(f, "cancel {resource}"),
@@ -129,25 +133,25 @@ impl fmt::Display for Input {
 impl fmt::Display for Operation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Operation::Lock(resource) => write!(f, "lock {resource}"),
-            Operation::Unlock(resource) => write!(f, "unlock {resource}"),
-            Operation::Write(resource, value) => write!(f, "write {resource} {value}"),
+            Operation::Lock(parse_resource) => write!(f, "lock {parse_resource}"),
+            Operation::Unlock(parse_resource) => write!(f, "unlock {parse_resource}"),
+            Operation::Write(parse_resource, value) => write!(f, "write {parse_resource} {value}"),
         }
     }
 }
 
-impl Answer {
-    /// The answer as users read it.
+impl Response {
+    /// Returns the text shown to users.
     pub fn text(&self) -> Text {
         match self {
-            Answer::Granted(token) => text!("granted #{token}"),
-            Answer::Released => text!("released"),
-            Answer::Written(token) => text!("written #{token}"),
+            Response::Granted(token) => text!("granted #{token}"),
+            Response::Released => text!("released"),
+            Response::Written(token) => text!("written #{token}"),
         }
     }
 }
 
-impl fmt::Display for Answer {
+impl fmt::Display for Response {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.text())
     }
@@ -171,13 +175,13 @@ pub const WORKLOADS: &[(&str, &str)] = &[
 ];
 
 pub fn workload(kind: &str, _client: NodeId, _ordinal: u64, bits: u64) -> Option<Input> {
-    let (resource, work) = match kind {
+    let (parse_resource, work) = match kind {
         "contended" => (RESOURCES[0], Span::millis(300)),
         "steady" => (RESOURCES[0], Span::millis(50)),
         "mixed" => (RESOURCES[(bits >> 63) as usize], Span::millis(20 + below(bits << 1, 481))),
         _ => return None,
     };
-    Some(Input::Use { resource: Word::from(resource), work })
+    Some(Input::Use { resource: Word::from(parse_resource), work })
 }
 
 #[cfg(test)]
@@ -185,7 +189,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn inputs_print_as_they_are_read() {
+    fn inputs_round_trip() {
         for line in [
             "lock printer",
             "lock scanner wait 5s",
@@ -197,7 +201,7 @@ mod tests {
         ] {
             assert_eq!(Input::parse(line).expect(line).to_string(), line);
         }
-        for wrong in [
+        for invalid in [
             "",
             "lock",
             "lock door",
@@ -207,7 +211,7 @@ mod tests {
             "write printer",
             "use printer",
         ] {
-            assert!(Input::parse(wrong).is_err(), "{wrong}");
+            assert!(Input::parse(invalid).is_err(), "{invalid}");
         }
     }
 }

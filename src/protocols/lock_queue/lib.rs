@@ -1,43 +1,46 @@
-//! Locks for many machines: clients, a message broker, a lock server that consumes it, and resources that clients write
-//! to while they hold a lock.
-//!
+//! A distributed lock with leases and fencing tokens, served by one lock server behind a message broker.
 //! `docs/systems/lock_queue.md` lists the simplifications and common misconceptions.
 //!
-//! # The four steps
-//! 1. **Request.** A client publishes `ACQUIRE` (resource, how long it will wait, lease, its own id and number) at the
-//!    broker, which puts it on disk and delivers it to the server, again and again until the server says `CONSUMER_ACK`.
-//! 2. **Grant, or a place in line.** The server performs the request on its [lock table](machines::lock_table),
-//!    puts it on disk, and answers `GRANT` with a fencing token, or `QUEUED` with a place; places are told anew whenever
-//!    they change, until the wait is over or the lock comes. A grant is an *offer* until the client says `ACCEPT`: an
-//!    offer to a dead client goes on to the next.
-//! 3. **Use.** The client writes to the resource, each write with its token, and renews its lease in thirds.
-//! 4. **Release.** `RELEASE` is answered by `RELEASED`; the client confirms that it has this last answer by `CONFIRM`,
-//!    and the server forgets the request. Only a number stays: up to where each client's requests are over.
+//! [`LockQueue`] implements the protocol. A [`Node`] is a client, the broker, the lock server, or a resource that clients
+//! write to while they hold its lock. The server combines a [lock table](machines::lock_table) with a [`Lessor`].
+//! `lock_service` reuses everything but the broker and the server, through [`leased::LeasedLocks`].
 //!
-//! # What is promised, and what is not
-//! No lock over a network excludes by itself. A client believes in its lock by its *own* clock, counted from when it
-//! *sent* what began the lease, and less a margin; a process that is paused between that check and its write writes late
-//! whatever any clock says. So two may believe that they hold a lock, and that is normal. What is promised is promised
-//! by three together: the table has one grant a resource at a time, tokens only grow, and the resource refuses a token
-//! below the highest it has accepted (Chubby's sequencers: Burrows, OSDI 2006, section 2.4). The claims are in
-//! [`promises`], one by one; `invariants` adds what only this system claims.
+//! # Protocol
+//! 1. **Request.** A client publishes `ACQUIRE` with the resource, a wait timeout, a lease duration and a request id.
+//!    The broker persists it and delivers it to the server, repeatedly if necessary, until `CONSUMER_ACK`.
+//! 2. **Grant or queue.** The server applies the request to its table, persists it, and responds with `GRANT` and a
+//!    fencing token, or with `QUEUED` and a position. It sends the position again whenever it changes. A grant is an
+//!    *offer* until the client sends `ACCEPT`, so an offer to a crashed client moves on to the next waiter.
+//! 3. **Use.** The client attaches the token to every write, and renews the lease after each third of its duration.
+//! 4. **Release.** The server responds to `RELEASE` with `RELEASED`. The client sends `CONFIRM`, and the server drops
+//!    the request's deduplication entry, keeping only a low-water mark per client.
 //!
-//! # Who knows what after a crash
-//! The broker's queue, the table and each resource's highest token are on disk, and nothing is said before it is. Leases
-//! and waits are on nobody's disk: after a restart they begin anew with their full term, so that a lease is lengthened
-//! and never shortened. A client keeps one number, which of its lives it is in, so that no two requests are ever one.
+//! # Invariants
+//! A lock over a network cannot provide mutual exclusion by itself. A client times its lease on its *own* clock, from
+//! when it *sent* the message that started the lease, minus a safety margin. But a process that is paused between that
+//! check and its write writes late regardless of any clock. Two clients may therefore both believe that they hold a lock.
 //!
-//! # What the broker knows of its consumer
-//! The broker is RabbitMQ's, with its limits and defaults ([`delivery`]). When the server's process ends, its host closes the
-//! connection, and what was not taken is delivered again to the next that consumes. A server that loses its power or its link
-//! tells nobody: the broker waits until it has missed `heartbeat`, a minute. Meanwhile the server may be back over a new connection
-//! and be given newer orders first. A server that lives and acknowledges nothing is cut off after `consumer_timeout`; a message that
-//! came back from lost connections more often than `delivery_limit` is dropped. None of this loses a lock, for clients ask again.
+//! Safety comes from three invariants together: the table has at most one grant per resource, tokens only increase, and
+//! the resource rejects a token lower than the highest that it has accepted. These are Chubby's sequencers (Burrows,
+//! *The Chubby lock service for loosely-coupled distributed systems*, OSDI 2006, section 2.4). [`shared_properties`] has
+//! the full list, and `properties` adds the one specific to this protocol.
 //!
-//! # What waking everybody costs
-//! `notify = next` gives a freed lock to the first in line: a constant number of messages a handover, besides the places
-//! told. `notify = all` tells everybody, who all ask again: the same work for each waiter at each handover, and first
-//! come is no longer first served. The tests measure both on a line of ten.
+//! # Crash recovery
+//! The broker's queue, the lock table and each resource's highest token are durable before any message depends on them.
+//! Lease and wait timers are volatile and restart at their full duration, so a restart extends a lease and never
+//! shortens it. A client persists only its incarnation, which keeps request ids unique.
+//!
+//! # The broker
+//! The broker follows RabbitMQ, with its limits and defaults ([`delivery`]). When the server's process exits, its host
+//! closes the connection, and unacknowledged messages go to the next consumer. After a power loss or a link failure the
+//! broker notices only after the `heartbeat` timeout of one minute. Meanwhile the server may reconnect and receive newer
+//! commands first. A live consumer that does not acknowledge is disconnected after `consumer_timeout`, and a message
+//! that exceeds `delivery_limit` is dropped. None of this loses a lock, because clients retry.
+//!
+//! # Thundering herd
+//! `notify = next` grants a freed lock to the first waiter, which takes a constant number of messages per handover plus
+//! position updates. `notify = all` wakes every waiter to retry, which costs each of them a request per handover and
+//! gives up FIFO order. The tests measure both with up to ten waiters.
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
@@ -50,19 +53,19 @@ pub mod describe;
 mod disk;
 pub mod ghost;
 pub mod input;
-mod invariants;
+mod properties;
 pub mod leased;
 mod lessor;
 pub mod message;
 mod node;
 mod outbox;
-pub mod promises;
+pub mod shared_properties;
 pub mod resource;
 mod server;
-mod terms;
+mod deadlines;
 #[cfg(test)]
 mod tests;
-/// Clients for tests, whoever keeps the locks.
+/// Random client commands and a liveness check, for the tests of any system with these clients.
 pub mod trial;
 
 use machines::key_value::Word;
@@ -74,18 +77,19 @@ use sim::{
 use text::Text;
 
 pub use config::Config;
-use delivery::Delivery;
+use delivery::BrokerLimits;
 pub use disk::{Record, Stable};
 pub use ghost::{Ghost, Output};
-pub use input::{Answer, Input, Operation};
+pub use input::{Input, Operation, Response};
 pub use lessor::{Lessor, Renewal};
 pub use message::Message;
 pub use node::Node;
 
-/// The system, as a type.
+/// The lock queue protocol.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct LockQueue;
 
+/// A node's role in the roster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Role {
     Client,
@@ -94,40 +98,41 @@ pub enum Role {
     Resource,
 }
 
+/// The timers of all roles. A `Word` is the name of a lock.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
-    /// Server: time to seek the broker again.
-    Redial,
-    /// Server: time to look whether the broker is there.
-    Beat,
-    /// Server: this request has waited long enough.
+    /// Server: the delay before reconnecting to the broker.
+    Reconnect,
+    /// Server: the heartbeat interval.
+    SendHeartbeat,
+    /// Server: the wait timeout of a queued request.
     Wait(RequestId),
-    /// Server: the offer of this lock was not acknowledged.
+    /// Server: the grant timeout of an unacknowledged offer.
     Offer(Word),
-    /// Server: the lease of this lock is over.
+    /// Server: the lease expires.
     Lease(Word),
-    /// Server: time to look at the wall clock.
-    Wall,
-    /// Client: no answer yet, ask again.
+    /// Server, seeded bug: poll the wall clock for expired leases.
+    WallClockCheck,
+    /// Client: resend a command that has no response.
     Retry(Word),
-    /// Client: a third of the lease is over.
+    /// Client: renew the lease, after a third of its duration.
     Renew(Word),
-    /// Client: by this clock the lock is no longer held.
-    Belief(Word),
-    /// Client: it has waited for longer than the server should have let it.
-    Patience(Word),
-    /// Client: the work under this lock is done.
+    /// Client: the lease expires on the client's own clock.
+    LocalLease(Word),
+    /// Client: the server should have reported the wait timeout by now.
+    ClientWait(Word),
+    /// Client: the work of a `use` command is finished.
     Work(Word),
-    /// Client: the resource does not answer this write.
+    /// Client: the timeout of the write with this number.
     Write(u32),
-    /// Client: the broker has not confirmed its order.
+    /// Client: the timeout for a publisher confirm.
     Publish(Word),
-    /// Broker: so many heartbeats have been missed that the consumer is taken for dead.
-    Heartbeat,
-    /// Broker: the same of a connection that the consumer has left long since.
-    Silence,
-    /// Broker: a message has not been acknowledged for too long.
-    Acknowledgement,
+    /// Broker: the heartbeat timeout of the current consumer.
+    HeartbeatTimeout,
+    /// Broker: the heartbeat timeout of the oldest half-open connection.
+    HalfOpen,
+    /// Broker: the delivery acknowledgement timeout.
+    ConsumerTimeout,
 }
 
 pub type Ctx<'a> = Context<'a, LockQueue>;
@@ -139,7 +144,7 @@ impl ProtocolTypes for LockQueue {
     type Input = Input;
     type Output = Output;
     type Operation = Operation;
-    type Response = Answer;
+    type Response = Response;
 
     const MESSAGES: &'static [&'static str] = message::MESSAGES;
     const FILES: &'static [&'static str] = &["log"];
@@ -162,22 +167,22 @@ impl ProtocolTypes for LockQueue {
 
     fn timer_name(timer: &Timer) -> String {
         match timer {
-            Timer::Redial => "reconnect".to_owned(),
-            Timer::Beat => "keepalive".to_owned(),
+            Timer::Reconnect => "reconnect".to_owned(),
+            Timer::SendHeartbeat => "keepalive".to_owned(),
             Timer::Wait(request) => format!("wait {request}"),
             Timer::Offer(resource) => format!("offer {resource}"),
             Timer::Lease(resource) => format!("lease {resource}"),
-            Timer::Wall => "wall".to_owned(),
+            Timer::WallClockCheck => "wall".to_owned(),
             Timer::Retry(resource) => format!("retry {resource}"),
             Timer::Renew(resource) => format!("renew {resource}"),
-            Timer::Belief(resource) => format!("validity {resource}"),
-            Timer::Patience(resource) => format!("deadline {resource}"),
+            Timer::LocalLease(resource) => format!("validity {resource}"),
+            Timer::ClientWait(resource) => format!("deadline {resource}"),
             Timer::Work(resource) => format!("work {resource}"),
             Timer::Write(number) => format!("write {number}"),
             Timer::Publish(resource) => format!("publish {resource}"),
-            Timer::Heartbeat => "heartbeat".to_owned(),
-            Timer::Silence => "half-open".to_owned(),
-            Timer::Acknowledgement => "acknowledgement".to_owned(),
+            Timer::HeartbeatTimeout => "heartbeat".to_owned(),
+            Timer::HalfOpen => "half-open".to_owned(),
+            Timer::ConsumerTimeout => "acknowledgement".to_owned(),
         }
     }
 }
@@ -200,7 +205,7 @@ impl Protocol for LockQueue {
     }
 
     fn seeded_bugs() -> &'static [SeededBug] {
-        config::FLAWS
+        config::SEEDED_BUGS
     }
 
     fn milestones() -> &'static [Milestone] {
@@ -208,11 +213,11 @@ impl Protocol for LockQueue {
     }
 
     fn properties() -> &'static [Property<Self>] {
-        invariants::CLAIMS
+        properties::PROPERTIES
     }
 
     fn configure(settings: &Settings) -> Config {
-        Config { delivery: Delivery::new(settings), ..Config::new(settings) }
+        Config { delivery: BrokerLimits::new(settings), ..Config::new(settings) }
     }
 
     fn roster(config: &Config) -> Roster<Role> {
@@ -250,7 +255,7 @@ impl Protocol for LockQueue {
 
     const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
 
-    fn observe(ghost: &mut Ghost, seen: Observation<'_, Self>) {
-        ghost.witness(&seen);
+    fn observe(ghost: &mut Ghost, observation: Observation<'_, Self>) {
+        ghost.observe(&observation);
     }
 }

@@ -1,14 +1,15 @@
-//! What nodes say to one another. Orders go from clients through the broker to the server; answers go straight back.
-//! Between broker and server there is a connection, for only its loss tells the broker to deliver again; all else are
-//! datagrams, and whoever wants an answer asks again.
+//! Messages. Commands go from clients through the broker to the server, and responses go directly back.
+//!
+//! Broker and server use a connection, because its loss is the trigger for redelivery. All other messages are
+//! datagrams, and the client retries until it has a response.
 
 use machines::key_value::Word;
 use machines::lock_table::{Notification, RequestId};
 use sim::{Route, Time};
 
-/// What a client wants of the lock server.
+/// A client's command to the lock server. `wait` and `lease` are in microseconds.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
-pub enum Order {
+pub enum LockCommand {
     /// `retry`: the client has sent this request before.
     Acquire {
         request: RequestId,
@@ -17,7 +18,7 @@ pub enum Order {
         lease: u64,
         retry: bool,
     },
-    /// `sent` is the client's clock, and comes back with the answer.
+    /// Acknowledges an offer. `sent` is the time on the client's clock, and is echoed in the response.
     Accept {
         request: RequestId,
         resource: Word,
@@ -39,6 +40,7 @@ pub enum Order {
         request: RequestId,
         resource: Word,
     },
+    /// The client has the final response to every request up to `upto`, so their deduplication entries can go.
     Confirm {
         upto: RequestId,
     },
@@ -51,55 +53,29 @@ pub struct WriteId {
     pub number: u32,
 }
 
+/// A message between any two roles.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Message {
     /// Client to broker.
-    Order(Order),
-    /// Broker to client, if it confirms: the order of this kind is on my disk.
-    PublishAck {
-        request: RequestId,
-        kind: u8,
-    },
-    /// Server to broker: deliver to me. `reconnect`: this process has consumed before.
-    Consume {
-        reconnect: bool,
-    },
-    /// Server to broker: are you there? A connection is not missed until something is sent over it.
+    Order(LockCommand),
+    /// Broker to client, with publisher confirms: the command of this kind is durable.
+    PublishAck { request: RequestId, kind: u8 },
+    /// Server to broker: subscribes to the queue. `reconnect`: this process has been the consumer before.
+    Consume { reconnect: bool },
+    /// Server to broker. It also probes the connection, whose loss is noticed only on sending.
     Heartbeat,
     /// Broker to server.
-    Deliver {
-        number: u64,
-        redelivered: bool,
-        order: Order,
-    },
-    /// Server to broker: what this message came to is on my disk.
-    ConsumerAck {
-        number: u64,
-    },
-    /// Server to client. `sent` is what the client wrote on what is answered; `duplicate` marks the response to a duplicate request.
-    News {
-        request: RequestId,
-        resource: Word,
-        news: Notification,
-        sent: Option<Time>,
-        duplicate: bool,
-    },
+    Deliver { number: u64, redelivered: bool, order: LockCommand },
+    /// Server to broker: the effects of this delivery are durable.
+    ConsumerAck { number: u64 },
+    /// Server to client. `sent` echoes the client's timestamp; `duplicate` marks the response to a duplicate request.
+    News { request: RequestId, resource: Word, news: Notification, sent: Option<Time>, duplicate: bool },
     /// Client to resource.
-    Write {
-        id: WriteId,
-        token: u64,
-        value: Word,
-    },
-    /// Resource to client.
-    Written {
-        id: WriteId,
-        token: u64,
-    },
-    Refused {
-        id: WriteId,
-        token: u64,
-        highest: u64,
-    },
+    Write { id: WriteId, token: u64, value: Word },
+    /// Resource to client: the write is durable.
+    Written { id: WriteId, token: u64 },
+    /// Resource to client: the token is lower than `highest`.
+    Refused { id: WriteId, token: u64, highest: u64 },
 }
 
 pub const MESSAGES: &[&str] = &[
@@ -128,15 +104,15 @@ pub const MESSAGES: &[&str] = &[
     "PUBLISH_ACK",
 ];
 
-impl Order {
+impl LockCommand {
     pub fn kind(&self) -> u8 {
         match self {
-            Order::Acquire { .. } => 0,
-            Order::Accept { .. } => 1,
-            Order::Renew { .. } => 2,
-            Order::Release { .. } => 3,
-            Order::Cancel { .. } => 4,
-            Order::Confirm { .. } => 5,
+            LockCommand::Acquire { .. } => 0,
+            LockCommand::Accept { .. } => 1,
+            LockCommand::Renew { .. } => 2,
+            LockCommand::Release { .. } => 3,
+            LockCommand::Cancel { .. } => 4,
+            LockCommand::Confirm { .. } => 5,
         }
     }
 
@@ -146,24 +122,26 @@ impl Order {
 
     pub fn request(&self) -> RequestId {
         match self {
-            Order::Acquire { request, .. }
-            | Order::Accept { request, .. }
-            | Order::Renew { request, .. }
-            | Order::Release { request, .. }
-            | Order::Cancel { request, .. }
-            | Order::Confirm { upto: request } => *request,
+            LockCommand::Acquire { request, .. }
+            | LockCommand::Accept { request, .. }
+            | LockCommand::Renew { request, .. }
+            | LockCommand::Release { request, .. }
+            | LockCommand::Cancel { request, .. }
+            | LockCommand::Confirm { upto: request } => *request,
         }
     }
 
     pub fn token(&self) -> Option<u64> {
         match self {
-            Order::Accept { token, .. } | Order::Renew { token, .. } | Order::Release { token, .. } => Some(*token),
+            LockCommand::Accept { token, .. }
+            | LockCommand::Renew { token, .. }
+            | LockCommand::Release { token, .. } => Some(*token),
             _ => None,
         }
     }
 
     fn is_routine(&self) -> bool {
-        matches!(self, Order::Renew { .. } | Order::Acquire { retry: true, .. })
+        matches!(self, LockCommand::Renew { .. } | LockCommand::Acquire { retry: true, .. })
     }
 }
 

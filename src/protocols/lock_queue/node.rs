@@ -1,15 +1,16 @@
-//! A node in its role.
+//! Dispatch to the four roles.
 
 use machines::lock_table::LockTable;
 use sim::{Event, NodeId, World};
 
 use super::broker::Broker;
 use super::client::Client;
-use super::leased::Leased;
+use super::leased::LeasedLocks;
 use super::resource::Resource;
 use super::server::Server;
 use super::{Config, Ctx, Ghost, LockQueue, Role, Stable, Timer};
 
+/// A running node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Node {
     Client(Box<Client>),
@@ -21,7 +22,7 @@ pub enum Node {
 impl Node {
     pub fn boot(role: Role, config: Config, stable: &Stable, ctx: &mut Ctx<'_>) -> Node {
         match role {
-            Role::Client => Node::Client(Box::new(Client::boot(config, config.broker(), stable.life, ctx))),
+            Role::Client => Node::Client(Box::new(Client::boot(config, config.broker(), stable.incarnation, ctx))),
             Role::Broker => Node::Broker(Box::new(Broker::boot(config.delivery, &stable.queue))),
             Role::Server => Node::Server(Box::new(Server::boot(config, &stable.table, ctx))),
             Role::Resource => Node::Resource(Box::new(Resource::boot(config, stable))),
@@ -38,12 +39,12 @@ impl Node {
     }
 }
 
-impl Leased for LockQueue {
-    fn locks(config: &Config) -> &Config {
+impl LeasedLocks for LockQueue {
+    fn lock_config(config: &Config) -> &Config {
         config
     }
 
-    fn ghost(ghost: &Ghost) -> &Ghost {
+    fn lock_ghost(ghost: &Ghost) -> &Ghost {
         ghost
     }
 
@@ -54,15 +55,15 @@ impl Leased for LockQueue {
         }
     }
 
-    fn timer(timer: Timer) -> Timer {
+    fn wrap_timer(timer: Timer) -> Timer {
         timer
     }
 
-    fn keeper(world: &World<LockQueue>) -> Option<NodeId> {
+    fn lessor_node(world: &World<LockQueue>) -> Option<NodeId> {
         Some(world.config().server()).filter(|id| world.node(*id).is_some())
     }
 
-    /// While the server is down, the table on its disk.
+    /// While the server is down, returns the table on its disk.
     fn table(world: &World<LockQueue>) -> Option<&LockTable> {
         let id = world.config().server();
         match world.node(id) {

@@ -1,10 +1,10 @@
-//! What waits for the disk: each thing is let go once the record it depends on is durable, in order.
+//! Persist-before-send ordering: items are released in order, each once the records written before it are durable.
 
 use std::collections::VecDeque;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Outbox<T> {
-    /// Records written and durable, counted in this life.
+    /// The numbers of the last written and the last durable record since boot.
     written: u64,
     durable: u64,
     waiting: VecDeque<(u64, T)>,
@@ -17,22 +17,22 @@ impl<T> Default for Outbox<T> {
 }
 
 impl<T> Outbox<T> {
-    /// A record was written; what is put in from now on depends on it.
-    pub fn wrote(&mut self, record: u64) {
+    /// Notes a written record. Items pushed from now on wait for it.
+    pub fn on_write(&mut self, record: u64) {
         self.written = record;
     }
 
-    pub fn put(&mut self, thing: T) {
-        self.waiting.push_back((self.written, thing));
+    pub fn push(&mut self, item: T) {
+        self.waiting.push_back((self.written, item));
     }
 
     pub fn on_durable(&mut self, upto: u64) {
         self.durable = self.durable.max(upto);
     }
 
-    /// The next thing whose record is durable.
-    pub fn next(&mut self) -> Option<T> {
+    /// Removes and returns the oldest item if its record is durable.
+    pub fn pop_ready(&mut self) -> Option<T> {
         let durable = self.durable;
-        self.waiting.pop_front_if(|(record, _)| *record <= durable).map(|(_, thing)| thing)
+        self.waiting.pop_front_if(|(record, _)| *record <= durable).map(|(_, item)| item)
     }
 }

@@ -1,4 +1,4 @@
-//! The protected resource: it takes a write if no higher token was there before. It knows nothing of leases or clocks.
+//! The protected resource. It rejects a write whose fencing token is below the highest seen, and has no clock.
 
 use std::collections::VecDeque;
 
@@ -11,37 +11,36 @@ use super::message::{Message, WriteId};
 use super::outbox::Outbox;
 use super::{Config, Ctx, LockQueue, Output, config};
 
-/// The newest writes, for the strip.
-const STRIP: usize = 16;
+const MAX_RECENT_WRITES: usize = 16;
 
+/// A storage node that checks fencing tokens and responds once a write is durable.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Resource {
     config: Config,
-    /// The highest token seen.
-    pub highest: u64,
+    pub highest_token: u64,
     pub value: Option<Word>,
-    pub strip: VecDeque<Stamp>,
+    pub recent_writes: VecDeque<WriteRecord>,
     outbox: Outbox<(NodeId, WriteId, u64)>,
 }
 
-/// A write and what became of it.
+/// A write attempt and its outcome.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Stamp {
+pub struct WriteRecord {
     pub token: u64,
     pub client: NodeId,
     pub value: Word,
     pub is_accepted: bool,
-    /// The highest token seen before it.
-    pub highest: u64,
+    /// The highest token seen before this write.
+    pub highest_token: u64,
 }
 
 impl Resource {
     pub fn boot(config: Config, stable: &Stable) -> Resource {
         Resource {
             config,
-            highest: stable.highest,
+            highest_token: stable.highest_token,
             value: stable.value.clone(),
-            strip: VecDeque::new(),
+            recent_writes: VecDeque::new(),
             outbox: Outbox::default(),
         }
     }
@@ -64,50 +63,56 @@ impl Resource {
     }
 
     fn on_write(&mut self, client: NodeId, id: WriteId, token: u64, value: Word, ctx: &mut Ctx<'_>) {
-        let is_accepted = token >= self.highest || self.config.flaws.no_fencing;
-        self.strip.push_back(Stamp { token, client, value: value.clone(), is_accepted, highest: self.highest });
-        if self.strip.len() > STRIP {
-            self.strip.pop_front();
+        let is_accepted = token >= self.highest_token || self.config.bugs.no_fencing;
+        self.recent_writes.push_back(WriteRecord {
+            token,
+            client,
+            value: value.clone(),
+            is_accepted,
+            highest_token: self.highest_token,
+        });
+        if self.recent_writes.len() > MAX_RECENT_WRITES {
+            self.recent_writes.pop_front();
         }
         if !is_accepted {
             ctx.mark_as(
-                config::REFUSED,
+                config::STALE_WRITE_REFUSED,
                 "stale write from {0} refused (token {1} < {2})",
-                [client.into(), token.into(), self.highest.into()],
+                [client.into(), token.into(), self.highest_token.into()],
             );
             ctx.note(
                 "{0} rejects the write from {2}: token {3} is lower than the highest seen, {1}",
-                [ctx.me().into(), self.highest.into(), client.into(), token.into()],
+                [ctx.me().into(), self.highest_token.into(), client.into(), token.into()],
             );
             ctx.output(Output::Refused { token });
-            ctx.send(client, Message::Refused { id, token, highest: self.highest });
+            ctx.send(client, Message::Refused { id, token, highest: self.highest_token });
             return;
         }
-        if token < self.highest {
+        if token < self.highest_token {
             ctx.mark_as(
-                config::STALE_ACCEPTED,
+                config::STALE_WRITE_ACCEPTED,
                 "stale write from {0} accepted (token {1} < {2})",
-                [client.into(), token.into(), self.highest.into()],
+                [client.into(), token.into(), self.highest_token.into()],
             );
             ctx.note(
                 "{0} accepts the write from {2} although token {3} is lower than the highest seen, {1}",
-                [ctx.me().into(), self.highest.into(), client.into(), token.into()],
+                [ctx.me().into(), self.highest_token.into(), client.into(), token.into()],
             );
         }
-        self.highest = self.highest.max(token);
+        self.highest_token = self.highest_token.max(token);
         self.value = Some(value.clone());
-        self.outbox.wrote(ctx.write(Record::Written { token, value }));
-        self.outbox.put((client, id, token));
+        self.outbox.on_write(ctx.write(Record::Written { token, value }));
+        self.outbox.push((client, id, token));
         ctx.sync(0);
     }
 
     fn on_durable(&mut self, upto: u64, ctx: &mut Ctx<'_>) {
         self.outbox.on_durable(upto);
-        while let Some((client, id, token)) = self.outbox.next() {
+        while let Some((client, id, token)) = self.outbox.pop_ready() {
             ctx.output(Output::Accepted { client, token });
-            ctx.mark_as(config::ACCEPTED, "write from {0} accepted (token {1})", [client.into(), token.into()]);
-            let words = [ctx.me().into(), client.into(), token.into()];
-            ctx.note("{0} has persisted the write from {1} (token {2})", words);
+            ctx.mark_as(config::WRITE_ACCEPTED, "write from {0} accepted (token {1})", [client.into(), token.into()]);
+            let args = [ctx.me().into(), client.into(), token.into()];
+            ctx.note("{0} has persisted the write from {1} (token {2})", args);
             ctx.send(client, Message::Written { id, token });
         }
     }

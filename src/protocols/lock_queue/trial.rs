@@ -4,16 +4,16 @@ use sim::rng::Rng;
 use sim::testing::TestRun;
 use sim::{Fault, NodeId, PropertyResult, Protocol, Span};
 
-pub fn ask<P: Protocol>(run: &mut TestRun<P>, clients: u16, dice: &mut Rng) {
-    let client = dice.below(u64::from(clients)) as u16;
-    let resource = *dice.choose(&["printer", "printer", "scanner"]);
-    let input = match dice.below(9) {
+pub fn ask<P: Protocol>(run: &mut TestRun<P>, clients: u16, rng: &mut Rng) {
+    let client = rng.below(u64::from(clients)) as u16;
+    let resource = *rng.choose(&["printer", "printer", "scanner"]);
+    let input = match rng.below(9) {
         0 | 1 => format!("lock {resource}"),
         2 => format!("lock {resource} wait 500ms lease 800ms"),
         3 => format!("unlock {resource}"),
         4 => format!("cancel {resource}"),
         5 | 6 => format!("write {resource} x"),
-        _ => format!("use {resource} for {}ms", 1 + dice.below(400)),
+        _ => format!("use {resource} for {}ms", 1 + rng.below(400)),
     };
     run.input(client, &input);
 }

@@ -57,13 +57,13 @@ impl Client {
     /// The server that it asked does not lead.
     fn on_elsewhere(&mut self, from: NodeId, leader: Option<NodeId>, ctx: &mut Ctx<'_>) {
         self.is_heard = true;
-        if from != self.inner.desk {
+        if from != self.inner.endpoint {
             return;
         }
         match leader {
             Some(leader) if leader != from => {
                 self.turn(leader, ctx);
-                self.run(ctx, lock_queue::client::Client::ask_again);
+                self.run(ctx, lock_queue::client::Client::resend_all);
             }
             // Nobody leads as far as it knows: another may know more, when it is time to ask again.
             _ => self.turn_to_next(ctx),
@@ -71,13 +71,13 @@ impl Client {
     }
 
     fn turn_to_next(&mut self, ctx: &mut Ctx<'_>) {
-        let place = self.inner.desk.0 - self.config.zab.first + 1;
+        let place = self.inner.endpoint.0 - self.config.zab.first + 1;
         self.turn(self.config.server(place), ctx);
     }
 
     fn turn(&mut self, server: NodeId, ctx: &mut Ctx<'_>) {
-        if self.inner.desk != server {
-            self.inner.desk = server;
+        if self.inner.endpoint != server {
+            self.inner.endpoint = server;
             ctx.mark_as(config::MOVED, "switched to server {0}", [server.into()]);
         }
     }

@@ -1,6 +1,6 @@
 //! What can be chosen before a run: the lock queue's options without its broker, and a few of Zab's.
 
-use lock_queue::config::LOCKS;
+use lock_queue::config::LOCK_OPTIONS;
 use sim::concat;
 use sim::{Milestone, NodeId, OptionRange, OptionSpec, Protocol, SeededBug, Settings, Span};
 use zab::{self, Zab};
@@ -41,7 +41,7 @@ const OWN: [OptionSpec; 5] = [
 ];
 
 /// The lock queue's own options, then those of the servers.
-pub const OPTIONS: [OptionSpec; LOCKS.len() + OWN.len()] = concat(LOCKS, &OWN);
+pub const OPTIONS: [OptionSpec; LOCK_OPTIONS.len() + OWN.len()] = concat(LOCK_OPTIONS, &OWN);
 
 pub const FLAWS: &[SeededBug] = &[
     SeededBug {
@@ -91,16 +91,19 @@ pub const MILESTONES: &[Milestone] = &[
     Milestone { name: lock_queue::config::OFFERED, title: "The leader offers a lock to a client" },
     Milestone { name: lock_queue::config::HELD, title: "The client acknowledges the offer, and its lease starts" },
     Milestone { name: lock_queue::config::RELEASED, title: "The holder releases the lock" },
-    Milestone { name: lock_queue::config::EXPIRED, title: "A lease expires without renewal" },
+    Milestone { name: lock_queue::config::LEASE_EXPIRED, title: "A lease expires without renewal" },
     Milestone {
-        name: lock_queue::config::PASSED,
+        name: lock_queue::config::OFFER_EXPIRED,
         title: "An offer is not acknowledged in time, and the lock goes to the next waiter",
     },
     Milestone { name: lock_queue::config::TIMED_OUT, title: "A request reaches its wait timeout" },
     Milestone { name: lock_queue::config::CANCELLED, title: "A client cancels its request" },
-    Milestone { name: lock_queue::config::REPEATED, title: "A duplicate request is detected and not applied again" },
     Milestone {
-        name: lock_queue::config::FORGOTTEN,
+        name: lock_queue::config::DUPLICATE_REQUEST,
+        title: "A duplicate request is detected and not applied again",
+    },
+    Milestone {
+        name: lock_queue::config::REQUEST_COMPLETED,
         title: "The client confirms the final response, and the request's deduplication entry is dropped",
     },
     Milestone { name: lock_queue::config::STALE_RELEASE, title: "A release from a former holder is rejected" },
@@ -109,10 +112,13 @@ pub const MILESTONES: &[Milestone] = &[
         name: lock_queue::config::GAVE_UP,
         title: "A client stops using its lock: the lease ran out on its own clock, or the server reported it lost",
     },
-    Milestone { name: lock_queue::config::ACCEPTED, title: "The resource accepts a write" },
-    Milestone { name: lock_queue::config::REFUSED, title: "The resource rejects a write with a stale fencing token" },
+    Milestone { name: lock_queue::config::WRITE_ACCEPTED, title: "The resource accepts a write" },
     Milestone {
-        name: lock_queue::config::STALE_ACCEPTED,
+        name: lock_queue::config::STALE_WRITE_REFUSED,
+        title: "The resource rejects a write with a stale fencing token",
+    },
+    Milestone {
+        name: lock_queue::config::STALE_WRITE_ACCEPTED,
         title: "The resource accepts a write with a stale fencing token",
     },
 ];

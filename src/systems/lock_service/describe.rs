@@ -6,7 +6,7 @@ use describe::{
     CheckerOp, Deadline, Describe, Epoch, FailpointPreset, Fill, Guarantee, LegendLine, MessageView, Metric,
     NodeAction, NodeGroup, NodeView, Requirement, Shape, TrackValue, WaitsFor, deadlines, scenario,
 };
-use lock_queue::describe::{self as locks, ownership, parties, tags as lock_tags};
+use lock_queue::describe::{self as locks, common, messages as lock_tags, ownership};
 use sim::{NodeId, World};
 use text::Text;
 use zab::describe::{epoch, needs, standing, tags as zab_tags};
@@ -76,7 +76,7 @@ impl Describe for LockService {
     fn message_view(world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
         match body {
             Message::Zab(body) => zab_tags::tag(body, world.config().zab.first),
-            Message::Lock(body) => lock_tags::tag(body),
+            Message::Lock(body) => lock_tags::message_view(body),
             Message::Redirect { leader } => {
                 let whom = leader.map_or("?", |leader| world.roster().name(leader));
                 MessageView {
@@ -123,23 +123,23 @@ impl Describe for LockService {
     fn deadlines(world: &World<Self>) -> Vec<Deadline> {
         deadlines(world, |timer| match timer {
             Timer::Zab(timer) => needs::limit(timer),
-            Timer::Lock(timer) => parties::limit(timer),
+            Timer::Lock(timer) => common::timer_purpose(timer),
         })
     }
 
     fn waits(world: &World<Self>) -> Vec<WaitsFor> {
         let servers = world.roster().ids().filter_map(|id| world.node(id)?.zab());
-        let mut waits = parties::waits(world);
+        let mut waits = common::waits(world);
         waits.extend(standing::servers_wait(world, &|client| home(world, client), servers));
         waits
     }
 
     fn tracks(world: &World<Self>) -> Vec<TrackValue> {
-        ownership::tenures(world)
+        ownership::tracks(world)
     }
 
     fn metrics(world: &World<Self>) -> Vec<Metric> {
-        ownership::figures(world)
+        ownership::metrics(world)
     }
 
     fn guarantee(_world: &World<Self>) -> Option<Guarantee> {
@@ -152,22 +152,22 @@ impl Describe for LockService {
             Some(Answer::Lock(answer)) => Some(answer),
             _ => None,
         };
-        locks::said(operation, answer)
+        locks::checker_op(operation, answer)
     }
 
     fn failpoints(world: &World<Self>, id: NodeId) -> &'static [FailpointPreset] {
-        parties::traps(world, id)
+        common::failpoints(world, id)
     }
 
     fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
-        parties::verbs(world, id)
+        common::node_actions(world, id)
     }
 }
 
 /// With whom a client stands.
 fn home(world: &World<LockService>, client: NodeId) -> Option<NodeId> {
     match world.node(client) {
-        Some(Node::Client(of)) => standing::stands_with(world, client, of.inner.desk),
+        Some(Node::Client(of)) => standing::stands_with(world, client, of.inner.endpoint),
         _ => None,
     }
 }

@@ -1,11 +1,11 @@
 //! The claims: those of the lock queue, and that all copies of the table agree.
 
-use lock_queue::promises;
+use lock_queue::shared_properties;
 use sim::{Expectation, NodeId, NodeKind, Property, PropertyResult, World};
 
 use super::{LockService, Node};
 
-pub const CLAIMS: &[Property<LockService>] = &promises::claims(Property {
+pub const CLAIMS: &[Property<LockService>] = &shared_properties::all_with(Property {
     name: "copies_agree",
     description: "Replicas that have applied the same operations have the same lock table",
     expectation: Expectation::Always,

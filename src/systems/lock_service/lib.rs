@@ -98,7 +98,7 @@ pub enum Operation {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Answer {
-    Lock(lock_queue::Answer),
+    Lock(lock_queue::Response),
     Zab(machines::lock_table::Outcomes),
 }
 
@@ -233,7 +233,7 @@ impl Embeds<LockQueue> for LockService {
         Operation::Lock(child)
     }
 
-    fn wrap_response(child: lock_queue::Answer) -> Answer {
+    fn wrap_response(child: lock_queue::Response) -> Answer {
         Answer::Lock(child)
     }
 }

@@ -1,6 +1,6 @@
 //! A node in its role.
 
-use lock_queue::leased::Leased;
+use lock_queue::leased::LeasedLocks;
 use lock_queue::resource::Resource;
 use lock_queue::{self, LockQueue};
 use machines::lock_table::LockTable;
@@ -21,7 +21,7 @@ pub enum Node {
 impl Node {
     pub fn boot(role: Role, config: Config, stable: &Stable, ctx: &mut Ctx<'_>) -> Node {
         match role {
-            Role::Client => Node::Client(Box::new(Client::boot(config, stable.own.life, ctx))),
+            Role::Client => Node::Client(Box::new(Client::boot(config, stable.own.incarnation, ctx))),
             Role::Server => Node::Server(Box::new(Server::boot(config, &stable.zab, ctx))),
             Role::Resource => Node::Resource(Box::new(Resource::boot(config.locks, &stable.own))),
         }
@@ -53,12 +53,12 @@ impl Node {
     }
 }
 
-impl Leased for LockService {
-    fn locks(config: &Config) -> &lock_queue::Config {
+impl LeasedLocks for LockService {
+    fn lock_config(config: &Config) -> &lock_queue::Config {
         &config.locks
     }
 
-    fn ghost(ghost: &Ghost) -> &lock_queue::Ghost {
+    fn lock_ghost(ghost: &Ghost) -> &lock_queue::Ghost {
         &ghost.locks
     }
 
@@ -69,18 +69,18 @@ impl Leased for LockService {
         }
     }
 
-    fn timer(timer: lock_queue::Timer) -> Timer {
+    fn wrap_timer(timer: lock_queue::Timer) -> Timer {
         Timer::Lock(timer)
     }
 
-    fn keeper(world: &World<LockService>) -> Option<NodeId> {
+    fn lessor_node(world: &World<LockService>) -> Option<NodeId> {
         leader(world).map(|(id, _)| id)
     }
 
     /// While nobody leads, the newest copy that has performed only what was agreed: who comes back performs its whole log.
     fn table(world: &World<LockService>) -> Option<&LockTable> {
         let server = |id| world.node(id)?.zab();
-        let keeper = Self::keeper(world).and_then(server);
+        let keeper = Self::lessor_node(world).and_then(server);
         let newest = || {
             let copies = world.roster().of_kind(NodeKind::Server).filter_map(server);
             copies.filter(|zab| world.ghost().is_agreed(zab.applied.zxid)).max_by_key(|zab| zab.applied.zxid)

@@ -4,7 +4,7 @@
 
 use std::collections::VecDeque;
 
-use lock_queue::message::Order;
+use lock_queue::message::LockCommand;
 use lock_queue::{self, Lessor, LockQueue, Renewal};
 use machines::key_value::Word;
 use machines::lock_table::{Entry, LockTable, Op, Outcome, RequestId};
@@ -95,7 +95,7 @@ impl Server {
             },
         );
         for client in asked {
-            self.embed(ctx, None, |_, table, ctx| Lessor::look_for_circle(table, client, ctx));
+            self.embed(ctx, None, |_, table, ctx| Lessor::report_deadlock(table, client, ctx));
         }
         match turn {
             Some(Turn::Leads { epoch, upto }) => self.take_over(epoch, upto, ctx),
@@ -122,17 +122,17 @@ impl Server {
         self.lessor = Lessor::new(self.config.locks);
         ctx.output(Output::BecameLeader { epoch, upto });
         ctx.mark(config::LEASES_ANEW);
-        self.embed(ctx, None, |lessor, table, ctx| lessor.begin(table, ctx));
+        self.embed(ctx, None, |lessor, table, ctx| lessor.promote(table, ctx));
     }
 
     fn step_down(&mut self, ctx: &mut Ctx<'_>) {
         self.leads = false;
         self.proposed.clear();
-        self.embed(ctx, None, |lessor, table, ctx| lessor.end(table, ctx));
+        self.embed(ctx, None, |lessor, table, ctx| lessor.demote(table, ctx));
         self.lessor = Lessor::new(self.config.locks);
     }
 
-    fn on_order(&mut self, from: NodeId, order: Order, ctx: &mut Ctx<'_>) {
+    fn on_order(&mut self, from: NodeId, order: LockCommand, ctx: &mut Ctx<'_>) {
         if !self.leads {
             let leader = self.zab.known_leader();
             ctx.note("{0} is not the leader and redirects {1}", [ctx.me().into(), from.into()]);
@@ -140,14 +140,14 @@ impl Server {
             return;
         }
         let Some(op) = order.op() else {
-            if let Order::Renew { request, resource, token, sent } = order {
+            if let LockCommand::Renew { request, resource, token, sent } = order {
                 self.on_renew(request, &resource, token, sent, ctx);
             }
             return;
         };
-        let again = matches!(order, Order::Acquire { retry: true, .. });
+        let again = matches!(order, LockCommand::Acquire { retry: true, .. });
         let sent = match order {
-            Order::Accept { sent, .. } => Some(sent),
+            LockCommand::Accept { sent, .. } => Some(sent),
             _ => None,
         };
         self.perform(op, sent, again, ctx);
@@ -168,7 +168,7 @@ impl Server {
         });
         match renewal {
             Some(Renewal::Accept(op)) => self.perform(op, Some(sent), false, ctx),
-            Some(Renewal::Tell(news)) => {
+            Some(Renewal::Respond(news)) => {
                 let outcomes = vec![Outcome::Notify { request, resource: resource.clone(), notification: news }];
                 announce(&mut self.lessor, outcomes, None, Some(sent), false, ctx);
             }

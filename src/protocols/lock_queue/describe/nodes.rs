@@ -1,11 +1,11 @@
-//! One node: what stands at it and in the inspector.
+//! Node views for the stage and the inspector.
 
 use describe::{NodeView, Row};
 use sim::{NodeId, World};
 use text::{Text, text};
 
+use super::common::{client_view, lessor_gauges, resource_view, table_rows};
 use super::ownership::queues;
-use super::parties::{client_view, keeper_gauges, resource_view, table_rows};
 use crate::broker::Broker;
 use crate::node::Node;
 use crate::server::Server;
@@ -17,12 +17,12 @@ pub fn view(world: &World<LockQueue>, id: NodeId) -> NodeView {
         Some(Node::Broker(broker)) => broker_view(broker),
         Some(Node::Server(server)) => server_view(world, id, server),
         Some(Node::Resource(resource)) => resource_view(world, id, resource),
-        None => down_view(world, id),
+        None => disk_view(world, id),
     }
 }
 
 fn broker_view(broker: &Broker) -> NodeView {
-    let (stored, unacked) = (broker.queue.len(), broker.unacked());
+    let (stored, unacked) = (broker.queue.len(), broker.unacked_count());
     let label = match stored {
         0 => text!("broker"),
         1 => text!("broker, 1 queued"),
@@ -36,31 +36,31 @@ fn broker_view(broker: &Broker) -> NodeView {
     rows.extend(
         broker
             .queue
-            .orders()
+            .commands()
             .take(6)
-            .map(|(_, order)| Row::new(Text::verbatim(order.name()), Text::data(order.request()))),
+            .map(|(_, command)| Row::new(Text::verbatim(command.name()), Text::data(command.request()))),
     );
     NodeView { label, role: "broker".to_owned(), rows, ..NodeView::default() }
 }
 
 fn server_view(world: &World<LockQueue>, id: NodeId, server: &Server) -> NodeView {
     let mut rows = table_rows(world, &server.table);
-    rows.push(Row::new("broker", if server.consumes { "connected" } else { "reconnecting" }));
+    rows.push(Row::new("broker", if server.is_consuming { "connected" } else { "reconnecting" }));
     NodeView {
-        label: if server.consumes { "lock server" } else { "lock server, no broker" }.into(),
+        label: if server.is_consuming { "lock server" } else { "lock server, no broker" }.into(),
         role: "server".to_owned(),
-        gauges: keeper_gauges(world, id),
+        gauges: lessor_gauges(world, id),
         rows,
         queues: queues(world),
         ..NodeView::default()
     }
 }
 
-/// While a node is down: what its disk would tell.
-fn down_view(world: &World<LockQueue>, id: NodeId) -> NodeView {
+/// Returns the view of a crashed node, from its disk.
+fn disk_view(world: &World<LockQueue>, id: NodeId) -> NodeView {
     let stable = world.host(id).disk.stable();
     let (role, label, rows) = match world.roster().get(id).role {
-        Role::Client => ("client", text!("client"), vec![Row::new("incarnation", stable.life)]),
+        Role::Client => ("client", text!("client"), vec![Row::new("incarnation", stable.incarnation)]),
         Role::Broker => ("broker", text!("broker"), vec![Row::new("messages on disk", stable.queue.len())]),
         Role::Server => (
             "server",
@@ -68,7 +68,7 @@ fn down_view(world: &World<LockQueue>, id: NodeId) -> NodeView {
             vec![Row::new("last token on disk", format!("#{}", stable.table.last_token()))],
         ),
         Role::Resource => {
-            let rows = vec![Row::new("highest token on disk", format!("#{}", stable.highest))];
+            let rows = vec![Row::new("highest token on disk", format!("#{}", stable.highest_token))];
             ("resource", Text::verbatim(world.config().resource_name(id)), rows)
         }
     };

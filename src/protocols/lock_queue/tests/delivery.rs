@@ -1,4 +1,4 @@
-//! How the broker delivers, by RabbitMQ's defaults.
+//! The broker's redelivery rules, with RabbitMQ's defaults.
 
 use sim::{CrashKind, Fault, Interrupt, NodeId, Span};
 
@@ -7,24 +7,24 @@ use super::Run;
 const BROKER: u16 = 2;
 const SERVER: u16 = 3;
 
-/// Two clients that ask only once.
-fn begin(options: &[(&str, &str)]) -> Run {
+/// Starts a run with two clients that do not retry.
+fn start(options: &[(&str, &str)]) -> Run {
     let options = [&[("clients", "2"), ("retry", "600s")], options].concat();
     let mut run = Run::new(1, &options, &[]);
     run.run_for(Span::millis(100));
     run
 }
 
-/// The server dies before it writes what it is delivered.
-fn is_killed_by_messages(run: &mut Run) {
+/// Makes the server crash before it persists its next delivery.
+fn crash_server_on_delivery(run: &mut Run) {
     let interrupt = Interrupt::Crash(CrashKind::Process);
     run.fault(Fault::SetFailpoint { node: NodeId(SERVER), before: "write", nth: 1, interrupt });
 }
 
 #[test]
-fn a_process_that_ends_is_known_to_be_dead_at_once() {
-    let mut run = begin(&[]);
-    is_killed_by_messages(&mut run);
+fn a_process_crash_triggers_immediate_redelivery() {
+    let mut run = start(&[]);
+    crash_server_on_delivery(&mut run);
     run.input(0, "lock printer");
     run.run_for(Span::seconds(1));
     run.restart(SERVER);
@@ -34,8 +34,8 @@ fn a_process_that_ends_is_known_to_be_dead_at_once() {
 }
 
 #[test]
-fn a_silent_death_is_known_after_a_minute_and_newer_orders_overtake() {
-    let mut run = begin(&[]);
+fn power_loss_delays_redelivery_and_newer_messages_overtake() {
+    let mut run = start(&[]);
     run.crash(SERVER, CrashKind::PowerLoss);
     run.input(0, "lock printer wait forever");
     run.run_for(Span::seconds(30));
@@ -50,8 +50,8 @@ fn a_silent_death_is_known_after_a_minute_and_newer_orders_overtake() {
 }
 
 #[test]
-fn a_consumer_that_stands_still_is_taken_for_dead_after_a_minute() {
-    let mut run = begin(&[("heartbeat", "10s")]);
+fn a_paused_consumer_is_dropped_after_the_heartbeat_timeout() {
+    let mut run = start(&[("heartbeat", "10s")]);
     run.fault(Fault::Pause { node: NodeId(SERVER) });
     run.input(0, "lock printer");
     run.run_for(Span::seconds(8));
@@ -66,22 +66,22 @@ fn a_consumer_that_stands_still_is_taken_for_dead_after_a_minute() {
 }
 
 #[test]
-fn a_message_may_come_back_twenty_times() {
-    let mut run = begin(&[]);
-    is_killed_by_messages(&mut run);
+fn a_poison_message_is_dropped_after_twenty_redeliveries() {
+    let mut run = start(&[]);
+    crash_server_on_delivery(&mut run);
     run.input(0, "lock printer wait forever");
     run.run_for(Span::seconds(1));
     while run.count("message dropped") == 0 {
         run.restart(SERVER);
-        is_killed_by_messages(&mut run);
+        crash_server_on_delivery(&mut run);
         run.run_for(Span::seconds(1));
     }
     assert_eq!(run.trace.sent["DELIVER"], 21, "{run}");
 }
 
 #[test]
-fn what_is_not_acknowledged_for_half_an_hour_is_delivered_again() {
-    let mut run = begin(&[]);
+fn an_unacknowledged_message_is_redelivered_after_the_consumer_timeout() {
+    let mut run = start(&[]);
     run.fault(Fault::SlowDisk { node: NodeId(SERVER), by: Span::seconds(3_000) });
     run.input(0, "lock printer wait forever");
     run.run_for(Span::seconds(1_799));
@@ -93,9 +93,9 @@ fn what_is_not_acknowledged_for_half_an_hour_is_delivered_again() {
 }
 
 #[test]
-fn an_order_that_is_not_confirmed_is_published_again() {
+fn an_unconfirmed_message_is_republished() {
     for (confirms, granted) in [("off", 0), ("on", 1)] {
-        let mut run = begin(&[("publisher_confirms", confirms)]);
+        let mut run = start(&[("publisher_confirms", confirms)]);
         run.crash(BROKER, CrashKind::PowerLoss);
         run.input(0, "lock printer wait forever");
         run.run_for(Span::seconds(2));

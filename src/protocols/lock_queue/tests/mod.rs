@@ -1,7 +1,7 @@
-//! Runs through the world itself: how the broker delivers, what waking costs, then seeds.
+//! Tests that run the protocol in the simulator.
 
 mod delivery;
-mod price;
+mod thundering_herd;
 mod seeds;
 
 use super::LockQueue;

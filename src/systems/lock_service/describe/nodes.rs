@@ -1,9 +1,9 @@
 //! One node: what stands at it and in the inspector.
 
 use describe::{NodeView, Row};
+use lock_queue::describe::common::{client_view, lessor_gauges, resource_view, table_rows};
 use lock_queue::describe::ownership::queues;
-use lock_queue::describe::parties::{client_view, keeper_gauges, resource_view, table_rows};
-use lock_queue::leased::Leased;
+use lock_queue::leased::LeasedLocks;
 use sim::{NodeId, World};
 use text::{Text, text};
 use zab::describe::lanes::lane;
@@ -29,7 +29,7 @@ fn server_view(world: &World<LockService>, id: NodeId, server: &Server) -> NodeV
     let number = server.zab.epoch();
     let behind = number < newest;
     let (label, role, standing) = standing_of(&server.zab, number, behind, &name);
-    let is_keeper = <LockService as Leased>::keeper(world) == Some(id);
+    let is_keeper = <LockService as LeasedLocks>::lessor_node(world) == Some(id);
     let mut rows = table_rows(world, &server.zab.machine);
     rows.push(Row::new("last applied zxid", Text::data(server.zab.applied.zxid)));
     NodeView {
@@ -38,7 +38,7 @@ fn server_view(world: &World<LockService>, id: NodeId, server: &Server) -> NodeV
         role_style: standing,
         epoch: Some(epoch(number)),
         has_stale_epoch: behind,
-        gauges: keeper_gauges(world, id),
+        gauges: lessor_gauges(world, id),
         queues: if is_keeper { queues(world) } else { Vec::new() },
         last: Some(server.zab.journal.log().last().zxid.to_string()),
         committed: committed(&server.zab),
@@ -52,10 +52,10 @@ fn server_view(world: &World<LockService>, id: NodeId, server: &Server) -> NodeV
 fn down_view(world: &World<LockService>, id: NodeId) -> NodeView {
     let stable = world.host(id).disk.stable();
     let (role, label, row) = match world.roster().get(id).role {
-        Role::Client => ("client", text!("client"), Row::new("incarnation", stable.own.life)),
+        Role::Client => ("client", text!("client"), Row::new("incarnation", stable.own.incarnation)),
         Role::Server => ("server", text!("server"), Row::new("last logged zxid", Text::data(stable.zab.last().zxid))),
         Role::Resource => {
-            let row = Row::new("highest token on disk", format!("#{}", stable.own.highest));
+            let row = Row::new("highest token on disk", format!("#{}", stable.own.highest_token));
             ("resource", Text::verbatim(world.config().locks.resource_name(id)), row)
         }
     };

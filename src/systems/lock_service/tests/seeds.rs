@@ -92,7 +92,7 @@ fn check(seeds: std::ops::Range<u64>) {
         let ghost = &run.world.ghost().locks;
         offers += ghost.offers;
         refused += ghost.refused;
-        over += ghost.leases_over;
+        over += ghost.expired_leases;
         anew += run.count("leases restarted");
     }
     let counts = format!("{offers} offers, {refused} refused, {over} leases over, {anew} leaders");

@@ -1,40 +1,40 @@
-//! Messages in flight.
+//! Message views and their legend.
 
 use describe::{Fill, LegendLine, MessageView, Row, Shape};
 use machines::lock_table::Notification;
 use text::{Text, text};
 
-use crate::message::{Message, Order};
+use crate::message::{LockCommand, Message};
 
 const YES: Fill = Fill::Reply { positive: true };
 const NO: Fill = Fill::Reply { positive: false };
 
-pub fn tag(body: &Message) -> MessageView {
-    let (label, shape, fill) = words(body);
+pub fn message_view(body: &Message) -> MessageView {
+    let (label, shape, fill) = label_and_style(body);
     let shape = if body.is_routine() { Shape::Routine } else { shape };
     MessageView { label, shape, fill, epoch: None, rows: rows(body) }
 }
 
-fn words(body: &Message) -> (String, Shape, Fill) {
+fn label_and_style(body: &Message) -> (String, Shape, Fill) {
     match body {
-        Message::Order(order) | Message::Deliver { order, .. } => {
-            let name = order.name();
-            let label = order.token().map_or(name.to_owned(), |token| format!("{name} #{token}"));
+        Message::Order(command) | Message::Deliver { order: command, .. } => {
+            let name = command.name();
+            let label = command.token().map_or(name.to_owned(), |token| format!("{name} #{token}"));
             (label, Shape::Proposal, Fill::Request)
         }
         Message::Consume { .. } => ("CONSUME".to_owned(), Shape::Routine, Fill::Request),
         Message::Heartbeat => ("HEARTBEAT".to_owned(), Shape::Routine, Fill::Request),
         Message::ConsumerAck { number } => (format!("CONSUMER_ACK {number}"), Shape::Routine, YES),
         Message::PublishAck { .. } => ("PUBLISH_ACK".to_owned(), Shape::Routine, YES),
-        Message::News { news, .. } => news_words(*news),
+        Message::News { news: notification, .. } => response_label_and_style(*notification),
         Message::Write { token, .. } => (format!("WRITE #{token}"), Shape::Proposal, Fill::Request),
         Message::Written { token, .. } => (format!("WRITTEN #{token}"), Shape::Decision, Fill::Committed),
         Message::Refused { token, .. } => (format!("REFUSED #{token}"), Shape::Decision, NO),
     }
 }
 
-fn news_words(news: Notification) -> (String, Shape, Fill) {
-    match news {
+fn response_label_and_style(notification: Notification) -> (String, Shape, Fill) {
+    match notification {
         Notification::Queued { place } => (format!("QUEUED {place}"), Shape::Decision, YES),
         Notification::Granted { token, .. } => (format!("GRANT #{token}"), Shape::Decision, Fill::Committed),
         Notification::Renewed { token } => (format!("RENEWED #{token}"), Shape::Routine, YES),
@@ -49,13 +49,13 @@ fn news_words(news: Notification) -> (String, Shape, Fill) {
 
 fn rows(body: &Message) -> Vec<Row> {
     match body {
-        Message::Order(order) => order_rows(order),
-        Message::Deliver { number, redelivered, order } => {
+        Message::Order(command) => command_rows(command),
+        Message::Deliver { number, redelivered, order: command } => {
             let mut rows = vec![
                 Row::new("delivery tag", *number),
                 Row::new("redelivered", if *redelivered { "yes" } else { "no" }),
             ];
-            rows.extend(order_rows(order));
+            rows.extend(command_rows(command));
             rows
         }
         Message::ConsumerAck { number } => vec![Row::new("delivery tag", *number)],
@@ -72,19 +72,19 @@ fn rows(body: &Message) -> Vec<Row> {
     }
 }
 
-fn order_rows(order: &Order) -> Vec<Row> {
-    let mut rows = vec![Row::new("request", Text::data(order.request()))];
-    if let Order::Acquire { resource, wait, lease, .. } = order {
+fn command_rows(command: &LockCommand) -> Vec<Row> {
+    let mut rows = vec![Row::new("request", Text::data(command.request()))];
+    if let LockCommand::Acquire { resource, wait, lease, .. } = command {
         rows.push(Row::new("resource", Text::verbatim(resource)));
         rows.push(Row::new("wait timeout", wait.map_or(text!("none"), |wait| Text::data(sim::Span(wait)))));
         rows.push(Row::new("lease", Text::data(sim::Span(*lease))));
     }
-    rows.extend(order.token().map(|token| Row::new("token", token)));
+    rows.extend(command.token().map(|token| Row::new("token", token)));
     rows
 }
 
 pub fn legend() -> Vec<LegendLine> {
-    let line = |shape, fill, words: &'static str| LegendLine { shape, fill, label: words.into() };
+    let line = |shape, fill, label: &'static str| LegendLine { shape, fill, label: label.into() };
     vec![
         line(Shape::Proposal, Fill::Request, "lock request or write"),
         line(Shape::Decision, Fill::Committed, "grant or write ack"),
