@@ -5,13 +5,13 @@ use engine::explore::Limits;
 use engine::system;
 use stateright::{Checker, Model};
 
-use crate::two_phase::TwoPhase;
+use crate::two_phase::TwoPhaseState;
 use crate::{print, timed};
 
 pub fn compare() {
     for participants in [3, 4, 5] {
         let (theirs, their_seconds) = timed(|| {
-            let checker = TwoPhase { participants }.checker().threads(1).spawn_bfs().join();
+            let checker = TwoPhaseState { participants }.checker().threads(1).spawn_bfs().join();
             assert!(checker.discoveries().is_empty(), "nothing is violated");
             checker.unique_state_count() as u64
         });

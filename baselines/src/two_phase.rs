@@ -2,12 +2,12 @@
 
 use stateright::{Model, Property};
 
-pub struct TwoPhase {
+pub struct TwoPhaseState {
     pub participants: u8,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Participant {
+pub enum RmState {
     Working,
     Prepared,
     Committed,
@@ -23,7 +23,7 @@ pub enum Coordinator {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct State {
-    participants: Vec<Participant>,
+    participants: Vec<RmState>,
     coordinator: Coordinator,
     /// Whose message that it is prepared was received, and whose was sent.
     received: u8,
@@ -43,13 +43,13 @@ pub enum Step {
     ReceiveAbort(u8),
 }
 
-impl Model for TwoPhase {
+impl Model for TwoPhaseState {
     type State = State;
     type Action = Step;
 
     fn init_states(&self) -> Vec<State> {
         vec![State {
-            participants: vec![Participant::Working; usize::from(self.participants)],
+            participants: vec![RmState::Working; usize::from(self.participants)],
             coordinator: Coordinator::Init,
             received: 0,
             sent: 0,
@@ -70,7 +70,7 @@ impl Model for TwoPhase {
             if undecided && state.sent >> at & 1 == 1 {
                 steps.push(Step::ReceivePrepared(at));
             }
-            if *participant == Participant::Working {
+            if *participant == RmState::Working {
                 steps.extend([Step::Prepare(at), Step::ChooseToAbort(at)]);
             }
             if state.commit_sent {
@@ -89,12 +89,12 @@ impl Model for TwoPhase {
             Step::Abort => (next.coordinator, next.abort_sent) = (Coordinator::Aborted, true),
             Step::ReceivePrepared(at) => next.received |= 1 << at,
             Step::Prepare(at) => {
-                next.participants[usize::from(at)] = Participant::Prepared;
+                next.participants[usize::from(at)] = RmState::Prepared;
                 next.sent |= 1 << at;
             }
-            Step::ReceiveCommit(at) => next.participants[usize::from(at)] = Participant::Committed,
+            Step::ReceiveCommit(at) => next.participants[usize::from(at)] = RmState::Committed,
             Step::ChooseToAbort(at) | Step::ReceiveAbort(at) => {
-                next.participants[usize::from(at)] = Participant::Aborted;
+                next.participants[usize::from(at)] = RmState::Aborted;
             }
         }
         Some(next)
@@ -103,7 +103,7 @@ impl Model for TwoPhase {
     fn properties(&self) -> Vec<Property<Self>> {
         vec![Property::always("no participant commits while another aborts", |_, state: &State| {
             let any = |wanted| state.participants.contains(&wanted);
-            !(any(Participant::Committed) && any(Participant::Aborted))
+            !(any(RmState::Committed) && any(RmState::Aborted))
         })]
     }
 }

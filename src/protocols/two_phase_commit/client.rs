@@ -1,5 +1,5 @@
-//! The client: one transaction at a time, as a rule in one go. One that it begins stays open until it says how it is to end. What
-//! it was not told the outcome of may have happened, or may yet.
+//! The client: runs one transaction at a time, either in one request or interactively (`begin`, then `commit` or
+//! `rollback`). A transaction whose outcome is not reported is indeterminate: it may have committed, or may still.
 
 use std::collections::{BTreeSet, VecDeque};
 
@@ -8,57 +8,57 @@ use sim::{Completion, Event, NodeId, OperationId};
 use text::Text;
 
 use super::config::Config;
-use super::message::{Goal, Message, Reading, Tx};
+use super::message::{Goal, Message, Reading, TxId};
 use super::node::Ctx;
-use super::reason::Reason;
+use super::reason::AbortReason;
 use super::{Input, Timer, TwoPhaseCommit};
 
-/// Transactions that wait for their turn; more are turned away.
-const QUEUE: usize = 16;
+/// Transactions beyond this limit are dropped.
+const MAX_QUEUED_TRANSACTIONS: usize = 16;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     me: NodeId,
     config: Config,
-    pub current: Option<Current>,
+    pub pending: Option<PendingTransaction>,
     queue: VecDeque<(Transaction, NodeId, Goal)>,
-    linked: BTreeSet<NodeId>,
+    connected_peers: BTreeSet<NodeId>,
 }
 
+/// The transaction in progress. `via` is its coordinator.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Current {
+pub struct PendingTransaction {
     pub operation: OperationId,
-    pub tx: Tx,
+    pub tx: TxId,
     pub order: Transaction,
     pub via: NodeId,
     pub is_sent: bool,
-    /// How far it may go.
     goal: Goal,
 }
 
-impl Current {
-    /// It waits for its client to say how it is to end.
+impl PendingTransaction {
+    /// Whether the transaction still awaits the user's `commit` or `rollback`.
     pub fn is_open(&self) -> bool {
         self.goal < Goal::Commit
     }
 }
 
-/// What a client is told.
+/// The result of a committed transaction.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Answer {
+pub enum Response {
     Committed,
     Read(Vec<(Account, i64)>),
 }
 
 impl Client {
     pub fn new(config: Config, me: NodeId) -> Client {
-        Client { me, config, current: None, queue: VecDeque::new(), linked: BTreeSet::new() }
+        Client { me, config, pending: None, queue: VecDeque::new(), connected_peers: BTreeSet::new() }
     }
 
     pub fn step(&mut self, event: Event<TwoPhaseCommit>, ctx: &mut Ctx<'_>) {
         match event {
-            Event::Input(Input::Ask { order, via }) => self.on_ask(order, via, Goal::Commit, ctx),
-            Event::Input(Input::Begin { order, via }) => self.on_ask(order, via, Goal::Work, ctx),
+            Event::Input(Input::Execute { order, via }) => self.on_transaction(order, via, Goal::Commit, ctx),
+            Event::Input(Input::Begin { order, via }) => self.on_transaction(order, via, Goal::Work, ctx),
             Event::Input(Input::Proceed(goal)) => self.on_proceed(goal, ctx),
             Event::Input(Input::Rollback) => self.on_rollback(ctx),
             Event::Input(input) => {
@@ -66,109 +66,112 @@ impl Client {
             }
             Event::Message { body: Message::Outcome { number, outcome }, .. } => self.on_outcome(number, outcome, ctx),
             Event::Message { body: Message::WorkResult { number, readings }, .. } => {
-                self.on_worked(number, readings, ctx)
+                self.on_work_result(number, readings, ctx)
             }
             Event::Message { .. } => ctx.expect(false, "a client received a message meant for servers"),
             Event::Connected { peer, .. } => {
-                self.linked.insert(peer);
-                self.attempt(ctx);
+                self.connected_peers.insert(peer);
+                self.try_send(ctx);
             }
             Event::Disconnected { peer, .. } => self.on_lost(peer, ctx),
-            Event::Timer(Timer::Answer) => self.on_answer_timeout(ctx),
+            Event::Timer(Timer::Request) => self.on_request_timeout(ctx),
             Event::Timer(_) | Event::Durable { .. } => {}
         }
     }
 
-    fn on_ask(&mut self, order: Transaction, via: NodeId, goal: Goal, ctx: &mut Ctx<'_>) {
+    fn on_transaction(&mut self, order: Transaction, via: NodeId, goal: Goal, ctx: &mut Ctx<'_>) {
         if !self.config.is_server(via) {
             ctx.note("{0} ignores `{1}`: unknown coordinator", [self.me.into(), Text::verbatim(&order).into()]);
-        } else if self.queue.len() >= QUEUE {
+        } else if self.queue.len() >= MAX_QUEUED_TRANSACTIONS {
             ctx.note("{0} drops `{1}`: its request queue is full", [self.me.into(), Text::verbatim(&order).into()]);
         } else {
-            if let Some(open) = self.current.as_ref().filter(|current| current.is_open()) {
+            if let Some(open) = self.pending.as_ref().filter(|pending| pending.is_open()) {
                 let args = [self.me.into(), Text::verbatim(&order).into(), open.tx.to_string().into()];
                 ctx.note("{0} queues `{1}` until its open transaction {2} ends", args);
             }
             self.queue.push_back((order, via, goal));
-            self.start(ctx);
+            self.start_next(ctx);
         }
     }
 
     fn on_proceed(&mut self, goal: Goal, ctx: &mut Ctx<'_>) {
-        let Some(current) = self.current.as_mut().filter(|current| current.is_open()) else {
+        let Some(pending) = self.pending.as_mut().filter(|pending| pending.is_open()) else {
             return ctx.note("{0} has no open transaction", [self.me.into()]);
         };
-        current.goal = current.goal.max(goal);
-        // What is prepared may stay so for as long as a person thinks.
-        if current.goal == Goal::Commit {
-            ctx.set_timer(Timer::Answer, self.config.request_timeout);
-        } else if current.is_sent {
-            ctx.cancel_timer(Timer::Answer);
+        pending.goal = pending.goal.max(goal);
+        // A prepared transaction may wait for the user indefinitely, so it has no timeout.
+        if pending.goal == Goal::Commit {
+            ctx.set_timer(Timer::Request, self.config.request_timeout);
+        } else if pending.is_sent {
+            ctx.cancel_timer(Timer::Request);
         }
-        if current.is_sent {
-            ctx.send(current.via, Message::Proceed { tx: current.tx, goal });
+        if pending.is_sent {
+            ctx.send(pending.via, Message::Proceed { tx: pending.tx, goal });
         }
     }
 
     fn on_rollback(&mut self, ctx: &mut Ctx<'_>) {
-        let Some(current) = self.current.as_ref().filter(|current| current.is_open()) else {
+        let Some(pending) = self.pending.as_ref().filter(|pending| pending.is_open()) else {
             return ctx.note("{0} has no open transaction", [self.me.into()]);
         };
-        if current.is_sent {
-            ctx.set_timer(Timer::Answer, self.config.request_timeout);
-            ctx.send(current.via, Message::Rollback { tx: current.tx });
+        if pending.is_sent {
+            ctx.set_timer(Timer::Request, self.config.request_timeout);
+            ctx.send(pending.via, Message::Rollback { tx: pending.tx });
         } else {
             self.finish(Completion::Failed("rolled back"), ctx);
         }
     }
 
-    /// The work of what it has begun is done.
-    fn on_worked(&mut self, number: u64, mut readings: Vec<Reading>, ctx: &mut Ctx<'_>) {
-        let Some(current) = self.current.as_ref().filter(|current| current.operation.number == number) else { return };
-        if current.goal < Goal::Commit {
-            ctx.cancel_timer(Timer::Answer);
+    /// Handles the result of executing an open transaction.
+    fn on_work_result(&mut self, number: u64, mut readings: Vec<Reading>, ctx: &mut Ctx<'_>) {
+        let Some(pending) = self.pending.as_ref().filter(|pending| pending.operation.number == number) else { return };
+        if pending.goal < Goal::Commit {
+            ctx.cancel_timer(Timer::Request);
         }
-        let (me, tx) = (self.me.into(), current.tx.to_string().into());
+        let (me, tx) = (self.me.into(), pending.tx.to_string().into());
         if readings.is_empty() {
             ctx.note("{0} has executed {1}, which stays open", [me, tx]);
         } else {
             readings.sort();
-            ctx.note("{0} reads {2} in {1}, which stays open", [me, tx, Answer::of(&readings).to_string().into()]);
+            ctx.note(
+                "{0} reads {2} in {1}, which stays open",
+                [me, tx, Response::from_readings(&readings).to_string().into()],
+            );
         }
     }
 
-    fn start(&mut self, ctx: &mut Ctx<'_>) {
-        if self.current.is_some() {
+    fn start_next(&mut self, ctx: &mut Ctx<'_>) {
+        if self.pending.is_some() {
             return;
         }
         let Some((order, via, goal)) = self.queue.pop_front() else { return };
         let operation = ctx.invoke(order.clone());
-        // Each client has every so many-th number, so that no two transactions share one.
+        // Clients take transaction ids round-robin, so ids are unique without coordination.
         let ordinal = self.me.0 - self.config.first_client();
         let number = (operation.number - 1) * u64::from(self.config.clients) + u64::from(ordinal) + 1;
-        let tx = Tx(number as u32);
-        self.current = Some(Current { operation, tx, order, via, is_sent: false, goal });
-        ctx.set_timer(Timer::Answer, self.config.request_timeout);
-        if self.linked.contains(&via) {
-            self.attempt(ctx);
+        let tx = TxId(number as u32);
+        self.pending = Some(PendingTransaction { operation, tx, order, via, is_sent: false, goal });
+        ctx.set_timer(Timer::Request, self.config.request_timeout);
+        if self.connected_peers.contains(&via) {
+            self.try_send(ctx);
         } else {
             ctx.connect(via, 0);
         }
     }
 
-    fn attempt(&mut self, ctx: &mut Ctx<'_>) {
-        let Some(current) = self.current.as_mut().filter(|current| !current.is_sent) else { return };
-        if self.linked.contains(&current.via) {
-            current.is_sent = true;
-            let (tx, number, order) = (current.tx, current.operation.number, current.order.clone());
-            ctx.send(current.via, Message::Begin { tx, number, order, goal: current.goal });
+    fn try_send(&mut self, ctx: &mut Ctx<'_>) {
+        let Some(pending) = self.pending.as_mut().filter(|pending| !pending.is_sent) else { return };
+        if self.connected_peers.contains(&pending.via) {
+            pending.is_sent = true;
+            let (tx, number, order) = (pending.tx, pending.operation.number, pending.order.clone());
+            ctx.send(pending.via, Message::Begin { tx, number, order, goal: pending.goal });
         }
     }
 
     fn on_lost(&mut self, peer: NodeId, ctx: &mut Ctx<'_>) {
-        self.linked.remove(&peer);
-        let Some(current) = self.current.as_ref().filter(|current| current.via == peer) else { return };
-        let completion = match (current.is_sent, current.goal) {
+        self.connected_peers.remove(&peer);
+        let Some(pending) = self.pending.as_ref().filter(|pending| pending.via == peer) else { return };
+        let completion = match (pending.is_sent, pending.goal) {
             (false, _) => Completion::Failed("coordinator unreachable"),
             (true, Goal::Work) => Completion::Failed("coordinator disconnected, open transaction lost"),
             (true, _) => Completion::Indeterminate("coordinator disconnected before reporting the outcome"),
@@ -176,29 +179,29 @@ impl Client {
         self.finish(completion, ctx);
     }
 
-    fn on_outcome(&mut self, number: u64, outcome: Result<Vec<Reading>, Reason>, ctx: &mut Ctx<'_>) {
-        let Some(_) = self.current.as_ref().filter(|current| current.operation.number == number) else {
+    fn on_outcome(&mut self, number: u64, outcome: Result<Vec<Reading>, AbortReason>, ctx: &mut Ctx<'_>) {
+        let Some(_) = self.pending.as_ref().filter(|pending| pending.operation.number == number) else {
             ctx.note("{0} ignores a late response", [self.me.into()]);
             return;
         };
         let completion = match outcome {
-            Ok(readings) if readings.is_empty() => Completion::Ok(Answer::Committed),
+            Ok(readings) if readings.is_empty() => Completion::Ok(Response::Committed),
             Ok(mut readings) => {
                 readings.sort();
-                Completion::Ok(Answer::of(&readings))
+                Completion::Ok(Response::from_readings(&readings))
             }
-            Err(why) => Completion::Failed(why.words()),
+            Err(reason) => Completion::Failed(reason.message()),
         };
         self.finish(completion, ctx);
     }
 
-    fn on_answer_timeout(&mut self, ctx: &mut Ctx<'_>) {
-        let Some(current) = &self.current else { return };
-        let (via, may_happen) = (current.via, current.is_sent && current.goal > Goal::Work);
-        // What was not sent must not be sent later.
+    fn on_request_timeout(&mut self, ctx: &mut Ctx<'_>) {
+        let Some(pending) = &self.pending else { return };
+        let (via, may_commit) = (pending.via, pending.is_sent && pending.goal > Goal::Work);
+        // Closing the connection ensures that an unsent request is not sent later.
         ctx.close(via, 0);
-        self.linked.remove(&via);
-        let completion = if may_happen {
+        self.connected_peers.remove(&via);
+        let completion = if may_commit {
             Completion::Indeterminate("timed out")
         } else {
             Completion::Failed("timed out connecting to the coordinator")
@@ -206,34 +209,36 @@ impl Client {
         self.finish(completion, ctx);
     }
 
-    fn finish(&mut self, completion: Completion<Answer>, ctx: &mut Ctx<'_>) {
-        let Some(current) = self.current.take() else { return };
-        ctx.cancel_timer(Timer::Answer);
-        let (me, tx) = (self.me.into(), current.tx.to_string().into());
+    fn finish(&mut self, completion: Completion<Response>, ctx: &mut Ctx<'_>) {
+        let Some(pending) = self.pending.take() else { return };
+        ctx.cancel_timer(Timer::Request);
+        let (me, tx) = (self.me.into(), pending.tx.to_string().into());
         match completion {
             Completion::Ok(_) => ctx.note("{0} learns that {1} committed", [me, tx]),
-            Completion::Failed(why) => ctx.note("{0} learns that {1} failed: {2}", [me, tx, Text::from(why).into()]),
-            Completion::Indeterminate(why) => {
-                ctx.note("{0} does not know the outcome of {1}: {2}", [me, tx, Text::from(why).into()])
+            Completion::Failed(reason) => {
+                ctx.note("{0} learns that {1} failed: {2}", [me, tx, Text::from(reason).into()])
+            }
+            Completion::Indeterminate(reason) => {
+                ctx.note("{0} does not know the outcome of {1}: {2}", [me, tx, Text::from(reason).into()])
             }
         }
-        ctx.complete(current.operation, completion);
-        self.start(ctx);
+        ctx.complete(pending.operation, completion);
+        self.start_next(ctx);
     }
 }
 
-impl Answer {
-    fn of(readings: &[Reading]) -> Answer {
-        Answer::Read(readings.iter().map(|(account, balance, _)| (*account, *balance)).collect())
+impl Response {
+    fn from_readings(readings: &[Reading]) -> Response {
+        Response::Read(readings.iter().map(|(account, balance, _)| (*account, *balance)).collect())
     }
 }
 
-impl std::fmt::Display for Answer {
+impl std::fmt::Display for Response {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let Answer::Read(balances) = self else { return f.write_str("committed") };
-        for (place, (account, balance)) in balances.iter().enumerate() {
-            let gap = if place == 0 { "" } else { " " };
-            write!(f, "{gap}{account}={balance}")?;
+        let Response::Read(balances) = self else { return f.write_str("committed") };
+        for (index, (account, balance)) in balances.iter().enumerate() {
+            let separator = if index == 0 { "" } else { " " };
+            write!(f, "{separator}{account}={balance}")?;
         }
         Ok(())
     }

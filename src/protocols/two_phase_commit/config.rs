@@ -1,9 +1,9 @@
-//! What can be chosen before a run: options, flaws, and the milestones that scripts wait for.
+//! Options, seeded bugs and milestones.
 
 use machines::bank::Account;
 use sim::{Milestone, NodeId, OptionRange, OptionSpec, SeededBug, Settings, Span};
 
-const fn span(name: &'static str, title: &'static str, default: &'static str) -> OptionSpec {
+const fn span_option(name: &'static str, title: &'static str, default: &'static str) -> OptionSpec {
     OptionSpec { name, title, default, range: OptionRange::Span { from: Span::millis(1), to: Span::seconds(3_600) } }
 }
 
@@ -26,14 +26,14 @@ pub const OPTIONS: &[OptionSpec] = &[
         default: "cooperative",
         range: OptionRange::Choice(&["cooperative", "coordinator"]),
     },
-    span("vote_timeout", "Coordinator timeout for execution and votes", "2s"),
-    span("work_timeout", "Participant timeout for locks and for PREPARE", "1s"),
-    span("inquiry", "Delay before an in-doubt participant first asks for the outcome", "500ms"),
-    span("resend", "Delay before the coordinator first resends an unacknowledged commit", "500ms"),
-    span("request_timeout", "Client request timeout", "10s"),
+    span_option("vote_timeout", "Coordinator timeout for execution and votes", "2s"),
+    span_option("work_timeout", "Participant timeout for locks and for PREPARE", "1s"),
+    span_option("inquiry", "Delay before an in-doubt participant first asks for the outcome", "500ms"),
+    span_option("resend", "Delay before the coordinator first resends an unacknowledged commit", "500ms"),
+    span_option("request_timeout", "Client request timeout", "10s"),
 ];
 
-pub const FLAWS: &[SeededBug] = &[
+pub const SEEDED_BUGS: &[SeededBug] = &[
     SeededBug {
         name: "majority",
         title: "The coordinator commits with only a majority of yes votes",
@@ -78,7 +78,7 @@ pub const FLAWS: &[SeededBug] = &[
     },
 ];
 
-pub const BEGUN: &str = "transaction started";
+pub const STARTED: &str = "transaction started";
 pub const OPEN: &str = "transaction open";
 pub const PREPARED: &str = "prepared";
 pub const UNANIMOUS: &str = "all voted yes";
@@ -87,15 +87,15 @@ pub const DECIDED_ABORT: &str = "abort decided";
 pub const COMMITTED: &str = "committed";
 pub const ABORTED: &str = "aborted";
 pub const FORGOTTEN: &str = "forgotten";
-pub const SETTLED: &str = "heuristic decision";
-pub const HEURISTIC: &str = "heuristic outcome";
-pub const WAITS: &str = "lock wait";
-pub const IN_DOUBT: &str = "recovered in doubt";
-pub const RESOLVED: &str = "resolved by a peer";
-pub const ASKED: &str = "peer also in doubt";
+pub const HEURISTIC_DECISION: &str = "heuristic decision";
+pub const HEURISTIC_OUTCOME: &str = "heuristic outcome";
+pub const LOCK_WAIT: &str = "lock wait";
+pub const RECOVERED_IN_DOUBT: &str = "recovered in doubt";
+pub const RESOLVED_BY_PEER: &str = "resolved by a peer";
+pub const PEER_IN_DOUBT: &str = "peer also in doubt";
 
 pub const MILESTONES: &[Milestone] = &[
-    Milestone { name: BEGUN, title: "A coordinator started a transaction" },
+    Milestone { name: STARTED, title: "A coordinator started a transaction" },
     Milestone { name: OPEN, title: "A transaction has executed and is waiting for its client to commit or roll back" },
     Milestone { name: PREPARED, title: "A participant logged its prepare record and is now in doubt" },
     Milestone { name: UNANIMOUS, title: "Every participant voted yes or read-only" },
@@ -107,16 +107,26 @@ pub const MILESTONES: &[Milestone] = &[
         name: FORGOTTEN,
         title: "Every participant has acknowledged the commit, so the coordinator can drop its record",
     },
-    Milestone { name: SETTLED, title: "An operator committed or rolled back an in-doubt transaction on a participant" },
-    Milestone { name: HEURISTIC, title: "A participant's outcome is found to differ from the coordinator's decision" },
-    Milestone { name: WAITS, title: "A transaction is waiting for a lock" },
-    Milestone { name: IN_DOUBT, title: "A restarted participant found a prepared transaction in its log" },
-    Milestone { name: RESOLVED, title: "An in-doubt participant learned the outcome from another participant" },
-    Milestone { name: ASKED, title: "An in-doubt participant asked a peer that does not know the outcome either" },
+    Milestone {
+        name: HEURISTIC_DECISION,
+        title: "An operator committed or rolled back an in-doubt transaction on a participant",
+    },
+    Milestone {
+        name: HEURISTIC_OUTCOME,
+        title: "A participant's outcome is found to differ from the coordinator's decision",
+    },
+    Milestone { name: LOCK_WAIT, title: "A transaction is waiting for a lock" },
+    Milestone { name: RECOVERED_IN_DOUBT, title: "A restarted participant found a prepared transaction in its log" },
+    Milestone { name: RESOLVED_BY_PEER, title: "An in-doubt participant learned the outcome from another participant" },
+    Milestone {
+        name: PEER_IN_DOUBT,
+        title: "An in-doubt participant asked a peer that does not know the outcome either",
+    },
 ];
 
+/// The enabled seeded bugs; see [`SEEDED_BUGS`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Flaws {
+pub struct Bugs {
     pub majority: bool,
     pub decision_not_forced: bool,
     pub prepared_not_forced: bool,
@@ -126,6 +136,7 @@ pub struct Flaws {
     pub late_yes_revives: bool,
 }
 
+/// The parsed options of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Config {
     pub participants: u16,
@@ -136,11 +147,11 @@ pub struct Config {
     pub inquiry: Span,
     pub resend: Span,
     pub request_timeout: Span,
-    pub flaws: Flaws,
+    pub bugs: Bugs,
 }
 
-/// The dedicated coordinator; servers with accounts follow it in the roster.
-pub const DEDICATED: NodeId = NodeId(0);
+/// The server that only coordinates. The participants follow it in the roster.
+pub const DEDICATED_COORDINATOR: NodeId = NodeId(0);
 
 impl Config {
     pub fn new(settings: &Settings) -> Config {
@@ -153,7 +164,7 @@ impl Config {
             inquiry: settings.span("inquiry"),
             resend: settings.span("resend"),
             request_timeout: settings.span("request_timeout"),
-            flaws: Flaws {
+            bugs: Bugs {
                 majority: settings.has_bug("majority"),
                 decision_not_forced: settings.has_bug("decision_not_forced"),
                 prepared_not_forced: settings.has_bug("prepared_not_forced"),
@@ -165,18 +176,18 @@ impl Config {
         }
     }
 
-    /// The servers that hold accounts.
-    pub fn holders(&self) -> impl Iterator<Item = NodeId> + use<> {
+    /// Returns the servers that store accounts.
+    pub fn participant_ids(&self) -> impl Iterator<Item = NodeId> + use<> {
         (1..=self.participants).map(NodeId)
     }
 
-    /// Servers that may coordinate: all of them.
+    /// Whether the node is a server. Any server can coordinate.
     pub fn is_server(&self, node: NodeId) -> bool {
         node.0 <= self.participants
     }
 
-    /// Accounts lie in turn on the participants: a on n1, b on n2.
-    pub fn holder(&self, account: Account) -> NodeId {
+    /// Returns the server that stores an account. Accounts are assigned round-robin: a on n1, b on n2.
+    pub fn participant_of(&self, account: Account) -> NodeId {
         NodeId(1 + u16::from(account.0) % self.participants)
     }
 

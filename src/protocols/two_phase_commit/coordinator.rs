@@ -1,5 +1,7 @@
-//! The coordinator: it collects votes, decides, and tells until all have heard. It writes nothing down for an abort,
-//! because whoever asks about what it does not know is told to abort.
+//! The coordinator: collects votes, decides, and resends a commit until every participant has acknowledged it.
+//!
+//! It logs nothing for an abort, because an inquiry about an unknown transaction is answered with abort (presumed
+//! abort; Mohan, Lindsay and Obermarck, section 3).
 
 use std::sync::Arc;
 
@@ -9,64 +11,65 @@ use sim::NodeId;
 use text::Text;
 
 use super::Timer;
-use super::config::{BEGUN, DECIDED_ABORT, DECIDED_COMMIT, FORGOTTEN, UNANIMOUS};
+use super::config::{DECIDED_ABORT, DECIDED_COMMIT, FORGOTTEN, STARTED, UNANIMOUS};
 use super::disk::{LOG, Record, Stable};
 use super::ghost::Output;
-use super::message::{Ballot, Goal, Message, Reading, Tx};
-use super::node::{Ctx, Forced, Server, back_off};
-use super::reason::Reason;
+use super::message::{Ballot, Goal, Message, Reading, TxId};
+use super::node::{Ctx, ForcedWrite, Server, back_off};
+use super::reason::AbortReason;
 
-/// How many ended transactions a coordinator keeps in memory.
-const KEPT: usize = 32;
+/// Beyond this many transactions in memory, each new one evicts the oldest that has ended.
+const MAX_RETAINED_TRANSACTIONS: usize = 32;
 
+/// A transaction as its coordinator sees it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Coordinated {
-    /// Who asked, and its number for it; none after a recovery.
+pub struct GlobalTransaction {
+    /// The client and its request number; `None` after recovery.
     pub client: Option<(NodeId, u64)>,
-    /// How far it goes until its client says more.
+    /// The phase at which the transaction stops until the client proceeds.
     pub goal: Goal,
     pub phase: Phase,
-    pub parts: Vec<Part>,
-    tries: u8,
+    pub branches: Vec<Branch>,
+    resends: u8,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Phase {
     Working,
-    /// All have worked, and the client has not asked for more.
+    /// Every participant has executed its work, and the client has not asked to prepare or commit.
     Open,
     Voting,
-    /// Every yes is there, and the client has not said commit.
+    /// Every participant has voted yes, and the client has not asked to commit.
     Prepared,
-    /// The commit decision is on its way to the disk.
+    /// The commit record is being forced.
     Deciding,
     Committed,
-    Aborted(Reason),
-    /// All know of the commit.
+    Aborted(AbortReason),
+    /// Every participant has acknowledged the commit.
     Forgotten,
-    /// All know of the commit, and not all have committed.
+    /// Every participant has responded to the commit, but at least one has not committed.
     Heuristic,
 }
 
-/// One participant as the coordinator sees it.
+/// One participant's part of a transaction, as the coordinator sees it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Part {
+pub struct Branch {
     pub node: NodeId,
     steps: Arc<[(Account, Step)]>,
     sent: bool,
     pub done: bool,
     readings: Vec<Reading>,
     pub vote: Option<Ballot>,
-    /// Its yes came after the abort.
+    /// Its yes vote arrived after the abort.
     pub late: bool,
     pub acked: bool,
-    /// It has answered the commit, and has not committed.
-    pub undone: bool,
+    /// It has responded to the commit decision without committing.
+    pub is_heuristic_abort: bool,
 }
 
-impl Part {
-    fn new(node: NodeId, steps: Arc<[(Account, Step)]>) -> Part {
-        Part {
+impl Branch {
+    fn new(node: NodeId, steps: Arc<[(Account, Step)]>) -> Branch {
+        Branch {
             node,
             steps,
             sent: false,
@@ -75,7 +78,7 @@ impl Part {
             vote: None,
             late: false,
             acked: false,
-            undone: false,
+            is_heuristic_abort: false,
         }
     }
 
@@ -83,13 +86,13 @@ impl Part {
         self.steps.iter().any(|(_, step)| *step != Step::Get)
     }
 
-    /// It must be told of a commit.
-    fn is_concerned(&self) -> bool {
+    /// Whether the participant takes part in phase two, which a read-only one skips.
+    fn needs_decision(&self) -> bool {
         self.vote != Some(Ballot::ReadOnly)
     }
 }
 
-impl Coordinated {
+impl GlobalTransaction {
     pub fn is_undecided(&self) -> bool {
         matches!(self.phase, Phase::Working | Phase::Open | Phase::Voting | Phase::Prepared)
     }
@@ -98,117 +101,120 @@ impl Coordinated {
         matches!(self.phase, Phase::Aborted(_) | Phase::Forgotten | Phase::Heuristic)
     }
 
-    pub fn part(&mut self, node: NodeId) -> Option<&mut Part> {
-        self.parts.iter_mut().find(|part| part.node == node)
+    pub fn branch_mut(&mut self, node: NodeId) -> Option<&mut Branch> {
+        self.branches.iter_mut().find(|branch_mut| branch_mut.node == node)
     }
 
     pub fn readings(&self) -> Vec<Reading> {
-        self.parts.iter().flat_map(|part| part.readings.iter().copied()).collect()
+        self.branches.iter().flat_map(|branch_mut| branch_mut.readings.iter().copied()).collect()
     }
 
     fn is_unanimous(&self) -> bool {
-        self.parts.iter().all(|part| matches!(part.vote, Some(Ballot::Yes | Ballot::ReadOnly)))
+        self.branches.iter().all(|branch_mut| matches!(branch_mut.vote, Some(Ballot::Yes | Ballot::ReadOnly)))
     }
 }
 
 impl Server {
+    /// Resends every logged commit that has no `Forgotten` record.
     pub fn recover_decisions(&mut self, stable: &Stable, ctx: &mut Ctx<'_>) {
         for (&tx, participants) in &stable.decided {
-            let parts = participants.iter().map(|node| Part {
+            let branches = participants.iter().map(|node| Branch {
                 vote: Some(Ballot::Yes),
                 sent: true,
-                ..Part::new(*node, Arc::default())
+                ..Branch::new(*node, Arc::default())
             });
             let (goal, phase) = (Goal::Commit, Phase::Committed);
-            let coordinated = Coordinated { client: None, goal, phase, parts: parts.collect(), tries: 0 };
-            self.coordinated.insert(tx, coordinated);
+            let global = GlobalTransaction { client: None, goal, phase, branches: branches.collect(), resends: 0 };
+            self.coordinated.insert(tx, global);
             self.note("{0} recovers the commit record of {1} and resends the decision", tx, ctx);
-            self.tell_commit(tx, ctx);
+            self.send_commit(tx, ctx);
         }
     }
 
-    pub fn on_begin(&mut self, client: (NodeId, u64), tx: Tx, order: &Transaction, goal: Goal, ctx: &mut Ctx<'_>) {
+    pub fn on_begin(&mut self, client: (NodeId, u64), tx: TxId, order: &Transaction, goal: Goal, ctx: &mut Ctx<'_>) {
         if self.coordinated.contains_key(&tx) {
             self.note("{0} ignores a duplicate request for {1}", tx, ctx);
             return;
         }
         let mut steps: LiteMap<NodeId, Vec<(Account, Step)>> = LiteMap::new();
         for (account, step) in order.steps() {
-            steps.entry(self.config.holder(account)).or_default().push((account, step));
+            steps.entry(self.config.participant_of(account)).or_default().push((account, step));
         }
-        let parts = steps.into_iter().map(|(node, steps)| Part::new(node, steps.into())).collect();
-        let coordinated = Coordinated { client: Some(client), goal, phase: Phase::Working, parts, tries: 0 };
-        self.make_room();
-        self.coordinated.insert(tx, coordinated);
-        ctx.mark_as(BEGUN, "tx{0} started", [tx.0.into()]);
-        ctx.set_timer(Timer::Votes(tx), self.config.vote_timeout);
+        let branches = steps.into_iter().map(|(node, steps)| Branch::new(node, steps.into())).collect();
+        let global = GlobalTransaction { client: Some(client), goal, phase: Phase::Working, branches, resends: 0 };
+        self.evict_ended_transaction();
+        self.coordinated.insert(tx, global);
+        ctx.mark_as(STARTED, "tx{0} started", [tx.0.into()]);
+        ctx.set_timer(Timer::VoteTimeout(tx), self.config.vote_timeout);
         self.send_work(tx, ctx);
     }
 
-    fn make_room(&mut self) {
-        if self.coordinated.len() >= KEPT
-            && let Some((&tx, _)) = self.coordinated.iter().find(|(_, coordinated)| coordinated.has_ended())
+    fn evict_ended_transaction(&mut self) {
+        if self.coordinated.len() >= MAX_RETAINED_TRANSACTIONS
+            && let Some((&tx, _)) = self.coordinated.iter().find(|(_, global)| global.has_ended())
         {
             self.coordinated.remove(&tx);
         }
     }
 
-    fn send_work(&mut self, tx: Tx, ctx: &mut Ctx<'_>) {
-        let Some(coordinated) = self.coordinated.get(&tx) else { return };
-        let is_open = coordinated.goal == Goal::Work;
-        let waiting = coordinated.parts.iter().enumerate().filter(|(_, part)| !part.sent);
-        let waiting: Vec<_> = waiting.map(|(place, part)| (place, part.node, Arc::clone(&part.steps))).collect();
-        for (place, node, steps) in waiting {
-            let is_sent = self.tell(node, Message::Work { tx, steps, is_open }, ctx);
-            if let Some(coordinated) = self.coordinated.get_mut(&tx) {
-                coordinated.parts[place].sent = is_sent;
+    fn send_work(&mut self, tx: TxId, ctx: &mut Ctx<'_>) {
+        let Some(global) = self.coordinated.get(&tx) else { return };
+        let is_open = global.goal == Goal::Work;
+        let waiting = global.branches.iter().enumerate().filter(|(_, branch)| !branch.sent);
+        let waiting: Vec<_> = waiting.map(|(index, branch)| (index, branch.node, Arc::clone(&branch.steps))).collect();
+        for (index, node, steps) in waiting {
+            let is_sent = self.send_or_connect(node, Message::Work { tx, steps, is_open }, ctx);
+            if let Some(global) = self.coordinated.get_mut(&tx) {
+                global.branches[index].sent = is_sent;
             }
         }
     }
 
-    pub fn on_done(&mut self, from: NodeId, tx: Tx, readings: Vec<Reading>, ctx: &mut Ctx<'_>) {
-        let Some(coordinated) = self.coordinated.get_mut(&tx).filter(|it| it.phase == Phase::Working) else { return };
-        let Some(part) = coordinated.part(from).filter(|part| !part.done) else { return };
-        part.done = true;
-        part.readings = readings;
-        if coordinated.parts.iter().any(|part| !part.done) {
+    pub fn on_done(&mut self, from: NodeId, tx: TxId, readings: Vec<Reading>, ctx: &mut Ctx<'_>) {
+        let Some(global) = self.coordinated.get_mut(&tx).filter(|global| global.phase == Phase::Working) else {
+            return;
+        };
+        let Some(branch) = global.branch_mut(from).filter(|branch| !branch.done) else { return };
+        branch.done = true;
+        branch.readings = readings;
+        if global.branches.iter().any(|branch| !branch.done) {
             return;
         }
-        if coordinated.goal == Goal::Work { self.keep_open(tx, ctx) } else { self.ask_for_votes(tx, ctx) }
+        if global.goal == Goal::Work { self.keep_open(tx, ctx) } else { self.send_prepare(tx, ctx) }
     }
 
-    pub fn ask_for_votes(&mut self, tx: Tx, ctx: &mut Ctx<'_>) {
+    pub fn send_prepare(&mut self, tx: TxId, ctx: &mut Ctx<'_>) {
         let me = self.me;
-        let Some(coordinated) = self.coordinated.get_mut(&tx) else { return };
-        coordinated.phase = Phase::Voting;
+        let Some(global) = self.coordinated.get_mut(&tx) else { return };
+        global.phase = Phase::Voting;
         ctx.note("{0} asks the participants of {1} to prepare", [me.into(), tx.to_string().into()]);
-        let all: Vec<NodeId> = coordinated.parts.iter().map(|part| part.node).collect();
+        let all: Vec<NodeId> = global.branches.iter().map(|branch| branch.node).collect();
         let writers: Arc<[NodeId]> =
-            coordinated.parts.iter().filter(|part| part.writes()).map(|part| part.node).collect();
+            global.branches.iter().filter(|branch| branch.writes()).map(|branch| branch.node).collect();
         for node in all {
-            self.tell(node, Message::Prepare { tx, writers: Arc::clone(&writers) }, ctx);
+            self.send_or_connect(node, Message::Prepare { tx, writers: Arc::clone(&writers) }, ctx);
         }
     }
 
-    pub fn on_vote(&mut self, from: NodeId, tx: Tx, vote: Ballot, ctx: &mut Ctx<'_>) {
-        let Some(coordinated) = self.coordinated.get_mut(&tx) else {
+    pub fn on_vote(&mut self, from: NodeId, tx: TxId, vote: Ballot, ctx: &mut Ctx<'_>) {
+        let Some(global) = self.coordinated.get_mut(&tx) else {
             if vote == Ballot::Yes {
                 self.note("{0} has no record of {1}: presumed abort", tx, ctx);
-                self.tell(from, Message::Decision { tx, commit: false }, ctx);
+                self.send_or_connect(from, Message::Decision { tx, commit: false }, ctx);
             }
             return;
         };
-        let (phase, revives) = (coordinated.phase, self.config.flaws.late_yes_revives);
-        let Some(part) = coordinated.part(from).filter(|part| part.vote.is_none()) else { return };
+        let (phase, revives) = (global.phase, self.config.bugs.late_yes_revives);
+        let Some(branch) = global.branch_mut(from).filter(|branch| branch.vote.is_none()) else { return };
         match phase {
             Phase::Working | Phase::Open | Phase::Voting => {
-                part.vote = Some(vote);
-                self.weigh(tx, ctx);
+                branch.vote = Some(vote);
+                self.tally_votes(tx, ctx);
             }
             Phase::Aborted(_) if vote == Ballot::Yes => {
-                part.vote = Some(vote);
-                part.late = true;
-                let is_unanimous = coordinated.is_unanimous();
+                branch.vote = Some(vote);
+                branch.late = true;
+                let is_unanimous = global.is_unanimous();
                 ctx.note("The yes vote from {0} arrives after {1} was aborted", [from.into(), tx.to_string().into()]);
                 if revives && is_unanimous {
                     self.commit(tx, ctx);
@@ -223,76 +229,77 @@ impl Server {
         }
     }
 
-    /// Unanimity: one no aborts, and every yes is needed.
-    fn weigh(&mut self, tx: Tx, ctx: &mut Ctx<'_>) {
-        let flaws = self.config.flaws;
-        let Some(coordinated) = self.coordinated.get_mut(&tx) else { return };
-        let votes = coordinated.parts.iter().filter_map(|part| part.vote);
-        let (mut ayes, mut refusal) = (0, None);
+    /// Aborts on any no vote, and commits once all votes are yes or read-only.
+    fn tally_votes(&mut self, tx: TxId, ctx: &mut Ctx<'_>) {
+        let bugs = self.config.bugs;
+        let Some(global) = self.coordinated.get_mut(&tx) else { return };
+        let votes = global.branches.iter().filter_map(|branch| branch.vote);
+        let (mut yes_votes, mut no_vote) = (0, None);
         for vote in votes {
             match vote {
-                Ballot::No(_) if flaws.no_overlooked && coordinated.phase == Phase::Voting => ayes += 1,
-                Ballot::No(why) => refusal = Some(why),
-                Ballot::Yes | Ballot::ReadOnly => ayes += 1,
+                Ballot::No(_) if bugs.no_overlooked && global.phase == Phase::Voting => yes_votes += 1,
+                Ballot::No(reason) => no_vote = Some(reason),
+                Ballot::Yes | Ballot::ReadOnly => yes_votes += 1,
             }
         }
-        let all = coordinated.parts.len();
-        let needed = if flaws.majority { all / 2 + 1 } else { all };
-        if let Some(why) = refusal {
-            self.abort(tx, why, ctx);
-        } else if ayes >= needed && coordinated.phase == Phase::Voting {
+        let all = global.branches.len();
+        let needed = if bugs.majority { all / 2 + 1 } else { all };
+        if let Some(reason) = no_vote {
+            self.abort(tx, reason, ctx);
+        } else if yes_votes >= needed && global.phase == Phase::Voting {
             ctx.mark_as(UNANIMOUS, "all voted yes on tx{0}", [tx.0.into()]);
-            if coordinated.goal == Goal::Commit {
+            if global.goal == Goal::Commit {
                 self.commit(tx, ctx);
             } else {
-                coordinated.phase = Phase::Prepared;
-                ctx.cancel_timer(Timer::Votes(tx));
+                global.phase = Phase::Prepared;
+                ctx.cancel_timer(Timer::VoteTimeout(tx));
                 self.note("{0} has all yes votes for {1} and waits for a commit or rollback command", tx, ctx);
             }
         }
     }
 
-    pub fn commit(&mut self, tx: Tx, ctx: &mut Ctx<'_>) {
-        let Some(coordinated) = self.coordinated.get_mut(&tx) else { return };
-        ctx.cancel_timer(Timer::Votes(tx));
-        let concerned = coordinated.parts.iter().filter(|part| part.is_concerned());
-        let concerned: Arc<[NodeId]> = concerned.map(|part| part.node).collect();
-        if concerned.is_empty() {
-            // Nothing changes anywhere: there is nothing to write down and nobody to tell.
+    /// Forces the commit record. The decision is sent once it is durable.
+    pub fn commit(&mut self, tx: TxId, ctx: &mut Ctx<'_>) {
+        let Some(global) = self.coordinated.get_mut(&tx) else { return };
+        ctx.cancel_timer(Timer::VoteTimeout(tx));
+        let writers = global.branches.iter().filter(|branch| branch.needs_decision());
+        let writers: Arc<[NodeId]> = writers.map(|branch| branch.node).collect();
+        if writers.is_empty() {
+            // The transaction is read-only, so it needs no log record and no phase two.
             self.note("{0} logs no decision for {1}: it is read-only", tx, ctx);
-            self.conclude(tx, ctx);
+            self.announce_commit(tx, ctx);
             return;
         }
-        coordinated.phase = Phase::Deciding;
-        let flaws = self.config.flaws;
-        let participants = if flaws.participants_not_logged { Arc::default() } else { concerned };
+        global.phase = Phase::Deciding;
+        let bugs = self.config.bugs;
+        let participants = if bugs.participants_not_logged { Arc::default() } else { writers };
         let record = ctx.write(Record::Decided { tx, participants });
         ctx.sync(LOG);
-        if flaws.decision_not_forced {
+        if bugs.decision_not_forced {
             self.note("{0} sends the commit decision for {1} before it is durable", tx, ctx);
-            self.conclude(tx, ctx);
+            self.announce_commit(tx, ctx);
         } else {
-            self.forcing.push((record, Forced::Decided(tx)));
+            self.forced_writes.push((record, ForcedWrite::Decided(tx)));
         }
     }
 
-    pub fn on_decision_durable(&mut self, tx: Tx, ctx: &mut Ctx<'_>) {
-        if self.coordinated.get(&tx).is_some_and(|coordinated| coordinated.phase == Phase::Deciding) {
+    pub fn on_decision_durable(&mut self, tx: TxId, ctx: &mut Ctx<'_>) {
+        if self.coordinated.get(&tx).is_some_and(|global| global.phase == Phase::Deciding) {
             self.note("{0} has flushed the commit record of {1}: this is the commit point", tx, ctx);
-            self.conclude(tx, ctx);
+            self.announce_commit(tx, ctx);
         }
     }
 
-    /// The commit stands: everybody is told.
-    fn conclude(&mut self, tx: Tx, ctx: &mut Ctx<'_>) {
-        let Some(coordinated) = self.coordinated.get_mut(&tx) else { return };
-        coordinated.phase = Phase::Committed;
-        let readings = coordinated.readings();
-        let client = coordinated.client;
-        let is_read_only = !coordinated.parts.iter().any(Part::is_concerned);
+    /// Sends the commit decision to the participants and the outcome to the client.
+    fn announce_commit(&mut self, tx: TxId, ctx: &mut Ctx<'_>) {
+        let Some(global) = self.coordinated.get_mut(&tx) else { return };
+        global.phase = Phase::Committed;
+        let readings = global.readings();
+        let client = global.client;
+        let is_read_only = !global.branches.iter().any(Branch::needs_decision);
         ctx.mark_as(DECIDED_COMMIT, "decided to commit tx{0}", [tx.0.into()]);
-        let participants = coordinated.parts.iter().map(|part| part.node).collect();
-        ctx.output(Output::Decided { tx, commit: true, unanimous: coordinated.is_unanimous(), participants });
+        let participants = global.branches.iter().map(|branch| branch.node).collect();
+        ctx.output(Output::Decided { tx, commit: true, unanimous: global.is_unanimous(), participants });
         if !readings.is_empty() {
             ctx.output(Output::Read { tx, readings: readings.clone() });
         }
@@ -300,27 +307,27 @@ impl Server {
             ctx.mark_as(FORGOTTEN, "tx{0} forgotten", [tx.0.into()]);
             self.forget(tx);
         } else {
-            self.tell_commit(tx, ctx);
+            self.send_commit(tx, ctx);
         }
         if let Some((client, number)) = client {
             ctx.send(client, Message::Outcome { number, outcome: Ok(readings) });
         }
     }
 
-    /// Tells the commit to those who have not acknowledged it.
-    fn tell_commit(&mut self, tx: Tx, ctx: &mut Ctx<'_>) {
-        let Some(coordinated) = self.coordinated.get_mut(&tx) else { return };
-        let was_told = coordinated.parts.iter().any(|part| part.acked);
-        let waiting = coordinated.parts.iter().filter(|part| part.is_concerned() && !part.acked);
-        let waiting: Vec<NodeId> = waiting.map(|part| part.node).collect();
+    /// Sends the commit to the participants that have not acknowledged it, or forgets the transaction if all have.
+    fn send_commit(&mut self, tx: TxId, ctx: &mut Ctx<'_>) {
+        let Some(global) = self.coordinated.get_mut(&tx) else { return };
+        let has_acks = global.branches.iter().any(|branch| branch.acked);
+        let waiting = global.branches.iter().filter(|branch| branch.needs_decision() && !branch.acked);
+        let waiting: Vec<NodeId> = waiting.map(|branch| branch.node).collect();
         if waiting.is_empty() {
-            let undone = coordinated.parts.iter().filter(|part| part.undone).count();
-            let is_mixed = undone < coordinated.parts.iter().filter(|part| part.is_concerned()).count();
+            let heuristic_aborts = global.branches.iter().filter(|branch| branch.is_heuristic_abort).count();
+            let is_mixed = heuristic_aborts < global.branches.iter().filter(|branch| branch.needs_decision()).count();
             ctx.write(Record::Forgotten { tx });
             ctx.cancel_timer(Timer::Resend(tx));
             ctx.mark_as(FORGOTTEN, "tx{0} forgotten", [tx.0.into()]);
-            match (undone, is_mixed) {
-                (0, _) if was_told => self.note("{0} has all acknowledgements for {1} and forgets it", tx, ctx),
+            match (heuristic_aborts, is_mixed) {
+                (0, _) if has_acks => self.note("{0} has all acknowledgements for {1} and forgets it", tx, ctx),
                 (0, _) => {}
                 (_, true) => {
                     self.note("{0} ends {1} with a heuristic mixed outcome: only some participants committed", tx, ctx)
@@ -330,88 +337,91 @@ impl Server {
             self.forget(tx);
             return;
         }
-        let after = back_off(self.config.resend, coordinated.tries);
-        coordinated.tries = coordinated.tries.saturating_add(1).min(5);
-        ctx.set_timer(Timer::Resend(tx), after);
+        let backoff = back_off(self.config.resend, global.resends);
+        global.resends = global.resends.saturating_add(1).min(5);
+        ctx.set_timer(Timer::Resend(tx), backoff);
         for node in waiting {
-            self.tell(node, Message::Decision { tx, commit: true }, ctx);
+            self.send_or_connect(node, Message::Decision { tx, commit: true }, ctx);
         }
     }
 
-    /// Only the stage still remembers, and answers nobody from it.
-    fn forget(&mut self, tx: Tx) {
-        if let Some(coordinated) = self.coordinated.get_mut(&tx) {
-            let is_undone = coordinated.parts.iter().any(|part| part.undone);
-            coordinated.phase = if is_undone { Phase::Heuristic } else { Phase::Forgotten };
+    /// Ends the transaction. The entry is kept only for display; inquiries treat it as unknown.
+    fn forget(&mut self, tx: TxId) {
+        if let Some(global) = self.coordinated.get_mut(&tx) {
+            let has_heuristic_abort = global.branches.iter().any(|branch| branch.is_heuristic_abort);
+            global.phase = if has_heuristic_abort { Phase::Heuristic } else { Phase::Forgotten };
         }
     }
 
-    pub fn on_ack(&mut self, from: NodeId, tx: Tx, ctx: &mut Ctx<'_>) {
-        let Some(coordinated) = self.coordinated.get_mut(&tx).filter(|it| it.phase == Phase::Committed) else { return };
-        let Some(part) = coordinated.part(from).filter(|part| !part.acked) else { return };
-        part.acked = true;
-        if coordinated.parts.iter().all(|part| part.acked || !part.is_concerned()) {
-            self.tell_commit(tx, ctx);
+    pub fn on_ack(&mut self, from: NodeId, tx: TxId, ctx: &mut Ctx<'_>) {
+        let Some(global) = self.coordinated.get_mut(&tx).filter(|global| global.phase == Phase::Committed) else {
+            return;
+        };
+        let Some(branch) = global.branch_mut(from).filter(|branch| !branch.acked) else { return };
+        branch.acked = true;
+        if global.branches.iter().all(|branch| branch.acked || !branch.needs_decision()) {
+            self.send_commit(tx, ctx);
         }
     }
 
-    pub fn on_resend(&mut self, tx: Tx, ctx: &mut Ctx<'_>) {
-        if self.coordinated.get(&tx).is_some_and(|coordinated| coordinated.phase == Phase::Committed) {
-            self.tell_commit(tx, ctx);
+    pub fn on_resend(&mut self, tx: TxId, ctx: &mut Ctx<'_>) {
+        if self.coordinated.get(&tx).is_some_and(|global| global.phase == Phase::Committed) {
+            self.send_commit(tx, ctx);
         }
     }
 
-    pub fn on_votes_timeout(&mut self, tx: Tx, ctx: &mut Ctx<'_>) {
-        self.abort(tx, Reason::VoteTimeout, ctx);
+    pub fn on_vote_timeout(&mut self, tx: TxId, ctx: &mut Ctx<'_>) {
+        self.abort(tx, AbortReason::VoteTimeout, ctx);
     }
 
-    /// A person asks to abort what is not yet being committed.
-    pub fn on_give_up(&mut self, ctx: &mut Ctx<'_>) {
-        let undecided = self.coordinated.iter().filter(|(_, coordinated)| coordinated.is_undecided());
-        let undecided: Vec<Tx> = undecided.map(|(tx, _)| *tx).collect();
+    /// Handles the operator's `give up`: aborts every undecided transaction.
+    pub fn on_operator_abort(&mut self, ctx: &mut Ctx<'_>) {
+        let undecided = self.coordinated.iter().filter(|(_, global)| global.is_undecided());
+        let undecided: Vec<TxId> = undecided.map(|(tx, _)| *tx).collect();
         if undecided.is_empty() {
             ctx.note("{0} has no undecided transaction to abort", [self.me.into()]);
         }
         for tx in undecided {
-            self.abort(tx, Reason::AbortedByOperator, ctx);
+            self.abort(tx, AbortReason::AbortedByOperator, ctx);
         }
     }
 
-    pub fn abort(&mut self, tx: Tx, why: Reason, ctx: &mut Ctx<'_>) {
-        let Some(coordinated) = self.coordinated.get_mut(&tx).filter(|it| it.is_undecided()) else { return };
-        coordinated.phase = Phase::Aborted(why);
-        // Whoever has all prepare first may still roll back.
-        let unanimous = coordinated.goal == Goal::Commit && coordinated.is_unanimous();
-        for part in &mut coordinated.parts {
-            part.done = false;
-            part.readings.clear();
+    pub fn abort(&mut self, tx: TxId, reason: AbortReason, ctx: &mut Ctx<'_>) {
+        let Some(global) = self.coordinated.get_mut(&tx).filter(|global| global.is_undecided()) else { return };
+        global.phase = Phase::Aborted(reason);
+        // A client that asked only to prepare may still roll back after a unanimous vote.
+        let unanimous = global.goal == Goal::Commit && global.is_unanimous();
+        for branch in &mut global.branches {
+            branch.done = false;
+            branch.readings.clear();
         }
-        let client = coordinated.client;
-        let participants: Arc<[NodeId]> = coordinated.parts.iter().map(|part| part.node).collect();
-        let to_tell =
-            coordinated.parts.iter().filter(|part| part.sent && matches!(part.vote, None | Some(Ballot::Yes)));
-        let to_tell: Vec<NodeId> = to_tell.map(|part| part.node).collect();
-        ctx.cancel_timer(Timer::Votes(tx));
+        let client = global.client;
+        let participants: Arc<[NodeId]> = global.branches.iter().map(|branch| branch.node).collect();
+        let recipients =
+            global.branches.iter().filter(|branch| branch.sent && matches!(branch.vote, None | Some(Ballot::Yes)));
+        let recipients: Vec<NodeId> = recipients.map(|branch| branch.node).collect();
+        ctx.cancel_timer(Timer::VoteTimeout(tx));
         ctx.mark_as(DECIDED_ABORT, "decided to abort tx{0}", [tx.0.into()]);
-        ctx.note("{0} aborts {1}: {2}", [self.me.into(), tx.to_string().into(), Text::from(why.words()).into()]);
+        ctx.note("{0} aborts {1}: {2}", [self.me.into(), tx.to_string().into(), Text::from(reason.message()).into()]);
         ctx.output(Output::Decided { tx, commit: false, unanimous, participants });
-        for node in to_tell {
-            self.tell(node, Message::Decision { tx, commit: false }, ctx);
+        for node in recipients {
+            self.send_or_connect(node, Message::Decision { tx, commit: false }, ctx);
         }
         if let Some((client, number)) = client {
-            ctx.send(client, Message::Outcome { number, outcome: Err(why) });
+            ctx.send(client, Message::Outcome { number, outcome: Err(reason) });
         }
     }
 
-    pub fn catch_up_participant(&mut self, peer: NodeId, ctx: &mut Ctx<'_>) {
-        let txs: Vec<(Tx, Phase)> = self.coordinated.iter().map(|(tx, it)| (*tx, it.phase)).collect();
+    /// Sends the work and the commit decisions that were waiting for a connection to `peer`.
+    pub fn resend_to_participant(&mut self, peer: NodeId, ctx: &mut Ctx<'_>) {
+        let txs: Vec<(TxId, Phase)> = self.coordinated.iter().map(|(tx, global)| (*tx, global.phase)).collect();
         for (tx, phase) in txs {
             match phase {
                 Phase::Working => self.send_work(tx, ctx),
                 Phase::Committed => {
-                    let it = self.coordinated.get_mut(&tx).and_then(|coordinated| coordinated.part(peer));
-                    if it.is_some_and(|part| part.is_concerned() && !part.acked) {
-                        self.tell(peer, Message::Decision { tx, commit: true }, ctx);
+                    let global = self.coordinated.get_mut(&tx).and_then(|global| global.branch_mut(peer));
+                    if global.is_some_and(|branch| branch.needs_decision() && !branch.acked) {
+                        self.send_or_connect(peer, Message::Decision { tx, commit: true }, ctx);
                     }
                 }
                 Phase::Open
@@ -425,14 +435,15 @@ impl Server {
         }
     }
 
-    /// Whoever is lost without having voted has lost its work as well.
+    /// Aborts the transactions on which a disconnected participant has not voted, since it discards their changes.
     pub fn on_participant_lost(&mut self, peer: NodeId, ctx: &mut Ctx<'_>) {
-        let waits = |coordinated: &Coordinated| {
-            coordinated.is_undecided() && coordinated.parts.iter().any(|part| part.node == peer && part.vote.is_none())
+        let awaits_vote = |global: &GlobalTransaction| {
+            global.is_undecided() && global.branches.iter().any(|branch| branch.node == peer && branch.vote.is_none())
         };
-        let lost: Vec<Tx> = self.coordinated.iter().filter(|(_, it)| waits(it)).map(|(tx, _)| *tx).collect();
+        let lost: Vec<TxId> =
+            self.coordinated.iter().filter(|(_, global)| awaits_vote(global)).map(|(tx, _)| *tx).collect();
         for tx in lost {
-            self.abort(tx, Reason::ParticipantDisconnected, ctx);
+            self.abort(tx, AbortReason::ParticipantDisconnected, ctx);
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The log, and what a crash leaves of it.
+//! The write-ahead log and the state recovered from it.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -7,113 +7,117 @@ use machines::bank::{Bank, Change};
 use sim::NodeId;
 use text::Inspect;
 
-use super::message::Tx;
+use super::message::TxId;
 
-/// How many ended transactions a server remembers.
-const REMEMBERED: usize = 64;
+/// The number of ended transactions that a server remembers.
+const MAX_OUTCOMES: usize = 64;
 
-/// A participant's promise: it will commit if it is told so, whatever happens to it meanwhile.
+/// A participant's prepare record: all that it needs to commit after a crash.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct PreparedState {
     pub coordinator: NodeId,
-    /// Whom it may ask how it ended. Not those that only read: they remember nothing of it.
+    /// The peers to ask for the outcome. Read-only participants are excluded, because they keep no record.
     pub writers: Arc<[NodeId]>,
     pub changes: Arc<[Change]>,
 }
 
-/// What a person has decided for a participant in doubt.
+/// An operator's decision for an in-doubt participant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
-pub struct Settled {
+#[inspect(name = "Settled")]
+pub struct HeuristicDecision {
     pub coordinator: NodeId,
     pub commit: bool,
 }
 
+/// A log record. A *forced* record is synced before the protocol continues.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Record {
-    /// Participant, forced before its yes.
-    Prepared { tx: Tx, state: PreparedState },
-    /// Participant, forced before its acknowledgement.
-    Committed { tx: Tx },
-    /// Participant, never forced: without it, it asks and is told the same.
-    Aborted { tx: Tx },
-    /// Coordinator, forced before anybody is told: the commit, and whom it concerns.
-    Decided { tx: Tx, participants: Arc<[NodeId]> },
-    /// Coordinator, never forced: without it, it says the same once more.
-    Forgotten { tx: Tx },
-    /// Participant, forced before it lets its locks go.
-    HeuristicDecision { tx: Tx, decision: Settled },
-    /// Participant that was settled: it knows the outcome. Forced before it answers a commit.
-    OutcomeLearned { tx: Tx },
+    /// Participant: forced before the yes vote.
+    Prepared { tx: TxId, state: PreparedState },
+    /// Participant: forced before the acknowledgement.
+    Committed { tx: TxId },
+    /// Participant: not forced. If it is lost, an inquiry yields abort again.
+    Aborted { tx: TxId },
+    /// Coordinator: the commit record, with the participants of phase two. Forced before the decision is sent.
+    Decided { tx: TxId, participants: Arc<[NodeId]> },
+    /// Coordinator: the end record, not forced. If it is lost, the decision is sent again.
+    Forgotten { tx: TxId },
+    /// Participant: forced before it releases its locks.
+    HeuristicDecision { tx: TxId, decision: HeuristicDecision },
+    /// Participant: it has learned the real outcome after a heuristic decision. Forced before it responds to a commit.
+    OutcomeLearned { tx: TxId },
 }
 
+/// The way a transaction ended on one participant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Outcome {
     Committed,
     Aborted,
-    /// It only read here.
+    /// The transaction only read on this participant.
     ReadOnly,
-    /// Ended by a person, whatever the others did.
-    Settled {
+    /// Ended by a heuristic decision, regardless of the other participants.
+    Heuristic {
         commit: bool,
     },
 }
 
 impl Outcome {
-    /// Its changes were made here.
+    /// Whether the changes were applied on this participant.
     pub fn has_committed(self) -> bool {
-        matches!(self, Outcome::Committed | Outcome::Settled { commit: true })
+        matches!(self, Outcome::Committed | Outcome::Heuristic { commit: true })
     }
 }
 
-/// How transactions ended; the oldest are dropped.
+/// The outcomes of recent transactions. The oldest are dropped.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Outcomes {
-    known: BTreeMap<Tx, Outcome>,
-    /// What is older than this may have been dropped.
-    floor: Option<Tx>,
+    known: BTreeMap<TxId, Outcome>,
+    /// The highest id that has been dropped.
+    floor: Option<TxId>,
 }
 
+/// The state that survives a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     pub bank: Bank,
-    pub prepared: BTreeMap<Tx, PreparedState>,
+    pub prepared: BTreeMap<TxId, PreparedState>,
     pub outcomes: Outcomes,
-    /// Commits that some participant may not know of.
-    pub decided: BTreeMap<Tx, Arc<[NodeId]>>,
-    /// Settled by a person, and the outcome is not known yet.
-    pub settled: BTreeMap<Tx, Settled>,
-    /// What plain writes have added to the sum here.
+    /// Commit decisions that some participant may not have received.
+    pub decided: BTreeMap<TxId, Arc<[NodeId]>>,
+    /// Heuristic decisions whose real outcome is not known yet.
+    pub heuristics: BTreeMap<TxId, HeuristicDecision>,
+    /// The net change of the total balance by plain writes, as opposed to transfers.
     pub written: i64,
 }
 
 pub const LOG: u8 = 0;
 
 impl Outcomes {
-    pub fn get(&self, tx: Tx) -> Option<Outcome> {
+    pub fn get(&self, tx: TxId) -> Option<Outcome> {
         self.known.get(&tx).copied()
     }
 
-    /// Whether it can be told that this one never ended here.
-    pub fn would_know(&self, tx: Tx) -> bool {
+    /// Whether `tx` is newer than every dropped outcome, so that its absence means that it never ended here.
+    pub fn covers(&self, tx: TxId) -> bool {
         self.floor.is_none_or(|floor| tx > floor)
     }
 
-    pub fn insert(&mut self, tx: Tx, outcome: Outcome) {
+    pub fn insert(&mut self, tx: TxId, outcome: Outcome) {
         self.known.insert(tx, outcome);
-        if self.known.len() > REMEMBERED
+        if self.known.len() > MAX_OUTCOMES
             && let Some((oldest, _)) = self.known.pop_first()
         {
             self.floor = self.floor.max(Some(oldest));
         }
     }
 
-    /// The newest few, oldest first.
-    pub fn latest(&self, count: usize) -> impl Iterator<Item = (Tx, Outcome)> + '_ {
+    /// Returns the newest `count` outcomes, oldest first.
+    pub fn latest(&self, count: usize) -> impl Iterator<Item = (TxId, Outcome)> + '_ {
         let skipped = self.known.len().saturating_sub(count);
         self.known.iter().skip(skipped).map(|(tx, outcome)| (*tx, *outcome))
     }
 
-    pub fn last(&self) -> Option<(Tx, Outcome)> {
+    pub fn last(&self) -> Option<(TxId, Outcome)> {
         self.known.last_key_value().map(|(tx, outcome)| (*tx, *outcome))
     }
 }
@@ -121,11 +125,11 @@ impl Outcomes {
 impl Stable {
     pub fn replay(&mut self, record: &Record) {
         match record {
-            Record::Prepared { tx, state: promise } => {
-                self.prepared.insert(*tx, promise.clone());
+            Record::Prepared { tx, state: prepared } => {
+                self.prepared.insert(*tx, prepared.clone());
             }
             Record::Committed { tx } => {
-                self.fulfil(*tx);
+                self.apply_prepared(*tx);
                 self.outcomes.insert(*tx, Outcome::Committed);
             }
             Record::Aborted { tx } => {
@@ -138,23 +142,23 @@ impl Stable {
             Record::Forgotten { tx } => {
                 self.decided.remove(tx);
             }
-            Record::HeuristicDecision { tx, decision: settled } => {
-                if settled.commit {
-                    self.fulfil(*tx);
+            Record::HeuristicDecision { tx, decision: heuristics } => {
+                if heuristics.commit {
+                    self.apply_prepared(*tx);
                 }
                 self.prepared.remove(tx);
-                self.settled.insert(*tx, *settled);
-                self.outcomes.insert(*tx, Outcome::Settled { commit: settled.commit });
+                self.heuristics.insert(*tx, *heuristics);
+                self.outcomes.insert(*tx, Outcome::Heuristic { commit: heuristics.commit });
             }
             Record::OutcomeLearned { tx } => {
-                self.settled.remove(tx);
+                self.heuristics.remove(tx);
             }
         }
     }
 
-    fn fulfil(&mut self, tx: Tx) {
-        let Some(promise) = self.prepared.remove(&tx) else { return };
-        for change in promise.changes.iter() {
+    fn apply_prepared(&mut self, tx: TxId) {
+        let Some(prepared) = self.prepared.remove(&tx) else { return };
+        for change in prepared.changes.iter() {
             self.bank.apply(change);
             self.written += if change.moves { 0 } else { change.by };
         }

@@ -1,5 +1,5 @@
-//! What one state cannot tell, remembered for the claims: how each of the latest transactions was voted on, decided and
-//! ended, what was on disk when it was said, and what readers saw.
+//! Ghost state: the history that properties need and that no single state contains. For recent transactions it records
+//! votes, decisions and outcomes, whether each was durable before it was sent, and the versions that readers saw.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -11,26 +11,26 @@ use text::Inspect;
 
 use super::TwoPhaseCommit;
 use super::disk::Record;
-use super::message::{Ballot, Message, Reading, Tx};
+use super::message::{Ballot, Message, Reading, TxId};
 
-/// How many transactions, readers and writers are remembered.
-const REMEMBERED: usize = 48;
+/// The limit applies separately to transactions, readers and writers.
+const MAX_TRACKED_TRANSACTIONS: usize = 48;
 
-/// What nodes tell the ghost.
+/// Events that nodes report to the ghost state.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Output {
-    Voted { tx: Tx, vote: Ballot },
-    Decided { tx: Tx, commit: bool, unanimous: bool, participants: Arc<[NodeId]> },
-    Ended { tx: Tx, commit: bool },
-    Changed { tx: Tx, versions: Vec<(Account, u32)> },
-    Read { tx: Tx, readings: Vec<Reading> },
+    Voted { tx: TxId, vote: Ballot },
+    Decided { tx: TxId, commit: bool, unanimous: bool, participants: Arc<[NodeId]> },
+    Ended { tx: TxId, commit: bool },
+    Changed { tx: TxId, versions: Vec<(Account, u32)> },
+    Read { tx: TxId, readings: Vec<Reading> },
 }
 
-/// A set of nodes, by their place in the roster.
+/// A bit set of nodes, by roster index.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Nodes(u64);
+pub struct NodeSet(u64);
 
-impl Nodes {
+impl NodeSet {
     fn insert(&mut self, node: NodeId) {
         self.0 |= 1 << (node.0 % 64);
     }
@@ -39,12 +39,12 @@ impl Nodes {
         self.0 & 1 << (node.0 % 64) != 0
     }
 
-    pub fn with(self, others: Nodes) -> Nodes {
-        Nodes(self.0 | others.0)
+    pub fn union(self, others: NodeSet) -> NodeSet {
+        NodeSet(self.0 | others.0)
     }
 
-    pub fn without(self, others: Nodes) -> Nodes {
-        Nodes(self.0 & !others.0)
+    pub fn difference(self, others: NodeSet) -> NodeSet {
+        NodeSet(self.0 & !others.0)
     }
 
     pub fn is_empty(self) -> bool {
@@ -56,62 +56,63 @@ impl Nodes {
     }
 }
 
-impl FromIterator<NodeId> for Nodes {
-    fn from_iter<I: IntoIterator<Item = NodeId>>(nodes: I) -> Nodes {
-        let mut set = Nodes::default();
+impl FromIterator<NodeId> for NodeSet {
+    fn from_iter<I: IntoIterator<Item = NodeId>>(nodes: I) -> NodeSet {
+        let mut set = NodeSet::default();
         nodes.into_iter().for_each(|node| set.insert(node));
         set
     }
 }
 
-/// The story of one transaction.
+/// The history of one transaction.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Story {
-    pub yes: Nodes,
-    pub no: Nodes,
-    pub read_only: Nodes,
-    pub committed: Nodes,
-    pub aborted: Nodes,
-    pub decided_commit: Nodes,
-    pub decided_abort: Nodes,
-    /// The first commit decision lacked the yes of this one.
-    pub lacked: Option<NodeId>,
-    /// A coordinator aborted with every yes in its hands.
-    pub wasted: bool,
-    /// Promises and decisions that a disk has.
-    promised: Nodes,
-    logged: Nodes,
-    /// Who said yes, or commit, before its disk had it.
+pub struct TransactionRecord {
+    pub yes: NodeSet,
+    pub no: NodeSet,
+    pub read_only: NodeSet,
+    pub committed: NodeSet,
+    pub aborted: NodeSet,
+    pub decided_commit: NodeSet,
+    pub decided_abort: NodeSet,
+    /// A participant whose yes vote was missing at the first commit decision.
+    pub missing_vote: Option<NodeId>,
+    /// A coordinator aborted although it had received every yes vote.
+    pub aborted_despite_all_yes: bool,
+    /// The nodes with a durable prepare record, and those with a durable commit record.
+    prepare_durable: NodeSet,
+    decision_durable: NodeSet,
+    /// The first node that sent a yes vote, or a commit decision, before its record was durable.
     pub early_yes: Option<NodeId>,
     pub early_commit: Option<NodeId>,
-    /// A yes or a commit was sent at all.
-    pub said_yes: bool,
-    pub said_commit: bool,
+    /// Whether any yes vote, or any commit decision, has been sent.
+    pub sent_yes: bool,
+    pub sent_commit: bool,
 }
 
-/// A server's log since it booted: how much it has written, and which forced records the disk does not have yet.
+/// The number of records that a server has written since boot, and its unsynced prepare and commit records.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-struct Tail {
+struct LogTail {
     written: u64,
-    waiting: Vec<(u64, Tx, bool)>,
+    /// The record number, the transaction, and whether it is a commit record.
+    unsynced: Vec<(u64, TxId, bool)>,
 }
 
+/// The ghost state of a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Ghost {
-    pub stories: BTreeMap<Tx, Story>,
-    tails: LiteMap<NodeId, Tail>,
-    changes: Vec<(Tx, Vec<(Account, u32)>)>,
-    reads: Vec<(Tx, Vec<Reading>)>,
-    /// Reads of at least two accounts.
-    pub compared: u64,
-    /// A reader, and the transfer of which it saw one half.
-    pub half_read: Option<(Tx, Tx)>,
+    pub transactions: BTreeMap<TxId, TransactionRecord>,
+    tails: LiteMap<NodeId, LogTail>,
+    changes: Vec<(TxId, Vec<(Account, u32)>)>,
+    reads: Vec<(TxId, Vec<Reading>)>,
+    pub multi_account_reads: u64,
+    /// A reader, and a transaction of which it saw only some writes.
+    pub fractured_read: Option<(TxId, TxId)>,
 }
 
 impl Ghost {
-    pub fn witness(&mut self, seen: &Observation<'_, TwoPhaseCommit>) {
-        let node = seen.node;
-        match seen.event {
+    pub fn observe(&mut self, observation: &Observation<'_, TwoPhaseCommit>) {
+        let node = observation.node;
+        match observation.event {
             TraceEvent::Output { output } => self.on_output(node, output),
             TraceEvent::Wrote { record, .. } => self.on_wrote(node, record),
             TraceEvent::Durable { upto, .. } => self.on_durable(node, *upto),
@@ -123,66 +124,67 @@ impl Ghost {
         }
     }
 
-    fn story(&mut self, tx: Tx) -> &mut Story {
-        if self.stories.len() >= REMEMBERED && !self.stories.contains_key(&tx) {
-            self.stories.pop_first();
+    fn record(&mut self, tx: TxId) -> &mut TransactionRecord {
+        if self.transactions.len() >= MAX_TRACKED_TRANSACTIONS && !self.transactions.contains_key(&tx) {
+            self.transactions.pop_first();
         }
-        self.stories.entry(tx).or_default()
+        self.transactions.entry(tx).or_default()
     }
 
     fn on_output(&mut self, node: NodeId, output: &Output) {
         match output {
             Output::Voted { tx, vote } => {
-                let story = self.story(*tx);
+                let record = self.record(*tx);
                 match vote {
-                    Ballot::Yes => story.yes.insert(node),
-                    Ballot::No(_) => story.no.insert(node),
-                    Ballot::ReadOnly => story.read_only.insert(node),
+                    Ballot::Yes => record.yes.insert(node),
+                    Ballot::No(_) => record.no.insert(node),
+                    Ballot::ReadOnly => record.read_only.insert(node),
                 }
             }
             Output::Decided { tx, commit, unanimous, participants } => {
-                let story = self.story(*tx);
+                let record = self.record(*tx);
                 if *commit {
-                    story.decided_commit.insert(node);
-                    let lacking =
-                        participants.iter().find(|it| !story.yes.contains(**it) && !story.read_only.contains(**it));
-                    story.lacked = story.lacked.or(lacking.copied());
+                    record.decided_commit.insert(node);
+                    let lacking = participants.iter().find(|participant| {
+                        !record.yes.contains(**participant) && !record.read_only.contains(**participant)
+                    });
+                    record.missing_vote = record.missing_vote.or(lacking.copied());
                 } else {
-                    story.decided_abort.insert(node);
-                    story.wasted |= *unanimous;
+                    record.decided_abort.insert(node);
+                    record.aborted_despite_all_yes |= *unanimous;
                 }
             }
-            Output::Ended { tx, commit: true } => self.story(*tx).committed.insert(node),
-            Output::Ended { tx, commit: false } => self.story(*tx).aborted.insert(node),
+            Output::Ended { tx, commit: true } => self.record(*tx).committed.insert(node),
+            Output::Ended { tx, commit: false } => self.record(*tx).aborted.insert(node),
             Output::Changed { tx, versions } => {
                 match self.changes.iter_mut().find(|(known, _)| known == tx) {
                     Some((_, known)) => known.extend(versions.iter().copied()),
                     None => self.changes.push((*tx, versions.clone())),
                 }
                 drop_oldest(&mut self.changes);
-                self.compare();
+                self.find_fractured_read();
             }
             Output::Read { tx, readings } if readings.len() > 1 => {
-                self.compared += 1;
+                self.multi_account_reads += 1;
                 self.reads.push((*tx, readings.clone()));
                 drop_oldest(&mut self.reads);
-                self.compare();
+                self.find_fractured_read();
             }
             Output::Read { .. } => {}
         }
     }
 
-    /// Whether some reader saw a transaction at one account and not at another.
-    fn compare(&mut self) {
+    /// Looks for a reader that saw a transaction's write to one account but not to another.
+    fn find_fractured_read(&mut self) {
         for (reader, readings) in &self.reads {
             for (writer, versions) in &self.changes {
                 let seen = readings.iter().filter_map(|(account, _, version)| {
                     versions.iter().find(|(changed, _)| changed == account).map(|(_, after)| version >= after)
                 });
-                let (mut some, mut none) = (false, false);
-                seen.for_each(|saw| if saw { some = true } else { none = true });
-                if some && none && self.half_read.is_none() {
-                    self.half_read = Some((*reader, *writer));
+                let (mut saw_some, mut missed_some) = (false, false);
+                seen.for_each(|saw| if saw { saw_some = true } else { missed_some = true });
+                if saw_some && missed_some && self.fractured_read.is_none() {
+                    self.fractured_read = Some((*reader, *writer));
                 }
             }
         }
@@ -192,8 +194,8 @@ impl Ghost {
         let tail = self.tails.entry(node).or_default();
         tail.written += 1;
         match record {
-            Record::Prepared { tx, .. } => tail.waiting.push((tail.written, *tx, false)),
-            Record::Decided { tx, .. } => tail.waiting.push((tail.written, *tx, true)),
+            Record::Prepared { tx, .. } => tail.unsynced.push((tail.written, *tx, false)),
+            Record::Decided { tx, .. } => tail.unsynced.push((tail.written, *tx, true)),
             Record::Committed { .. }
             | Record::Aborted { .. }
             | Record::Forgotten { .. }
@@ -204,28 +206,31 @@ impl Ghost {
 
     fn on_durable(&mut self, node: NodeId, upto: u64) {
         let Some(tail) = self.tails.get_mut(&node) else { return };
-        let durable: Vec<_> = tail.waiting.extract_if(.., |(record, _, _)| *record <= upto).collect();
+        let durable: Vec<_> = tail.unsynced.extract_if(.., |(record, _, _)| *record <= upto).collect();
         for (_, tx, is_decision) in durable {
-            let story = self.story(tx);
-            if is_decision { story.logged.insert(node) } else { story.promised.insert(node) }
+            let record = self.record(tx);
+            if is_decision { record.decision_durable.insert(node) } else { record.prepare_durable.insert(node) }
         }
     }
 
     fn on_sent(&mut self, node: NodeId, body: &Message) {
         match body {
             Message::Vote { tx, vote: Ballot::Yes } => {
-                let story = self.story(*tx);
-                story.said_yes = true;
-                if !story.promised.contains(node) && story.early_yes.is_none() {
-                    story.early_yes = Some(node);
+                let record = self.record(*tx);
+                record.sent_yes = true;
+                if !record.prepare_durable.contains(node) && record.early_yes.is_none() {
+                    record.early_yes = Some(node);
                 }
             }
-            // Only of whoever decided: others pass on what they were told.
+            // Only the decider needs a commit record; peers merely relay the decision.
             Message::Decision { tx, commit: true } => {
-                let story = self.story(*tx);
-                story.said_commit = true;
-                if story.decided_commit.contains(node) && !story.logged.contains(node) && story.early_commit.is_none() {
-                    story.early_commit = Some(node);
+                let record = self.record(*tx);
+                record.sent_commit = true;
+                if record.decided_commit.contains(node)
+                    && !record.decision_durable.contains(node)
+                    && record.early_commit.is_none()
+                {
+                    record.early_commit = Some(node);
                 }
             }
             _ => {}
@@ -234,7 +239,7 @@ impl Ghost {
 }
 
 fn drop_oldest<T>(list: &mut Vec<T>) {
-    if list.len() > REMEMBERED {
+    if list.len() > MAX_TRACKED_TRANSACTIONS {
         list.remove(0);
     }
 }

@@ -1,5 +1,4 @@
-//! What people say to nodes: a client is asked for a transaction, a participant to vote no or to end what it is in doubt
-//! about, a coordinator to give up.
+//! User commands: transactions for clients, and operator interventions for servers.
 
 use std::fmt;
 
@@ -8,68 +7,69 @@ use sim::NodeId;
 use sim::random::{below, fold};
 use text::{Text, text};
 
-use super::config::DEDICATED;
-use super::message::{Goal, Tx};
+use super::config::DEDICATED_COORDINATOR;
+use super::message::{Goal, TxId};
 
+/// A command to a node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Input {
-    /// To a client: this transaction, coordinated by that server.
-    Ask { order: Transaction, via: NodeId },
-    /// To a client: do the work of this transaction, and keep it open.
+    /// Client: runs and commits a transaction, coordinated by `via`.
+    Execute { order: Transaction, via: NodeId },
+    /// Client: executes a transaction and keeps it open.
     Begin { order: Transaction, via: NodeId },
-    /// To a client: let the open transaction go as far as this.
+    /// Client: prepares or commits the open transaction.
     Proceed(Goal),
-    /// To a client: give the open transaction up.
+    /// Client: rolls back the open transaction.
     Rollback,
-    /// To a participant: refuse what you have not promised yet, or else the next.
+    /// Participant: votes no on all unprepared transactions, or else on the next one.
     VoteNo,
-    /// To a coordinator: abort what you have not begun to commit.
-    GiveUp,
-    /// To a coordinator: end this one so, all have promised. To a participant in doubt: end it so by yourself.
-    Settle { tx: Tx, commit: bool },
+    /// Coordinator: aborts its undecided transactions.
+    Abort,
+    /// Coordinator: decides a prepared transaction. In-doubt participant: makes a heuristic decision.
+    Resolve { tx: TxId, commit: bool },
 }
 
 impl Input {
-    /// Reads an input as a script says it.
+    /// Parses a command in script syntax.
     ///
     /// # Errors
-    /// A sentence that says what is understood.
+    /// Returns a message that lists the accepted forms.
     pub fn parse(text: &str) -> Result<Input, Text> {
         match text.trim() {
             "vote no" => Ok(Input::VoteNo),
-            "give up" => Ok(Input::GiveUp),
-            other if other.contains(" prepared") => settlement(other),
+            "give up" => Ok(Input::Abort),
+            other if other.contains(" prepared") => parse_resolve(other),
             "prepare" => Ok(Input::Proceed(Goal::Prepare)),
             "commit" => Ok(Input::Proceed(Goal::Commit)),
             "rollback" => Ok(Input::Rollback),
             other => {
-                let (is_begun, other) = match other.strip_prefix("begin ") {
+                let (is_open, other) = match other.strip_prefix("begin ") {
                     Some(order) => (true, order),
                     None => (false, other),
                 };
                 let (order, via) = match other.split_once(" via ") {
-                    Some((order, via)) => (order, server(via.trim())?),
-                    None => (other, DEDICATED),
+                    Some((order, via)) => (order, parse_server(via.trim())?),
+                    None => (other, DEDICATED_COORDINATOR),
                 };
-                let order = Transaction::parse(order).map_err(|why| {
-                    text!("{why} (prefix `begin` to keep it open); server commands are `vote no`, `give up` and `commit prepared tx1`")
+                let order = Transaction::parse(order).map_err(|reason| {
+                    text!("{reason} (prefix `begin` to keep it open); server commands are `vote no`, `give up` and `commit prepared tx1`")
                 })?;
-                Ok(if is_begun { Input::Begin { order, via } } else { Input::Ask { order, via } })
+                Ok(if is_open { Input::Begin { order, via } } else { Input::Execute { order, via } })
             }
         }
     }
 }
 
-fn settlement(text: &str) -> Result<Input, Text> {
-    let tx = |number: &str| number.parse().ok().filter(|number| *number > 0).map(Tx);
+fn parse_resolve(text: &str) -> Result<Input, Text> {
+    let tx = |number: &str| number.parse().ok().filter(|number| *number > 0).map(TxId);
     let words: Vec<&str> = text.split_whitespace().collect();
     let found = match words[..] {
         [verb @ ("commit" | "rollback"), "prepared", name] => {
-            // Before, a transaction was called `T1`.
+            // Old scripts write `T1` for `tx1`.
             name.strip_prefix("tx")
                 .or_else(|| name.strip_prefix('T'))
                 .and_then(tx)
-                .map(|tx| Input::Settle { tx, commit: verb == "commit" })
+                .map(|tx| Input::Resolve { tx, commit: verb == "commit" })
         }
         _ => None,
     };
@@ -81,11 +81,11 @@ fn settlement(text: &str) -> Result<Input, Text> {
     })
 }
 
-/// The dedicated coordinator comes first in the roster, then the participants, so that a name tells the place.
-fn server(name: &str) -> Result<NodeId, Text> {
-    let place = name.strip_prefix('n').and_then(|number| number.parse::<u16>().ok());
-    match (name, place) {
-        ("t1", _) => Ok(DEDICATED),
+/// Parses `t1` or a name such as `n2`. The dedicated coordinator is node 0, so the name determines the id.
+fn parse_server(name: &str) -> Result<NodeId, Text> {
+    let index = name.strip_prefix('n').and_then(|number| number.parse::<u16>().ok());
+    match (name, index) {
+        ("t1", _) => Ok(DEDICATED_COORDINATOR),
         (_, Some(number)) if number > 0 => Ok(NodeId(number)),
         _ => Err(text!("unknown server `{name}`: expected `via t1` or `via n2`", name = Text::verbatim(name))),
     }
@@ -94,18 +94,18 @@ fn server(name: &str) -> Result<NodeId, Text> {
 impl fmt::Display for Input {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Input::Ask { order, via: DEDICATED } => order.fmt(f),
-            Input::Ask { order, via } => write!(f, "{order} via n{}", via.0),
-            Input::Begin { order, via: DEDICATED } => write!(f, "begin {order}"),
+            Input::Execute { order, via: DEDICATED_COORDINATOR } => order.fmt(f),
+            Input::Execute { order, via } => write!(f, "{order} via n{}", via.0),
+            Input::Begin { order, via: DEDICATED_COORDINATOR } => write!(f, "begin {order}"),
             Input::Begin { order, via } => write!(f, "begin {order} via n{}", via.0),
             Input::Proceed(Goal::Work) => f.write_str("begin"),
             Input::Proceed(Goal::Prepare) => f.write_str("prepare"),
             Input::Proceed(Goal::Commit) => f.write_str("commit"),
             Input::Rollback => f.write_str("rollback"),
             Input::VoteNo => f.write_str("vote no"),
-            Input::GiveUp => f.write_str("give up"),
-            Input::Settle { tx, commit: true } => write!(f, "commit prepared {tx}"),
-            Input::Settle { tx, commit: false } => write!(f, "rollback prepared {tx}"),
+            Input::Abort => f.write_str("give up"),
+            Input::Resolve { tx, commit: true } => write!(f, "commit prepared {tx}"),
+            Input::Resolve { tx, commit: false } => write!(f, "rollback prepared {tx}"),
         }
     }
 }
@@ -137,18 +137,18 @@ pub const WORKLOADS: &[(&str, &str)] = &[
 const ACCOUNTS: u64 = 6;
 
 pub fn workload(kind: &str, _client: NodeId, ordinal: u64, bits: u64) -> Option<Input> {
-    let draw = |purpose: u64, bound: u64| below(fold(&[bits, purpose]), bound);
-    let first = draw(1, ACCOUNTS);
-    let second = (first + 1 + draw(2, ACCOUNTS - 1)) % ACCOUNTS;
+    let sample = |purpose: u64, bound: u64| below(fold(&[bits, purpose]), bound);
+    let first = sample(1, ACCOUNTS);
+    let second = (first + 1 + sample(2, ACCOUNTS - 1)) % ACCOUNTS;
     let (from, to) = (Account(first as u8), Account(second as u8));
-    let transfer = Transaction::Transfer { from, to, amount: 1 + draw(3, 20) as i64 };
+    let transfer = Transaction::Transfer { from, to, amount: 1 + sample(3, 20) as i64 };
     let read = Transaction::Read(vec![from, to]);
     let value = (ordinal % 1_000) as i64;
     let write = Transaction::Write { values: vec![(from, value), (to, value + 1)], read: Vec::new() };
     let update = Transaction::Write { values: vec![(from, value)], read: vec![to] };
     let third = Account(((first + 2) % ACCOUNTS) as u8);
     let next = Account(((first + 1) % ACCOUNTS) as u8);
-    let order = match (kind, draw(4, 10)) {
+    let order = match (kind, sample(4, 10)) {
         ("wide", _) => {
             Transaction::Write { values: vec![(from, value), (next, value + 1), (third, value + 2)], read: Vec::new() }
         }
@@ -158,7 +158,7 @@ pub fn workload(kind: &str, _client: NodeId, ordinal: u64, bits: u64) -> Option<
         ("writes" | "mixed", _) => write,
         _ => return None,
     };
-    Some(Input::Ask { order, via: DEDICATED })
+    Some(Input::Execute { order, via: DEDICATED_COORDINATOR })
 }
 
 #[cfg(test)]
@@ -166,8 +166,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn inputs_print_as_they_are_read() {
-        let right = [
+    fn inputs_round_trip() {
+        let valid = [
             "vote no",
             "give up",
             "commit prepared tx1",
@@ -182,11 +182,11 @@ mod tests {
             "write a 1 read b",
             "read a b",
         ];
-        for line in right {
+        for line in valid {
             assert_eq!(Input::parse(line).expect(line).to_string(), line);
         }
         assert_eq!(Input::parse("read a via t1").expect("t1").to_string(), "read a");
-        let wrong = [
+        let invalid = [
             "vote yes",
             "give",
             "commit prepared",
@@ -200,8 +200,8 @@ mod tests {
             "read a via n0",
             "read a via n",
         ];
-        for wrong in wrong {
-            assert!(Input::parse(wrong).is_err(), "{wrong}");
+        for invalid in invalid {
+            assert!(Input::parse(invalid).is_err(), "{invalid}");
         }
     }
 }

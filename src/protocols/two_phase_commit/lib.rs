@@ -1,40 +1,51 @@
-//! Two-phase commit: atomic or blocked. `docs/systems/two_phase_commit.md` describes the model and its limits.
+//! Two-phase commit with presumed abort. `docs/systems/two_phase_commit.md` describes the model and its limits.
 //!
-//! A transaction changes rows at several servers, and must change all of them or none. Its *coordinator* sends each
-//! *participant* its share of the work; a participant locks the rows and works the changes out. Then, in the first
-//! phase, the coordinator asks all to *prepare*. A participant that can forces a record to its disk and votes *yes*:
-//! from then on it is *in doubt*, holds its locks, and may not decide alone. In the second phase, if *every* vote is yes,
-//! the coordinator forces its commit *decision* to its disk and tells it; otherwise it aborts. A majority is not
-//! enough: this is not about having a value survive, but about each participant's own rows.
+//! [`TwoPhaseCommit`] implements the protocol. A [`Node`] is a client or a server, and every server can be both
+//! coordinator and participant. They exchange [`Message`]s about a [`TxId`], and log [`Record`]s.
 //!
-//! *Presumed abort*: for an abort nobody waits for a disk and nothing is acknowledged, because whoever asks about a
-//! transaction that its coordinator does not know is told that it was aborted. A commit is forced to every disk, told until
-//! all have acknowledged, and then forgotten. A participant that only read leaves at its vote.
+//! # Protocol
+//! A transaction changes rows on several servers and must change all or none. The *coordinator* sends each *participant*
+//! its part of the work, and the participant locks the rows and computes the changes. In phase one the coordinator sends
+//! `PREPARE`. A participant that can commit forces a prepare record and votes *yes*. It is then *in doubt*: it keeps its
+//! locks and cannot decide alone. In phase two, if *every* vote is yes, the coordinator forces a commit record and sends
+//! the *decision*; otherwise it aborts. A majority is not enough, because participants hold different rows, not replicas.
 //!
-//! If the coordinator dies while a participant is in doubt, the participant asks the others. One that has ended the
-//! transaction, or has not promised and now never will, can tell. If all have promised, everybody waits for the
-//! coordinator, and whoever needs their locks waits with them. No protocol avoids this where messages can be lost.
+//! *Presumed abort*: an abort is neither forced nor acknowledged, because a coordinator answers an inquiry about an
+//! unknown transaction with abort. A commit is forced on every node, resent until all have acknowledged it, and then
+//! forgotten. A read-only participant leaves the protocol when it votes.
 //!
-//! People can take both phases apart. What a client begins, as in `begin transfer a b 30`, does its work and stays open until
-//! it says `commit` or `rollback`; after `prepare` all have promised, and anybody may end it at the coordinator. A
-//! participant in doubt can be told to end by itself, `commit prepared tx1` or `rollback prepared tx1`. This is a *heuristic
-//! decision*, and may be the wrong one: the participant asks on, and whoever hears of a difference says so.
+//! *Cooperative termination*: an in-doubt participant that gets no decision also asks its peers. A peer can answer if it
+//! has ended the transaction, or has not voted yes and now never will. If all have voted yes, they block until the
+//! coordinator returns, and so do transactions that need their locks. No protocol avoids blocking if messages can be lost.
 //!
-//! Any server can coordinate: `t1` holds no accounts and does nothing else, and `transfer a b 30 via n2` asks n2.
-//! Servers and clients speak over connections; a lost connection means lost work for all that was not promised. Each
-//! server has one log; forced records are disk syncs, and what depends on them waits for the disk.
+//! Any server can coordinate: `t1` stores no accounts, and `transfer a b 30 via n2` uses n2. All messages travel over
+//! connections, and losing one aborts the unprepared work that depends on it. Each server has one log.
 //!
-//! Sources: presumed abort and readers that leave at their vote are those of R* (Mohan, Lindsay, Obermarck: Transaction
-//! Management in the R* Distributed Database Management System, 1986); cooperative termination is in chapter 7 of Bernstein,
-//! Hadzilacos and Goodman, Concurrency Control and Recovery in Database Systems; names are compared with Gray and Lamport,
-//! Consensus on Transaction Commit.
+//! # Invariants
+//! - No participant aborts or loses a transaction that another commits, and no decision is reversed.
+//! - A commit requires every vote to be yes or read-only.
+//! - A yes vote and a commit decision are durable before they are sent.
+//! - Transfers preserve the total balance, and a read sees all of a transaction's writes or none.
 //!
-//! | here | Gray and Lamport | databases |
+//! # Interactive transactions
+//! `begin transfer a b 30` executes a transaction and keeps it open until `commit` or `rollback`. After `prepare`, an
+//! operator can also decide it on the coordinator. On an in-doubt participant, `commit prepared tx1` and
+//! `rollback prepared tx1` are *heuristic decisions*, which can violate atomicity. The participant keeps asking for the
+//! outcome, and a node that learns of a mismatch reports it.
+//!
+//! # Sources
+//! - Presumed abort and read-only votes: Mohan, Lindsay and Obermarck, *Transaction Management in the R\* Distributed
+//!   Database Management System*, 1986.
+//! - Cooperative termination: Bernstein, Hadzilacos and Goodman, *Concurrency Control and Recovery in Database Systems*,
+//!   chapter 7.
+//! - The `TwoPhase` specification: Gray and Lamport, *Consensus on Transaction Commit*.
+//!
+//! | Here | Gray and Lamport | Databases |
 //! |---|---|---|
 //! | coordinator | transaction manager | transaction manager |
 //! | participant | resource manager | resource manager, branch |
 //! | in doubt | prepared | in doubt, prepared |
-//! | settled by hand | | heuristic decision (XA); `COMMIT PREPARED` (PostgreSQL), `XA COMMIT` (MySQL) |
+//! | heuristic decision | | heuristic decision (XA); `COMMIT PREPARED` (PostgreSQL), `XA COMMIT` (MySQL) |
 //! | heuristic outcome | | `XA_HEURMIX`, `XA_HEURRB`, `XA_HEURCOM` |
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
@@ -47,10 +58,10 @@ mod disk;
 mod ghost;
 mod heuristic;
 mod input;
-mod invariants;
+mod properties;
 mod message;
 mod node;
-mod open;
+mod interactive;
 mod participant;
 mod projection;
 mod reason;
@@ -66,36 +77,38 @@ use sim::{
 };
 use text::Text;
 
-pub use client::Answer;
+pub use client::Response;
 pub use config::Config;
 pub use disk::{Record, Stable};
 pub use ghost::{Ghost, Output};
 pub use input::Input;
-pub use message::{Message, Tx};
+pub use message::{Message, TxId};
 pub use node::Node;
 
-/// The system, as a type.
+/// The two-phase commit protocol.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct TwoPhaseCommit;
 
+/// A node's role in the roster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Role {
     Server,
     Client,
 }
 
+/// The timers of servers and clients.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
-    /// Coordinator: not every vote has come.
-    Votes(Tx),
-    /// Coordinator: not everybody has acknowledged the commit.
-    Resend(Tx),
-    /// Participant: it works, or waits for locks, for too long.
-    Work(Tx),
-    /// Participant: it has been in doubt for long enough to ask.
-    Doubt(Tx),
-    /// Client: the outcome has not come.
-    Answer,
+    /// Coordinator: the timeout for execution and votes.
+    VoteTimeout(TxId),
+    /// Coordinator: resend an unacknowledged commit.
+    Resend(TxId),
+    /// Participant: the timeout for locks and for `PREPARE`.
+    WorkTimeout(TxId),
+    /// In-doubt participant: ask for the outcome.
+    Inquiry(TxId),
+    /// Client: the request timeout.
+    Request,
 }
 
 impl ProtocolTypes for TwoPhaseCommit {
@@ -105,7 +118,7 @@ impl ProtocolTypes for TwoPhaseCommit {
     type Input = Input;
     type Output = Output;
     type Operation = Transaction;
-    type Response = Answer;
+    type Response = Response;
 
     const MESSAGES: &'static [&'static str] = message::MESSAGES;
 
@@ -123,11 +136,11 @@ impl ProtocolTypes for TwoPhaseCommit {
 
     fn timer_name(timer: &Timer) -> String {
         match timer {
-            Timer::Votes(tx) => format!("vote timeout {tx}"),
+            Timer::VoteTimeout(tx) => format!("vote timeout {tx}"),
             Timer::Resend(tx) => format!("resend {tx}"),
-            Timer::Work(tx) => format!("work timeout {tx}"),
-            Timer::Doubt(tx) => format!("inquiry {tx}"),
-            Timer::Answer => "request".to_owned(),
+            Timer::WorkTimeout(tx) => format!("work timeout {tx}"),
+            Timer::Inquiry(tx) => format!("inquiry {tx}"),
+            Timer::Request => "request".to_owned(),
         }
     }
 }
@@ -150,7 +163,7 @@ impl Protocol for TwoPhaseCommit {
     }
 
     fn seeded_bugs() -> &'static [SeededBug] {
-        config::FLAWS
+        config::SEEDED_BUGS
     }
 
     fn milestones() -> &'static [Milestone] {
@@ -158,7 +171,7 @@ impl Protocol for TwoPhaseCommit {
     }
 
     fn properties() -> &'static [Property<Self>] {
-        invariants::CLAIMS
+        properties::PROPERTIES
     }
 
     fn configure(settings: &Settings) -> Config {
@@ -199,7 +212,7 @@ impl Protocol for TwoPhaseCommit {
 
     const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
 
-    fn observe(ghost: &mut Ghost, seen: Observation<'_, Self>) {
-        ghost.witness(&seen);
+    fn observe(ghost: &mut Ghost, observation: Observation<'_, Self>) {
+        ghost.observe(&observation);
     }
 }

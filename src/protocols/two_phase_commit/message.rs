@@ -1,4 +1,4 @@
-//! What servers and clients say to one another, all of it over connections: in order, and lost only with them.
+//! Messages. All travel over connections, so they arrive in order and are lost only with the connection.
 
 use std::fmt;
 use std::sync::Arc;
@@ -7,104 +7,106 @@ use machines::bank::{Account, Step, Transaction};
 use sim::NodeId;
 use text::Inspect;
 
-use super::reason::Reason;
+use super::reason::AbortReason;
 
-/// A transaction: clients number theirs so that no two are the same.
+/// A transaction id. Clients take ids round-robin, so they are globally unique.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Tx(pub u32);
+pub struct TxId(pub u32);
 
-/// What was read: the account, its balance, and how often it had been changed.
+/// The result of a read: the account, its balance and its version.
 pub type Reading = (Account, i64, u32);
 
-/// How far a client lets its transaction go for now.
+/// The phase up to which the client currently lets its transaction run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Inspect)]
 pub enum Goal {
-    /// The work is done, and the locks are held.
+    /// Execute and hold the locks.
     Work,
-    /// All have promised.
+    /// Run phase one.
     Prepare,
     Commit,
 }
 
+/// A message between servers, or between a client and its coordinator.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Message {
     /// Client to coordinator.
     Begin {
-        tx: Tx,
+        tx: TxId,
         number: u64,
         order: Transaction,
         goal: Goal,
     },
-    /// Coordinator to participant: lock these accounts and work out the changes. If it stays open, its client may take
-    /// its time before it asks for more.
+    /// Coordinator to participant: lock these accounts and compute the changes. If `is_open`, the participant then waits
+    /// for `Prepare` without a timeout.
     Work {
-        tx: Tx,
+        tx: TxId,
         steps: Arc<[(Account, Step)]>,
         is_open: bool,
     },
-    /// Participant to coordinator: locked and worked out.
+    /// Participant to coordinator: the work is executed.
     Done {
-        tx: Tx,
+        tx: TxId,
         readings: Vec<Reading>,
     },
-    /// Coordinator to participant: promise to commit if I say so. These have something to promise, and can be asked.
+    /// Coordinator to participant: phase one. `writers` are the peers to ask in the termination protocol.
     Prepare {
-        tx: Tx,
+        tx: TxId,
         writers: Arc<[NodeId]>,
     },
     Vote {
-        tx: Tx,
+        tx: TxId,
         vote: Ballot,
     },
-    /// Coordinator to participant, or the answer of whoever knows the outcome.
+    /// Coordinator to participant: phase two. Also the response to an `Inquiry`.
     Decision {
-        tx: Tx,
+        tx: TxId,
         commit: bool,
     },
-    /// Participant to coordinator: the commit is on my disk.
+    /// Participant to coordinator: the commit is durable.
     Ack {
-        tx: Tx,
+        tx: TxId,
     },
-    /// Participant to coordinator: I have not ended it as you decided, but have committed it, or have not.
+    /// Participant to coordinator: its outcome, `commit`, differs from the decision.
     Heuristic {
-        tx: Tx,
+        tx: TxId,
         commit: bool,
     },
-    /// Of a participant in doubt: how did it end?
+    /// In-doubt participant to its coordinator or a peer: asks for the outcome.
     Inquiry {
-        tx: Tx,
+        tx: TxId,
         coordinator: NodeId,
     },
-    /// To one in doubt: I do not know it either.
+    /// The response to an `Inquiry` from a peer that does not know the outcome either.
     Unknown {
-        tx: Tx,
+        tx: TxId,
     },
-    /// Coordinator to client: the work is done, and the transaction open.
+    /// Coordinator to client: the work is executed, and the transaction stays open.
     WorkResult {
         number: u64,
         readings: Vec<Reading>,
     },
-    /// Client to coordinator: go on as far as this.
+    /// Client to coordinator: prepare or commit the open transaction.
     Proceed {
-        tx: Tx,
+        tx: TxId,
         goal: Goal,
     },
     /// Client to coordinator.
     Rollback {
-        tx: Tx,
+        tx: TxId,
     },
-    /// Coordinator to client: how it ended.
+    /// Coordinator to client: the transaction committed or aborted.
     Outcome {
         number: u64,
-        outcome: Result<Vec<Reading>, Reason>,
+        outcome: Result<Vec<Reading>, AbortReason>,
     },
 }
 
+/// A participant's vote.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Ballot {
     Yes,
-    No(Reason),
-    /// Nothing changes here: the outcome does not matter to me.
+    No(AbortReason),
+    /// The participant has no changes and skips phase two.
     ReadOnly,
 }
 
@@ -145,7 +147,7 @@ impl Message {
         }
     }
 
-    /// Bytes on the wire.
+    /// Returns the simulated size in bytes.
     pub fn size(&self) -> u32 {
         let body = match self {
             Message::Work { steps, .. } => 12 * steps.len(),
@@ -160,9 +162,9 @@ impl Message {
     }
 }
 
-text::inspect_as_display!(Tx);
+text::inspect_as_display!(TxId);
 
-impl fmt::Display for Tx {
+impl fmt::Display for TxId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "tx{}", self.0)
     }

@@ -1,4 +1,4 @@
-//! A node: a server, which may take part and may coordinate, or a client. What both duties share stands here.
+//! Nodes, and the server logic that coordinator and participant share: event dispatch, forced writes and sending.
 
 use std::collections::{BTreeSet, VecDeque};
 
@@ -9,15 +9,16 @@ use sim::{Context, Event, NodeId, Span};
 use text::Text;
 
 use super::client::Client;
-use super::config::{Config, DEDICATED};
-use super::coordinator::Coordinated;
-use super::disk::{Outcomes, Settled, Stable};
-use super::message::{Message, Tx};
-use super::participant::Active;
+use super::config::{Config, DEDICATED_COORDINATOR};
+use super::coordinator::GlobalTransaction;
+use super::disk::{HeuristicDecision, Outcomes, Stable};
+use super::message::{Message, TxId};
+use super::participant::LocalBranch;
 use super::{Input, Role, Timer, TwoPhaseCommit};
 
 pub type Ctx<'a> = Context<'a, TwoPhaseCommit>;
 
+/// A running server or client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Node {
     Server(Box<Server>),
@@ -29,30 +30,31 @@ pub struct Server {
     pub me: NodeId,
     pub config: Config,
     pub bank: Bank,
-    pub locks: StrictLocks<Account, Tx>,
-    /// What it takes part in and has not ended.
-    pub active: LiteMap<Tx, Active>,
+    pub locks: StrictLocks<Account, TxId>,
+    /// Participant: the transactions that have not ended.
+    pub active: LiteMap<TxId, LocalBranch>,
     pub outcomes: Outcomes,
-    /// What a person has ended here, and whose outcome it does not know yet.
-    pub settled: LiteMap<Tx, Settled>,
-    /// It was told to vote no the next time.
-    pub refuses_next: bool,
-    /// What it coordinates, and what it lately did.
-    pub coordinated: LiteMap<Tx, Coordinated>,
-    pub linked: BTreeSet<NodeId>,
-    /// Records on their way to the disk, by their number, with what follows once they are there.
-    pub forcing: Vec<(u64, Forced)>,
-    /// What it says to itself, within one step.
-    local: VecDeque<Message>,
+    /// Participant: heuristic decisions whose real outcome is not known yet.
+    pub heuristics: LiteMap<TxId, HeuristicDecision>,
+    /// The operator has asked for a no vote on the next transaction.
+    pub votes_no_next: bool,
+    /// Coordinator: the current and recently ended transactions.
+    pub coordinated: LiteMap<TxId, GlobalTransaction>,
+    pub connected_peers: BTreeSet<NodeId>,
+    /// Forced writes in progress, by record number.
+    pub forced_writes: Vec<(u64, ForcedWrite)>,
+    /// Messages to itself, handled within the same step.
+    loopback: VecDeque<Message>,
 }
 
+/// The continuation to run once a forced record is durable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Forced {
-    Prepared(Tx),
-    Committed(Tx),
-    Decided(Tx),
-    Settled(Tx, Settled),
-    Told(Tx, Settled),
+pub enum ForcedWrite {
+    Prepared(TxId),
+    Committed(TxId),
+    Decided(TxId),
+    Heuristic(TxId, HeuristicDecision),
+    OutcomeLearned(TxId, HeuristicDecision),
 }
 
 impl Node {
@@ -80,34 +82,34 @@ impl Server {
             locks: StrictLocks::default(),
             active: LiteMap::new(),
             outcomes: stable.outcomes.clone(),
-            settled: LiteMap::new(),
-            refuses_next: false,
+            heuristics: LiteMap::new(),
+            votes_no_next: false,
             coordinated: LiteMap::new(),
-            linked: BTreeSet::new(),
-            forcing: Vec::new(),
-            local: VecDeque::new(),
+            connected_peers: BTreeSet::new(),
+            forced_writes: Vec::new(),
+            loopback: VecDeque::new(),
         };
-        if server.me != DEDICATED {
-            ctx.connect(DEDICATED, 0);
+        if server.me != DEDICATED_COORDINATOR {
+            ctx.connect(DEDICATED_COORDINATOR, 0);
         }
         server.recover_decisions(stable, ctx);
-        server.recover_promises(stable, ctx);
-        server.recover_settled(stable, ctx);
-        server.talk_to_itself(ctx);
+        server.recover_prepared(stable, ctx);
+        server.recover_heuristics(stable, ctx);
+        server.drain_loopback(ctx);
         server
     }
 
     fn step(&mut self, event: Event<TwoPhaseCommit>, ctx: &mut Ctx<'_>) {
         match event {
             Event::Message { from, body } => self.on_message(from, body, ctx),
-            Event::Timer(Timer::Votes(tx)) => self.on_votes_timeout(tx, ctx),
+            Event::Timer(Timer::VoteTimeout(tx)) => self.on_vote_timeout(tx, ctx),
             Event::Timer(Timer::Resend(tx)) => self.on_resend(tx, ctx),
-            Event::Timer(Timer::Work(tx)) => self.on_work_timeout(tx, ctx),
-            Event::Timer(Timer::Doubt(tx)) => self.on_doubt(tx, ctx),
-            Event::Timer(Timer::Answer) => {}
+            Event::Timer(Timer::WorkTimeout(tx)) => self.on_work_timeout(tx, ctx),
+            Event::Timer(Timer::Inquiry(tx)) => self.on_inquiry_timer(tx, ctx),
+            Event::Timer(Timer::Request) => {}
             Event::Input(Input::VoteNo) => self.on_vote_no(ctx),
-            Event::Input(Input::GiveUp) => self.on_give_up(ctx),
-            Event::Input(Input::Settle { tx, commit }) => self.on_settle(tx, commit, ctx),
+            Event::Input(Input::Abort) => self.on_operator_abort(ctx),
+            Event::Input(Input::Resolve { tx, commit }) => self.on_resolve(tx, commit, ctx),
             Event::Input(input) => {
                 ctx.note("{0} is a server; `{1}` is a client command", [self.me.into(), Text::verbatim(&input).into()]);
             }
@@ -115,7 +117,7 @@ impl Server {
             Event::Connected { peer, .. } => self.on_connected(peer, ctx),
             Event::Disconnected { peer, .. } => self.on_lost(peer, ctx),
         }
-        self.talk_to_itself(ctx);
+        self.drain_loopback(ctx);
     }
 
     fn on_message(&mut self, from: NodeId, body: Message, ctx: &mut Ctx<'_>) {
@@ -139,41 +141,41 @@ impl Server {
     }
 
     fn on_durable(&mut self, upto: u64, ctx: &mut Ctx<'_>) {
-        while let Some(&(_, forced)) = self.forcing.first().filter(|(record, _)| *record <= upto) {
-            self.forcing.remove(0);
+        while let Some(&(_, forced)) = self.forced_writes.first().filter(|(record, _)| *record <= upto) {
+            self.forced_writes.remove(0);
             match forced {
-                Forced::Prepared(tx) => self.on_promise_durable(tx, ctx),
-                Forced::Committed(tx) => self.on_commit_durable(tx, ctx),
-                Forced::Decided(tx) => self.on_decision_durable(tx, ctx),
-                Forced::Settled(tx, settled) => self.on_settled_durable(tx, settled, ctx),
-                Forced::Told(tx, settled) => self.on_told_durable(tx, settled, ctx),
+                ForcedWrite::Prepared(tx) => self.on_prepare_durable(tx, ctx),
+                ForcedWrite::Committed(tx) => self.on_commit_durable(tx, ctx),
+                ForcedWrite::Decided(tx) => self.on_decision_durable(tx, ctx),
+                ForcedWrite::Heuristic(tx, heuristics) => self.on_heuristic_durable(tx, heuristics, ctx),
+                ForcedWrite::OutcomeLearned(tx, heuristics) => self.on_outcome_learned_durable(tx, heuristics, ctx),
             }
         }
     }
 
     fn on_connected(&mut self, peer: NodeId, ctx: &mut Ctx<'_>) {
-        self.linked.insert(peer);
-        self.catch_up_participant(peer, ctx);
-        self.ask(peer, ctx);
+        self.connected_peers.insert(peer);
+        self.resend_to_participant(peer, ctx);
+        self.send_inquiries_to(peer, ctx);
     }
 
     fn on_lost(&mut self, peer: NodeId, ctx: &mut Ctx<'_>) {
-        self.linked.remove(&peer);
+        self.connected_peers.remove(&peer);
         self.on_participant_lost(peer, ctx);
         self.on_coordinator_lost(peer, ctx);
         self.on_client_lost(peer, ctx);
     }
 
-    /// One sentence about this server and a transaction.
-    pub fn note(&self, template: &'static str, tx: Tx, ctx: &mut Ctx<'_>) {
+    /// Adds a note whose arguments are this server and a transaction.
+    pub fn note(&self, template: &'static str, tx: TxId, ctx: &mut Ctx<'_>) {
         ctx.note(template, [self.me.into(), tx.to_string().into()]);
     }
 
-    /// Says something to another server, or to itself. False if there is no connection; then one is sought.
-    pub fn tell(&mut self, to: NodeId, body: Message, ctx: &mut Ctx<'_>) -> bool {
+    /// Sends a message to a server, possibly this one. Without a connection, drops it, connects and returns false.
+    pub fn send_or_connect(&mut self, to: NodeId, body: Message, ctx: &mut Ctx<'_>) -> bool {
         if to == self.me {
-            self.local.push_back(body);
-        } else if self.linked.contains(&to) {
+            self.loopback.push_back(body);
+        } else if self.connected_peers.contains(&to) {
             ctx.send(to, body);
         } else {
             ctx.connect(to, 0);
@@ -182,14 +184,14 @@ impl Server {
         true
     }
 
-    fn talk_to_itself(&mut self, ctx: &mut Ctx<'_>) {
-        while let Some(body) = self.local.pop_front() {
+    fn drain_loopback(&mut self, ctx: &mut Ctx<'_>) {
+        while let Some(body) = self.loopback.pop_front() {
             self.on_message(self.me, body, ctx);
         }
     }
 }
 
-/// Twice as long with each try, up to 32 times.
+/// Doubles `span` for each try, up to a factor of 32.
 pub fn back_off(span: Span, tries: u8) -> Span {
     span.times(1 << tries.min(5))
 }

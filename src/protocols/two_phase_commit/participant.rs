@@ -1,116 +1,126 @@
-//! The participant: it locks, works, promises, and from then on does only what it is told.
+//! The participant: locks rows, computes changes and votes. After voting yes it only follows the decision.
 
 use std::sync::Arc;
 
-use crate::strict_locks::Mode;
+use crate::strict_locks::LockMode;
 use machines::bank::{Account, Change, Step};
 use sim::{NodeId, Time};
 use text::Text;
 
 use super::Timer;
-use super::config::{ABORTED, COMMITTED, IN_DOUBT, PREPARED, RESOLVED, WAITS};
+use super::config::{ABORTED, COMMITTED, LOCK_WAIT, PREPARED, RECOVERED_IN_DOUBT, RESOLVED_BY_PEER};
 use super::disk::{LOG, Outcome, PreparedState, Record, Stable};
 use super::ghost::Output;
-use super::message::{Ballot, Message, Reading, Tx};
-use super::node::{Ctx, Forced, Server};
-use super::reason::Reason;
+use super::message::{Ballot, Message, Reading, TxId};
+use super::node::{Ctx, ForcedWrite, Server};
+use super::reason::AbortReason;
 
-/// A transaction that a participant has not ended.
+/// A participant's part of a transaction that has not ended.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Active {
+pub struct LocalBranch {
     pub coordinator: NodeId,
-    pub stage: Stage,
+    pub state: BranchState,
     pub steps: Arc<[(Account, Step)]>,
-    /// Its client may take its time once the work is done.
+    /// The transaction is interactive, so there is no timeout after the work.
     is_open: bool,
     pub changes: Arc<[Change]>,
-    /// Who else promises, known once it is asked to prepare.
+    /// The participants with writes; known from `Prepare` on.
     pub writers: Arc<[NodeId]>,
-    /// When this stage began, on its own clock.
+    /// The start of the current state, on the participant's own clock.
     pub since: Time,
-    pub tries: u8,
+    pub inquiries: u8,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Stage {
-    /// Waits for locks.
+pub enum BranchState {
+    /// Waiting for locks.
     Locking,
     Working,
-    /// Its promise is on its way to the disk; it may still refuse.
+    /// The prepare record is being forced. The participant may still vote no.
     Preparing,
-    /// It has promised and does not know the outcome.
+    /// In doubt: it has voted yes and does not know the outcome.
     Prepared,
-    /// It knows that the outcome is commit; the record is on its way to the disk.
+    /// The decision is commit, and the commit record is being forced.
     Committing,
-    /// A person has decided; the record is on its way to the disk.
-    Settling,
+    /// The record of a heuristic decision is being forced.
+    ResolvingHeuristically,
 }
 
-impl Active {
-    /// It may no longer decide alone.
-    pub fn is_bound(&self) -> bool {
-        matches!(self.stage, Stage::Prepared | Stage::Committing | Stage::Settling)
+impl LocalBranch {
+    /// Whether the participant has given up its right to abort unilaterally.
+    pub fn has_voted_yes(&self) -> bool {
+        matches!(self.state, BranchState::Prepared | BranchState::Committing | BranchState::ResolvingHeuristically)
     }
 }
 
 impl Server {
-    pub fn recover_promises(&mut self, stable: &Stable, ctx: &mut Ctx<'_>) {
-        for (&tx, promise) in &stable.prepared {
-            for change in promise.changes.iter() {
-                self.locks.request(change.account, tx, Mode::Exclusive);
+    /// Reacquires the locks of every prepared transaction and asks its coordinator for the outcome.
+    pub fn recover_prepared(&mut self, stable: &Stable, ctx: &mut Ctx<'_>) {
+        for (&tx, prepared) in &stable.prepared {
+            for change in prepared.changes.iter() {
+                self.locks.request(change.account, tx, LockMode::Exclusive);
             }
-            let active = Active {
-                coordinator: promise.coordinator,
-                stage: Stage::Prepared,
+            let active = LocalBranch {
+                coordinator: prepared.coordinator,
+                state: BranchState::Prepared,
                 steps: Arc::default(),
                 is_open: false,
-                changes: Arc::clone(&promise.changes),
-                writers: Arc::clone(&promise.writers),
+                changes: Arc::clone(&prepared.changes),
+                writers: Arc::clone(&prepared.writers),
                 since: ctx.monotonic(),
-                tries: 0,
+                inquiries: 0,
             };
             self.active.insert(tx, active);
-            ctx.mark_as(IN_DOUBT, "recovered tx{0} in doubt", [tx.0.into()]);
+            ctx.mark_as(RECOVERED_IN_DOUBT, "recovered tx{0} in doubt", [tx.0.into()]);
             self.note("{0} recovers the prepare record of {1} and keeps its locks", tx, ctx);
-            self.await_decision(tx, ctx);
-            let coordinator = promise.coordinator;
-            self.tell(coordinator, Message::Inquiry { tx, coordinator }, ctx);
+            self.start_inquiry_timer(tx, ctx);
+            let coordinator = prepared.coordinator;
+            self.send_or_connect(coordinator, Message::Inquiry { tx, coordinator }, ctx);
         }
     }
 
-    pub fn on_work(&mut self, from: NodeId, tx: Tx, steps: &Arc<[(Account, Step)]>, is_open: bool, ctx: &mut Ctx<'_>) {
+    pub fn on_work(
+        &mut self,
+        from: NodeId,
+        tx: TxId,
+        steps: &Arc<[(Account, Step)]>,
+        is_open: bool,
+        ctx: &mut Ctx<'_>,
+    ) {
         if self.active.contains_key(&tx) || self.outcomes.get(tx).is_some() {
             self.note("{0} ignores a duplicate request for {1}", tx, ctx);
             return;
         }
-        let active = Active {
+        let active = LocalBranch {
             coordinator: from,
-            stage: Stage::Locking,
+            state: BranchState::Locking,
             steps: Arc::clone(steps),
             is_open,
             changes: Arc::default(),
             writers: Arc::default(),
             since: ctx.monotonic(),
-            tries: 0,
+            inquiries: 0,
         };
         self.active.insert(tx, active);
-        ctx.set_timer(Timer::Work(tx), self.config.work_timeout);
+        ctx.set_timer(Timer::WorkTimeout(tx), self.config.work_timeout);
         for (account, step) in steps.iter() {
-            let mode = if *step == Step::Get { Mode::Shared } else { Mode::Exclusive };
+            let mode = if *step == Step::Get { LockMode::Shared } else { LockMode::Exclusive };
             if !self.locks.request(*account, tx, mode) {
-                ctx.mark_as(WAITS, "tx{0} waits for the lock on {1}", [tx.0.into(), account.to_string().into()]);
+                ctx.mark_as(LOCK_WAIT, "tx{0} waits for the lock on {1}", [tx.0.into(), account.to_string().into()]);
                 ctx.note(
                     "{0} waits for the lock on {1} at {2}",
                     [tx.to_string().into(), account.to_string().into(), self.me.into()],
                 );
             }
         }
-        self.work(tx, ctx);
+        self.execute(tx, ctx);
     }
 
-    /// Works out the changes once all locks are there.
-    fn work(&mut self, tx: Tx, ctx: &mut Ctx<'_>) {
-        let Some(active) = self.active.get_mut(&tx).filter(|active| active.stage == Stage::Locking) else { return };
+    /// Computes the changes and reports to the coordinator, once all locks are held.
+    fn execute(&mut self, tx: TxId, ctx: &mut Ctx<'_>) {
+        let Some(active) = self.active.get_mut(&tx).filter(|active| active.state == BranchState::Locking) else {
+            return;
+        };
         if !self.locks.has_all(tx) {
             return;
         }
@@ -118,15 +128,15 @@ impl Server {
             active.steps.iter().map(|(account, step)| self.bank.plan(*account, *step)).collect();
         let changes = match planned {
             Ok(changes) => changes.into_iter().flatten().collect(),
-            Err(_) => return self.refuse(tx, Reason::InsufficientFunds, ctx),
+            Err(_) => return self.vote_no_and_abort(tx, AbortReason::InsufficientFunds, ctx),
         };
         active.changes = changes;
-        active.stage = Stage::Working;
+        active.state = BranchState::Working;
         active.since = ctx.monotonic();
         if active.is_open {
-            ctx.cancel_timer(Timer::Work(tx));
+            ctx.cancel_timer(Timer::WorkTimeout(tx));
         } else {
-            ctx.set_timer(Timer::Work(tx), self.config.work_timeout);
+            ctx.set_timer(Timer::WorkTimeout(tx), self.config.work_timeout);
         }
         let read = active.steps.iter().filter(|(_, step)| *step == Step::Get);
         let readings: Vec<Reading> = read
@@ -136,125 +146,130 @@ impl Server {
             })
             .collect();
         let coordinator = active.coordinator;
-        self.tell(coordinator, Message::Done { tx, readings }, ctx);
+        self.send_or_connect(coordinator, Message::Done { tx, readings }, ctx);
     }
 
-    pub fn on_prepare(&mut self, from: NodeId, tx: Tx, writers: Arc<[NodeId]>, ctx: &mut Ctx<'_>) {
+    pub fn on_prepare(&mut self, from: NodeId, tx: TxId, writers: Arc<[NodeId]>, ctx: &mut Ctx<'_>) {
         let Some(active) = self.active.get_mut(&tx) else {
             if self.outcomes.get(tx).is_none() {
                 self.note("{0} has lost the uncommitted changes of {1} and votes no", tx, ctx);
-                self.vote(from, tx, Ballot::No(Reason::WorkLost), ctx);
+                self.vote(from, tx, Ballot::No(AbortReason::WorkLost), ctx);
                 self.outcomes.insert(tx, Outcome::Aborted);
             }
             return;
         };
-        match active.stage {
-            Stage::Working if self.refuses_next => {
-                self.refuses_next = false;
-                self.refuse(tx, Reason::VotedNo, ctx);
+        match active.state {
+            BranchState::Working if self.votes_no_next => {
+                self.votes_no_next = false;
+                self.vote_no_and_abort(tx, AbortReason::VotedNo, ctx);
             }
-            Stage::Working if active.changes.is_empty() => {
+            BranchState::Working if active.changes.is_empty() => {
                 self.note("{0} votes read-only on {1} and skips phase two", tx, ctx);
                 self.vote(from, tx, Ballot::ReadOnly, ctx);
-                self.end(tx, Outcome::ReadOnly, ctx);
+                self.end_branch(tx, Outcome::ReadOnly, ctx);
             }
-            Stage::Working => {
-                active.stage = Stage::Preparing;
+            BranchState::Working => {
+                active.state = BranchState::Preparing;
                 active.writers = writers;
                 active.since = ctx.monotonic();
-                ctx.cancel_timer(Timer::Work(tx));
-                let record = ctx.write(Record::Prepared { tx, state: active.promise() });
+                ctx.cancel_timer(Timer::WorkTimeout(tx));
+                let record = ctx.write(Record::Prepared { tx, state: active.prepared_state() });
                 ctx.sync(LOG);
-                if self.config.flaws.prepared_not_forced {
-                    self.on_promise_durable(tx, ctx);
+                if self.config.bugs.prepared_not_forced {
+                    self.on_prepare_durable(tx, ctx);
                 } else {
-                    self.forcing.push((record, Forced::Prepared(tx)));
+                    self.forced_writes.push((record, ForcedWrite::Prepared(tx)));
                 }
             }
-            Stage::Prepared => self.vote(from, tx, Ballot::Yes, ctx),
-            Stage::Locking | Stage::Preparing | Stage::Committing | Stage::Settling => {}
+            BranchState::Prepared => self.vote(from, tx, Ballot::Yes, ctx),
+            BranchState::Locking
+            | BranchState::Preparing
+            | BranchState::Committing
+            | BranchState::ResolvingHeuristically => {}
         }
     }
 
-    pub fn on_promise_durable(&mut self, tx: Tx, ctx: &mut Ctx<'_>) {
-        let Some(active) = self.active.get_mut(&tx).filter(|active| active.stage == Stage::Preparing) else { return };
-        active.stage = Stage::Prepared;
+    pub fn on_prepare_durable(&mut self, tx: TxId, ctx: &mut Ctx<'_>) {
+        let Some(active) = self.active.get_mut(&tx).filter(|active| active.state == BranchState::Preparing) else {
+            return;
+        };
+        active.state = BranchState::Prepared;
         active.since = ctx.monotonic();
         let coordinator = active.coordinator;
         ctx.mark_as(PREPARED, "tx{0} prepared", [tx.0.into()]);
         self.note("{0} votes yes on {1} and is in doubt until it learns the decision", tx, ctx);
         self.vote(coordinator, tx, Ballot::Yes, ctx);
-        self.await_decision(tx, ctx);
+        self.start_inquiry_timer(tx, ctx);
     }
 
-    fn vote(&mut self, coordinator: NodeId, tx: Tx, vote: Ballot, ctx: &mut Ctx<'_>) {
+    fn vote(&mut self, coordinator: NodeId, tx: TxId, vote: Ballot, ctx: &mut Ctx<'_>) {
         ctx.output(Output::Voted { tx, vote });
-        self.tell(coordinator, Message::Vote { tx, vote }, ctx);
+        self.send_or_connect(coordinator, Message::Vote { tx, vote }, ctx);
     }
 
-    pub fn on_decision(&mut self, from: NodeId, tx: Tx, commit: bool, ctx: &mut Ctx<'_>) {
+    pub fn on_decision(&mut self, from: NodeId, tx: TxId, commit: bool, ctx: &mut Ctx<'_>) {
         let Some(active) = self.active.get(&tx) else {
-            return self.on_decision_of_the_past(from, tx, commit, ctx);
+            return self.on_decision_for_inactive(from, tx, commit, ctx);
         };
-        if matches!(active.stage, Stage::Committing | Stage::Settling) {
+        if matches!(active.state, BranchState::Committing | BranchState::ResolvingHeuristically) {
             return;
         }
-        if active.stage == Stage::Prepared && from != active.coordinator {
-            ctx.mark_as(RESOLVED, "tx{0} resolved by peer {1}", [tx.0.into(), from.into()]);
+        if active.state == BranchState::Prepared && from != active.coordinator {
+            ctx.mark_as(RESOLVED_BY_PEER, "tx{0} resolved by peer {1}", [tx.0.into(), from.into()]);
             ctx.note("{0} learns the outcome of {2} from {1}", [self.me.into(), from.into(), tx.to_string().into()]);
         }
         if commit {
-            self.commit_here(tx, ctx);
+            self.commit_branch(tx, ctx);
         } else {
             self.note("{0} receives the abort decision for {1} and releases its locks", tx, ctx);
-            self.abort_here(tx, ctx);
+            self.abort_branch(tx, ctx);
         }
     }
 
-    /// A decision on what has ended here, or is not known here.
-    fn on_decision_of_the_past(&mut self, from: NodeId, tx: Tx, commit: bool, ctx: &mut Ctx<'_>) {
-        if let Some(settled) = self.settled.get(&tx).copied() {
-            return self.on_outcome_of_settled(from, tx, commit, settled, ctx);
+    /// Handles a decision for a transaction that has ended here or is unknown.
+    fn on_decision_for_inactive(&mut self, from: NodeId, tx: TxId, commit: bool, ctx: &mut Ctx<'_>) {
+        if let Some(heuristic) = self.heuristics.get(&tx).copied() {
+            return self.on_decision_after_heuristic(from, tx, commit, heuristic, ctx);
         }
         match (commit, self.outcomes.get(tx)) {
             (false, None) => self.outcomes.insert(tx, Outcome::Aborted),
             (false, Some(_)) => {}
-            (true, Some(Outcome::Committed | Outcome::ReadOnly)) => self.answer_commit(from, tx, true, ctx),
-            (true, Some(Outcome::Settled { commit })) => self.answer_commit(from, tx, commit, ctx),
-            // A promise is kept until it is fulfilled: what is as old as this was committed, and dropped since.
-            (true, None) if !self.outcomes.would_know(tx) => self.answer_commit(from, tx, true, ctx),
+            (true, Some(Outcome::Committed | Outcome::ReadOnly)) => self.acknowledge_commit(from, tx, true, ctx),
+            (true, Some(Outcome::Heuristic { commit })) => self.acknowledge_commit(from, tx, commit, ctx),
+            // A prepare record stays until the commit, so this one was committed and its outcome has been dropped since.
+            (true, None) if !self.outcomes.covers(tx) => self.acknowledge_commit(from, tx, true, ctx),
             (true, Some(Outcome::Aborted) | None) => {
                 self.note("{0} receives the commit decision for {1} but has no prepared changes", tx, ctx);
-                self.answer_commit(from, tx, false, ctx);
+                self.acknowledge_commit(from, tx, false, ctx);
             }
         }
     }
 
-    fn commit_here(&mut self, tx: Tx, ctx: &mut Ctx<'_>) {
+    fn commit_branch(&mut self, tx: TxId, ctx: &mut Ctx<'_>) {
         let Some(active) = self.active.get_mut(&tx) else { return };
-        if active.stage != Stage::Prepared {
-            // Only a coordinator that does not wait for every yes says this; obeying takes the promise as given.
-            ctx.write(Record::Prepared { tx, state: active.promise() });
-            ctx.cancel_timer(Timer::Work(tx));
+        if active.state != BranchState::Prepared {
+            // Only a buggy coordinator commits without this vote. Write the prepare record that the commit needs.
+            ctx.write(Record::Prepared { tx, state: active.prepared_state() });
+            ctx.cancel_timer(Timer::WorkTimeout(tx));
         }
-        active.stage = Stage::Committing;
-        ctx.cancel_timer(Timer::Doubt(tx));
+        active.state = BranchState::Committing;
+        ctx.cancel_timer(Timer::Inquiry(tx));
         let record = ctx.write(Record::Committed { tx });
         ctx.sync(LOG);
-        self.forcing.push((record, Forced::Committed(tx)));
+        self.forced_writes.push((record, ForcedWrite::Committed(tx)));
     }
 
-    pub fn on_commit_durable(&mut self, tx: Tx, ctx: &mut Ctx<'_>) {
+    pub fn on_commit_durable(&mut self, tx: TxId, ctx: &mut Ctx<'_>) {
         let Some(active) = self.active.get(&tx) else { return };
         let coordinator = active.coordinator;
-        self.fulfil(tx, ctx);
+        self.apply_changes(tx, ctx);
         self.note("{0} commits {1} and releases its locks", tx, ctx);
-        self.tell(coordinator, Message::Ack { tx }, ctx);
-        self.end(tx, Outcome::Committed, ctx);
+        self.send_or_connect(coordinator, Message::Ack { tx }, ctx);
+        self.end_branch(tx, Outcome::Committed, ctx);
     }
 
-    /// Makes the changes that it has promised.
-    pub fn fulfil(&mut self, tx: Tx, ctx: &mut Ctx<'_>) {
+    /// Applies the prepared changes to the accounts.
+    pub fn apply_changes(&mut self, tx: TxId, ctx: &mut Ctx<'_>) {
         let Some(active) = self.active.get(&tx) else { return };
         active.changes.iter().for_each(|change| self.bank.apply(change));
         ctx.mark_as(COMMITTED, "tx{0} committed", [tx.0.into()]);
@@ -263,67 +278,71 @@ impl Server {
         ctx.output(Output::Changed { tx, versions });
     }
 
-    /// Refuses what it has not promised: it tells the coordinator and aborts at once.
-    pub fn refuse(&mut self, tx: Tx, why: Reason, ctx: &mut Ctx<'_>) {
-        let Some(active) = self.active.get(&tx).filter(|active| !active.is_bound()) else { return };
+    /// Votes no and aborts immediately. Does nothing after a yes vote.
+    pub fn vote_no_and_abort(&mut self, tx: TxId, reason: AbortReason, ctx: &mut Ctx<'_>) {
+        let Some(active) = self.active.get(&tx).filter(|active| !active.has_voted_yes()) else { return };
         let coordinator = active.coordinator;
-        ctx.note("{0} votes no on {1}: {2}", [self.me.into(), tx.to_string().into(), Text::from(why.words()).into()]);
-        self.vote(coordinator, tx, Ballot::No(why), ctx);
-        self.abort_here(tx, ctx);
+        ctx.note(
+            "{0} votes no on {1}: {2}",
+            [self.me.into(), tx.to_string().into(), Text::from(reason.message()).into()],
+        );
+        self.vote(coordinator, tx, Ballot::No(reason), ctx);
+        self.abort_branch(tx, ctx);
     }
 
-    pub fn abort_here(&mut self, tx: Tx, ctx: &mut Ctx<'_>) {
+    pub fn abort_branch(&mut self, tx: TxId, ctx: &mut Ctx<'_>) {
         let Some(active) = self.active.get(&tx) else { return };
-        if matches!(active.stage, Stage::Preparing | Stage::Prepared) {
+        if matches!(active.state, BranchState::Preparing | BranchState::Prepared) {
             ctx.write(Record::Aborted { tx });
         }
         ctx.mark_as(ABORTED, "tx{0} aborted", [tx.0.into()]);
         ctx.output(Output::Ended { tx, commit: false });
-        self.end(tx, Outcome::Aborted, ctx);
+        self.end_branch(tx, Outcome::Aborted, ctx);
     }
 
-    /// Gives the locks to those who wait.
-    pub fn end(&mut self, tx: Tx, outcome: Outcome, ctx: &mut Ctx<'_>) {
+    /// Records the outcome, releases the locks and continues the transactions that were waiting for them.
+    pub fn end_branch(&mut self, tx: TxId, outcome: Outcome, ctx: &mut Ctx<'_>) {
         self.active.remove(&tx);
         self.outcomes.insert(tx, outcome);
-        ctx.cancel_timer(Timer::Work(tx));
-        ctx.cancel_timer(Timer::Doubt(tx));
+        ctx.cancel_timer(Timer::WorkTimeout(tx));
+        ctx.cancel_timer(Timer::Inquiry(tx));
         for next in self.locks.release(tx) {
-            self.work(next, ctx);
+            self.execute(next, ctx);
         }
     }
 
-    pub fn on_work_timeout(&mut self, tx: Tx, ctx: &mut Ctx<'_>) {
-        let waits = !self.locks.has_all(tx);
-        let why = if waits { Reason::LockWaitTimeout } else { Reason::PrepareTimeout };
-        self.refuse(tx, why, ctx);
+    pub fn on_work_timeout(&mut self, tx: TxId, ctx: &mut Ctx<'_>) {
+        let is_waiting = !self.locks.has_all(tx);
+        let reason = if is_waiting { AbortReason::LockWaitTimeout } else { AbortReason::PrepareTimeout };
+        self.vote_no_and_abort(tx, reason, ctx);
     }
 
-    /// A person asks it to vote no: on what is open here, or else the next time.
+    /// Handles the operator's `vote no`: on all unprepared transactions, or else on the next one.
     pub fn on_vote_no(&mut self, ctx: &mut Ctx<'_>) {
-        let free: Vec<Tx> = self.active.iter().filter(|(_, it)| !it.is_bound()).map(|(tx, _)| *tx).collect();
-        if free.is_empty() {
-            self.refuses_next = true;
+        let unprepared: Vec<TxId> =
+            self.active.iter().filter(|(_, active)| !active.has_voted_yes()).map(|(tx, _)| *tx).collect();
+        if unprepared.is_empty() {
+            self.votes_no_next = true;
             ctx.note("{0} will vote no on the next transaction", [self.me.into()]);
         }
-        for tx in free {
-            self.refuse(tx, Reason::VotedNo, ctx);
+        for tx in unprepared {
+            self.vote_no_and_abort(tx, AbortReason::VotedNo, ctx);
         }
     }
 
-    /// Whoever has promised nothing is free to abort when the coordinator is gone.
+    /// Aborts the transactions of a disconnected coordinator on which this participant has not voted yes.
     pub fn on_coordinator_lost(&mut self, peer: NodeId, ctx: &mut Ctx<'_>) {
-        let orphaned = self.active.iter().filter(|(_, it)| it.coordinator == peer && !it.is_bound());
-        let orphaned: Vec<Tx> = orphaned.map(|(tx, _)| *tx).collect();
+        let orphaned = self.active.iter().filter(|(_, active)| active.coordinator == peer && !active.has_voted_yes());
+        let orphaned: Vec<TxId> = orphaned.map(|(tx, _)| *tx).collect();
         for tx in orphaned {
             self.note("{0} loses its connection to the coordinator before voting and aborts {1}", tx, ctx);
-            self.abort_here(tx, ctx);
+            self.abort_branch(tx, ctx);
         }
     }
 }
 
-impl Active {
-    fn promise(&self) -> PreparedState {
+impl LocalBranch {
+    fn prepared_state(&self) -> PreparedState {
         PreparedState {
             coordinator: self.coordinator,
             writers: Arc::clone(&self.writers),

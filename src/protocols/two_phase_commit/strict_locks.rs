@@ -1,20 +1,20 @@
-//! Shared and exclusive locks with a first-come queue a key. An owner keeps what it has until it gives up all at once,
-//! as strict two-phase locking asks (Bernstein, Hadzilacos, Goodman: Concurrency Control and Recovery in Database Systems,
-//! chapter 3). A lock server's table, of leases and tokens, is another: `machines::lock_table`.
+//! Shared and exclusive locks with a FIFO queue per key. An owner releases all of its locks at once, as strict two-phase
+//! locking requires (Bernstein, Hadzilacos and Goodman, *Concurrency Control and Recovery in Database Systems*, chapter
+//! 3). For a lock server's table with leases and tokens, see `machines::lock_table`.
 
 use litemap::LiteMap;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Mode {
+pub enum LockMode {
     Shared,
     Exclusive,
 }
 
-/// One key: who holds it, and who waits in which order.
+/// The holders of one key, and its waiters in arrival order.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Lock<O> {
-    pub holders: Vec<(O, Mode)>,
-    pub waiters: Vec<(O, Mode)>,
+    pub holders: Vec<(O, LockMode)>,
+    pub waiters: Vec<(O, LockMode)>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -29,13 +29,14 @@ impl<K, O> Default for StrictLocks<K, O> {
 }
 
 impl<K: Copy + Ord, O: Copy + Ord> StrictLocks<K, O> {
-    /// True if the lock is granted; otherwise the owner waits at the end of the queue. An owner asks once a key.
-    pub fn request(&mut self, key: K, owner: O, mode: Mode) -> bool {
+    /// Returns true if the lock is granted; otherwise queues the owner. There are no upgrades: a repeated request keeps
+    /// the first one's mode.
+    pub fn request(&mut self, key: K, owner: O, mode: LockMode) -> bool {
         let lock = self.locks.entry(key).or_insert_with(|| Lock { holders: Vec::new(), waiters: Vec::new() });
         if lock.holders.iter().any(|(holder, _)| *holder == owner) {
             return true;
         }
-        if lock.waiters.is_empty() && lock.admits(mode) {
+        if lock.waiters.is_empty() && lock.is_compatible(mode) {
             lock.holders.push((owner, mode));
             lock.holders.sort();
             return true;
@@ -46,14 +47,14 @@ impl<K: Copy + Ord, O: Copy + Ord> StrictLocks<K, O> {
         false
     }
 
-    /// Gives up all that an owner holds or waits for; returns who was granted something by that, in order.
+    /// Releases all of the owner's locks and requests. Returns the owners that were granted a lock as a result, sorted.
     pub fn release(&mut self, owner: O) -> Vec<O> {
         let mut granted = Vec::new();
         for (_, lock) in self.locks.iter_mut() {
             lock.holders.retain(|(holder, _)| *holder != owner);
             lock.waiters.retain(|(waiter, _)| *waiter != owner);
             while let Some(&(next, mode)) = lock.waiters.first() {
-                if !lock.admits(mode) {
+                if !lock.is_compatible(mode) {
                     break;
                 }
                 lock.waiters.remove(0);
@@ -68,17 +69,17 @@ impl<K: Copy + Ord, O: Copy + Ord> StrictLocks<K, O> {
         granted
     }
 
-    /// Whether the owner waits for nothing.
+    /// Whether the owner has no queued request.
     pub fn has_all(&self, owner: O) -> bool {
         self.locks.values().all(|lock| lock.waiters.iter().all(|(waiter, _)| *waiter != owner))
     }
 
-    /// How many keys the owner holds.
+    /// Returns the number of keys that the owner holds.
     pub fn held_by(&self, owner: O) -> u32 {
         self.locks.values().filter(|lock| lock.holders.iter().any(|(holder, _)| *holder == owner)).count() as u32
     }
 
-    /// Who waits for something that the owner holds, or before which it waits itself.
+    /// Returns the owners queued for a key that `owner` holds, sorted.
     pub fn blocked_by(&self, owner: O) -> Vec<O> {
         let held = self.locks.values().filter(|lock| lock.holders.iter().any(|(holder, _)| *holder == owner));
         let mut blocked: Vec<O> = held.flat_map(|lock| lock.waiters.iter().map(|(waiter, _)| *waiter)).collect();
@@ -93,24 +94,25 @@ impl<K: Copy + Ord, O: Copy + Ord> StrictLocks<K, O> {
 }
 
 impl<O> Lock<O> {
-    fn admits(&self, mode: Mode) -> bool {
-        self.holders.is_empty() || mode == Mode::Shared && self.holders.iter().all(|(_, held)| *held == Mode::Shared)
+    fn is_compatible(&self, mode: LockMode) -> bool {
+        self.holders.is_empty()
+            || mode == LockMode::Shared && self.holders.iter().all(|(_, held)| *held == LockMode::Shared)
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use Mode::{Exclusive, Shared};
+    use LockMode::{Exclusive, Shared};
 
     use super::*;
 
     #[test]
-    fn who_gets_what() {
-        // What is asked, one after another, of one key, and whether it is granted at once.
-        let cases: [&[(u32, Mode, bool)]; 5] = [
+    fn requests_are_granted_if_compatible_and_first_in_the_queue() {
+        // Each case is a sequence of requests for one key, with whether each is granted immediately.
+        let cases: [&[(u32, LockMode, bool)]; 5] = [
             &[(1, Exclusive, true), (2, Exclusive, false), (3, Shared, false)],
             &[(1, Shared, true), (2, Shared, true), (3, Exclusive, false)],
-            // A reader does not overtake a writer that waits.
+            // A reader does not overtake a waiting writer.
             &[(1, Shared, true), (2, Exclusive, false), (3, Shared, false)],
             &[(1, Exclusive, true), (1, Exclusive, true)],
             &[(1, Exclusive, true), (2, Shared, false), (2, Shared, false)],
@@ -124,7 +126,7 @@ mod tests {
     }
 
     #[test]
-    fn a_release_grants_in_the_order_of_the_queue() {
+    fn a_release_grants_in_fifo_order() {
         let mut table = StrictLocks::default();
         for (owner, mode) in [(1, Exclusive), (2, Shared), (3, Shared), (4, Exclusive)] {
             table.request('x', owner, mode);
@@ -140,7 +142,7 @@ mod tests {
     }
 
     #[test]
-    fn one_that_gives_up_waiting_lets_others_pass() {
+    fn a_cancelled_waiter_unblocks_the_next() {
         let mut table = StrictLocks::default();
         for (owner, mode) in [(1, Shared), (2, Exclusive), (3, Shared)] {
             table.request('x', owner, mode);

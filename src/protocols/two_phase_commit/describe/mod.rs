@@ -1,9 +1,9 @@
-//! How the protocol shows itself.
+//! Views, scenarios, model checking hints and the consistency guarantee.
 
 mod nodes;
 mod progress;
-mod tags;
-mod verbs;
+mod messages;
+mod actions;
 mod waiting;
 
 use checker_types::ModelKind;
@@ -17,7 +17,7 @@ use sim::{NodeId, NodeKind, World};
 use text::{Text, text};
 
 use super::node::Node;
-use super::{Answer, Config, Input, Message, TwoPhaseCommit, projection};
+use super::{Config, Input, Message, Response, TwoPhaseCommit, projection};
 
 fn account(account: Account) -> Value {
     Value::text(&account.to_string())
@@ -52,19 +52,19 @@ const SCENARIOS: &[(&str, &str)] = &[
     ("late_yes_revives", scenario!("../scenarios/late_yes_revives.txt")),
 ];
 
-const fn dies(word: &'static str, before: &'static str) -> FailpointPreset {
-    FailpointPreset { label: word, command: "crash", before }
+const fn crash_failpoint(label: &'static str, before: &'static str) -> FailpointPreset {
+    FailpointPreset { label, command: "crash", before }
 }
 
-const COORDINATOR_TRAPS: &[FailpointPreset] = &[
-    dies("Crash before PREPARE", "PREPARE"),
-    dies("Crash before logging the decision", "sync"),
-    dies("Crash before sending the decision", "DECISION"),
+const COORDINATOR_FAILPOINTS: &[FailpointPreset] = &[
+    crash_failpoint("Crash before PREPARE", "PREPARE"),
+    crash_failpoint("Crash before logging the decision", "sync"),
+    crash_failpoint("Crash before sending the decision", "DECISION"),
 ];
-const PARTICIPANT_TRAPS: &[FailpointPreset] = &[
-    dies("Crash before logging the prepare record", "sync"),
-    dies("Crash before voting", "VOTE"),
-    dies("Crash before ACK", "ACK"),
+const PARTICIPANT_FAILPOINTS: &[FailpointPreset] = &[
+    crash_failpoint("Crash before logging the prepare record", "sync"),
+    crash_failpoint("Crash before voting", "VOTE"),
+    crash_failpoint("Crash before ACK", "ACK"),
 ];
 
 impl Describe for TwoPhaseCommit {
@@ -75,7 +75,7 @@ impl Describe for TwoPhaseCommit {
     const HAS_LEADER: bool = false;
     const SCENARIOS: &'static [(&'static str, &'static str)] = SCENARIOS;
     const PROJECTIONS: &'static [&'static str] = &["twophase"];
-    /// One transaction over all participants, in a network that keeps every message ever sent.
+    /// One transaction across all participants, in a network that keeps every message ever sent.
     const MODEL_CHECK_OPTIONS: &'static [(&'static str, &'static str)] = &[("delivery", "set"), ("clients", "1")];
     const GLOSSARY: &'static [(&'static str, &'static str)] = &[
         ("coordinator", "The server that collects the votes and decides the outcome (transaction manager)"),
@@ -96,19 +96,19 @@ impl Describe for TwoPhaseCommit {
         ("forgotten", "Every participant has acknowledged the commit, so the coordinator can drop its record"),
     ];
 
-    /// A transaction was called `T1`, which nobody told from `t1` when it was said aloud.
-    fn migrate_label(words: &str) -> String {
-        let today = |word: &str| match word.strip_prefix('T').map(str::parse::<u64>) {
+    /// Rewrites `T1` to `tx1`. Old scripts use `T1`, which sounded the same as the node name `t1`.
+    fn migrate_label(label: &str) -> String {
+        let migrate = |word: &str| match word.strip_prefix('T').map(str::parse::<u64>) {
             Some(Ok(number)) => format!("tx{number}"),
             _ => word.to_owned(),
         };
-        words.split(' ').map(today).collect::<Vec<_>>().join(" ")
+        label.split(' ').map(migrate).collect::<Vec<_>>().join(" ")
     }
 
-    fn response_text(answer: &Answer) -> Text {
-        match answer {
-            Answer::Committed => text!("committed"),
-            Answer::Read(_) => Text::data(answer),
+    fn response_text(response: &Response) -> Text {
+        match response {
+            Response::Committed => text!("committed"),
+            Response::Read(_) => Text::data(response),
         }
     }
 
@@ -117,11 +117,11 @@ impl Describe for TwoPhaseCommit {
     }
 
     fn message_view(_world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
-        tags::tag(body)
+        messages::message_view(body)
     }
 
     fn legend() -> Vec<LegendLine> {
-        tags::legend()
+        messages::legend()
     }
 
     fn leader(_world: &World<Self>) -> Option<(NodeId, Option<Epoch>)> {
@@ -129,11 +129,11 @@ impl Describe for TwoPhaseCommit {
     }
 
     fn node_groups(world: &World<Self>) -> Vec<NodeGroup> {
-        waiting::territories(world)
+        waiting::node_groups(world)
     }
 
     fn deadlines(world: &World<Self>) -> Vec<Deadline> {
-        deadlines(world, waiting::limit)
+        deadlines(world, waiting::timer_purpose)
     }
 
     fn waits(world: &World<Self>) -> Vec<WaitsFor> {
@@ -141,11 +141,11 @@ impl Describe for TwoPhaseCommit {
     }
 
     fn tracks(world: &World<Self>) -> Vec<TrackValue> {
-        progress::tenures(world)
+        progress::tracks(world)
     }
 
     fn metrics(world: &World<Self>) -> Vec<Metric> {
-        progress::figures(world)
+        progress::metrics(world)
     }
 
     fn projection(_name: &str) -> Option<fn(&World<Self>) -> u64> {
@@ -155,38 +155,38 @@ impl Describe for TwoPhaseCommit {
     fn model_check_input(config: &Config, _client: NodeId, _ordinal: u32) -> Option<Input> {
         let everywhere = (0..config.participants).map(|letter| (Account(letter as u8), 1));
         let order = Transaction::Write { values: everywhere.collect(), read: Vec::new() };
-        Some(Input::Ask { order, via: NodeId(0) })
+        Some(Input::Execute { order, via: NodeId(0) })
     }
 
     fn spontaneous_inputs(node: &Node) -> Vec<Input> {
         let Node::Server(server) = node else { return Vec::new() };
-        let may_refuse = server.active.values().any(|active| !active.is_bound());
-        let may_give_up = server.coordinated.values().any(super::coordinator::Coordinated::is_undecided);
-        let refusal = may_refuse.then_some(Input::VoteNo);
-        refusal.into_iter().chain(may_give_up.then_some(Input::GiveUp)).collect()
+        let can_vote_no = server.active.values().any(|active| !active.has_voted_yes());
+        let can_abort = server.coordinated.values().any(super::coordinator::GlobalTransaction::is_undecided);
+        let vote_no = can_vote_no.then_some(Input::VoteNo);
+        vote_no.into_iter().chain(can_abort.then_some(Input::Abort)).collect()
     }
 
     fn failpoints(world: &World<Self>, id: NodeId) -> &'static [FailpointPreset] {
         match world.roster().get(id).kind {
             NodeKind::Client => &[],
-            NodeKind::Coordinator => COORDINATOR_TRAPS,
-            _ => PARTICIPANT_TRAPS,
+            NodeKind::Coordinator => COORDINATOR_FAILPOINTS,
+            _ => PARTICIPANT_FAILPOINTS,
         }
     }
 
-    /// Locks are kept until the end, so transactions are serializable, and in the order in which clients saw them end.
+    /// Strict two-phase locking makes transactions strictly serializable.
     fn guarantee(_world: &World<Self>) -> Option<Guarantee> {
         let accounts = (b'a'..=b'z').map(|letter| (account(Account(letter - b'a')), Value::Int(INITIAL_BALANCE)));
-        let premises = Assumptions { initial: Some(Value::map(accounts)), ..Assumptions::default() };
-        Some(Guarantee { model: ModelKind::Bank, consistency: ConsistencyModel::Linearizable, assumptions: premises })
+        let assumptions = Assumptions { initial: Some(Value::map(accounts)), ..Assumptions::default() };
+        Some(Guarantee { model: ModelKind::Bank, consistency: ConsistencyModel::Linearizable, assumptions })
     }
 
-    fn checker_op(order: &Transaction, answer: Option<&Answer>) -> Option<CheckerOp> {
-        let known = match answer {
-            Some(Answer::Read(balances)) => &balances[..],
+    fn checker_op(order: &Transaction, response: Option<&Response>) -> Option<CheckerOp> {
+        let known = match response {
+            Some(Response::Read(balances)) => &balances[..],
             _ => &[],
         };
-        let balance = |of: Account| known.iter().find(|(known, _)| *known == of).map(|(_, balance)| *balance);
+        let balance = |id: Account| known.iter().find(|(known, _)| *known == id).map(|(_, balance)| *balance);
         Some(match order {
             Transaction::Transfer { from, to, amount } => {
                 let fields = [("from", account(*from)), ("to", account(*to)), ("amount", Value::Int(*amount))];
@@ -196,22 +196,22 @@ impl Describe for TwoPhaseCommit {
                 }
             }
             Transaction::Read(_) => {
-                let balances = known.iter().map(|(of, balance)| (account(*of), Value::Int(*balance)));
-                let value = answer.map_or(Value::Nil, |_| Value::map(balances));
+                let balances = known.iter().map(|(id, balance)| (account(*id), Value::Int(*balance)));
+                let value = response.map_or(Value::Nil, |_| Value::map(balances));
                 CheckerOp { function: "read", value }
             }
             Transaction::Write { values, read } => {
-                let part = |what: &str, of: Account, balance: Option<i64>| {
-                    Value::list([Value::text(what), account(of), balance.map_or(Value::Nil, Value::Int)])
+                let step = |function: &str, id: Account, balance: Option<i64>| {
+                    Value::list([Value::text(function), account(id), balance.map_or(Value::Nil, Value::Int)])
                 };
-                let writes = values.iter().map(|(of, balance)| part("write", *of, Some(*balance)));
-                let reads = read.iter().map(|of| part("read", *of, balance(*of)));
+                let writes = values.iter().map(|(id, balance)| step("write", *id, Some(*balance)));
+                let reads = read.iter().map(|id| step("read", *id, balance(*id)));
                 CheckerOp { function: "txn", value: Value::list(reads.chain(writes)) }
             }
         })
     }
 
     fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
-        verbs::verbs(world, id)
+        actions::node_actions(world, id)
     }
 }

@@ -1,4 +1,4 @@
-//! How far each transaction is: as a row over time, as an emblem at each node, and as figures.
+//! Transaction progress: timeline tracks, participant badges, lock queues and metrics.
 
 use std::collections::BTreeSet;
 
@@ -11,34 +11,36 @@ use super::super::TwoPhaseCommit;
 use super::super::config::{DECIDED_ABORT, DECIDED_COMMIT};
 use super::super::coordinator::Phase;
 use super::super::disk::{Outcome, Stable};
-use super::super::message::Tx;
+use super::super::message::TxId;
 use super::super::node::{Node, Server};
-use super::super::participant::{Active, Stage};
+use super::super::participant::{BranchState, LocalBranch};
 use super::waiting::{names, servers};
 
-type TheWorld = World<TwoPhaseCommit>;
+type TwoPhaseWorld = World<TwoPhaseCommit>;
 
-/// Which client a transaction is of: clients number theirs in turn.
-fn client(world: &TheWorld, tx: Tx) -> NodeId {
+/// Returns the client that issued a transaction. Clients take ids round-robin.
+fn client(world: &TwoPhaseWorld, tx: TxId) -> NodeId {
     let config = world.config();
     NodeId(config.first_client() + (tx.0.saturating_sub(1) % u32::from(config.clients.max(1))) as u16)
 }
 
-/// Where this transaction is in doubt: the promise is given and the outcome not known, running or on the disk alone.
-fn in_doubt(world: &TheWorld, tx: Tx) -> Vec<NodeId> {
-    let doubts = |id: &NodeId| match world.node(*id) {
-        Some(Node::Server(server)) => server.active.get(&tx).is_some_and(|active| active.stage == Stage::Prepared),
+/// Returns the participants that are in doubt about `tx`, including crashed ones with a prepare record on disk.
+fn in_doubt(world: &TwoPhaseWorld, tx: TxId) -> Vec<NodeId> {
+    let is_in_doubt = |id: &NodeId| match world.node(*id) {
+        Some(Node::Server(server)) => {
+            server.active.get(&tx).is_some_and(|active| active.state == BranchState::Prepared)
+        }
         Some(Node::Client(_)) => false,
         None => world.host(*id).disk.stable().prepared.contains_key(&tx),
     };
-    world.roster().ids().filter(doubts).collect()
+    world.roster().ids().filter(is_in_doubt).collect()
 }
 
-/// What one transaction is now, in the order of what matters most.
-fn state(world: &TheWorld, tx: Tx) -> (Text, Certainty) {
-    let doubtful = in_doubt(world, tx);
-    if !doubtful.is_empty() {
-        return (text!("{nodes} in doubt", nodes = names(world, &doubtful)), Certainty::Uncertain);
+/// Summarizes a transaction. Being in doubt takes precedence over a lock wait, and that over the coordinator's phase.
+fn state(world: &TwoPhaseWorld, tx: TxId) -> (Text, Certainty) {
+    let prepared = in_doubt(world, tx);
+    if !prepared.is_empty() {
+        return (text!("{nodes} in doubt", nodes = names(world, &prepared)), Certainty::Uncertain);
     }
     for server in servers(world) {
         for (account, lock) in server.locks.iter() {
@@ -49,9 +51,9 @@ fn state(world: &TheWorld, tx: Tx) -> (Text, Certainty) {
             }
         }
     }
-    let phase = servers(world).find_map(|server| server.coordinated.get(&tx).map(|it| it.phase));
+    let phase = servers(world).find_map(|server| server.coordinated.get(&tx).map(|global| global.phase));
     let ended = |wanted: Outcome| servers(world).any(|server| server.outcomes.get(tx) == Some(wanted));
-    let is_settled = servers(world).any(|server| server.settled.contains_key(&tx));
+    let is_heuristic = servers(world).any(|server| server.heuristics.contains_key(&tx));
     match phase {
         Some(Phase::Working) => (text!("working"), Certainty::InProgress),
         Some(Phase::Open) => (text!("open"), Certainty::InProgress),
@@ -60,39 +62,39 @@ fn state(world: &TheWorld, tx: Tx) -> (Text, Certainty) {
         Some(Phase::Deciding) => (text!("logging commit"), Certainty::InProgress),
         Some(Phase::Committed | Phase::Forgotten) => (text!("committed"), Certainty::Settled),
         Some(Phase::Heuristic) => (text!("heuristic outcome"), Certainty::Rejected),
-        Some(Phase::Aborted(why)) => {
-            (text!("aborted: {reason}", reason = Text::from(why.words())), Certainty::Rejected)
+        Some(Phase::Aborted(reason)) => {
+            (text!("aborted: {reason}", reason = Text::from(reason.message())), Certainty::Rejected)
         }
-        None if is_settled => (text!("resolved manually"), Certainty::Uncertain),
+        None if is_heuristic => (text!("resolved manually"), Certainty::Uncertain),
         None if ended(Outcome::Committed) => (text!("committed"), Certainty::Settled),
         None if ended(Outcome::Aborted) => (text!("aborted"), Certainty::Rejected),
         None => (text!("working"), Certainty::InProgress),
     }
 }
 
-/// A row for each transaction that has not ended, and for the last of each client.
-pub fn tenures(world: &TheWorld) -> Vec<TrackValue> {
+/// Returns a track for each unfinished transaction and for each client's latest one.
+pub fn tracks(world: &TwoPhaseWorld) -> Vec<TrackValue> {
     let open = servers(world).flat_map(|server| {
-        let coordinated = server.coordinated.iter().filter(|(_, it)| !it.has_ended()).map(|(tx, _)| *tx);
+        let coordinated = server.coordinated.iter().filter(|(_, global)| !global.has_ended()).map(|(tx, _)| *tx);
         server.active.keys().copied().chain(coordinated)
     });
-    let promised = world.roster().ids().filter(|id| world.node(*id).is_none());
-    let promised = promised.flat_map(|id| world.host(id).disk.stable().prepared.keys().copied());
-    let mut rows: BTreeSet<Tx> = BTreeSet::new();
-    rows.extend(open.chain(promised));
+    let prepared = world.roster().ids().filter(|id| world.node(*id).is_none());
+    let prepared = prepared.flat_map(|id| world.host(id).disk.stable().prepared.keys().copied());
+    let mut rows: BTreeSet<TxId> = BTreeSet::new();
+    rows.extend(open.chain(prepared));
     let known = servers(world).flat_map(|server| {
         server.coordinated.keys().copied().chain(server.outcomes.latest(8).map(|(tx, _)| tx)).collect::<Vec<_>>()
     });
-    let known = known.sorted_by(Tx::cmp).collect_vec();
-    for of in (0..world.config().clients).map(|place| NodeId(world.config().first_client() + place)) {
-        rows.extend(known.iter().rev().find(|tx| client(world, **tx) == of));
+    let known = known.sorted_by(TxId::cmp).collect_vec();
+    for client_id in (0..world.config().clients).map(|index| NodeId(world.config().first_client() + index)) {
+        rows.extend(known.iter().rev().find(|tx| client(world, **tx) == client_id));
     }
-    let row = |tx: Tx| {
-        let (words, certainty) = state(world, tx);
+    let row = |tx: TxId| {
+        let (label, certainty) = state(world, tx);
         TrackValue {
             subject: "transactions".to_owned(),
             track: format!("{tx} {}", world.roster().name(client(world, tx))).into(),
-            label: words,
+            label,
             certainty,
             kind: TrackKind::Authoritative,
         }
@@ -100,16 +102,16 @@ pub fn tenures(world: &TheWorld) -> Vec<TrackValue> {
     rows.into_iter().map(row).collect()
 }
 
-/// The transaction that binds a participant most, or the last that ended.
-pub fn emblem(world: &TheWorld, server: &Server) -> Option<Badge> {
-    let Some((tx, active)) = most_binding(server) else {
+/// Returns the badge for a participant's most relevant transaction, or for the last one that ended.
+pub fn badge(world: &TwoPhaseWorld, server: &Server) -> Option<Badge> {
+    let Some((tx, active)) = most_relevant_branch(server) else {
         let (tx, outcome) = server.outcomes.last()?;
-        let (certainty, word) = match outcome {
+        let (certainty, label) = match outcome {
             Outcome::Committed => (Certainty::Settled, "committed"),
             Outcome::Aborted => (Certainty::Rejected, "aborted"),
             Outcome::ReadOnly => return None,
-            Outcome::Settled { commit } => {
-                let certainty = if server.settled.contains_key(&tx) {
+            Outcome::Heuristic { commit } => {
+                let certainty = if server.heuristics.contains_key(&tx) {
                     Certainty::Uncertain
                 } else if commit {
                     Certainty::Settled
@@ -121,56 +123,56 @@ pub fn emblem(world: &TheWorld, server: &Server) -> Option<Badge> {
         };
         return Some(Badge {
             certainty,
-            label: text!("{tx} {state}", state = Text::from(word)),
+            label: text!("{tx} {state}", state = Text::from(label)),
             since: None,
             detail: text!("no locks"),
         });
     };
-    let certainty = match active.stage {
-        Stage::Locking => Certainty::Waiting,
-        Stage::Working | Stage::Preparing => Certainty::InProgress,
-        Stage::Prepared => Certainty::Uncertain,
-        Stage::Committing | Stage::Settling => Certainty::Settled,
+    let certainty = match active.state {
+        BranchState::Locking => Certainty::Waiting,
+        BranchState::Working | BranchState::Preparing => Certainty::InProgress,
+        BranchState::Prepared => Certainty::Uncertain,
+        BranchState::Committing | BranchState::ResolvingHeuristically => Certainty::Settled,
     };
     let (held, blocked) = (server.locks.held_by(tx), server.locks.blocked_by(tx).len());
     Some(Badge {
         certainty,
-        label: text!("{tx} {state}", state = super::nodes::stage_words(active.stage)),
-        since: (active.stage == Stage::Prepared).then(|| since(world, server.me, active)),
+        label: text!("{tx} {state}", state = super::nodes::state_text(active.state)),
+        since: (active.state == BranchState::Prepared).then(|| since(world, server.me, active)),
         detail: text!("locks {held}, blocks {blocked}"),
     })
 }
 
-/// The one in doubt before others, then one that holds locks, and the older before the younger.
-pub fn most_binding(server: &Server) -> Option<(Tx, &Active)> {
-    let holds = |tx: Tx| server.locks.held_by(tx) > 0;
+/// Prefers a transaction that has voted yes, then one that holds locks, then the oldest.
+pub fn most_relevant_branch(server: &Server) -> Option<(TxId, &LocalBranch)> {
+    let holds = |tx: TxId| server.locks.held_by(tx) > 0;
     let most =
-        server.active.iter().max_by_key(|(tx, active)| (active.is_bound(), holds(**tx), std::cmp::Reverse(**tx)));
+        server.active.iter().max_by_key(|(tx, active)| (active.has_voted_yes(), holds(**tx), std::cmp::Reverse(**tx)));
     most.map(|(tx, active)| (*tx, active))
 }
 
-/// When this stage began, on the world's clock.
-fn since(world: &TheWorld, id: NodeId, active: &Active) -> Time {
+/// Returns the start of the branch's current state in simulated time, converted from the node's clock.
+fn since(world: &TwoPhaseWorld, id: NodeId, active: &LocalBranch) -> Time {
     let clock = &world.host(id).clock;
-    let passed = clock.world_span(clock.monotonic(world.now()).since(active.since));
-    Time(world.now().0.saturating_sub(passed.0))
+    let elapsed = clock.world_span(clock.monotonic(world.now()).since(active.since));
+    Time(world.now().0.saturating_sub(elapsed.0))
 }
 
-/// What the disk of one that is down would tell.
-pub fn emblem_on_disk(stable: &Stable) -> Option<Badge> {
+/// Returns the badge of a crashed participant that has a prepare record on disk.
+pub fn badge_on_disk(stable: &Stable) -> Option<Badge> {
     let tx = stable.prepared.keys().next()?;
     let detail = text!("prepare record on disk");
     Some(Badge { certainty: Certainty::Uncertain, label: text!("{tx} in doubt"), since: None, detail })
 }
 
-/// The rows that are locked at a participant.
-pub fn queues(world: &TheWorld, server: &Server) -> Vec<LockQueueView> {
-    let node = |tx: Tx| Some(client(world, tx));
-    let certainty = |tx: &Tx| match server.active.get(tx).map(|active| active.stage) {
-        Some(Stage::Prepared) => Certainty::Uncertain,
+/// Returns the holders and waiters of each locked row on a participant.
+pub fn queues(world: &TwoPhaseWorld, server: &Server) -> Vec<LockQueueView> {
+    let node = |tx: TxId| Some(client(world, tx));
+    let certainty = |tx: &TxId| match server.active.get(tx).map(|active| active.state) {
+        Some(BranchState::Prepared) => Certainty::Uncertain,
         _ => Certainty::Settled,
     };
-    let queue = |(account, lock): (machines::bank::Account, &crate::strict_locks::Lock<Tx>)| LockQueueView {
+    let queue = |(account, lock): (machines::bank::Account, &crate::strict_locks::Lock<TxId>)| LockQueueView {
         resource: account.to_string(),
         holders: lock
             .holders
@@ -193,31 +195,31 @@ pub fn queues(world: &TheWorld, server: &Server) -> Vec<LockQueueView> {
     server.locks.iter().map(queue).collect()
 }
 
-pub fn figures(world: &TheWorld) -> Vec<Metric> {
-    let doubts = |server: &'_ Server| -> Vec<Tx> {
-        let doubtful = server.active.iter().filter(|(_, active)| active.stage == Stage::Prepared);
-        doubtful.map(|(tx, _)| *tx).collect()
+pub fn metrics(world: &TwoPhaseWorld) -> Vec<Metric> {
+    let in_doubt_at = |server: &'_ Server| -> Vec<TxId> {
+        let prepared = server.active.iter().filter(|(_, active)| active.state == BranchState::Prepared);
+        prepared.map(|(tx, _)| *tx).collect()
     };
-    let (mut in_doubt, mut held, mut behind) = (Vec::new(), 0, BTreeSet::new());
+    let (mut in_doubt, mut held, mut blocked) = (Vec::new(), 0, BTreeSet::new());
     for server in servers(world) {
-        for tx in doubts(server) {
+        for tx in in_doubt_at(server) {
             in_doubt.push(u64::from(tx.0) << 16 | u64::from(server.me.0));
             held += u64::from(server.locks.held_by(tx));
-            behind.extend(server.locks.blocked_by(tx));
+            blocked.extend(server.locks.blocked_by(tx));
         }
     }
-    let mut waiting: BTreeSet<Tx> = BTreeSet::new();
+    let mut waiting: BTreeSet<TxId> = BTreeSet::new();
     for server in servers(world) {
         waiting.extend(server.locks.iter().flat_map(|(_, lock)| lock.waiters.iter().map(|(tx, _)| *tx)));
     }
-    let figure = |label, reading, is_main| Metric { label, source: reading, is_main, must_be_zero: false };
+    let metric = |label, source, is_main| Metric { label, source, is_main, must_be_zero: false };
     vec![
-        figure("Longest time in doubt", MetricSource::LongestDuration(in_doubt.clone()), true),
-        figure("Locks held in doubt", MetricSource::Count(held), true),
-        figure("Blocked by those locks", MetricSource::Count(behind.len() as u64), true),
-        figure("Commit decisions", MetricSource::MilestoneCount(DECIDED_COMMIT), false),
-        figure("Abort decisions", MetricSource::MilestoneCount(DECIDED_ABORT), false),
-        figure("In-doubt branches", MetricSource::Count(in_doubt.len() as u64), false),
-        figure("Transactions waiting for locks", MetricSource::Count(waiting.len() as u64), false),
+        metric("Longest time in doubt", MetricSource::LongestDuration(in_doubt.clone()), true),
+        metric("Locks held in doubt", MetricSource::Count(held), true),
+        metric("Blocked by those locks", MetricSource::Count(blocked.len() as u64), true),
+        metric("Commit decisions", MetricSource::MilestoneCount(DECIDED_COMMIT), false),
+        metric("Abort decisions", MetricSource::MilestoneCount(DECIDED_ABORT), false),
+        metric("In-doubt branches", MetricSource::Count(in_doubt.len() as u64), false),
+        metric("Transactions waiting for locks", MetricSource::Count(waiting.len() as u64), false),
     ]
 }

@@ -1,4 +1,4 @@
-//! Who is in doubt, what it holds, who waits for that, and whose return would resolve it.
+//! Blocking: the in-doubt participants, the transactions waiting for their locks, and the nodes that could resolve them.
 
 use describe::reachability::{Reachability, unambiguous_server};
 use describe::{NodeGroup, Party, TimerPurpose, WaitsFor};
@@ -6,46 +6,46 @@ use sim::{NodeId, NodeKind, World};
 use text::{Text, text};
 
 use super::super::disk::Outcome;
-use super::super::message::Tx;
+use super::super::message::TxId;
 use super::super::node::{Node, Server};
-use super::super::participant::{Active, Stage};
+use super::super::participant::{BranchState, LocalBranch};
 use super::super::{Timer, TwoPhaseCommit};
-use super::nodes::stage_words;
+use super::nodes::state_text;
 
-type TheWorld = World<TwoPhaseCommit>;
+type TwoPhaseWorld = World<TwoPhaseCommit>;
 
-pub fn servers(world: &TheWorld) -> impl Iterator<Item = &Server> {
+pub fn servers(world: &TwoPhaseWorld) -> impl Iterator<Item = &Server> {
     world.roster().ids().filter_map(|id| match world.node(id) {
         Some(Node::Server(server)) => Some(&**server),
         _ => None,
     })
 }
 
-fn in_doubt(server: &Server) -> impl Iterator<Item = (Tx, &Active)> {
-    server.active.iter().filter(|(_, active)| active.stage == Stage::Prepared).map(|(tx, active)| (*tx, active))
+fn in_doubt(server: &Server) -> impl Iterator<Item = (TxId, &LocalBranch)> {
+    server.active.iter().filter(|(_, active)| active.state == BranchState::Prepared).map(|(tx, active)| (*tx, active))
 }
 
-/// Whether this participant, could it be asked, would end the doubt.
-fn could_tell(world: &TheWorld, id: NodeId, tx: Tx) -> bool {
-    let is_settled = |outcome| matches!(outcome, Some(Outcome::Settled { .. }));
+/// Whether an inquiry to this participant would resolve `tx`, if it were reachable.
+fn knows_outcome(world: &TwoPhaseWorld, id: NodeId, tx: TxId) -> bool {
+    let is_heuristic = |outcome| matches!(outcome, Some(Outcome::Heuristic { .. }));
     match world.node(id) {
         Some(Node::Server(server)) => {
-            let is_in_doubt = server.active.get(&tx).is_some_and(|active| active.stage == Stage::Prepared);
-            !is_in_doubt && !is_settled(server.outcomes.get(tx))
+            let is_in_doubt = server.active.get(&tx).is_some_and(|active| active.state == BranchState::Prepared);
+            !is_in_doubt && !is_heuristic(server.outcomes.get(tx))
         }
         _ => {
             let stable = world.host(id).disk.stable();
-            !stable.prepared.contains_key(&tx) && !is_settled(stable.outcomes.get(tx))
+            !stable.prepared.contains_key(&tx) && !is_heuristic(stable.outcomes.get(tx))
         }
     }
 }
 
-fn is_cut_off(world: &TheWorld, from: NodeId, to: NodeId) -> bool {
+fn is_cut_off(world: &TwoPhaseWorld, from: NodeId, to: NodeId) -> bool {
     !world.network().is_connected(from, to)
 }
 
-/// Why someone who could tell does not; nothing if all is on its way.
-fn hindrance(world: &TheWorld, from: NodeId, to: NodeId) -> Option<&'static str> {
+/// Returns `down` or `unreachable` if `to` cannot respond to `from`.
+fn unavailability(world: &TwoPhaseWorld, from: NodeId, to: NodeId) -> Option<&'static str> {
     if !world.host(to).is_up() {
         Some("down")
     } else if is_cut_off(world, from, to) {
@@ -55,12 +55,12 @@ fn hindrance(world: &TheWorld, from: NodeId, to: NodeId) -> Option<&'static str>
     }
 }
 
-/// Why whoever could tell does not: a clause for each.
-fn reason(world: &TheWorld, me: NodeId, id: NodeId, tx: Tx, coordinator: NodeId) -> Option<Text> {
-    let state = Text::from(hindrance(world, me, id)?);
+/// Explains why node `id` cannot report the outcome; `None` if it is available.
+fn unavailable_reason(world: &TwoPhaseWorld, me: NodeId, id: NodeId, tx: TxId, coordinator: NodeId) -> Option<Text> {
+    let state = Text::from(unavailability(world, me, id)?);
     let name = world.roster().name(id);
     let decided = match world.node(id) {
-        Some(Node::Server(server)) => server.coordinated.get(&tx).is_some_and(|it| !it.is_undecided()),
+        Some(Node::Server(server)) => server.coordinated.get(&tx).is_some_and(|global| !global.is_undecided()),
         _ => world.host(id).disk.stable().decided.contains_key(&tx),
     };
     Some(if id != coordinator {
@@ -72,80 +72,82 @@ fn reason(world: &TheWorld, me: NodeId, id: NodeId, tx: Tx, coordinator: NodeId)
     })
 }
 
-/// What servers and clients do once they have waited long enough.
-pub fn limit(timer: &Timer) -> Option<TimerPurpose> {
+/// Describes the action that a timer triggers.
+pub fn timer_purpose(timer: &Timer) -> Option<TimerPurpose> {
     Some(match timer {
-        Timer::Votes(tx) => TimerPurpose::fixed(text!("aborts {tx} (vote timeout)")),
+        Timer::VoteTimeout(tx) => TimerPurpose::fixed(text!("aborts {tx} (vote timeout)")),
         Timer::Resend(tx) => TimerPurpose::fixed(text!("resends the decision for {tx}")),
-        Timer::Work(tx) => TimerPurpose::fixed(text!("aborts {tx} (work timeout)")),
-        Timer::Doubt(tx) => TimerPurpose::fixed(text!("asks for the outcome of {tx} again")),
-        Timer::Answer => TimerPurpose::fixed("times out its request"),
+        Timer::WorkTimeout(tx) => TimerPurpose::fixed(text!("aborts {tx} (work timeout)")),
+        Timer::Inquiry(tx) => TimerPurpose::fixed(text!("asks for the outcome of {tx} again")),
+        Timer::Request => TimerPurpose::fixed("times out its request"),
     })
 }
 
-pub fn waits(world: &TheWorld) -> Vec<WaitsFor> {
+pub fn waits(world: &TwoPhaseWorld) -> Vec<WaitsFor> {
     let mut waits: Vec<WaitsFor> = Vec::new();
-    let mut doubts: Vec<Doubt> = Vec::new();
+    let mut groups: Vec<InDoubtGroup> = Vec::new();
     for server in servers(world) {
         for (tx, active) in in_doubt(server) {
-            let from = who_could_tell(world, server, tx, active);
-            let is_blocked = from.iter().all(|id| hindrance(world, server.me, *id).is_some());
-            let same = |doubt: &&mut Doubt| doubt.tx == tx && doubt.from == from && doubt.is_blocked == is_blocked;
-            match doubts.iter_mut().find(same) {
-                Some(doubt) => doubt.members.push(server.me),
+            let from = outcome_sources(world, server, tx, active);
+            let is_blocked = from.iter().all(|id| unavailability(world, server.me, *id).is_some());
+            let same =
+                |group: &&mut InDoubtGroup| group.tx == tx && group.from == from && group.is_blocked == is_blocked;
+            match groups.iter_mut().find(same) {
+                Some(group) => group.members.push(server.me),
                 None => {
                     let members = vec![server.me];
-                    doubts.push(Doubt { tx, members, from, coordinator: active.coordinator, is_blocked });
+                    groups.push(InDoubtGroup { tx, members, from, coordinator: active.coordinator, is_blocked });
                 }
             }
         }
         for (account, lock) in server.locks.iter() {
             for (waiter, _) in &lock.waiters {
-                let from: Vec<Party> = lock.holders.iter().map(|(tx, _)| at(world, server, *tx)).collect();
-                let needs = from.len() as u32;
-                let who = Party::new(waiter.to_string(), text!("needs {account}"), client_of(world, *waiter));
+                let from: Vec<Party> = lock.holders.iter().map(|(tx, _)| branch_party(world, server, *tx)).collect();
+                let required = from.len() as u32;
+                let party = Party::new(waiter.to_string(), text!("needs {account}"), client_of(world, *waiter));
                 waits.push(WaitsFor {
-                    waiter: who,
+                    waiter: party,
                     description: text!("the lock on {account}"),
                     from,
-                    required: needs,
+                    required,
                     blocked_reason: None,
                 });
             }
         }
     }
-    waits.extend(doubts.iter().flat_map(|doubt| doubt.waits(world)));
+    waits.extend(groups.iter().flat_map(|group| group.waits(world)));
     waits
 }
 
-/// A transaction as it stands at one participant: `tx7 at n1`, in doubt.
-fn at(world: &TheWorld, server: &Server, tx: Tx) -> Party {
-    let stage = server.active.get(&tx).map_or_else(Text::default, |active| stage_words(active.stage));
+/// Describes a transaction's branch on one participant, such as `tx7 at n1`, in doubt.
+fn branch_party(world: &TwoPhaseWorld, server: &Server, tx: TxId) -> Party {
+    let stage = server.active.get(&tx).map_or_else(Text::default, |active| state_text(active.state));
     Party::new(text!("{tx} at {node}", node = world.roster().name(server.me)), stage, Some(server.me))
 }
 
-/// The coordinator, and where it may ask others those of them that are not in doubt themselves.
-fn who_could_tell(world: &TheWorld, server: &Server, tx: Tx, active: &Active) -> Vec<NodeId> {
+/// Returns the coordinator and, with cooperative termination, the peers that could resolve the transaction.
+fn outcome_sources(world: &TwoPhaseWorld, server: &Server, tx: TxId, active: &LocalBranch) -> Vec<NodeId> {
     let peers = active.writers.iter().copied();
     let peers = peers.filter(|peer| world.config().cooperative && *peer != active.coordinator && *peer != server.me);
-    std::iter::once(active.coordinator).chain(peers.filter(|peer| could_tell(world, *peer, tx))).collect()
+    std::iter::once(active.coordinator).chain(peers.filter(|peer| knows_outcome(world, *peer, tx))).collect()
 }
 
-/// Participants that are in doubt about one transaction for the same reasons.
-struct Doubt {
-    tx: Tx,
+/// Participants that are in doubt about the same transaction for the same reasons.
+struct InDoubtGroup {
+    tx: TxId,
     members: Vec<NodeId>,
     from: Vec<NodeId>,
     coordinator: NodeId,
-    /// Nobody who could tell is there; otherwise the answer is on its way, or will be asked for again.
+    /// No node that knows the outcome is reachable. Otherwise a response is in flight or an inquiry will be retried.
     is_blocked: bool,
 }
 
-impl Doubt {
-    fn waits(&self, world: &TheWorld) -> Vec<WaitsFor> {
+impl InDoubtGroup {
+    fn waits(&self, world: &TwoPhaseWorld) -> Vec<WaitsFor> {
         let Some(&first) = self.members.first() else { return Vec::new() };
-        let why = || {
-            let reasons = self.from.iter().filter_map(|id| reason(world, first, *id, self.tx, self.coordinator));
+        let reason = || {
+            let reasons =
+                self.from.iter().filter_map(|id| unavailable_reason(world, first, *id, self.tx, self.coordinator));
             text!(
                 "{nodes} voted yes on {tx} and cannot decide unilaterally; {reasons}",
                 nodes = names(world, &self.members),
@@ -153,9 +155,9 @@ impl Doubt {
                 reasons = Text::clauses(reasons)
             )
         };
-        let blocked = self.is_blocked.then(why);
+        let blocked = self.is_blocked.then(reason);
         let from = self.from.iter().map(|id| {
-            let state = hindrance(world, first, *id).map_or_else(Text::default, Text::from);
+            let state = unavailability(world, first, *id).map_or_else(Text::default, Text::from);
             Party::new(Text::default(), state, Some(*id))
         });
         let from: Vec<Party> = from.collect();
@@ -164,7 +166,7 @@ impl Doubt {
             _ => None,
         });
         let wait = |server: &Server| WaitsFor {
-            waiter: at(world, server, self.tx),
+            waiter: branch_party(world, server, self.tx),
             description: text!("the outcome of {tx}", tx = self.tx),
             from: from.clone(),
             required: 1,
@@ -174,19 +176,20 @@ impl Doubt {
     }
 }
 
-/// `n1, n2`
-pub fn names(world: &TheWorld, ids: &[NodeId]) -> Text {
+/// Returns a list such as `n1, n2`.
+pub fn names(world: &TwoPhaseWorld, ids: &[NodeId]) -> Text {
     Text::list(ids.iter().map(|id| Text::data(world.roster().name(*id))))
 }
 
-fn client_of(world: &TheWorld, tx: Tx) -> Option<NodeId> {
+fn client_of(world: &TwoPhaseWorld, tx: TxId) -> Option<NodeId> {
     world.roster().ids().find(|id| {
-        matches!(world.node(*id), Some(Node::Client(client)) if client.current.as_ref().is_some_and(|it| it.tx == tx))
+        matches!(world.node(*id), Some(Node::Client(client)) if client.pending.as_ref().is_some_and(|pending| pending.tx == tx))
     })
 }
 
-/// The sides of a split, each with those that are in doubt and find nobody who could tell them; without a split they alone.
-pub fn territories(world: &TheWorld) -> Vec<NodeGroup> {
+/// Returns the sides of a partition, each labelled with its blocked participants. Without a partition, the blocked
+/// participants form the only group.
+pub fn node_groups(world: &TwoPhaseWorld) -> Vec<NodeGroup> {
     let stuck = waits(world).into_iter().filter(|wait| wait.blocked_reason.is_some());
     let mut stuck: Vec<NodeId> = stuck.filter_map(|wait| wait.waiter.node).collect();
     stuck.sort();
@@ -197,11 +200,12 @@ pub fn territories(world: &TheWorld) -> Vec<NodeGroup> {
     if sides.is_empty() && !stuck.is_empty() {
         sides.push(stuck.clone());
     }
-    let territory = |members: Vec<NodeId>| {
+    let node_group = |members: Vec<NodeId>| {
         let here: Vec<NodeId> = stuck.iter().copied().filter(|id| members.contains(id)).collect();
-        let able = here.is_empty();
-        let says = if able { text!("none in doubt") } else { text!("{nodes} in doubt", nodes = names(world, &here)) };
-        NodeGroup { members, share: None, label: says, can_progress: able }
+        let can_progress = here.is_empty();
+        let label =
+            if can_progress { text!("none in doubt") } else { text!("{nodes} in doubt", nodes = names(world, &here)) };
+        NodeGroup { members, share: None, label, can_progress }
     };
-    sides.into_iter().map(territory).collect()
+    sides.into_iter().map(node_group).collect()
 }

@@ -1,7 +1,7 @@
-//! What people do by hand, searches counted and refined, then seeds.
+//! Tests that run the protocol in the simulator.
 
-mod by_hand;
-mod counting;
+mod interactive;
+mod refinement;
 mod seeds;
 
 use super::TwoPhaseCommit;

@@ -6,26 +6,26 @@ use sim::{Action, CrashKind, Fault, NodeId, PropertyResult, Protocol, Span};
 use super::Run;
 use crate::{Input, TwoPhaseCommit};
 
-pub fn options(dice: &mut Rng) -> Vec<(&'static str, &'static str)> {
+pub fn options(rng: &mut Rng) -> Vec<(&'static str, &'static str)> {
     vec![
-        ("participants", *dice.choose(&["2", "3", "3", "5"])),
-        ("clients", *dice.choose(&["2", "3"])),
-        ("termination", *dice.choose(&["cooperative", "cooperative", "coordinator"])),
+        ("participants", *rng.choose(&["2", "3", "3", "5"])),
+        ("clients", *rng.choose(&["2", "3"])),
+        ("termination", *rng.choose(&["cooperative", "cooperative", "coordinator"])),
         ("transport_timeout", "3s"),
         ("jitter", "on"),
     ]
 }
 
-fn one_of(nodes: u64, dice: &mut Rng) -> NodeId {
-    NodeId(dice.below(nodes) as u16)
+fn one_of(nodes: u64, rng: &mut Rng) -> NodeId {
+    NodeId(rng.below(nodes) as u16)
 }
 
-pub fn disturb(run: &mut Run, dice: &mut Rng) {
+pub fn disturb(run: &mut Run, rng: &mut Rng) {
     let all = run.world.roster().len() as u64;
     let servers = u64::from(run.world.config().participants) + 1;
-    let node = one_of(servers, dice);
-    let (from, to) = (one_of(all, dice), one_of(all, dice));
-    run.fault(match dice.below(16) {
+    let node = one_of(servers, rng);
+    let (from, to) = (one_of(all, rng), one_of(all, rng));
+    run.fault(match rng.below(16) {
         0 => Fault::Crash { node, kind: CrashKind::Process },
         1 | 2 => Fault::Crash { node, kind: CrashKind::PowerLoss },
         3 => Fault::Crash { node, kind: CrashKind::TornWrite },
@@ -35,39 +35,39 @@ pub fn disturb(run: &mut Run, dice: &mut Rng) {
         11 if from != to => Fault::Cut { from, to },
         12 | 13 if from != to => Fault::Heal { from, to },
         14 if from != to => Fault::Reset { a: from, b: to },
-        _ => Fault::SlowDisk { node, by: Span::millis(dice.below(200)) },
+        _ => Fault::SlowDisk { node, by: Span::millis(rng.below(200)) },
     });
 }
 
-pub fn ask(run: &mut Run, dice: &mut Rng) {
+pub fn ask(run: &mut Run, rng: &mut Rng) {
     let servers = run.world.config().participants + 1;
-    let client = NodeId(servers + dice.below(u64::from(run.world.config().clients)) as u16);
-    let input = TwoPhaseCommit::workload("mixed", client, dice.position(), dice.next_u64());
-    let Some(Input::Ask { order, mut via }) = input else { return };
-    if dice.below(3) == 0 {
-        via = one_of(u64::from(servers), dice);
+    let client = NodeId(servers + rng.below(u64::from(run.world.config().clients)) as u16);
+    let input = TwoPhaseCommit::workload("mixed", client, rng.position(), rng.next_u64());
+    let Some(Input::Execute { order, mut via }) = input else { return };
+    if rng.below(3) == 0 {
+        via = one_of(u64::from(servers), rng);
     }
-    run.apply(Action::Input { node: client, input: Input::Ask { order, via } });
+    run.apply(Action::Input { node: client, input: Input::Execute { order, via } });
 }
 
 /// How many transactions committed somewhere, of those remembered.
 fn play(seed: u64) -> usize {
-    let mut dice = Rng::new(seed);
-    let chosen = options(&mut dice);
+    let mut rng = Rng::new(seed);
+    let chosen = options(&mut rng);
     let mut run = Run::new(seed, &chosen, &[]);
     for _ in 0..60 {
-        match dice.below(5) {
-            0 | 1 => disturb(&mut run, &mut dice),
-            _ => ask(&mut run, &mut dice),
+        match rng.below(5) {
+            0 | 1 => disturb(&mut run, &mut rng),
+            _ => ask(&mut run, &mut rng),
         }
-        run.run_for(Span(dice.below(60_000)));
+        run.run_for(Span(rng.below(60_000)));
     }
     run.heal_all();
     run.run_for(Span::seconds(120));
     run.assert_invariants();
     let ends = run.check_property("every_transaction_ends");
     assert!(!matches!(ends, PropertyResult::Violated { .. }), "{ends:?}\n{run}");
-    run.world.ghost().stories.values().filter(|story| !story.committed.is_empty()).count()
+    run.world.ghost().transactions.values().filter(|record| !record.committed.is_empty()).count()
 }
 
 #[test]

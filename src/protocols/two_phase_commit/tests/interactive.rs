@@ -1,4 +1,4 @@
-//! Transactions that people begin, end and settle.
+//! Interactive transactions and heuristic decisions.
 
 use describe::Describe;
 use sim::rng::Rng;
@@ -11,8 +11,8 @@ const SECOND: Span = Span::seconds(1);
 const COORDINATOR: u16 = 0;
 const CLIENT: u16 = 4;
 
-/// `transfer a b 30`, begun and with its work done: n1 has a, n2 has b.
-fn begun() -> Run {
+/// Returns a run in which `transfer a b 30` is executed and open. Account a is on n1, b on n2.
+fn open_transaction() -> Run {
     let mut run = Run::new(1, &[("jitter", "off")], &[]);
     run.input(CLIENT, "begin transfer a b 30");
     run.run_for(SECOND.times(20));
@@ -21,22 +21,22 @@ fn begun() -> Run {
     run
 }
 
-fn prepared() -> Run {
-    let mut run = begun();
+fn prepared_transaction() -> Run {
+    let mut run = open_transaction();
     run.input(CLIENT, "prepare");
     run.run_for(SECOND.times(20));
     assert_eq!((run.count("#1 prepared"), run.count("#2 prepared"), run.count("decided")), (1, 1, 0), "{run}");
     run
 }
 
-/// The words on the buttons of a node.
-fn offered(run: &Run, node: u16) -> Vec<&'static str> {
+/// Returns the labels of a node's buttons.
+fn action_labels(run: &Run, node: u16) -> Vec<&'static str> {
     TwoPhaseCommit::node_actions(&run.world, NodeId(node)).iter().map(|verb| verb.label).collect()
 }
 
 #[test]
-fn what_is_open_ends_with_its_client() {
-    let mut run = begun();
+fn an_open_transaction_aborts_when_its_client_crashes() {
+    let mut run = open_transaction();
     run.crash(CLIENT, CrashKind::Process);
     run.run_for(SECOND);
     run.saw("#0 abort decided");
@@ -48,9 +48,9 @@ fn what_is_open_ends_with_its_client() {
 }
 
 #[test]
-fn what_is_prepared_outlives_its_client_and_anybody_ends_it() {
+fn a_prepared_transaction_outlives_its_client() {
     for (verb, end) in [("commit", "committed"), ("rollback", "aborted")] {
-        let mut run = prepared();
+        let mut run = prepared_transaction();
         run.crash(CLIENT, CrashKind::Process);
         run.run_for(SECOND.times(20));
         assert_eq!(run.count("decided"), 0, "{run}");
@@ -63,8 +63,8 @@ fn what_is_prepared_outlives_its_client_and_anybody_ends_it() {
 }
 
 #[test]
-fn a_commit_is_not_taken_back_and_a_rollback_does_not_happen() {
-    let mut run = begun();
+fn the_first_of_commit_and_rollback_wins() {
+    let mut run = open_transaction();
     run.input(CLIENT, "commit");
     run.input(CLIENT, "rollback");
     run.run_for(SECOND);
@@ -80,8 +80,8 @@ fn a_commit_is_not_taken_back_and_a_rollback_does_not_happen() {
 }
 
 #[test]
-fn whoever_settles_as_the_others_end_is_not_told_otherwise_later() {
-    let mut run = prepared();
+fn a_matching_heuristic_decision_is_never_reported_as_damage() {
+    let mut run = prepared_transaction();
     run.set_partitioned(&[2], &[0, 1, 3, 4], true);
     run.input(CLIENT, "commit");
     run.run_for(SECOND);
@@ -100,8 +100,8 @@ fn whoever_settles_as_the_others_end_is_not_told_otherwise_later() {
 }
 
 #[test]
-fn a_rollback_by_hand_of_what_is_committed_is_told() {
-    let mut run = prepared();
+fn a_heuristic_rollback_of_a_committed_transaction_is_reported() {
+    let mut run = prepared_transaction();
     run.set_partitioned(&[2], &[0, 1, 3, 4], true);
     run.input(2, "rollback prepared T1");
     run.input(CLIENT, "commit");
@@ -115,51 +115,55 @@ fn a_rollback_by_hand_of_what_is_committed_is_told() {
 }
 
 #[test]
-fn what_can_be_done_by_hand_is_offered_where_it_can() {
+fn actions_depend_on_the_transaction_state() {
     let fresh = Run::new(1, &[], &[]);
-    assert_eq!(offered(&fresh, CLIENT), ["Transfer", "Write", "Read", "Begin"]);
-    assert_eq!(offered(&fresh, 1), ["Vote no", "Abort"]);
-    assert_eq!(offered(&begun(), CLIENT), ["Transfer", "Write", "Read", "Prepare", "Commit", "Roll back"]);
-    let run = prepared();
-    assert_eq!(offered(&run, COORDINATOR), ["Abort", "Commit", "Roll back"]);
-    assert_eq!(offered(&run, 1), ["Vote no", "Abort", "Force commit", "Force rollback"]);
-    assert_eq!(offered(&run, 3), ["Vote no", "Abort"]);
+    assert_eq!(action_labels(&fresh, CLIENT), ["Transfer", "Write", "Read", "Begin"]);
+    assert_eq!(action_labels(&fresh, 1), ["Vote no", "Abort"]);
+    assert_eq!(
+        action_labels(&open_transaction(), CLIENT),
+        ["Transfer", "Write", "Read", "Prepare", "Commit", "Roll back"]
+    );
+    let run = prepared_transaction();
+    assert_eq!(action_labels(&run, COORDINATOR), ["Abort", "Commit", "Roll back"]);
+    assert_eq!(action_labels(&run, 1), ["Vote no", "Abort", "Force commit", "Force rollback"]);
+    assert_eq!(action_labels(&run, 3), ["Vote no", "Abort"]);
 }
 
-/// Faults, transactions, and people who settle at random; then all heals. Whether something is half done by it.
-fn settle_at_random(seed: u64) -> bool {
-    let mut dice = Rng::new(seed);
-    let chosen = seeds::options(&mut dice);
+/// Runs random faults, transactions and heuristic decisions, then heals. Returns whether atomicity was violated.
+fn run_with_random_heuristics(seed: u64) -> bool {
+    let mut rng = Rng::new(seed);
+    let chosen = seeds::options(&mut rng);
     let mut run = Run::new(seed, &chosen, &[]);
     for _ in 0..60 {
-        match dice.below(6) {
-            0 | 1 => seeds::disturb(&mut run, &mut dice),
+        match rng.below(6) {
+            0 | 1 => seeds::disturb(&mut run, &mut rng),
             2 => {
-                let node = dice.below(u64::from(run.world.config().participants) + 1) as u16;
+                let node = rng.below(u64::from(run.world.config().participants) + 1) as u16;
                 let verbs = TwoPhaseCommit::node_actions(&run.world, NodeId(node)).into_iter();
-                let inputs: Vec<String> = verbs.map(|verb| verb.input).filter(|it| it.contains(" prepared ")).collect();
+                let inputs: Vec<String> =
+                    verbs.map(|verb| verb.input).filter(|input| input.contains(" prepared ")).collect();
                 if !inputs.is_empty() {
-                    let input: &String = dice.choose(&inputs);
+                    let input: &String = rng.choose(&inputs);
                     run.input(node, input);
                 }
             }
-            _ => seeds::ask(&mut run, &mut dice),
+            _ => seeds::ask(&mut run, &mut rng),
         }
-        run.run_for(Span(dice.below(60_000)));
+        run.run_for(Span(rng.below(60_000)));
     }
     run.heal_all();
     run.run_for(Span::seconds(120));
     let ends = run.check_property("every_transaction_ends");
     assert!(!matches!(ends, PropertyResult::Violated { .. }), "{ends:?}\n{run}");
     assert!(run.trace.failed_assertions.is_empty(), "{:?}\n{run}", run.trace.failed_assertions);
-    let is_half_done = run.violations.iter().any(|(claim, _)| *claim == "all_or_nothing");
-    assert!(!is_half_done || run.count("heuristic outcome") > 0, "half done, and nobody says so\n{run}");
+    let is_mixed = run.violations.iter().any(|(property, _)| *property == "all_or_nothing");
+    assert!(!is_mixed || run.count("heuristic outcome") > 0, "half done, and nobody says so\n{run}");
     assert!(run.violations.is_empty() || run.count("heuristic decision") > 0, "{:?}\n{run}", run.violations);
-    is_half_done
+    is_mixed
 }
 
 #[test]
-fn whatever_is_half_done_by_hand_is_told() {
-    let half_done = (1..=200).filter(|seed| settle_at_random(*seed)).count();
-    assert!(half_done > 5, "{half_done}");
+fn every_mixed_outcome_is_reported() {
+    let mixed = (1..=200).filter(|seed| run_with_random_heuristics(*seed)).count();
+    assert!(mixed > 5, "{mixed}");
 }

@@ -1,4 +1,4 @@
-//! Messages in flight.
+//! Message views and their legend.
 
 use describe::{Fill, LegendLine, MessageView, Row, Shape};
 use text::Text;
@@ -6,11 +6,11 @@ use text::Text;
 use super::super::Message;
 use super::super::message::{Ballot, Goal, MESSAGES};
 
-pub fn tag(body: &Message) -> MessageView {
-    let (words, shape, fill) = look(body);
+pub fn message_view(body: &Message) -> MessageView {
+    let (suffix, shape, fill) = label_and_style(body);
     let name = MESSAGES[usize::from(body.kind())];
     let label = match body {
-        Message::Outcome { .. } => format!("{name} {words}"),
+        Message::Outcome { .. } => format!("{name} {suffix}"),
         Message::WorkResult { .. } => name.to_owned(),
         Message::Begin { tx, .. }
         | Message::Work { tx, .. }
@@ -24,13 +24,13 @@ pub fn tag(body: &Message) -> MessageView {
         | Message::Decision { tx, .. }
         | Message::Heuristic { tx, .. }
         | Message::Proceed { tx, .. } => {
-            format!("{name} {tx} {words}")
+            format!("{name} {tx} {suffix}")
         }
     };
     MessageView { label, shape, fill, epoch: None, rows: rows(body) }
 }
 
-fn look(body: &Message) -> (&'static str, Shape, Fill) {
+fn label_and_style(body: &Message) -> (&'static str, Shape, Fill) {
     let reply = |positive| Fill::Reply { positive };
     match body {
         Message::Begin { .. } => ("", Shape::Proposal, Fill::Request),
@@ -62,8 +62,8 @@ fn rows(body: &Message) -> Vec<Row> {
             let accounts: Vec<String> = steps.iter().map(|(account, _)| account.to_string()).collect();
             vec![Row::new("accounts", accounts.join(" "))]
         }
-        Message::Vote { vote: Ballot::No(why), .. } | Message::Outcome { outcome: Err(why), .. } => {
-            vec![Row::new("reason", why.words())]
+        Message::Vote { vote: Ballot::No(reason), .. } | Message::Outcome { outcome: Err(reason), .. } => {
+            vec![Row::new("reason", reason.message())]
         }
         Message::Prepare { writers, .. } => vec![Row::new("writers", writers.len())],
         _ => Vec::new(),
@@ -71,7 +71,7 @@ fn rows(body: &Message) -> Vec<Row> {
 }
 
 pub fn legend() -> Vec<LegendLine> {
-    let line = |shape, fill, words: &'static str| LegendLine { shape, fill, label: words.into() };
+    let line = |shape, fill, label: &'static str| LegendLine { shape, fill, label: label.into() };
     vec![
         line(Shape::Proposal, Fill::Request, "work"),
         line(Shape::Election, Fill::Request, "prepare"),

@@ -1,0 +1,315 @@
+//! Properties: those of atomic commitment, and the bank invariants that depend on them.
+
+use std::collections::BTreeSet;
+
+use machines::bank::{Account, INITIAL_BALANCE};
+use sim::{Expectation, Health, NodeId, Property, PropertyResult, World};
+use text::{Text, text};
+
+use super::TwoPhaseCommit;
+use super::disk::Outcome;
+use super::ghost::{NodeSet, TransactionRecord};
+use super::message::TxId;
+use super::node::Node;
+
+type TwoPhaseWorld = World<TwoPhaseCommit>;
+
+const fn always(
+    name: &'static str,
+    description: &'static str,
+    check: fn(&TwoPhaseWorld) -> PropertyResult,
+) -> Property<TwoPhaseCommit> {
+    Property { name, description, expectation: Expectation::Always, check }
+}
+
+pub const PROPERTIES: &[Property<TwoPhaseCommit>] = &[
+    always(
+        "all_or_nothing",
+        "Atomicity: no participant aborts or loses a transaction that another commits",
+        all_or_nothing,
+    ),
+    always(
+        "commit_needs_every_yes",
+        "A coordinator commits only if every participant voted yes or read-only",
+        commit_needs_every_yes,
+    ),
+    always("a_no_means_abort", "A transaction with a no vote is never committed", a_no_means_abort),
+    always("decisions_are_final", "A decision is never reversed, even after a crash", decisions_are_final),
+    always(
+        "commits_are_obeyed",
+        "No participant aborts a transaction that its coordinator decided to commit",
+        commits_are_obeyed,
+    ),
+    always(
+        "all_yes_commits",
+        "A coordinator does not abort after receiving yes votes from all participants",
+        all_yes_commits,
+    ),
+    always(
+        "prepared_is_durable_before_yes_leaves",
+        "A participant votes yes only after its prepare record is durable",
+        prepared_is_durable_before_yes_leaves,
+    ),
+    always(
+        "commit_is_durable_before_it_leaves",
+        "A coordinator sends a commit decision only after it is durable",
+        commit_is_durable_before_it_leaves,
+    ),
+    always("the_sum_is_kept", "Transfers preserve the total balance", the_sum_is_kept),
+    always(
+        "no_half_transfer_is_read",
+        "Isolation: a read sees all of a transaction's writes or none",
+        no_half_transfer_is_read,
+    ),
+    Property {
+        name: "a_transaction_commits",
+        description: "At least one transaction commits",
+        expectation: Expectation::Sometimes,
+        check: a_transaction_commits,
+    },
+    Property {
+        name: "every_transaction_ends",
+        description: "After faults heal, every transaction finishes on every node",
+        expectation: Expectation::Eventually,
+        check: every_transaction_ends,
+    },
+];
+
+/// Checks the transactions selected by `applies` and returns the first violation; vacuous if none is selected.
+fn check_transactions(
+    world: &TwoPhaseWorld,
+    applies: impl Fn(&TransactionRecord) -> bool,
+    violation: impl Fn(TxId, &TransactionRecord) -> Option<(Text, Vec<NodeId>)>,
+) -> PropertyResult {
+    let mut verdict = PropertyResult::Vacuous;
+    for (tx, record) in world.ghost().transactions.iter().filter(|(_, record)| applies(record)) {
+        if let Some((message, nodes)) = violation(*tx, record) {
+            return PropertyResult::Violated { message, nodes };
+        }
+        verdict = PropertyResult::Holds;
+    }
+    verdict
+}
+
+fn names(world: &TwoPhaseWorld, nodes: impl Iterator<Item = NodeId>) -> Text {
+    Text::list(nodes.map(|node| Text::data(world.roster().name(node))))
+}
+
+/// Returns a violation if both sets are non-empty, that is, if some nodes did the opposite of others.
+fn conflict(
+    world: &TwoPhaseWorld,
+    some: NodeSet,
+    others: NodeSet,
+    message: impl FnOnce(Text, Text) -> Text,
+) -> Option<(Text, Vec<NodeId>)> {
+    (!some.is_empty() && !others.is_empty()).then(|| {
+        let nodes = some.iter().chain(others.iter()).collect();
+        (message(names(world, some.iter()), names(world, others.iter())), nodes)
+    })
+}
+
+/// Returns the participants that have committed `tx`, by their own report or on disk.
+fn committed(world: &TwoPhaseWorld, tx: TxId, record: &TransactionRecord) -> NodeSet {
+    let has_committed =
+        |id: &NodeId| world.host(*id).disk.stable().outcomes.get(tx).is_some_and(Outcome::has_committed);
+    record.yes.iter().filter(has_committed).collect::<NodeSet>().union(record.committed)
+}
+
+/// Returns the participants that voted yes on `tx` and now have neither a prepare record nor an outcome.
+fn lost(world: &TwoPhaseWorld, tx: TxId, record: &TransactionRecord) -> NodeSet {
+    let has_lost = |id: &NodeId| {
+        let stable = world.host(*id).disk.stable();
+        let is_open = matches!(world.node(*id), Some(Node::Server(server)) if server.active.contains_key(&tx));
+        let is_on_disk = stable.prepared.contains_key(&tx) || stable.outcomes.get(tx).is_some();
+        !is_open && !is_on_disk && stable.outcomes.covers(tx)
+    };
+    record.yes.iter().filter(has_lost).collect()
+}
+
+fn all_or_nothing(world: &TwoPhaseWorld) -> PropertyResult {
+    check_transactions(
+        world,
+        |record| !record.committed.is_empty() || !record.aborted.is_empty(),
+        |tx, record| {
+            let committed = committed(world, tx, record);
+            let aborted = conflict(world, committed, record.aborted, |committed, others_names| {
+                text!("{tx} is committed on {committed} but aborted on {others_names}")
+            });
+            aborted.or_else(|| {
+                let lost = lost(world, tx, record);
+                conflict(world, committed.difference(lost), lost, |committed, others_names| {
+                    text!("{tx} is committed on {committed} but lost on {others_names}")
+                })
+            })
+        },
+    )
+}
+
+fn commits_are_obeyed(world: &TwoPhaseWorld) -> PropertyResult {
+    check_transactions(
+        world,
+        |record| !record.decided_commit.is_empty(),
+        |tx, record| {
+            conflict(world, record.decided_commit, record.aborted, |by, others_names| {
+                text!("{by} decided to commit {tx}, but it is aborted on {others_names}")
+            })
+        },
+    )
+}
+
+fn commit_needs_every_yes(world: &TwoPhaseWorld) -> PropertyResult {
+    check_transactions(
+        world,
+        |record| !record.decided_commit.is_empty(),
+        |tx, record| {
+            let missing = record.missing_vote?;
+            let node = world.roster().name(missing);
+            Some((text!("{tx} was committed without a yes vote from {node}"), vec![missing]))
+        },
+    )
+}
+
+fn a_no_means_abort(world: &TwoPhaseWorld) -> PropertyResult {
+    check_transactions(
+        world,
+        |record| !record.no.is_empty(),
+        |tx, record| {
+            conflict(world, record.no, record.decided_commit, |no, _| {
+                text!("{tx} was committed although {no} voted no")
+            })
+        },
+    )
+}
+
+fn decisions_are_final(world: &TwoPhaseWorld) -> PropertyResult {
+    check_transactions(
+        world,
+        |record| !record.decided_commit.is_empty() || !record.decided_abort.is_empty(),
+        |tx, record| {
+            let coordinator = record.decided_commit.iter().find(|node| record.decided_abort.contains(*node));
+            let participant = record.committed.iter().find(|node| record.aborted.contains(*node));
+            let node = coordinator.or(participant)?;
+            let name = world.roster().name(node);
+            Some((text!("{name} both committed and aborted {tx}"), vec![node]))
+        },
+    )
+}
+
+fn all_yes_commits(world: &TwoPhaseWorld) -> PropertyResult {
+    check_transactions(
+        world,
+        |record| !record.decided_commit.is_empty() || record.aborted_despite_all_yes,
+        |tx, record| {
+            let nodes = record.decided_abort.iter().collect();
+            record.aborted_despite_all_yes.then(|| (text!("{tx} was aborted although every vote was yes"), nodes))
+        },
+    )
+}
+
+fn prepared_is_durable_before_yes_leaves(world: &TwoPhaseWorld) -> PropertyResult {
+    check_transactions(
+        world,
+        |record| record.sent_yes,
+        |tx, record| {
+            let early = record.early_yes?;
+            let node = world.roster().name(early);
+            Some((text!("{node} voted yes on {tx} before its prepare record was durable"), vec![early]))
+        },
+    )
+}
+
+fn commit_is_durable_before_it_leaves(world: &TwoPhaseWorld) -> PropertyResult {
+    check_transactions(
+        world,
+        |record| record.sent_commit,
+        |tx, record| {
+            let early = record.early_commit?;
+            let node = world.roster().name(early);
+            Some((text!("{node} announced the commit of {tx} before its commit record was durable"), vec![early]))
+        },
+    )
+}
+
+/// Sums the durable balances as if every decided commit had reached all of its participants.
+fn the_sum_is_kept(world: &TwoPhaseWorld) -> PropertyResult {
+    let config = world.config();
+    let accounts = || (0..26).map(Account);
+    let mut committed: BTreeSet<TxId> = BTreeSet::new();
+    let stables =
+        || std::iter::once(NodeId(0)).chain(config.participant_ids()).map(|id| (id, world.host(id).disk.stable()));
+    for (_, stable) in stables() {
+        committed.extend(stable.decided.keys());
+        committed.extend(
+            stable
+                .prepared
+                .keys()
+                .filter(|tx| world.ghost().transactions.get(tx).is_some_and(|record| !record.committed.is_empty())),
+        );
+    }
+    let (mut sum, mut written, mut changed) = (0, 0, false);
+    for (id, stable) in stables() {
+        written += stable.written;
+        for account in accounts().filter(|account| config.participant_of(*account) == id) {
+            let cell = stable.bank.state(account);
+            sum += cell.balance;
+            changed |= cell.version > 0;
+        }
+        for (_, prepared) in stable.prepared.iter().filter(|(tx, _)| committed.contains(tx)) {
+            sum += prepared.changes.iter().filter(|change| change.moves).map(|change| change.by).sum::<i64>();
+            changed = true;
+        }
+    }
+    let expected = INITIAL_BALANCE * 26 + written;
+    match (changed, sum == expected) {
+        (false, _) => PropertyResult::Vacuous,
+        (true, true) => PropertyResult::Holds,
+        (true, false) => PropertyResult::Violated {
+            message: text!("the total balance is {sum}, expected {expected}"),
+            nodes: config.participant_ids().collect(),
+        },
+    }
+}
+
+fn no_half_transfer_is_read(world: &TwoPhaseWorld) -> PropertyResult {
+    let ghost = world.ghost();
+    match ghost.fractured_read {
+        Some((reader, writer)) => PropertyResult::Violated {
+            message: text!("{reader} read only some of the writes of {writer}"),
+            nodes: Vec::new(),
+        },
+        None if ghost.multi_account_reads == 0 => PropertyResult::Vacuous,
+        None => PropertyResult::Holds,
+    }
+}
+
+fn a_transaction_commits(world: &TwoPhaseWorld) -> PropertyResult {
+    let some = world.ghost().transactions.values().any(|record| !record.committed.is_empty());
+    if some { PropertyResult::Holds } else { PropertyResult::Vacuous }
+}
+
+fn every_transaction_ends(world: &TwoPhaseWorld) -> PropertyResult {
+    if world.ghost().transactions.is_empty() {
+        return PropertyResult::Vacuous;
+    }
+    let open = |id: NodeId| -> Option<TxId> {
+        if world.host(id).health != Health::Up {
+            let stable = world.host(id).disk.stable();
+            return stable.prepared.keys().chain(stable.decided.keys()).chain(stable.heuristics.keys()).next().copied();
+        }
+        match world.node(id)? {
+            Node::Server(server) => {
+                let unfinished = server.coordinated.iter().find(|(_, global)| !global.has_ended()).map(|(tx, _)| *tx);
+                server.active.keys().chain(server.heuristics.keys()).next().copied().or(unfinished)
+            }
+            Node::Client(client) => client.pending.as_ref().map(|current| current.tx),
+        }
+    };
+    let found = world.roster().ids().find_map(|id| open(id).map(|tx| (id, tx)));
+    match found {
+        Some((id, tx)) => {
+            let node = world.roster().name(id);
+            PropertyResult::Violated { message: text!("{tx} is still unfinished on {node}"), nodes: vec![id] }
+        }
+        None => PropertyResult::Holds,
+    }
+}
