@@ -8,24 +8,26 @@ use text::{Text, text};
 
 use super::zxid::Zxid;
 
+/// The change of one server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
-pub enum Step {
+pub enum ChangeStep {
     Add(NodeId),
     /// Adds an observer, or turns a voter into one.
     Observe(NodeId),
     Remove(NodeId),
 }
 
+/// An incremental `reconfig` request.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Change {
-    pub steps: Vec<Step>,
+    pub steps: Vec<ChangeStep>,
     /// The required version of the current configuration.
     pub from: Option<Zxid>,
 }
 
 /// Errors, with the names of `KeeperException`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
-pub enum Refusal {
+pub enum ReconfigError {
     /// No quorum of the new configuration is synced with the leader.
     NewConfigNoQuorum,
     ReconfigInProgress,
@@ -34,13 +36,13 @@ pub enum Refusal {
     BadArguments,
 }
 
-impl Refusal {
-    pub fn words(self) -> &'static str {
+impl ReconfigError {
+    pub fn as_str(self) -> &'static str {
         match self {
-            Refusal::NewConfigNoQuorum => "NewConfigNoQuorum",
-            Refusal::ReconfigInProgress => "ReconfigInProgress",
-            Refusal::BadVersion => "BadVersion",
-            Refusal::BadArguments => "BadArguments",
+            ReconfigError::NewConfigNoQuorum => "NewConfigNoQuorum",
+            ReconfigError::ReconfigInProgress => "ReconfigInProgress",
+            ReconfigError::BadVersion => "BadVersion",
+            ReconfigError::BadArguments => "BadArguments",
         }
     }
 }
@@ -60,38 +62,38 @@ impl Change {
     pub fn parse(text: &str) -> Result<Change, Text> {
         let words: Vec<&str> = text.split_whitespace().collect();
         let (from, words) = match words[..] {
-            ["-v", version, ref rest @ ..] => (Some(zxid(version).ok_or_else(usage)?), rest),
+            ["-v", version, ref rest @ ..] => (Some(parse_zxid(version).ok_or_else(usage)?), rest),
             _ => (None, &words[..]),
         };
         let step = |pair: &[&str]| {
-            let id = server(pair.get(1).copied().unwrap_or_default())?;
+            let id = parse_server(pair.get(1).copied().unwrap_or_default())?;
             match pair[0] {
-                "add" => Ok(Step::Add(id)),
-                "observe" => Ok(Step::Observe(id)),
-                "remove" => Ok(Step::Remove(id)),
+                "add" => Ok(ChangeStep::Add(id)),
+                "observe" => Ok(ChangeStep::Observe(id)),
+                "remove" => Ok(ChangeStep::Remove(id)),
                 other => Err(text!("unknown reconfig action `{other}`: {usage}", usage = usage())),
             }
         };
-        let steps: Vec<Step> = words.chunks(2).map(step).collect::<Result<_, Text>>()?;
+        let steps: Vec<ChangeStep> = words.chunks(2).map(step).collect::<Result<_, Text>>()?;
         if steps.is_empty() { Err(usage()) } else { Ok(Change { steps, from }) }
     }
 
     /// A random change, for workloads.
     pub fn random(bits: u64) -> Change {
         let id = |bits| NodeId(below(bits, 5) as u16);
-        let mut steps = vec![if bits & 1 == 0 { Step::Add(id(bits)) } else { Step::Remove(id(bits)) }];
+        let mut steps = vec![if bits & 1 == 0 { ChangeStep::Add(id(bits)) } else { ChangeStep::Remove(id(bits)) }];
         if bits & 2 == 0 {
-            steps.push(Step::Remove(id(bits.rotate_left(16))));
+            steps.push(ChangeStep::Remove(id(bits.rotate_left(16))));
         }
         Change { steps, from: None }
     }
 
     pub fn servers(&self) -> impl Iterator<Item = NodeId> {
-        self.steps.iter().map(|(Step::Add(id) | Step::Observe(id) | Step::Remove(id))| *id)
+        self.steps.iter().map(|(ChangeStep::Add(id) | ChangeStep::Observe(id) | ChangeStep::Remove(id))| *id)
     }
 }
 
-fn zxid(text: &str) -> Option<Zxid> {
+fn parse_zxid(text: &str) -> Option<Zxid> {
     let (epoch, counter) = text.split_once(':')?;
     Some(Zxid::new(epoch.parse().ok()?, counter.parse().ok()?))
 }
@@ -100,7 +102,7 @@ fn zxid(text: &str) -> Option<Zxid> {
 ///
 /// # Errors
 /// The name does not have the form `n2`.
-pub fn server(name: &str) -> Result<NodeId, Text> {
+pub fn parse_server(name: &str) -> Result<NodeId, Text> {
     name.strip_prefix('n')
         .and_then(|number| number.parse::<u16>().ok())
         .and_then(|number| number.checked_sub(1))
@@ -116,9 +118,9 @@ impl fmt::Display for Change {
         }
         for step in &self.steps {
             let (word, id) = match step {
-                Step::Add(id) => ("add", id),
-                Step::Observe(id) => ("observe", id),
-                Step::Remove(id) => ("remove", id),
+                ChangeStep::Add(id) => ("add", id),
+                ChangeStep::Observe(id) => ("observe", id),
+                ChangeStep::Remove(id) => ("remove", id),
             };
             write!(f, " {word} n{}", id.0 + 1)?;
         }

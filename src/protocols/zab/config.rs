@@ -110,7 +110,7 @@ pub const OPTIONS: &[OptionSpec] = &[
     GROUPS,
 ];
 
-pub const FLAWS: &[SeededBug] = &[
+pub const SEEDED_BUGS: &[SeededBug] = &[
     SeededBug {
         name: "ack_before_flush",
         title: "A follower acknowledges NEWLEADER before the synchronized transactions are on disk \
@@ -208,8 +208,9 @@ pub const MILESTONES: &[Milestone] = &[
     },
 ];
 
+/// The enabled seeded bugs; see [`SEEDED_BUGS`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Flaws {
+pub struct Bugs {
     pub ack_before_flush: bool,
     pub epoch_before_log: bool,
     pub keep_database: bool,
@@ -221,7 +222,7 @@ pub struct Flaws {
     pub new_members_alone: bool,
 }
 
-/// What a learner has on disk when it acknowledges NEWLEADER (`Learner.syncWithLeader`).
+/// The state that a learner has on disk when it acknowledges NEWLEADER (`Learner.syncWithLeader`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Release {
     /// 3.9.0 and 3.9.1: only the epoch; the log is written asynchronously.
@@ -232,16 +233,17 @@ pub enum Release {
     LogsCommitted,
 }
 
+/// The parsed options; see [`OPTIONS`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Config {
     /// The roster index of the first server. Voters come first, then observers, then spares.
-    pub first: u16,
+    pub first_server: u16,
     pub voters: u16,
     pub observers: u16,
     /// Servers that follow but are not in the initial configuration.
     pub spares: u16,
-    pub heavy: u16,
-    pub weightless: u16,
+    pub heavy_voters: u16,
+    pub weightless_voters: u16,
     pub groups: u16,
     pub clients: u16,
     pub tick_time: Span,
@@ -249,34 +251,34 @@ pub struct Config {
     pub sync_limit: u64,
     pub release: Release,
     /// Elect by an oracle that may be wrong, as in the paper.
-    pub oracle: bool,
+    pub uses_oracle: bool,
     pub finalize_wait: Span,
     pub notification_min: Span,
     pub notification_max: Span,
-    pub commit_log: u64,
+    pub commit_log_count: u64,
     pub snap_count: u64,
     /// How many snapshots a purge retains; none without purging.
-    pub retain: Option<u64>,
-    pub snapshot_factor: u64,
-    pub snapshot_chunk: u32,
+    pub snap_retain_count: Option<u64>,
+    pub snapshot_size_factor: u64,
+    pub snapshot_chunk_bytes: u32,
     pub outstanding_limit: u64,
     pub session_timeout: Span,
-    pub pipeline: u64,
+    pub max_inflight_requests: u64,
     /// The keepalive time of election connections; None without `tcpKeepAlive`. Only an embedding system sets it.
     pub keep_alive: Option<Span>,
-    pub flaws: Flaws,
+    pub bugs: Bugs,
 }
 
 impl Config {
     pub fn new(settings: &Settings) -> Config {
-        let flaw = |name| settings.has_bug(name);
+        let has_bug = |name| settings.has_bug(name);
         Config {
-            first: 0,
+            first_server: 0,
             voters: settings.number("voters") as u16,
             observers: settings.number("observers") as u16,
             spares: settings.number("spares") as u16,
-            heavy: settings.number("heavy") as u16,
-            weightless: settings.number("weightless") as u16,
+            heavy_voters: settings.number("heavy") as u16,
+            weightless_voters: settings.number("weightless") as u16,
             groups: settings.number("groups") as u16,
             clients: settings.number("clients") as u16,
             tick_time: settings.span("tick_time"),
@@ -287,33 +289,35 @@ impl Config {
                 "3.9.2" => Release::LogsAll,
                 _ => Release::LogsCommitted,
             },
-            oracle: settings.is("election", "oracle"),
+            uses_oracle: settings.is("election", "oracle"),
             finalize_wait: settings.span("finalize_wait"),
             notification_min: settings.span("notification_min"),
             notification_max: settings.span("notification_max"),
-            commit_log: settings.number("commit_log"),
+            commit_log_count: settings.number("commit_log"),
             snap_count: settings.number("snap_count"),
-            retain: settings.is("purge", "on").then(|| settings.number("retain")),
-            snapshot_factor: settings.number("snapshot_factor"),
-            snapshot_chunk: settings.number("snapshot_chunk") as u32,
+            snap_retain_count: settings.is("purge", "on").then(|| settings.number("retain")),
+            snapshot_size_factor: settings.number("snapshot_factor"),
+            snapshot_chunk_bytes: settings.number("snapshot_chunk") as u32,
             outstanding_limit: settings.number("outstanding_limit"),
             session_timeout: settings.span("session_timeout"),
-            pipeline: settings.number("pipeline"),
+            max_inflight_requests: settings.number("pipeline"),
             keep_alive: None,
-            flaws: Flaws {
-                ack_before_flush: flaw("ack_before_flush"),
-                epoch_before_log: flaw("epoch_before_log"),
-                keep_database: flaw("keep_database"),
-                trunc_behind_snapshot: flaw("trunc_behind_snapshot"),
-                vote_by_id: flaw("vote_by_id"),
-                propose_to_synced_only: flaw("propose_to_synced_only"),
-                commit_without_quorum: flaw("commit_without_quorum"),
-                accepted_epoch_not_persisted: flaw("accepted_epoch_not_persisted"),
-                new_members_alone: flaw("new_members_alone"),
+            bugs: Bugs {
+                ack_before_flush: has_bug("ack_before_flush"),
+                epoch_before_log: has_bug("epoch_before_log"),
+                keep_database: has_bug("keep_database"),
+                trunc_behind_snapshot: has_bug("trunc_behind_snapshot"),
+                vote_by_id: has_bug("vote_by_id"),
+                propose_to_synced_only: has_bug("propose_to_synced_only"),
+                commit_without_quorum: has_bug("commit_without_quorum"),
+                accepted_epoch_not_persisted: has_bug("accepted_epoch_not_persisted"),
+                new_members_alone: has_bug("new_members_alone"),
             },
         }
     }
 
+    /// Checks the constraints between options.
+    ///
     /// # Errors
     /// ZooKeeper refuses to start with this configuration (`QuorumPeerConfig.parseDynamicConfig`).
     pub fn validate(&self) -> Result<(), InvalidSetting> {
@@ -324,15 +328,15 @@ impl Config {
         Ok(())
     }
 
-    pub fn servers(&self) -> u16 {
+    pub fn server_count(&self) -> u16 {
         self.voters + self.observers + self.spares
     }
 
     pub fn is_server(&self, id: NodeId) -> bool {
-        (self.first..self.first + self.servers()).contains(&id.0)
+        (self.first_server..self.first_server + self.server_count()).contains(&id.0)
     }
 
-    /// Whether each server that a call names exists.
+    /// Whether every server that the call names exists.
     pub fn knows_servers<M: Machine>(&self, call: &Call<M>) -> bool {
         match call {
             Call::Reconfig(change) => change.servers().all(|id| self.is_server(id)),
@@ -341,16 +345,16 @@ impl Config {
     }
 
     pub fn server_ids(&self) -> impl Iterator<Item = NodeId> + use<> {
-        (self.first..self.first + self.servers()).map(NodeId)
+        (self.first_server..self.first_server + self.server_count()).map(NodeId)
     }
 
     /// How long a learner may take to register and to be synchronized.
-    pub fn init_time(&self) -> Span {
+    pub fn init_timeout(&self) -> Span {
         self.tick_time.times(self.init_limit)
     }
 
     /// The read timeout between a leader and a synchronized learner.
-    pub fn sync_time(&self) -> Span {
+    pub fn sync_timeout(&self) -> Span {
         self.tick_time.times(self.sync_limit)
     }
 

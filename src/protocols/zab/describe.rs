@@ -1,11 +1,11 @@
 //! Views of the protocol for the page and the command line.
 
-pub mod lanes;
-pub mod ledger;
-pub mod needs;
+pub mod log;
+pub mod acked_writes;
+pub mod requirements;
 mod nodes;
-pub mod standing;
-pub mod tags;
+pub mod cluster;
+pub mod messages;
 
 use checker_types::ModelKind;
 use describe::key_value_operation;
@@ -16,8 +16,8 @@ use describe::{
 use sim::{NodeId, Settings, World};
 use text::Text;
 
-use super::invariants::{established, server, servers};
 use super::machine::Machine;
+use super::properties::{established_leader, server, servers};
 use super::server::{Node, Server};
 use super::{Call, Message, Zab, input};
 
@@ -120,46 +120,46 @@ impl Describe for Zab {
         ),
     ];
 
-    fn response_text(answer: &Self::Response) -> Text {
-        answer.text()
+    fn response_text(response: &Self::Response) -> Text {
+        response.text()
     }
 
     fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
-        nodes::view(world, id)
+        nodes::node_view(world, id)
     }
 
     fn message_view(world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
-        tags::tag(body, world.config().first)
+        messages::message_view(body, world.config().first_server)
     }
 
     fn legend() -> Vec<LegendLine> {
-        tags::legend()
+        messages::legend()
     }
 
     fn leader(world: &World<Self>) -> Option<(NodeId, Option<Epoch>)> {
         let follows = |id, leader| server(world, id).is_some_and(|server| server.follows(leader));
-        let (id, number) = established(world)?;
-        standing::commands_a_quorum(world, id, follows).then(|| (id, Some(epoch(number))))
+        let (id, number) = established_leader(world)?;
+        cluster::has_reachable_quorum(world, id, follows).then(|| (id, Some(epoch(number))))
     }
 
     fn acked_writes(world: &World<Self>) -> AckedWrites {
-        ledger::of(world, &world.ghost().acknowledged)
+        acked_writes::acked_writes(world, &world.ghost().acknowledged)
     }
 
     fn node_groups(world: &World<Self>) -> Vec<NodeGroup> {
-        standing::territories(world, &|client| standing::home(world, client))
+        cluster::node_groups(world, &|client| cluster::server_of_client(world, client))
     }
 
     fn waits(world: &World<Self>) -> Vec<WaitsFor> {
-        standing::waits(world)
+        cluster::waits(world)
     }
 
     fn requirements(world: &World<Self>) -> Vec<Requirement> {
-        needs::leader(world, Self::leader(world).is_some())
+        requirements::leader_quorum(world, Self::leader(world).is_some())
     }
 
     fn deadlines(world: &World<Self>) -> Vec<Deadline> {
-        deadlines(world, needs::limit)
+        deadlines(world, requirements::timer_purpose)
     }
 
     /// Sequential consistency: reads are local and may be stale, but all operations fit one order that respects each client's
@@ -172,9 +172,9 @@ impl Describe for Zab {
         })
     }
 
-    fn checker_op(call: &Call, answer: Option<&Self::Response>) -> Option<CheckerOp> {
+    fn checker_op(call: &Call, response: Option<&Self::Response>) -> Option<CheckerOp> {
         let Call::Op(op) = call else { return None };
-        let (function, value) = key_value_operation(op, answer);
+        let (function, value) = key_value_operation(op, response);
         Some(CheckerOp { function, value })
     }
 
@@ -187,7 +187,7 @@ impl Describe for Zab {
         match world.node(id) {
             Some(Node::Client(_)) => [("Put", "put x 1"), ("Get", "get x"), ("Sync", "sync")]
                 .into_iter()
-                .map(|(word, input)| NodeAction { label: word, input: input.to_owned(), disabled_reason: None })
+                .map(|(label, input)| NodeAction { label, input: input.to_owned(), disabled_reason: None })
                 .collect(),
             _ => Vec::new(),
         }
@@ -199,19 +199,19 @@ pub fn epoch(number: u32) -> Epoch {
 }
 
 /// The last committed zxid. A looking server has none until it has synchronized again.
-pub fn committed<M: Machine>(server: &Server<M>) -> Option<String> {
+pub fn committed_label<M: Machine>(server: &Server<M>) -> Option<String> {
     server.is_serving().then(|| server.committed.to_string())
 }
 
 /// The highest epoch in which a leader was established.
-fn highest(world: &World<Zab>) -> u32 {
-    world.ghost().newest().map_or(0, |leadership| leadership.epoch)
+fn highest_epoch(world: &World<Zab>) -> u32 {
+    world.ghost().latest_leadership().map_or(0, |leadership| leadership.epoch)
 }
 
 fn is_up(world: &World<Zab>, id: NodeId) -> bool {
     world.host(id).is_up() && server(world, id).is_some()
 }
 
-fn up(world: &World<Zab>) -> impl Iterator<Item = NodeId> + '_ {
+fn running_servers(world: &World<Zab>) -> impl Iterator<Item = NodeId> + '_ {
     servers(world).filter(|id| is_up(world, *id))
 }

@@ -1,5 +1,5 @@
-//! Discovery: the leader picks an epoch above every `acceptedEpoch` in its quorum, and checks that no follower in the quorum has
-//! a more recent history.
+//! Discovery (the paper's phase 1): the leader picks an epoch above every `acceptedEpoch` in its quorum, and checks
+//! that no follower in the quorum has a more recent history.
 
 use std::sync::Arc;
 
@@ -7,8 +7,8 @@ use sim::NodeId;
 
 use super::Timer;
 use super::config;
-use super::leader::Step;
-use super::learner::Stage;
+use super::leader::LeaderPhase;
+use super::learner::LearnerStage;
 use super::machine::Machine;
 use super::message::Message;
 use super::server::{Ctx, Server};
@@ -16,26 +16,26 @@ use super::zxid::Zxid;
 
 /// The epoch to propose: one above the highest `acceptedEpoch` reported, including those of observers
 /// (`Leader.getEpochToPropose`).
-pub fn next_epoch(accepted: impl IntoIterator<Item = u32>) -> u32 {
+pub fn epoch_to_propose(accepted: impl IntoIterator<Item = u32>) -> u32 {
     accepted.into_iter().max().unwrap_or(0).saturating_add(1)
 }
 
-/// What a learner does with the epoch that its leader announces.
+/// A learner's reaction to the epoch in LEADERINFO (`Learner.registerWithLeader`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Acceptance {
+pub enum EpochAcceptance {
     /// A higher epoch: persist it, and count for the quorum.
     New,
     /// Already accepted: continue, but do not count for the quorum.
-    Again,
+    AlreadyAccepted,
     /// Lower than `acceptedEpoch`.
-    Refused,
+    Rejected,
 }
 
-pub fn acceptance(accepted: u32, announced: u32) -> Acceptance {
+pub fn epoch_acceptance(accepted: u32, announced: u32) -> EpochAcceptance {
     match announced.cmp(&accepted) {
-        std::cmp::Ordering::Greater => Acceptance::New,
-        std::cmp::Ordering::Equal => Acceptance::Again,
-        std::cmp::Ordering::Less => Acceptance::Refused,
+        std::cmp::Ordering::Greater => EpochAcceptance::New,
+        std::cmp::Ordering::Equal => EpochAcceptance::AlreadyAccepted,
+        std::cmp::Ordering::Less => EpochAcceptance::Rejected,
     }
 }
 
@@ -46,7 +46,7 @@ pub fn is_more_recent(follower: (u32, Zxid), leader: (u32, Zxid)) -> bool {
 }
 
 /// The content of FOLLOWERINFO or OBSERVERINFO.
-pub struct Info {
+pub struct LearnerInfo {
     pub accepted: u32,
     /// The version of the learner's configuration.
     pub version: Zxid,
@@ -54,9 +54,9 @@ pub struct Info {
 }
 
 impl<M: Machine> Server<M> {
-    pub fn on_learner_info(&mut self, from: NodeId, info: Info, ctx: &mut Ctx<'_, M>) {
-        let Info { accepted, version, is_observer } = info;
-        if version > self.journal.electorate().current.version {
+    pub fn on_learner_info(&mut self, from: NodeId, info: LearnerInfo, ctx: &mut Ctx<'_, M>) {
+        let LearnerInfo { accepted, version, is_observer } = info;
+        if version > self.journal.quorum_configs().current.version {
             ctx.note("{0} rejects {1}, which has a newer configuration", [self.me.into(), from.into()]);
             self.drop_learner(from, ctx);
             return;
@@ -66,61 +66,64 @@ impl<M: Machine> Server<M> {
             handler.has_registered = true;
             handler.is_observer = is_observer;
         }
-        match leader.step {
-            Step::Discovery => {
-                leader.accepted.insert(from, accepted);
+        match leader.phase {
+            LeaderPhase::Discovery => {
+                leader.connecting_followers.insert(from, accepted);
                 self.choose_epoch(ctx);
             }
-            Step::Promising => {}
-            Step::Electing | Step::Synchronization | Step::Broadcast => {
+            LeaderPhase::PersistingEpoch => {}
+            LeaderPhase::AwaitingEpochAcks | LeaderPhase::Synchronization | LeaderPhase::Broadcast => {
                 let epoch = leader.epoch;
                 ctx.send(from, Message::LeaderInfo { epoch });
             }
         }
     }
 
+    /// Leader: picks and persists the new epoch, once a quorum has reported its `acceptedEpoch`.
     pub fn choose_epoch(&mut self, ctx: &mut Ctx<'_, M>) {
-        let (me, config, members) = (self.me, self.config, Arc::clone(&self.journal.electorate().current));
-        let Some(leader) = self.leader().filter(|leader| leader.step == Step::Discovery) else { return };
-        if !members.has_quorum(&|id| leader.accepted.contains_key(&id)) {
+        let (me, config, members) = (self.me, self.config, Arc::clone(&self.journal.quorum_configs().current));
+        let Some(leader) = self.leader().filter(|leader| leader.phase == LeaderPhase::Discovery) else { return };
+        if !members.has_quorum(&|id| leader.connecting_followers.contains_key(&id)) {
             return;
         }
-        leader.epoch = next_epoch(leader.accepted.values().copied());
-        leader.step = Step::Promising;
+        leader.epoch = epoch_to_propose(leader.connecting_followers.values().copied());
+        leader.phase = LeaderPhase::PersistingEpoch;
         let epoch = leader.epoch;
         ctx.note(
             "{0} proposes epoch {1}, higher than any epoch that its quorum has accepted",
             [me.into(), u64::from(epoch).into()],
         );
-        let persists = !config.flaws.accepted_epoch_not_persisted;
-        self.journal.accept(epoch, persists, ctx);
+        let persists = !config.bugs.accepted_epoch_not_persisted;
+        self.journal.set_accepted_epoch(epoch, persists, ctx);
         if !persists {
             self.announce_epoch(ctx);
         }
     }
 
+    /// Leader: sends LEADERINFO to the registered learners.
     pub fn announce_epoch(&mut self, ctx: &mut Ctx<'_, M>) {
-        let (me, init) = (self.me, self.config.init_time());
+        let (me, init) = (self.me, self.config.init_timeout());
         let Some(leader) = self.leader() else { return };
-        leader.step = Step::Electing;
-        leader.promised.insert(me);
+        leader.phase = LeaderPhase::AwaitingEpochAcks;
+        leader.electing_followers.insert(me);
         let epoch = leader.epoch;
-        let registered = leader.learners.iter().filter(|(_, it)| it.has_registered).map(|(peer, _)| *peer);
+        let registered = leader.learners.iter().filter(|(_, handler)| handler.has_registered).map(|(peer, _)| *peer);
         ctx.broadcast(registered.collect::<Vec<_>>(), Message::LeaderInfo { epoch });
         ctx.set_timer(Timer::Init, init);
         self.count_epoch_acks(ctx);
     }
 
+    /// Leader: counts an ACKEPOCH, or steps down if the follower is ahead (`Leader.waitForEpochAck`).
     pub fn on_ack_epoch(&mut self, from: NodeId, current: Option<u32>, last: Zxid, ctx: &mut Ctx<'_, M>) {
-        let (me, own) = (self.me, (self.journal.current(), self.processed));
-        let members = &self.journal.electorate().current;
-        let counts = members.is_voter(from) && members.weight(from) > 0;
+        let (me, own_history) = (self.me, (self.journal.current_epoch(), self.last_processed_zxid));
+        let members = &self.journal.quorum_configs().current;
+        let counts_for_quorum = members.is_voter(from) && members.weight(from) > 0;
         let Some(leader) = self.leader() else { return };
         let Some(handler) = leader.learners.get_mut(&from) else { return };
-        handler.last = Some(last);
-        let step = leader.step;
-        if let Some(current) = current.filter(|_| counts && step == Step::Electing) {
-            if is_more_recent((current, last), own) {
+        handler.peer_last_zxid = Some(last);
+        let step = leader.phase;
+        if let Some(current) = current.filter(|_| counts_for_quorum && step == LeaderPhase::AwaitingEpochAcks) {
+            if is_more_recent((current, last), own_history) {
                 ctx.mark_as(config::ABDICATED, "abdicated because {0} is ahead", [from.into()]);
                 ctx.note(
                     "{0} steps down: {1} is ahead of it, with zxid {2} in epoch {3}",
@@ -129,52 +132,59 @@ impl<M: Machine> Server<M> {
                 self.return_to_looking("a follower has a more recent history", ctx);
                 return;
             }
-            leader.promised.insert(from);
+            leader.electing_followers.insert(from);
             self.count_epoch_acks(ctx);
         }
         // Learners that arrive before the quorum is complete are synchronized when it is.
-        let is_counted = self.leader().is_some_and(|leader| leader.step >= Step::Synchronization);
-        if is_counted && self.leader().is_some_and(|l| l.learners.get(&from).is_some_and(|h| !h.is_forwarding)) {
-            self.synchronize(from, ctx);
+        let is_counted = self.leader().is_some_and(|leader| leader.phase >= LeaderPhase::Synchronization);
+        if is_counted
+            && self
+                .leader()
+                .is_some_and(|leader| leader.learners.get(&from).is_some_and(|handler| !handler.is_forwarding))
+        {
+            self.sync_learner(from, ctx);
         }
     }
 
     fn count_epoch_acks(&mut self, ctx: &mut Ctx<'_, M>) {
-        let (config, members) = (self.config, Arc::clone(&self.journal.electorate().current));
-        let Some(leader) = self.leader().filter(|leader| leader.step == Step::Electing) else { return };
-        if !members.has_quorum(&|id| leader.promised.contains(&id)) {
+        let (config, members) = (self.config, Arc::clone(&self.journal.quorum_configs().current));
+        let Some(leader) = self.leader().filter(|leader| leader.phase == LeaderPhase::AwaitingEpochAcks) else {
+            return;
+        };
+        if !members.has_quorum(&|id| leader.electing_followers.contains(&id)) {
             return;
         }
-        leader.step = Step::Synchronization;
+        leader.phase = LeaderPhase::Synchronization;
         let epoch = leader.epoch;
-        let waiting = leader.learners.iter().filter(|(_, it)| it.last.is_some()).map(|(peer, _)| *peer);
+        let waiting =
+            leader.learners.iter().filter(|(_, handler)| handler.peer_last_zxid.is_some()).map(|(peer, _)| *peer);
         let waiting: Vec<NodeId> = waiting.collect();
         ctx.mark_as(config::EPOCH_ACCEPTED, "epoch {0} accepted by a quorum", [u64::from(epoch).into()]);
-        ctx.set_timer(Timer::Init, config.init_time());
-        self.journal.enter(epoch, ctx);
+        ctx.set_timer(Timer::Init, config.init_timeout());
+        self.journal.set_current_epoch(epoch, ctx);
         for peer in waiting {
-            self.synchronize(peer, ctx);
+            self.sync_learner(peer, ctx);
         }
     }
 
     /// Learner: the leader announces its epoch.
     pub fn on_leader_info(&mut self, epoch: u32, ctx: &mut Ctx<'_, M>) {
-        let accepted = self.journal.accepted();
-        let persists = !self.config.flaws.accepted_epoch_not_persisted;
+        let accepted = self.journal.accepted_epoch();
+        let persists = !self.config.bugs.accepted_epoch_not_persisted;
         let me = self.me;
-        let Some(learner) = self.learner().filter(|learner| learner.stage == Stage::Registering) else { return };
+        let Some(learner) = self.learner().filter(|learner| learner.stage == LearnerStage::Registering) else { return };
         learner.epoch = epoch;
-        match acceptance(accepted, epoch) {
-            Acceptance::New => {
-                learner.stage = Stage::Promising;
+        match epoch_acceptance(accepted, epoch) {
+            EpochAcceptance::New => {
+                learner.stage = LearnerStage::PersistingEpoch;
                 learner.wants_snapshot = false;
-                self.journal.accept(epoch, persists, ctx);
+                self.journal.set_accepted_epoch(epoch, persists, ctx);
                 if !persists {
                     self.acknowledge_epoch(true, ctx);
                 }
             }
-            Acceptance::Again => self.acknowledge_epoch(false, ctx),
-            Acceptance::Refused => {
+            EpochAcceptance::AlreadyAccepted => self.acknowledge_epoch(false, ctx),
+            EpochAcceptance::Rejected => {
                 ctx.note(
                     "{0} rejects epoch {2}: it has already accepted epoch {1}",
                     [me.into(), u64::from(accepted).into(), u64::from(epoch).into()],
@@ -184,13 +194,15 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    pub fn acknowledge_epoch(&mut self, counts: bool, ctx: &mut Ctx<'_, M>) {
-        let (last, current, accepted) = (self.processed, self.journal.current(), self.journal.accepted());
+    /// Learner: sends ACKEPOCH.
+    pub fn acknowledge_epoch(&mut self, counts_for_quorum: bool, ctx: &mut Ctx<'_, M>) {
+        let (last, current, accepted) =
+            (self.last_processed_zxid, self.journal.current_epoch(), self.journal.accepted_epoch());
         let Some(learner) = self.learner() else { return };
-        learner.stage = Stage::Promised;
-        let (leader, whole) = (learner.leader, learner.wants_snapshot);
-        let last = if whole { Zxid::NONE } else { last };
+        learner.stage = LearnerStage::AckedEpoch;
+        let (leader, wants_snapshot) = (learner.leader, learner.wants_snapshot);
+        let last = if wants_snapshot { Zxid::ZERO } else { last };
         ctx.output(super::ghost::Output::AcceptedEpoch { epoch: accepted });
-        ctx.send(leader, Message::AckEpoch { current: counts.then_some(current), last });
+        ctx.send(leader, Message::AckEpoch { current: counts_for_quorum.then_some(current), last });
     }
 }

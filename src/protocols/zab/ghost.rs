@@ -15,7 +15,7 @@ use super::machine::{KeyValue, Machine};
 use super::message::Message;
 use super::zxid::Zxid;
 
-/// What nodes report to the ghost.
+/// Events that nodes report to the ghost, or to an embedding system.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Output<M: Machine = KeyValue> {
     /// A server ends an election with this vote.
@@ -53,18 +53,20 @@ pub enum Output<M: Machine = KeyValue> {
         zxid: Zxid,
         digest: u64,
     },
-    /// A server applies a committed transaction. `answer` is for the embedding system.
+    /// A server applies a committed transaction. `response` is for the embedding system.
     Delivered {
         zxid: Zxid,
         txn: u64,
         digest: u64,
-        answer: M::Response,
+        #[inspect(name = "answer")]
+        response: M::Response,
     },
     /// A server answers a read from its local state.
     ReadServed {
         client: NodeId,
         xid: u64,
-        answer: M::Response,
+        #[inspect(name = "answer")]
+        response: M::Response,
     },
     /// A server acknowledges a client's write.
     WriteAcknowledged {
@@ -78,13 +80,13 @@ pub enum Output<M: Machine = KeyValue> {
     },
 }
 
-/// An established leader and what it proposed.
+/// An established leader, and the digests of its proposals.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Leadership {
     pub epoch: u32,
     pub leader: NodeId,
     /// The last zxid of its initial history.
-    pub inherited: Zxid,
+    pub initial_zxid: Zxid,
     proposals: ChunkedLog<u64>,
 }
 
@@ -96,9 +98,9 @@ pub struct Delivered {
     digest: Option<u64>,
 }
 
-/// An acknowledged write, for the ledger.
+/// A write that was acknowledged to a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Acknowledged {
+pub struct AcknowledgedWrite {
     pub zxid: Zxid,
     pub at: Time,
 }
@@ -107,28 +109,30 @@ pub struct Acknowledged {
 pub struct Ghost {
     /// By epoch, ascending.
     pub leaderships: Vec<Leadership>,
-    pub order: ChunkedLog<Delivered>,
+    pub delivery_order: ChunkedLog<Delivered>,
     /// The last transaction of each epoch in the order.
     pub last_of_epoch: LiteMap<u32, Zxid>,
     /// How far each serving server has delivered.
     pub delivered: LiteMap<NodeId, Zxid>,
-    pub promised: LiteMap<NodeId, u32>,
-    pub entered: LiteMap<NodeId, u32>,
-    /// Acknowledgements sent in the newest step.
+    /// The epoch of each server's latest ACKEPOCH.
+    pub accepted_epochs: LiteMap<NodeId, u32>,
+    /// The epoch of the latest NEWLEADER that each server acknowledged.
+    pub acked_new_leader_epochs: LiteMap<NodeId, u32>,
+    /// The acknowledgements sent in the latest step.
     pub acks: Vec<(NodeId, Zxid)>,
-    pub acknowledged: ChunkedLog<Acknowledged>,
-    /// The latest zxid that each client has seen, and the latest acknowledged write.
-    seen: LiteMap<NodeId, Zxid>,
-    written: Zxid,
+    pub acknowledged: ChunkedLog<AcknowledgedWrite>,
+    /// The latest zxid that each client has seen.
+    last_zxid_seen: LiteMap<NodeId, Zxid>,
+    last_acknowledged_write: Zxid,
     /// For each pending operation, the latest write acknowledged before it began.
-    floors: BTreeMap<OperationId, Zxid>,
+    acknowledged_at_invocation: BTreeMap<OperationId, Zxid>,
     /// A bit for each invariant that has been checked, and the first violation of each.
     checked: u32,
     pub violated: LiteMap<&'static str, (Text, Vec<NodeId>)>,
 }
 
 /// The invariants that the ghost checks as events happen.
-const CHECKED: &[&str] = &[
+const CHECKED_INVARIANTS: &[&str] = &[
     "one_established_leader_per_epoch",
     "leaders_have_all_committed",
     "prefix_consistency",
@@ -143,16 +147,16 @@ const CHECKED: &[&str] = &[
     "sessions_monotonic",
 ];
 
-/// The index of an invariant in [`CHECKED`].
-pub const fn place(claim: &str) -> usize {
-    let mut place = 0;
-    while !is_same(CHECKED[place], claim) {
-        place += 1;
+/// The index of an invariant in [`CHECKED_INVARIANTS`].
+pub const fn invariant_index(property: &str) -> usize {
+    let mut index = 0;
+    while !str_eq(CHECKED_INVARIANTS[index], property) {
+        index += 1;
     }
-    place
+    index
 }
 
-const fn is_same(one: &str, other: &str) -> bool {
+const fn str_eq(one: &str, other: &str) -> bool {
     let (one, other) = (one.as_bytes(), other.as_bytes());
     let mut at = 0;
     while at < one.len() && at < other.len() && one[at] == other[at] {
@@ -163,31 +167,31 @@ const fn is_same(one: &str, other: &str) -> bool {
 
 impl Ghost {
     /// Whether the invariant with this index has been checked at least once.
-    pub fn was_checked(&self, place: usize) -> bool {
-        self.checked >> place & 1 == 1
+    pub fn was_checked(&self, index: usize) -> bool {
+        self.checked >> index & 1 == 1
     }
 
-    pub fn witness(&mut self, seen: &Observation<'_, Zab>) {
-        let node = seen.node;
-        match seen.event {
-            TraceEvent::Output { output } => self.on_output(node, output, seen.now),
+    pub fn observe(&mut self, observation: &Observation<'_, Zab>) {
+        let node = observation.node;
+        match observation.event {
+            TraceEvent::Output { output } => self.on_output(node, output, observation.now),
             TraceEvent::Sent { body, .. } => {
                 if let Message::Ack { zxid } = ***body
-                    && !zxid.opens_epoch()
+                    && !zxid.is_epoch_start()
                 {
                     self.acks.push((node, zxid));
                 }
             }
             TraceEvent::Invoked { operation, .. } => {
-                self.floors.insert(*operation, self.written);
+                self.acknowledged_at_invocation.insert(*operation, self.last_acknowledged_write);
             }
             TraceEvent::Completed { operation, .. } => {
-                self.floors.remove(operation);
+                self.acknowledged_at_invocation.remove(operation);
             }
             TraceEvent::Crashed { .. } => {
                 self.acks.clear();
                 self.delivered.remove(&node);
-                self.seen.remove(&node);
+                self.last_zxid_seen.remove(&node);
             }
             TraceEvent::Delivered { .. }
             | TraceEvent::TimerFired { .. }
@@ -204,12 +208,14 @@ impl Ghost {
         match output {
             Output::Elected { vote, own } => self.on_elected(node, *vote, *own),
             Output::AcceptedEpoch { epoch } => {
-                self.promised.insert(node, *epoch);
+                self.accepted_epochs.insert(node, *epoch);
             }
             Output::AckedNewLeader { epoch } => {
-                self.entered.insert(node, *epoch);
+                self.acked_new_leader_epochs.insert(node, *epoch);
             }
-            Output::Established { epoch, last, log } => self.on_established(node, *epoch, *last, log),
+            Output::Established { epoch, last: last_delivered, log } => {
+                self.on_established(node, *epoch, *last_delivered, log)
+            }
             Output::StoppedServing => {
                 self.delivered.remove(&node);
             }
@@ -217,7 +223,7 @@ impl Ghost {
             Output::StartedServing { zxid, digest } => self.on_started_serving(node, *zxid, *digest),
             Output::Delivered { zxid, txn, digest, .. } => self.on_delivered(node, *zxid, *txn, *digest),
             Output::WriteAcknowledged { zxid, .. } => {
-                self.acknowledged.push(Acknowledged { zxid: *zxid, at: now });
+                self.acknowledged.push(AcknowledgedWrite { zxid: *zxid, at: now });
             }
             Output::ClientObserved { zxid, wrote } => self.on_client_observed(node, *zxid, *wrote),
             Output::SteppedDown { .. } | Output::Committed { .. } | Output::ReadServed { .. } => {}
@@ -225,42 +231,47 @@ impl Ghost {
     }
 
     /// Records a check of an invariant, and its first violation.
-    fn check(&mut self, claim: &'static str, holds: bool, nodes: &[NodeId], says: impl FnOnce() -> Text) {
-        self.checked |= 1 << place(claim);
+    fn check(&mut self, property: &'static str, holds: bool, nodes: &[NodeId], description: impl FnOnce() -> Text) {
+        self.checked |= 1 << invariant_index(property);
         if !holds {
-            self.violated.entry(claim).or_insert_with(|| (says(), nodes.to_vec()));
+            self.violated.entry(property).or_insert_with(|| (description(), nodes.to_vec()));
         }
     }
 
-    pub fn newest(&self) -> Option<&Leadership> {
+    /// The leadership with the highest epoch.
+    pub fn latest_leadership(&self) -> Option<&Leadership> {
         self.leaderships.last()
     }
 
-    pub fn last(&self) -> Zxid {
-        self.order.last().map_or(Zxid::NONE, |delivered| delivered.zxid)
+    pub fn last_delivered(&self) -> Zxid {
+        self.delivery_order.last().map_or(Zxid::ZERO, |delivered| delivered.zxid)
     }
 
     /// The index of a zxid in the global order.
-    pub fn place(&self, zxid: Zxid) -> Option<u64> {
-        let (mut low, mut high) = (self.order.first_index(), self.order.next_index());
+    pub fn index_of(&self, zxid: Zxid) -> Option<u64> {
+        let (mut low, mut high) = (self.delivery_order.first_index(), self.delivery_order.next_index());
         while low < high {
             let middle = low + (high - low) / 2;
-            if self.order.get(middle).is_some_and(|it| it.zxid < zxid) { low = middle + 1 } else { high = middle }
+            if self.delivery_order.get(middle).is_some_and(|delivered| delivered.zxid < zxid) {
+                low = middle + 1
+            } else {
+                high = middle
+            }
         }
-        self.order.get(low).filter(|it| it.zxid == zxid).map(|_| low)
+        self.delivery_order.get(low).filter(|delivered| delivered.zxid == zxid).map(|_| low)
     }
 
-    fn extend(&mut self, zxid: Zxid, txn: Option<u64>, digest: Option<u64>) {
-        self.order.push(Delivered { zxid, txn, digest });
+    fn push_delivered(&mut self, zxid: Zxid, txn: Option<u64>, digest: Option<u64>) {
+        self.delivery_order.push(Delivered { zxid, txn, digest });
         self.last_of_epoch.insert(zxid.epoch, zxid);
     }
 
-    /// Records the state digest at an index, or compares it with the recorded one.
-    fn compare(&mut self, place: u64, digest: u64) -> bool {
-        let Some(known) = self.order.get(place).copied() else { return true };
-        if known.digest.is_none() && place + 1 == self.order.next_index() {
-            self.order.truncate_after(place - 1);
-            self.order.push(Delivered { digest: Some(digest), ..known });
+    /// Records the state digest at an index. Returns false if a different one was recorded before.
+    fn check_digest(&mut self, index: u64, digest: u64) -> bool {
+        let Some(known) = self.delivery_order.get(index).copied() else { return true };
+        if known.digest.is_none() && index + 1 == self.delivery_order.next_index() {
+            self.delivery_order.truncate_after(index - 1);
+            self.delivery_order.push(Delivered { digest: Some(digest), ..known });
         }
         known.digest.is_none_or(|known| known == digest)
     }
@@ -279,7 +290,7 @@ impl Ghost {
         });
     }
 
-    fn on_established(&mut self, node: NodeId, epoch: u32, last: Zxid, log: &Log) {
+    fn on_established(&mut self, node: NodeId, epoch: u32, last_delivered: Zxid, log: &Log) {
         let other =
             self.leaderships.iter().find(|leadership| leadership.epoch == epoch).map(|leadership| leadership.leader);
         let nodes: Vec<NodeId> = other.into_iter().chain([node]).collect();
@@ -288,22 +299,23 @@ impl Ghost {
         });
         // A paused leader may become established late. It does not need the commits of later epochs.
         let committed =
-            self.last_of_epoch.iter().rev().find(|(ended, _)| **ended < epoch).map_or(Zxid::NONE, |(_, zxid)| *zxid);
-        let has_all = committed <= log.base().zxid || log.holds(committed);
+            self.last_of_epoch.iter().rev().find(|(ended, _)| **ended < epoch).map_or(Zxid::ZERO, |(_, zxid)| *zxid);
+        let has_all = committed <= log.base().zxid || log.contains(committed);
         self.check("leaders_have_all_committed", has_all, &[node], || {
             text!("the leader of epoch {epoch} is missing committed transaction {committed}")
         });
-        if log.base().zxid > self.last() {
-            self.extend(log.base().zxid, None, None);
+        if log.base().zxid > self.last_delivered() {
+            self.push_delivered(log.base().zxid, None, None);
         }
-        let from = log.floor(self.last()).map_or(log.base().index, |place| place.index);
-        for (_, txn) in log.iter_from(from + 1).filter(|(_, txn)| txn.zxid <= last) {
-            self.extend(txn.zxid, Some(txn.digest()), None);
+        let from = log.floor(self.last_delivered()).map_or(log.base().index, |position| position.index);
+        for (_, txn) in log.iter_from(from + 1).filter(|(_, txn)| txn.zxid <= last_delivered) {
+            self.push_delivered(txn.zxid, Some(txn.digest()), None);
         }
         if other.is_none() {
-            let place = self.leaderships.partition_point(|leadership| leadership.epoch < epoch);
-            let leadership = Leadership { epoch, leader: node, inherited: last, proposals: ChunkedLog::default() };
-            self.leaderships.insert(place, leadership);
+            let position = self.leaderships.partition_point(|leadership| leadership.epoch < epoch);
+            let leadership =
+                Leadership { epoch, leader: node, initial_zxid: last_delivered, proposals: ChunkedLog::default() };
+            self.leaderships.insert(position, leadership);
         }
     }
 
@@ -317,12 +329,12 @@ impl Ghost {
 
     fn on_started_serving(&mut self, node: NodeId, zxid: Zxid, digest: u64) {
         self.delivered.insert(node, zxid);
-        if zxid == Zxid::NONE {
+        if zxid == Zxid::ZERO {
             return;
         }
-        let place = self.place(zxid);
-        let same = place.is_some_and(|place| self.compare(place, digest));
-        self.check("prefix_consistency", same, &[node], || match place {
+        let index = self.index_of(zxid);
+        let same = index.is_some_and(|index| self.check_digest(index, digest));
+        self.check("prefix_consistency", same, &[node], || match index {
             Some(_) => text!("its state at zxid {zxid} differs from that of other servers"),
             None => text!("serves clients at zxid {zxid}, which no leader has committed"),
         });
@@ -331,8 +343,8 @@ impl Ghost {
     fn on_delivered(&mut self, node: NodeId, zxid: Zxid, txn: u64, digest: u64) {
         let before = self.delivered.insert(node, zxid).unwrap_or_default();
         self.check("total_order", zxid > before, &[node], || text!("delivered {zxid} after {before}, out of order"));
-        let follows = zxid.counter == 1 || before == Zxid::new(zxid.epoch, zxid.counter - 1);
-        self.check("local_primary_order", follows, &[node], || {
+        let is_next_in_epoch = zxid.counter == 1 || before == Zxid::new(zxid.epoch, zxid.counter - 1);
+        self.check("local_primary_order", is_next_in_epoch, &[node], || {
             text!("delivered {zxid} after {before}, skipping earlier proposals of the same leader")
         });
         let leadership = self.leaderships.iter().find(|leadership| leadership.epoch == zxid.epoch);
@@ -341,52 +353,55 @@ impl Ghost {
         self.check("integrity", was_proposed, &[node], || {
             text!("delivered a transaction {zxid} that no leader proposed")
         });
-        let place = self.place(zxid);
+        let index = self.index_of(zxid);
         if self.leaderships.len() > 1 {
-            let is_newest = self.leaderships.last().is_some_and(|newest| newest.epoch <= zxid.epoch);
-            self.check("primary_integrity", is_newest || place.is_some(), &[node], || {
+            let is_newest = self.leaderships.last().is_some_and(|latest| latest.epoch <= zxid.epoch);
+            self.check("primary_integrity", is_newest || index.is_some(), &[node], || {
                 text!("delivered {zxid} after the leader of a later epoch had started without it")
             });
         }
-        match place {
-            Some(place) => {
-                let previous = self.order.get(place - 1).map_or(Zxid::NONE, |it| it.zxid);
-                let same = self.order.get(place).is_some_and(|it| it.txn.is_none_or(|known| known == txn));
+        match index {
+            Some(index) => {
+                let previous = self.delivery_order.get(index - 1).map_or(Zxid::ZERO, |delivered| delivered.zxid);
+                let same = self
+                    .delivery_order
+                    .get(index)
+                    .is_some_and(|delivered| delivered.txn.is_none_or(|known| known == txn));
                 self.check("agreement", previous == before && same, &[node], || {
                     text!("delivered {zxid} after {before}, but other servers delivered it after {previous}")
                 });
-                let same = self.compare(place, digest);
+                let same = self.check_digest(index, digest);
                 self.check("prefix_consistency", same, &[node], || {
                     text!("its state at zxid {zxid} differs from that of other servers")
                 });
             }
             None => {
-                let last = self.last();
-                self.check("global_primary_order", zxid > last, &[node], || {
-                    text!("delivered {zxid} for the first time after {last} had been delivered")
+                let last_delivered = self.last_delivered();
+                self.check("global_primary_order", zxid > last_delivered, &[node], || {
+                    text!("delivered {zxid} for the first time after {last_delivered} had been delivered")
                 });
-                self.check("agreement", before == last || zxid < last, &[node], || {
-                    text!("delivered {zxid} after {before}, skipping {last}, which other servers delivered")
+                self.check("agreement", before == last_delivered || zxid < last_delivered, &[node], || {
+                    text!("delivered {zxid} after {before}, skipping {last_delivered}, which other servers delivered")
                 });
-                if zxid > last {
-                    self.extend(zxid, Some(txn), Some(digest));
+                if zxid > last_delivered {
+                    self.push_delivered(zxid, Some(txn), Some(digest));
                 }
             }
         }
     }
 
     fn on_client_observed(&mut self, client: NodeId, zxid: Zxid, wrote: Option<OperationId>) {
-        if let Some(&before) = self.seen.get(&client) {
+        if let Some(&before) = self.last_zxid_seen.get(&client) {
             self.check("sessions_monotonic", zxid >= before, &[client], || {
                 text!("received a reply as of zxid {zxid} after it had seen {before}")
             });
         }
-        self.seen.insert(client, zxid);
+        self.last_zxid_seen.insert(client, zxid);
         let Some(operation) = wrote else { return };
-        let floor = self.floors.get(&operation).copied().unwrap_or_default();
+        let floor = self.acknowledged_at_invocation.get(&operation).copied().unwrap_or_default();
         self.check("writes_linearizable", zxid > floor, &[client], || {
             text!("a write got zxid {zxid}, although {floor} was acknowledged before it began")
         });
-        self.written = self.written.max(zxid);
+        self.last_acknowledged_write = self.last_acknowledged_write.max(zxid);
     }
 }

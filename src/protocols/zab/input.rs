@@ -8,14 +8,14 @@ use sim::random::below;
 use text::{Text, text};
 
 use super::Call;
-use super::change::{Change, server};
+use super::change::{Change, parse_server};
 use super::machine::{KeyValue, Machine};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Input<M: Machine = KeyValue> {
-    Ask(Call<M>),
+    Call(Call<M>),
     /// Switches to this server.
-    Use(NodeId),
+    UseServer(NodeId),
 }
 
 impl Input {
@@ -26,12 +26,12 @@ impl Input {
     pub fn parse(text: &str) -> Result<Input, Text> {
         let (word, rest) = text.trim().split_once(char::is_whitespace).unwrap_or((text.trim(), ""));
         Ok(match word {
-            "sync" if rest.is_empty() => Input::Ask(Call::Sync),
-            "use" => Input::Use(server(rest.trim())?),
-            "reconfig" => Input::Ask(Call::Reconfig(Change::parse(rest)?)),
+            "sync" if rest.is_empty() => Input::Call(Call::Sync),
+            "use" => Input::UseServer(parse_server(rest.trim())?),
+            "reconfig" => Input::Call(Call::Reconfig(Change::parse(rest)?)),
             _ => Op::parse(text)
-                .map(|op| Input::Ask(Call::Op(op)))
-                .map_err(|why| text!("{why}; other commands are `sync`, `reconfig add n4` and `use n2`"))?,
+                .map(|op| Input::Call(Call::Op(op)))
+                .map_err(|reason| text!("{reason}; other commands are `sync`, `reconfig add n4` and `use n2`"))?,
         })
     }
 }
@@ -39,8 +39,8 @@ impl Input {
 impl<M: Machine> fmt::Display for Input<M> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Input::Ask(call) => call.fmt(f),
-            Input::Use(server) => write!(f, "use n{}", server.0 + 1),
+            Input::Call(call) => call.fmt(f),
+            Input::UseServer(server) => write!(f, "use n{}", server.0 + 1),
         }
     }
 }
@@ -74,14 +74,14 @@ pub const WORKLOADS: &[(&str, &str)] = &[
 
 pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Input> {
     let kind = match kind {
-        "synced" if ordinal.is_multiple_of(2) => return Some(Input::Ask(Call::Sync)),
+        "synced" if ordinal.is_multiple_of(2) => return Some(Input::Call(Call::Sync)),
         "synced" => "reads",
-        "members" if ordinal.is_multiple_of(4) => return Some(Input::Ask(Call::Reconfig(Change::random(bits)))),
+        "members" if ordinal.is_multiple_of(4) => return Some(Input::Call(Call::Reconfig(Change::random(bits)))),
         "members" => "writes",
         other => other,
     };
     let op = workload_op(kind, below(bits, 3) as usize, bits & 1 == 0, client.0, ordinal)?;
-    Some(Input::Ask(Call::Op(op)))
+    Some(Input::Call(Call::Op(op)))
 }
 
 #[cfg(test)]
@@ -89,14 +89,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn inputs_print_as_they_are_read() {
+    fn inputs_round_trip_through_display() {
         for line in ["sync", "use n3", "put x 1", "get x", "cas x 1 2", "reconfig -v 1:3 add n4 remove n2 observe n1"] {
             assert_eq!(Input::parse(line).expect(line).to_string(), line);
         }
-        for wrong in
+        for invalid in
             ["use", "use c1", "use n0", "elect", "put x", "reconfig", "reconfig add", "reconfig -v add n4", "sync x"]
         {
-            assert!(Input::parse(wrong).is_err(), "{wrong}");
+            assert!(Input::parse(invalid).is_err(), "{invalid}");
         }
     }
 }

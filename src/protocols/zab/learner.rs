@@ -10,30 +10,32 @@ use super::Timer;
 use super::log::Txn;
 use super::machine::{KeyValue, Machine};
 use super::members::Members;
-use super::message::{Message, QUORUM};
+use super::message::{Message, QUORUM_CHANNEL};
 use super::server::{Ctx, Phase, Server};
 use super::storage;
-use super::synchronization::{Incoming, Method};
+use super::synchronization::{IncomingSnapshot, SyncMode};
 use super::zxid::Zxid;
 
-/// The number of attempts to connect to the leader, and the pause between them (`Learner.LeaderConnector`).
-const ATTEMPTS: u8 = 5;
-const RECONNECT: Span = Span::millis(100);
+/// The number of attempts to connect to the leader (`Learner.LeaderConnector`).
+const MAX_CONNECT_ATTEMPTS: u8 = 5;
+const RECONNECT_DELAY: Span = Span::millis(100);
 
+/// A learner's progress through discovery and synchronization.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Stage {
+pub enum LearnerStage {
     Connecting,
     /// Has sent its `acceptedEpoch`.
     Registering,
     /// Persisting the new `acceptedEpoch`.
-    Promising,
-    Promised,
+    PersistingEpoch,
+    /// Has sent ACKEPOCH.
+    AckedEpoch,
     /// Receiving a DIFF, TRUNC or SNAP.
     Syncing,
     /// Persisting the snapshot, then the log, then `currentEpoch`.
-    Saving,
+    Persisting,
     /// Has acknowledged NEWLEADER and waits for UPTODATE.
-    Entered,
+    AckedNewLeader,
     Serving,
 }
 
@@ -41,31 +43,31 @@ pub enum Stage {
 pub struct Learner<M: Machine = KeyValue> {
     pub leader: NodeId,
     pub is_observer: bool,
-    pub stage: Stage,
+    pub stage: LearnerStage,
     pub epoch: u32,
     attempts: u8,
     /// Its snapshot is newer than the leader's TRUNC, so it requests a full snapshot.
     pub wants_snapshot: bool,
-    pub method: Method,
-    pub incoming: Option<Incoming>,
+    pub sync_mode: SyncMode,
+    pub incoming_snapshot: Option<IncomingSnapshot>,
     /// The configuration from NEWLEADER, which takes effect with UPTODATE.
     pub members: Option<Arc<Members>>,
     /// Proposed during synchronization and not in the log yet.
-    pub packets: VecDeque<Txn<M>>,
+    pub packets_not_logged: VecDeque<Txn<M>>,
     /// The latest COMMIT received during synchronization.
     pub committed: Zxid,
     /// All proposals received before NEWLEADER are in the log.
     pub has_logged_all: bool,
     /// The log indexes of uncommitted proposals.
-    pub unapplied: VecDeque<u64>,
+    pub pending_txns: VecDeque<u64>,
     /// The log index up to which proposals are acknowledged.
-    pub acked: u64,
-    pub save: Save,
+    pub acked_index: u64,
+    pub pending_write: PendingWrite,
 }
 
-/// The write that a learner is waiting for before it acknowledges NEWLEADER.
+/// The write that a learner must finish next before it acknowledges NEWLEADER.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Save {
+pub enum PendingWrite {
     Snapshot,
     Log,
     Epoch,
@@ -81,36 +83,37 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    pub fn follow(&mut self, leader: NodeId, ctx: &mut Ctx<'_, M>) {
-        let is_observer = self.journal.electorate().current.is_observer(self.me);
+    /// Becomes a follower or an observer, and connects to the leader.
+    pub fn follow_leader(&mut self, leader: NodeId, ctx: &mut Ctx<'_, M>) {
+        let is_observer = self.journal.quorum_configs().current.is_observer(self.me);
         self.phase = Phase::Learning(Learner {
             leader,
             is_observer,
-            stage: Stage::Connecting,
+            stage: LearnerStage::Connecting,
             epoch: 0,
             attempts: 0,
             wants_snapshot: false,
-            method: Method::Diff,
-            incoming: None,
+            sync_mode: SyncMode::Diff,
+            incoming_snapshot: None,
             members: None,
-            packets: VecDeque::new(),
-            committed: Zxid::NONE,
+            packets_not_logged: VecDeque::new(),
+            committed: Zxid::ZERO,
             has_logged_all: false,
-            unapplied: VecDeque::new(),
-            acked: 0,
-            save: Save::Snapshot,
+            pending_txns: VecDeque::new(),
+            acked_index: 0,
+            pending_write: PendingWrite::Snapshot,
         });
         let template = if is_observer { "{0} becomes an observer of {1}" } else { "{0} becomes a follower of {1}" };
         ctx.note(template, [self.me.into(), leader.into()]);
-        ctx.set_timer(Timer::Read, self.config.init_time());
-        ctx.connect(leader, QUORUM);
+        ctx.set_timer(Timer::Read, self.config.init_timeout());
+        ctx.connect(leader, QUORUM_CHANNEL);
     }
 
     /// Sends FOLLOWERINFO or OBSERVERINFO on the new connection.
-    pub fn register(&mut self, ctx: &mut Ctx<'_, M>) {
-        let (accepted, version) = (self.journal.accepted(), self.journal.electorate().current.version);
-        let Some(learner) = self.learner().filter(|learner| learner.stage == Stage::Connecting) else { return };
-        learner.stage = Stage::Registering;
+    pub fn register_with_leader(&mut self, ctx: &mut Ctx<'_, M>) {
+        let (accepted, version) = (self.journal.accepted_epoch(), self.journal.quorum_configs().current.version);
+        let Some(learner) = self.learner().filter(|learner| learner.stage == LearnerStage::Connecting) else { return };
+        learner.stage = LearnerStage::Registering;
         let (leader, is_observer) = (learner.leader, learner.is_observer);
         let info = if is_observer {
             Message::ObserverInfo { accepted, version }
@@ -120,45 +123,45 @@ impl<M: Machine> Server<M> {
         ctx.send(leader, info);
     }
 
-    pub fn on_leader_lost(&mut self, why: &'static str, ctx: &mut Ctx<'_, M>) {
+    pub fn on_leader_lost(&mut self, reason: &'static str, ctx: &mut Ctx<'_, M>) {
         let Some(learner) = self.learner() else { return };
         learner.attempts += 1;
-        if learner.stage == Stage::Connecting && learner.attempts < ATTEMPTS {
-            ctx.set_timer(Timer::Reconnect, RECONNECT);
+        if learner.stage == LearnerStage::Connecting && learner.attempts < MAX_CONNECT_ATTEMPTS {
+            ctx.set_timer(Timer::Reconnect, RECONNECT_DELAY);
         } else {
             ctx.note(
                 "{0} goes back to LOOKING: no connection to leader {1} ({2})",
-                [ctx.me().into(), learner.leader.into(), Text::from(why).into()],
+                [ctx.me().into(), learner.leader.into(), Text::from(reason).into()],
             );
-            self.leave(None, ctx);
+            self.leave_role(None, ctx);
         }
     }
 
     pub fn on_reconnect(&mut self, ctx: &mut Ctx<'_, M>) {
-        if let Some(learner) = self.learner().filter(|learner| learner.stage == Stage::Connecting) {
-            ctx.connect(learner.leader, QUORUM);
+        if let Some(learner) = self.learner().filter(|learner| learner.stage == LearnerStage::Connecting) {
+            ctx.connect(learner.leader, QUORUM_CHANNEL);
         }
     }
 
     /// Reconnects to the same leader to get a full snapshot.
     pub fn request_snapshot(&mut self, ctx: &mut Ctx<'_, M>) {
         let Some(learner) = self.learner() else { return };
-        ctx.close(learner.leader, QUORUM);
+        ctx.close(learner.leader, QUORUM_CHANNEL);
         learner.wants_snapshot = true;
-        learner.stage = Stage::Connecting;
-        learner.packets.clear();
-        ctx.set_timer(Timer::Reconnect, RECONNECT);
+        learner.stage = LearnerStage::Connecting;
+        learner.packets_not_logged.clear();
+        ctx.set_timer(Timer::Reconnect, RECONNECT_DELAY);
     }
 
     pub fn on_leader_message(&mut self, from: NodeId, body: Message<M>, ctx: &mut Ctx<'_, M>) {
         let Some(stage) = self.learner().map(|learner| learner.stage) else { return };
-        if stage == Stage::Connecting {
+        if stage == LearnerStage::Connecting {
             return;
         }
         let limit = match stage {
-            Stage::Saving => None,
-            Stage::Entered | Stage::Serving => Some(self.config.sync_time()),
-            _ => Some(self.config.init_time()),
+            LearnerStage::Persisting => None,
+            LearnerStage::AckedNewLeader | LearnerStage::Serving => Some(self.config.sync_timeout()),
+            _ => Some(self.config.init_timeout()),
         };
         if let Some(limit) = limit {
             ctx.set_timer(Timer::Read, limit);
@@ -167,9 +170,11 @@ impl<M: Machine> Server<M> {
             Message::LeaderInfo { epoch } => self.on_leader_info(epoch, ctx),
             Message::Diff { .. } => self.on_diff(),
             Message::Trunc { to } => self.on_trunc(to, ctx),
-            Message::Snap { place, processed, bytes, checksum } => self.on_snap(place, processed, bytes, checksum, ctx),
+            Message::Snap { position, processed, bytes, checksum } => {
+                self.on_snap(position, processed, bytes, checksum, ctx)
+            }
             Message::Chunk { offset, bytes } => self.on_chunk(offset, &bytes, ctx),
-            Message::NewLeader { electorate, .. } => self.on_new_leader(electorate, ctx),
+            Message::NewLeader { quorum_configs, .. } => self.on_new_leader(quorum_configs, ctx),
             Message::UpToDate => self.on_up_to_date(ctx),
             Message::Proposal(txn) => self.on_proposal(txn, ctx),
             Message::Commit { zxid } => self.on_commit(zxid, ctx),
@@ -177,7 +182,7 @@ impl<M: Machine> Server<M> {
             Message::Inform(txn) => self.on_inform(txn, ctx),
             Message::InformAndActivate { txn, leader } => self.on_inform_and_activate(txn, leader, ctx),
             Message::Ping => ctx.send(from, Message::Ping),
-            Message::Sync { client, xid } => self.on_synced(client, xid, ctx),
+            Message::Sync { client, xid } => self.on_sync_reply(client, xid, ctx),
             _ => {
                 ctx.note(
                     "{0} received a message from {1} that only a learner should send",
@@ -192,9 +197,11 @@ impl<M: Machine> Server<M> {
         let is_synced = self.journal.is_synced(file);
         let Some(learner) = self.learner() else { return };
         match learner.stage {
-            Stage::Promising if file == storage::ACCEPTED && is_synced => self.acknowledge_epoch(true, ctx),
-            Stage::Saving => self.continue_saving(ctx),
-            Stage::Serving if file == storage::LOG => self.acknowledge(ctx),
+            LearnerStage::PersistingEpoch if file == storage::ACCEPTED_EPOCH_FILE && is_synced => {
+                self.acknowledge_epoch(true, ctx)
+            }
+            LearnerStage::Persisting => self.continue_persisting(ctx),
+            LearnerStage::Serving if file == storage::LOG_FILE => self.ack_durable_proposals(ctx),
             _ => {}
         }
     }

@@ -18,6 +18,25 @@
 //! pending, needs a quorum of both the old and the new configuration. A joining server first follows without a vote. A leader that
 //! is removed designates its successor, without an election. Votes can have weights and groups (`QuorumHierarchical`).
 //!
+//! # Main types
+//!
+//! - [`Zab`] is the protocol. It replicates a key-value store, or any [`Machine`] when it is embedded.
+//! - [`server::Server`] is one server's state, and [`Stable`] its disk.
+//! - [`Message`] has the packets, and [`Zxid`] orders transactions.
+//! - [`ZabSystem`] gives the views access to a system that embeds Zab.
+//!
+//! # Invariants
+//!
+//! The paper's integrity, total order, agreement, local and global primary order, and primary integrity are checked
+//! after every step (`properties`). A committed transaction stays on the disks of a quorum, and a server acknowledges
+//! an epoch or a proposal only after it is durable.
+//!
+//! # Sources
+//!
+//! - Junqueira, Reed and Serafini, "Zab: High-performance broadcast for primary-backup systems" (DSN 2011).
+//! - Shraer, Reed, Malkhi and Junqueira, "Dynamic Reconfiguration of Primary/Backup Clusters" (USENIX ATC 2012).
+//! - The package `org.apache.zookeeper.server.quorum` of <https://github.com/apache/zookeeper>.
+//!
 //! # Names
 //!
 //! Names follow ZooKeeper's source. The paper calls FOLLOWERINFO CEPOCH, LEADERINFO NEWEPOCH, ACKEPOCH ACK-E, the ACK of
@@ -36,7 +55,7 @@ mod discovery;
 mod election;
 mod ghost;
 mod input;
-mod invariants;
+mod properties;
 pub mod leader;
 pub mod learner;
 pub mod log;
@@ -44,9 +63,9 @@ mod machine;
 pub mod members;
 pub mod message;
 mod reconfig;
-pub mod replicated;
+pub mod embedding;
 pub mod server;
-mod service;
+mod requests;
 mod storage;
 mod synchronization;
 #[cfg(test)]
@@ -62,20 +81,20 @@ use sim::{
 };
 use text::Text;
 
-pub use change::{Change, server};
+pub use change::{Change, parse_server};
 pub use config::Config;
-pub use discovery::{acceptance, is_more_recent, next_epoch};
-pub use election::{agree, beats, is_confirmed};
-pub use ghost::{Acknowledged, Ghost, Output};
+pub use discovery::{epoch_acceptance, epoch_to_propose, is_more_recent};
+pub use election::{check_leader, total_order_predicate, votes_agree};
+pub use embedding::ZabSystem;
+pub use ghost::{AcknowledgedWrite, Ghost, Output};
 pub use input::{Input, RECONFIG_COMMANDS};
 use machine::KeyValue;
 pub use machine::Machine;
-pub use members::{Electorate, Members};
+pub use members::{Members, QuorumConfigs};
 pub use message::Message;
-pub use replicated::Replicated;
 pub use server::Node;
 pub use storage::{Record, Stable};
-pub use synchronization::{open_snapshot, sync_decision};
+pub use synchronization::{decode_snapshot, plan_sync};
 pub use zxid::Zxid;
 
 /// The Zab protocol, replicating the state machine `M`.
@@ -208,7 +227,7 @@ impl Protocol for Zab {
     }
 
     fn seeded_bugs() -> &'static [SeededBug] {
-        config::FLAWS
+        config::SEEDED_BUGS
     }
 
     fn milestones() -> &'static [Milestone] {
@@ -216,7 +235,7 @@ impl Protocol for Zab {
     }
 
     fn properties() -> &'static [Property<Self>] {
-        invariants::CLAIMS
+        properties::PROPERTIES
     }
 
     fn validate(settings: &Settings) -> Result<(), InvalidSetting> {
@@ -258,7 +277,7 @@ impl Protocol for Zab {
 
     fn is_listening(node: &Node, channel: u8) -> bool {
         match node {
-            Node::Server(server) => server.listens(channel),
+            Node::Server(server) => server.is_listening(channel),
             Node::Client(_) => true,
         }
     }
@@ -285,6 +304,6 @@ impl Protocol for Zab {
     const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
 
     fn observe(ghost: &mut Ghost, seen: Observation<'_, Self>) {
-        ghost.witness(&seen);
+        ghost.observe(&seen);
     }
 }

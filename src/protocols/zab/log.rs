@@ -7,7 +7,7 @@ use sim::ChunkedLog;
 use sim::NodeId;
 use sim::fingerprint::hash_of;
 
-use super::change::Refusal;
+use super::change::ReconfigError;
 use super::machine::{KeyValue, Machine};
 use super::members::Members;
 use super::zxid::Zxid;
@@ -15,14 +15,14 @@ use super::zxid::Zxid;
 /// The approximate size of a transaction on disk.
 pub const TXN_BYTES: u64 = 64;
 
-/// What a transaction does.
+/// The effect of a transaction.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Command<M: Machine = KeyValue> {
     Op(M::Op),
     /// A new configuration.
     Reconfig(Arc<Members>),
     /// A request that the leader rejected (`OpCode.error`).
-    Error(Refusal),
+    Error(ReconfigError),
 }
 
 impl<M: Machine> fmt::Display for Command<M> {
@@ -30,7 +30,7 @@ impl<M: Machine> fmt::Display for Command<M> {
         match self {
             Command::Op(op) => op.fmt(f),
             Command::Reconfig(members) => write!(f, "reconfig: {members}"),
-            Command::Error(why) => f.write_str(why.words()),
+            Command::Error(reason) => f.write_str(reason.as_str()),
         }
     }
 }
@@ -53,7 +53,8 @@ impl<M: Machine> Txn<M> {
 
 /// A position in the log: an index, and the zxid there.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, text::Inspect)]
-pub struct Place {
+#[inspect(name = "Place")]
+pub struct LogPosition {
     pub index: u64,
     pub zxid: Zxid,
 }
@@ -61,8 +62,9 @@ pub struct Place {
 /// The state machine after all transactions up to a position.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Snapshot<M: Machine = KeyValue> {
-    pub place: Place,
-    /// The zxid in the snapshot's name: that of `place`, or the start of a later epoch.
+    #[inspect(name = "place")]
+    pub position: LogPosition,
+    /// The zxid in the snapshot's name: that of `position`, or the start of a later epoch.
     pub processed: Zxid,
     pub state: M,
 }
@@ -72,21 +74,21 @@ pub struct Snapshot<M: Machine = KeyValue> {
 pub struct Log<M: Machine = KeyValue> {
     txns: ChunkedLog<Txn<M>>,
     /// The position before the first retained transaction.
-    base: Place,
+    base: LogPosition,
 }
 
 impl<M: Machine> Log<M> {
     /// An empty log that continues a snapshot.
-    pub fn after(base: Place) -> Log<M> {
+    pub fn starting_after(base: LogPosition) -> Log<M> {
         Log { txns: ChunkedLog::starting_at(base.index + 1), base }
     }
 
-    pub fn base(&self) -> Place {
+    pub fn base(&self) -> LogPosition {
         self.base
     }
 
-    pub fn last(&self) -> Place {
-        self.txns.last().map_or(self.base, |txn| Place { index: self.txns.next_index() - 1, zxid: txn.zxid })
+    pub fn last(&self) -> LogPosition {
+        self.txns.last().map_or(self.base, |txn| LogPosition { index: self.txns.next_index() - 1, zxid: txn.zxid })
     }
 
     pub fn len(&self) -> u64 {
@@ -110,7 +112,7 @@ impl<M: Machine> Log<M> {
     }
 
     /// The last position at or before `zxid`; None if it was purged.
-    pub fn floor(&self, zxid: Zxid) -> Option<Place> {
+    pub fn floor(&self, zxid: Zxid) -> Option<LogPosition> {
         if zxid < self.base.zxid {
             return None;
         }
@@ -119,11 +121,11 @@ impl<M: Machine> Log<M> {
             let middle = low + (high - low).div_ceil(2);
             if self.get(middle).is_some_and(|txn| txn.zxid <= zxid) { low = middle } else { high = middle - 1 }
         }
-        self.zxid_at(low).map(|zxid| Place { index: low, zxid })
+        self.zxid_at(low).map(|zxid| LogPosition { index: low, zxid })
     }
 
-    pub fn holds(&self, zxid: Zxid) -> bool {
-        self.floor(zxid).is_some_and(|place| place.zxid == zxid)
+    pub fn contains(&self, zxid: Zxid) -> bool {
+        self.floor(zxid).is_some_and(|position| position.zxid == zxid)
     }
 
     pub fn push(&mut self, txn: Txn<M>) -> u64 {
@@ -134,9 +136,10 @@ impl<M: Machine> Log<M> {
         self.txns.truncate_after(index.max(self.base.index));
     }
 
-    pub fn forget_upto(&mut self, index: u64) {
+    /// Discards the transactions up to and including `index`. Does nothing if the log does not have that index.
+    pub fn purge(&mut self, index: u64) {
         if let Some(zxid) = self.zxid_at(index) {
-            self.base = Place { index, zxid };
+            self.base = LogPosition { index, zxid };
             self.txns.compact_through(index);
         }
     }
@@ -157,15 +160,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_floor_is_the_last_place_not_after_a_zxid() {
+    fn floor_is_the_last_position_at_or_before_a_zxid() {
         let mut log = log_of(&[(1, 1), (1, 2), (3, 1)]);
         for (zxid, expected) in [((0, 0), 0), ((1, 1), 1), ((1, 9), 2), ((2, 1), 2), ((3, 1), 3), ((4, 4), 3)] {
-            assert_eq!(log.floor(Zxid::new(zxid.0, zxid.1)).map(|place| place.index), Some(expected), "{zxid:?}");
+            assert_eq!(log.floor(Zxid::new(zxid.0, zxid.1)).map(|position| position.index), Some(expected), "{zxid:?}");
         }
-        log.forget_upto(2);
+        log.purge(2);
         assert_eq!(log.floor(Zxid::new(1, 1)), None);
         assert_eq!((log.base().index, log.last().index, log.len()), (2, 3, 1));
-        assert!(log.holds(Zxid::new(1, 2)) && !log.holds(Zxid::new(2, 2)));
+        assert!(log.contains(Zxid::new(1, 2)) && !log.contains(Zxid::new(2, 2)));
         log.truncate_after(0);
         assert_eq!(log.last().index, 2, "what a snapshot covers is not cut");
     }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use litemap::LiteMap;
 use sim::NodeId;
 
-use super::change::{Change, Step};
+use super::change::{Change, ChangeStep};
 use super::config::Config;
 use super::zxid::Zxid;
 
@@ -15,38 +15,39 @@ use super::zxid::Zxid;
 pub struct Members {
     /// The zxid of the reconfig that created it; zero for the initial configuration.
     pub version: Zxid,
-    pub voters: LiteMap<NodeId, Share>,
+    pub voters: LiteMap<NodeId, VoterWeight>,
     pub observers: Vec<NodeId>,
 }
 
 /// A voter's weight and group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
-pub struct Share {
+#[inspect(name = "Share")]
+pub struct VoterWeight {
     pub weight: u8,
     pub group: u8,
 }
 
-const PLAIN: Share = Share { weight: 1, group: 0 };
-const HEAVY: u8 = 2;
+const DEFAULT_WEIGHT: VoterWeight = VoterWeight { weight: 1, group: 0 };
+const HEAVY_WEIGHT: u8 = 2;
 
 impl Members {
     /// The initial configuration.
     pub fn initial(config: &Config) -> Members {
-        let Config { first, voters, heavy, weightless, groups, .. } = *config;
+        let Config { first_server, voters, heavy_voters, weightless_voters, groups, .. } = *config;
         // At least one voter keeps its weight.
-        let counting = voters - weightless.min(voters - 1);
-        let share = |place: u16| Share {
-            weight: match place {
-                _ if place >= counting => 0,
-                _ if place < heavy => HEAVY,
-                _ => PLAIN.weight,
+        let weighted_voters = voters - weightless_voters.min(voters - 1);
+        let weight_at = |position: u16| VoterWeight {
+            weight: match position {
+                _ if position >= weighted_voters => 0,
+                _ if position < heavy_voters => HEAVY_WEIGHT,
+                _ => DEFAULT_WEIGHT.weight,
             },
-            group: (place * groups / voters) as u8,
+            group: (position * groups / voters) as u8,
         };
         Members {
-            version: Zxid::NONE,
-            voters: (0..voters).map(|place| (NodeId(first + place), share(place))).collect(),
-            observers: (first + voters..first + voters + config.observers).map(NodeId).collect(),
+            version: Zxid::ZERO,
+            voters: (0..voters).map(|position| (NodeId(first_server + position), weight_at(position))).collect(),
+            observers: (first_server + voters..first_server + voters + config.observers).map(NodeId).collect(),
         }
     }
 
@@ -60,57 +61,57 @@ impl Members {
 
     /// A server outside the configuration has weight 1 (`QuorumMaj.getWeight`).
     pub fn weight(&self, id: NodeId) -> u8 {
-        self.voters.get(&id).map_or(PLAIN.weight, |share| share.weight)
+        self.voters.get(&id).map_or(DEFAULT_WEIGHT.weight, |voter| voter.weight)
     }
 
     /// Whether this is a plain majority quorum, without weights or groups.
     pub fn is_majority(&self) -> bool {
-        self.voters.values().all(|share| *share == PLAIN)
+        self.voters.values().all(|voter| *voter == DEFAULT_WEIGHT)
     }
 
     /// More than half of the weight, in more than half of the groups. Groups without any weight do not count.
-    pub fn has_quorum(&self, has: &dyn Fn(NodeId) -> bool) -> bool {
-        let last = self.voters.values().map(|share| share.group).max().unwrap_or_default();
+    pub fn has_quorum(&self, is_included: &dyn Fn(NodeId) -> bool) -> bool {
+        let last = self.voters.values().map(|voter| voter.group).max().unwrap_or_default();
         let (mut groups, mut won) = (0, 0);
         for group in 0..=last {
-            let (mut all, mut given) = (0, 0);
-            for (id, share) in self.voters.iter().filter(|(_, share)| share.group == group) {
-                all += u32::from(share.weight);
-                given += if has(*id) { u32::from(share.weight) } else { 0 };
+            let (mut total_weight, mut included_weight) = (0, 0);
+            for (id, voter) in self.voters.iter().filter(|(_, voter)| voter.group == group) {
+                total_weight += u32::from(voter.weight);
+                included_weight += if is_included(*id) { u32::from(voter.weight) } else { 0 };
             }
-            groups += u32::from(all > 0);
-            won += u32::from(2 * given > all);
+            groups += u32::from(total_weight > 0);
+            won += u32::from(2 * included_weight > total_weight);
         }
         2 * won > groups
     }
 
     /// The minimum number of additional voters needed for a quorum.
-    pub fn lacking(&self, has: &dyn Fn(NodeId) -> bool) -> u32 {
-        let missing: Vec<NodeId> = self.voters.keys().filter(|id| !has(**id)).copied().collect();
+    pub fn votes_needed(&self, is_included: &dyn Fn(NodeId) -> bool) -> u32 {
+        let missing: Vec<NodeId> = self.voters.keys().filter(|id| !is_included(**id)).copied().collect();
         if self.is_majority() {
             let have = self.voters.len() - missing.len();
             return (self.voters.len() / 2 + 1).saturating_sub(have) as u32;
         }
         let sets = 0..1_u32 << missing.len();
         let joins = |set: u32, id| missing.iter().position(|other| *other == id).is_some_and(|at| set >> at & 1 == 1);
-        let enough = sets.filter(|set| self.has_quorum(&|id| has(id) || joins(*set, id)));
+        let enough = sets.filter(|set| self.has_quorum(&|id| is_included(id) || joins(*set, id)));
         enough.map(u32::count_ones).min().unwrap_or_default()
     }
 
     /// The configuration after `change`.
     #[must_use]
-    pub fn after(&self, change: &Change, version: Zxid) -> Members {
+    pub fn with_change(&self, change: &Change, version: Zxid) -> Members {
         let mut next = Members { version, ..self.clone() };
         for step in &change.steps {
-            let (Step::Add(id) | Step::Observe(id) | Step::Remove(id)) = *step;
+            let (ChangeStep::Add(id) | ChangeStep::Observe(id) | ChangeStep::Remove(id)) = *step;
             next.voters.remove(&id);
             next.observers.retain(|other| *other != id);
             match step {
-                Step::Add(_) => {
-                    next.voters.insert(id, PLAIN);
+                ChangeStep::Add(_) => {
+                    next.voters.insert(id, DEFAULT_WEIGHT);
                 }
-                Step::Observe(_) => next.observers.push(id),
-                Step::Remove(_) => {}
+                ChangeStep::Observe(_) => next.observers.push(id),
+                ChangeStep::Remove(_) => {}
             }
         }
         next
@@ -119,10 +120,10 @@ impl Members {
 
 impl fmt::Display for Members {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (place, (id, share)) in self.voters.iter().enumerate() {
-            write!(f, "{}n{}", if place == 0 { "" } else { ", " }, id.0 + 1)?;
-            if share.weight != PLAIN.weight {
-                write!(f, " ×{}", share.weight)?;
+        for (position, (id, voter)) in self.voters.iter().enumerate() {
+            write!(f, "{}n{}", if position == 0 { "" } else { ", " }, id.0 + 1)?;
+            if voter.weight != DEFAULT_WEIGHT.weight {
+                write!(f, " ×{}", voter.weight)?;
             }
         }
         Ok(())
@@ -131,15 +132,16 @@ impl fmt::Display for Members {
 
 /// The active configuration and the latest proposed one (`QuorumPeer.quorumVerifier`, `lastSeenQuorumVerifier`).
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
-pub struct Electorate {
+#[inspect(name = "Electorate")]
+pub struct QuorumConfigs {
     pub current: Arc<Members>,
     pub last_seen: Arc<Members>,
 }
 
-impl Electorate {
-    pub fn initial(config: &Config) -> Electorate {
+impl QuorumConfigs {
+    pub fn initial(config: &Config) -> QuorumConfigs {
         let members = Arc::new(Members::initial(config));
-        Electorate { current: Arc::clone(&members), last_seen: members }
+        QuorumConfigs { current: Arc::clone(&members), last_seen: members }
     }
 
     /// The configuration that is proposed and not known to be committed.
@@ -152,12 +154,12 @@ impl Electorate {
     }
 
     /// A quorum of each (`SyncedLearnerTracker.hasAllQuorums`).
-    pub fn has_quorum(&self, has: &dyn Fn(NodeId) -> bool) -> bool {
-        self.configurations().all(|members| members.has_quorum(has))
+    pub fn has_quorum(&self, is_included: &dyn Fn(NodeId) -> bool) -> bool {
+        self.configurations().all(|members| members.has_quorum(is_included))
     }
 
-    pub fn lacking(&self, has: &dyn Fn(NodeId) -> bool) -> u32 {
-        self.configurations().map(|members| members.lacking(has)).max().unwrap_or_default()
+    pub fn votes_needed(&self, is_included: &dyn Fn(NodeId) -> bool) -> u32 {
+        self.configurations().map(|members| members.votes_needed(is_included)).max().unwrap_or_default()
     }
 
     pub fn is_voter(&self, id: NodeId) -> bool {

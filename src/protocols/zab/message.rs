@@ -7,16 +7,16 @@ use std::sync::Arc;
 use sim::NodeId;
 
 use super::Call;
-use super::change::{Change, Refusal};
+use super::change::{Change, ReconfigError};
 use super::election::Notification;
-use super::log::{Place, Txn};
+use super::log::{LogPosition, Txn};
 use super::machine::{KeyValue, Machine};
-use super::members::Electorate;
+use super::members::QuorumConfigs;
 use super::zxid::Zxid;
 
-pub const ELECTION: u8 = 0;
-pub const QUORUM: u8 = 1;
-pub const CLIENT: u8 = 2;
+pub const ELECTION_CHANNEL: u8 = 0;
+pub const QUORUM_CHANNEL: u8 = 1;
+pub const CLIENT_CHANNEL: u8 = 2;
 
 /// A client's write.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
@@ -74,7 +74,8 @@ pub enum Message<M: Machine = KeyValue> {
     },
     /// Leader: a snapshot of this size follows in chunks.
     Snap {
-        place: Place,
+        #[inspect(name = "place")]
+        position: LogPosition,
         processed: Zxid,
         bytes: u32,
         checksum: u64,
@@ -86,7 +87,8 @@ pub enum Message<M: Machine = KeyValue> {
     /// Leader: the end of its history. `electorate.current` takes effect with UPTODATE.
     NewLeader {
         epoch: u32,
-        electorate: Electorate,
+        #[inspect(name = "electorate")]
+        quorum_configs: QuorumConfigs,
     },
     UpToDate,
     Proposal(Txn<M>),
@@ -130,12 +132,14 @@ pub enum Message<M: Machine = KeyValue> {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Reply<M: Machine = KeyValue> {
     Done {
-        answer: M::Response,
+        #[inspect(name = "answer")]
+        response: M::Response,
         at: Zxid,
     },
     /// The leader rejected the request with this error transaction.
     Refused {
-        why: Refusal,
+        #[inspect(name = "why")]
+        error: ReconfigError,
         at: Zxid,
     },
     /// The server has no established leader.
@@ -170,6 +174,7 @@ pub const MESSAGES: &[&str] = &[
 ];
 
 impl<M: Machine> Message<M> {
+    /// The message's index in [`MESSAGES`].
     pub fn kind(&self) -> u8 {
         match self {
             Message::Notification(_) => 0,
@@ -199,12 +204,13 @@ impl<M: Machine> Message<M> {
 
     pub fn channel(&self) -> u8 {
         match self {
-            Message::Notification(_) => ELECTION,
-            Message::ClientRequest { .. } | Message::Reply { .. } => CLIENT,
-            _ => QUORUM,
+            Message::Notification(_) => ELECTION_CHANNEL,
+            Message::ClientRequest { .. } | Message::Reply { .. } => CLIENT_CHANNEL,
+            _ => QUORUM_CHANNEL,
         }
     }
 
+    /// The simulated size in bytes.
     pub fn size(&self) -> u32 {
         match self {
             Message::Chunk { bytes, .. } => 24 + bytes.len() as u32,

@@ -10,14 +10,14 @@ use text::Text;
 
 use super::client::Client;
 use super::config::{self, Config};
-use super::election::{Looking, Notification, State, Vote};
+use super::election::{Looking, Notification, ServerState, Vote};
 use super::ghost::Output;
-use super::leader::{Leader, Step};
-use super::learner::{Learner, Stage};
-use super::log::{Command, Place, Snapshot, Txn};
+use super::leader::{Leader, LeaderPhase};
+use super::learner::{Learner, LearnerStage};
+use super::log::{Command, LogPosition, Snapshot, Txn};
 use super::machine::{KeyValue, Machine};
-use super::message::{CLIENT, ELECTION, Message, QUORUM};
-use super::service::Pending;
+use super::message::{CLIENT_CHANNEL, ELECTION_CHANNEL, Message, QUORUM_CHANNEL};
+use super::requests::QueuedRequest;
 use super::storage::{self, Journal, Stable};
 use super::zxid::Zxid;
 use super::{Role, Timer, Zab};
@@ -40,12 +40,12 @@ pub enum Phase<M: Machine = KeyValue> {
 }
 
 impl<M: Machine> Phase<M> {
-    pub fn state(&self) -> State {
+    pub fn state(&self) -> ServerState {
         match self {
-            Phase::Looking(_) => State::Looking,
-            Phase::Learning(learner) if learner.is_observer => State::Observing,
-            Phase::Learning(_) => State::Following,
-            Phase::Leading(_) => State::Leading,
+            Phase::Looking(_) => ServerState::Looking,
+            Phase::Learning(learner) if learner.is_observer => ServerState::Observing,
+            Phase::Learning(_) => ServerState::Following,
+            Phase::Leading(_) => ServerState::Leading,
         }
     }
 }
@@ -57,12 +57,12 @@ pub struct Server<M: Machine = KeyValue> {
     pub journal: Journal<M>,
     pub machine: M,
     /// The last transaction applied to the state machine.
-    pub applied: Place,
+    pub applied: LogPosition,
     /// `lastProcessedZxid`, as reported to other servers: the last transaction, or the start of an epoch that this server led.
-    pub processed: Zxid,
+    pub last_processed_zxid: Zxid,
     /// The newest zxid that this server knows to be committed.
     pub committed: Zxid,
-    /// Committed transactions kept in memory for learners that are a little behind.
+    /// Committed transactions kept in memory for DIFF synchronization (`committedLog`).
     pub committed_log: ChunkedLog<Txn<M>>,
     /// The election round (`logicalclock`).
     pub round: u64,
@@ -70,24 +70,25 @@ pub struct Server<M: Machine = KeyValue> {
     pub vote: Vote,
     pub vote_round: u64,
     /// The newest epoch that this server led and has not been superseded in.
-    pub led: Option<u32>,
+    pub last_led_epoch: Option<u32>,
     pub phase: Phase<M>,
-    /// Peers with an open election connection, and the notifications that wait for one.
-    pub linked: BTreeSet<NodeId>,
-    pub unsent: LiteMap<NodeId, Notification>,
+    /// The peers with an open election connection.
+    pub election_peers: BTreeSet<NodeId>,
+    /// The latest notification for each peer whose connection is still being opened.
+    pub unsent_notifications: LiteMap<NodeId, Notification>,
     /// The pending requests of each connected client, in order.
-    pub sessions: LiteMap<NodeId, VecDeque<Pending<M>>>,
+    pub sessions: LiteMap<NodeId, VecDeque<QueuedRequest<M>>>,
     /// The snapshot that is being written.
-    pub saving: Option<Saving<M>>,
+    pub pending_snapshot: Option<PendingSnapshot<M>>,
     /// The log index at which the next snapshot is taken.
-    pub snapshot_at: u64,
+    pub next_snapshot_index: u64,
 }
 
 /// A snapshot that is being written. One received from the leader replaces the log.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Saving<M: Machine = KeyValue> {
+pub struct PendingSnapshot<M: Machine = KeyValue> {
     snapshot: Arc<Snapshot<M>>,
-    installs: bool,
+    is_from_leader: bool,
 }
 
 impl<M: Machine> Node<M> {
@@ -116,29 +117,29 @@ impl<M: Machine> Server<M> {
     pub fn boot(config: Config, stable: &Stable<M>, ctx: &mut Ctx<'_, M>) -> Server<M> {
         let me = ctx.me();
         let journal = Journal::recover(stable, &config, ctx);
-        let vote = Vote { leader: me, zxid: Zxid::NONE, epoch: 0 };
+        let vote = Vote { leader: me, zxid: Zxid::ZERO, epoch: 0 };
         let mut server = Server {
             me,
             config,
             journal,
             machine: M::default(),
-            applied: Place::default(),
-            processed: Zxid::NONE,
-            committed: Zxid::NONE,
+            applied: LogPosition::default(),
+            last_processed_zxid: Zxid::ZERO,
+            committed: Zxid::ZERO,
             committed_log: ChunkedLog::default(),
             round: 0,
             vote,
             vote_round: 0,
-            led: None,
+            last_led_epoch: None,
             phase: Phase::Looking(Looking::default()),
-            linked: BTreeSet::new(),
-            unsent: LiteMap::new(),
+            election_peers: BTreeSet::new(),
+            unsent_notifications: LiteMap::new(),
             sessions: LiteMap::new(),
-            saving: None,
-            snapshot_at: 0,
+            pending_snapshot: None,
+            next_snapshot_index: 0,
         };
-        server.load();
-        server.choose_snapshot(ctx);
+        server.load_database();
+        server.schedule_next_snapshot(ctx);
         server.start_looking(ctx);
         server
     }
@@ -151,13 +152,15 @@ impl<M: Machine> Server<M> {
                 ctx.note("{0} is a server; `{1}` is a client command", [self.me.into(), Text::verbatim(input).into()]);
             }
             Event::Durable { file, upto } => self.on_durable(file, upto, ctx),
-            Event::Connected { peer, channel: ELECTION } => self.on_election_connected(peer, ctx),
-            Event::Connected { peer, channel: QUORUM } => self.on_quorum_connected(peer, ctx),
+            Event::Connected { peer, channel: ELECTION_CHANNEL } => self.on_election_connected(peer, ctx),
+            Event::Connected { peer, channel: QUORUM_CHANNEL } => self.on_quorum_connected(peer, ctx),
             Event::Connected { peer, .. } => self.on_client_connected(peer, ctx),
-            Event::Disconnected { peer, channel: ELECTION, .. } => {
-                self.linked.remove(&peer);
+            Event::Disconnected { peer, channel: ELECTION_CHANNEL, .. } => {
+                self.election_peers.remove(&peer);
             }
-            Event::Disconnected { peer, channel: QUORUM, reason: why } => self.on_quorum_lost(peer, why.as_str(), ctx),
+            Event::Disconnected { peer, channel: QUORUM_CHANNEL, reason } => {
+                self.on_quorum_lost(peer, reason.as_str(), ctx)
+            }
             Event::Disconnected { peer, .. } => {
                 self.sessions.remove(&peer);
             }
@@ -166,7 +169,7 @@ impl<M: Machine> Server<M> {
 
     fn on_message(&mut self, from: NodeId, body: Message<M>, ctx: &mut Ctx<'_, M>) {
         match body {
-            Message::Notification(note) => self.on_notification(from, note, ctx),
+            Message::Notification(notification) => self.on_notification(from, notification, ctx),
             Message::ClientRequest { xid, call, last_zxid_seen } => {
                 self.on_client_request(from, xid, call, last_zxid_seen, ctx)
             }
@@ -181,7 +184,7 @@ impl<M: Machine> Server<M> {
                         "{0} ignores a message from {1}, which is neither its leader nor its learner",
                         [self.me.into(), from.into()],
                     );
-                    ctx.close(from, QUORUM);
+                    ctx.close(from, QUORUM_CHANNEL);
                 }
             },
         }
@@ -189,8 +192,8 @@ impl<M: Machine> Server<M> {
 
     fn on_timer(&mut self, timer: Timer, ctx: &mut Ctx<'_, M>) {
         match timer {
-            Timer::Notify => self.on_notify(ctx),
-            Timer::Finalize => self.on_finalize(ctx),
+            Timer::Notify => self.on_notification_timeout(ctx),
+            Timer::Finalize => self.on_finalize_timeout(ctx),
             Timer::Elect(leader) => self.on_oracle(leader, ctx),
             Timer::Read => self.return_to_looking("the connection to the leader timed out", ctx),
             Timer::Reconnect => self.on_reconnect(ctx),
@@ -202,7 +205,7 @@ impl<M: Machine> Server<M> {
 
     fn on_durable(&mut self, file: u8, upto: u64, ctx: &mut Ctx<'_, M>) {
         self.journal.on_durable(file, upto);
-        if file == storage::SNAPSHOT && self.journal.is_synced(file) {
+        if file == storage::SNAPSHOT_FILE && self.journal.is_synced(file) {
             self.on_snapshot_durable(ctx);
         }
         match &self.phase {
@@ -215,23 +218,23 @@ impl<M: Machine> Server<M> {
     /// Reloads the journal from disk after a failed write. With `keep_database`, the in-memory state is kept.
     pub fn on_disk_error(&mut self, stable: &Stable<M>, ctx: &mut Ctx<'_, M>) {
         self.journal = Journal::recover(stable, &self.config, ctx);
-        self.saving = None;
+        self.pending_snapshot = None;
         self.applied.index = self.journal.log().last().index;
         self.return_to_looking("a disk write failed", ctx);
     }
 
     fn on_quorum_connected(&mut self, peer: NodeId, ctx: &mut Ctx<'_, M>) {
         match &self.phase {
-            Phase::Learning(learner) if learner.leader == peer => self.register(ctx),
+            Phase::Learning(learner) if learner.leader == peer => self.register_with_leader(ctx),
             Phase::Leading(_) => self.on_learner_connected(peer, ctx),
-            _ => ctx.close(peer, QUORUM),
+            _ => ctx.close(peer, QUORUM_CHANNEL),
         }
     }
 
-    fn on_quorum_lost(&mut self, peer: NodeId, why: &'static str, ctx: &mut Ctx<'_, M>) {
+    fn on_quorum_lost(&mut self, peer: NodeId, reason: &'static str, ctx: &mut Ctx<'_, M>) {
         match &self.phase {
-            Phase::Learning(learner) if learner.leader == peer => self.on_leader_lost(why, ctx),
-            Phase::Leading(_) => self.on_learner_lost(peer, why, ctx),
+            Phase::Learning(learner) if learner.leader == peer => self.on_leader_lost(reason, ctx),
+            Phase::Leading(_) => self.on_learner_lost(peer, reason, ctx),
             _ => {}
         }
     }
@@ -239,23 +242,23 @@ impl<M: Machine> Server<M> {
     /// `currentEpoch`, or the proposed epoch at a leader that is synchronizing its learners.
     pub fn epoch(&self) -> u32 {
         match &self.phase {
-            Phase::Leading(leader) if leader.step >= Step::Synchronization => leader.epoch,
-            _ => self.journal.current(),
+            Phase::Leading(leader) if leader.phase >= LeaderPhase::Synchronization => leader.epoch,
+            _ => self.journal.current_epoch(),
         }
     }
 
     /// The quorum port is open only at an elected leader (`Leader.LearnerCnxAcceptor`).
-    pub fn listens(&self, channel: u8) -> bool {
-        channel != QUORUM || matches!(self.phase, Phase::Leading(_))
+    pub fn is_listening(&self, channel: u8) -> bool {
+        channel != QUORUM_CHANNEL || matches!(self.phase, Phase::Leading(_))
     }
 
     pub fn is_voter(&self) -> bool {
-        self.journal.electorate().current.is_voter(self.me)
+        self.journal.quorum_configs().current.is_voter(self.me)
     }
 
     /// Whether this server is outside the current configuration.
     pub fn is_spare(&self) -> bool {
-        let members = &self.journal.electorate().current;
+        let members = &self.journal.quorum_configs().current;
         !members.is_voter(self.me) && !members.is_observer(self.me)
     }
 
@@ -263,7 +266,7 @@ impl<M: Machine> Server<M> {
     pub fn is_serving(&self) -> bool {
         match &self.phase {
             Phase::Looking(_) => false,
-            Phase::Learning(learner) => learner.stage == Stage::Serving,
+            Phase::Learning(learner) => learner.stage == LearnerStage::Serving,
             Phase::Leading(leader) => leader.is_established(),
         }
     }
@@ -273,23 +276,23 @@ impl<M: Machine> Server<M> {
     }
 
     /// Leaves the current role and starts an election.
-    pub fn return_to_looking(&mut self, why: &'static str, ctx: &mut Ctx<'_, M>) {
-        ctx.note("{0} goes back to LOOKING: {1}", [self.me.into(), Text::from(why).into()]);
-        self.leave(None, ctx);
+    pub fn return_to_looking(&mut self, reason: &'static str, ctx: &mut Ctx<'_, M>) {
+        ctx.note("{0} goes back to LOOKING: {1}", [self.me.into(), Text::from(reason).into()]);
+        self.leave_role(None, ctx);
     }
 
     /// Leaves the current role. With a designated successor, the election is skipped.
-    pub fn leave(&mut self, successor: Option<NodeId>, ctx: &mut Ctx<'_, M>) {
-        let phase = std::mem::replace(&mut self.phase, Phase::Looking(Looking::under(successor)));
+    pub fn leave_role(&mut self, successor: Option<NodeId>, ctx: &mut Ctx<'_, M>) {
+        let phase = std::mem::replace(&mut self.phase, Phase::Looking(Looking::with_successor(successor)));
         let followed = if let Phase::Learning(learner) = &phase { Some(learner.leader) } else { None };
         let was_leading = matches!(phase, Phase::Leading(_));
         match phase {
             Phase::Looking(_) => {}
             Phase::Learning(learner) => {
-                ctx.close(learner.leader, QUORUM);
+                ctx.close(learner.leader, QUORUM_CHANNEL);
                 ctx.cancel_timer(Timer::Read);
                 ctx.cancel_timer(Timer::Reconnect);
-                if learner.incoming.is_some() {
+                if learner.incoming_snapshot.is_some() {
                     ctx.mark(config::SNAP_DISCARDED);
                 }
             }
@@ -297,7 +300,7 @@ impl<M: Machine> Server<M> {
                 ctx.cancel_timer(Timer::Tick);
                 ctx.cancel_timer(Timer::Init);
                 for peer in leader.learners.keys() {
-                    ctx.close(*peer, QUORUM);
+                    ctx.close(*peer, QUORUM_CHANNEL);
                 }
                 if leader.is_established() {
                     ctx.output(Output::SteppedDown { epoch: leader.epoch });
@@ -305,7 +308,7 @@ impl<M: Machine> Server<M> {
             }
         }
         for (client, _) in std::mem::take(&mut self.sessions) {
-            ctx.close(client, CLIENT);
+            ctx.close(client, CLIENT_CHANNEL);
         }
         ctx.output(Output::StoppedServing);
         match followed {
@@ -316,15 +319,15 @@ impl<M: Machine> Server<M> {
         self.start_looking(ctx);
     }
 
-    /// Starts the election once all writes are durable, because a vote must not claim transactions that a crash could lose.
+    /// Starts the election once all writes are durable, so that a vote covers no transaction that a crash could lose.
     fn start_looking(&mut self, ctx: &mut Ctx<'_, M>) {
-        let waits = matches!(&self.phase, Phase::Looking(looking) if !looking.is_started);
-        if waits && self.journal.is_clean() {
-            if !self.config.flaws.keep_database {
-                self.catch_up();
+        let is_waiting = matches!(&self.phase, Phase::Looking(looking) if !looking.is_started);
+        if is_waiting && self.journal.is_all_synced() {
+            if !self.config.bugs.keep_database {
+                self.fast_forward_database();
             }
             match self.looking().and_then(|looking| looking.successor) {
-                Some(successor) => self.succeed(successor, ctx),
+                Some(successor) => self.join_designated_leader(successor, ctx),
                 None => self.begin_election(ctx),
             }
         }
@@ -332,10 +335,10 @@ impl<M: Machine> Server<M> {
 
     /// Applies the rest of the log to the in-memory database, which survives an election (`ZooKeeperServer.shutdown`,
     /// `fastForwardDataBase`). A database that is ahead of the log is reloaded.
-    fn catch_up(&mut self) {
+    fn fast_forward_database(&mut self) {
         let last = self.journal.log().last().index;
         if self.journal.log().zxid_at(self.applied.index) != Some(self.applied.zxid) {
-            self.load();
+            self.load_database();
         }
         for index in self.applied.index + 1..=last {
             self.apply_txn(index);
@@ -343,14 +346,14 @@ impl<M: Machine> Server<M> {
     }
 
     /// Rebuilds the database from the snapshot and the whole log, including uncommitted transactions.
-    pub fn load(&mut self) {
+    pub fn load_database(&mut self) {
         let snapshot = self.journal.snapshot();
         self.machine = snapshot.state.clone();
-        self.applied = snapshot.place;
-        self.processed = snapshot.processed;
-        self.committed = snapshot.place.zxid;
-        self.committed_log = ChunkedLog::starting_at(snapshot.place.index + 1);
-        for index in snapshot.place.index + 1..=self.journal.log().last().index {
+        self.applied = snapshot.position;
+        self.last_processed_zxid = snapshot.processed;
+        self.committed = snapshot.position.zxid;
+        self.committed_log = ChunkedLog::starting_at(snapshot.position.index + 1);
+        for index in snapshot.position.index + 1..=self.journal.log().last().index {
             self.apply_txn(index);
         }
     }
@@ -358,14 +361,14 @@ impl<M: Machine> Server<M> {
     /// Applies the transaction at `index` and returns its result.
     pub fn apply_txn(&mut self, index: u64) -> Option<M::Response> {
         let txn = self.journal.log().get(index)?.clone();
-        let answer = match &txn.command {
-            Command::Op(op) => self.machine.apply_at(txn.zxid.number(), op),
+        let response = match &txn.command {
+            Command::Op(op) => self.machine.apply_at(txn.zxid.to_u64(), op),
             Command::Reconfig(_) | Command::Error(_) => M::Response::default(),
         };
-        self.applied = Place { index, zxid: txn.zxid };
-        self.processed = txn.zxid;
+        self.applied = LogPosition { index, zxid: txn.zxid };
+        self.last_processed_zxid = txn.zxid;
         self.add_committed_proposal(index, txn);
-        Some(answer)
+        Some(response)
     }
 
     /// Adds a transaction to the in-memory commit log, for DIFF synchronization.
@@ -374,39 +377,43 @@ impl<M: Machine> Server<M> {
             self.committed_log = ChunkedLog::starting_at(index);
         }
         self.committed_log.push(txn);
-        self.committed_log.compact_through(index.saturating_sub(self.config.commit_log));
+        self.committed_log.compact_through(index.saturating_sub(self.config.commit_log_count));
     }
 
     /// Picks the next snapshot point between half and all of `snapCount`, so that servers do not take snapshots at the same
     /// time.
-    pub fn choose_snapshot(&mut self, ctx: &mut Ctx<'_, M>) {
+    pub fn schedule_next_snapshot(&mut self, ctx: &mut Ctx<'_, M>) {
         let half = self.config.snap_count / 2;
-        self.snapshot_at = self.applied.index + half + ctx.random("snapshot", half) + 1;
+        self.next_snapshot_index = self.applied.index + half + ctx.random("snapshot", half) + 1;
     }
 
-    pub fn save_when_due(&mut self, ctx: &mut Ctx<'_, M>) {
-        if self.saving.is_some() || self.applied.index < self.snapshot_at {
+    pub fn maybe_take_snapshot(&mut self, ctx: &mut Ctx<'_, M>) {
+        if self.pending_snapshot.is_some() || self.applied.index < self.next_snapshot_index {
             return;
         }
-        self.journal.roll();
-        self.save(false, ctx);
+        self.journal.roll_log();
+        self.take_snapshot(false, ctx);
     }
 
-    pub fn save(&mut self, installs: bool, ctx: &mut Ctx<'_, M>) {
-        let snapshot =
-            Arc::new(Snapshot { place: self.applied, processed: self.processed, state: self.machine.clone() });
-        self.journal.save(Arc::clone(&snapshot), ctx);
-        self.saving = Some(Saving { snapshot, installs });
-        self.choose_snapshot(ctx);
+    /// Starts writing the in-memory database to a snapshot.
+    pub fn take_snapshot(&mut self, is_from_leader: bool, ctx: &mut Ctx<'_, M>) {
+        let snapshot = Arc::new(Snapshot {
+            position: self.applied,
+            processed: self.last_processed_zxid,
+            state: self.machine.clone(),
+        });
+        self.journal.save_snapshot(Arc::clone(&snapshot), ctx);
+        self.pending_snapshot = Some(PendingSnapshot { snapshot, is_from_leader });
+        self.schedule_next_snapshot(ctx);
     }
 
     fn on_snapshot_durable(&mut self, ctx: &mut Ctx<'_, M>) {
-        let Some(saving) = self.saving.take() else { return };
+        let Some(pending_snapshot) = self.pending_snapshot.take() else { return };
         ctx.mark(config::SNAPSHOT_TAKEN);
-        if saving.installs {
-            self.journal.install(saving.snapshot, ctx);
+        if pending_snapshot.is_from_leader {
+            self.journal.install_snapshot(pending_snapshot.snapshot, ctx);
         } else {
-            self.journal.keep(saving.snapshot, self.config.retain, ctx);
+            self.journal.adopt_snapshot(pending_snapshot.snapshot, self.config.snap_retain_count, ctx);
         }
     }
 }

@@ -9,15 +9,15 @@ use sim::Context;
 
 use super::Zab;
 use super::config::Config;
-use super::log::{Log, Place, Snapshot, Txn};
+use super::log::{Log, LogPosition, Snapshot, Txn};
 use super::machine::{KeyValue, Machine};
-use super::members::{Electorate, Members};
+use super::members::{Members, QuorumConfigs};
 use super::zxid::Zxid;
 
-pub const LOG: u8 = 0;
-pub const ACCEPTED: u8 = 1;
-pub const CURRENT: u8 = 2;
-pub const SNAPSHOT: u8 = 3;
+pub const LOG_FILE: u8 = 0;
+pub const ACCEPTED_EPOCH_FILE: u8 = 1;
+pub const CURRENT_EPOCH_FILE: u8 = 2;
+pub const SNAPSHOT_FILE: u8 = 3;
 pub const FILES: &[&str] = &["log", "acceptedEpoch", "currentEpoch", "snapshot"];
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
@@ -33,10 +33,10 @@ pub enum Record<M: Machine = KeyValue> {
     },
     /// Restarts the log after a snapshot from the leader.
     Reset {
-        base: Place,
+        base: LogPosition,
     },
     /// ZooKeeper writes configurations synchronously to separate files. Keeping them in the log gives the same order.
-    Electorate(Electorate),
+    Electorate(QuorumConfigs),
     AcceptedEpoch(u32),
     CurrentEpoch(u32),
     Snapshot(Arc<Snapshot<M>>),
@@ -49,10 +49,10 @@ impl<M: Machine> Record<M> {
             | Record::Truncate { .. }
             | Record::Purge { .. }
             | Record::Reset { .. }
-            | Record::Electorate(_) => LOG,
-            Record::AcceptedEpoch(_) => ACCEPTED,
-            Record::CurrentEpoch(_) => CURRENT,
-            Record::Snapshot(_) => SNAPSHOT,
+            | Record::Electorate(_) => LOG_FILE,
+            Record::AcceptedEpoch(_) => ACCEPTED_EPOCH_FILE,
+            Record::CurrentEpoch(_) => CURRENT_EPOCH_FILE,
+            Record::Snapshot(_) => SNAPSHOT_FILE,
         }
     }
 }
@@ -61,11 +61,11 @@ impl<M: Machine> Record<M> {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable<M: Machine = KeyValue> {
     pub log: Log<M>,
-    pub accepted: u32,
-    pub current: u32,
+    pub accepted_epoch: u32,
+    pub current_epoch: u32,
     pub snapshot: Arc<Snapshot<M>>,
     /// None while the initial configuration is active.
-    electorate: Option<Electorate>,
+    quorum_configs: Option<QuorumConfigs>,
 }
 
 impl<M: Machine> Stable<M> {
@@ -75,48 +75,48 @@ impl<M: Machine> Stable<M> {
                 self.log.push(txn.clone());
             }
             Record::Truncate { after } => self.log.truncate_after(*after),
-            Record::Purge { upto } => self.log.forget_upto(*upto),
-            Record::Reset { base } => self.log = Log::after(*base),
-            Record::Electorate(electorate) => self.electorate = Some(electorate.clone()),
-            Record::AcceptedEpoch(epoch) => self.accepted = *epoch,
-            Record::CurrentEpoch(epoch) => self.current = *epoch,
+            Record::Purge { upto } => self.log.purge(*upto),
+            Record::Reset { base } => self.log = Log::starting_after(*base),
+            Record::Electorate(quorum_configs) => self.quorum_configs = Some(quorum_configs.clone()),
+            Record::AcceptedEpoch(epoch) => self.accepted_epoch = *epoch,
+            Record::CurrentEpoch(epoch) => self.current_epoch = *epoch,
             Record::Snapshot(snapshot) => self.snapshot = Arc::clone(snapshot),
         }
     }
 
     /// The active configuration, unless it is the initial one.
     pub fn members(&self) -> Option<&Arc<Members>> {
-        self.electorate.as_ref().map(|electorate| &electorate.current)
+        self.quorum_configs.as_ref().map(|quorum_configs| &quorum_configs.current)
     }
 
-    pub fn electorate(&self, config: &Config) -> Electorate {
-        self.electorate.clone().unwrap_or_else(|| Electorate::initial(config))
+    pub fn quorum_configs(&self, config: &Config) -> QuorumConfigs {
+        self.quorum_configs.clone().unwrap_or_else(|| QuorumConfigs::initial(config))
     }
 
     /// Without its file, an epoch is taken to be that of the newest transaction (`QuorumPeer.loadDataBase`).
     pub fn erase(&mut self, file: u8) {
         match file {
-            LOG => self.log = Log::default(),
-            ACCEPTED => self.accepted = self.last().zxid.epoch,
-            CURRENT => self.current = self.last().zxid.epoch,
+            LOG_FILE => self.log = Log::default(),
+            ACCEPTED_EPOCH_FILE => self.accepted_epoch = self.last().zxid.epoch,
+            CURRENT_EPOCH_FILE => self.current_epoch = self.last().zxid.epoch,
             _ => self.snapshot = Arc::default(),
         }
     }
 
     /// Whether the log contains the snapshot's last transaction. If not, the server crashed between saving a leader's snapshot
     /// and resetting the log, and the log is obsolete.
-    pub fn log_fits(&self) -> bool {
-        let place = self.snapshot.place;
-        self.log.base().index <= place.index && self.log.zxid_at(place.index) == Some(place.zxid)
+    pub fn is_log_consistent_with_snapshot(&self) -> bool {
+        let position = self.snapshot.position;
+        self.log.base().index <= position.index && self.log.zxid_at(position.index) == Some(position.zxid)
     }
 
-    pub fn last(&self) -> Place {
-        if self.log_fits() { self.log.last() } else { self.snapshot.place }
+    pub fn last(&self) -> LogPosition {
+        if self.is_log_consistent_with_snapshot() { self.log.last() } else { self.snapshot.position }
     }
 
     /// Whether the log or the snapshot contains this committed transaction.
-    pub fn holds(&self, zxid: Zxid) -> bool {
-        zxid <= self.snapshot.place.zxid || (self.log_fits() && self.log.holds(zxid))
+    pub fn contains(&self, zxid: Zxid) -> bool {
+        zxid <= self.snapshot.position.zxid || (self.is_log_consistent_with_snapshot() && self.log.contains(zxid))
     }
 }
 
@@ -127,13 +127,13 @@ pub struct Journal<M: Machine = KeyValue> {
     snapshot: Arc<Snapshot<M>>,
     /// The log indexes of the retained snapshots, oldest first. The newest is `snapshot`.
     retained: VecDeque<u64>,
-    accepted: u32,
-    current: u32,
-    electorate: Electorate,
+    accepted_epoch: u32,
+    current_epoch: u32,
+    quorum_configs: QuorumConfigs,
     /// The first index of each log file. A snapshot or a restart starts a new file.
-    files: VecDeque<u64>,
+    log_files: VecDeque<u64>,
     /// The index of the last durable transaction.
-    durable: u64,
+    durable_index: u64,
     /// For each log record that is not durable yet, its number and the log's last index after it.
     pending: VecDeque<(u64, u64)>,
     /// Records written and records durable, by file.
@@ -144,23 +144,28 @@ pub struct Journal<M: Machine = KeyValue> {
 type Ctx<'a, M> = Context<'a, Zab<M>>;
 
 impl<M: Machine> Journal<M> {
+    /// Loads the files after a restart or a disk error, and resets an obsolete log.
     pub fn recover(stable: &Stable<M>, config: &Config, ctx: &mut Ctx<'_, M>) -> Journal<M> {
         let log = stable.log.clone();
         let last = stable.last();
         let mut journal = Journal {
-            durable: last.index,
+            durable_index: last.index,
             log,
             snapshot: Arc::clone(&stable.snapshot),
-            retained: VecDeque::from([stable.snapshot.place.index]),
-            accepted: if config.flaws.accepted_epoch_not_persisted { last.zxid.epoch } else { stable.accepted },
-            current: stable.current,
-            electorate: stable.electorate(config),
-            files: VecDeque::from([0, last.index + 1]),
+            retained: VecDeque::from([stable.snapshot.position.index]),
+            accepted_epoch: if config.bugs.accepted_epoch_not_persisted {
+                last.zxid.epoch
+            } else {
+                stable.accepted_epoch
+            },
+            current_epoch: stable.current_epoch,
+            quorum_configs: stable.quorum_configs(config),
+            log_files: VecDeque::from([0, last.index + 1]),
             pending: VecDeque::new(),
             written: [0; 4],
             synced: [0; 4],
         };
-        if !stable.log_fits() {
+        if !stable.is_log_consistent_with_snapshot() {
             journal.reset_log(ctx);
         }
         journal
@@ -174,33 +179,33 @@ impl<M: Machine> Journal<M> {
         &self.snapshot
     }
 
-    pub fn accepted(&self) -> u32 {
-        self.accepted
+    pub fn accepted_epoch(&self) -> u32 {
+        self.accepted_epoch
     }
 
-    pub fn current(&self) -> u32 {
-        self.current
+    pub fn current_epoch(&self) -> u32 {
+        self.current_epoch
     }
 
-    pub fn electorate(&self) -> &Electorate {
-        &self.electorate
+    pub fn quorum_configs(&self) -> &QuorumConfigs {
+        &self.quorum_configs
     }
 
     /// The index of the last durable transaction.
-    pub fn durable(&self) -> u64 {
-        self.durable
+    pub fn durable_index(&self) -> u64 {
+        self.durable_index
     }
 
     /// Starts a new log file (`ZKDatabase.rollLog`).
-    pub fn roll(&mut self) {
+    pub fn roll_log(&mut self) {
         let next = self.log.last().index + 1;
-        if self.files.back() != Some(&next) {
-            self.files.push_back(next);
+        if self.log_files.back() != Some(&next) {
+            self.log_files.push_back(next);
         }
     }
 
-    pub fn files(&self) -> &VecDeque<u64> {
-        &self.files
+    pub fn log_files(&self) -> &VecDeque<u64> {
+        &self.log_files
     }
 
     /// Whether all writes to `file` are durable.
@@ -208,7 +213,7 @@ impl<M: Machine> Journal<M> {
         self.written[usize::from(file)] == self.synced[usize::from(file)]
     }
 
-    pub fn is_clean(&self) -> bool {
+    pub fn is_all_synced(&self) -> bool {
         self.written == self.synced
     }
 
@@ -218,6 +223,7 @@ impl<M: Machine> Journal<M> {
         self.written[file]
     }
 
+    /// Writes a transaction without syncing it, and returns its index.
     pub fn append(&mut self, txn: Txn<M>, ctx: &mut Ctx<'_, M>) -> u64 {
         let record = self.write(Record::Txn(txn.clone()), ctx);
         let index = self.log.push(txn);
@@ -227,65 +233,65 @@ impl<M: Machine> Journal<M> {
 
     pub fn truncate_after(&mut self, index: u64, ctx: &mut Ctx<'_, M>) {
         self.write(Record::Truncate { after: index }, ctx);
-        ctx.sync(LOG);
+        ctx.sync(LOG_FILE);
         self.log.truncate_after(index);
-        self.files.retain(|first| *first <= index + 1);
-        self.durable = self.durable.min(index);
+        self.log_files.retain(|first| *first <= index + 1);
+        self.durable_index = self.durable_index.min(index);
         for (_, end) in &mut self.pending {
             *end = index.min(*end);
         }
     }
 
-    pub fn accept(&mut self, epoch: u32, persists: bool, ctx: &mut Ctx<'_, M>) {
-        self.accepted = epoch;
+    pub fn set_accepted_epoch(&mut self, epoch: u32, persists: bool, ctx: &mut Ctx<'_, M>) {
+        self.accepted_epoch = epoch;
         if persists {
             self.write(Record::AcceptedEpoch(epoch), ctx);
-            ctx.sync(ACCEPTED);
+            ctx.sync(ACCEPTED_EPOCH_FILE);
         }
     }
 
-    pub fn enter(&mut self, epoch: u32, ctx: &mut Ctx<'_, M>) {
-        self.current = epoch;
+    pub fn set_current_epoch(&mut self, epoch: u32, ctx: &mut Ctx<'_, M>) {
+        self.current_epoch = epoch;
         self.write(Record::CurrentEpoch(epoch), ctx);
-        ctx.sync(CURRENT);
+        ctx.sync(CURRENT_EPOCH_FILE);
     }
 
     /// Records a proposed configuration (`QuorumPeer.setLastSeenQuorumVerifier`).
-    pub fn see(&mut self, members: &Arc<Members>, ctx: &mut Ctx<'_, M>) {
-        if self.electorate.last_seen != *members {
-            self.electorate.last_seen = Arc::clone(members);
-            self.write_electorate(ctx);
+    pub fn set_last_seen_config(&mut self, members: &Arc<Members>, ctx: &mut Ctx<'_, M>) {
+        if self.quorum_configs.last_seen != *members {
+            self.quorum_configs.last_seen = Arc::clone(members);
+            self.write_quorum_configs(ctx);
         }
     }
 
     /// Activates a committed configuration (`QuorumPeer.setQuorumVerifier`). Returns whether it is newer than the current one.
-    pub fn activate(&mut self, members: &Arc<Members>, ctx: &mut Ctx<'_, M>) -> bool {
-        let Electorate { current, last_seen } = &mut self.electorate;
-        if members.version <= current.version {
+    pub fn activate_config(&mut self, members: &Arc<Members>, ctx: &mut Ctx<'_, M>) -> bool {
+        let QuorumConfigs { current: current_epoch, last_seen } = &mut self.quorum_configs;
+        if members.version <= current_epoch.version {
             return false;
         }
-        *current = Arc::clone(members);
+        *current_epoch = Arc::clone(members);
         if last_seen.version < members.version {
             *last_seen = Arc::clone(members);
         }
-        self.write_electorate(ctx);
+        self.write_quorum_configs(ctx);
         true
     }
 
-    fn write_electorate(&mut self, ctx: &mut Ctx<'_, M>) {
-        self.write(Record::Electorate(self.electorate.clone()), ctx);
-        ctx.sync(LOG);
+    fn write_quorum_configs(&mut self, ctx: &mut Ctx<'_, M>) {
+        self.write(Record::Electorate(self.quorum_configs.clone()), ctx);
+        ctx.sync(LOG_FILE);
     }
 
-    /// Writes a snapshot; it counts once it is durable, see [`Journal::keep`].
-    pub fn save(&mut self, snapshot: Arc<Snapshot<M>>, ctx: &mut Ctx<'_, M>) {
+    /// Writes a snapshot. Call [`Journal::adopt_snapshot`] or [`Journal::install_snapshot`] once it is durable.
+    pub fn save_snapshot(&mut self, snapshot: Arc<Snapshot<M>>, ctx: &mut Ctx<'_, M>) {
         self.write(Record::Snapshot(snapshot), ctx);
-        ctx.sync(SNAPSHOT);
+        ctx.sync(SNAPSHOT_FILE);
     }
 
     /// Adopts a durable snapshot. With purging, drops the log before the oldest retained snapshot.
-    pub fn keep(&mut self, snapshot: Arc<Snapshot<M>>, retain: Option<u64>, ctx: &mut Ctx<'_, M>) {
-        self.retained.push_back(snapshot.place.index);
+    pub fn adopt_snapshot(&mut self, snapshot: Arc<Snapshot<M>>, retain: Option<u64>, ctx: &mut Ctx<'_, M>) {
+        self.retained.push_back(snapshot.position.index);
         self.snapshot = snapshot;
         let Some(retain) = retain else { return };
         while self.retained.len() as u64 > retain {
@@ -294,38 +300,38 @@ impl<M: Machine> Journal<M> {
         let oldest = self.retained.front().copied().unwrap_or(0);
         if oldest > self.log.base().index {
             self.write(Record::Purge { upto: oldest }, ctx);
-            ctx.sync(LOG);
-            self.log.forget_upto(oldest);
-            while self.files.get(1).is_some_and(|first| *first <= oldest + 1) {
-                self.files.pop_front();
+            ctx.sync(LOG_FILE);
+            self.log.purge(oldest);
+            while self.log_files.get(1).is_some_and(|first| *first <= oldest + 1) {
+                self.log_files.pop_front();
             }
         }
     }
 
     /// Adopts a durable snapshot from the leader, and discards the log.
-    pub fn install(&mut self, snapshot: Arc<Snapshot<M>>, ctx: &mut Ctx<'_, M>) {
-        self.retained = VecDeque::from([snapshot.place.index]);
+    pub fn install_snapshot(&mut self, snapshot: Arc<Snapshot<M>>, ctx: &mut Ctx<'_, M>) {
+        self.retained = VecDeque::from([snapshot.position.index]);
         self.snapshot = snapshot;
         self.reset_log(ctx);
     }
 
     fn reset_log(&mut self, ctx: &mut Ctx<'_, M>) {
-        let base = self.snapshot.place;
-        self.log = Log::after(base);
-        self.files = VecDeque::from([base.index + 1]);
+        let base = self.snapshot.position;
+        self.log = Log::starting_after(base);
+        self.log_files = VecDeque::from([base.index + 1]);
         self.write(Record::Reset { base }, ctx);
-        ctx.sync(LOG);
+        ctx.sync(LOG_FILE);
         self.pending.clear();
-        self.durable = base.index;
+        self.durable_index = base.index;
     }
 
     pub fn on_durable(&mut self, file: u8, upto: u64) {
         self.synced[usize::from(file)] = upto;
-        if file != LOG {
+        if file != LOG_FILE {
             return;
         }
         while let Some((_, end)) = self.pending.pop_front_if(|(record, _)| *record <= upto) {
-            self.durable = end;
+            self.durable_index = end;
         }
     }
 }

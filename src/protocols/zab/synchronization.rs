@@ -1,5 +1,5 @@
-//! Synchronization: the leader sends each learner a DIFF, a TRUNC or a SNAP. The learner persists the result before it
-//! acknowledges NEWLEADER.
+//! Synchronization (the paper's phase 2): the leader sends each learner a DIFF, a TRUNC or a SNAP. The learner persists
+//! the result before it acknowledges NEWLEADER.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -10,18 +10,18 @@ use sim::NodeId;
 use super::Timer;
 use super::config::{self, Release};
 use super::ghost::Output;
-use super::leader::Step;
-use super::learner::{Save, Stage};
-use super::log::{Command, Log, Place, TXN_BYTES, Txn};
+use super::leader::LeaderPhase;
+use super::learner::{LearnerStage, PendingWrite};
+use super::log::{Command, Log, LogPosition, TXN_BYTES, Txn};
 use super::machine::{KeyValue, Machine};
-use super::members::Electorate;
+use super::members::QuorumConfigs;
 use super::message::Message;
 use super::server::{Ctx, Server};
 use super::storage;
 use super::zxid::Zxid;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Method {
+pub enum SyncMode {
     Diff,
     Trunc,
     Snap,
@@ -29,128 +29,129 @@ pub enum Method {
 
 /// How to synchronize a learner. The transactions after the zxid follow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Plan {
+pub enum SyncPlan {
     Diff { after: Zxid },
     Trunc { to: Zxid },
     Snap,
 }
 
 /// The leader's in-memory commit log, on-disk log and last processed zxid.
-pub struct History<'a, M: Machine = KeyValue> {
+pub struct LeaderHistory<'a, M: Machine = KeyValue> {
     pub committed: &'a ChunkedLog<Txn<M>>,
     pub disk: &'a Log<M>,
     pub processed: Zxid,
     /// The first index of each log file.
     pub files: &'a VecDeque<u64>,
-    /// Bytes of log that may be read instead of sending a snapshot; zero is no limit.
-    pub limit: u64,
+    /// The most log to read instead of sending a snapshot; zero means no limit.
+    pub size_limit_bytes: u64,
 }
 
 /// How to synchronize a learner whose history ends at `peer` (`LearnerHandler.syncFollower`).
-pub fn sync_decision<M: Machine>(history: &History<'_, M>, peer: Zxid) -> Plan {
+pub fn plan_sync<M: Machine>(history: &LeaderHistory<'_, M>, peer: Zxid) -> SyncPlan {
     let committed = history.committed;
     let newest = committed.last().map_or(history.processed, |txn| txn.zxid);
     let oldest = committed.get(committed.first_index()).map_or(newest, |txn| txn.zxid);
     if peer == history.processed {
-        return Plan::Diff { after: peer };
+        return SyncPlan::Diff { after: peer };
     }
-    if peer > newest && !peer.opens_epoch() {
-        return Plan::Trunc { to: newest };
+    if peer > newest && !peer.is_epoch_start() {
+        return SyncPlan::Trunc { to: newest };
     }
     if peer >= oldest && peer <= newest {
-        return walk(committed.iter().map(|(_, txn)| txn.zxid), peer);
+        return find_sync_point(committed.iter().map(|(_, txn)| txn.zxid), peer);
     }
     let disk = history.disk;
     let first = disk.get(disk.base().index + 1).map(|txn| txn.zxid);
-    let is_there = first.is_some_and(|first| first <= peer) && disk.last().zxid >= oldest;
+    let is_on_disk = first.is_some_and(|first| first <= peer) && disk.last().zxid >= oldest;
     // The size counts whole files, after the one that has the learner's last zxid (`FileTxnIterator.getStorageSize`).
-    let at = disk.floor(peer).map_or(0, |place| place.index);
+    let at = disk.floor(peer).map_or(0, |position| position.index);
     let next = history.files.iter().find(|first| **first > at);
     let missing = next.map_or(0, |first| (disk.last().index + 1).saturating_sub(*first)) * TXN_BYTES;
-    if peer < oldest && is_there && (history.limit == 0 || missing <= history.limit) {
-        return walk(disk.iter_from(disk.base().index + 1).map(|(_, txn)| txn.zxid), peer);
+    if peer < oldest && is_on_disk && (history.size_limit_bytes == 0 || missing <= history.size_limit_bytes) {
+        return find_sync_point(disk.iter_from(disk.base().index + 1).map(|(_, txn)| txn.zxid), peer);
     }
-    Plan::Snap
+    SyncPlan::Snap
 }
 
 /// Looks for the learner's last transaction among the leader's. A TRUNC must not cross an epoch.
-fn walk(zxids: impl Iterator<Item = Zxid>, peer: Zxid) -> Plan {
-    let mut before = Zxid::NONE;
+fn find_sync_point(zxids: impl Iterator<Item = Zxid>, peer: Zxid) -> SyncPlan {
+    let mut before = Zxid::ZERO;
     for zxid in zxids {
         if zxid == peer {
-            return Plan::Diff { after: peer };
+            return SyncPlan::Diff { after: peer };
         }
         if zxid > peer {
-            return if peer.opens_epoch() {
-                Plan::Diff { after: peer }
+            return if peer.is_epoch_start() {
+                SyncPlan::Diff { after: peer }
             } else if zxid.epoch != peer.epoch {
-                Plan::Snap
+                SyncPlan::Snap
             } else {
-                Plan::Trunc { to: before }
+                SyncPlan::Trunc { to: before }
             };
         }
         before = zxid;
     }
-    Plan::Snap
+    SyncPlan::Snap
 }
 
 /// A snapshot that is being received.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Incoming {
-    place: Place,
+pub struct IncomingSnapshot {
+    position: LogPosition,
     processed: Zxid,
     total: u32,
     checksum: u64,
     bytes: Vec<u8>,
 }
 
-impl Incoming {
+impl IncomingSnapshot {
     pub fn percent(&self) -> u8 {
         (self.bytes.len() as u64 * 100 / u64::from(self.total.max(1))).min(100) as u8
     }
 
-    fn is_whole(&self) -> bool {
+    fn is_complete(&self) -> bool {
         self.bytes.len() as u64 == u64::from(self.total)
     }
 }
 
 /// Decodes a snapshot. Returns None if it is corrupt or truncated.
-pub fn open_snapshot<M: Machine>(bytes: &[u8], checksum: u64) -> Option<M> {
+pub fn decode_snapshot<M: Machine>(bytes: &[u8], checksum: u64) -> Option<M> {
     let machine = M::decode(bytes);
     (machine.digest() == checksum).then_some(machine)
 }
 
 impl<M: Machine> Server<M> {
     /// Leader: synchronizes a learner. From now on it also receives every new proposal, even before NEWLEADER.
-    pub fn synchronize(&mut self, peer: NodeId, ctx: &mut Ctx<'_, M>) {
-        let only_synced = self.config.flaws.propose_to_synced_only;
+    pub fn sync_learner(&mut self, peer: NodeId, ctx: &mut Ctx<'_, M>) {
+        let only_synced = self.config.bugs.propose_to_synced_only;
         let Some(leader) = self.leader() else { return };
         let epoch = leader.epoch;
         let Some(handler) = leader.learners.get_mut(&peer) else { return };
-        let Some(last) = handler.last.take() else { return };
+        let Some(last) = handler.peer_last_zxid.take() else { return };
         handler.is_forwarding = !only_synced;
         let is_observer = handler.is_observer;
-        let limit = self.journal.snapshot().state.encode().len() as u64 * self.config.snapshot_factor / 100;
-        let history = History {
+        let size_limit_bytes =
+            self.journal.snapshot().state.encode().len() as u64 * self.config.snapshot_size_factor / 100;
+        let history = LeaderHistory {
             committed: &self.committed_log,
             disk: self.journal.log(),
-            processed: self.processed,
-            files: self.journal.files(),
-            limit,
+            processed: self.last_processed_zxid,
+            files: self.journal.log_files(),
+            size_limit_bytes,
         };
-        let after = match sync_decision(&history, last) {
-            Plan::Diff { after } => {
+        let after = match plan_sync(&history, last) {
+            SyncPlan::Diff { after } => {
                 ctx.mark_as(config::DIFF_SENT, "DIFF sent to {0}", [peer.into()]);
-                let template = if after == self.applied.zxid || after == self.processed {
+                let template = if after == self.applied.zxid || after == self.last_processed_zxid {
                     "{0} sends an empty DIFF to {1}: both logs end at zxid {2}"
                 } else {
                     "{0} sends a DIFF to {1}: the transactions after zxid {2}"
                 };
                 self.note_plan(template, peer, after, ctx);
-                ctx.send(peer, Message::Diff { last: self.processed });
+                ctx.send(peer, Message::Diff { last: self.last_processed_zxid });
                 after
             }
-            Plan::Trunc { to } => {
+            SyncPlan::Trunc { to } => {
                 ctx.mark_as(config::TRUNC_SENT, "TRUNC sent to {0}", [peer.into()]);
                 self.note_plan(
                     "{0} sends TRUNC to {1}: its transactions after zxid {2} are not committed",
@@ -161,7 +162,7 @@ impl<M: Machine> Server<M> {
                 ctx.send(peer, Message::Trunc { to });
                 to
             }
-            Plan::Snap => {
+            SyncPlan::Snap => {
                 ctx.mark_as(config::SNAP_SENT, "SNAP sent to {0}", [peer.into()]);
                 self.note_plan(
                     "{0} sends a full snapshot (SNAP) to {1}, which it cannot catch up from zxid {2} with a DIFF",
@@ -174,8 +175,8 @@ impl<M: Machine> Server<M> {
             }
         };
         self.send_history(peer, after, is_observer, ctx);
-        let electorate = self.electorate_to_follow();
-        ctx.send(peer, Message::NewLeader { epoch, electorate });
+        let quorum_configs = self.configs_for_new_leader();
+        ctx.send(peer, Message::NewLeader { epoch, quorum_configs });
     }
 
     fn note_plan(&self, template: &'static str, peer: NodeId, zxid: Zxid, ctx: &mut Ctx<'_, M>) {
@@ -187,11 +188,16 @@ impl<M: Machine> Server<M> {
         let checksum = self.machine.digest();
         ctx.send(
             peer,
-            Message::Snap { place: self.applied, processed: self.processed, bytes: bytes.len() as u32, checksum },
+            Message::Snap {
+                position: self.applied,
+                processed: self.last_processed_zxid,
+                bytes: bytes.len() as u32,
+                checksum,
+            },
         );
-        let size = self.config.snapshot_chunk.max(1);
-        for (number, part) in bytes.chunks(size as usize).enumerate() {
-            ctx.send(peer, Message::Chunk { offset: number as u32 * size, bytes: Arc::from(part) });
+        let size = self.config.snapshot_chunk_bytes.max(1);
+        for (number, chunk) in bytes.chunks(size as usize).enumerate() {
+            ctx.send(peer, Message::Chunk { offset: number as u32 * size, bytes: Arc::from(chunk) });
         }
     }
 
@@ -209,12 +215,12 @@ impl<M: Machine> Server<M> {
                 ctx.send(peer, Message::Commit { zxid: txn.zxid });
             }
         }
-        if is_observer || self.config.flaws.propose_to_synced_only {
+        if is_observer || self.config.bugs.propose_to_synced_only {
             return;
         }
         let proposed: Vec<Txn<M>> = match &self.phase {
             super::server::Phase::Leading(leader) => {
-                leader.outstanding.iter().filter_map(|it| log.get(it.index)).cloned().collect()
+                leader.outstanding.iter().filter_map(|proposal| log.get(proposal.index)).cloned().collect()
             }
             _ => Vec::new(),
         };
@@ -225,7 +231,7 @@ impl<M: Machine> Server<M> {
 
     /// Leader: a learner has acknowledged NEWLEADER.
     pub fn on_new_leader_ack(&mut self, from: NodeId, epoch: u32, ctx: &mut Ctx<'_, M>) {
-        let only_synced = self.config.flaws.propose_to_synced_only;
+        let only_synced = self.config.bugs.propose_to_synced_only;
         let Some(leader) = self.leader().filter(|leader| leader.epoch == epoch) else { return };
         let Some(handler) = leader.learners.get_mut(&from).filter(|handler| !handler.has_acked_new_leader) else {
             return;
@@ -241,42 +247,49 @@ impl<M: Machine> Server<M> {
     }
 
     pub fn count_new_leader_ack(&mut self, from: NodeId, ctx: &mut Ctx<'_, M>) {
-        let electorate = self.journal.electorate().clone();
-        let Some(leader) = self.leader().filter(|leader| leader.step == Step::Synchronization) else { return };
-        leader.entered.insert(from);
+        let quorum_configs = self.journal.quorum_configs().clone();
+        let Some(leader) = self.leader().filter(|leader| leader.phase == LeaderPhase::Synchronization) else { return };
+        leader.new_leader_acks.insert(from);
         // The quorum must include the leader's own write of `currentEpoch`.
-        if leader.entered.contains(&ctx.me()) && electorate.has_quorum(&|id| leader.entered.contains(&id)) {
+        if leader.new_leader_acks.contains(&ctx.me())
+            && quorum_configs.has_quorum(&|id| leader.new_leader_acks.contains(&id))
+        {
             self.establish(ctx);
         }
     }
 
-    fn syncing(&mut self, method: Method) -> bool {
-        let Some(learner) = self.learner().filter(|learner| learner.stage == Stage::Promised) else { return false };
-        learner.stage = Stage::Syncing;
-        learner.method = method;
+    /// Learner: enters synchronization. Returns false unless its last step was to send ACKEPOCH.
+    fn start_syncing(&mut self, sync_mode: SyncMode) -> bool {
+        let Some(learner) = self.learner().filter(|learner| learner.stage == LearnerStage::AckedEpoch) else {
+            return false;
+        };
+        learner.stage = LearnerStage::Syncing;
+        learner.sync_mode = sync_mode;
         true
     }
 
     pub fn on_diff(&mut self) {
         let wants_snapshot = self.learner().is_some_and(|learner| learner.wants_snapshot);
         if !wants_snapshot {
-            self.syncing(Method::Diff);
-        } else if self.syncing(Method::Snap) {
+            self.start_syncing(SyncMode::Diff);
+        } else if self.start_syncing(SyncMode::Snap) {
             // The learner claimed to be empty and got a DIFF, so the leader's state is empty too.
             self.machine = M::default();
-            self.applied = Place::default();
-            self.processed = Zxid::NONE;
+            self.applied = LogPosition::default();
+            self.last_processed_zxid = Zxid::ZERO;
             self.committed_log = ChunkedLog::starting_at(1);
         }
     }
 
     pub fn on_trunc(&mut self, to: Zxid, ctx: &mut Ctx<'_, M>) {
-        if !self.syncing(Method::Trunc) {
+        if !self.start_syncing(SyncMode::Trunc) {
             return;
         }
-        let place = self.journal.log().floor(to).filter(|place| place.zxid == to || to.opens_epoch());
-        let may_lose = self.config.flaws.trunc_behind_snapshot;
-        let Some(place) = place.filter(|place| may_lose || place.index >= self.journal.snapshot().place.index) else {
+        let position = self.journal.log().floor(to).filter(|position| position.zxid == to || to.is_epoch_start());
+        let ignores_newer_snapshot = self.config.bugs.trunc_behind_snapshot;
+        let Some(position) = position
+            .filter(|position| ignores_newer_snapshot || position.index >= self.journal.snapshot().position.index)
+        else {
             // ZooKeeper truncates the log and reloads the newer snapshot (`ZKDatabase.truncateLog`), as the seeded bug
             // `trunc_behind_snapshot` does. It exits only if the log cannot be truncated. The model requests a snapshot.
             ctx.note(
@@ -286,75 +299,76 @@ impl<M: Machine> Server<M> {
             self.request_snapshot(ctx);
             return;
         };
-        self.journal.truncate_after(place.index, ctx);
-        self.load();
-        // With `trunc_behind_snapshot`, a newer snapshot now passes for the state at `to`.
-        self.applied = place;
-        self.processed = to;
+        self.journal.truncate_after(position.index, ctx);
+        self.load_database();
+        // With `trunc_behind_snapshot`, a newer snapshot is now mistaken for the state at `to`.
+        self.applied = position;
+        self.last_processed_zxid = to;
     }
 
-    pub fn on_snap(&mut self, place: Place, processed: Zxid, total: u32, checksum: u64, ctx: &mut Ctx<'_, M>) {
-        if !self.syncing(Method::Snap) {
+    pub fn on_snap(&mut self, position: LogPosition, processed: Zxid, total: u32, checksum: u64, ctx: &mut Ctx<'_, M>) {
+        if !self.start_syncing(SyncMode::Snap) {
             return;
         }
         if let Some(learner) = self.learner() {
-            learner.incoming = Some(Incoming { place, processed, total, checksum, bytes: Vec::new() });
+            learner.incoming_snapshot =
+                Some(IncomingSnapshot { position, processed, total, checksum, bytes: Vec::new() });
         }
-        self.open_incoming(ctx);
+        self.maybe_load_snapshot(ctx);
     }
 
     pub fn on_chunk(&mut self, offset: u32, bytes: &[u8], ctx: &mut Ctx<'_, M>) {
-        let Some(incoming) = self.learner().and_then(|learner| learner.incoming.as_mut()) else { return };
+        let Some(incoming) = self.learner().and_then(|learner| learner.incoming_snapshot.as_mut()) else { return };
         if incoming.bytes.len() as u64 == u64::from(offset) {
             incoming.bytes.extend_from_slice(bytes);
         }
-        self.open_incoming(ctx);
+        self.maybe_load_snapshot(ctx);
     }
 
-    fn open_incoming(&mut self, ctx: &mut Ctx<'_, M>) {
+    fn maybe_load_snapshot(&mut self, ctx: &mut Ctx<'_, M>) {
         let Some(learner) = self.learner() else { return };
-        let Some(incoming) = learner.incoming.take_if(|incoming| incoming.is_whole()) else { return };
-        let Some(machine) = open_snapshot(&incoming.bytes, incoming.checksum) else {
+        let Some(incoming) = learner.incoming_snapshot.take_if(|incoming| incoming.is_complete()) else { return };
+        let Some(machine) = decode_snapshot(&incoming.bytes, incoming.checksum) else {
             ctx.mark(config::SNAP_DISCARDED);
             self.return_to_looking("the snapshot failed its checksum", ctx);
             return;
         };
         self.machine = machine;
-        self.applied = incoming.place;
-        self.processed = incoming.processed;
-        self.committed_log = ChunkedLog::starting_at(incoming.place.index + 1);
+        self.applied = incoming.position;
+        self.last_processed_zxid = incoming.processed;
+        self.committed_log = ChunkedLog::starting_at(incoming.position.index + 1);
     }
 
     /// Learner: persists the snapshot, the log and the epoch, in that order, and then acknowledges NEWLEADER.
-    pub fn on_new_leader(&mut self, electorate: Electorate, ctx: &mut Ctx<'_, M>) {
-        let flaws = self.config.flaws;
-        let Some(learner) = self.learner().filter(|learner| learner.stage == Stage::Syncing) else { return };
-        if learner.incoming.is_some() {
+    pub fn on_new_leader(&mut self, quorum_configs: QuorumConfigs, ctx: &mut Ctx<'_, M>) {
+        let bugs = self.config.bugs;
+        let Some(learner) = self.learner().filter(|learner| learner.stage == LearnerStage::Syncing) else { return };
+        if learner.incoming_snapshot.is_some() {
             ctx.expect(false, "NEWLEADER arrived before the end of the snapshot");
             return;
         }
-        learner.stage = Stage::Saving;
-        learner.members = Some(electorate.current);
-        let method = learner.method;
-        self.journal.see(&electorate.last_seen, ctx);
+        learner.stage = LearnerStage::Persisting;
+        learner.members = Some(quorum_configs.current);
+        let sync_mode = learner.sync_mode;
+        self.journal.set_last_seen_config(&quorum_configs.last_seen, ctx);
         ctx.cancel_timer(Timer::Read);
-        let is_diff = method == Method::Diff;
-        let is_late = flaws.epoch_before_log || flaws.ack_before_flush || self.config.release == Release::EpochFirst;
+        let is_diff = sync_mode == SyncMode::Diff;
+        let is_late = bugs.epoch_before_log || bugs.ack_before_flush || self.config.release == Release::EpochFirst;
         if is_diff && is_late {
-            self.start_save(Save::Epoch, ctx);
+            self.start_write(PendingWrite::Epoch, ctx);
         } else {
             self.apply_committed(ctx);
             if is_diff {
                 if self.config.release == Release::LogsAll {
                     self.log_proposed(ctx);
                 }
-                self.start_save(Save::Log, ctx);
+                self.start_write(PendingWrite::Log, ctx);
             } else {
-                self.save(method == Method::Snap, ctx);
-                self.start_save(Save::Snapshot, ctx);
+                self.take_snapshot(sync_mode == SyncMode::Snap, ctx);
+                self.start_write(PendingWrite::Snapshot, ctx);
             }
         }
-        self.continue_saving(ctx);
+        self.continue_persisting(ctx);
     }
 
     /// Applies the transactions that were committed during synchronization. After a SNAP they become part of the snapshot;
@@ -362,14 +376,14 @@ impl<M: Machine> Server<M> {
     fn apply_committed(&mut self, ctx: &mut Ctx<'_, M>) {
         loop {
             let Some(learner) = self.learner() else { return };
-            let (method, committed) = (learner.method, learner.committed);
-            let Some(txn) = learner.packets.pop_front_if(|txn| txn.zxid <= committed) else { return };
-            if method == Method::Snap {
+            let (sync_mode, committed) = (learner.sync_mode, learner.committed);
+            let Some(txn) = learner.packets_not_logged.pop_front_if(|txn| txn.zxid <= committed) else { return };
+            if sync_mode == SyncMode::Snap {
                 if let Command::Op(op) = &txn.command {
-                    self.machine.apply_at(txn.zxid.number(), op);
+                    self.machine.apply_at(txn.zxid.to_u64(), op);
                 }
-                self.applied = Place { index: self.applied.index + 1, zxid: txn.zxid };
-                self.processed = txn.zxid;
+                self.applied = LogPosition { index: self.applied.index + 1, zxid: txn.zxid };
+                self.last_processed_zxid = txn.zxid;
                 self.add_committed_proposal(self.applied.index, txn);
             } else {
                 let index = self.journal.append(txn, ctx);
@@ -382,70 +396,77 @@ impl<M: Machine> Server<M> {
     fn log_proposed(&mut self, ctx: &mut Ctx<'_, M>) {
         let Some(learner) = self.learner() else { return };
         learner.has_logged_all = true;
-        for txn in std::mem::take(&mut learner.packets) {
+        for txn in std::mem::take(&mut learner.packets_not_logged) {
             let index = self.journal.append(txn, ctx);
             if let Some(learner) = self.learner() {
-                learner.unapplied.push_back(index);
+                learner.pending_txns.push_back(index);
             }
         }
     }
 
-    fn start_save(&mut self, save: Save, ctx: &mut Ctx<'_, M>) {
+    fn start_write(&mut self, save: PendingWrite, ctx: &mut Ctx<'_, M>) {
         let epoch = self.learner().map_or(0, |learner| learner.epoch);
         match save {
-            Save::Snapshot => {}
-            Save::Log => ctx.sync(storage::LOG),
-            Save::Epoch => self.journal.enter(epoch, ctx),
-            Save::LateLog => {
+            PendingWrite::Snapshot => {}
+            PendingWrite::Log => ctx.sync(storage::LOG_FILE),
+            PendingWrite::Epoch => self.journal.set_current_epoch(epoch, ctx),
+            PendingWrite::LateLog => {
                 self.apply_committed(ctx);
-                ctx.sync(storage::LOG);
+                ctx.sync(storage::LOG_FILE);
             }
         }
         if let Some(learner) = self.learner() {
-            learner.save = save;
+            learner.pending_write = save;
         }
     }
 
-    pub fn continue_saving(&mut self, ctx: &mut Ctx<'_, M>) {
-        let late = self.config.flaws.epoch_before_log;
+    /// Learner: starts the next write if the previous one is durable, and acknowledges NEWLEADER after the last.
+    pub fn continue_persisting(&mut self, ctx: &mut Ctx<'_, M>) {
+        let late = self.config.bugs.epoch_before_log;
         loop {
-            let Some(learner) = self.learner().filter(|learner| learner.stage == Stage::Saving) else { return };
-            let is_diff = learner.method == Method::Diff;
-            let (save, leader, epoch) = (learner.save, learner.leader, learner.epoch);
+            let Some(learner) = self.learner().filter(|learner| learner.stage == LearnerStage::Persisting) else {
+                return;
+            };
+            let is_diff = learner.sync_mode == SyncMode::Diff;
+            let (save, leader, epoch) = (learner.pending_write, learner.leader, learner.epoch);
             match save {
-                Save::Snapshot if self.saving.is_none() => self.start_save(Save::Log, ctx),
-                Save::Log if self.journal.is_synced(storage::LOG) => self.start_save(Save::Epoch, ctx),
-                Save::Epoch if self.journal.is_synced(storage::CURRENT) && is_diff && late => {
-                    self.start_save(Save::LateLog, ctx);
+                PendingWrite::Snapshot if self.pending_snapshot.is_none() => self.start_write(PendingWrite::Log, ctx),
+                PendingWrite::Log if self.journal.is_synced(storage::LOG_FILE) => {
+                    self.start_write(PendingWrite::Epoch, ctx)
                 }
-                Save::Epoch if self.journal.is_synced(storage::CURRENT) => {
+                PendingWrite::Epoch if self.journal.is_synced(storage::CURRENT_EPOCH_FILE) && is_diff && late => {
+                    self.start_write(PendingWrite::LateLog, ctx);
+                }
+                PendingWrite::Epoch if self.journal.is_synced(storage::CURRENT_EPOCH_FILE) => {
                     if is_diff && self.config.release == Release::EpochFirst {
                         self.apply_committed(ctx);
                         self.log_proposed(ctx);
-                        ctx.sync(storage::LOG);
+                        ctx.sync(storage::LOG_FILE);
                     }
-                    break self.enter(leader, epoch, ctx);
+                    break self.ack_new_leader(leader, epoch, ctx);
                 }
-                Save::LateLog if self.journal.is_synced(storage::LOG) => break self.enter(leader, epoch, ctx),
+                PendingWrite::LateLog if self.journal.is_synced(storage::LOG_FILE) => {
+                    break self.ack_new_leader(leader, epoch, ctx);
+                }
                 _ => return,
             }
         }
     }
 
-    fn enter(&mut self, leader: NodeId, epoch: u32, ctx: &mut Ctx<'_, M>) {
+    fn ack_new_leader(&mut self, leader: NodeId, epoch: u32, ctx: &mut Ctx<'_, M>) {
         if let Some(learner) = self.learner() {
-            learner.stage = Stage::Entered;
+            learner.stage = LearnerStage::AckedNewLeader;
         }
-        ctx.set_timer(Timer::Read, self.config.sync_time());
+        ctx.set_timer(Timer::Read, self.config.sync_timeout());
         ctx.output(Output::AckedNewLeader { epoch });
         ctx.send(leader, Message::Ack { zxid: Zxid::new(epoch, 0) });
     }
 
     /// Pops the next logged proposal, if it is committed.
-    fn next_committed(&mut self, upto: Zxid) -> Option<u64> {
-        let next = *self.learner()?.unapplied.front()?;
+    fn pop_committed(&mut self, upto: Zxid) -> Option<u64> {
+        let next = *self.learner()?.pending_txns.front()?;
         self.journal.log().zxid_at(next).filter(|zxid| *zxid <= upto)?;
-        self.learner()?.unapplied.pop_front()
+        self.learner()?.pending_txns.pop_front()
     }
 
     /// Learner: handles UPTODATE. Logs the proposals received in the meantime and starts serving.
@@ -454,32 +475,34 @@ impl<M: Machine> Server<M> {
             return;
         }
         let last = self.journal.log().last().index;
-        let Some(learner) = self.learner().filter(|learner| learner.stage == Stage::Entered) else { return };
-        learner.stage = Stage::Serving;
+        let Some(learner) = self.learner().filter(|learner| learner.stage == LearnerStage::AckedNewLeader) else {
+            return;
+        };
+        learner.stage = LearnerStage::Serving;
         // Releases before 3.9.3 may have logged proposals without acknowledging them.
-        learner.acked = learner.unapplied.front().map_or(last, |first| first - 1);
+        learner.acked_index = learner.pending_txns.front().map_or(last, |first| first - 1);
         let (leader, epoch, committed) = (learner.leader, learner.epoch, learner.committed);
-        learner.committed = Zxid::NONE;
-        let packets = std::mem::take(&mut learner.packets);
+        learner.committed = Zxid::ZERO;
+        let packets = std::mem::take(&mut learner.packets_not_logged);
         ctx.send(leader, Message::Ack { zxid: Zxid::new(epoch, 0) });
-        while let Some(index) = self.next_committed(committed) {
+        while let Some(index) = self.pop_committed(committed) {
             self.apply_txn(index);
         }
         for txn in packets {
             let is_committed = txn.zxid <= committed;
             let index = self.journal.append(txn, ctx);
-            ctx.sync(storage::LOG);
+            ctx.sync(storage::LOG_FILE);
             if is_committed {
                 self.apply_txn(index);
             } else if let Some(learner) = self.learner() {
-                learner.unapplied.push_back(index);
+                learner.pending_txns.push_back(index);
             }
         }
-        self.acknowledge(ctx);
+        self.ack_durable_proposals(ctx);
         self.vote.epoch = epoch;
         self.committed = self.committed.max(self.applied.zxid);
         ctx.output(Output::StartedServing { zxid: self.applied.zxid, digest: self.machine.digest() });
-        if self.led.take_if(|led| *led < epoch).is_some() {
+        if self.last_led_epoch.take_if(|led| *led < epoch).is_some() {
             ctx.mark_as(config::SUPERSEDED, "superseded by {0}", [leader.into()]);
         }
         ctx.mark_as(config::SYNCED, "synced with {0}", [leader.into()]);

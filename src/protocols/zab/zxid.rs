@@ -12,23 +12,23 @@ pub struct Zxid {
 
 impl Zxid {
     /// The last zxid of an empty history.
-    pub const NONE: Zxid = Zxid { epoch: 0, counter: 0 };
+    pub const ZERO: Zxid = Zxid { epoch: 0, counter: 0 };
 
     pub const fn new(epoch: u32, counter: u32) -> Zxid {
         Zxid { epoch, counter }
     }
 
     /// ZooKeeper's 64-bit form, with the epoch in the upper half.
-    pub const fn number(self) -> u64 {
+    pub const fn to_u64(self) -> u64 {
         (self.epoch as u64) << 32 | self.counter as u64
     }
 
-    pub const fn of_number(number: u64) -> Zxid {
-        Zxid { epoch: (number >> 32) as u32, counter: number as u32 }
+    pub const fn from_u64(to_u64: u64) -> Zxid {
+        Zxid { epoch: (to_u64 >> 32) as u32, counter: to_u64 as u32 }
     }
 
     /// Whether this is the zxid of NEWLEADER, which precedes the epoch's first transaction.
-    pub fn opens_epoch(self) -> bool {
+    pub fn is_epoch_start(self) -> bool {
         self.counter == 0
     }
 }

@@ -71,7 +71,7 @@ impl Client {
     }
 
     fn turn_to_next(&mut self, ctx: &mut Ctx<'_>) {
-        let place = self.inner.endpoint.0 - self.config.zab.first + 1;
+        let place = self.inner.endpoint.0 - self.config.zab.first_server + 1;
         self.turn(self.config.server(place), ctx);
     }
 

@@ -145,13 +145,13 @@ impl Config {
             ],
         );
         let mut zab = zab::Config::new(&inner);
-        zab.first = locks.clients;
-        locks.first_resource = locks.clients + zab.servers();
+        zab.first_server = locks.clients;
+        locks.first_resource = locks.clients + zab.server_count();
         Config { locks, zab, answers_early: settings.has_bug("answered_before_commit") }
     }
 
     /// The server to which a client turns first, and the one after another.
     pub fn server(&self, place: u16) -> NodeId {
-        NodeId(self.zab.first + place % self.zab.servers())
+        NodeId(self.zab.first_server + place % self.zab.server_count())
     }
 }

@@ -9,7 +9,7 @@ use describe::{
 use lock_queue::describe::{self as locks, common, messages as lock_tags, ownership};
 use sim::{NodeId, World};
 use text::Text;
-use zab::describe::{epoch, needs, standing, tags as zab_tags};
+use zab::describe::{cluster, epoch, messages as zab_tags, requirements};
 
 use super::invariants::leader;
 use super::{Answer, LockService, Message, Node, Operation, Timer};
@@ -75,7 +75,7 @@ impl Describe for LockService {
 
     fn message_view(world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
         match body {
-            Message::Zab(body) => zab_tags::tag(body, world.config().zab.first),
+            Message::Zab(body) => zab_tags::message_view(body, world.config().zab.first_server),
             Message::Lock(body) => lock_tags::message_view(body),
             Message::Redirect { leader } => {
                 let whom = leader.map_or("?", |leader| world.roster().name(leader));
@@ -109,20 +109,20 @@ impl Describe for LockService {
     fn leader(world: &World<Self>) -> Option<(NodeId, Option<Epoch>)> {
         let follows = |id, leader| world.node(id).and_then(Node::zab).is_some_and(|zab| zab.follows(leader));
         let (id, number) = leader(world)?;
-        standing::commands_a_quorum(world, id, follows).then(|| (id, Some(epoch(number))))
+        cluster::has_reachable_quorum(world, id, follows).then(|| (id, Some(epoch(number))))
     }
 
     fn node_groups(world: &World<Self>) -> Vec<NodeGroup> {
-        standing::territories(world, &|client| home(world, client))
+        cluster::node_groups(world, &|client| home(world, client))
     }
 
     fn requirements(world: &World<Self>) -> Vec<Requirement> {
-        needs::leader(world, Self::leader(world).is_some())
+        requirements::leader_quorum(world, Self::leader(world).is_some())
     }
 
     fn deadlines(world: &World<Self>) -> Vec<Deadline> {
         deadlines(world, |timer| match timer {
-            Timer::Zab(timer) => needs::limit(timer),
+            Timer::Zab(timer) => requirements::timer_purpose(timer),
             Timer::Lock(timer) => common::timer_purpose(timer),
         })
     }
@@ -130,7 +130,7 @@ impl Describe for LockService {
     fn waits(world: &World<Self>) -> Vec<WaitsFor> {
         let servers = world.roster().ids().filter_map(|id| world.node(id)?.zab());
         let mut waits = common::waits(world);
-        waits.extend(standing::servers_wait(world, &|client| home(world, client), servers));
+        waits.extend(cluster::server_waits(world, &|client| home(world, client), servers));
         waits
     }
 
@@ -167,7 +167,7 @@ impl Describe for LockService {
 /// With whom a client stands.
 fn home(world: &World<LockService>, client: NodeId) -> Option<NodeId> {
     match world.node(client) {
-        Some(Node::Client(of)) => standing::stands_with(world, client, of.inner.endpoint),
+        Some(Node::Client(of)) => cluster::reachable_server(world, client, of.inner.endpoint),
         _ => None,
     }
 }

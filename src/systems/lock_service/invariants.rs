@@ -26,7 +26,7 @@ fn copies_agree(world: &World<LockService>) -> PropertyResult {
 /// The server that leads: established, and of the newest epoch of those that are.
 pub fn leader(world: &World<LockService>) -> Option<(NodeId, u32)> {
     let leading = world.roster().of_kind(NodeKind::Server).filter_map(|id| match world.node(id) {
-        Some(Node::Server(server)) if server.leads => Some((server.zab.journal.current(), id)),
+        Some(Node::Server(server)) if server.leads => Some((server.zab.journal.current_epoch(), id)),
         _ => None,
     });
     leading.max().map(|(epoch, id)| (id, epoch))

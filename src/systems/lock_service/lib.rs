@@ -238,14 +238,14 @@ impl Embeds<LockQueue> for LockService {
     }
 }
 
-impl zab::Replicated for LockService {
+impl zab::ZabSystem for LockService {
     type Machine = LockTable;
 
-    fn zab(config: &Config) -> &zab::Config {
+    fn zab_config(config: &Config) -> &zab::Config {
         &config.zab
     }
 
-    fn disk(stable: &Stable) -> &zab::Stable<LockTable> {
+    fn zab_stable(stable: &Stable) -> &zab::Stable<LockTable> {
         &stable.zab
     }
 }
@@ -310,7 +310,7 @@ impl Protocol for LockService {
         for _ in 0..config.locks.clients {
             roster.add(NodeKind::Client, Role::Client);
         }
-        for _ in 0..config.zab.servers() {
+        for _ in 0..config.zab.server_count() {
             roster.add(NodeKind::Server, Role::Server);
         }
         for _ in 0..config.locks.resources {
@@ -328,7 +328,7 @@ impl Protocol for LockService {
     }
 
     fn is_listening(node: &Node, channel: u8) -> bool {
-        node.zab().is_none_or(|zab| zab.listens(channel))
+        node.zab().is_none_or(|zab| zab.is_listening(channel))
     }
 
     fn replay(stable: &mut Stable, record: &Record) {

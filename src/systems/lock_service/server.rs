@@ -80,7 +80,7 @@ impl Server {
                 zab::Output::Established { epoch, last, .. } => turn = Some(Turn::Leads { epoch, upto: last }),
                 zab::Output::StoppedServing => turn = Some(Turn::Follows),
                 zab::Output::StartedServing { zxid, digest } => ctx.output(Output::Applied { zxid, digest }),
-                zab::Output::Delivered { zxid, digest, answer, .. } => {
+                zab::Output::Delivered { zxid, digest, response: answer, .. } => {
                     ctx.output(Output::Applied { zxid, digest });
                     if *leads && !config.answers_early {
                         let from = proposed.pop_front();

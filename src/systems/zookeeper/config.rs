@@ -268,7 +268,7 @@ impl Config {
         let zab = zab::Config { keep_alive, ..zab::Config::new(&inner) };
         let clients = settings.number("clients") as u16;
         Config {
-            services: services::Config::new(settings, zab.servers() + clients + u16::from(clients > 0)),
+            services: services::Config::new(settings, zab.server_count() + clients + u16::from(clients > 0)),
             zab,
             clients,
             session_timeout: settings.span("session_timeout"),
@@ -302,7 +302,7 @@ impl Config {
     }
 
     pub fn resource(&self) -> NodeId {
-        NodeId(self.zab.servers() + self.clients)
+        NodeId(self.zab.server_count() + self.clients)
     }
 
     /// The interval of the leader's pings and of session checks.

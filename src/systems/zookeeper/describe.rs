@@ -13,7 +13,7 @@ use machines::Machine;
 use sim::concat;
 use sim::{NodeId, Settings, World};
 use text::{Text, text};
-use zab::describe::{epoch, ledger, needs, standing, tags as zab_tags};
+use zab::describe::{acked_writes, cluster, epoch, messages as zab_tags, requirements};
 
 use super::client::recipe::{Kind, Phase};
 use super::invariants::{clients, leader};
@@ -160,25 +160,25 @@ impl Describe for ZooKeeper {
     fn leader(world: &World<Self>) -> Option<(NodeId, Option<Epoch>)> {
         let (id, server) = leader(world)?;
         let follows = |id, leader| world.node(id).and_then(Node::zab).is_some_and(|zab| zab.follows(leader));
-        let number = server.zab.journal.current();
-        standing::commands_a_quorum(world, id, follows).then(|| (id, Some(epoch(number))))
+        let number = server.zab.journal.current_epoch();
+        cluster::has_reachable_quorum(world, id, follows).then(|| (id, Some(epoch(number))))
     }
 
     fn acked_writes(world: &World<Self>) -> AckedWrites {
-        ledger::of(world, &world.ghost().acknowledged)
+        acked_writes::acked_writes(world, &world.ghost().acknowledged)
     }
 
     fn node_groups(world: &World<Self>) -> Vec<NodeGroup> {
-        standing::territories(world, &|client| home(world, client))
+        cluster::node_groups(world, &|client| home(world, client))
     }
 
     fn requirements(world: &World<Self>) -> Vec<Requirement> {
-        needs::leader(world, Self::leader(world).is_some())
+        requirements::leader_quorum(world, Self::leader(world).is_some())
     }
 
     fn deadlines(world: &World<Self>) -> Vec<Deadline> {
         deadlines(world, |timer| match timer {
-            Timer::Zab(timer) => needs::limit(timer),
+            Timer::Zab(timer) => requirements::timer_purpose(timer),
             Timer::Read => Some(TimerPurpose::new("the client read timeout expires", "session_timeout")),
             Timer::Retry => Some(TimerPurpose::fixed("the next server is tried")),
             Timer::Write(_) => Some(TimerPurpose::fixed("the write to the resource times out")),
@@ -222,7 +222,7 @@ impl Describe for ZooKeeper {
             }
         }
         let servers = world.roster().ids().filter_map(|id| world.node(id)?.zab());
-        waits.extend(standing::servers_wait(world, &|client| home(world, client), servers));
+        waits.extend(cluster::server_waits(world, &|client| home(world, client), servers));
         waits
     }
 
@@ -279,7 +279,7 @@ impl Describe for ZooKeeper {
 /// The server on whose side of a partition a client is drawn.
 fn home(world: &World<ZooKeeper>, client: NodeId) -> Option<NodeId> {
     match world.node(client) {
-        Some(Node::Client(of)) => standing::stands_with(world, client, of.connection.server),
+        Some(Node::Client(of)) => cluster::reachable_server(world, client, of.connection.server),
         _ => None,
     }
 }
@@ -287,7 +287,7 @@ fn home(world: &World<ZooKeeper>, client: NodeId) -> Option<NodeId> {
 fn tag(world: &World<ZooKeeper>, body: &Message) -> MessageView {
     let (yes, no) = (Fill::Reply { positive: true }, Fill::Reply { positive: false });
     let (label, shape, fill) = match body {
-        Message::Zab(body) => return zab_tags::tag(body, world.config().zab.first),
+        Message::Zab(body) => return zab_tags::message_view(body, world.config().zab.first_server),
         Message::Service(body) => return services::describe::message_view(body),
         Message::Resume { session, .. } => (format!("RESUME {session}"), Shape::Proposal, Fill::Request),
         Message::Resumed { timeout: Some(_) } => ("RESUMED".to_owned(), Shape::Decision, yes),
@@ -308,7 +308,7 @@ fn tag(world: &World<ZooKeeper>, body: &Message) -> MessageView {
             (if *writes { "RW" } else { "RO" }.to_owned(), Shape::Routine, Fill::Reply { positive: *writes })
         }
         Message::Write { token, .. } => {
-            (format!("WRITE #{}", zab::Zxid::of_number(*token)), Shape::Proposal, Fill::Request)
+            (format!("WRITE #{}", zab::Zxid::from_u64(*token)), Shape::Proposal, Fill::Request)
         }
         Message::Written { is_accepted, .. } => {
             ("WRITTEN".to_owned(), Shape::Decision, if *is_accepted { yes } else { no })

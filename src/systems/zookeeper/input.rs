@@ -6,7 +6,7 @@ use machines::key_value::Word;
 use sim::NodeId;
 use sim::random::below;
 use text::{Text, text};
-use zab::{Call, Change, server};
+use zab::{Call, Change, parse_server};
 
 use super::client::recipe::Kind;
 use super::tree::{Life, Request, Tree, validate_path};
@@ -135,7 +135,7 @@ impl Input {
             ["sync"] => Input::Call(Call::Sync),
             ["close"] => Input::Close,
             ["reconfig", ..] => Input::Call(Call::Reconfig(Change::parse(&words[1..].join(" "))?)),
-            ["use", name] => Input::Use(server(name)?),
+            ["use", name] => Input::Use(parse_server(name)?),
             _ => Request::parse(text).map(call).map_err(|why| {
                 text!("{why}; other commands are {commands}", commands = Text::verbatim(OTHER_COMMANDS))
             })?,

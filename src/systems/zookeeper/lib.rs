@@ -251,14 +251,14 @@ impl Embeds<Services> for ZooKeeper {
     }
 }
 
-impl zab::Replicated for ZooKeeper {
+impl zab::ZabSystem for ZooKeeper {
     type Machine = Tree;
 
-    fn zab(config: &Config) -> &zab::Config {
+    fn zab_config(config: &Config) -> &zab::Config {
         &config.zab
     }
 
-    fn disk(stable: &zab::Stable<Tree>) -> &zab::Stable<Tree> {
+    fn zab_stable(stable: &zab::Stable<Tree>) -> &zab::Stable<Tree> {
         stable
     }
 }
@@ -313,7 +313,7 @@ impl Protocol for ZooKeeper {
 
     fn roster(config: &Config) -> Roster<Role> {
         let mut roster = Roster::default();
-        for _ in 0..config.zab.servers() {
+        for _ in 0..config.zab.server_count() {
             roster.add(NodeKind::Server, Role::Server);
         }
         for _ in 0..config.clients {

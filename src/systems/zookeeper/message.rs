@@ -134,11 +134,11 @@ impl Message {
             Message::Touch { .. }
             | Message::Revalidate { .. }
             | Message::Revalidated { .. }
-            | Message::SessionMoved { .. } => Route::Stream(zab::message::QUORUM),
+            | Message::SessionMoved { .. } => Route::Stream(zab::message::QUORUM_CHANNEL),
             Message::Write { .. } | Message::Written { .. } | Message::IsReadOnly | Message::Mode { .. } => {
                 Route::Datagram
             }
-            _ => Route::Stream(zab::message::CLIENT),
+            _ => Route::Stream(zab::message::CLIENT_CHANNEL),
         }
     }
 }

@@ -41,7 +41,7 @@ impl Node {
     /// Whether the node accepts connections on `channel`.
     pub fn listens(&self, channel: u8) -> bool {
         match self {
-            Node::Server(server) => server.zab.listens(channel),
+            Node::Server(server) => server.zab.is_listening(channel),
             Node::Client(client) if channel == services::message::CHANNEL => {
                 client.part.as_ref().is_some_and(|part| part.is_listening())
             }

@@ -31,7 +31,7 @@ impl Resource {
                 } else {
                     (config::REFUSED, "write from {0} rejected (stale fencing token {1})")
                 };
-                ctx.mark_as(milestone, template, [from.into(), format!("#{}", Zxid::of_number(token)).into()]);
+                ctx.mark_as(milestone, template, [from.into(), format!("#{}", Zxid::from_u64(token)).into()]);
                 ctx.send(from, Message::Written { number, is_accepted });
             }
             Event::Input(Input::Stop) => ctx.exit(),

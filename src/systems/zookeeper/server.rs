@@ -8,7 +8,7 @@ use std::collections::VecDeque;
 use litemap::LiteMap;
 use sim::{Event, NodeId, Span, Time};
 use text::Text;
-use zab::message::{CLIENT, Write};
+use zab::message::{CLIENT_CHANNEL, Write};
 use zab::{Call, Zab, Zxid};
 
 pub use self::read_only::ReadOnly;
@@ -73,7 +73,7 @@ impl Server {
                 ctx.note("{0} is a server; `{1}` is a client command", [ctx.me().into(), Text::verbatim(input).into()]);
             }
             event => {
-                if let Event::Disconnected { peer, channel: CLIENT, .. } = &event {
+                if let Event::Disconnected { peer, channel: CLIENT_CHANNEL, .. } = &event {
                     self.remove_client(*peer);
                 }
                 match super::zab_event(event) {
@@ -107,7 +107,7 @@ impl Server {
     }
 
     fn close_connection(&mut self, client: NodeId, ctx: &mut Ctx<'_>) {
-        ctx.close(client, CLIENT);
+        ctx.close(client, CLIENT_CHANNEL);
         self.zab.sessions.remove(&client);
         self.remove_client(client);
     }
@@ -144,7 +144,7 @@ impl Server {
             Message::Resume { session, last_zxid_seen } => self.on_resume(from, session, last_zxid_seen, ctx),
             Message::SetWatches { last_zxid_seen, watches } => {
                 for (path, mode) in watches {
-                    let (tree, last_zxid_seen) = (&self.zab.machine, last_zxid_seen.number());
+                    let (tree, last_zxid_seen) = (&self.zab.machine, last_zxid_seen.to_u64());
                     if self.config.flaws.watches_kept_blindly {
                         self.watches.add(from, path, mode);
                     } else if let Some(what) = self.watches.resume(from, &path, mode, last_zxid_seen, tree) {
@@ -253,8 +253,8 @@ impl Server {
             },
             |output, ctx| {
                 let (zxid, answer) = match output {
-                    zab::Output::Delivered { zxid, answer, .. } => (zxid, answer),
-                    zab::Output::ReadServed { client, xid, answer } => {
+                    zab::Output::Delivered { zxid, response: answer, .. } => (zxid, answer),
+                    zab::Output::ReadServed { client, xid, response: answer } => {
                         // The watch is registered before the next transaction is applied.
                         let index =
                             pending_watches.iter().position(|(other, number, _)| (*other, *number) == (client, xid));
@@ -276,7 +276,7 @@ impl Server {
                 opened = if let Body::Session { id, .. } = answer { Some(id) } else { None };
                 // Watch events are sent before any reply that reflects the change.
                 let mut news = news.borrow_mut();
-                let is_here = |change: &mut Change| change.zxid <= zxid.number();
+                let is_here = |change: &mut Change| change.zxid <= zxid.to_u64();
                 let changes: Vec<Change> = std::iter::from_fn(|| news.pop_front_if(is_here)).collect();
                 for change in &changes {
                     if let Some(address) = registry::address(&change.path).filter(|_| change.what == What::Deleted) {

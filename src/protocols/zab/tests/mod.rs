@@ -1,8 +1,8 @@
 //! Tests that run the simulator.
 
-mod appearance;
-mod as_zookeeper;
-mod behaviours;
+mod views;
+mod zookeeper_conformance;
+mod cluster;
 mod reconfiguration;
 mod seeds;
 mod tables;

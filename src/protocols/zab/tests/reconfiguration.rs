@@ -3,23 +3,23 @@
 use sim::{CrashKind, NodeId, Span};
 
 use super::Run;
-use crate::invariants::{established, server};
-use crate::replicated::members;
+use crate::embedding::active_members;
+use crate::properties::{established_leader, server};
 
 const SECOND: Span = Span::seconds(1);
 
 fn voters(run: &Run) -> Vec<u16> {
-    members(&run.world).voters.keys().map(|id| id.0 + 1).collect()
+    active_members(&run.world).voters.keys().map(|id| id.0 + 1).collect()
 }
 
 fn leader(run: &Run) -> Option<u16> {
-    established(&run.world).map(|(id, _)| id.0 + 1)
+    established_leader(&run.world).map(|(id, _)| id.0 + 1)
 }
 
 fn assert_recovers(run: &Run) {
     run.assert_invariants();
-    for claim in ["a_quorum_follows", "everyone_catches_up"] {
-        assert_eq!(run.check_property(claim), sim::PropertyResult::Holds, "{claim}\n{run}");
+    for property in ["a_quorum_follows", "everyone_catches_up"] {
+        assert_eq!(run.check_property(property), sim::PropertyResult::Holds, "{property}\n{run}");
     }
 }
 
@@ -45,7 +45,7 @@ fn servers_are_added_and_removed_without_an_election() {
 }
 
 #[test]
-fn a_leader_that_goes_hands_over() {
+fn a_removed_leader_hands_over_without_an_election() {
     for step in ["remove", "observe"] {
         let mut run = Run::new(1, &[("voters", "3")], &[]);
         run.run_for(SECOND);
@@ -61,7 +61,7 @@ fn a_leader_that_goes_hands_over() {
 }
 
 #[test]
-fn a_change_is_refused_as_zookeeper_does() {
+fn invalid_reconfigs_fail_with_zookeepers_errors() {
     let mut run = Run::new(1, &[("voters", "3"), ("spares", "3")], &[]);
     run.run_for(SECOND);
     for server in 3..6 {
@@ -99,7 +99,11 @@ fn a_returning_server_learns_the_configuration_in_the_election() {
     assert_eq!(voters(&run), [1, 2, 4, 5], "{run}");
     run.restart(0);
     run.run_for(SECOND.times(3));
-    assert_eq!(server(&run.world, NodeId(0)).map(|it| it.journal.electorate().current.voters.len()), Some(4), "{run}");
+    assert_eq!(
+        server(&run.world, NodeId(0)).map(|server| server.journal.quorum_configs().current.voters.len()),
+        Some(4),
+        "{run}"
+    );
     for id in 0..5 {
         run.crash(id, CrashKind::PowerLoss);
     }
@@ -112,7 +116,7 @@ fn a_returning_server_learns_the_configuration_in_the_election() {
 }
 
 #[test]
-fn two_heavy_servers_decide() {
+fn two_servers_of_weight_two_form_a_quorum() {
     let mut run = Run::new(1, &[("voters", "5"), ("heavy", "2"), ("weightless", "1")], &[]);
     run.run_for(SECOND);
     assert_eq!(leader(&run), Some(4), "the largest id that weighs anything\n{run}");

@@ -6,9 +6,9 @@ use lock_queue::describe::ownership::queues;
 use lock_queue::leased::LeasedLocks;
 use sim::{NodeId, World};
 use text::{Text, text};
-use zab::describe::lanes::lane;
-use zab::describe::standing::standing_of;
-use zab::describe::{committed, epoch};
+use zab::describe::cluster::role_summary;
+use zab::describe::log::log_view;
+use zab::describe::{committed_label, epoch};
 
 use crate::invariants::leader;
 use crate::server::Server;
@@ -28,7 +28,7 @@ fn server_view(world: &World<LockService>, id: NodeId, server: &Server) -> NodeV
     let newest = leader(world).map_or(0, |(_, number)| number);
     let number = server.zab.epoch();
     let behind = number < newest;
-    let (label, role, standing) = standing_of(&server.zab, number, behind, &name);
+    let (label, role, standing) = role_summary(&server.zab, number, behind, &name);
     let is_keeper = <LockService as LeasedLocks>::lessor_node(world) == Some(id);
     let mut rows = table_rows(world, &server.zab.machine);
     rows.push(Row::new("last applied zxid", Text::data(server.zab.applied.zxid)));
@@ -41,8 +41,8 @@ fn server_view(world: &World<LockService>, id: NodeId, server: &Server) -> NodeV
         gauges: lessor_gauges(world, id),
         queues: if is_keeper { queues(world) } else { Vec::new() },
         last: Some(server.zab.journal.log().last().zxid.to_string()),
-        committed: committed(&server.zab),
-        log: Some(lane(&server.zab)),
+        committed: committed_label(&server.zab),
+        log: Some(log_view(&server.zab)),
         rows,
         ..NodeView::default()
     }

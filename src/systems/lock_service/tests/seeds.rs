@@ -30,7 +30,7 @@ fn options(dice: &mut Rng) -> Vec<(&'static str, &'static str)> {
 
 fn disturb(run: &mut Run, dice: &mut Rng) {
     let all = run.world.roster().len() as u64;
-    let (first, servers) = (run.world.config().zab.first, u64::from(run.world.config().zab.servers()));
+    let (first, servers) = (run.world.config().zab.first_server, u64::from(run.world.config().zab.server_count()));
     let node = NodeId(dice.below(all) as u16);
     let server = NodeId(first + dice.below(servers) as u16);
     let (from, to) = (NodeId(dice.below(all) as u16), NodeId(dice.below(all) as u16));

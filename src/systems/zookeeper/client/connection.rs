@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use sim::{NodeId, Span, Time};
 use zab::Zxid;
-use zab::message::CLIENT;
+use zab::message::CLIENT_CHANNEL;
 
 use super::Client;
 use crate::message::Message;
@@ -86,7 +86,7 @@ impl Client {
 
     /// `connectTimeout`: it covers both the TCP connection and the handshake.
     pub fn connect_timeout(&self) -> Span {
-        Span(self.session_timeout().0 / u64::from(self.config.zab.servers()))
+        Span(self.session_timeout().0 / u64::from(self.config.zab.server_count()))
     }
 
     /// `readTimeout`: a third of the session timeout remains to find another server.
@@ -107,7 +107,7 @@ impl Client {
         }
         self.connection.state = State::Connecting;
         ctx.set_timer(Timer::Read, self.connect_timeout());
-        ctx.connect(self.connection.server, CLIENT);
+        ctx.connect(self.connection.server, CLIENT_CHANNEL);
     }
 
     /// Resumes the session or requests a new one (`SendThread.primeConnection`).
@@ -138,7 +138,7 @@ impl Client {
 
     /// Closes the socket, if any, and cancels all timers of the connection loop.
     pub(super) fn drop_socket(&mut self, ctx: &mut Ctx<'_>) {
-        ctx.close(self.connection.server, CLIENT);
+        ctx.close(self.connection.server, CLIENT_CHANNEL);
         self.connection.pings.clear();
         for timer in [Timer::Read, Timer::Ping, Timer::Cleanup, Timer::Retry] {
             ctx.cancel_timer(timer);
@@ -150,7 +150,7 @@ impl Client {
     /// A new handle keeps its unsent requests until it has tried every server once. This stands for an application that waits for
     /// its first connection before it sends anything.
     pub(super) fn clean_up(&mut self, ctx: &mut Ctx<'_>) {
-        let servers = self.config.zab.servers();
+        let servers = self.config.zab.server_count();
         self.connection.failures = self.connection.failures.saturating_add(1);
         let is_first_round = !self.session.exists() && self.connection.failures < servers;
         self.notify_disconnected(ctx);
@@ -198,7 +198,7 @@ impl Client {
         self.session.suspended_at = Some(ctx.monotonic());
         if self.session.is_read_only {
             // A read-only server may have shown uncommitted transactions, which no other server needs to have.
-            self.last_zxid_seen = Zxid::NONE;
+            self.last_zxid_seen = Zxid::ZERO;
         } else {
             ctx.note("{0} is disconnected and does not know whether its session is still alive", [ctx.me().into()]);
             ctx.mark_as(config::SUSPENDED, "suspended (disconnected from {0})", [self.connection.server.into()]);

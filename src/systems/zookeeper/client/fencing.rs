@@ -24,7 +24,7 @@ impl Client {
         let number = self.next_xid();
         self.writes.push((number, operation));
         ctx.set_timer(Timer::Write(number), WRITE_TIMEOUT);
-        ctx.send(self.config.resource(), Message::Write { number, token: token.number(), value });
+        ctx.send(self.config.resource(), Message::Write { number, token: token.to_u64(), value });
     }
 
     fn take_write(&mut self, number: u64) -> Option<OperationId> {

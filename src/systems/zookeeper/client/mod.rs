@@ -59,13 +59,13 @@ pub struct Client {
 
 impl Client {
     pub fn boot(config: Config, ctx: &Ctx<'_>) -> Client {
-        let server = NodeId((ctx.me().0 - config.zab.servers()) % config.zab.servers());
+        let server = NodeId((ctx.me().0 - config.zab.server_count()) % config.zab.server_count());
         Client {
             config,
             connection: Connection::closed(server),
             session: Session::default(),
             search: ReadWriteSearch::after(server),
-            last_zxid_seen: Zxid::NONE,
+            last_zxid_seen: Zxid::ZERO,
             queue: Vec::new(),
             last_xid: ctx.monotonic().0,
             watches: Vec::new(),
@@ -154,8 +154,8 @@ impl Client {
     fn on_message(&mut self, body: Message, ctx: &mut Ctx<'_>) {
         match body {
             Message::Zab(zab::Message::Reply { xid, reply }) => match reply {
-                Reply::Done { answer, at } => self.on_reply(xid, answer, at, ctx),
-                Reply::Refused { why, at } => self.on_reconfig_rejected(xid, why.words(), at, ctx),
+                Reply::Done { response: answer, at } => self.on_reply(xid, answer, at, ctx),
+                Reply::Refused { error: why, at } => self.on_reconfig_rejected(xid, why.as_str(), at, ctx),
                 // A real server closes the connection in both cases.
                 Reply::NotServing | Reply::ServerBehind => self.close_socket(ctx),
             },

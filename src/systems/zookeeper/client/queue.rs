@@ -98,7 +98,7 @@ impl Client {
             self.register_watch(&txn.request, &answer, at, ctx);
         }
         // A `ConnectResponse` carries no zxid.
-        self.observe(if origin == Origin::Session { Zxid::NONE } else { at }, ctx);
+        self.observe(if origin == Origin::Session { Zxid::ZERO } else { at }, ctx);
         let is_applied = !matches!(answer, Body::Refused(_) | Body::Aborted { .. });
         if is_applied && call.is_write() && matches!(origin, Origin::User(_) | Origin::Put(_)) {
             ctx.output(Output::WriteAcknowledged { zxid: at });

@@ -99,7 +99,7 @@ impl Client {
     }
 
     fn member_name(&self, ctx: &Ctx<'_>) -> String {
-        format!("c{}", ctx.me().0 - self.config.zab.servers() + 1)
+        format!("c{}", ctx.me().0 - self.config.zab.server_count() + 1)
     }
 
     pub(super) fn acquire(&mut self, kind: Kind, name: Word, ctx: &mut Ctx<'_>) {
@@ -212,7 +212,7 @@ impl Client {
             (Phase::Finding, Body::Stat(stat)) if stat.owner != session => self.create_znode(id, ctx),
             (Phase::Finding, Body::Stat(stat)) => {
                 if let Some((_, zxid)) = &mut recipe.znode {
-                    *zxid = Zxid::of_number(stat.created);
+                    *zxid = Zxid::from_u64(stat.created);
                 }
                 recipe.phase = Phase::Listing;
                 self.list_children(id, ctx);

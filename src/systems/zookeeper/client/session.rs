@@ -129,7 +129,7 @@ impl Client {
         ctx.output(Output::HandleClosed);
         self.connection = Connection::closed(self.connection.server);
         self.session = Session::default();
-        self.last_zxid_seen = Zxid::NONE;
+        self.last_zxid_seen = Zxid::ZERO;
         self.watches.clear();
         self.fail_requests(error, false, ctx);
         let is_registered = self.part.as_ref().is_some_and(|part| part.serving_address().is_some());

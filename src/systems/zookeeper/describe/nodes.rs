@@ -4,9 +4,9 @@ use describe::{BelievedLock, Certainty, Gauge, LogProgress, NodeView, ResourceLo
 use sim::{NodeId, World};
 use text::{Text, text};
 use zab::Zxid;
-use zab::describe::lanes::lane;
-use zab::describe::standing::{standing_of, voters};
-use zab::describe::{committed, epoch};
+use zab::describe::cluster::{role_summary, voter_rows};
+use zab::describe::log::log_view;
+use zab::describe::{committed_label, epoch};
 
 use super::tree::{leaves, queues};
 use crate::client::Client;
@@ -38,10 +38,10 @@ pub fn view(world: &World<ZooKeeper>, id: NodeId) -> NodeView {
 
 fn server_view(world: &World<ZooKeeper>, id: NodeId, server: &Server) -> NodeView {
     let name = |id: NodeId| world.roster().name(id);
-    let newest = leader(world).map_or(0, |(_, server)| server.zab.journal.current());
+    let newest = leader(world).map_or(0, |(_, server)| server.zab.journal.current_epoch());
     let number = server.zab.epoch();
     let behind = number < newest;
-    let (mut label, role, standing) = standing_of(&server.zab, number, behind, &name);
+    let (mut label, role, standing) = role_summary(&server.zab, number, behind, &name);
     if server.read_only == ReadOnly::Serving {
         label = text!("read-only");
     }
@@ -53,7 +53,7 @@ fn server_view(world: &World<ZooKeeper>, id: NodeId, server: &Server) -> NodeVie
         Row::new("sessions", tree.sessions.len()),
         Row::new("watches on this server", server.watches.0.len()),
     ];
-    rows.extend(voters(&server.zab));
+    rows.extend(voter_rows(&server.zab));
     NodeView {
         label,
         role: role.to_owned(),
@@ -61,8 +61,8 @@ fn server_view(world: &World<ZooKeeper>, id: NodeId, server: &Server) -> NodeVie
         epoch: Some(epoch(number)),
         has_stale_epoch: behind,
         last: Some(server.zab.journal.log().last().zxid.to_string()),
-        committed: committed(&server.zab),
-        log: Some(lane(&server.zab)),
+        committed: committed_label(&server.zab),
+        log: Some(log_view(&server.zab)),
         progress: vec![LogProgress { stage: "nodes".to_owned(), upto: tree.nodes.len() as u64 - 1 }],
         queues: if leads { queues(world) } else { Vec::new() },
         tree: if leads { leaves(world) } else { Vec::new() },
@@ -129,7 +129,7 @@ fn client_view(world: &World<ZooKeeper>, id: NodeId, client: &Client) -> NodeVie
 }
 
 fn resource_view(world: &World<ZooKeeper>, resource: &Resource) -> NodeView {
-    let zxid = |token: u64| format!("#{}", Zxid::of_number(token));
+    let zxid = |token: u64| format!("#{}", Zxid::from_u64(token));
     let highest = zxid(resource.fence.highest);
     let mut strip = ResourceLog::from_fence(&resource.fence, zxid, |id| world.roster().name(id));
     strip.note = text!("highest fencing token seen: {highest}");

@@ -66,7 +66,7 @@ pub fn queues(world: &World<ZooKeeper>) -> Vec<LockQueueView> {
         let holder = Holder {
             name: owner_name(world, session).to_string(),
             node: client,
-            token: Some(format!("#{}", Zxid::of_number(node.created))),
+            token: Some(format!("#{}", Zxid::from_u64(node.created))),
             certainty: Certainty::Settled,
             gauge: gauge(world, at, server, session),
         };

@@ -104,7 +104,7 @@ pub fn leader(world: &World<ZooKeeper>) -> Option<(NodeId, &Server)> {
         Some(Node::Server(server)) if server.leads => Some((id, &**server)),
         _ => None,
     });
-    leading.max_by_key(|(_, server)| server.zab.journal.current())
+    leading.max_by_key(|(_, server)| server.zab.journal.current_epoch())
 }
 
 fn ephemerals_have_a_session(world: &World<ZooKeeper>) -> PropertyResult {

@@ -38,9 +38,9 @@ fn could_renew(world: &World<ZooKeeper>, client: NodeId) -> bool {
     let (config, physics, ghost) = (world.config(), world.network_config(), world.ghost());
     let Some((leader_id, leader)) = leader(world) else { return false };
     let is_serving = |id| world.node(id).and_then(Node::zab).is_some_and(|zab| zab.is_serving());
-    let has_quorum = leader.zab.journal.electorate().has_quorum(&is_serving);
+    let has_quorum = leader.zab.journal.quorum_configs().has_quorum(&is_serving);
     let timeout = config.granted_timeout(config.session_timeout);
-    let connect_timeout = Span(timeout.0 / u64::from(config.zab.servers()));
+    let connect_timeout = Span(timeout.0 / u64::from(config.zab.server_count()));
     let handshake = (physics.latency.median() + physics.disk_latency.median()).times(HANDSHAKE_STEPS);
     let is_fast_enough = physics.loss_percent == 0 && handshake < connect_timeout.min(Span(timeout.0 / 3));
     if !has_quorum || !is_fast_enough || world.is_held() || !is_healthy(world, client) {
@@ -60,7 +60,7 @@ fn could_renew(world: &World<ZooKeeper>, client: NodeId) -> bool {
             failover = failover + MAX_BACKOFF + if refuses { handshake } else { connect_timeout };
         }
     }
-    let detection = timeout.times(2) + config.zab.sync_time() + DRAIN_TIME;
+    let detection = timeout.times(2) + config.zab.sync_timeout() + DRAIN_TIME;
     world.now().since(ghost.last_failover) > failover
         && ghost.last_fault.is_none_or(|at| world.now().since(at) > detection + failover)
 }

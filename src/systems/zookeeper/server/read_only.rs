@@ -60,17 +60,18 @@ impl Server {
         let reply = match call {
             _ if last_zxid_seen > at => Reply::ServerBehind,
             // A read-only session starts without a zxid.
-            Call::Op(txn) if let Request::Open { timeout } = txn.request => {
-                Reply::Done { answer: Body::ReadOnly { timeout: self.config.granted_timeout(timeout) }, at: Zxid::NONE }
-            }
+            Call::Op(txn) if let Request::Open { timeout } = txn.request => Reply::Done {
+                response: Body::ReadOnly { timeout: self.config.granted_timeout(timeout) },
+                at: Zxid::ZERO,
+            },
             Call::Op(txn) if txn.request.is_read() => {
                 let answer = self.zab.machine.read(&txn);
                 if let Some((path, mode)) = txn.request.watched().zip(Mode::set_by(&txn.request, &answer)) {
                     self.watches.add(client, path.clone(), mode);
                 }
-                Reply::Done { answer, at }
+                Reply::Done { response: answer, at }
             }
-            _ => Reply::Done { answer: Body::Refused(Refusal::NotReadOnly), at },
+            _ => Reply::Done { response: Body::Refused(Refusal::NotReadOnly), at },
         };
         ctx.send(client, Message::Zab(zab::Message::Reply { xid, reply }));
     }

@@ -4,20 +4,20 @@ use describe::{Requirement, TimerPurpose};
 use sim::{NodeId, World};
 
 use crate::Timer;
-use crate::replicated::{Replicated, members};
+use crate::embedding::{ZabSystem, active_members};
 
 /// A leader needs more than half of the weight. Returns nothing for hierarchical quorums, which no single threshold describes.
-pub fn leader<P: Replicated>(world: &World<P>, is_met: bool) -> Vec<Requirement> {
-    let members = members(world);
+pub fn leader_quorum<P: ZabSystem>(world: &World<P>, is_met: bool) -> Vec<Requirement> {
+    let members = active_members(world);
     if members.voters.values().any(|share| share.group > 0) {
         return Vec::new();
     }
-    let voices: Vec<(NodeId, u32)> = members.voters.iter().map(|(id, share)| (*id, share.weight.into())).collect();
-    let enough = voices.iter().map(|(_, weight)| weight).sum::<u32>() / 2 + 1;
-    vec![Requirement { weights: voices, threshold: enough, ..Requirement::majority("leader", [], is_met) }]
+    let weights: Vec<(NodeId, u32)> = members.voters.iter().map(|(id, share)| (*id, share.weight.into())).collect();
+    let threshold = weights.iter().map(|(_, weight)| weight).sum::<u32>() / 2 + 1;
+    vec![Requirement { weights, threshold, ..Requirement::majority("leader", [], is_met) }]
 }
 
-pub fn limit(timer: &Timer) -> Option<TimerPurpose> {
+pub fn timer_purpose(timer: &Timer) -> Option<TimerPurpose> {
     Some(match timer {
         Timer::Notify => TimerPurpose::new("the vote is resent", "notification_max"),
         Timer::Finalize => TimerPurpose::new("finalizeWait ends", "finalize_wait"),

@@ -1,4 +1,4 @@
-//! A server's log as a lane of cells.
+//! The view of a server's transaction log.
 
 use describe::{CellState, LogCell, LogView};
 use text::Text;
@@ -10,8 +10,8 @@ use crate::server::Server;
 use crate::zxid::Zxid;
 
 /// The log of a server that is up.
-pub fn lane<M: Machine>(server: &Server<M>) -> LogView {
-    let (log, durable) = (server.journal.log(), server.journal.durable());
+pub fn log_view<M: Machine>(server: &Server<M>) -> LogView {
+    let (log, durable) = (server.journal.log(), server.journal.durable_index());
     cells(log, |index, zxid| {
         if zxid <= server.committed && index <= server.applied.index {
             CellState::Applied

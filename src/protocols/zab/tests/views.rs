@@ -1,4 +1,4 @@
-//! The views.
+//! Tests of the views.
 
 use describe::{Describe, RoleStyle, Vote};
 use sim::{CrashKind, Fault, NodeId, Span};
@@ -9,7 +9,7 @@ use crate::Zab;
 const SECOND: Span = Span::seconds(1);
 
 #[test]
-fn an_election_shows_votes_and_the_wait() {
+fn an_election_shows_votes_and_finalize_wait() {
     let mut run = Run::new(1, &[], &[]);
     run.run_for(Span::millis(50));
     let view = Zab::node_view(&run.world, NodeId(0));
@@ -21,7 +21,7 @@ fn an_election_shows_votes_and_the_wait() {
 }
 
 #[test]
-fn a_partition_shows_an_old_leader_and_who_has_a_quorum() {
+fn a_partition_shows_the_stale_leader_and_the_side_with_a_quorum() {
     let mut run = Run::new(1, &[], &[]);
     run.run_for(SECOND);
     run.input(5, "put x 1");

@@ -4,27 +4,31 @@ use sim::{Expectation, NodeId, Property, PropertyResult, World};
 use text::{Text, text};
 
 use super::Zab;
-use super::ghost::place;
-use super::leader::Step;
-use super::replicated::members;
+use super::embedding::active_members;
+use super::ghost::invariant_index;
+use super::leader::LeaderPhase;
 use super::server::{Node, Phase, Server};
 use super::zxid::Zxid;
 
-const fn always(name: &'static str, says: &'static str, check: fn(&World<Zab>) -> PropertyResult) -> Property<Zab> {
-    Property { name, description: says, expectation: Expectation::Always, check }
+const fn always(
+    name: &'static str,
+    description: &'static str,
+    check: fn(&World<Zab>) -> PropertyResult,
+) -> Property<Zab> {
+    Property { name, description, expectation: Expectation::Always, check }
 }
 
 /// An invariant that the ghost checks as events happen.
 macro_rules! ghost_checked {
     ($name:literal, $says:literal) => {
         always($name, $says, |world| {
-            const PLACE: usize = place($name);
+            const PLACE: usize = invariant_index($name);
             ghost_checked(world, $name, PLACE)
         })
     };
 }
 
-pub const CLAIMS: &[Property<Zab>] = &[
+pub const PROPERTIES: &[Property<Zab>] = &[
     always("leadership", "No two servers act as leader in the same epoch", leadership),
     ghost_checked!("one_established_leader_per_epoch", "At most one leader is ever established per epoch"),
     ghost_checked!(
@@ -101,26 +105,26 @@ pub const CLAIMS: &[Property<Zab>] = &[
     },
 ];
 
-fn ghost_checked(world: &World<Zab>, name: &str, place: usize) -> PropertyResult {
+fn ghost_checked(world: &World<Zab>, name: &str, index: usize) -> PropertyResult {
     let ghost = world.ghost();
-    if !ghost.was_checked(place) {
+    if !ghost.was_checked(index) {
         return PropertyResult::Vacuous;
     }
     match ghost.violated.get(name) {
-        Some((says, nodes)) => {
+        Some((description, nodes)) => {
             let names = Text::list(nodes.iter().map(|id| Text::data(world.roster().name(*id))));
-            violated(text!("{names}: {says}", says = says.clone()), nodes.clone())
+            violated(text!("{names}: {says}", says = description.clone()), nodes.clone())
         }
         None => PropertyResult::Holds,
     }
 }
 
-fn violated(says: Text, nodes: Vec<NodeId>) -> PropertyResult {
-    PropertyResult::Violated { message: says, nodes }
+fn violated(description: Text, nodes: Vec<NodeId>) -> PropertyResult {
+    PropertyResult::Violated { message: description, nodes }
 }
 
 pub fn servers(world: &World<Zab>) -> impl Iterator<Item = NodeId> + use<> {
-    (0..world.config().servers()).map(NodeId)
+    (0..world.config().server_count()).map(NodeId)
 }
 
 pub fn server(world: &World<Zab>, id: NodeId) -> Option<&Server> {
@@ -131,14 +135,14 @@ pub fn server(world: &World<Zab>, id: NodeId) -> Option<&Server> {
 }
 
 /// Whether a server would still have a committed transaction after a crash now.
-pub fn is_held(world: &World<Zab>, server: NodeId, zxid: Zxid) -> bool {
-    world.host(server).disk.stable().holds(zxid)
+pub fn is_on_disk(world: &World<Zab>, server: NodeId, zxid: Zxid) -> bool {
+    world.host(server).disk.stable().contains(zxid)
 }
 
 fn leadership(world: &World<Zab>) -> PropertyResult {
     let mut leaders: Vec<(u32, NodeId)> = servers(world)
         .filter_map(|id| match &server(world, id)?.phase {
-            Phase::Leading(leader) if leader.step >= Step::Synchronization => Some((leader.epoch, id)),
+            Phase::Leading(leader) if leader.phase >= LeaderPhase::Synchronization => Some((leader.epoch, id)),
             _ => None,
         })
         .collect();
@@ -153,65 +157,66 @@ fn leadership(world: &World<Zab>) -> PropertyResult {
 }
 
 /// The number of recent epochs that are checked.
-const EPOCHS: usize = 6;
+const CHECKED_EPOCHS: usize = 6;
 
 /// Checks only the last transaction of each epoch. By `zxids_contiguous`, a log that has it also has the earlier ones.
 fn committed_on_a_quorum(world: &World<Zab>) -> PropertyResult {
-    let mut verdict = PropertyResult::Vacuous;
-    let members = members(world);
-    for (_, zxid) in world.ghost().last_of_epoch.iter().rev().take(EPOCHS) {
-        verdict = PropertyResult::Holds;
-        if !members.has_quorum(&|id| is_held(world, id, *zxid)) {
+    let mut result = PropertyResult::Vacuous;
+    let members = active_members(world);
+    for (_, zxid) in world.ghost().last_of_epoch.iter().rev().take(CHECKED_EPOCHS) {
+        result = PropertyResult::Holds;
+        if !members.has_quorum(&|id| is_on_disk(world, id, *zxid)) {
             let voters = members.voters.len();
             let missing: Vec<NodeId> =
-                members.voters.keys().copied().filter(|id| !is_held(world, *id, *zxid)).collect();
-            let says = text!(
+                members.voters.keys().copied().filter(|id| !is_on_disk(world, *id, *zxid)).collect();
+            let description = text!(
                 "zxid {zxid} is committed but is on only {count} of {voters} disks",
                 count = voters - missing.len()
             );
-            let told = servers(world).filter(|id| server(world, *id).is_some_and(|server| server.committed >= *zxid));
-            let told: Vec<NodeId> = told.collect();
-            return violated(says, if told.is_empty() { missing } else { told });
+            let committed_at =
+                servers(world).filter(|id| server(world, *id).is_some_and(|server| server.committed >= *zxid));
+            let committed_at: Vec<NodeId> = committed_at.collect();
+            return violated(description, if committed_at.is_empty() { missing } else { committed_at });
         }
     }
-    verdict
+    result
 }
 
 fn epochs_are_kept(world: &World<Zab>) -> PropertyResult {
     let ghost = world.ghost();
     for id in servers(world) {
         let stable = world.host(id).disk.stable();
-        let promised = ghost.promised.get(&id).copied().unwrap_or(0);
-        let entered = ghost.entered.get(&id).copied().unwrap_or(0);
+        let promised = ghost.accepted_epochs.get(&id).copied().unwrap_or(0);
+        let entered = ghost.acked_new_leader_epochs.get(&id).copied().unwrap_or(0);
         let name = world.roster().name(id);
-        if stable.accepted < promised {
+        if stable.accepted_epoch < promised {
             return violated(
                 text!(
                     "{name} accepted epoch {promised}, but acceptedEpoch on its disk is {stored}",
-                    stored = stable.accepted
+                    stored = stable.accepted_epoch
                 ),
                 vec![id],
             );
         }
-        if stable.current < entered {
+        if stable.current_epoch < entered {
             return violated(
                 text!(
                     "{name} acknowledged NEWLEADER for epoch {entered}, but currentEpoch on its disk is {stored}",
-                    stored = stable.current
+                    stored = stable.current_epoch
                 ),
                 vec![id],
             );
         }
-        if stable.current > stable.accepted {
+        if stable.current_epoch > stable.accepted_epoch {
             return violated(text!("the currentEpoch of {name} is higher than its acceptedEpoch"), vec![id]);
         }
     }
-    if ghost.promised.is_empty() { PropertyResult::Vacuous } else { PropertyResult::Holds }
+    if ghost.accepted_epochs.is_empty() { PropertyResult::Vacuous } else { PropertyResult::Holds }
 }
 
 fn acks_are_durable(world: &World<Zab>) -> PropertyResult {
     let acks = &world.ghost().acks;
-    match acks.iter().find(|(id, zxid)| !is_held(world, *id, *zxid)) {
+    match acks.iter().find(|(id, zxid)| !is_on_disk(world, *id, *zxid)) {
         Some((id, zxid)) => violated(
             text!("{name} acknowledged zxid {zxid}, which is not on its disk", name = world.roster().name(*id)),
             vec![*id],
@@ -223,28 +228,28 @@ fn acks_are_durable(world: &World<Zab>) -> PropertyResult {
 
 /// Checks only the end of each log, because only that can have changed in the last step.
 fn zxids_contiguous(world: &World<Zab>) -> PropertyResult {
-    let mut verdict = PropertyResult::Vacuous;
+    let mut result = PropertyResult::Vacuous;
     for id in servers(world) {
         let Some(log) = server(world, id).map(|server| server.journal.log()) else { continue };
         let last = log.last();
         let Some(before) = last.index.checked_sub(1).and_then(|index| log.zxid_at(index)) else { continue };
-        verdict = PropertyResult::Holds;
+        result = PropertyResult::Holds;
         let expected = if before.epoch == last.zxid.epoch { before.counter + 1 } else { 1 };
         if last.zxid < before || last.zxid.counter != expected {
-            let says = text!(
+            let description = text!(
                 "the log of {name} jumps from zxid {before} to {zxid}",
                 name = world.roster().name(id),
                 zxid = last.zxid
             );
-            return violated(says, vec![id]);
+            return violated(description, vec![id]);
         }
     }
-    verdict
+    result
 }
 
 /// The leader of the highest epoch, if it still leads.
-pub fn established(world: &World<Zab>) -> Option<(NodeId, u32)> {
-    let newest = world.ghost().newest()?;
+pub fn established_leader(world: &World<Zab>) -> Option<(NodeId, u32)> {
+    let newest = world.ghost().latest_leadership()?;
     match &server(world, newest.leader)?.phase {
         Phase::Leading(leader) if leader.is_established() && leader.epoch == newest.epoch => {
             Some((newest.leader, newest.epoch))
@@ -262,13 +267,13 @@ fn is_following(world: &World<Zab>, id: NodeId, leader: NodeId) -> bool {
 
 /// Does not apply with an oracle, which may name different leaders to different servers forever.
 fn a_quorum_follows(world: &World<Zab>) -> PropertyResult {
-    if world.config().oracle {
+    if world.config().uses_oracle {
         return PropertyResult::Vacuous;
     }
-    let Some((leader, _)) = established(world) else {
+    let Some((leader, _)) = established_leader(world) else {
         return violated(text!("there is no leader"), Vec::new());
     };
-    let members = members(world);
+    let members = active_members(world);
     let follows = |id| is_following(world, id, leader);
     if members.has_quorum(&follows) {
         PropertyResult::Holds
@@ -282,25 +287,25 @@ fn a_quorum_follows(world: &World<Zab>) -> PropertyResult {
 }
 
 fn everyone_catches_up(world: &World<Zab>) -> PropertyResult {
-    if world.config().oracle {
+    if world.config().uses_oracle {
         return PropertyResult::Vacuous;
     }
-    let Some((leader, epoch)) = established(world) else {
+    let Some((leader, epoch)) = established_leader(world) else {
         return violated(text!("there is no leader"), Vec::new());
     };
-    let committed = server(world, leader).map_or(Zxid::NONE, |server| server.applied.zxid);
+    let committed = server(world, leader).map_or(Zxid::ZERO, |server| server.applied.zxid);
     for id in servers(world) {
         let Some(server) = server(world, id) else { continue };
-        if server.journal.accepted() > epoch {
+        if server.journal.accepted_epoch() > epoch {
             continue;
         }
         if !is_following(world, id, leader) || server.applied.zxid != committed {
-            let says = text!(
+            let description = text!(
                 "{name} is not in sync: it is at zxid {applied}, the leader at {committed}",
                 name = world.roster().name(id),
                 applied = server.applied.zxid
             );
-            return violated(says, vec![id]);
+            return violated(description, vec![id]);
         }
     }
     PropertyResult::Holds

@@ -6,19 +6,19 @@ use sim::NodeId;
 use super::Call;
 use super::ghost::Output;
 use super::machine::{KeyValue, Machine};
-use super::message::{CLIENT, Message, Reply, Request, Write};
+use super::message::{CLIENT_CHANNEL, Message, Reply, Request, Write};
 use super::server::{Ctx, Phase, Server};
 use super::zxid::Zxid;
 
 /// A request in a client's queue.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Pending<M: Machine = KeyValue> {
+pub struct QueuedRequest<M: Machine = KeyValue> {
     pub xid: u64,
-    pub kind: Kind<M>,
+    pub kind: RequestKind<M>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Kind<M: Machine = KeyValue> {
+pub enum RequestKind<M: Machine = KeyValue> {
     /// Forwarded to the leader and not yet committed.
     Write,
     Sync,
@@ -28,7 +28,7 @@ pub enum Kind<M: Machine = KeyValue> {
 impl<M: Machine> Server<M> {
     pub fn on_client_connected(&mut self, client: NodeId, ctx: &mut Ctx<'_, M>) {
         if self.config.is_server(client) {
-            ctx.close(client, CLIENT);
+            ctx.close(client, CLIENT_CHANNEL);
             return;
         }
         self.sessions.insert(client, std::collections::VecDeque::new());
@@ -61,20 +61,20 @@ impl<M: Machine> Server<M> {
             return;
         }
         let (kind, write) = match call {
-            Call::Sync => (Kind::Sync, None),
-            Call::Op(op) if M::is_read(&op) => (Kind::Read(op), None),
-            Call::Op(op) => (Kind::Write, Some(Write::Op(op))),
-            Call::Reconfig(change) => (Kind::Write, Some(Write::Reconfig(change))),
+            Call::Sync => (RequestKind::Sync, None),
+            Call::Op(op) if M::is_read(&op) => (RequestKind::Read(op), None),
+            Call::Op(op) => (RequestKind::Write, Some(Write::Op(op))),
+            Call::Reconfig(change) => (RequestKind::Write, Some(Write::Reconfig(change))),
         };
-        let is_sync = kind == Kind::Sync;
+        let is_sync = kind == RequestKind::Sync;
         let Some(session) = self.sessions.get_mut(&client) else { return };
-        session.push_back(Pending { xid, kind });
+        session.push_back(QueuedRequest { xid, kind });
         if let Some(write) = write {
             self.forward(Request { client, xid, write }, ctx);
         } else if let (true, Phase::Learning(learner)) = (is_sync, &self.phase) {
             ctx.send(learner.leader, Message::Sync { client, xid });
         }
-        self.answer_reads(client, ctx);
+        self.serve_reads(client, ctx);
     }
 
     /// Proposes an operation on behalf of the embedding system. Only an established leader does so.
@@ -100,40 +100,49 @@ impl<M: Machine> Server<M> {
     }
 
     /// Answers the reads at the head of a client's queue from the local state.
-    fn answer_reads(&mut self, client: NodeId, ctx: &mut Ctx<'_, M>) {
+    fn serve_reads(&mut self, client: NodeId, ctx: &mut Ctx<'_, M>) {
         let at = self.applied.zxid;
         // The leader answers `sync` like a read (`CommitProcessor`, matchSyncs).
-        let leads = matches!(self.phase, Phase::Leading(_));
+        let is_leader = matches!(self.phase, Phase::Leading(_));
         let Some(session) = self.sessions.get_mut(&client) else { return };
-        let is_ready =
-            |pending: &mut Pending<M>| matches!(pending.kind, Kind::Read(_)) || leads && pending.kind == Kind::Sync;
-        while let Some(Pending { xid, kind }) = session.pop_front_if(is_ready) {
-            let answer = if let Kind::Read(op) = &kind { self.machine.read(op) } else { M::Response::default() };
-            ctx.output(Output::ReadServed { client, xid, answer: answer.clone() });
-            ctx.send(client, Message::Reply { xid, reply: Reply::Done { answer, at } });
+        let is_ready = |pending: &mut QueuedRequest<M>| {
+            matches!(pending.kind, RequestKind::Read(_)) || is_leader && pending.kind == RequestKind::Sync
+        };
+        while let Some(QueuedRequest { xid, kind }) = session.pop_front_if(is_ready) {
+            let response =
+                if let RequestKind::Read(op) = &kind { self.machine.read(op) } else { M::Response::default() };
+            ctx.output(Output::ReadServed { client, xid, response: response.clone() });
+            ctx.send(client, Message::Reply { xid, reply: Reply::Done { response, at } });
         }
     }
 
-    fn complete(&mut self, client: NodeId, xid: u64, kind: &Kind<M>, reply: Reply<M>, ctx: &mut Ctx<'_, M>) -> bool {
+    fn complete(
+        &mut self,
+        client: NodeId,
+        xid: u64,
+        kind: &RequestKind<M>,
+        reply: Reply<M>,
+        ctx: &mut Ctx<'_, M>,
+    ) -> bool {
         let Some(session) = self.sessions.get_mut(&client) else { return false };
         if session.pop_front_if(|pending| pending.xid == xid && pending.kind == *kind).is_none() {
             return false;
         }
         ctx.send(client, Message::Reply { xid, reply });
-        self.answer_reads(client, ctx);
+        self.serve_reads(client, ctx);
         true
     }
 
     /// Replies to a committed write, if its client is connected to this server.
-    pub fn on_written(&mut self, client: NodeId, xid: u64, zxid: Zxid, reply: Reply<M>, ctx: &mut Ctx<'_, M>) {
+    pub fn on_write_committed(&mut self, client: NodeId, xid: u64, zxid: Zxid, reply: Reply<M>, ctx: &mut Ctx<'_, M>) {
         let is_done = matches!(reply, Reply::Done { .. });
-        if self.complete(client, xid, &Kind::Write, reply, ctx) && is_done {
+        if self.complete(client, xid, &RequestKind::Write, reply, ctx) && is_done {
             ctx.output(Output::WriteAcknowledged { zxid, client });
         }
     }
 
-    pub fn on_synced(&mut self, client: NodeId, xid: u64, ctx: &mut Ctx<'_, M>) {
-        let reply = Reply::Done { answer: M::Response::default(), at: self.applied.zxid };
-        self.complete(client, xid, &Kind::Sync, reply, ctx);
+    pub fn on_sync_reply(&mut self, client: NodeId, xid: u64, ctx: &mut Ctx<'_, M>) {
+        let reply = Reply::Done { response: M::Response::default(), at: self.applied.zxid };
+        self.complete(client, xid, &RequestKind::Sync, reply, ctx);
     }
 }

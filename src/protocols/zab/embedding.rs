@@ -7,29 +7,30 @@ use sim::{NodeId, Protocol, World};
 use super::machine::KeyValue;
 use super::{Config, Machine, Members, Stable, Zab};
 
-pub trait Replicated: Protocol {
+/// A system that runs Zab.
+pub trait ZabSystem: Protocol {
     type Machine: Machine;
 
-    fn zab(config: &Self::Config) -> &Config;
-    fn disk(stable: &Self::Stable) -> &Stable<Self::Machine>;
+    fn zab_config(config: &Self::Config) -> &Config;
+    fn zab_stable(stable: &Self::Stable) -> &Stable<Self::Machine>;
 }
 
-impl Replicated for Zab {
+impl ZabSystem for Zab {
     type Machine = KeyValue;
 
-    fn zab(config: &Config) -> &Config {
+    fn zab_config(config: &Config) -> &Config {
         config
     }
 
-    fn disk(stable: &Stable) -> &Stable {
+    fn zab_stable(stable: &Stable) -> &Stable {
         stable
     }
 }
 
 /// The newest configuration that is active on any server's disk.
-pub fn members<P: Replicated>(world: &World<P>) -> Arc<Members> {
-    let config = P::zab(world.config());
-    let known = config.server_ids().filter_map(|id: NodeId| P::disk(world.host(id).disk.stable()).members());
+pub fn active_members<P: ZabSystem>(world: &World<P>) -> Arc<Members> {
+    let config = P::zab_config(world.config());
+    let known = config.server_ids().filter_map(|id: NodeId| P::zab_stable(world.host(id).disk.stable()).members());
     let newest = known.max_by_key(|members| members.version).map(Arc::clone);
     newest.unwrap_or_else(|| Arc::new(Members::initial(config)))
 }

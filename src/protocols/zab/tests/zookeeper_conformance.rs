@@ -3,7 +3,7 @@
 use sim::{CrashKind, Fault, NodeId, Span};
 
 use super::Run;
-use crate::invariants::{established, server};
+use crate::properties::{established_leader, server};
 use crate::zxid::Zxid;
 
 const SECOND: Span = Span::seconds(1);
@@ -12,7 +12,7 @@ fn sent(run: &Run, message: &str) -> u64 {
     run.trace.sent.get(message).copied().unwrap_or_default()
 }
 
-fn follows(run: &Run, id: u16) -> bool {
+fn is_serving(run: &Run, id: u16) -> bool {
     server(&run.world, NodeId(id)).is_some_and(crate::server::Server::is_serving)
 }
 
@@ -25,7 +25,7 @@ fn write(run: &mut Run, client: u16, times: u64, pause: Span) {
 
 /// `LearnerHandler.SyncLimitCheck.start`: syncLimit applies only after a follower has acknowledged NEWLEADER.
 #[test]
-fn a_follower_with_a_slow_disk_comes_back_under_load() {
+fn a_follower_with_a_slow_disk_rejoins_under_load() {
     let mut run = Run::new(1, &[("voters", "3"), ("tick_time", "500ms")], &[]);
     run.run_for(SECOND);
     run.crash(0, CrashKind::Process);
@@ -33,14 +33,14 @@ fn a_follower_with_a_slow_disk_comes_back_under_load() {
     write(&mut run, 3, 5, Span::millis(100));
     run.restart(0);
     write(&mut run, 3, 100, Span::millis(100));
-    assert!(follows(&run, 0), "{run}");
+    assert!(is_serving(&run, 0), "{run}");
     assert_eq!(run.count("learner lost"), 1, "when it died\n{run}");
     run.assert_invariants();
 }
 
 /// `Leader.startZkServer`: an established leader's last zxid is the beginning of its epoch.
 #[test]
-fn a_newcomer_to_an_empty_ensemble_is_sent_the_state() {
+fn a_server_that_joins_an_empty_ensemble_gets_a_snap() {
     let mut run = Run::new(1, &[("voters", "3")], &[]);
     run.crash(0, CrashKind::Process);
     run.run_for(SECOND);
@@ -48,15 +48,15 @@ fn a_newcomer_to_an_empty_ensemble_is_sent_the_state() {
     run.restart(0);
     run.run_for(SECOND);
     assert_eq!(sent(&run, "SNAP"), 1, "{run}");
-    let processed = |id| server(&run.world, NodeId(id)).map(|server| server.processed);
+    let processed = |id| server(&run.world, NodeId(id)).map(|server| server.last_processed_zxid);
     assert_eq!(processed(2), Some(Zxid::new(1, 0)), "the longer history, though nobody wrote");
-    assert_eq!(processed(1), Some(Zxid::NONE));
+    assert_eq!(processed(1), Some(Zxid::ZERO));
     run.assert_invariants();
 }
 
 /// `ZooKeeperServer.shutdown(false)` keeps the commit log in memory, and `Leader.lead` saves a snapshot.
 #[test]
-fn a_follower_a_few_writes_behind_a_new_leader_is_given_those() {
+fn a_follower_slightly_behind_a_new_leader_gets_a_diff() {
     let mut run = Run::new(1, &[("snap_count", "2")], &[]);
     run.run_for(SECOND);
     write(&mut run, 5, 4, Span::millis(50));
@@ -65,7 +65,7 @@ fn a_follower_a_few_writes_behind_a_new_leader_is_given_those() {
     let saved = run.count("#3 snapshot taken");
     run.crash(4, CrashKind::Process);
     run.run_for(SECOND.times(2));
-    assert_eq!(established(&run.world), Some((NodeId(3), 2)), "{run}");
+    assert_eq!(established_leader(&run.world), Some((NodeId(3), 2)), "{run}");
     assert!(run.count("#3 snapshot taken") >= saved);
     let (diffs, snaps) = (sent(&run, "DIFF"), sent(&run, "SNAP"));
     run.restart(0);
@@ -76,7 +76,7 @@ fn a_follower_a_few_writes_behind_a_new_leader_is_given_those() {
 
 /// `LearnerHandler.run`: initLimit is a read timeout, and starts after the snapshot has been written to the socket.
 #[test]
-fn a_state_may_take_longer_than_init_limit_to_an_established_leaders_follower() {
+fn a_snapshot_transfer_may_outlast_init_limit() {
     let options = [
         ("voters", "3"),
         ("tick_time", "500ms"),
@@ -95,14 +95,14 @@ fn a_state_may_take_longer_than_init_limit_to_an_established_leaders_follower() 
     run.fault(Fault::LimitBandwidth { from: NodeId(2), to: NodeId(0), bandwidth: Some(400) });
     run.restart(0);
     run.run_for(SECOND.times(15));
-    assert!(follows(&run, 0), "{run}");
+    assert!(is_serving(&run, 0), "{run}");
     assert_eq!(sent(&run, "SNAP"), 1, "{run}");
     run.assert_invariants();
 }
 
 /// `CommitProcessor`: a leader's own client has `sync` answered like a read, without a quorum.
 #[test]
-fn sync_at_the_leader_waits_for_nobody() {
+fn sync_at_the_leader_needs_no_quorum() {
     let mut run = Run::new(1, &[("voters", "3")], &[]);
     run.run_for(SECOND);
     run.input(3, "use n3");
@@ -120,7 +120,7 @@ fn sync_at_the_leader_waits_for_nobody() {
 
 /// `Leader.getEpochToPropose`: observers count for the epoch, and not for the quorum.
 #[test]
-fn the_new_epoch_is_newer_than_what_observers_accepted() {
+fn the_new_epoch_exceeds_the_accepted_epochs_of_observers() {
     let mut run = Run::new(1, &[("voters", "3"), ("observers", "1")], &[]);
     run.run_for(SECOND);
     for id in 0..4 {
@@ -140,28 +140,28 @@ fn the_new_epoch_is_newer_than_what_observers_accepted() {
         run.fault(Fault::Delay { from: NodeId(id), to: NodeId(2), by: Span::millis(50) });
     }
     run.run_for(SECOND.times(2));
-    assert_eq!(established(&run.world), Some((NodeId(2), 2)), "{run}");
+    assert_eq!(established_leader(&run.world), Some((NodeId(2), 2)), "{run}");
 }
 
 /// `Learner.LeaderConnector`: five tries, a tenth of a second apart.
 #[test]
-fn a_leader_that_does_not_listen_is_tried_five_times() {
+fn a_learner_tries_five_times_to_connect() {
     let mut run = Run::new(1, &[("voters", "3")], &[]);
     while run.count("#0 note {0} becomes a follower") == 0 {
         run.run_for(Span(50));
     }
     run.crash(2, CrashKind::Process);
-    let (sought, began) = (run.world.now(), run.count("#0 left"));
-    while run.count("#0 left") == began {
+    let (crashed_at, departures) = (run.world.now(), run.count("#0 left"));
+    while run.count("#0 left") == departures {
         run.run_for(Span::millis(1));
     }
-    let took = run.world.now().since(sought);
+    let took = run.world.now().since(crashed_at);
     assert!((Span::millis(300)..Span::millis(500)).contains(&took), "{took:?}\n{run}");
 }
 
 /// `Learner.syncWithLeader` in 3.9.2 fails on a COMMIT for a proposal that it has already logged.
 #[test]
-fn an_early_commit_ends_a_learner_of_3_9_2() {
+fn a_commit_during_synchronization_fails_a_3_9_2_learner() {
     for (release, fails) in [("3.9.3", false), ("3.9.2", true)] {
         let mut run = Run::new(1, &[("voters", "3"), ("release", release), ("disk", "20ms")], &[]);
         run.run_for(SECOND);

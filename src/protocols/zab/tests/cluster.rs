@@ -3,27 +3,27 @@
 use sim::{CrashKind, PropertyResult, Span};
 
 use super::Run;
-use crate::invariants::established;
+use crate::properties::established_leader;
 
 const SECOND: Span = Span::seconds(1);
 
-fn calm(options: &[(&str, &str)]) -> Run {
+fn established_cluster(options: &[(&str, &str)]) -> Run {
     let mut run = Run::new(1, options, &[]);
     run.run_for(SECOND);
     run
 }
 
 #[track_caller]
-fn leads(run: &Run) -> (u16, u32) {
-    let (id, epoch) = established(&run.world).unwrap_or_else(|| panic!("nobody leads:\n{run}"));
+fn leader_and_epoch(run: &Run) -> (u16, u32) {
+    let (id, epoch) = established_leader(&run.world).unwrap_or_else(|| panic!("nobody leads:\n{run}"));
     (id.0, epoch)
 }
 
 #[test]
-fn every_size_elects_the_largest_id_among_equals_and_writes() {
+fn every_cluster_size_elects_the_highest_id_and_commits() {
     for voters in 1..=9_u16 {
-        let mut run = calm(&[("voters", &voters.to_string()), ("observers", "1")]);
-        assert_eq!(leads(&run), (voters - 1, 1));
+        let mut run = established_cluster(&[("voters", &voters.to_string()), ("observers", "1")]);
+        assert_eq!(leader_and_epoch(&run), (voters - 1, 1));
         run.input(voters + 1, "put x 1");
         run.input(voters + 1, "get x");
         run.run_for(SECOND.times(2));
@@ -34,13 +34,13 @@ fn every_size_elects_the_largest_id_among_equals_and_writes() {
 }
 
 #[test]
-fn a_crashed_leader_is_followed_by_the_next() {
-    let mut run = calm(&[]);
+fn a_crashed_leader_is_replaced_in_the_next_epoch() {
+    let mut run = established_cluster(&[]);
     run.input(5, "put x 1");
     run.run_for(SECOND);
     run.crash(4, CrashKind::PowerLoss);
     run.run_for(SECOND.times(15));
-    assert_eq!(leads(&run), (3, 2));
+    assert_eq!(leader_and_epoch(&run), (3, 2));
     run.input(5, "put x 2");
     run.run_for(SECOND);
     run.restart(4);
@@ -51,19 +51,19 @@ fn a_crashed_leader_is_followed_by_the_next() {
 
 #[test]
 fn many_proposals_are_outstanding_under_load() {
-    let mut run = calm(&[("disk", "20ms")]);
+    let mut run = established_cluster(&[("disk", "20ms")]);
     for i in 0..12 {
         run.input(5, &format!("put x {i}"));
     }
     run.run_for(Span::millis(10));
-    let most = run.world.roster().ids().filter_map(|id| {
+    let outstanding = run.world.roster().ids().filter_map(|id| {
         let crate::Node::Server(server) = run.world.node(id)? else { return None };
         match &server.phase {
             crate::server::Phase::Leading(leader) => Some(leader.outstanding.len()),
             _ => None,
         }
     });
-    assert!(most.max() >= Some(10));
+    assert!(outstanding.max() >= Some(10));
     run.run_for(SECOND);
     assert_eq!(run.count("Done"), 12);
     run.assert_invariants();
@@ -71,11 +71,11 @@ fn many_proposals_are_outstanding_under_load() {
 
 /// No invariant depends on the oracle's choice. It names a different server each round, so a leader is eventually established.
 #[test]
-fn any_election_will_do() {
+fn invariants_hold_with_an_election_oracle() {
     for voters in ["1", "2", "3", "5"] {
         let mut run = Run::new(1, &[("voters", voters), ("election", "oracle")], &[]);
         run.run_for(SECOND.times(5));
-        leads(&run);
+        leader_and_epoch(&run);
         run.crash(0, CrashKind::PowerLoss);
         run.run_for(SECOND);
         run.restart(0);

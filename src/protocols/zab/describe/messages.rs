@@ -1,43 +1,45 @@
-//! Messages in flight.
+//! Labels and styles of messages in flight.
 
 use describe::{Epoch, Fill, LegendLine, MessageView, Row, Shape};
 use text::{Text, text};
 
 use super::epoch;
-use crate::election::State;
+use crate::election::ServerState;
 use crate::machine::Machine;
 use crate::message::{Message, Reply};
 
-const YES: Fill = Fill::Reply { positive: true };
-const NO: Fill = Fill::Reply { positive: false };
+const POSITIVE_REPLY: Fill = Fill::Reply { positive: true };
+const NEGATIVE_REPLY: Fill = Fill::Reply { positive: false };
 
-/// `first` is the roster index of the first server.
-pub fn tag<M: Machine>(body: &Message<M>, first: u16) -> MessageView {
-    let (label, shape, fill) = words(body, first);
-    MessageView { label, shape, fill, epoch: edge(body), rows: rows(body) }
+/// `first_server` is the roster index of the first server.
+pub fn message_view<M: Machine>(body: &Message<M>, first_server: u16) -> MessageView {
+    let (label, shape, fill) = label_and_style(body, first_server);
+    MessageView { label, shape, fill, epoch: message_epoch(body), rows: rows(body) }
 }
 
-fn words<M: Machine>(body: &Message<M>, first: u16) -> (String, Shape, Fill) {
+fn label_and_style<M: Machine>(body: &Message<M>, first_server: u16) -> (String, Shape, Fill) {
     match body {
-        Message::Notification(note) => {
-            let fill = if note.state == State::Looking { Fill::Request } else { YES };
-            let label = note.vote.map_or("LOOKING".to_owned(), |vote| format!("vote n{}", vote.leader.0 - first + 1));
+        Message::Notification(notification) => {
+            let fill = if notification.state == ServerState::Looking { Fill::Request } else { POSITIVE_REPLY };
+            let label = notification
+                .vote
+                .map_or("LOOKING".to_owned(), |vote| format!("vote n{}", vote.leader.0 - first_server + 1));
             (label, Shape::Election, fill)
         }
         Message::FollowerInfo { accepted, .. } => (format!("FOLLOWERINFO e{accepted}"), Shape::Election, Fill::Request),
         Message::ObserverInfo { accepted, .. } => (format!("OBSERVERINFO e{accepted}"), Shape::Election, Fill::Request),
         Message::LeaderInfo { epoch } => (format!("LEADERINFO e{epoch}"), Shape::Election, Fill::Request),
-        Message::AckEpoch { last, .. } => (format!("ACKEPOCH {last}"), Shape::Election, YES),
+        Message::AckEpoch { last, .. } => (format!("ACKEPOCH {last}"), Shape::Election, POSITIVE_REPLY),
         Message::Diff { last } => (format!("DIFF {last}"), Shape::Decision, Fill::Committed),
         Message::Trunc { to } => (format!("TRUNC {to}"), Shape::Decision, Fill::Committed),
-        Message::Snap { place, .. } => (format!("SNAP {}", place.zxid), Shape::Bulk, Fill::Request),
+        Message::Snap { position, .. } => (format!("SNAP {}", position.zxid), Shape::Bulk, Fill::Request),
         Message::Chunk { offset, bytes } => {
             (format!("CHUNK {}", *offset as usize + bytes.len()), Shape::Bulk, Fill::Request)
         }
         Message::NewLeader { epoch, .. } => (format!("NEWLEADER e{epoch}"), Shape::Proposal, Fill::Request),
         Message::UpToDate => ("UPTODATE".to_owned(), Shape::Decision, Fill::Committed),
         Message::Proposal(txn) => (format!("PROP {}", txn.zxid), Shape::Proposal, Fill::Request),
-        Message::Ack { zxid } => (format!("ACK {zxid}"), Shape::Proposal, YES),
+        Message::Ack { zxid } => (format!("ACK {zxid}"), Shape::Proposal, POSITIVE_REPLY),
         Message::Commit { zxid } => (format!("COMMIT {zxid}"), Shape::Decision, Fill::Committed),
         Message::CommitAndActivate { zxid, .. } => {
             (format!("COMMITANDACTIVATE {zxid}"), Shape::Decision, Fill::Committed)
@@ -51,17 +53,17 @@ fn words<M: Machine>(body: &Message<M>, first: u16) -> (String, Shape, Fill) {
         Message::Sync { .. } => ("SYNC".to_owned(), Shape::Proposal, Fill::Request),
         Message::ClientRequest { call, .. } => (call.to_string(), Shape::Proposal, Fill::Request),
         Message::Reply { reply, .. } => match reply {
-            Reply::Done { answer, .. } => (answer.to_string(), Shape::Decision, Fill::Committed),
-            Reply::Refused { why, .. } => (why.words().to_owned(), Shape::Decision, NO),
-            Reply::NotServing => ("not serving".to_owned(), Shape::Decision, NO),
-            Reply::ServerBehind => ("server behind".to_owned(), Shape::Decision, NO),
+            Reply::Done { response, .. } => (response.to_string(), Shape::Decision, Fill::Committed),
+            Reply::Refused { error: reason, .. } => (reason.as_str().to_owned(), Shape::Decision, NEGATIVE_REPLY),
+            Reply::NotServing => ("not serving".to_owned(), Shape::Decision, NEGATIVE_REPLY),
+            Reply::ServerBehind => ("server behind".to_owned(), Shape::Decision, NEGATIVE_REPLY),
         },
     }
 }
 
-fn edge<M: Machine>(body: &Message<M>) -> Option<Epoch> {
+fn message_epoch<M: Machine>(body: &Message<M>) -> Option<Epoch> {
     match body {
-        Message::Notification(note) => note.vote.map(|vote| epoch(vote.epoch)),
+        Message::Notification(notification) => notification.vote.map(|vote| epoch(vote.epoch)),
         Message::FollowerInfo { accepted, .. } | Message::ObserverInfo { accepted, .. } => Some(epoch(*accepted)),
         Message::LeaderInfo { epoch: number } | Message::NewLeader { epoch: number, .. } => Some(epoch(*number)),
         Message::Proposal(txn) | Message::Inform(txn) | Message::InformAndActivate { txn, .. } => {
@@ -76,9 +78,9 @@ fn edge<M: Machine>(body: &Message<M>) -> Option<Epoch> {
 
 fn rows<M: Machine>(body: &Message<M>) -> Vec<Row> {
     match body {
-        Message::Notification(note) => {
-            let mut rows = vec![Row::new("round", note.round)];
-            if let Some(vote) = note.vote {
+        Message::Notification(notification) => {
+            let mut rows = vec![Row::new("round", notification.round)];
+            if let Some(vote) = notification.vote {
                 rows.push(Row::new("candidate's last zxid", vote.zxid));
                 rows.push(Row::new("candidate's epoch", vote.epoch));
             }
@@ -104,14 +106,14 @@ fn rows<M: Machine>(body: &Message<M>) -> Vec<Row> {
 }
 
 pub fn legend() -> Vec<LegendLine> {
-    let line = |shape, fill, words: &'static str| LegendLine { shape, fill, label: words.into() };
+    let line = |shape, fill, label: &'static str| LegendLine { shape, fill, label: label.into() };
     vec![
         line(Shape::Election, Fill::Request, "vote or new epoch"),
-        line(Shape::Election, YES, "vote reply or ACKEPOCH"),
+        line(Shape::Election, POSITIVE_REPLY, "vote reply or ACKEPOCH"),
         line(Shape::Proposal, Fill::Request, "request or proposal"),
-        line(Shape::Proposal, YES, "ACK"),
+        line(Shape::Proposal, POSITIVE_REPLY, "ACK"),
         line(Shape::Decision, Fill::Committed, "commit or reply"),
-        line(Shape::Decision, NO, "request rejected"),
+        line(Shape::Decision, NEGATIVE_REPLY, "request rejected"),
         line(Shape::Bulk, Fill::Request, "snapshot"),
         line(Shape::Routine, Fill::Request, "ping"),
     ]
