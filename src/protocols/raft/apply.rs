@@ -3,11 +3,11 @@
 use sim::NodeId;
 
 use super::ghost::Output;
-use super::log::{Command, Place, Request};
+use super::log::{Command, EntryId, Request};
 use super::machine::Machine;
 use super::members::{Change, Members};
 use super::progress::Progress;
-use super::server::{Ctx, Phase, Server};
+use super::server::{Ctx, Server, ServerState};
 use super::{Rules, config};
 
 impl<M: Machine> Server<M> {
@@ -21,16 +21,18 @@ impl<M: Machine> Server<M> {
     pub(crate) fn apply(&mut self, ctx: &mut Ctx<'_, M>) {
         while self.applied < self.committed {
             let index = self.applied + 1;
-            let (Some(entry), Some(prefix)) = (self.log.get(index).cloned(), self.log.prefix(index)) else { break };
+            let (Some(entry), Some(prefix_hash)) = (self.log.get(index).cloned(), self.log.prefix_hash(index)) else {
+                break;
+            };
             self.applied = index;
-            let at = Place { term: entry.term, index };
-            let answer = entry.request.as_ref().map(|request| match &request.command {
-                Command::Execute(op) if self.skipped != Some(index) => self.machine.apply(op),
+            let at = EntryId { term: entry.term, index };
+            let response = entry.request.as_ref().map(|request| match &request.command {
+                Command::Execute(op) if self.skipped_index != Some(index) => self.machine.apply(op),
                 _ => M::Response::default(),
             });
-            ctx.output(Output::Applies { at, prefix, digest: self.machine.digest(), answer: answer.clone() });
-            let (Some(request), Some(answer)) = (entry.request, answer) else { continue };
-            self.on_applied(&request, answer, at, ctx);
+            ctx.output(Output::Applied { at, prefix_hash, digest: self.machine.digest(), response: response.clone() });
+            let (Some(request), Some(response)) = (entry.request, response) else { continue };
+            self.on_applied(&request, response, at, ctx);
             if let Command::Change(change) = &request.command {
                 self.apply_conf_change(change, ctx);
             }
@@ -43,8 +45,8 @@ impl<M: Machine> Server<M> {
     }
 
     fn apply_conf_change(&mut self, change: &Change, ctx: &mut Ctx<'_, M>) {
-        if !self.config.members_appended {
-            self.members = self.members.after(change);
+        if !self.config.changes_members_on_append {
+            self.members = self.members.with_change(change);
         }
         self.trace_change_applied();
         ctx.mark(config::MEMBERS_CHANGED);
@@ -54,14 +56,14 @@ impl<M: Machine> Server<M> {
             self.was_removed |= self.members_at(u64::MAX).removed.contains(&self.me);
         }
         self.step_down_if_removed(ctx);
-        if !self.config.members_appended {
+        if !self.config.changes_members_on_append {
             self.switch_to_config(ctx);
         }
     }
 
     /// The leader leaves a joint configuration once that is applied (`raft.appliedTo` with `AutoLeave`).
     fn auto_leave_joint(&mut self, ctx: &mut Ctx<'_, M>) {
-        let Phase::Leader(leader) = &self.phase else { return };
+        let ServerState::Leader(leader) = &self.state else { return };
         if self.members.is_joint() && leader.pending_conf_index <= self.applied {
             self.append_own_change(Change::default(), ctx);
             self.broadcast_append(false, ctx);
@@ -71,17 +73,20 @@ impl<M: Machine> Server<M> {
     /// The configuration after the entries up to `index`.
     pub(crate) fn members_at(&self, index: u64) -> Members {
         let mut members = self.snapshot.members.clone();
-        let entries = self.log.iter_from(self.snapshot.place.index + 1).take_while(|(at, _)| *at <= index);
+        let entries = self
+            .log
+            .iter_from(self.snapshot.last_included.index + 1)
+            .take_while(|(entry_index, _)| *entry_index <= index);
         for request in entries.filter_map(|(_, entry)| entry.request.as_ref()) {
             if let Command::Change(change) = &request.command {
-                members = members.after(change);
+                members = members.with_change(change);
             }
         }
         members
     }
 
     /// Proposes a membership change on the embedding server's behalf. Returns false if it is not allowed now.
-    pub fn change_of_its_own(&mut self, change: Change, ctx: &mut Ctx<'_, M>) -> bool {
+    pub fn propose_own_change(&mut self, change: Change, ctx: &mut Ctx<'_, M>) -> bool {
         let is_allowed = !self.is_transferring() && !self.is_outside_config() && self.allows_change(&change);
         if is_allowed {
             self.append_own_change(change, ctx);
@@ -99,8 +104,8 @@ impl<M: Machine> Server<M> {
     pub(crate) fn allows_change(&self, change: &Change) -> bool {
         let needs_joint = change.0.len() != 1;
         self.is_config_stable()
-            && !(needs_joint && self.config.members_appended)
-            && !self.members.after(change).voters.is_empty()
+            && !(needs_joint && self.config.changes_members_on_append)
+            && !self.members.with_change(change).voters.is_empty()
     }
 
     /// hashicorp/raft makes a change wait until the configuration is stable (`configurationChangeChIfStable`).
@@ -113,14 +118,14 @@ impl<M: Machine> Server<M> {
     /// If changes take effect when appended, the leader must also have committed an entry of its own term. Otherwise
     /// an earlier leader's uncommitted change could form a disjoint majority (raft-dev, 2015).
     fn is_config_stable(&self) -> bool {
-        let Phase::Leader(leader) = &self.phase else { return false };
-        let is_settled = if self.config.members_appended {
-            let has_committed = self.has_committed_in_term() || self.config.flaws.change_before_own_commit;
+        let ServerState::Leader(leader) = &self.state else { return false };
+        let has_no_pending_change = if self.config.changes_members_on_append {
+            let has_committed = self.has_committed_in_term() || self.config.bugs.change_before_own_commit;
             leader.pending_conf_index <= self.committed && has_committed
         } else {
             leader.pending_conf_index <= self.applied
         };
-        is_settled && !self.members.is_joint()
+        has_no_pending_change && !self.members.is_joint()
     }
 
     /// Starts replicating to added members and stops replicating to removed ones (`raft.switchToConfig`).
@@ -131,8 +136,8 @@ impl<M: Machine> Server<M> {
                 self.maybe_send_append(id, false, ctx);
             }
         }
-        let Phase::Leader(leader) = &mut self.phase else { return };
-        let (members, next) = (self.members.everyone(), self.log.last().index + 1);
+        let ServerState::Leader(leader) = &mut self.state else { return };
+        let (members, next) = (self.members.all_members(), self.log.last().index + 1);
         leader.followers.retain(|id, _| members.contains(id));
         for id in members.into_iter().filter(|id| *id != self.me) {
             leader.followers.entry(id).or_insert_with(|| Progress::new(next, true, ctx.monotonic()));
@@ -167,7 +172,7 @@ impl<M: Machine> Server<M> {
     /// A server that is added again keeps its ID here, so only a server whose configuration is current rejects it.
     pub(crate) fn rejects_as_removed(&self, peer: NodeId) -> bool {
         let is_current = || {
-            let is_only_voter = self.members.is_alone(self.me) && self.applied == self.log.last().index;
+            let is_only_voter = self.members.is_only_voter(self.me) && self.applied == self.log.last().index;
             (self.config.peer_streams && self.is_leader()) || is_only_voter || self.members.is_forced()
         };
         self.members.removed.contains(&peer) && self.config.rules == Rules::Etcd && is_current()

@@ -1,11 +1,11 @@
-//! What can be chosen before a run: options with etcd's defaults, flaws, and the milestones that scripts wait for.
+//! Options with etcd's defaults, seeded bugs and milestones.
 
 use sim::{InvalidSetting, Milestone, NodeId, OptionRange, OptionSpec, SeededBug, Settings, Span};
 use text::text;
 
 use crate::{Call, Machine};
 
-const SWITCH: &[&str] = &["on", "off"];
+const ON_OFF: &[&str] = &["on", "off"];
 
 pub const OPTIONS: &[OptionSpec] = &[
     OptionSpec::number("voters", "5", 1, 9, "Initial number of voters"),
@@ -27,13 +27,13 @@ pub const OPTIONS: &[OptionSpec] = &[
         "pre_vote",
         "on",
         "PreVote: a server checks that it could win before it increments its term",
-        SWITCH,
+        ON_OFF,
     ),
     OptionSpec::choice(
         "check_quorum",
         "on",
         "CheckQuorum: a leader without a quorum steps down, and followers of a live leader ignore vote requests",
-        SWITCH,
+        ON_OFF,
     ),
     OptionSpec::span("lease", "1s", "Leader lease: the interval at which the leader checks that it still has a quorum"),
     OptionSpec {
@@ -62,8 +62,8 @@ pub const OPTIONS: &[OptionSpec] = &[
     },
 ];
 
-/// Where Consul's Raft (hashicorp/raft, with a multiplier of 5) differs.
-pub const AS_CONSUL: &[(&str, &str)] = &[
+/// The options in which Consul (hashicorp/raft, with a `raft_multiplier` of 5) differs from the defaults.
+pub const CONSUL_OPTIONS: &[(&str, &str)] = &[
     ("rules", "hashicorp"),
     ("heartbeat", "500ms"),
     ("election_timeout", "5s"),
@@ -73,8 +73,8 @@ pub const AS_CONSUL: &[(&str, &str)] = &[
     ("catch_up", "10240"),
 ];
 
-/// Where that of Nacos (sofa-jraft) differs.
-pub const AS_NACOS: &[(&str, &str)] = &[
+/// The options in which Nacos (SOFAJRaft) differs from the defaults.
+pub const NACOS_OPTIONS: &[(&str, &str)] = &[
     ("rules", "jraft"),
     ("heartbeat", "500ms"),
     ("election_timeout", "5s"),
@@ -82,7 +82,7 @@ pub const AS_NACOS: &[(&str, &str)] = &[
     ("members", "appended"),
 ];
 
-pub const FLAWS: &[SeededBug] = &[
+pub const SEEDED_BUGS: &[SeededBug] = &[
     SeededBug {
         name: "vote_not_persisted",
         title: "The vote is not persisted",
@@ -161,7 +161,7 @@ pub const CAMPAIGNS: &str = "campaigns";
 pub const ELECTED: &str = "elected";
 pub const STEPPED_DOWN: &str = "stepped down";
 pub const COMMITTED: &str = "committed";
-pub const LOG_CUT: &str = "log truncated";
+pub const LOG_TRUNCATED: &str = "log truncated";
 pub const SNAPSHOT_TAKEN: &str = "snapshot taken";
 pub const SNAPSHOT_SENT: &str = "snapshot sent";
 pub const SNAPSHOT_INSTALLED: &str = "snapshot installed";
@@ -175,7 +175,7 @@ pub const MILESTONES: &[Milestone] = &[
     Milestone { name: ELECTED, title: "A candidate wins a majority of the votes and becomes leader" },
     Milestone { name: STEPPED_DOWN, title: "A leader steps down" },
     Milestone { name: COMMITTED, title: "The leader commits an entry that a majority has on disk" },
-    Milestone { name: LOG_CUT, title: "A follower truncates entries that conflict with the leader's log" },
+    Milestone { name: LOG_TRUNCATED, title: "A follower truncates entries that conflict with the leader's log" },
     Milestone { name: SNAPSHOT_TAKEN, title: "A server saves a snapshot" },
     Milestone { name: SNAPSHOT_SENT, title: "The leader sends a snapshot to a follower" },
     Milestone { name: SNAPSHOT_INSTALLED, title: "A follower installs the leader's snapshot" },
@@ -207,8 +207,9 @@ impl Rules {
     }
 }
 
+/// The enabled seeded bugs; see [`SEEDED_BUGS`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Flaws {
+pub struct Bugs {
     pub vote_not_persisted: bool,
     pub vote_without_log_check: bool,
     pub vote_reset: bool,
@@ -223,42 +224,44 @@ pub struct Flaws {
     pub read_without_quorum: bool,
 }
 
+/// The parsed options; see [`OPTIONS`]. Servers come first in the roster: the initial voters, then the spares.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Config {
     pub voters: u16,
     pub spares: u16,
     pub clients: u16,
     pub rules: Rules,
-    pub heartbeat: Span,
+    pub heartbeat_interval: Span,
     pub election_timeout: Span,
-    pub lease: Span,
-    /// A change of members counts as soon as it is in the log.
-    pub members_appended: bool,
+    pub leader_lease: Span,
+    /// A membership change takes effect when it is appended (dissertation, §4.1) instead of when it is applied.
+    pub changes_members_on_append: bool,
     pub pre_vote: bool,
     pub check_quorum: bool,
-    /// A leader trusts that nobody else was elected while it hears from a quorum.
-    pub reads_by_lease: bool,
+    /// The leader serves reads without confirming its leadership (dissertation, §6.4.1).
+    pub lease_reads: bool,
     pub snapshot_count: u64,
-    pub catch_up: u64,
-    pub batch: u64,
-    pub inflight: u64,
-    pub snapshot_chunk: u32,
+    pub snapshot_catch_up_entries: u64,
+    pub max_append_entries: u64,
+    pub max_inflight_messages: u64,
+    pub snapshot_chunk_bytes: u32,
     pub request_timeout: Span,
-    /// How long a server lets a request wait.
+    /// A server's deadline for a request.
     pub server_timeout: Span,
     /// Members keep streams to one another and reject removed members, as the etcd server does.
     pub peer_streams: bool,
     /// The commit index is synced within a heartbeat interval, like the consistent index in etcd's backend.
     pub syncs_commit: bool,
-    pub tla: bool,
+    /// Servers emit events for etcd's TLA+ trace validation.
+    pub traces_tla: bool,
     /// The spares were started as a cluster of their own.
     pub has_two_clusters: bool,
-    pub flaws: Flaws,
+    pub bugs: Bugs,
 }
 
 impl Config {
     pub fn new(settings: &Settings) -> Config {
-        let flaw = |name| settings.has_bug(name);
+        let has_bug = |name| settings.has_bug(name);
         let rules = match settings.text("rules") {
             "hashicorp" => Rules::Hashicorp,
             "jraft" => Rules::Jraft,
@@ -272,34 +275,34 @@ impl Config {
             voters: settings.number("voters") as u16,
             spares: settings.number("spares") as u16,
             clients: settings.number("clients") as u16,
-            heartbeat: settings.span("heartbeat"),
+            heartbeat_interval: settings.span("heartbeat"),
             election_timeout: settings.span("election_timeout"),
-            lease: settings.span("lease"),
-            members_appended: settings.is("members", "appended"),
+            leader_lease: settings.span("lease"),
+            changes_members_on_append: settings.is("members", "appended"),
             pre_vote: settings.is("pre_vote", "on"),
             check_quorum: settings.is("check_quorum", "on"),
-            reads_by_lease: settings.is("reads", "lease"),
+            lease_reads: settings.is("reads", "lease"),
             snapshot_count: settings.number("snapshot_count"),
-            catch_up: settings.number("catch_up"),
-            batch: settings.number("batch"),
-            inflight: settings.number("inflight"),
-            snapshot_chunk: settings.number("snapshot_chunk") as u32,
+            snapshot_catch_up_entries: settings.number("catch_up"),
+            max_append_entries: settings.number("batch"),
+            max_inflight_messages: settings.number("inflight"),
+            snapshot_chunk_bytes: settings.number("snapshot_chunk") as u32,
             request_timeout: settings.span("request_timeout"),
-            tla: settings.is("tla", "on"),
+            traces_tla: settings.is("tla", "on"),
             has_two_clusters: false,
-            flaws: Flaws {
-                vote_not_persisted: flaw("vote_not_persisted"),
-                vote_without_log_check: flaw("vote_without_log_check"),
-                vote_reset: flaw("vote_reset"),
-                ack_before_disk: flaw("ack_before_disk"),
-                commit_without_quorum: flaw("commit_without_quorum"),
-                commit_of_old_terms: flaw("commit_of_old_terms"),
-                append_without_check: flaw("append_without_check"),
-                truncate_always: flaw("truncate_always"),
-                commit_beyond_match: flaw("commit_beyond_match"),
-                change_before_own_commit: flaw("change_before_own_commit"),
-                applied_ahead: flaw("applied_ahead"),
-                read_without_quorum: flaw("read_without_quorum"),
+            bugs: Bugs {
+                vote_not_persisted: has_bug("vote_not_persisted"),
+                vote_without_log_check: has_bug("vote_without_log_check"),
+                vote_reset: has_bug("vote_reset"),
+                ack_before_disk: has_bug("ack_before_disk"),
+                commit_without_quorum: has_bug("commit_without_quorum"),
+                commit_of_old_terms: has_bug("commit_of_old_terms"),
+                append_without_check: has_bug("append_without_check"),
+                truncate_always: has_bug("truncate_always"),
+                commit_beyond_match: has_bug("commit_beyond_match"),
+                change_before_own_commit: has_bug("change_before_own_commit"),
+                applied_ahead: has_bug("applied_ahead"),
+                read_without_quorum: has_bug("read_without_quorum"),
             },
         }
     }
@@ -307,13 +310,13 @@ impl Config {
     /// The checks of etcd-io/raft's `Config.validate` and hashicorp/raft's `ValidateConfig`.
     pub(crate) fn validate(&self) -> Result<(), InvalidSetting> {
         let (option, reason) = match self.rules {
-            _ if self.election_timeout <= self.heartbeat => {
+            _ if self.election_timeout <= self.heartbeat_interval => {
                 ("election_timeout", text!("the election timeout must be longer than the heartbeat interval"))
             }
-            Rules::Etcd if self.reads_by_lease && !self.check_quorum => {
+            Rules::Etcd if self.lease_reads && !self.check_quorum => {
                 ("reads", text!("lease reads need `check_quorum on`"))
             }
-            Rules::Hashicorp if self.lease > self.election_timeout => {
+            Rules::Hashicorp if self.leader_lease > self.election_timeout => {
                 ("lease", text!("the leader lease must not be longer than the election timeout"))
             }
             _ => return Ok(()),
@@ -324,57 +327,57 @@ impl Config {
     /// Selects hashicorp/raft's rules and Consul's defaults, scaled by `raft_multiplier`.
     pub fn use_hashicorp_rules(&mut self, multiplier: u64) {
         (self.rules, self.syncs_commit) = (Rules::Hashicorp, false);
-        self.heartbeat = Span::millis(100 * multiplier);
+        self.heartbeat_interval = Span::millis(100 * multiplier);
         self.election_timeout = Span::seconds(multiplier);
-        self.lease = Span::millis(500 * multiplier);
-        self.members_appended = true;
-        (self.snapshot_count, self.catch_up) = (8_192, 10_240);
+        self.leader_lease = Span::millis(500 * multiplier);
+        self.changes_members_on_append = true;
+        (self.snapshot_count, self.snapshot_catch_up_entries) = (8_192, 10_240);
         self.server_timeout = self.rules.server_timeout(self.election_timeout);
     }
 
     /// Selects SOFAJRaft's rules and Nacos's defaults. The heartbeat interval and the lease follow from the election timeout.
     pub fn use_jraft_rules(&mut self) {
         (self.rules, self.syncs_commit) = (Rules::Jraft, false);
-        self.heartbeat = Span((self.election_timeout.0 / 10).max(1));
-        self.lease = Span(self.election_timeout.0 / 10 * 9);
-        (self.members_appended, self.pre_vote, self.reads_by_lease) = (true, true, false);
+        self.heartbeat_interval = Span((self.election_timeout.0 / 10).max(1));
+        self.leader_lease = Span(self.election_timeout.0 / 10 * 9);
+        (self.changes_members_on_append, self.pre_vote, self.lease_reads) = (true, true, false);
         self.server_timeout = self.rules.server_timeout(self.election_timeout);
     }
 
-    pub fn servers(&self) -> u16 {
+    pub fn server_count(&self) -> u16 {
         self.voters + self.spares
     }
 
     pub fn server_ids(&self) -> impl Iterator<Item = NodeId> + use<> {
-        (0..self.servers()).map(NodeId)
+        (0..self.server_count()).map(NodeId)
     }
 
     pub fn is_server(&self, id: NodeId) -> bool {
-        id.0 < self.servers()
+        id.0 < self.server_count()
     }
 
-    /// Whether a server was started in another cluster than the first.
-    pub fn is_foreign(&self, id: NodeId) -> bool {
+    /// Whether `id` is one of the spares that were started as a separate cluster.
+    pub fn is_in_second_cluster(&self, id: NodeId) -> bool {
         self.has_two_clusters && self.voters <= id.0 && self.is_server(id)
     }
 
-    /// Who votes at first in the cluster of a server.
-    pub fn founders(&self, id: NodeId) -> impl Iterator<Item = NodeId> + use<> {
-        if self.is_foreign(id) { self.voters..self.servers() } else { 0..self.voters }.map(NodeId)
+    /// The initial voters of the cluster that `id` belongs to.
+    pub fn initial_voters(&self, id: NodeId) -> impl Iterator<Item = NodeId> + use<> {
+        if self.is_in_second_cluster(id) { self.voters..self.server_count() } else { 0..self.voters }.map(NodeId)
     }
 
-    /// Whether each server that a call names exists.
+    /// Whether every server that the call names exists.
     pub fn knows_servers<M: Machine>(&self, call: &Call<M>) -> bool {
         match call {
-            Call::Change(change) => change.0.iter().all(|step| self.is_server(step.who())),
+            Call::Change(change) => change.0.iter().all(|step| self.is_server(step.server())),
             Call::Transfer(to) => self.is_server(*to),
             Call::Execute(_) | Call::Local(_) => true,
         }
     }
 
-    /// How many heartbeats an election time-out is: it is drawn in whole ones.
+    /// The minimum election timeout in heartbeat intervals (`ElectionTick`).
     pub fn election_ticks(&self) -> u64 {
-        (self.election_timeout.0 / self.heartbeat.0.max(1)).max(1)
+        (self.election_timeout.0 / self.heartbeat_interval.0.max(1)).max(1)
     }
 }
 
@@ -383,11 +386,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_others_set_is_allowed_and_shown() {
-        let shown = [include_str!("scenarios/as_consul.txt"), include_str!("scenarios/as_nacos.txt")];
-        for (set, scenario) in [AS_CONSUL, AS_NACOS].into_iter().zip(shown) {
+    fn product_options_are_valid_and_match_their_scenarios() {
+        let scenarios = [include_str!("scenarios/as_consul.txt"), include_str!("scenarios/as_nacos.txt")];
+        for (options, scenario) in [CONSUL_OPTIONS, NACOS_OPTIONS].into_iter().zip(scenarios) {
             let mut settings = Settings::defaults(OPTIONS);
-            for (name, value) in set {
+            for (name, value) in options {
                 let spec = OPTIONS.iter().find(|spec| spec.name == *name).expect("an option");
                 settings.set(spec, value).expect("allowed");
                 assert!(scenario.contains(&format!("option {name} {value}\n")), "{name}");

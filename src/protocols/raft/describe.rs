@@ -1,8 +1,8 @@
-//! How the protocol shows itself.
+//! Views of the protocol for the page and the command line.
 
 pub mod nodes;
-pub mod sides;
-pub mod tags;
+pub mod cluster;
+pub mod messages;
 
 use checker_types::ModelKind;
 use describe::key_value_operation;
@@ -13,9 +13,9 @@ use describe::{
 use sim::{NodeId, Settings, World};
 use text::{Text, text};
 
+use super::embedding::leader;
 use super::input::{CLUSTER_COMMANDS, STORE_COMMANDS};
 use super::machine::KeyValue;
-use super::replicated::leader;
 use super::server::Node;
 use super::{Call, Message, Output, Raft};
 
@@ -67,7 +67,7 @@ impl Describe for Raft {
     const FUZZ_STOP: bool = true;
     const NOTES_COVER_OPERATIONS: bool = false;
     const SCENARIOS: &'static [(&'static str, &'static str)] = SCENARIOS;
-    /// With one client, and every election to be had for the asking.
+    /// One client. Without PreVote and CheckQuorum, an election can start at any time.
     const MODEL_CHECK_OPTIONS: &'static [(&'static str, &'static str)] =
         &[("voters", "3"), ("clients", "1"), ("pre_vote", "off"), ("check_quorum", "off"), ("delivery", "set")];
 
@@ -106,58 +106,58 @@ impl Describe for Raft {
     ];
 
     fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
-        nodes::view(world, id)
+        nodes::node_view(world, id)
     }
 
     fn message_view(_world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
-        tags::tag(body)
+        messages::message_view(body)
     }
 
-    fn response_text(answer: &<KeyValue as super::Machine>::Response) -> Text {
-        answer.text()
+    fn response_text(response: &<KeyValue as super::Machine>::Response) -> Text {
+        response.text()
     }
 
     fn legend() -> Vec<LegendLine> {
-        tags::legend()
+        messages::legend()
     }
 
-    /// It leads as long as it reaches a majority that follows it.
+    /// Only a leader that can reach a quorum of its followers is reported.
     fn leader(world: &World<Self>) -> Option<(NodeId, Option<Epoch>)> {
         let leader = leader(world)?;
-        sides::commands_a_quorum(world, leader).then(|| (leader.me, Some(term(leader.term))))
+        cluster::has_reachable_quorum(world, leader).then(|| (leader.me, Some(term(leader.term))))
     }
 
     fn acked_writes(world: &World<Self>) -> AckedWrites {
-        sides::ledger(world)
+        cluster::acked_writes(world)
     }
 
     fn node_groups(world: &World<Self>) -> Vec<NodeGroup> {
-        sides::territories(world)
+        cluster::node_groups(world)
     }
 
     fn requirements(world: &World<Self>) -> Vec<Requirement> {
-        sides::needs(world, Self::leader(world).is_some())
+        cluster::requirements(world, Self::leader(world).is_some())
     }
 
     fn deadlines(world: &World<Self>) -> Vec<Deadline> {
-        deadlines(world, sides::limit)
+        deadlines(world, cluster::timer_purpose)
     }
 
     fn waits(world: &World<Self>) -> Vec<WaitsFor> {
         let mut waits = Vec::new();
         for id in world.roster().ids() {
             if let Some(Node::Client(client)) = world.node(id) {
-                let asked = client.requests.first();
-                waits.extend(asked.map(|asked| {
+                let request = client.requests.first();
+                waits.extend(request.map(|request| {
                     WaitsFor::new(
                         id,
-                        text!("a response to `{call}`", call = Text::verbatim(&asked.call)),
-                        [client.home],
+                        text!("a response to `{call}`", call = Text::verbatim(&request.call)),
+                        [client.server],
                     )
                 }));
             }
         }
-        waits.extend(sides::servers_wait(world));
+        waits.extend(cluster::server_waits(world));
         waits
     }
 
@@ -172,19 +172,19 @@ impl Describe for Raft {
     /// Lease reads can be stale by design. A lease that is checked by the time of last contact must outlast two heartbeats.
     fn is_fuzzable(settings: &Settings) -> bool {
         let keeps_lease = settings.is("rules", "etcd") || settings.span("lease") > settings.span("heartbeat").times(2);
-        keeps_lease && settings.is("reads", "quorum") && settings.is("tla", "off") && has_room(settings)
+        keeps_lease && settings.is("reads", "quorum") && settings.is("tla", "off") && has_enough_bandwidth(settings)
     }
 
-    /// Local reads may be old, and are not held to be new.
-    fn checker_op(call: &Call, answer: Option<&<KeyValue as super::Machine>::Response>) -> Option<CheckerOp> {
+    /// Local reads may be stale, so they are left out of the checked history.
+    fn checker_op(call: &Call, response: Option<&<KeyValue as super::Machine>::Response>) -> Option<CheckerOp> {
         let Call::Execute(op) = call else { return None };
-        let (function, value) = key_value_operation(op, answer);
+        let (function, value) = key_value_operation(op, response);
         Some(CheckerOp { function, value })
     }
 
     fn output_text(output: &Output) -> Option<Text> {
         match output {
-            Output::Trace(told) => Some(Text::verbatim(told)),
+            Output::Trace(event) => Some(Text::verbatim(event)),
             _ => None,
         }
     }
@@ -193,18 +193,20 @@ impl Describe for Raft {
         match world.node(id) {
             Some(Node::Client(_)) => [("Put", "put x 1"), ("Get", "get x"), ("Local get", "local get x")]
                 .into_iter()
-                .map(|(word, input)| NodeAction { label: word, input: input.to_owned(), disabled_reason: None })
+                .map(|(label, input)| NodeAction { label, input: input.to_owned(), disabled_reason: None })
                 .collect(),
             _ => Vec::new(),
         }
     }
 }
 
-/// With each answer to a heartbeat a leader may send again what a follower lacks: on too narrow a link that never arrives.
-pub fn has_room(settings: &Settings) -> bool {
+/// Whether the links are fast enough for liveness. Each heartbeat response can make the leader resend entries, so the
+/// backlog on a slower link may never drain.
+pub fn has_enough_bandwidth(settings: &Settings) -> bool {
     settings.number("bandwidth") >= 1_000_000
 }
 
+/// A term as the views label it.
 pub fn term(number: u32) -> Epoch {
     Epoch { kind: EpochKind::Term, number: u64::from(number) }
 }

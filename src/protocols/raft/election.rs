@@ -4,11 +4,11 @@ use litemap::LiteMap;
 use sim::NodeId;
 
 use super::ghost::Output;
-use super::log::{Command, Place};
+use super::log::{Command, EntryId};
 use super::machine::Machine;
 use super::members::VoteResult;
 use super::message::Message;
-use super::server::{Ctx, Phase, Server};
+use super::server::{Ctx, Server, ServerState};
 use super::{Rules, config};
 
 /// The responses that a candidate has received.
@@ -37,7 +37,7 @@ impl<M: Machine> Server<M> {
     }
 
     pub(crate) fn on_timeout_now(&mut self, ctx: &mut Ctx<'_, M>) {
-        if matches!(self.phase, Phase::Follower) {
+        if matches!(self.state, ServerState::Follower) {
             self.hup(CampaignType::Transfer, ctx);
         }
     }
@@ -70,12 +70,12 @@ impl<M: Machine> Server<M> {
             ctx.note("{0} starts an election for term {1}", [self.me.into(), term.into()]);
             ctx.mark(config::CAMPAIGNS);
         }
-        self.phase = Phase::Candidate(VoteTracker { is_pre, votes: LiteMap::new() });
+        self.state = ServerState::Candidate(VoteTracker { is_pre, votes: LiteMap::new() });
         if !is_pre {
             self.trace_state("BecomeCandidate");
         }
         let (last, is_transfer) = (self.log.last(), campaign == CampaignType::Transfer);
-        for id in self.members.electorate() {
+        for id in self.members.all_voters() {
             if id == self.me {
                 self.send_after_sync(id, Message::VoteResp { term, is_pre, granted: true });
             } else {
@@ -90,18 +90,18 @@ impl<M: Machine> Server<M> {
     /// - hashicorp/raft rejects it for as long as it names a leader, which is until its own timer expires
     ///   (`requestVote`, `requestPreVote`). So a majority must have timed out before a candidate can win.
     /// - SOFAJRaft rejects only a PreVote, within the minimum election timeout (`handlePreVoteRequest`).
-    pub(crate) fn refuses_candidate(&mut self, from: NodeId, body: &Message<M>, ctx: &mut Ctx<'_, M>) -> bool {
+    pub(crate) fn maybe_refuse_candidate(&mut self, from: NodeId, body: &Message<M>, ctx: &mut Ctx<'_, M>) -> bool {
         let Message::Vote { term, is_pre, is_transfer, .. } = *body else { return false };
         let has_live_leader = self.has_live_leader(ctx.monotonic());
         // A server with an empty log does not know the configuration yet.
-        let is_stranger = !self.members.contains(from) && self.log.last().index > 0;
-        let (has_leader, is_stranger) = match self.config.rules {
+        let is_non_member = !self.members.contains(from) && self.log.last().index > 0;
+        let (has_leader, is_non_member) = match self.config.rules {
             Rules::Etcd => (has_live_leader && self.config.check_quorum && term > self.term, false),
-            Rules::Hashicorp => (self.lead.is_some_and(|leader| leader != from), is_stranger),
-            Rules::Jraft => (is_pre && has_live_leader, is_pre && is_stranger),
+            Rules::Hashicorp => (self.lead.is_some_and(|leader| leader != from), is_non_member),
+            Rules::Jraft => (is_pre && has_live_leader, is_pre && is_non_member),
         };
         let args = [self.me.into(), from.into()];
-        if is_stranger {
+        if is_non_member {
             ctx.note("{0} rejects the vote request from {1}, which is not in its configuration", args);
         } else if !has_leader || is_transfer {
             return false;
@@ -116,13 +116,13 @@ impl<M: Machine> Server<M> {
     }
 
     /// RequestVote (Figure 2). A learner votes too: it may have been promoted without knowing it.
-    pub(crate) fn on_vote(&mut self, from: NodeId, term: u32, last: Place, is_pre: bool, ctx: &mut Ctx<'_, M>) {
+    pub(crate) fn on_vote(&mut self, from: NodeId, term: u32, last: EntryId, is_pre: bool, ctx: &mut Ctx<'_, M>) {
         let rules = self.config.rules;
-        let is_free = self.vote.is_none() && self.lead.is_none();
+        let has_not_voted = self.vote.is_none() && self.lead.is_none();
         let is_non_voter = rules == Rules::Hashicorp && self.members.learners.contains(&from);
         let can_pre_vote = is_pre && (term > self.term || rules != Rules::Etcd);
-        let can_vote = (self.vote == Some(from) || is_free || can_pre_vote) && !is_non_voter;
-        let is_up_to_date = last >= self.log.last() || self.config.flaws.vote_without_log_check;
+        let can_vote = (self.vote == Some(from) || has_not_voted || can_pre_vote) && !is_non_voter;
+        let is_up_to_date = last >= self.log.last() || self.config.bugs.vote_without_log_check;
         if !can_vote || !is_up_to_date {
             if can_vote {
                 ctx.note(
@@ -143,9 +143,9 @@ impl<M: Machine> Server<M> {
 
     pub(crate) fn on_vote_resp(&mut self, from: NodeId, is_pre: bool, granted: bool, ctx: &mut Ctx<'_, M>) {
         if from == self.me && !is_pre {
-            ctx.output(Output::Votes { term: self.term, candidate: self.me });
+            ctx.output(Output::VotedForSelf { term: self.term, candidate: self.me });
         }
-        let Phase::Candidate(tracker) = &mut self.phase else { return };
+        let ServerState::Candidate(tracker) = &mut self.state else { return };
         if tracker.is_pre != is_pre {
             return;
         }

@@ -1,4 +1,4 @@
-//! Why a request failed. The embedding system translates these into its product's errors.
+//! Request errors. The embedding system translates them into its product's errors.
 
 use text::Inspect;
 

@@ -1,5 +1,5 @@
-//! What one state cannot tell, remembered for the claims: who voted for whom and led in which term, what was ever appended and
-//! applied at which place, and how fresh each answer had to be.
+//! Ghost state for the invariants that a single state cannot decide: the votes and the leader of each term, the entries
+//! appended and applied at each index, and the indexes that clients have observed.
 
 use std::collections::BTreeMap;
 
@@ -8,49 +8,49 @@ use sim::ChunkedLog;
 use sim::{NodeId, Observation, OperationId, PropertyChecks, Time, TraceEvent};
 use text::{Inspect, Inspected, Text, text};
 
-use super::log::{Log, Place};
+use super::embedding::RaftSystem;
+use super::log::{EntryId, Log};
 use super::machine::{KeyValue, Machine};
 use super::members::Members;
 use super::message::Message;
-use super::replicated::Replicated;
-use super::trace::TraceEvent;
+use super::tla_trace::TlaEvent;
 
-/// What nodes tell the ghost.
+/// Events that nodes report to the ghost, or to an embedding system.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Output<M: Machine = KeyValue> {
     /// A candidate counts its own vote.
-    Votes {
+    VotedForSelf {
         term: u32,
         candidate: NodeId,
     },
-    Leads {
+    BecameLeader {
         term: u32,
         log: Log<M>,
     },
-    Appends {
-        place: Place,
-        prefix: u64,
+    Appended {
+        entry_id: EntryId,
+        prefix_hash: u64,
     },
-    /// A leader commits up to here, by the votes of these.
-    Commits {
-        place: Place,
-        prefix: u64,
+    /// A leader has advanced its commit index, by a quorum of `members`.
+    Committed {
+        entry_id: EntryId,
+        prefix_hash: u64,
         members: Members,
     },
-    /// A server performs a committed entry; the answer is for whoever composes this with something else.
-    Applies {
-        at: Place,
-        prefix: u64,
+    /// A server has applied a committed entry. `response` is for the embedding system.
+    Applied {
+        at: EntryId,
+        prefix_hash: u64,
         digest: u64,
-        answer: Option<M::Response>,
+        response: Option<M::Response>,
     },
-    /// A client was answered from this state.
-    Saw {
-        at: Place,
+    /// A client got a response that reflects the log up to `at`.
+    ResponseObserved {
+        at: EntryId,
         operation: OperationId,
         is_write: bool,
-        /// By a server of another cluster than the first.
-        is_foreign: bool,
+        /// The response came from a server of the second cluster.
+        is_from_second_cluster: bool,
     },
     /// A server forces a configuration with these voters at start-up.
     Recovering {
@@ -58,67 +58,75 @@ pub enum Output<M: Machine = KeyValue> {
     },
     /// A leader is elected under a forced configuration. The history continues from `last`; later entries are lost.
     Recovered {
-        last: Place,
+        last: EntryId,
     },
-    Trace(Box<TraceEvent>),
+    /// An event for TLA+ trace validation.
+    Trace(Box<TlaEvent>),
 }
 
 impl<M: Machine> Inspect for Output<M> {
     fn inspect(&self) -> Inspected {
         match self {
-            Output::Votes { term, candidate } => {
+            Output::VotedForSelf { term, candidate } => {
                 Inspected::record("Votes", &[("term", term), ("candidate", candidate)])
             }
-            Output::Leads { term, log } => Inspected::record("Leads", &[("term", term), ("last", &log.last())]),
-            Output::Appends { place, .. } => Inspected::record("Appends", &[("entry", place)]),
-            Output::Commits { place, members, .. } => {
-                Inspected::record("Commits", &[("entry", place), ("members", members)])
+            Output::BecameLeader { term, log } => Inspected::record("Leads", &[("term", term), ("last", &log.last())]),
+            Output::Appended { entry_id, .. } => Inspected::record("Appends", &[("entry", entry_id)]),
+            Output::Committed { entry_id, members, .. } => {
+                Inspected::record("Commits", &[("entry", entry_id), ("members", members)])
             }
-            Output::Applies { at, answer, .. } => Inspected::record("Applies", &[("entry", at), ("response", answer)]),
-            Output::Saw { at, operation, is_write, is_foreign } => Inspected::record(
+            Output::Applied { at, response, .. } => {
+                Inspected::record("Applies", &[("entry", at), ("response", response)])
+            }
+            Output::ResponseObserved { at, operation, is_write, is_from_second_cluster } => Inspected::record(
                 "Response",
-                &[("entry", at), ("operation", &operation.number), ("is_write", is_write), ("is_foreign", is_foreign)],
+                &[
+                    ("entry", at),
+                    ("operation", &operation.number),
+                    ("is_write", is_write),
+                    ("is_foreign", is_from_second_cluster),
+                ],
             ),
             Output::Recovering { voters } => Inspected::record("Recovering", &[("voters", voters)]),
             Output::Recovered { last } => Inspected::record("Recovered", &[("last", last)]),
-            Output::Trace(told) => told.inspect(),
+            Output::Trace(event) => event.inspect(),
         }
     }
 }
 
-/// The leader of a term and what it appended.
+/// The leader of a term, and the entries that it appended.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Reign {
+pub struct Leadership {
     pub term: u32,
     pub leader: NodeId,
-    /// The beginnings of the log up to each of its entries.
-    prefixes: ChunkedLog<u64>,
-    /// The last entry that it committed, and the beginning of the log up to there.
+    /// The prefix hash at each of its entries, by index.
+    prefix_hashes: ChunkedLog<u64>,
+    /// The index and the prefix hash of the last entry that it committed.
     committed: Option<(u64, u64)>,
 }
 
-/// A committed entry, as whoever applied it first had it.
+/// A committed entry and the resulting state digest, from the first server that applied it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-struct Applied {
-    at: Place,
-    prefix: u64,
+struct AppliedEntry {
+    at: EntryId,
+    prefix_hash: u64,
     digest: u64,
 }
 
-/// An acknowledged write, for the ledger.
+/// A write that was acknowledged to a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Acknowledged {
-    pub place: Place,
+pub struct AcknowledgedWrite {
+    pub entry_id: EntryId,
     pub at: Time,
     /// An unsafe recovery has discarded it.
     pub is_lost: bool,
 }
 
-/// The claims that are judged here, as things happen.
+/// The invariants that the ghost checks as events happen.
 #[derive(Clone, Copy)]
-pub enum Judged {
+pub enum Invariant {
     OneVote,
-    OneLeader,
+    ElectionSafety,
     LogMatching,
     LeaderCompleteness,
     StateMachineSafety,
@@ -127,52 +135,53 @@ pub enum Judged {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Ghost {
-    /// The newest vote of each server.
+    /// The term and the candidate of each server's latest vote.
     votes: LiteMap<NodeId, (u32, NodeId)>,
     /// By term, ascending.
-    pub reigns: Vec<Reign>,
-    order: ChunkedLog<Applied>,
-    /// The last commit, and by whose votes: a change of members counts for what comes after it.
-    pub committed: Option<(Place, Members)>,
-    /// How far each server has applied in this life.
+    pub leaderships: Vec<Leadership>,
+    applied_entries: ChunkedLog<AppliedEntry>,
+    /// The latest committed entry, and the configuration whose quorum committed it.
+    pub committed: Option<(EntryId, Members)>,
+    /// Each server's applied index since it last started.
     applied: LiteMap<NodeId, u64>,
-    /// Acknowledgements sent in the newest step.
-    pub acks: Vec<(NodeId, Place)>,
-    pub acknowledged: ChunkedLog<Acknowledged>,
-    /// The newest state that any client was answered from, and what it was when each open operation began.
-    seen: u64,
-    floors: BTreeMap<OperationId, u64>,
+    /// The acknowledgements sent in the latest step.
+    pub acks: Vec<(NodeId, EntryId)>,
+    pub acknowledged: ChunkedLog<AcknowledgedWrite>,
+    /// The highest index that any client has observed.
+    max_observed_index: u64,
+    /// For each pending operation, `max_observed_index` when it was invoked.
+    observed_at_invocation: BTreeMap<OperationId, u64>,
     /// The voters of the latest forced configuration.
     forced_voters: Vec<NodeId>,
     /// After an unsafe recovery: the servers of the new cluster. The invariants say nothing about the others.
     survivors: Option<Vec<NodeId>>,
-    pub judgements: PropertyChecks,
+    pub checks: PropertyChecks,
 }
 
 impl Ghost {
-    pub fn witness<P: Replicated>(&mut self, seen: &Observation<'_, P>) {
-        let node = seen.node;
-        match seen.event {
+    pub fn observe<P: RaftSystem>(&mut self, observation: &Observation<'_, P>) {
+        let node = observation.node;
+        match observation.event {
             TraceEvent::Output { output } => {
-                if let Some(output) = P::output(output) {
-                    self.on_output(node, output, seen.now);
+                if let Some(output) = P::as_raft_output(output) {
+                    self.on_output(node, output, observation.now);
                 }
             }
-            TraceEvent::Sent { to, body, .. } if self.is_in_cluster(node) => match P::message(body) {
+            TraceEvent::Sent { to, body, .. } if self.is_in_cluster(node) => match P::as_raft_message(body) {
                 Some(Message::App { .. } | Message::Snap { .. }) if !self.is_in_cluster(*to) => {
                     self.survivors.get_or_insert_default().push(*to);
                 }
                 Some(Message::VoteResp { term, is_pre: false, granted: true }) => self.on_vote(node, *term, *to),
                 Some(Message::AppResp { term, index, hint: None }) if *index > 0 => {
-                    self.acks.push((node, Place { term: *term, index: *index }));
+                    self.acks.push((node, EntryId { term: *term, index: *index }));
                 }
                 _ => {}
             },
             TraceEvent::Invoked { operation, .. } => {
-                self.floors.insert(*operation, self.seen);
+                self.observed_at_invocation.insert(*operation, self.max_observed_index);
             }
             TraceEvent::Completed { operation, .. } => {
-                self.floors.remove(operation);
+                self.observed_at_invocation.remove(operation);
             }
             TraceEvent::Crashed { .. } => {
                 self.acks.clear();
@@ -187,12 +196,13 @@ impl Ghost {
         }
     }
 
-    fn judge(&mut self, claim: Judged, holds: bool, nodes: &[NodeId], says: impl FnOnce() -> Text) {
-        self.judgements.check(claim as u8, holds, nodes, says);
+    fn check(&mut self, property: Invariant, holds: bool, nodes: &[NodeId], description: impl FnOnce() -> Text) {
+        self.checks.check(property as u8, holds, nodes, description);
     }
 
-    pub fn newest(&self) -> Option<&Reign> {
-        self.reigns.last()
+    /// The leadership with the highest term.
+    pub fn latest_leadership(&self) -> Option<&Leadership> {
+        self.leaderships.last()
     }
 
     fn on_output<M: Machine>(&mut self, node: NodeId, output: &Output<M>, now: Time) {
@@ -202,43 +212,43 @@ impl Ghost {
                 self.committed = None;
             }
             Output::Recovered { last } => self.on_recovered(node, *last),
-            Output::Votes { .. }
-            | Output::Leads { .. }
-            | Output::Appends { .. }
-            | Output::Commits { .. }
-            | Output::Applies { .. }
+            Output::VotedForSelf { .. }
+            | Output::BecameLeader { .. }
+            | Output::Appended { .. }
+            | Output::Committed { .. }
+            | Output::Applied { .. }
                 if !self.is_in_cluster(node) => {}
-            Output::Votes { term, candidate } => self.on_vote(node, *term, *candidate),
-            Output::Leads { term, log } => self.on_leads(node, *term, log),
-            Output::Appends { place, prefix } => self.on_appends(node, *place, *prefix),
-            Output::Commits { place, prefix, members } => {
-                if let Some(reign) = self.reigns.iter_mut().rfind(|reign| reign.leader == node) {
-                    reign.committed = Some((place.index, *prefix));
+            Output::VotedForSelf { term, candidate } => self.on_vote(node, *term, *candidate),
+            Output::BecameLeader { term, log } => self.on_became_leader(node, *term, log),
+            Output::Appended { entry_id, prefix_hash } => self.on_appended(node, *entry_id, *prefix_hash),
+            Output::Committed { entry_id, prefix_hash, members } => {
+                if let Some(leadership) = self.leaderships.iter_mut().rfind(|leadership| leadership.leader == node) {
+                    leadership.committed = Some((entry_id.index, *prefix_hash));
                 }
-                if self.committed.as_ref().is_none_or(|(known, _)| known < place) {
-                    self.committed = Some((*place, members.clone()));
+                if self.committed.as_ref().is_none_or(|(known, _)| known < entry_id) {
+                    self.committed = Some((*entry_id, members.clone()));
                 }
             }
-            Output::Applies { at, prefix, digest, .. } => self.on_applies(node, *at, *prefix, *digest),
+            Output::Applied { at, prefix_hash, digest, .. } => self.on_applied(node, *at, *prefix_hash, *digest),
             Output::Trace(_) => {}
-            Output::Saw { is_foreign: true, .. } => {
-                let is_fresh = self.seen == 0;
-                self.judge(Judged::Linearizable, is_fresh, &[node], || {
+            Output::ResponseObserved { is_from_second_cluster: true, .. } => {
+                let is_fresh = self.max_observed_index == 0;
+                self.check(Invariant::Linearizable, is_fresh, &[node], || {
                     text!("got a response from a different cluster than earlier requests did")
                 });
             }
-            Output::Saw { at, operation, is_write, .. } => {
-                let floor = self.floors.get(operation).copied().unwrap_or_default();
+            Output::ResponseObserved { at, operation, is_write, .. } => {
+                let floor = self.observed_at_invocation.get(operation).copied().unwrap_or_default();
                 let is_fresh = if *is_write { at.index > floor } else { at.index >= floor };
-                self.judge(Judged::Linearizable, is_fresh, &[node], || {
+                self.check(Invariant::Linearizable, is_fresh, &[node], || {
                     text!(
                         "got a stale response from index {index}; an earlier request had already seen index {floor}",
                         index = at.index
                     )
                 });
-                self.seen = self.seen.max(at.index);
+                self.max_observed_index = self.max_observed_index.max(at.index);
                 if *is_write {
-                    self.acknowledged.push(Acknowledged { place: *at, at: now, is_lost: false });
+                    self.acknowledged.push(AcknowledgedWrite { entry_id: *at, at: now, is_lost: false });
                 }
             }
         }
@@ -250,85 +260,88 @@ impl Ghost {
     }
 
     /// Starts a new history after `last`, and reports the acknowledged writes that it does not include.
-    fn on_recovered(&mut self, leader: NodeId, last: Place) {
+    fn on_recovered(&mut self, leader: NodeId, last: EntryId) {
         let mut count = 0_u64;
         for (_, write) in std::mem::take(&mut self.acknowledged).iter() {
             // By log matching and leader completeness, the log has every committed entry that is not beyond `last`.
-            let is_beyond = write.place.index > last.index || write.place.term > last.term;
+            let is_beyond = write.entry_id.index > last.index || write.entry_id.term > last.term;
             count += u64::from(is_beyond && !write.is_lost);
-            self.acknowledged.push(Acknowledged { is_lost: is_beyond || write.is_lost, ..*write });
+            self.acknowledged.push(AcknowledgedWrite { is_lost: is_beyond || write.is_lost, ..*write });
         }
-        self.judge(Judged::Linearizable, count == 0, &[leader], || {
+        self.check(Invariant::Linearizable, count == 0, &[leader], || {
             text!("recovered the cluster at index {index}; acknowledged writes lost: {count}", index = last.index)
         });
         self.survivors = Some(self.forced_voters.clone());
-        self.reigns.clear();
+        self.leaderships.clear();
         self.committed = None;
-        self.order = ChunkedLog::starting_at(last.index + 1);
-        self.seen = self.seen.min(last.index);
-        for floor in self.floors.values_mut() {
+        self.applied_entries = ChunkedLog::starting_at(last.index + 1);
+        self.max_observed_index = self.max_observed_index.min(last.index);
+        for floor in self.observed_at_invocation.values_mut() {
             *floor = last.index.min(*floor);
         }
     }
 
     fn on_vote(&mut self, node: NodeId, term: u32, candidate: NodeId) {
-        let known = self.votes.insert(node, (term, candidate));
-        let holds = known.is_none_or(|(before, other)| before < term || (before == term && other == candidate));
-        self.judge(Judged::OneVote, holds, &[node], || text!("voted twice in term {term}"));
+        let previous_vote = self.votes.insert(node, (term, candidate));
+        let holds = previous_vote.is_none_or(|(before, other)| before < term || (before == term && other == candidate));
+        self.check(Invariant::OneVote, holds, &[node], || text!("voted twice in term {term}"));
     }
 
-    fn on_leads<M: Machine>(&mut self, node: NodeId, term: u32, log: &Log<M>) {
-        let other = self.reigns.iter().find(|reign| reign.term == term).map(|reign| reign.leader);
+    fn on_became_leader<M: Machine>(&mut self, node: NodeId, term: u32, log: &Log<M>) {
+        let other =
+            self.leaderships.iter().find(|leadership| leadership.term == term).map(|leadership| leadership.leader);
         let nodes: Vec<NodeId> = other.into_iter().chain([node]).collect();
-        self.judge(Judged::OneLeader, other.is_none(), &nodes, || text!("were both elected in term {term}"));
-        // A leader may learn of its election late: what later ones have committed by then it need not have.
-        let earlier = self.reigns.iter().filter(|reign| reign.term < term);
-        let committed: Vec<(u64, u64)> = earlier.filter_map(|reign| reign.committed).collect();
-        for (index, prefix) in committed {
-            // Equal fingerprints there mean equal beginnings.
-            let has_all = log.prefix(index) == Some(prefix) || index < log.base().index;
-            self.judge(Judged::LeaderCompleteness, has_all, &[node], || {
+        self.check(Invariant::ElectionSafety, other.is_none(), &nodes, || text!("were both elected in term {term}"));
+        // A candidate may learn of its election late. It does not need the entries committed in later terms.
+        let earlier = self.leaderships.iter().filter(|leadership| leadership.term < term);
+        let committed: Vec<(u64, u64)> = earlier.filter_map(|leadership| leadership.committed).collect();
+        for (index, prefix_hash) in committed {
+            // Equal hashes at an index mean equal logs up to it.
+            let has_all = log.prefix_hash(index) == Some(prefix_hash) || index < log.base().index;
+            self.check(Invariant::LeaderCompleteness, has_all, &[node], || {
                 text!("became leader in term {term} without committed entry {index}")
             });
         }
         if other.is_none() {
-            let place = self.reigns.partition_point(|reign| reign.term < term);
-            let prefixes = ChunkedLog::starting_at(log.last().index + 1);
-            self.reigns.insert(place, Reign { term, leader: node, prefixes, committed: None });
+            let position = self.leaderships.partition_point(|leadership| leadership.term < term);
+            let prefix_hashes = ChunkedLog::starting_at(log.last().index + 1);
+            self.leaderships.insert(position, Leadership { term, leader: node, prefix_hashes, committed: None });
         }
     }
 
-    /// Whoever has an entry of a term has all that its leader had before it.
-    fn on_appends(&mut self, node: NodeId, place: Place, prefix: u64) {
-        let Some(reign) = self.reigns.iter_mut().rfind(|reign| reign.term == place.term) else { return };
-        if reign.leader == node && reign.prefixes.next_index() == place.index {
-            reign.prefixes.push(prefix);
+    /// Log matching: a server that has an entry must have the same prefix as the leader that created it.
+    fn on_appended(&mut self, node: NodeId, entry_id: EntryId, prefix_hash: u64) {
+        let Some(leadership) = self.leaderships.iter_mut().rfind(|leadership| leadership.term == entry_id.term) else {
+            return;
+        };
+        if leadership.leader == node && leadership.prefix_hashes.next_index() == entry_id.index {
+            leadership.prefix_hashes.push(prefix_hash);
             return;
         }
-        let leader = reign.leader;
-        let matches = reign.prefixes.get(place.index) == Some(&prefix);
-        self.judge(Judged::LogMatching, matches, &[node, leader], || {
+        let leader = leadership.leader;
+        let matches = leadership.prefix_hashes.get(entry_id.index) == Some(&prefix_hash);
+        self.check(Invariant::LogMatching, matches, &[node, leader], || {
             text!(
                 "both have entry {index} from term {term}, but their logs differ before it",
-                index = place.index,
-                term = place.term
+                index = entry_id.index,
+                term = entry_id.term
             )
         });
     }
 
-    fn on_applies(&mut self, node: NodeId, at: Place, prefix: u64, digest: u64) {
+    fn on_applied(&mut self, node: NodeId, at: EntryId, prefix_hash: u64, digest: u64) {
         if let Some(before) = self.applied.insert(node, at.index) {
-            self.judge(Judged::StateMachineSafety, at.index > before, &[node], || {
+            self.check(Invariant::StateMachineSafety, at.index > before, &[node], || {
                 text!("applied entry {index} after entry {before}", index = at.index)
             });
         }
-        if self.order.next_index() == at.index {
-            self.order.push(Applied { at, prefix, digest });
+        if self.applied_entries.next_index() == at.index {
+            self.applied_entries.push(AppliedEntry { at, prefix_hash, digest });
             return;
         }
-        let known = self.order.get(at.index).copied();
-        let is_same = known.is_none_or(|known| known.prefix == prefix && known.digest == digest);
-        self.judge(Judged::StateMachineSafety, is_same, &[node], || {
+        let known = self.applied_entries.get(at.index).copied();
+        let is_same = known.is_none_or(|known| known.prefix_hash == prefix_hash && known.digest == digest);
+        self.check(Invariant::StateMachineSafety, is_same, &[node], || {
             text!("diverged from another server when applying entry {index}", index = at.index)
         });
     }

@@ -1,4 +1,4 @@
-//! What people say to clients.
+//! Commands and workloads.
 
 use std::fmt;
 
@@ -8,14 +8,14 @@ use sim::random::below;
 use text::{Text, text};
 
 use super::machine::{KeyValue, Machine};
-use super::members::{Change, Step, server};
+use super::members::{Change, ChangeStep, parse_server};
 use super::{Call, Recovery};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Input<M: Machine = KeyValue> {
-    Ask(Call<M>),
-    /// Speak to this server from now on.
-    Use(NodeId),
+    Call(Call<M>),
+    /// Switches the client to this server.
+    UseServer(NodeId),
     /// Orderly shutdown (SIGTERM).
     Stop,
     /// The flags that a server was restarted with.
@@ -23,25 +23,25 @@ pub enum Input<M: Machine = KeyValue> {
 }
 
 impl Input {
-    /// Reads an input as a script says it.
+    /// Parses a client command.
     ///
     /// # Errors
-    /// A sentence that says what is understood.
+    /// The text is not a valid command. The message lists valid ones.
     pub fn parse(text: &str) -> Result<Input, Text> {
         let (word, rest) = text.trim().split_once(char::is_whitespace).unwrap_or((text.trim(), ""));
         Ok(match word {
-            "use" => Input::Use(server(rest.trim())?),
-            "transfer" => Input::Ask(Call::Transfer(server(rest.trim())?)),
-            "member" => Input::Ask(Call::Change(Change::parse(rest)?)),
+            "use" => Input::UseServer(parse_server(rest.trim())?),
+            "transfer" => Input::Call(Call::Transfer(parse_server(rest.trim())?)),
+            "member" => Input::Call(Call::Change(Change::parse(rest)?)),
             "local" => {
                 let op = Op::parse(rest)?;
                 if !op.is_read() {
                     return Err(text!("only reads can be local, as in `local get x`"));
                 }
-                Input::Ask(Call::Local(op))
+                Input::Call(Call::Local(op))
             }
-            _ => Op::parse(text).map(|op| Input::Ask(Call::Execute(op))).map_err(|why| {
-                text!("{why}; other commands: `local get x`, `member add n4`, `transfer n2`, `use n2`")
+            _ => Op::parse(text).map(|op| Input::Call(Call::Execute(op))).map_err(|reason| {
+                text!("{reason}; other commands: `local get x`, `member add n4`, `transfer n2`, `use n2`")
             })?,
         })
     }
@@ -50,8 +50,8 @@ impl Input {
 impl<M: Machine> fmt::Display for Input<M> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Input::Ask(call) => call.fmt(f),
-            Input::Use(server) => write!(f, "use n{}", server.0 + 1),
+            Input::Call(call) => call.fmt(f),
+            Input::UseServer(server) => write!(f, "use n{}", server.0 + 1),
             Input::Stop => f.write_str("stop"),
             Input::Recover(recovery) => recovery.fmt(f),
         }
@@ -93,12 +93,12 @@ pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<I
         "local" => Call::Local(offer("reads")?),
         "members" if ordinal.is_multiple_of(4) => {
             let id = NodeId(below(bits, 5) as u16);
-            Call::Change(Change(vec![if bits & 1 == 0 { Step::AddVoter(id) } else { Step::Remove(id) }]))
+            Call::Change(Change(vec![if bits & 1 == 0 { ChangeStep::AddVoter(id) } else { ChangeStep::Remove(id) }]))
         }
         "members" => Call::Execute(offer("writes")?),
         _ => Call::Execute(offer(kind)?),
     };
-    Some(Input::Ask(call))
+    Some(Input::Call(call))
 }
 
 #[cfg(test)]
@@ -106,14 +106,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn inputs_print_as_they_are_read() {
+    fn inputs_round_trip_through_display() {
         let lines =
             ["use n3", "put x 1", "get x", "cas x 1 2", "local get x", "member add n4 remove n1", "transfer n2"];
         for line in lines {
             assert_eq!(Input::parse(line).expect(line).to_string(), line);
         }
-        for wrong in ["use", "use c1", "use n0", "elect", "put x", "local put x 1", "member n4", "transfer"] {
-            assert!(Input::parse(wrong).is_err(), "{wrong}");
+        for invalid in ["use", "use c1", "use n0", "elect", "put x", "local put x 1", "member n4", "transfer"] {
+            assert!(Input::parse(invalid).is_err(), "{invalid}");
         }
     }
 }

@@ -5,12 +5,12 @@ use sim::{NodeId, Time};
 use text::Text;
 
 use super::ghost::Output;
-use super::log::{Command, Entry, Place, Request};
+use super::log::{Command, Entry, EntryId, Request};
 use super::machine::Machine;
 use super::message::Message;
 use super::progress::{Progress, ProgressState};
 use super::reads::ReadOnly;
-use super::server::{Ctx, Phase, Server};
+use super::server::{Ctx, Server, ServerState};
 use super::{RequestError, Rules, Timer, config};
 
 /// Volatile state on leaders (Figure 2).
@@ -32,8 +32,8 @@ impl<M: Machine> Server<M> {
         ctx.cancel_timer(Timer::Election);
         self.lead = Some(self.me);
         let last = self.log.last();
-        let peers = self.members.everyone().into_iter().filter(|id| *id != self.me);
-        self.phase = Phase::Leader(Leader {
+        let peers = self.members.all_members().into_iter().filter(|id| *id != self.me);
+        self.state = ServerState::Leader(Leader {
             followers: peers.map(|id| (id, Progress::new(last.index + 1, false, ctx.monotonic()))).collect(),
             own_match: last.index,
             transferee: None,
@@ -41,16 +41,16 @@ impl<M: Machine> Server<M> {
             read_only: ReadOnly::default(),
         });
         self.trace_state("BecomeLeader");
-        ctx.set_timer(Timer::Heartbeat, self.config.heartbeat);
+        ctx.set_timer(Timer::Heartbeat, self.config.heartbeat_interval);
         self.arm_check_quorum(ctx);
         ctx.note("{0} wins the election and becomes leader for term {1}", [self.me.into(), self.term.into()]);
         if self.members.is_forced() {
             ctx.output(Output::Recovered { last });
         }
-        ctx.output(Output::Leads { term: self.term, log: self.log.clone() });
+        ctx.output(Output::BecameLeader { term: self.term, log: self.log.clone() });
         ctx.mark_as(config::ELECTED, "elected leader for term {0}", [self.term.into()]);
         // The no-op entry lets the leader commit the entries of earlier terms (§8).
-        if !self.config.flaws.commit_of_old_terms && !self.config.flaws.change_before_own_commit {
+        if !self.config.bugs.commit_of_old_terms && !self.config.bugs.change_before_own_commit {
             self.append_entry(None, ctx);
         }
         self.append_forced_changes(ctx);
@@ -60,7 +60,7 @@ impl<M: Machine> Server<M> {
 
     /// The leader's view of a follower's log. `None` on other servers and for non-members.
     pub fn progress(&self, id: NodeId) -> Option<&Progress> {
-        let Phase::Leader(leader) = &self.phase else { return None };
+        let ServerState::Leader(leader) = &self.state else { return None };
         leader.followers.get(&id)
     }
 
@@ -73,13 +73,13 @@ impl<M: Machine> Server<M> {
         let term = self.term;
         if let Some(Request { command: Command::Change(change), .. }) = &request {
             self.trace_change_proposed(change);
-            if let Phase::Leader(leader) = &mut self.phase {
+            if let ServerState::Leader(leader) = &mut self.state {
                 leader.pending_conf_index = self.log.last().index + 1;
             }
         } else {
             self.trace_state("Replicate");
         }
-        let index = self.push(Entry { term, request }, ctx);
+        let index = self.push_entry(Entry { term, request }, ctx);
         self.send_after_sync(self.me, Message::AppResp { term, index, hint: None });
         index
     }
@@ -87,7 +87,7 @@ impl<M: Machine> Server<M> {
     /// Appends and replicates a proposal on the leader, and returns its index (`stepLeader`, `MsgProp`).
     pub(crate) fn propose(&mut self, request: Request<M>, ctx: &mut Ctx<'_, M>) -> Result<u64, RequestError> {
         let is_etcd = self.config.rules == Rules::Etcd;
-        let args = || [self.me.into(), Text::verbatim(request.words()).into()];
+        let args = || [self.me.into(), Text::verbatim(request.label()).into()];
         if self.is_transferring() {
             ctx.note("{0} is transferring leadership and drops `{1}`", args());
             return Err(if is_etcd { RequestError::ProposalDropped } else { RequestError::TransferInProgress });
@@ -113,7 +113,7 @@ impl<M: Machine> Server<M> {
     }
 
     pub(crate) fn broadcast_append(&mut self, send_if_empty: bool, ctx: &mut Ctx<'_, M>) {
-        let Phase::Leader(leader) = &self.phase else { return };
+        let ServerState::Leader(leader) = &self.state else { return };
         let followers: Vec<NodeId> = leader.followers.keys().copied().collect();
         for id in followers {
             self.maybe_send_append(id, send_if_empty, ctx);
@@ -122,27 +122,27 @@ impl<M: Machine> Server<M> {
 
     /// Sends the follower's next entries, or a snapshot if they are compacted. Returns whether anything was sent.
     pub(crate) fn maybe_send_append(&mut self, to: NodeId, send_if_empty: bool, ctx: &mut Ctx<'_, M>) -> bool {
-        let Phase::Leader(leader) = &mut self.phase else { return false };
+        let ServerState::Leader(leader) = &mut self.state else { return false };
         let Some(progress) = leader.followers.get_mut(&to).filter(|peer| !peer.is_paused()) else { return false };
         let prev_index = progress.next - 1;
         let Some(prev_term) = self.log.term_at(prev_index) else { return self.maybe_send_snapshot(to, ctx) };
-        let is_full = progress.state == ProgressState::Replicate && progress.is_full(self.config.inflight);
-        let limit = if is_full { 0 } else { self.config.batch as usize };
+        let is_full = progress.state == ProgressState::Replicate && progress.is_full(self.config.max_inflight_messages);
+        let limit = if is_full { 0 } else { self.config.max_append_entries as usize };
         let entries: Vec<Entry<M>> =
             self.log.iter_from(prev_index + 1).take(limit).map(|(_, entry)| entry.clone()).collect();
         if entries.is_empty() && !send_if_empty {
             return false;
         }
-        progress.sent_entries(entries.len() as u64, self.config.inflight);
+        progress.sent_entries(entries.len() as u64, self.config.max_inflight_messages);
         progress.sent_commit = self.committed;
-        let prev = Place { term: prev_term, index: prev_index };
+        let prev = EntryId { term: prev_term, index: prev_index };
         self.send(to, Message::App { term: self.term, prev, entries, commit: self.committed });
         true
     }
 
-    pub(crate) fn on_append_resp(&mut self, from: NodeId, index: u64, hint: Option<Place>, ctx: &mut Ctx<'_, M>) {
+    pub(crate) fn on_append_resp(&mut self, from: NodeId, index: u64, hint: Option<EntryId>, ctx: &mut Ctx<'_, M>) {
         let first_index = self.log.base().index + 1;
-        let Phase::Leader(leader) = &mut self.phase else { return };
+        let ServerState::Leader(leader) = &mut self.state else { return };
         if from == self.me {
             leader.own_match = leader.own_match.max(index);
             if self.maybe_commit(ctx) {
@@ -167,7 +167,7 @@ impl<M: Machine> Server<M> {
         }
         // After an unsafe recovery, a follower can have committed entries that the leader does not have. (The
         // seeded bug has the same effect, and there the leader trusts the response, as etcd's library would.)
-        if index > self.log.last().index && !self.config.flaws.vote_without_log_check {
+        if index > self.log.last().index && !self.config.bugs.vote_without_log_check {
             return;
         }
         let ends_probe = progress.matched == index && progress.state == ProgressState::Probe;
@@ -198,9 +198,9 @@ impl<M: Machine> Server<M> {
         }
         self.trace_state("Commit");
         let Some(index) = committable else { return false };
-        let place = Place { term: self.log.term_at(index).unwrap_or_default(), index };
-        let prefix = self.log.prefix(index).unwrap_or_default();
-        ctx.output(Output::Commits { place, prefix, members: self.members.clone() });
+        let entry_id = EntryId { term: self.log.term_at(index).unwrap_or_default(), index };
+        let prefix_hash = self.log.prefix_hash(index).unwrap_or_default();
+        ctx.output(Output::Committed { entry_id, prefix_hash, members: self.members.clone() });
         ctx.mark_as(config::COMMITTED, "committed up to index {0}", [index.into()]);
         self.release_pending_read_index(ctx);
         true
@@ -208,28 +208,28 @@ impl<M: Machine> Server<M> {
 
     /// The highest uncommitted index that a majority has on disk, if its entry is from the current term (§5.4.2).
     fn committable_index(&self) -> Option<u64> {
-        let Phase::Leader(leader) = &self.phase else { return None };
-        let flaws = self.config.flaws;
+        let ServerState::Leader(leader) = &self.state else { return None };
+        let bugs = self.config.bugs;
         let matched =
             |id| if id == self.me { leader.own_match } else { self.progress(id).map_or(0, |peer| peer.matched) };
-        let index = if flaws.commit_without_quorum { leader.own_match } else { self.members.reached(&matched) };
-        let is_current = self.log.term_at(index) == Some(self.term) || flaws.commit_of_old_terms;
+        let index = if bugs.commit_without_quorum { leader.own_match } else { self.members.quorum_value(&matched) };
+        let is_current = self.log.term_at(index) == Some(self.term) || bugs.commit_of_old_terms;
         (index > self.committed && is_current).then_some(index)
     }
 
     pub(crate) fn on_heartbeat_timer(&mut self, ctx: &mut Ctx<'_, M>) {
-        ctx.set_timer(Timer::Heartbeat, self.config.heartbeat);
+        ctx.set_timer(Timer::Heartbeat, self.config.heartbeat_interval);
         self.broadcast_heartbeat(ctx.monotonic());
         self.sync_commit_index(ctx);
     }
 
     /// A heartbeat has no consistency check, so its commit index is capped at the follower's match index.
     pub(crate) fn broadcast_heartbeat(&mut self, now: Time) {
-        let Phase::Leader(leader) = &mut self.phase else { return };
+        let ServerState::Leader(leader) = &mut self.state else { return };
         let (term, reads) = (self.term, leader.read_only.heartbeat_context());
         let mut heartbeats = Vec::new();
         for (id, progress) in leader.followers.iter_mut() {
-            let matched = if self.config.flaws.commit_beyond_match { u64::MAX } else { progress.matched };
+            let matched = if self.config.bugs.commit_beyond_match { u64::MAX } else { progress.matched };
             let commit = self.committed.min(matched);
             progress.sent_commit = commit;
             heartbeats.push((*id, Message::Heartbeat { term, commit, reads, sent: now }));
@@ -241,7 +241,7 @@ impl<M: Machine> Server<M> {
 
     pub(crate) fn on_heartbeat_resp(&mut self, from: NodeId, reads: u64, sent: Time, ctx: &mut Ctx<'_, M>) {
         let last = self.log.last().index;
-        let Phase::Leader(leader) = &mut self.phase else { return };
+        let ServerState::Leader(leader) = &mut self.state else { return };
         let Some(progress) = leader.followers.get_mut(&from) else { return };
         // SOFAJRaft's lease starts when the heartbeat was sent (`lastRpcSendTimestamp`), which makes lease reads safe.
         let contact = if self.config.rules == Rules::Jraft { sent } else { ctx.monotonic() };

@@ -1,12 +1,30 @@
-//! Raft, as etcd's library runs it: one log, written by one leader at a time, the same on a majority of disks.
+//! The Raft consensus algorithm: a re-implementation of etcd-io/raft, with the election and request rules of
+//! hashicorp/raft and SOFAJRaft as alternatives ([`Rules`]).
 //!
-//! # How it goes
+//! Time is divided into *terms*, each with at most one leader. A follower whose randomized election timeout expires
+//! requests votes (`election`, `timeouts`). A server grants one vote per term, and only to a candidate whose log is at
+//! least as up to date as its own. The leader appends client requests to its log and replicates them (`leader`,
+//! `progress`, `follower`). An entry of the leader's term is committed, with all earlier entries, once a majority has
+//! it on disk; every server then applies it (`apply`). A follower that needs compacted entries gets a snapshot.
 //!
-//! Time is divided into *terms*, each with at most one leader. Who hears no leader for a drawn time asks for votes
-//! (`election`); a server gives one a term, and none to a log older than its own. The leader appends what clients want and
-//! sends each follower what that lacks (`leader`, `progress`, `follower`). What a majority has on disk is committed, and with
-//! it all that stands before; then every server applies it. Who lacks what the leader has forgotten is sent the whole state
-//! (`snapshots`).
+//! # Main types
+//!
+//! - [`Raft`] is the protocol. It replicates a key-value store, or any [`Machine`] when it is embedded.
+//! - [`server::Server`] is one server's state, and [`Stable`] its disk.
+//! - [`Message`] has the RPCs, with etcd's names.
+//! - [`embedding::RaftSystem`] gives the properties and views access to a system that embeds Raft.
+//!
+//! # Invariants
+//!
+//! Election safety, log matching, leader completeness and state machine safety (Figure 3) are checked after every
+//! step, with durability and linearizability; see [`properties`]. Votes and acknowledgements are sent only after fsync.
+//!
+//! # Sources
+//!
+//! - Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm (Extended Version)",
+//!   <https://raft.github.io/raft.pdf>. Section and figure numbers refer to this paper.
+//! - Ongaro, "Consensus: Bridging Theory and Practice" (2014), cited as "dissertation".
+//! - <https://github.com/etcd-io/raft>, <https://github.com/hashicorp/raft>, <https://github.com/sofastack/sofa-jraft>.
 //!
 //! `docs/systems/raft.md` has the message names, the differences from etcd-io/raft, and common misconceptions.
 
@@ -21,7 +39,7 @@ mod error;
 mod follower;
 mod ghost;
 mod input;
-pub mod invariants;
+pub mod properties;
 pub mod leader;
 pub mod log;
 mod machine;
@@ -32,7 +50,7 @@ pub mod progress;
 mod reads;
 mod ready;
 mod recovery;
-pub mod replicated;
+pub mod embedding;
 mod requests;
 pub mod server;
 mod snapshots;
@@ -40,7 +58,7 @@ mod storage;
 #[cfg(test)]
 mod tests;
 mod timeouts;
-mod trace;
+mod tla_trace;
 mod transfer;
 
 use std::fmt;
@@ -52,7 +70,7 @@ use sim::{
 };
 use text::{Inspect, Text};
 
-pub use config::{AS_CONSUL, AS_NACOS, Config, Rules};
+pub use config::{CONSUL_OPTIONS, Config, NACOS_OPTIONS, Rules};
 pub use error::RequestError;
 pub use ghost::{Ghost, Output};
 pub use input::{CLUSTER_COMMANDS, Input};
@@ -65,7 +83,7 @@ pub use recovery::Recovery;
 pub use server::Node;
 pub use storage::{Record, Stable};
 
-/// The system, as a type.
+/// The Raft protocol, replicating the state machine `M`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Raft<M = KeyValue>(PhantomData<M>);
 
@@ -75,14 +93,16 @@ pub enum Role {
     Client,
 }
 
-/// What a client asks of its server.
+/// A client's request to its server.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Call<M: Machine = KeyValue> {
+    /// A write, or a linearizable read.
     Execute(M::Op),
-    /// A read that the server answers from what it has, however old.
+    /// A serializable read, served from the server's own state. It may be stale.
     Local(M::Op),
+    /// A membership change.
     Change(Change),
-    /// Have this server lead.
+    /// Transfers leadership to this server.
     Transfer(NodeId),
 }
 
@@ -109,17 +129,17 @@ impl<M: Machine> fmt::Display for Call<M> {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
-    /// No leader was heard from.
+    /// The election timeout.
     Election,
-    /// Leader: time to say that it is there.
+    /// Leader: the heartbeat interval.
     Heartbeat,
-    /// Leader: time to see whether a quorum was heard from.
-    Quorum,
-    /// The leader has not said up to where to read.
-    Read,
-    /// Client: the answer to this request has not come in time.
+    /// Leader: checks that a quorum is still responding.
+    CheckQuorum,
+    /// An unanswered ReadIndex request is retried, or fails.
+    ReadIndex,
+    /// Client: the request with this number times out.
     Request(u64),
-    /// Client: time to try another server.
+    /// Client: connects to the next server.
     Retry,
     /// The earliest deadline of the server's pending requests.
     Deadline,
@@ -167,8 +187,8 @@ impl<M: Machine> ProtocolTypes for Raft<M> {
         match timer {
             Timer::Election => "election".to_owned(),
             Timer::Heartbeat => "heartbeat".to_owned(),
-            Timer::Quorum => "quorum".to_owned(),
-            Timer::Read => "read".to_owned(),
+            Timer::CheckQuorum => "quorum".to_owned(),
+            Timer::ReadIndex => "read".to_owned(),
             Timer::Request(number) => format!("request {number}"),
             Timer::Retry => "retry".to_owned(),
             Timer::Deadline => "deadline".to_owned(),
@@ -197,7 +217,7 @@ impl Protocol for Raft {
     }
 
     fn seeded_bugs() -> &'static [SeededBug] {
-        config::FLAWS
+        config::SEEDED_BUGS
     }
 
     fn milestones() -> &'static [Milestone] {
@@ -205,7 +225,7 @@ impl Protocol for Raft {
     }
 
     fn properties() -> &'static [Property<Self>] {
-        invariants::CLAIMS
+        properties::PROPERTIES
     }
 
     fn validate(settings: &Settings) -> Result<(), InvalidSetting> {
@@ -218,7 +238,7 @@ impl Protocol for Raft {
 
     fn roster(config: &Config) -> Roster<Role> {
         let mut roster = Roster::default();
-        for _ in 0..config.servers() {
+        for _ in 0..config.server_count() {
             roster.add(NodeKind::Server, Role::Server);
         }
         for _ in 0..config.clients {
@@ -258,6 +278,6 @@ impl Protocol for Raft {
     const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
 
     fn observe(ghost: &mut Ghost, seen: Observation<'_, Self>) {
-        ghost.witness(&seen);
+        ghost.observe(&seen);
     }
 }

@@ -1,4 +1,4 @@
-//! The log: entries by number, each with the term in which a leader made it. Its beginning may be forgotten behind a snapshot.
+//! The replicated log. Indexes start at 1, and a prefix that a snapshot covers may be compacted.
 
 use std::fmt;
 
@@ -10,26 +10,27 @@ use text::{Inspect, Inspected};
 use super::machine::{KeyValue, Machine};
 use super::members::{Change, Members};
 
-/// Where a log ends. Of two logs the one whose last entry is of the later term is more recent, and of the same term the longer.
+/// The term and index of an entry (`entryID`). Ordering the last entries of two logs tells which log is more up to
+/// date (§5.4.1).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Place {
+pub struct EntryId {
     pub term: u32,
     pub index: u64,
 }
 
-impl Inspect for Place {
+impl Inspect for EntryId {
     fn inspect(&self) -> Inspected {
         Inspected::record("Entry", &[("term", &self.term), ("index", &self.index)])
     }
 }
 
-impl fmt::Display for Place {
+impl fmt::Display for EntryId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}:{}", self.term, self.index)
     }
 }
 
-/// What a client wants done, with where the answer goes.
+/// A proposed command, with the client and the request id for its response.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Request<M: Machine = KeyValue> {
     pub client: NodeId,
@@ -46,98 +47,110 @@ pub enum Command<M: Machine = KeyValue> {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Entry<M: Machine = KeyValue> {
     pub term: u32,
-    /// None is what a new leader begins with.
+    /// `None` for a no-op entry, such as a new leader's first.
     pub request: Option<Request<M>>,
 }
 
-/// The machine after all entries up to a place.
+/// The state machine and the configuration after all entries up to `last_included` (§7).
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Snapshot<M: Machine = KeyValue> {
-    pub place: Place,
-    pub prefix: u64,
+    #[inspect(name = "place")]
+    pub last_included: EntryId,
+    #[inspect(name = "prefix")]
+    pub prefix_hash: u64,
     pub members: Members,
     pub state: M,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct Kept<M: Machine> {
+struct HashedEntry<M: Machine> {
     entry: Entry<M>,
-    prefix: u64,
+    prefix_hash: u64,
 }
 
+/// Each entry is stored with a hash of the log up to it, so that invariants can compare logs in constant time.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Log<M: Machine = KeyValue> {
-    entries: ChunkedLog<Kept<M>>,
-    /// What stands before the first entry that is still there.
-    base: Place,
-    prefix: u64,
+    entries: ChunkedLog<HashedEntry<M>>,
+    /// The last compacted entry.
+    base: EntryId,
+    prefix_hash: u64,
 }
 
 impl<M: Machine> Log<M> {
-    /// A log that begins behind a snapshot.
-    pub fn after(base: Place, prefix: u64) -> Log<M> {
-        Log { entries: ChunkedLog::starting_at(base.index + 1), base, prefix }
+    /// An empty log that continues a snapshot.
+    pub fn starting_after(base: EntryId, prefix_hash: u64) -> Log<M> {
+        Log { entries: ChunkedLog::starting_at(base.index + 1), base, prefix_hash }
     }
 
-    pub fn base(&self) -> Place {
+    /// The last compacted entry; zero if nothing was compacted.
+    pub fn base(&self) -> EntryId {
         self.base
     }
 
-    pub fn last(&self) -> Place {
+    /// The last entry, or the base if the log is empty.
+    pub fn last(&self) -> EntryId {
         let last = self.entries.last();
-        last.map_or(self.base, |kept| Place { term: kept.entry.term, index: self.entries.next_index() - 1 })
+        last.map_or(self.base, |hashed| EntryId { term: hashed.entry.term, index: self.entries.next_index() - 1 })
     }
 
     pub fn get(&self, index: u64) -> Option<&Entry<M>> {
-        self.entries.get(index).map(|kept| &kept.entry)
+        self.entries.get(index).map(|hashed| &hashed.entry)
     }
 
     pub fn iter_from(&self, index: u64) -> impl Iterator<Item = (u64, &Entry<M>)> {
-        self.entries.iter_from(index).map(|(index, kept)| (index, &kept.entry))
+        self.entries.iter_from(index).map(|(index, hashed)| (index, &hashed.entry))
     }
 
+    /// `None` if the index is before the base or after the last entry.
     pub fn term_at(&self, index: u64) -> Option<u32> {
         if index == self.base.index { Some(self.base.term) } else { self.get(index).map(|entry| entry.term) }
     }
 
-    pub fn has(&self, place: Place) -> bool {
-        self.term_at(place.index) == Some(place.term)
+    pub fn contains(&self, id: EntryId) -> bool {
+        self.term_at(id.index) == Some(id.term)
     }
 
-    /// A fingerprint of all entries up to a number: equal for equal beginnings.
-    pub fn prefix(&self, index: u64) -> Option<u64> {
-        if index == self.base.index { Some(self.prefix) } else { self.entries.get(index).map(|kept| kept.prefix) }
+    /// The hash of all entries up to and including `index`. `None` if the index is before the base or after the end.
+    pub fn prefix_hash(&self, index: u64) -> Option<u64> {
+        if index == self.base.index {
+            Some(self.prefix_hash)
+        } else {
+            self.entries.get(index).map(|hashed| hashed.prefix_hash)
+        }
     }
 
+    /// Appends an entry and returns its index.
     pub fn push(&mut self, entry: Entry<M>) -> u64 {
-        let before = self.entries.last().map_or(self.prefix, |kept| kept.prefix);
-        let prefix = hash_of(&(before, &entry));
-        self.entries.push(Kept { entry, prefix })
+        let before = self.entries.last().map_or(self.prefix_hash, |hashed| hashed.prefix_hash);
+        let prefix_hash = hash_of(&(before, &entry));
+        self.entries.push(HashedEntry { entry, prefix_hash })
     }
 
     pub fn truncate_after(&mut self, index: u64) {
         self.entries.truncate_after(index.max(self.base.index));
     }
 
-    pub fn forget_upto(&mut self, index: u64) {
-        if let (Some(term), Some(prefix)) = (self.term_at(index), self.prefix(index)) {
-            self.base = Place { term, index };
-            self.prefix = prefix;
+    /// Discards the entries up to and including `index`. Does nothing if the log does not have that index.
+    pub fn compact(&mut self, index: u64) {
+        if let (Some(term), Some(prefix_hash)) = (self.term_at(index), self.prefix_hash(index)) {
+            self.base = EntryId { term, index };
+            self.prefix_hash = prefix_hash;
             self.entries.compact_through(index);
         }
     }
 
-    /// The last place up to `index` whose term is not after `term`: where a log with such an end may agree with this one
-    /// (`findConflictByTerm`). Without a term it is not known any more.
-    pub fn find_conflict_by_term(&self, index: u64, term: u32) -> Place {
+    /// The last entry at or before `index` whose term is at most `term`: the best guess at where another log matches
+    /// this one (`raftLog.findConflictByTerm`). The returned term is zero if this log does not know it.
+    pub fn find_conflict_by_term(&self, index: u64, term: u32) -> EntryId {
         for index in (1..=index).rev() {
             match self.term_at(index) {
-                None => return Place { term: 0, index },
-                Some(own) if own <= term => return Place { term: own, index },
+                None => return EntryId { term: 0, index },
+                Some(own) if own <= term => return EntryId { term: own, index },
                 Some(_) => {}
             }
         }
-        Place::default()
+        EntryId::default()
     }
 }
 
@@ -154,26 +167,26 @@ mod tests {
     }
 
     #[test]
-    fn a_conflict_is_skipped_term_by_term() {
+    fn find_conflict_by_term_skips_whole_terms() {
         // The examples in the comments of `stepLeader`.
-        assert_eq!(log_of(&[1, 3, 3, 3, 5, 5, 5, 5, 5]).find_conflict_by_term(6, 2), Place { term: 1, index: 1 });
-        assert_eq!(log_of(&[1, 3, 3, 4, 4, 5, 5, 5, 6]).find_conflict_by_term(8, 3), Place { term: 3, index: 3 });
-        assert_eq!(log_of(&[2, 2]).find_conflict_by_term(2, 1), Place::default());
+        assert_eq!(log_of(&[1, 3, 3, 3, 5, 5, 5, 5, 5]).find_conflict_by_term(6, 2), EntryId { term: 1, index: 1 });
+        assert_eq!(log_of(&[1, 3, 3, 4, 4, 5, 5, 5, 6]).find_conflict_by_term(8, 3), EntryId { term: 3, index: 3 });
+        assert_eq!(log_of(&[2, 2]).find_conflict_by_term(2, 1), EntryId::default());
     }
 
     #[test]
-    fn a_later_term_is_more_recent_than_a_longer_log() {
+    fn a_higher_last_term_is_more_up_to_date_than_a_longer_log() {
         assert!(log_of(&[1, 2]).last() > log_of(&[1, 1, 1]).last());
         assert!(log_of(&[1, 1, 1]).last() > log_of(&[1, 1]).last());
     }
 
     #[test]
-    fn equal_beginnings_have_equal_fingerprints() {
+    fn equal_prefixes_have_equal_hashes() {
         let (one, mut other) = (log_of(&[1, 1, 2]), log_of(&[1, 1, 3]));
-        assert_eq!(one.prefix(2), other.prefix(2));
-        assert_ne!(one.prefix(3), other.prefix(3));
-        other.forget_upto(2);
-        assert_eq!((other.prefix(2), other.base().index), (one.prefix(2), 2));
+        assert_eq!(one.prefix_hash(2), other.prefix_hash(2));
+        assert_ne!(one.prefix_hash(3), other.prefix_hash(3));
+        other.compact(2);
+        assert_eq!((other.prefix_hash(2), other.base().index), (one.prefix_hash(2), 2));
         other.truncate_after(0);
         assert_eq!(other.last().index, 2, "what a snapshot covers is not cut");
     }

@@ -1,48 +1,51 @@
-//! Who votes and who only follows, and how that changes: by one server, or by several through a joint configuration in which
-//! a majority of the old voters and one of the new have to agree (`confchange`).
+//! Cluster configurations and membership changes (`confchange`): one server at a time (dissertation, §4.1), or several
+//! through joint consensus, which needs a majority of both the old and the new voters (§6).
 
 use std::fmt;
 
 use sim::NodeId;
 use text::{Inspect, Text, text};
 
-/// Servers that a configuration has at most.
-pub const MOST: usize = 16;
+/// An upper bound on the voters of a configuration.
+pub const MAX_VOTERS: usize = 16;
 
+/// A configuration (`tracker.Config`).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub struct Members {
     pub voters: Vec<NodeId>,
-    /// The voters of the configuration that is being left; empty unless two are joint.
+    /// The old voters during joint consensus; otherwise empty.
     pub outgoing: Vec<NodeId>,
-    /// They follow without a vote.
+    /// Non-voting members.
     pub learners: Vec<NodeId>,
-    /// Outgoing voters that will be learners.
+    /// Outgoing voters that become learners when the joint configuration ends (`LearnersNext`).
     demoted: Vec<NodeId>,
     /// Former members that have not been added again.
     pub removed: Vec<NodeId>,
     /// After an unsafe recovery: the changes from the old configuration that are not in the log yet.
-    pub(crate) forced: Vec<Step>,
+    pub(crate) forced: Vec<ChangeStep>,
 }
 
+/// The change of one server (`ConfChangeSingle`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
-pub enum Step {
+pub enum ChangeStep {
     AddVoter(NodeId),
     AddLearner(NodeId),
     Remove(NodeId),
 }
 
-impl Step {
-    pub fn who(self) -> NodeId {
-        let (Step::AddVoter(id) | Step::AddLearner(id) | Step::Remove(id)) = self;
+impl ChangeStep {
+    pub fn server(self) -> NodeId {
+        let (ChangeStep::AddVoter(id) | ChangeStep::AddLearner(id) | ChangeStep::Remove(id)) = self;
         id
     }
 }
 
-/// One step is a change at once; several make a joint configuration, and none leaves it.
+/// A membership change (`ConfChangeV2`). One step takes effect directly, several enter a joint configuration, and an
+/// empty change leaves it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
-pub struct Change(pub Vec<Step>);
+pub struct Change(pub Vec<ChangeStep>);
 
-/// What a vote has come to.
+/// The outcome of an election so far (`quorum.VoteResult`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum VoteResult {
     Won,
@@ -50,36 +53,38 @@ pub enum VoteResult {
     Pending,
 }
 
-fn is_majority(ids: &[NodeId], has: &dyn Fn(NodeId) -> bool) -> bool {
-    ids.is_empty() || 2 * ids.iter().filter(|id| has(**id)).count() > ids.len()
+fn is_majority(ids: &[NodeId], is_included: &dyn Fn(NodeId) -> bool) -> bool {
+    ids.is_empty() || 2 * ids.iter().filter(|id| is_included(**id)).count() > ids.len()
 }
 
-/// The highest position that a majority has reached.
-fn reached(ids: &[NodeId], position: &dyn Fn(NodeId) -> u64) -> u64 {
-    let mut positions = [0; MOST];
-    let count = ids.len().min(MOST);
+/// The highest value that a majority of `ids` has reached; `u64::MAX` for no ids (`MajorityConfig.CommittedIndex`).
+fn quorum_value(ids: &[NodeId], value: &dyn Fn(NodeId) -> u64) -> u64 {
+    let mut values = [0; MAX_VOTERS];
+    let count = ids.len().min(MAX_VOTERS);
     if count == 0 {
         return u64::MAX;
     }
-    for (place, id) in positions.iter_mut().zip(ids) {
-        *place = position(*id);
+    for (slot, id) in values.iter_mut().zip(ids) {
+        *slot = value(*id);
     }
-    let positions = &mut positions[..count];
-    positions.sort_unstable();
-    positions[(count - 1) / 2]
+    let values = &mut values[..count];
+    values.sort_unstable();
+    values[(count - 1) / 2]
 }
 
 impl Members {
-    pub fn of(voters: impl Iterator<Item = NodeId>) -> Members {
+    pub fn from_voters(voters: impl Iterator<Item = NodeId>) -> Members {
         Members { voters: voters.collect(), ..Members::default() }
     }
 
-    pub fn has_quorum(&self, has: &dyn Fn(NodeId) -> bool) -> bool {
-        is_majority(&self.voters, has) && is_majority(&self.outgoing, has)
+    /// Whether the selected servers are a majority of the voters and, during joint consensus, of the outgoing voters.
+    pub fn has_quorum(&self, is_included: &dyn Fn(NodeId) -> bool) -> bool {
+        is_majority(&self.voters, is_included) && is_majority(&self.outgoing, is_included)
     }
 
-    pub fn reached(&self, position: &dyn Fn(NodeId) -> u64) -> u64 {
-        reached(&self.voters, position).min(reached(&self.outgoing, position))
+    /// The highest value, such as a match index, that a quorum has reached (`JointConfig.CommittedIndex`).
+    pub fn quorum_value(&self, value: &dyn Fn(NodeId) -> u64) -> u64 {
+        quorum_value(&self.voters, value).min(quorum_value(&self.outgoing, value))
     }
 
     pub fn vote_result(&self, vote: &dyn Fn(NodeId) -> Option<bool>) -> VoteResult {
@@ -96,8 +101,7 @@ impl Members {
         self.voters.contains(&id) || self.outgoing.contains(&id)
     }
 
-    /// Whether this is the only one that decides anything.
-    pub fn is_alone(&self, id: NodeId) -> bool {
+    pub fn is_only_voter(&self, id: NodeId) -> bool {
         self.voters == [id] && self.outgoing.is_empty()
     }
 
@@ -105,13 +109,14 @@ impl Members {
         !self.outgoing.is_empty()
     }
 
-    /// Everyone with a vote, each once, in order.
-    pub fn electorate(&self) -> Vec<NodeId> {
-        united(&self.voters, &self.outgoing)
+    /// The voters and the outgoing voters, sorted.
+    pub fn all_voters(&self) -> Vec<NodeId> {
+        sorted_union(&self.voters, &self.outgoing)
     }
 
-    pub fn everyone(&self) -> Vec<NodeId> {
-        united(&self.electorate(), &self.learners)
+    /// All voters and learners, sorted.
+    pub fn all_members(&self) -> Vec<NodeId> {
+        sorted_union(&self.all_voters(), &self.learners)
     }
 
     pub fn contains(&self, id: NodeId) -> bool {
@@ -125,22 +130,24 @@ impl Members {
 
     /// The configuration in which exactly `voters` are members, as set by an unsafe recovery.
     pub(crate) fn force(&self, voters: &[NodeId]) -> Members {
-        let added = voters.iter().filter(|id| !self.voters.contains(id)).map(|id| Step::AddVoter(*id));
-        let dropped = self.everyone().into_iter().filter(|id| !voters.contains(id)).map(Step::Remove);
-        let mut forced: Vec<Step> = self.forced.iter().copied().chain(added).chain(dropped).collect();
+        let added = voters.iter().filter(|id| !self.voters.contains(id)).map(|id| ChangeStep::AddVoter(*id));
+        let dropped = self.all_members().into_iter().filter(|id| !voters.contains(id)).map(ChangeStep::Remove);
+        let mut forced: Vec<ChangeStep> = self.forced.iter().copied().chain(added).chain(dropped).collect();
         if forced.is_empty() {
-            forced.extend(voters.first().copied().map(Step::AddVoter));
+            forced.extend(voters.first().copied().map(ChangeStep::AddVoter));
         }
-        self.succeeded_by(Members { voters: voters.to_vec(), forced, ..Members::default() })
+        self.record_removed(Members { voters: voters.to_vec(), forced, ..Members::default() })
     }
 
     /// Records in `next` the members that it no longer has.
-    fn succeeded_by(&self, mut next: Members) -> Members {
-        next.removed = united(&self.removed, &self.everyone()).into_iter().filter(|id| !next.contains(*id)).collect();
+    fn record_removed(&self, mut next: Members) -> Members {
+        next.removed =
+            sorted_union(&self.removed, &self.all_members()).into_iter().filter(|id| !next.contains(*id)).collect();
         next
     }
 
-    pub fn after(&self, Change(steps): &Change) -> Members {
+    /// The configuration after a change.
+    pub fn with_change(&self, Change(steps): &Change) -> Members {
         let mut next = self.clone();
         // A forced configuration already includes its own steps.
         if self.is_forced() && self.forced[..1] == **steps {
@@ -151,54 +158,54 @@ impl Members {
             next.outgoing.clear();
             next.learners.append(&mut next.demoted);
             next.learners.sort();
-            return self.succeeded_by(next);
+            return self.record_removed(next);
         }
         if steps.len() > 1 {
             next.outgoing.clone_from(&self.voters);
         }
         for step in steps {
-            let id = step.who();
+            let id = step.server();
             for list in [&mut next.voters, &mut next.learners, &mut next.demoted] {
                 list.retain(|other| *other != id);
             }
             match step {
-                Step::AddVoter(_) => next.voters.push(id),
-                Step::AddLearner(_) if next.outgoing.contains(&id) => next.demoted.push(id),
-                Step::AddLearner(_) => next.learners.push(id),
-                Step::Remove(_) => {}
+                ChangeStep::AddVoter(_) => next.voters.push(id),
+                ChangeStep::AddLearner(_) if next.outgoing.contains(&id) => next.demoted.push(id),
+                ChangeStep::AddLearner(_) => next.learners.push(id),
+                ChangeStep::Remove(_) => {}
             }
         }
         next.voters.sort();
         next.learners.sort();
-        self.succeeded_by(next)
+        self.record_removed(next)
     }
 }
 
-fn united(one: &[NodeId], other: &[NodeId]) -> Vec<NodeId> {
+fn sorted_union(one: &[NodeId], other: &[NodeId]) -> Vec<NodeId> {
     let mut all: Vec<NodeId> = one.iter().chain(other.iter().filter(|id| !one.contains(id))).copied().collect();
     all.sort();
     all
 }
 
 impl Change {
-    /// Reads `add n4`, `learn n4` and `remove n2`, one after the other.
+    /// Parses a sequence of `add n4`, `learn n4` and `remove n2`.
     ///
     /// # Errors
-    /// A sentence that says what is understood.
+    /// The sequence is empty, or has an unknown word or an invalid server name.
     pub fn parse(text: &str) -> Result<Change, Text> {
         let words: Vec<&str> = text.split_whitespace().collect();
         let step = |pair: &[&str]| {
-            let id = server(pair.get(1).copied().unwrap_or_default())?;
+            let id = parse_server(pair.get(1).copied().unwrap_or_default())?;
             match pair[0] {
-                "add" => Ok(Step::AddVoter(id)),
-                "learn" => Ok(Step::AddLearner(id)),
-                "remove" => Ok(Step::Remove(id)),
+                "add" => Ok(ChangeStep::AddVoter(id)),
+                "learn" => Ok(ChangeStep::AddLearner(id)),
+                "remove" => Ok(ChangeStep::Remove(id)),
                 other => {
                     Err(text!("unknown membership change `{other}`; expected `add n4`, `learn n4` or `remove n2`"))
                 }
             }
         };
-        let steps: Vec<Step> = words.chunks(2).map(step).collect::<Result<_, Text>>()?;
+        let steps: Vec<ChangeStep> = words.chunks(2).map(step).collect::<Result<_, Text>>()?;
         if steps.is_empty() {
             return Err(text!(
                 "missing membership change; expected `member add n4`, `member learn n4` or `member remove n2`"
@@ -208,11 +215,11 @@ impl Change {
     }
 }
 
-/// Servers come first in the roster, so that a name tells the place.
+/// Parses a server's name. Servers come first in the roster, so the name determines the id.
 ///
 /// # Errors
-/// A sentence that says how servers are named.
-pub fn server(name: &str) -> Result<NodeId, Text> {
+/// The name does not have the form `n2`.
+pub fn parse_server(name: &str) -> Result<NodeId, Text> {
     let number = name.strip_prefix('n').and_then(|number| number.parse::<u16>().ok());
     number
         .and_then(|number| number.checked_sub(1))
@@ -222,13 +229,13 @@ pub fn server(name: &str) -> Result<NodeId, Text> {
 
 impl fmt::Display for Change {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (place, step) in self.0.iter().enumerate() {
+        for (position, step) in self.0.iter().enumerate() {
             let (word, id) = match step {
-                Step::AddVoter(id) => ("add", id),
-                Step::AddLearner(id) => ("learn", id),
-                Step::Remove(id) => ("remove", id),
+                ChangeStep::AddVoter(id) => ("add", id),
+                ChangeStep::AddLearner(id) => ("learn", id),
+                ChangeStep::Remove(id) => ("remove", id),
             };
-            write!(f, "{}{word} n{}", if place == 0 { "" } else { " " }, id.0 + 1)?;
+            write!(f, "{}{word} n{}", if position == 0 { "" } else { " " }, id.0 + 1)?;
         }
         Ok(())
     }
@@ -239,11 +246,11 @@ mod tests {
     use super::*;
 
     fn members(voters: &[u16]) -> Members {
-        Members::of(voters.iter().copied().map(NodeId))
+        Members::from_voters(voters.iter().copied().map(NodeId))
     }
 
     #[test]
-    fn a_majority_decides() {
+    fn a_vote_is_won_by_a_majority() {
         for (count, needed) in [(1, 1), (2, 2), (3, 2), (4, 3), (5, 3)] {
             let all = members(&(0..count).collect::<Vec<u16>>());
             for granted in 0..=count {
@@ -253,23 +260,23 @@ mod tests {
         }
         let four = members(&[0, 1, 2, 3]);
         assert_eq!(four.vote_result(&|id| Some(id.0 < 2)), VoteResult::Lost, "a tie is lost");
-        assert_eq!(four.reached(&|id| u64::from(id.0) + 5), 6, "three of four are there");
+        assert_eq!(four.quorum_value(&|id| u64::from(id.0) + 5), 6, "three of four are there");
     }
 
     #[test]
-    fn two_joint_configurations_need_a_majority_of_each() {
+    fn joint_consensus_needs_a_majority_of_both_configurations() {
         let change = Change::parse("add n4 remove n1 learn n2").expect("it is one");
-        let joint = members(&[0, 1, 2]).after(&change);
+        let joint = members(&[0, 1, 2]).with_change(&change);
         assert_eq!((joint.voters.len(), joint.outgoing.len(), joint.learners.len()), (2, 3, 0));
         assert!(!joint.has_quorum(&|id| id.0 <= 1), "that is the old majority alone");
         assert!(joint.has_quorum(&|id| id.0 >= 1));
-        let left = joint.after(&Change::default());
+        let left = joint.with_change(&Change::default());
         assert_eq!(left.voters, [NodeId(2), NodeId(3)]);
         assert_eq!(left.learners, [NodeId(1)]);
         assert!(!left.is_joint());
         assert_eq!(change.to_string(), "add n4 remove n1 learn n2");
-        for wrong in ["", "add", "add c1", "grow n4"] {
-            assert!(Change::parse(wrong).is_err(), "{wrong}");
+        for invalid in ["", "add", "add c1", "grow n4"] {
+            assert!(Change::parse(invalid).is_err(), "{invalid}");
         }
     }
 }

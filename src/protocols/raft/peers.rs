@@ -6,7 +6,7 @@ use sim::{NodeId, Span, Time};
 
 use super::log::Request;
 use super::machine::Machine;
-use super::message::{LEADER, Message};
+use super::message::{Message, PEER_CHANNEL};
 use super::server::{Ctx, Server};
 use super::{Rules, Timer};
 
@@ -58,7 +58,7 @@ impl<M: Machine> Server<M> {
 
     /// Sends a request to the leader once. It is lost if the connection cannot be opened or breaks.
     pub(crate) fn forward(&mut self, leader: NodeId, request: Request<M>, ctx: &mut Ctx<'_, M>) {
-        ctx.connect(leader, LEADER);
+        ctx.connect(leader, PEER_CHANNEL);
         if !self.peers.links.contains_key(&leader) {
             self.peers.dialing.push((leader, request));
         } else if self.config.rules == Rules::Etcd {
@@ -90,14 +90,14 @@ impl<M: Machine> Server<M> {
     }
 
     pub(crate) fn close_link(&mut self, peer: NodeId, ctx: &mut Ctx<'_, M>) {
-        ctx.close(peer, LEADER);
+        ctx.close(peer, PEER_CHANNEL);
         self.on_link_lost(peer, ctx);
     }
 
     /// Closes an idle connection to a new leader. It may be half-open after a partition, which the keep-alives of a real
     /// transport would have noticed.
     pub(crate) fn refresh_link(&mut self, leader: NodeId, ctx: &mut Ctx<'_, M>) {
-        if !self.config.peer_streams && self.peers.links.contains_key(&leader) && !self.desk.uses_link(leader) {
+        if !self.config.peer_streams && self.peers.links.contains_key(&leader) && !self.requests.uses_link(leader) {
             self.close_link(leader, ctx);
         }
     }
@@ -120,8 +120,8 @@ impl<M: Machine> Server<M> {
             ctx.broadcast(self.peers.links.keys().copied(), Message::LinkHeartbeat);
             // A spare waits to be dialed. A removed member dials, and so learns of its removal.
             if self.members.contains(self.me) || self.members.removed.contains(&self.me) {
-                for peer in self.members.everyone() {
-                    ctx.connect(peer, LEADER);
+                for peer in self.members.all_members() {
+                    ctx.connect(peer, PEER_CHANNEL);
                 }
             }
         }

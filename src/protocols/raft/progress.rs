@@ -1,4 +1,4 @@
-//! What a leader knows of one follower's log, and how it sends what is missing (`tracker.Progress`).
+//! The leader's view of one follower's log, and its flow control (`tracker.Progress`).
 
 use std::collections::VecDeque;
 
@@ -6,28 +6,28 @@ use sim::Time;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum ProgressState {
-    /// One message at a time, to find where the logs agree.
+    /// The match index is unknown. The leader sends one append at a time to find it.
     Probe,
-    /// One after the other, without waiting for answers.
+    /// The leader pipelines appends without waiting for responses.
     Replicate,
-    /// The follower is sent the state up to this number, and nothing else.
+    /// A snapshot at this index is in flight, and appends are paused.
     Snapshot(u64),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Progress {
-    /// The logs are known to agree up to here.
+    /// `matchIndex`: the follower's log is known to match the leader's up to here.
     pub matched: u64,
-    /// The next entry to send.
+    /// `nextIndex`: the next entry to send.
     pub next: u64,
     pub state: ProgressState,
-    /// It was heard from since the quorum was last checked.
+    /// The follower has responded since the last quorum check.
     pub recent_active: bool,
-    /// Nothing more until it answers.
+    /// No append is sent until the follower responds (`MsgAppFlowPaused`).
     pub flow_paused: bool,
-    /// The last entry of each message under way.
+    /// The last index of each unacknowledged append (`Inflights`).
     pub inflight: VecDeque<u64>,
-    /// The highest commit index that it was told.
+    /// The highest commit index sent to the follower.
     pub sent_commit: u64,
     /// When the follower last responded, or when the leader began to replicate to it.
     pub last_contact: Time,
@@ -51,8 +51,8 @@ impl Progress {
         self.flow_paused || matches!(self.state, ProgressState::Snapshot(_))
     }
 
-    fn enter(&mut self, flow: ProgressState, next: u64) {
-        self.state = flow;
+    fn reset_state(&mut self, state: ProgressState, next: u64) {
+        self.state = state;
         self.next = next;
         self.flow_paused = false;
         self.inflight.clear();
@@ -61,44 +61,45 @@ impl Progress {
 
     pub fn become_probe(&mut self) {
         let next = match self.state {
-            ProgressState::Snapshot(upto) => upto.max(self.matched) + 1,
+            ProgressState::Snapshot(snapshot_index) => snapshot_index.max(self.matched) + 1,
             _ => self.matched + 1,
         };
-        self.enter(ProgressState::Probe, next);
+        self.reset_state(ProgressState::Probe, next);
     }
 
     pub fn become_replicate(&mut self) {
-        self.enter(ProgressState::Replicate, self.matched + 1);
+        self.reset_state(ProgressState::Replicate, self.matched + 1);
     }
 
-    pub fn become_snapshot(&mut self, upto: u64) {
-        self.enter(ProgressState::Snapshot(upto), upto + 1);
-        self.sent_commit = upto;
+    pub fn become_snapshot(&mut self, snapshot_index: u64) {
+        self.reset_state(ProgressState::Snapshot(snapshot_index), snapshot_index + 1);
+        self.sent_commit = snapshot_index;
     }
 
-    /// The snapshot did not arrive: the next attempt begins where the logs are known to agree.
-    pub fn abandon_snapshot(&mut self) {
-        self.enter(ProgressState::Probe, self.matched + 1);
+    /// Returns to probing from the match index.
+    pub fn on_snapshot_failed(&mut self) {
+        self.reset_state(ProgressState::Probe, self.matched + 1);
     }
 
-    pub fn sent_entries(&mut self, entries: u64, window: u64) {
+    /// Records an append with this many entries, and pauses after a probe or when the window is full (`SentEntries`).
+    pub fn sent_entries(&mut self, entries: u64, max_inflight: u64) {
         match self.state {
             ProgressState::Replicate => {
                 if entries > 0 {
                     self.next += entries;
                     self.inflight.push_back(self.next - 1);
                 }
-                self.flow_paused = self.is_full(window);
+                self.flow_paused = self.is_full(max_inflight);
             }
             _ => self.flow_paused |= entries > 0,
         }
     }
 
-    pub fn is_full(&self, window: u64) -> bool {
-        self.inflight.len() as u64 >= window
+    pub fn is_full(&self, max_inflight: u64) -> bool {
+        self.inflight.len() as u64 >= max_inflight
     }
 
-    /// The follower's log agrees up to `index`; false if that is nothing new.
+    /// Records that the follower's log matches up to `index`. Returns false for a stale response (`MaybeUpdate`).
     pub fn maybe_update(&mut self, index: u64) -> bool {
         if index <= self.matched {
             return false;
@@ -113,7 +114,7 @@ impl Progress {
         while self.inflight.pop_front_if(|last| *last <= index).is_some() {}
     }
 
-    /// The follower's log does not agree at `rejected`, and may at `hint`; false if that is old news.
+    /// Lowers `next` after the append at `rejected` was rejected. Returns false for a stale response (`MaybeDecrTo`).
     pub fn maybe_decrease_to(&mut self, rejected: u64, hint: u64) -> bool {
         let next = match self.state {
             ProgressState::Replicate if rejected <= self.matched => return false,
@@ -129,7 +130,7 @@ impl Progress {
         true
     }
 
-    /// Whether word of this commit index could let the follower go on.
+    /// Whether sending this commit index could advance the follower's (`CanBumpCommit`).
     pub fn can_bump_commit(&self, index: u64) -> bool {
         index > self.sent_commit && self.sent_commit + 1 < self.next
     }
@@ -140,7 +141,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_probe_finds_the_agreement_and_then_the_rest_flows() {
+    fn probing_finds_the_match_index_then_replication_fills_the_window() {
         let mut progress = Progress::new(10, true, Time::ZERO);
         progress.sent_entries(1, 2);
         assert!(progress.is_paused(), "one message at a time");
@@ -159,13 +160,13 @@ mod tests {
     }
 
     #[test]
-    fn behind_a_snapshot_only_the_rest_is_missing() {
+    fn probing_resumes_after_the_snapshot_unless_it_failed() {
         let mut progress = Progress::new(1, true, Time::ZERO);
         progress.become_snapshot(20);
         assert!(progress.is_paused());
         let mut failed = progress.clone();
         progress.become_probe();
-        failed.abandon_snapshot();
+        failed.on_snapshot_failed();
         assert_eq!((progress.next, failed.next), (21, 1));
     }
 }

@@ -10,12 +10,12 @@ use sim::{NodeId, Span, Time};
 
 use super::machine::Machine;
 use super::message::{Message, Reply};
-use super::requests::Stage;
-use super::server::{Ctx, Phase, Server};
+use super::requests::RequestStage;
+use super::server::{Ctx, Server, ServerState};
 use super::{RequestError, Rules, Timer};
 
 /// etcd's `readIndexRetryTime`.
-const READ_INDEX_RETRY: Span = Span::millis(500);
+const READ_INDEX_RETRY_INTERVAL: Span = Span::millis(500);
 
 /// The requesting server, and its number for the request.
 type ReadIndexRequest = (NodeId, u64);
@@ -40,11 +40,11 @@ impl ReadOnly {
     }
 }
 
-/// A server's reads. One batch at a time shares a ReadIndex request (etcd's `LinearizableReadLoop`).
+/// A server's pending reads. One batch at a time shares a ReadIndex request (etcd's `LinearizableReadLoop`).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(crate) struct ReadBatch<M: Machine> {
-    current: Vec<Read<M>>,
-    next: Vec<Read<M>>,
+    current: Vec<PendingRead<M>>,
+    next: Vec<PendingRead<M>>,
     /// The number of the current batch's ReadIndex request.
     number: u64,
     /// When the current batch fails if it has no read index yet.
@@ -53,7 +53,7 @@ pub(crate) struct ReadBatch<M: Machine> {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct Read<M: Machine> {
+struct PendingRead<M: Machine> {
     client: NodeId,
     xid: u64,
     op: M::Op,
@@ -74,9 +74,9 @@ impl<M: Machine> Server<M> {
     pub(crate) fn on_read_index(&mut self, from: NodeId, number: u64, ctx: &mut Ctx<'_, M>) {
         let has_committed = self.has_committed_in_term();
         let skips_quorum = self.has_read_lease(ctx.monotonic())
-            || self.members.is_alone(self.me)
-            || self.config.flaws.read_without_quorum;
-        let Phase::Leader(leader) = &mut self.phase else { return };
+            || self.members.is_only_voter(self.me)
+            || self.config.bugs.read_without_quorum;
+        let ServerState::Leader(leader) = &mut self.state else { return };
         if !has_committed {
             leader.read_only.postponed.push((from, number));
         } else if skips_quorum {
@@ -91,19 +91,19 @@ impl<M: Machine> Server<M> {
     /// it until the leader steps down (`ReadOnlyLeaseBased`; Consul's default consistency mode).
     fn has_read_lease(&self, now: Time) -> bool {
         let is_valid = || self.lease_remaining(now) > Span::ZERO && !self.is_transferring();
-        self.config.reads_by_lease && (self.config.rules != Rules::Jraft || is_valid())
+        self.config.lease_reads && (self.config.rules != Rules::Jraft || is_valid())
     }
 
     /// Called after each commit (`releasePendingReadIndexMessages`).
     pub(crate) fn release_pending_read_index(&mut self, ctx: &mut Ctx<'_, M>) {
-        let Phase::Leader(leader) = &mut self.phase else { return };
+        let ServerState::Leader(leader) = &mut self.state else { return };
         for (from, number) in std::mem::take(&mut leader.read_only.postponed) {
             self.on_read_index(from, number, ctx);
         }
     }
 
     pub(crate) fn on_read_ack(&mut self, from: NodeId, context: u64, ctx: &mut Ctx<'_, M>) {
-        let Phase::Leader(leader) = &mut self.phase else { return };
+        let ServerState::Leader(leader) = &mut self.state else { return };
         let read_only = &mut leader.read_only;
         if context == 0 {
             return;
@@ -112,7 +112,7 @@ impl<M: Machine> Server<M> {
         *acked = (*acked).max(context);
         let own = read_only.heartbeat_context();
         let acked = |id| if id == self.me { own } else { read_only.acks.get(&id).copied().unwrap_or(0) };
-        let confirmed = self.members.reached(&acked);
+        let confirmed = self.members.quorum_value(&acked);
         let mut responses = Vec::new();
         while read_only.confirmed < confirmed
             && let Some(response) = read_only.unconfirmed.pop_front()
@@ -137,12 +137,12 @@ impl<M: Machine> Server<M> {
 /// The side of the server that has the client's request.
 impl<M: Machine> Server<M> {
     pub(crate) fn enqueue_read(&mut self, client: NodeId, xid: u64, op: M::Op, ctx: &mut Ctx<'_, M>) {
-        self.desk.reads.next.push(Read { client, xid, op });
+        self.requests.reads.next.push(PendingRead { client, xid, op });
         self.start_read_batch(ctx);
     }
 
     fn start_read_batch(&mut self, ctx: &mut Ctx<'_, M>) {
-        let reads = &mut self.desk.reads;
+        let reads = &mut self.requests.reads;
         if reads.current.is_empty() && !reads.next.is_empty() {
             reads.current = std::mem::take(&mut reads.next);
             reads.number += 1;
@@ -152,8 +152,8 @@ impl<M: Machine> Server<M> {
     }
 
     fn send_read_index(&mut self, ctx: &mut Ctx<'_, M>) {
-        let ReadBatch { number, deadline, .. } = self.desk.reads;
-        ctx.set_timer(Timer::Read, READ_INDEX_RETRY.min(deadline.since(ctx.monotonic())));
+        let ReadBatch { number, deadline, .. } = self.requests.reads;
+        ctx.set_timer(Timer::ReadIndex, READ_INDEX_RETRY_INTERVAL.min(deadline.since(ctx.monotonic())));
         match self.lead {
             Some(leader) if leader == self.me => self.on_read_index(self.me, number, ctx),
             Some(leader) => self.send(leader, Message::ReadIndex { number }),
@@ -162,10 +162,10 @@ impl<M: Machine> Server<M> {
     }
 
     pub(crate) fn on_read_timer(&mut self, ctx: &mut Ctx<'_, M>) {
-        if !self.desk.reads.awaits_read_index() {
+        if !self.requests.reads.awaits_read_index() {
             return;
         }
-        if ctx.monotonic() < self.desk.reads.deadline {
+        if ctx.monotonic() < self.requests.reads.deadline {
             self.send_read_index(ctx);
         } else {
             self.finish_read_batch(Some(RequestError::Timeout), ctx);
@@ -174,11 +174,11 @@ impl<M: Machine> Server<M> {
 
     /// etcd fails the batch, and its client retries (`requestCurrentIndex`).
     pub(crate) fn on_leader_changed_during_read(&mut self, ctx: &mut Ctx<'_, M>) {
-        if !self.desk.reads.awaits_read_index() {
+        if !self.requests.reads.awaits_read_index() {
             return;
         }
         if self.config.rules == Rules::Etcd {
-            ctx.cancel_timer(Timer::Read);
+            ctx.cancel_timer(Timer::ReadIndex);
             self.finish_read_batch(Some(RequestError::LeaderChanged), ctx);
         } else {
             self.send_read_index(ctx);
@@ -186,28 +186,28 @@ impl<M: Machine> Server<M> {
     }
 
     pub(crate) fn on_read_index_resp(&mut self, number: u64, index: u64, ctx: &mut Ctx<'_, M>) {
-        if number == self.desk.reads.number && self.desk.reads.awaits_read_index() {
-            ctx.cancel_timer(Timer::Read);
-            self.desk.reads.read_index = Some(index);
+        if number == self.requests.reads.number && self.requests.reads.awaits_read_index() {
+            ctx.cancel_timer(Timer::ReadIndex);
+            self.requests.reads.read_index = Some(index);
             self.serve_reads(ctx);
         }
     }
 
     /// Serves the current batch if its read index is applied.
     pub(crate) fn serve_reads(&mut self, ctx: &mut Ctx<'_, M>) {
-        if self.desk.reads.read_index.is_some_and(|index| index <= self.applied) && !self.is_installing() {
+        if self.requests.reads.read_index.is_some_and(|index| index <= self.applied) && !self.is_installing() {
             self.finish_read_batch(None, ctx);
         }
     }
 
     fn finish_read_batch(&mut self, error: Option<RequestError>, ctx: &mut Ctx<'_, M>) {
-        self.desk.reads.read_index = None;
-        for Read { client, xid, op } in std::mem::take(&mut self.desk.reads.current) {
+        self.requests.reads.read_index = None;
+        for PendingRead { client, xid, op } in std::mem::take(&mut self.requests.reads.current) {
             let reply = match error {
                 Some(error) => Reply::Failed { error, may_apply: false },
-                None => Reply::Done { answer: self.machine.read(&op), at: self.last_applied() },
+                None => Reply::Done { response: self.machine.read(&op), at: self.last_applied() },
             };
-            self.complete(client, xid, Stage::Reading, reply, ctx);
+            self.complete(client, xid, RequestStage::Reading, reply, ctx);
         }
         self.start_read_batch(ctx);
     }

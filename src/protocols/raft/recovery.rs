@@ -12,9 +12,9 @@ use text::{Inspect, Text, text};
 
 use super::config;
 use super::ghost::Output;
-use super::log::{Command, Log, Place, Snapshot};
+use super::log::{Command, EntryId, Log, Snapshot};
 use super::machine::Machine;
-use super::members::{Change, server};
+use super::members::{Change, parse_server};
 use super::server::{Ctx, Server};
 use super::storage::Record;
 
@@ -38,7 +38,7 @@ impl Recovery {
             ["--peers", names @ ..] if !names.is_empty() => {
                 let mut peers = Vec::new();
                 for name in names {
-                    let id = server(name)?;
+                    let id = parse_server(name)?;
                     match peers.binary_search(&id) {
                         Ok(_) => return Err(text!("duplicate peer `{name}`", name = Text::data(name))),
                         Err(position) => peers.insert(position, id),
@@ -73,8 +73,11 @@ impl<M: Machine> Server<M> {
             Recovery::Peers(peers) => (peers.clone(), last),
         };
         let args = [self.me.into(), Text::verbatim(recovery).into()];
-        let is_foreign = self.config.is_foreign(self.me);
-        if voters.iter().any(|id| !self.config.is_server(*id) || self.config.is_foreign(*id) != is_foreign) {
+        let is_in_second_cluster = self.config.is_in_second_cluster(self.me);
+        if voters
+            .iter()
+            .any(|id| !self.config.is_server(*id) || self.config.is_in_second_cluster(*id) != is_in_second_cluster)
+        {
             return ctx.report("{0} ignores `{1}`: unknown server", args);
         }
         if last == 0 {
@@ -88,22 +91,22 @@ impl<M: Machine> Server<M> {
             ctx.write(Record::Truncate { after: index });
         }
         let mut state = self.machine.clone();
-        for (_, entry) in self.log.iter_from(self.applied + 1).take_while(|(at, _)| *at <= index) {
+        for (_, entry) in self.log.iter_from(self.applied + 1).take_while(|(entry_index, _)| *entry_index <= index) {
             if let Some(Command::Execute(op)) = entry.request.as_ref().map(|request| &request.command) {
                 state.apply(op);
             }
         }
         let snapshot = Snapshot {
-            place: Place { term: self.log.term_at(index).unwrap_or_default(), index },
-            prefix: self.log.prefix(index).unwrap_or_default(),
+            last_included: EntryId { term: self.log.term_at(index).unwrap_or_default(), index },
+            prefix_hash: self.log.prefix_hash(index).unwrap_or_default(),
             members: self.members_at(index).force(&voters),
             // Encoding drops the notifications that the machine has queued for the embedding server.
             state: M::decode(&state.encode()),
         };
-        self.log = Log::after(snapshot.place, snapshot.prefix);
+        self.log = Log::starting_after(snapshot.last_included, snapshot.prefix_hash);
         self.committed = index;
         self.members = snapshot.members.clone();
-        self.install(Arc::new(snapshot), true);
+        self.install_snapshot(Arc::new(snapshot), true);
         ctx.output(Output::Recovering { voters });
         ctx.mark_as(config::RECOVERED, "forced a new configuration at index {0}", [index.into()]);
         self.flush(ctx);

@@ -10,17 +10,17 @@ use super::client::Client;
 use super::config::{self, Config};
 use super::election::VoteTracker;
 use super::leader::Leader;
-use super::log::{Log, Place, Snapshot};
+use super::log::{EntryId, Log, Snapshot};
 use super::machine::{KeyValue, Machine};
 use super::members::Members;
-use super::message::{CLIENT, LEADER, Message, SNAPSHOT};
+use super::message::{CLIENT_CHANNEL, Message, PEER_CHANNEL, SNAPSHOT_CHANNEL};
 use super::peers::Peers;
-use super::ready::Disk;
-use super::requests::Desk;
-use super::snapshots::{Incoming, Outgoing};
+use super::ready::DiskWriter;
+use super::requests::RequestTracker;
+use super::snapshots::{IncomingSnapshot, OutgoingSnapshot};
 use super::storage::Stable;
 use super::timeouts::ElectionTimer;
-use super::trace::TraceEvent;
+use super::tla_trace::TlaEvent;
 use super::{Input, Raft, Role, Rules, Timer};
 
 pub type Ctx<'a, M = KeyValue> = Context<'a, Raft<M>>;
@@ -34,7 +34,7 @@ pub enum Node<M: Machine = KeyValue> {
 
 /// The server states of the paper's Figure 4.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Phase {
+pub enum ServerState {
     Follower,
     Candidate(VoteTracker),
     Leader(Leader),
@@ -50,7 +50,7 @@ pub struct Server<M: Machine = KeyValue> {
     pub vote: Option<NodeId>,
     /// The leader of the current term, if it is known.
     pub lead: Option<NodeId>,
-    pub phase: Phase,
+    pub state: ServerState,
     pub log: Log<M>,
     /// `commitIndex`.
     pub committed: u64,
@@ -61,21 +61,21 @@ pub struct Server<M: Machine = KeyValue> {
     pub members: Members,
     /// The latest snapshot on disk (§7).
     pub snapshot: Arc<Snapshot<M>>,
-    pub disk: Disk<M>,
-    pub desk: Desk<M>,
+    pub disk: DiskWriter<M>,
+    pub requests: RequestTracker<M>,
     pub(crate) election_timer: ElectionTimer,
     pub(crate) peers: Peers<M>,
-    pub(crate) incoming: Option<Incoming>,
-    pub(crate) outgoing: LiteMap<NodeId, Outgoing<M>>,
+    pub(crate) incoming_snapshot: Option<IncomingSnapshot>,
+    pub(crate) outgoing_snapshots: LiteMap<NodeId, OutgoingSnapshot<M>>,
     /// The leader's commit index was beyond the entries of its latest append.
     pub(crate) is_catching_up: bool,
     pub(crate) was_removed: bool,
     /// An orderly shutdown is waiting for the leadership transfer.
     pub(crate) is_stopping: bool,
     /// The seeded bug `applied_ahead`: the index of the entry that is skipped after a restart.
-    pub(crate) skipped: Option<u64>,
+    pub(crate) skipped_index: Option<u64>,
     /// Trace events of the current step that are not output yet.
-    pub(crate) trace: Vec<TraceEvent>,
+    pub(crate) tla_events: Vec<TlaEvent>,
 }
 
 impl<M: Machine> Node<M> {
@@ -98,43 +98,45 @@ impl<M: Machine> Server<M> {
     /// Starts as a follower from the latest snapshot, and applies the entries that the disk records as committed.
     pub fn boot(config: Config, stable: &Stable<M>, ctx: &mut Ctx<'_, M>) -> Server<M> {
         let initial = || Snapshot {
-            place: Place::default(),
-            prefix: 0,
-            members: Members::of(config.founders(ctx.me())),
+            last_included: EntryId::default(),
+            prefix_hash: 0,
+            members: Members::from_voters(config.initial_voters(ctx.me())),
             state: M::default(),
         };
         let snapshot = stable.snapshot().cloned().unwrap_or_else(|| Arc::new(initial()));
         let log = stable.log.clone();
-        let state = stable.state;
+        let hard_state = stable.hard_state;
         let mut server = Server {
             me: ctx.me(),
             config,
-            term: state.term,
-            vote: state.vote,
+            term: hard_state.term,
+            vote: hard_state.vote,
             lead: None,
-            phase: Phase::Follower,
-            committed: state.commit.clamp(snapshot.place.index, log.last().index.max(snapshot.place.index)),
-            applied: snapshot.place.index,
+            state: ServerState::Follower,
+            committed: hard_state
+                .commit
+                .clamp(snapshot.last_included.index, log.last().index.max(snapshot.last_included.index)),
+            applied: snapshot.last_included.index,
             machine: snapshot.state.clone(),
             members: snapshot.members.clone(),
             snapshot,
-            disk: Disk::recovered(state, log.last().index),
+            disk: DiskWriter::recovered(hard_state, log.last().index),
             log,
-            desk: Desk::default(),
+            requests: RequestTracker::default(),
             election_timer: ElectionTimer::new(&config, ctx),
             peers: Peers::default(),
-            incoming: None,
-            outgoing: LiteMap::new(),
+            incoming_snapshot: None,
+            outgoing_snapshots: LiteMap::new(),
             is_catching_up: false,
             was_removed: false,
             is_stopping: false,
-            skipped: Some(state.commit).filter(|_| config.flaws.applied_ahead),
-            trace: Vec::new(),
+            skipped_index: Some(hard_state.commit).filter(|_| config.bugs.applied_ahead),
+            tla_events: Vec::new(),
         };
-        if config.members_appended {
+        if config.changes_members_on_append {
             server.members = server.members_at(u64::MAX);
         }
-        server.reset(state.term, ctx);
+        server.reset(hard_state.term, ctx);
         server.trace_state("InitState");
         server.flush(ctx);
         if config.peer_streams {
@@ -143,15 +145,16 @@ impl<M: Machine> Server<M> {
         server
     }
 
+    /// Handles one event, and then persists and sends its results.
     pub fn step(&mut self, event: Event<Raft<M>>, ctx: &mut Ctx<'_, M>) {
         match event {
-            Event::Message { from, body } if self.is_of_another_cluster(from) => {
+            Event::Message { from, body } if self.has_cluster_id_mismatch(from) => {
                 if !body.is_routine() {
                     ctx.note("{0} rejects a message from {1}: cluster ID mismatch", [self.me.into(), from.into()]);
                     ctx.mark(config::CLUSTER_ID_MISMATCH);
                 }
             }
-            Event::Connected { peer, channel } if self.is_of_another_cluster(peer) => ctx.close(peer, channel),
+            Event::Connected { peer, channel } if self.has_cluster_id_mismatch(peer) => ctx.close(peer, channel),
             Event::Message { from, body } if self.rejects_as_removed(from) => {
                 if !matches!(body, Message::MemberRemoved { .. }) {
                     ctx.send(from, Message::MemberRemoved { term: self.term });
@@ -168,14 +171,14 @@ impl<M: Machine> Server<M> {
                 ctx.note("{0} is a server; `{1}` is a client command", [self.me.into(), Text::verbatim(&input).into()]);
             }
             Event::Durable { file, upto } => self.on_durable(file, upto, ctx),
-            Event::Connected { peer, channel: SNAPSHOT } => self.on_snapshot_connected(peer, ctx),
-            Event::Connected { peer, channel: LEADER } => self.on_link_connected(peer, ctx),
-            Event::Connected { peer, .. } if self.config.is_server(peer) => ctx.close(peer, CLIENT),
-            Event::Connected { peer, .. } => self.desk.add_client(peer),
-            Event::Disconnected { peer, channel: SNAPSHOT, reason: why } => self.on_snapshot_lost(peer, why),
-            Event::Disconnected { peer, channel: LEADER, .. } => self.on_link_lost(peer, ctx),
+            Event::Connected { peer, channel: SNAPSHOT_CHANNEL } => self.on_snapshot_connected(peer, ctx),
+            Event::Connected { peer, channel: PEER_CHANNEL } => self.on_link_connected(peer, ctx),
+            Event::Connected { peer, .. } if self.config.is_server(peer) => ctx.close(peer, CLIENT_CHANNEL),
+            Event::Connected { peer, .. } => self.requests.add_client(peer),
+            Event::Disconnected { peer, channel: SNAPSHOT_CHANNEL, reason } => self.on_snapshot_lost(peer, reason),
+            Event::Disconnected { peer, channel: PEER_CHANNEL, .. } => self.on_link_lost(peer, ctx),
             Event::Disconnected { peer, .. } if self.config.is_server(peer) => {}
-            Event::Disconnected { peer, .. } => self.desk.forget(peer),
+            Event::Disconnected { peer, .. } => self.requests.remove_client(peer),
         }
         self.flush(ctx);
         if self.is_stopping && self.lead.is_some_and(|leader| leader != self.me) {
@@ -184,14 +187,15 @@ impl<M: Machine> Server<M> {
     }
 
     /// Every peer message carries a cluster ID (etcd's `X-Etcd-Cluster-ID`).
-    fn is_of_another_cluster(&self, peer: NodeId) -> bool {
-        self.config.is_server(peer) && self.config.is_foreign(peer) != self.config.is_foreign(self.me)
+    fn has_cluster_id_mismatch(&self, peer: NodeId) -> bool {
+        self.config.is_server(peer)
+            && self.config.is_in_second_cluster(peer) != self.config.is_in_second_cluster(self.me)
     }
 
     /// Handles a message from another node, or one from this server to itself that was waiting for fsync.
     pub(crate) fn on_message(&mut self, from: NodeId, body: Message<M>, ctx: &mut Ctx<'_, M>) {
         if let Some(term) = body.term() {
-            if self.refuses_candidate(from, &body, ctx) {
+            if self.maybe_refuse_candidate(from, &body, ctx) {
                 return;
             }
             self.trace_received(from, &body);
@@ -214,9 +218,10 @@ impl<M: Machine> Server<M> {
                 self.on_leader_message(from, ctx);
                 self.on_heartbeat(from, commit, reads, sent, ctx);
             }
-            Message::Snap { term, place, prefix, members, bytes, digest } => {
+            Message::Snap { term, last_included, prefix_hash, members, bytes, digest } => {
                 self.on_leader_message(from, ctx);
-                self.incoming = Some(Incoming::new(from, term, place, prefix, members, bytes, digest));
+                self.incoming_snapshot =
+                    Some(IncomingSnapshot::new(from, term, last_included, prefix_hash, members, bytes, digest));
                 self.on_chunk(from, &[], ctx);
             }
             Message::Chunk { bytes } => self.on_chunk(from, &bytes, ctx),
@@ -227,7 +232,7 @@ impl<M: Machine> Server<M> {
             Message::PropResp { client, xid, reply } => self.on_prop_resp(from, client, xid, reply, ctx),
             Message::ReadIndex { number } => self.on_read_index(from, number, ctx),
             Message::ReadIndexResp { number, index, .. } => self.on_read_index_resp(number, index, ctx),
-            Message::TransferLeader { to } => self.hand_over(to, ctx),
+            Message::TransferLeader { to } => self.start_leader_transfer(to, ctx),
             Message::LinkHeartbeat => self.on_link_heartbeat(from, ctx.monotonic()),
             Message::MemberRemoved { term } => self.on_member_removed(term, ctx),
             Message::ClientRequest { xid, call } => self.on_client_request(from, xid, call, ctx),
@@ -265,8 +270,8 @@ impl<M: Machine> Server<M> {
         match timer {
             Timer::Election => self.on_election_timeout(ctx),
             Timer::Heartbeat => self.on_heartbeat_timer(ctx),
-            Timer::Quorum => self.on_check_quorum(ctx),
-            Timer::Read => self.on_read_timer(ctx),
+            Timer::CheckQuorum => self.on_check_quorum(ctx),
+            Timer::ReadIndex => self.on_read_timer(ctx),
             Timer::Deadline => self.on_deadline(ctx),
             Timer::Link => self.on_link_timer(ctx),
             Timer::Transfer => self.abort_leader_transfer(),
@@ -276,12 +281,12 @@ impl<M: Machine> Server<M> {
     }
 
     pub fn is_leader(&self) -> bool {
-        matches!(self.phase, Phase::Leader(_))
+        matches!(self.state, ServerState::Leader(_))
     }
 
     /// Follows the sender of an append, heartbeat or snapshot of the current term.
     fn on_leader_message(&mut self, leader: NodeId, ctx: &mut Ctx<'_, M>) {
-        if !matches!(self.phase, Phase::Follower) {
+        if !matches!(self.state, ServerState::Follower) {
             self.become_follower(self.term, Some(leader), ctx);
         }
         self.reset_election_timer(ctx);
@@ -296,14 +301,14 @@ impl<M: Machine> Server<M> {
         self.on_new_leader(leader, ctx);
     }
 
-    /// Enters a term without a leader, and draws a new election timeout (`raft.reset`).
+    /// Enters a term without a leader, and samples a new election timeout (`raft.reset`).
     pub(crate) fn reset(&mut self, term: u32, ctx: &mut Ctx<'_, M>) {
         self.enter_term(term);
         self.restart_election_timer(ctx);
     }
 
     fn enter_term(&mut self, term: u32) {
-        if self.term != term || self.config.flaws.vote_reset {
+        if self.term != term || self.config.bugs.vote_reset {
             self.term = term;
             self.vote = None;
         }
@@ -311,14 +316,14 @@ impl<M: Machine> Server<M> {
     }
 
     pub(crate) fn become_follower(&mut self, term: u32, lead: Option<NodeId>, ctx: &mut Ctx<'_, M>) {
-        let previous = std::mem::replace(&mut self.phase, Phase::Follower);
+        let previous = std::mem::replace(&mut self.state, ServerState::Follower);
         // hashicorp/raft stays in `runFollower` when a follower's term changes, so its timer keeps running.
-        if self.config.rules == Rules::Hashicorp && previous == Phase::Follower {
+        if self.config.rules == Rules::Hashicorp && previous == ServerState::Follower {
             self.enter_term(term);
         } else {
             self.reset(term, ctx);
         }
-        if matches!(previous, Phase::Leader(_)) {
+        if matches!(previous, ServerState::Leader(_)) {
             self.on_step_down(ctx);
         }
         self.trace_state("BecomeFollower");
@@ -328,13 +333,13 @@ impl<M: Machine> Server<M> {
     }
 
     fn on_step_down(&mut self, ctx: &mut Ctx<'_, M>) {
-        for timer in [Timer::Heartbeat, Timer::Quorum, Timer::Transfer] {
+        for timer in [Timer::Heartbeat, Timer::CheckQuorum, Timer::Transfer] {
             ctx.cancel_timer(timer);
         }
-        for peer in self.outgoing.keys() {
-            ctx.close(*peer, SNAPSHOT);
+        for peer in self.outgoing_snapshots.keys() {
+            ctx.close(*peer, SNAPSHOT_CHANNEL);
         }
-        self.outgoing.clear();
+        self.outgoing_snapshots.clear();
         ctx.note("{0} becomes a follower", [self.me.into()]);
         ctx.mark(config::STEPPED_DOWN);
         self.reset_election_timer(ctx);

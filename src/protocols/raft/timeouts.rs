@@ -4,7 +4,7 @@ use sim::{Span, Time};
 
 use super::config::Config;
 use super::machine::Machine;
-use super::server::{Ctx, Phase, Server};
+use super::server::{Ctx, Server, ServerState};
 use super::{Rules, Timer};
 
 /// SOFAJRaft's `maxElectionDelayMs`.
@@ -16,7 +16,7 @@ const MIN_CHECK_INTERVAL: Span = Span::millis(10);
 pub(crate) struct ElectionTimer {
     /// etcd: the offset of this process's ticker, which starts at an arbitrary instant.
     tick_phase: Span,
-    /// etcd: `randomizedElectionTimeout`, drawn in whole ticks at each change of role or term.
+    /// etcd: `randomizedElectionTimeout`, sampled in whole ticks at each change of role or term.
     randomized_timeout: Span,
     /// hashicorp/raft and SOFAJRaft: the next expiry of the free-running timer that can start an election.
     next_check: Time,
@@ -33,7 +33,7 @@ impl ElectionTimer {
 }
 
 fn tick(config: &Config) -> Span {
-    config.heartbeat.min(config.election_timeout).max(Span(1))
+    config.heartbeat_interval.min(config.election_timeout).max(Span(1))
 }
 
 /// One period of the free-running timer (`randomTimeout` in both libraries).
@@ -44,12 +44,12 @@ fn random_timeout<M: Machine>(config: &Config, ctx: &mut Ctx<'_, M>) -> Span {
 }
 
 impl<M: Machine> Server<M> {
-    /// Draws a new election timeout and starts it.
+    /// Samples a new election timeout and starts it.
     pub(crate) fn restart_election_timer(&mut self, ctx: &mut Ctx<'_, M>) {
         let (config, timer) = (&self.config, &mut self.election_timer);
         if config.rules == Rules::Etcd {
             let ticks = ctx.random("election", config.election_ticks());
-            timer.randomized_timeout = config.election_timeout + config.heartbeat.times(ticks);
+            timer.randomized_timeout = config.election_timeout + config.heartbeat_interval.times(ticks);
         } else {
             timer.next_check = ctx.monotonic() + random_timeout(config, ctx);
         }
@@ -109,19 +109,19 @@ impl<M: Machine> Server<M> {
     /// The time until the leader's lease runs out: zero if a quorum has not responded within `config.lease`.
     pub(crate) fn lease_remaining(&self, now: Time) -> Span {
         let contact = |id| if id == self.me { now.0 } else { self.progress(id).map_or(0, |peer| peer.last_contact.0) };
-        (Time(self.members.reached(&contact).min(now.0)) + self.config.lease).since(now)
+        (Time(self.members.quorum_value(&contact).min(now.0)) + self.config.leader_lease).since(now)
     }
 
     pub(crate) fn arm_check_quorum(&self, ctx: &mut Ctx<'_, M>) {
         let after = match self.config.rules {
-            Rules::Etcd => self.config.lease,
+            Rules::Etcd => self.config.leader_lease,
             Rules::Hashicorp => match self.lease_remaining(ctx.monotonic()) {
-                Span::ZERO => self.config.lease,
+                Span::ZERO => self.config.leader_lease,
                 remaining => remaining.max(MIN_CHECK_INTERVAL),
             },
             Rules::Jraft => Span(self.config.election_timeout.0.div_ceil(2)),
         };
-        ctx.set_timer(Timer::Quorum, after);
+        ctx.set_timer(Timer::CheckQuorum, after);
     }
 
     /// Steps down without a quorum. etcd looks for responses since the previous check (`MsgCheckQuorum`). The other two
@@ -129,7 +129,7 @@ impl<M: Machine> Server<M> {
     pub(crate) fn on_check_quorum(&mut self, ctx: &mut Ctx<'_, M>) {
         self.arm_check_quorum(ctx);
         let has_lease = self.lease_remaining(ctx.monotonic()) > Span::ZERO;
-        let Phase::Leader(leader) = &mut self.phase else { return };
+        let ServerState::Leader(leader) = &mut self.state else { return };
         let has_quorum = if self.config.rules == Rules::Etcd {
             let is_active = |id| id == self.me || leader.followers.get(&id).is_some_and(|peer| peer.recent_active);
             let has_quorum = self.members.has_quorum(&is_active);

@@ -6,18 +6,18 @@ use sim::NodeId;
 
 use super::machine::Machine;
 use super::message::Message;
-use super::server::{Ctx, Phase, Server};
+use super::server::{Ctx, Server, ServerState};
 use super::{Rules, Timer, config};
 
 impl<M: Machine> Server<M> {
     /// Whether this server is the leader and is waiting for its transferee to take over.
     pub fn is_transferring(&self) -> bool {
-        matches!(&self.phase, Phase::Leader(leader) if leader.transferee.is_some())
+        matches!(&self.state, ServerState::Leader(leader) if leader.transferee.is_some())
     }
 
     /// Starts a transfer to `to`, which is aborted after one election timeout. A follower forwards the request.
-    pub fn hand_over(&mut self, to: NodeId, ctx: &mut Ctx<'_, M>) {
-        let Phase::Leader(leader) = &mut self.phase else {
+    pub fn start_leader_transfer(&mut self, to: NodeId, ctx: &mut Ctx<'_, M>) {
+        let ServerState::Leader(leader) = &mut self.state else {
             if let Some(leader) = self.lead {
                 self.send(leader, Message::TransferLeader { to });
             }
@@ -28,7 +28,7 @@ impl<M: Machine> Server<M> {
         }
         leader.transferee = Some(to);
         // etcd uses one counter, `electionElapsed`, for CheckQuorum and for the transfer.
-        let timer = if self.config.rules == Rules::Etcd { Timer::Quorum } else { Timer::Transfer };
+        let timer = if self.config.rules == Rules::Etcd { Timer::CheckQuorum } else { Timer::Transfer };
         ctx.set_timer(timer, self.config.election_timeout);
         self.note_transfer(to, ctx);
         self.maybe_send_timeout_now(to);
@@ -42,7 +42,7 @@ impl<M: Machine> Server<M> {
 
     /// Tells the transferee to campaign once it has the whole log.
     pub(crate) fn maybe_send_timeout_now(&mut self, to: NodeId) {
-        let Phase::Leader(leader) = &self.phase else { return };
+        let ServerState::Leader(leader) = &self.state else { return };
         if leader.transferee == Some(to) && self.progress(to).is_some_and(|peer| peer.matched == self.log.last().index)
         {
             self.send(to, Message::TimeoutNow { term: self.term });
@@ -50,7 +50,7 @@ impl<M: Machine> Server<M> {
     }
 
     pub(crate) fn abort_leader_transfer(&mut self) {
-        if let Phase::Leader(leader) = &mut self.phase {
+        if let ServerState::Leader(leader) = &mut self.state {
             leader.transferee = None;
         }
     }
@@ -67,7 +67,7 @@ impl<M: Machine> Server<M> {
             ctx.send(to, Message::TimeoutNow { term: self.term });
             self.become_follower(self.term, None, ctx);
         } else {
-            self.hand_over(to, ctx);
+            self.start_leader_transfer(to, ctx);
         }
         self.flush(ctx);
         Some(to)

@@ -282,22 +282,22 @@ impl Config {
             raft.spares = DC2_SERVERS;
         }
         let clients = settings.number("clients") as u16;
-        let services = services::Config::new(settings, raft.servers() + clients);
+        let services = services::Config::new(settings, raft.server_count() + clients);
         let names = [("lifeguard", "lifeguard"), ("tcp_pings", "tcp_pings")];
         let dc2_clients = u16::from(raft.has_two_clusters).min(clients);
         let lan = swim::Config {
             agents: services.first_node + services.role_counts().iter().map(|(_, _, count)| count).sum::<u16>(),
             seeds: raft.voters,
             joins_all_seeds: true,
-            outsiders: [(raft.voters, raft.spares), (raft.servers() + clients - dc2_clients, dc2_clients)],
+            outsiders: [(raft.voters, raft.spares), (raft.server_count() + clients - dc2_clients, dc2_clients)],
             outsiders_form_cluster: raft.has_two_clusters,
             reconnect_timeout: RECONNECT_TIMEOUT,
             leave_propagate_delay: LEAVE_PROPAGATE_DELAY,
             ..swim::Config::new(&settings.for_child(Swim::options(), &names))
         };
         let wan = raft.has_two_clusters.then(|| swim::Config {
-            agents: raft.servers(),
-            seeds: raft.servers(),
+            agents: raft.server_count(),
+            seeds: raft.server_count(),
             joins_all_seeds: true,
             lifeguard: lan.lifeguard,
             tcp_pings: lan.tcp_pings,
@@ -356,8 +356,8 @@ impl Config {
     /// The server that a client agent uses first. Agents are spread over the servers in order.
     pub fn first_server(&self, agent: NodeId) -> NodeId {
         let first = if self.datacenter(agent) == Datacenter::Dc2 { self.raft.voters } else { 0 };
-        let servers: Vec<NodeId> = self.raft.founders(NodeId(first)).collect();
-        servers[usize::from(agent.0 - self.raft.servers()) % servers.len()]
+        let servers: Vec<NodeId> = self.raft.initial_voters(NodeId(first)).collect();
+        servers[usize::from(agent.0 - self.raft.server_count()) % servers.len()]
     }
 
     /// The servers of a datacenter, including spares.

@@ -10,8 +10,8 @@ use describe::{
     MessageView, NodeAction, NodeGroup, NodeView, Requirement, Row, Shape, StoreMode, Table, TimeSeries, TimerPurpose,
     WaitsFor, deadlines, scenario,
 };
-use raft::describe::{has_room, sides, tags as raft_tags, term};
-use raft::replicated::{copies, leader};
+use raft::describe::{cluster, has_enough_bandwidth, messages as raft_tags, term};
+use raft::embedding::{leader, replica_digests};
 use sim::concat;
 use sim::{NodeId, Settings, World};
 use text::{Text, text};
@@ -147,7 +147,7 @@ impl Describe for Consul {
     }
 
     fn replica_hashes(world: &World<Self>) -> Vec<u64> {
-        copies(world)
+        replica_digests(world)
     }
 
     fn checker_op(operation: &Operation, answer: Option<&Outcome>) -> Option<CheckerOp> {
@@ -172,24 +172,24 @@ impl Describe for Consul {
 
     fn leader(world: &World<Self>) -> Option<(NodeId, Option<Epoch>)> {
         let leader = leader(world)?;
-        sides::commands_a_quorum(world, leader).then(|| (leader.me, Some(term(leader.term))))
+        cluster::has_reachable_quorum(world, leader).then(|| (leader.me, Some(term(leader.term))))
     }
 
     fn acked_writes(world: &World<Self>) -> AckedWrites {
-        sides::ledger(world)
+        cluster::acked_writes(world)
     }
 
     fn node_groups(world: &World<Self>) -> Vec<NodeGroup> {
-        sides::territories(world)
+        cluster::node_groups(world)
     }
 
     fn requirements(world: &World<Self>) -> Vec<Requirement> {
-        sides::needs(world, Self::leader(world).is_some())
+        cluster::requirements(world, Self::leader(world).is_some())
     }
 
     fn deadlines(world: &World<Self>) -> Vec<Deadline> {
         deadlines(world, |timer| match timer {
-            Timer::Raft(timer) => sides::limit(timer),
+            Timer::Raft(timer) => cluster::timer_purpose(timer),
             Timer::Request(_) => Some(TimerPurpose::new("the request times out", "request_timeout")),
             Timer::Lock(_) => Some(TimerPurpose::fixed("the lock is retried")),
             Timer::Retry(_) => Some(TimerPurpose::fixed("the request is retried")),
@@ -219,7 +219,7 @@ impl Describe for Consul {
                 ));
             }
         }
-        waits.extend(sides::servers_wait(world));
+        waits.extend(cluster::server_waits(world));
         for id in world.config().raft.server_ids() {
             let is_holding = matches!(world.node(id), Some(Node::Server(server)) if server.is_holding_requests());
             if is_holding && waits.iter().all(|wait| wait.waiter.node != Some(id)) {
@@ -231,7 +231,7 @@ impl Describe for Consul {
     }
 
     fn is_fuzzable(settings: &Settings) -> bool {
-        has_room(settings)
+        has_enough_bandwidth(settings)
     }
 
     fn membership(world: &World<Self>) -> MembershipMatrix {
@@ -296,7 +296,7 @@ fn tag(world: &World<Consul>, body: &Message) -> MessageView {
     let no = Fill::Reply { positive: false };
     let mut rows = Vec::new();
     let (label, shape, fill) = match body {
-        Message::Raft(body) => return raft_tags::tag(body),
+        Message::Raft(body) => return raft_tags::message_view(body),
         Message::Gossip(body) | Message::WanGossip(body) => return swim::describe::tags::tag(world, body),
         Message::Service(body) => return services::describe::message_view(body),
         Message::Rpc { frame, .. } => match frame {

@@ -151,7 +151,7 @@ impl Input {
         let method = match words[..] {
             ["operator", "raft", "list-peers"] => Some(Method::ListPeers),
             ["operator", "raft", "remove-peer", server] => {
-                Some(Method::RemovePeer(raft::members::server(server.strip_prefix("-id=").unwrap_or(server))?))
+                Some(Method::RemovePeer(raft::members::parse_server(server.strip_prefix("-id=").unwrap_or(server))?))
             }
             _ => request(&words).map(Method::Store),
         };
@@ -173,7 +173,7 @@ impl Input {
             ["lock", name] => Input::Lock(name.into()),
             ["unlock", name] => Input::Unlock(name.into()),
             ["write", lock, value] => Input::Write { lock: lock.into(), value: value.into() },
-            ["use", server] => Input::Use(raft::members::server(server)?),
+            ["use", server] => Input::Use(raft::members::parse_server(server)?),
             ["members"] => Input::Members,
             ["leave"] => Input::Leave,
             ["force-leave", node] => Input::ForceLeave(node.into()),

@@ -2,7 +2,7 @@
 //! dc1.
 
 use machines::Machine;
-use raft::replicated::{leader, servers};
+use raft::embedding::{leader, servers};
 use sim::{Expectation, NodeId, Property, PropertyResult, Span, World};
 use text::{Text, text};
 
@@ -230,8 +230,9 @@ const OWN: [Property<Consul>; 13] = [
     ),
 ];
 
-pub const CLAIMS: [Property<Consul>; raft::invariants::COUNT + OWN.len() + services::properties::PROPERTY_COUNT] = {
-    let [a, b, c, d, e, f, g, h, i, j, k, l, m] = raft::invariants::claims();
+pub const CLAIMS: [Property<Consul>;
+    raft::properties::PROPERTY_COUNT + OWN.len() + services::properties::PROPERTY_COUNT] = {
+    let [a, b, c, d, e, f, g, h, i, j, k, l, m] = raft::properties::properties();
     let [n, o, p, q, r, s, t, u, v, w, x, y, z] = OWN;
     let [s1, s2, s3, s4, s5] = services::properties::properties();
     [a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s, t, u, v, w, x, y, z, s1, s2, s3, s4, s5]

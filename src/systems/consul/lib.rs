@@ -311,7 +311,7 @@ impl Protocol for Consul {
 
     fn roster(config: &Config) -> Roster<Role> {
         let mut roster = Roster::default();
-        for _ in 0..config.raft.servers() {
+        for _ in 0..config.raft.server_count() {
             roster.add(NodeKind::Server, Role::Server);
         }
         for _ in 0..config.clients {

@@ -1,6 +1,6 @@
 //! The node types, and how Raft's and the services' generic code reaches into them.
 
-use raft::replicated::Replicated;
+use raft::embedding::RaftSystem;
 use services::{Application, ServiceSystem};
 use sim::{Event, NodeId};
 
@@ -60,50 +60,50 @@ impl Node {
     }
 }
 
-impl Replicated for Consul {
+impl RaftSystem for Consul {
     type Machine = Store;
 
-    fn raft(config: &Config) -> &raft::Config {
+    fn raft_config(config: &Config) -> &raft::Config {
         &config.raft
     }
 
-    fn remembered(ghost: &Ghost) -> &raft::Ghost {
+    fn raft_ghost(ghost: &Ghost) -> &raft::Ghost {
         &ghost.raft
     }
 
-    fn replica(node: &Node) -> Option<&Replica> {
+    fn raft_server(node: &Node) -> Option<&Replica> {
         match node {
             Node::Server(server) => Some(&server.raft),
             _ => None,
         }
     }
 
-    fn disk(stable: &Stable) -> &raft::Stable<Store> {
+    fn raft_stable(stable: &Stable) -> &raft::Stable<Store> {
         &stable.raft
     }
 
-    fn output(output: &Output) -> Option<&raft::Output<Store>> {
+    fn as_raft_output(output: &Output) -> Option<&raft::Output<Store>> {
         match output {
             Output::Raft(output) => Some(output),
             _ => None,
         }
     }
 
-    fn message(message: &Message) -> Option<&raft::Message<Store>> {
+    fn as_raft_message(message: &Message) -> Option<&raft::Message<Store>> {
         match message {
             Message::Raft(message) => Some(message),
             _ => None,
         }
     }
 
-    fn timer(timer: &Timer) -> Option<&raft::Timer> {
+    fn as_raft_timer(timer: &Timer) -> Option<&raft::Timer> {
         match timer {
             Timer::Raft(timer) => Some(timer),
             _ => None,
         }
     }
 
-    fn home(node: &Node) -> Option<NodeId> {
+    fn current_server(node: &Node) -> Option<NodeId> {
         match node {
             Node::Client(client) => Some(client.server),
             _ => None,

@@ -190,10 +190,10 @@ impl Config {
         raft.peer_streams = true;
         raft.syncs_commit = true;
         raft.has_two_clusters = settings.is("initial_cluster_state", "new");
-        raft.flaws.applied_ahead = settings.has_bug("applied_ahead");
+        raft.bugs.applied_ahead = settings.has_bug("applied_ahead");
         let clients = settings.number("clients") as u16;
         Config {
-            services: services::Config::new(settings, raft.servers() + clients + u16::from(clients > 0)),
+            services: services::Config::new(settings, raft.server_count() + clients + u16::from(clients > 0)),
             raft,
             clients,
             quota: settings.number("quota"),
@@ -216,11 +216,11 @@ impl Config {
 
     /// The shortest TTL that a member grants: one and a half election timeouts, rounded up to seconds (`MinLeaseTTL`).
     pub fn min_lease_ttl(&self) -> u64 {
-        self.raft.heartbeat.times(3 * self.raft.election_ticks() / 2).0.div_ceil(1_000_000)
+        self.raft.heartbeat_interval.times(3 * self.raft.election_ticks() / 2).0.div_ceil(1_000_000)
     }
 
     pub fn resource(&self) -> NodeId {
-        NodeId(self.raft.servers() + self.clients)
+        NodeId(self.raft.server_count() + self.clients)
     }
 }
 

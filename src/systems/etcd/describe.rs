@@ -9,8 +9,8 @@ use describe::{
     NodeGroup, NodeView, Requirement, Row, Shape, StoreMode, Table, TimeSeries, TimerPurpose, WaitsFor, deadlines,
     scenario,
 };
-use raft::describe::{has_room, sides, tags as raft_tags, term};
-use raft::replicated::{copies, leader};
+use raft::describe::{cluster, has_enough_bandwidth, messages as raft_tags, term};
+use raft::embedding::{leader, replica_digests};
 use sim::concat;
 use sim::{NodeId, Settings, World};
 use text::{Text, text};
@@ -136,7 +136,7 @@ impl Describe for Etcd {
     const STORES: &'static [StoreMode] = history::STORES;
 
     fn replica_hashes(world: &World<Self>) -> Vec<u64> {
-        copies(world)
+        replica_digests(world)
     }
 
     const GLOSSARY: &'static [(&'static str, &'static str)] =
@@ -164,24 +164,24 @@ impl Describe for Etcd {
 
     fn leader(world: &World<Self>) -> Option<(NodeId, Option<Epoch>)> {
         let leader = leader(world)?;
-        sides::commands_a_quorum(world, leader).then(|| (leader.me, Some(term(leader.term))))
+        cluster::has_reachable_quorum(world, leader).then(|| (leader.me, Some(term(leader.term))))
     }
 
     fn acked_writes(world: &World<Self>) -> AckedWrites {
-        sides::ledger(world)
+        cluster::acked_writes(world)
     }
 
     fn node_groups(world: &World<Self>) -> Vec<NodeGroup> {
-        sides::territories(world)
+        cluster::node_groups(world)
     }
 
     fn requirements(world: &World<Self>) -> Vec<Requirement> {
-        sides::needs(world, Self::leader(world).is_some())
+        cluster::requirements(world, Self::leader(world).is_some())
     }
 
     fn deadlines(world: &World<Self>) -> Vec<Deadline> {
         deadlines(world, |timer| match timer {
-            Timer::Raft(timer) => sides::limit(timer),
+            Timer::Raft(timer) => cluster::timer_purpose(timer),
             Timer::Request(_) => Some(TimerPurpose::new("the request times out", "request_timeout")),
             Timer::Retry(_) => Some(TimerPurpose::fixed("the client retries")),
             Timer::Shutdown => Some(TimerPurpose::fixed("the member stops waiting and continues its shutdown")),
@@ -206,14 +206,17 @@ impl Describe for Etcd {
                 waits.push(WaitsFor::new(id, text!("lock \"{name}\"", name = lock.name), holder.map(|(id, _)| id)));
             }
         }
-        waits.extend(sides::servers_wait(world));
+        waits.extend(cluster::server_waits(world));
         waits
     }
 
     /// The liveness properties do not hold with a NOSPACE alarm or with two separate clusters.
     fn is_fuzzable(settings: &Settings) -> bool {
         let is_one_cluster = settings.is("initial_cluster_state", "existing");
-        is_one_cluster && settings.number("quota") > 100_000 && settings.number("clients") > 0 && has_room(settings)
+        is_one_cluster
+            && settings.number("quota") > 100_000
+            && settings.number("clients") > 0
+            && has_enough_bandwidth(settings)
     }
 
     fn time_series(world: &World<Self>) -> Vec<TimeSeries> {
@@ -271,11 +274,11 @@ fn tag(body: &Message) -> MessageView {
     let yes = Fill::Reply { positive: true };
     let no = Fill::Reply { positive: false };
     let (label, shape, fill) = match body {
-        Message::Raft(body) => return raft_tags::tag(body),
+        Message::Raft(body) => return raft_tags::message_view(body),
         Message::Service(body) => return services::describe::message_view(body),
         Message::Watch { keys, .. } => (format!("Watch {keys}"), Shape::Proposal, Fill::Request),
         Message::RequireLeader { xid, call } => {
-            return raft_tags::tag(&raft::Message::ClientRequest { xid: *xid, call: call.clone() });
+            return raft_tags::message_view(&raft::Message::ClientRequest { xid: *xid, call: call.clone() });
         }
         Message::RstStream { .. } => ("RstStream".to_owned(), Shape::Proposal, Fill::Request),
         Message::Settings => ("Settings".to_owned(), Shape::Routine, yes),

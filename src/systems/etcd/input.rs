@@ -3,7 +3,7 @@
 use std::fmt;
 
 use machines::key_value::Word;
-use raft::members::Step;
+use raft::members::ChangeStep;
 use raft::{Call, Change};
 use sim::NodeId;
 use sim::random::below;
@@ -104,7 +104,7 @@ impl Input {
             return input.map(Input::Service);
         }
         let mut words: Vec<&str> = text.split_whitespace().collect();
-        let server = raft::members::server;
+        let server = raft::members::parse_server;
         match words[..] {
             ["register", name] => Ok(Input::Register { key: format!("{name}/").into(), value: "".into() }),
             ["lookup", name] => Ok(unary(Request::Range(Range::of(Keys::under(&format!("{name}/")), Pick::All)))),
@@ -142,7 +142,7 @@ impl Input {
                 let call = match words[..] {
                     ["transfer" | "move-leader", member] => Call::Transfer(server(member)?),
                     ["member", "add", member, "--learner"] => {
-                        Call::Change(Change(vec![Step::AddLearner(server(member)?)]))
+                        Call::Change(Change(vec![ChangeStep::AddLearner(server(member)?)]))
                     }
                     ["member"] | ["member", "add" | "learn" | "remove", ..] => {
                         Call::Change(Change::parse(&words[1..].join(" "))?)

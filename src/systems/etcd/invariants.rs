@@ -1,7 +1,7 @@
 //! The properties: Raft's, and those that the store's clients rely on.
 
-use raft::invariants::{COUNT, claims};
-use raft::replicated::leader;
+use raft::embedding::leader;
+use raft::properties::{PROPERTY_COUNT, properties};
 use sim::{Expectation, Property, PropertyResult, Span, World};
 use text::text;
 
@@ -85,8 +85,8 @@ const OWN: [Property<Etcd>; 6] = [
     ),
 ];
 
-pub const CLAIMS: [Property<Etcd>; COUNT + OWN.len() + services::properties::PROPERTY_COUNT] = {
-    let [a, b, c, d, e, f, g, h, i, j, k, l, m] = claims();
+pub const CLAIMS: [Property<Etcd>; PROPERTY_COUNT + OWN.len() + services::properties::PROPERTY_COUNT] = {
+    let [a, b, c, d, e, f, g, h, i, j, k, l, m] = properties();
     let [n, o, p, q, w, x] = OWN;
     let [r, s, t, u, v] = services::properties::properties();
     [a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, w, x, r, s, t, u, v]

@@ -171,7 +171,7 @@ impl ProtocolTypes for Etcd {
                 Route::Stream(message::PEER)
             }
             Message::Write { .. } | Message::Written { .. } => Route::Datagram,
-            _ => Route::Stream(raft::message::CLIENT),
+            _ => Route::Stream(raft::message::CLIENT_CHANNEL),
         }
     }
 
@@ -306,7 +306,7 @@ impl Protocol for Etcd {
 
     fn roster(config: &Config) -> Roster<Role> {
         let mut roster = Roster::default();
-        for _ in 0..config.raft.servers() {
+        for _ in 0..config.raft.server_count() {
             roster.add(NodeKind::Server, Role::Server);
         }
         for _ in 0..config.clients {

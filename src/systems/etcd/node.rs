@@ -1,6 +1,6 @@
 //! A node of any role, and the accessors that Raft and the services need.
 
-use raft::replicated::Replicated;
+use raft::embedding::RaftSystem;
 use services::{Application, ServiceSystem};
 use sim::{Event, NodeId};
 
@@ -41,7 +41,7 @@ impl Node {
             Node::Client(client) if channel == services::message::CHANNEL => {
                 client.part.as_ref().is_some_and(|part| part.is_listening())
             }
-            Node::Server(server) if channel == raft::message::CLIENT => server.shutdown.is_none(),
+            Node::Server(server) if channel == raft::message::CLIENT_CHANNEL => server.shutdown.is_none(),
             _ => true,
         }
     }
@@ -55,50 +55,50 @@ impl Node {
     }
 }
 
-impl Replicated for Etcd {
+impl RaftSystem for Etcd {
     type Machine = Store;
 
-    fn raft(config: &Config) -> &raft::Config {
+    fn raft_config(config: &Config) -> &raft::Config {
         &config.raft
     }
 
-    fn remembered(ghost: &Ghost) -> &raft::Ghost {
+    fn raft_ghost(ghost: &Ghost) -> &raft::Ghost {
         &ghost.raft
     }
 
-    fn replica(node: &Node) -> Option<&Replica> {
+    fn raft_server(node: &Node) -> Option<&Replica> {
         match node {
             Node::Server(server) => Some(&server.raft),
             _ => None,
         }
     }
 
-    fn disk(stable: &Stable) -> &raft::Stable<Store> {
+    fn raft_stable(stable: &Stable) -> &raft::Stable<Store> {
         &stable.raft
     }
 
-    fn output(output: &Output) -> Option<&raft::Output<Store>> {
+    fn as_raft_output(output: &Output) -> Option<&raft::Output<Store>> {
         match output {
             Output::Raft(output) => Some(output),
             _ => None,
         }
     }
 
-    fn message(message: &Message) -> Option<&raft::Message<Store>> {
+    fn as_raft_message(message: &Message) -> Option<&raft::Message<Store>> {
         match message {
             Message::Raft(message) => Some(message),
             _ => None,
         }
     }
 
-    fn timer(timer: &Timer) -> Option<&raft::Timer> {
+    fn as_raft_timer(timer: &Timer) -> Option<&raft::Timer> {
         match timer {
             Timer::Raft(timer) => Some(timer),
             _ => None,
         }
     }
 
-    fn home(node: &Node) -> Option<NodeId> {
+    fn current_server(node: &Node) -> Option<NodeId> {
         match node {
             Node::Client(client) => Some(client.balancer.current()),
             _ => None,

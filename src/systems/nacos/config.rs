@@ -244,7 +244,7 @@ impl Config {
         let mut raft = raft::Config::new(&settings.for_child(Raft::options(), &named));
         raft.use_jraft_rules();
         let clients = settings.number("clients") as u16;
-        let servers = raft.servers();
+        let servers = raft.server_count();
         let services = services::Config::new(settings, servers + clients);
         let nodes = servers + clients + services.role_counts().iter().map(|(.., count)| count).sum::<u16>();
         let is_grpc = settings.is("sdk", "2.x");
@@ -294,7 +294,7 @@ impl Config {
     pub fn node(&self, address: &str) -> Option<NodeId> {
         match (Address::parse(address), address.strip_prefix('c').and_then(|number| number.parse::<u16>().ok())) {
             (Some(address), _) => Some(self.services.node(address.instance)),
-            (None, Some(client)) => Some(NodeId(self.raft.servers() + client.checked_sub(1)?)),
+            (None, Some(client)) => Some(NodeId(self.raft.server_count() + client.checked_sub(1)?)),
             (None, None) => None,
         }
     }

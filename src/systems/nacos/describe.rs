@@ -12,8 +12,8 @@ use describe::{
     WaitsFor, deadlines, scenario,
 };
 use machines::key_value;
-use raft::describe::{has_room, sides, tags as raft_tags, term};
-use raft::replicated::leader;
+use raft::describe::{cluster, has_enough_bandwidth, messages as raft_tags, term};
+use raft::embedding::leader;
 use sim::concat;
 use sim::{NodeId, Settings, Span, World};
 use text::{Text, text};
@@ -142,24 +142,24 @@ impl Describe for Nacos {
 
     fn leader(world: &World<Self>) -> Option<(NodeId, Option<Epoch>)> {
         let leader = leader(world)?;
-        sides::commands_a_quorum(world, leader).then(|| (leader.me, Some(term(leader.term))))
+        cluster::has_reachable_quorum(world, leader).then(|| (leader.me, Some(term(leader.term))))
     }
 
     fn acked_writes(world: &World<Self>) -> AckedWrites {
-        sides::ledger(world)
+        cluster::acked_writes(world)
     }
 
     fn node_groups(world: &World<Self>) -> Vec<NodeGroup> {
-        sides::territories(world)
+        cluster::node_groups(world)
     }
 
     fn requirements(world: &World<Self>) -> Vec<Requirement> {
-        sides::needs(world, Self::leader(world).is_some())
+        cluster::requirements(world, Self::leader(world).is_some())
     }
 
     fn deadlines(world: &World<Self>) -> Vec<Deadline> {
         deadlines(world, |timer| match timer {
-            Timer::Raft(timer) => sides::limit(timer),
+            Timer::Raft(timer) => cluster::timer_purpose(timer),
             Timer::Request(_) => Some(TimerPurpose::new("times out its request", "request_timeout")),
             Timer::Reconnect => Some(TimerPurpose::fixed("tries another server")),
             Timer::Redo => Some(TimerPurpose::fixed("repeats its unconfirmed registrations and subscriptions")),
@@ -170,7 +170,7 @@ impl Describe for Nacos {
 
     fn waits(world: &World<Self>) -> Vec<WaitsFor> {
         let own = world.roster().ids().filter_map(|id| wait(id, world.node(id)?));
-        own.chain(locks::waits(world)).chain(sides::servers_wait(world)).collect()
+        own.chain(locks::waits(world)).chain(cluster::server_waits(world)).collect()
     }
 
     /// Excludes settings under which Nacos itself violates a property. Dead persistent instances stay listed under a
@@ -186,7 +186,7 @@ impl Describe for Nacos {
             && settings.is("judged", "off")
             && beats_in_time
             && expires_in_time
-            && has_room(settings)
+            && has_enough_bandwidth(settings)
     }
 
     fn time_series(world: &World<Self>) -> Vec<TimeSeries> {
@@ -318,7 +318,7 @@ fn tag(body: &Message) -> MessageView {
     let (yes, no) = (Fill::Reply { positive: true }, Fill::Reply { positive: false });
     let name = || MESSAGES[usize::from(body.kind())].to_owned();
     let (label, shape, fill) = match body {
-        Message::Raft(body) => return raft_tags::tag(body),
+        Message::Raft(body) => return raft_tags::message_view(body),
         Message::Distro(body) => return distro::describe::tag(body),
         Message::Service(body) => return services::describe::message_view(body),
         Message::Request { request, .. } => match request {

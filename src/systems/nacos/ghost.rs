@@ -1,7 +1,7 @@
 //! Ghost state for the invariants that one state cannot decide.
 
 use litemap::LiteMap;
-use raft::message::CLIENT;
+use raft::message::CLIENT_CHANNEL;
 use services::Address;
 use sim::{NodeId, Observation, PropertyChecks, Route, TraceEvent};
 use text::{Inspect, text};
@@ -65,15 +65,17 @@ pub struct Ghost {
 
 impl Ghost {
     pub fn witness(&mut self, seen: &Observation<'_, Nacos>) {
-        self.raft.witness(seen);
+        self.raft.observe(seen);
         self.distro.witness(seen);
         self.services.observe(seen);
         let node = seen.node;
-        let is_on_connection = |body: &Message| body.route() == Route::Stream(CLIENT);
+        let is_on_connection = |body: &Message| body.route() == Route::Stream(CLIENT_CHANNEL);
         match seen.event {
             TraceEvent::Output { output: Output::Dropped(address) } => self.services.on_delisted(*address, seen.now),
             TraceEvent::Output { output } => self.on_output(node, output),
-            TraceEvent::Connected { peer, channel: CLIENT } if *peer < node => self.link(node, *peer).undelivered = 0,
+            TraceEvent::Connected { peer, channel: CLIENT_CHANNEL } if *peer < node => {
+                self.link(node, *peer).undelivered = 0
+            }
             TraceEvent::Sent { to, body, .. } | TraceEvent::Unsent { to, body } if is_on_connection(body) => {
                 self.link(node, *to).undelivered += 1;
             }

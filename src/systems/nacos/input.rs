@@ -122,7 +122,7 @@ impl Input {
             ["listen", key] => Ok(Input::Listen(key.into())),
             ["lock", name] => Ok(Input::Lock(name.into())),
             ["unlock", name] => Ok(Input::Unlock(name.into())),
-            ["use", server] => Ok(Input::Use(raft::members::server(server)?)),
+            ["use", server] => Ok(Input::Use(raft::members::parse_server(server)?)),
             _ => Err(text!(
                 "invalid command `{text}`: expected `register orders`, `deregister orders` (both accept \
                  `--persistent`), `instances orders`, `subscribe orders`, `instance orders c1`, `offline orders c1`, \

@@ -1,6 +1,6 @@
 //! The properties of Nacos, together with those of Raft, Distro and the services.
 
-use raft::replicated::leader;
+use raft::embedding::leader;
 use sim::{Expectation, Property, PropertyResult, World};
 use text::{Text, text};
 
@@ -141,8 +141,8 @@ const OWN: [Property<Nacos>; 7] = [
 ];
 
 pub const CLAIMS: [Property<Nacos>;
-    raft::invariants::COUNT + distro::invariants::COUNT + OWN.len() + services::properties::PROPERTY_COUNT] = {
-    let [a, b, c, d, e, f, g, h, i, j, k, l, m] = raft::invariants::claims();
+    raft::properties::PROPERTY_COUNT + distro::invariants::COUNT + OWN.len() + services::properties::PROPERTY_COUNT] = {
+    let [a, b, c, d, e, f, g, h, i, j, k, l, m] = raft::properties::properties();
     let [n, o, p] = distro::invariants::claims();
     let [q1, q2, q3, q4, q5, q6, q7] = OWN;
     let [u, v, w, x, y] = services::properties::properties();

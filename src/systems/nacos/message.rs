@@ -249,7 +249,7 @@ impl Message {
             | Message::DumpAck { .. }
             | Message::Renew { .. }
             | Message::Renewed { .. } => Route::Datagram,
-            _ => Route::Stream(raft::message::CLIENT),
+            _ => Route::Stream(raft::message::CLIENT_CHANNEL),
         }
     }
 

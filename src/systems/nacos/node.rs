@@ -1,8 +1,8 @@
 //! The nodes of a run, and how Raft, Distro and the services find their state in them.
 
 use distro::DistroSystem;
-use raft::message::CLIENT;
-use raft::replicated::Replicated;
+use raft::embedding::RaftSystem;
+use raft::message::CLIENT_CHANNEL;
 use services::{Application, ServiceSystem};
 use sim::{Event, NodeId, World};
 
@@ -47,7 +47,7 @@ impl Node {
     pub fn listens(&self, channel: u8) -> bool {
         match (self, channel) {
             (Node::Starting(_), _) => false,
-            (Node::Server(server), CLIENT) => !server.is_stopping,
+            (Node::Server(server), CLIENT_CHANNEL) => !server.is_stopping,
             (Node::Client(client), services::message::CHANNEL) => {
                 client.part.as_deref().is_some_and(Application::is_listening)
             }
@@ -86,50 +86,50 @@ pub fn clients(world: &World<Nacos>) -> impl Iterator<Item = (NodeId, &Client)> 
     })
 }
 
-impl Replicated for Nacos {
+impl RaftSystem for Nacos {
     type Machine = Directory;
 
-    fn raft(config: &Config) -> &raft::Config {
+    fn raft_config(config: &Config) -> &raft::Config {
         &config.raft
     }
 
-    fn remembered(ghost: &Ghost) -> &raft::Ghost {
+    fn raft_ghost(ghost: &Ghost) -> &raft::Ghost {
         &ghost.raft
     }
 
-    fn replica(node: &Node) -> Option<&Replica> {
+    fn raft_server(node: &Node) -> Option<&Replica> {
         match node {
             Node::Server(server) => Some(&server.raft),
             _ => None,
         }
     }
 
-    fn disk(stable: &Stable) -> &raft::Stable<Directory> {
+    fn raft_stable(stable: &Stable) -> &raft::Stable<Directory> {
         &stable.raft
     }
 
-    fn output(output: &Output) -> Option<&raft::Output<Directory>> {
+    fn as_raft_output(output: &Output) -> Option<&raft::Output<Directory>> {
         match output {
             Output::Raft(output) => Some(output),
             _ => None,
         }
     }
 
-    fn message(message: &Message) -> Option<&raft::Message<Directory>> {
+    fn as_raft_message(message: &Message) -> Option<&raft::Message<Directory>> {
         match message {
             Message::Raft(message) => Some(message),
             _ => None,
         }
     }
 
-    fn timer(timer: &Timer) -> Option<&raft::Timer> {
+    fn as_raft_timer(timer: &Timer) -> Option<&raft::Timer> {
         match timer {
             Timer::Raft(timer) => Some(timer),
             _ => None,
         }
     }
 
-    fn home(node: &Node) -> Option<NodeId> {
+    fn current_server(node: &Node) -> Option<NodeId> {
         match node {
             Node::Client(client) => Some(client.server),
             _ => None,

@@ -1,6 +1,6 @@
 //! Tests that run whole clusters in the simulator.
 
-mod behaviours;
+mod cluster;
 mod elections;
 mod recovery;
 mod requests;
@@ -16,15 +16,15 @@ use crate::{Raft, Timer};
 pub type Run = sim::testing::TestRun<Raft>;
 
 fn leader(run: &Run) -> u16 {
-    crate::replicated::leader(&run.world).expect("a leader").me.0
+    crate::embedding::leader(&run.world).expect("a leader").me.0
 }
 
 fn server(run: &Run, id: u16) -> &Server {
-    crate::replicated::server(&run.world, NodeId(id)).expect("a running server")
+    crate::embedding::server(&run.world, NodeId(id)).expect("a running server")
 }
 
 /// Three voters under a product's settings, after n1 has been elected. The clients are nodes 3 (at n1) and 4 (at n2).
-fn elected(seed: u64, product: &[(&str, &str)], options: &[(&str, &str)]) -> Run {
+fn elected_cluster(seed: u64, product: &[(&str, &str)], options: &[(&str, &str)]) -> Run {
     let mut run = Run::new(seed, &[&[("voters", "3")], product, options].concat(), &[]);
     run.apply(Action::Queued(QueuedEvent::Fire { node: NodeId(0), timer: Timer::Election }));
     run.run_for(Span::millis(200));

@@ -2,9 +2,9 @@
 
 use sim::{CrashKind, Fault, NodeId, PropertyResult, Span};
 
-use super::{Run, call, elected, leader, server, value};
-use crate::describe::sides::ledger;
-use crate::{AS_CONSUL, Recovery};
+use super::{Run, call, elected_cluster, leader, server, value};
+use crate::describe::cluster::acked_writes;
+use crate::{CONSUL_OPTIONS, Recovery};
 
 fn recover(run: &mut Run, node: u16, flags: &str) {
     run.crash(node, CrashKind::Process);
@@ -13,7 +13,7 @@ fn recover(run: &mut Run, node: u16, flags: &str) {
 
 #[test]
 fn force_new_cluster_keeps_committed_entries_only_and_can_grow_again() {
-    let mut run = elected(1, &[], &[("spares", "1")]);
+    let mut run = elected_cluster(1, &[], &[("spares", "1")]);
     call(&mut run, 4, "put x 1");
     run.crash(1, CrashKind::PowerLoss);
     run.crash(2, CrashKind::PowerLoss);
@@ -29,13 +29,13 @@ fn force_new_cluster_keeps_committed_entries_only_and_can_grow_again() {
     run.run_for(Span::seconds(5));
     assert_eq!(server(&run, 3).members.voters, [NodeId(0), NodeId(3)]);
     assert_eq!(run.check_property("everyone_catches_up"), PropertyResult::Holds);
-    assert_eq!(ledger(&run.world).lost, 0);
+    assert_eq!(acked_writes(&run.world).lost, 0);
     run.assert_invariants();
 }
 
 #[test]
 fn returning_members_are_rejected_by_the_forced_cluster() {
-    let mut run = elected(1, &[], &[]);
+    let mut run = elected_cluster(1, &[], &[]);
     call(&mut run, 3, "put x 1");
     run.run_for(Span::millis(200));
     run.crash(1, CrashKind::PowerLoss);
@@ -51,7 +51,7 @@ fn returning_members_are_rejected_by_the_forced_cluster() {
 
 #[test]
 fn a_lost_write_is_reported_once_and_nothing_else_is() {
-    let mut run = elected(1, &[], &[("snapshot_count", "3")]);
+    let mut run = elected_cluster(1, &[], &[("snapshot_count", "3")]);
     call(&mut run, 3, "put x 1");
     run.run_for(Span::millis(200));
     run.crash(2, CrashKind::Process);
@@ -66,13 +66,13 @@ fn a_lost_write_is_reported_once_and_nothing_else_is() {
     }
     assert_eq!(call(&mut run, 3, "get x").0, value("1"));
     let violated: Vec<&str> = run.violations.iter().map(|(name, _)| *name).collect();
-    assert_eq!((violated, ledger(&run.world).lost), (vec!["linearizable"], 1));
+    assert_eq!((violated, acked_writes(&run.world).lost), (vec!["linearizable"], 1));
 }
 
 #[test]
 fn peers_recovery_applies_uncommitted_entries_and_converges_from_one_or_all_survivors() {
     for (seed, restarted) in (1..=6).zip([&[0][..], &[0, 1]].into_iter().cycle()) {
-        let mut run = elected(seed, AS_CONSUL, &[("voters", "5")]);
+        let mut run = elected_cluster(seed, CONSUL_OPTIONS, &[("voters", "5")]);
         call(&mut run, 5, "put x 1");
         (2..5).for_each(|node| run.crash(node, CrashKind::PowerLoss));
         call(&mut run, 5, "put x 2");
@@ -98,7 +98,7 @@ fn invalid_recoveries_change_nothing() {
     for flags in ["--force", "--peers", "--peers n1 n1", "--peers c1", "--force-new-cluster n1"] {
         assert!(Recovery::parse(flags).is_err(), "{flags}");
     }
-    let mut run = elected(1, &[], &[("spares", "1")]);
+    let mut run = elected_cluster(1, &[], &[("spares", "1")]);
     recover(&mut run, 1, "--peers n2 n9");
     recover(&mut run, 3, "--force-new-cluster");
     assert!([1, 3].into_iter().all(|id| server(&run, id).members.voters.len() == 3));

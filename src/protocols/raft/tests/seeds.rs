@@ -1,36 +1,36 @@
-//! Seeds: a phase of faults in which nothing may go wrong, then healing, then everything must come right.
+//! Random fault schedules. Invariants must hold throughout, and liveness properties after healing.
 
 use sim::rng::Rng;
 use sim::{CrashKind, Fault, NodeId, PropertyResult, Span};
 
 use super::Run;
 
-fn options(dice: &mut Rng) -> Vec<(&'static str, &'static str)> {
+fn options(rng: &mut Rng) -> Vec<(&'static str, &'static str)> {
     vec![
-        ("rules", *dice.choose(&["etcd", "etcd", "hashicorp", "jraft"])),
-        ("voters", *dice.choose(&["1", "2", "3", "3", "4", "5", "5"])),
-        ("spares", *dice.choose(&["0", "0", "2"])),
-        ("heartbeat", *dice.choose(&["20ms", "50ms"])),
-        ("election_timeout", *dice.choose(&["100ms", "200ms", "500ms"])),
-        ("pre_vote", *dice.choose(&["on", "on", "off"])),
-        ("check_quorum", *dice.choose(&["on", "on", "off"])),
-        ("snapshot_count", *dice.choose(&["3", "10", "10000"])),
-        ("catch_up", *dice.choose(&["0", "2", "5000"])),
-        ("batch", *dice.choose(&["1", "3", "64"])),
-        ("inflight", *dice.choose(&["1", "4", "512"])),
-        ("snapshot_chunk", *dice.choose(&["8", "64"])),
+        ("rules", *rng.choose(&["etcd", "etcd", "hashicorp", "jraft"])),
+        ("voters", *rng.choose(&["1", "2", "3", "3", "4", "5", "5"])),
+        ("spares", *rng.choose(&["0", "0", "2"])),
+        ("heartbeat", *rng.choose(&["20ms", "50ms"])),
+        ("election_timeout", *rng.choose(&["100ms", "200ms", "500ms"])),
+        ("pre_vote", *rng.choose(&["on", "on", "off"])),
+        ("check_quorum", *rng.choose(&["on", "on", "off"])),
+        ("snapshot_count", *rng.choose(&["3", "10", "10000"])),
+        ("catch_up", *rng.choose(&["0", "2", "5000"])),
+        ("batch", *rng.choose(&["1", "3", "64"])),
+        ("inflight", *rng.choose(&["1", "4", "512"])),
+        ("snapshot_chunk", *rng.choose(&["8", "64"])),
         ("request_timeout", "2s"),
-        ("jitter", *dice.choose(&["on", "on", "off"])),
-        ("loss", *dice.choose(&["0", "0", "10"])),
-        ("disk", *dice.choose(&["1ms", "5ms", "20ms"])),
+        ("jitter", *rng.choose(&["on", "on", "off"])),
+        ("loss", *rng.choose(&["0", "0", "10"])),
+        ("disk", *rng.choose(&["1ms", "5ms", "20ms"])),
     ]
 }
 
-fn disturb(run: &mut Run, dice: &mut Rng, servers: u64) {
+fn disturb(run: &mut Run, rng: &mut Rng, servers: u64) {
     let all = run.world.roster().len() as u64;
-    let node = NodeId(dice.below(servers) as u16);
-    let (from, to) = (NodeId(dice.below(all) as u16), NodeId(dice.below(all) as u16));
-    match dice.below(22) {
+    let node = NodeId(rng.below(servers) as u16);
+    let (from, to) = (NodeId(rng.below(all) as u16), NodeId(rng.below(all) as u16));
+    match rng.below(22) {
         0 | 1 => run.fault(Fault::Crash { node, kind: CrashKind::Process }),
         2 | 3 => run.fault(Fault::Crash { node, kind: CrashKind::PowerLoss }),
         4 => run.fault(Fault::Crash { node, kind: CrashKind::TornWrite }),
@@ -39,9 +39,9 @@ fn disturb(run: &mut Run, dice: &mut Rng, servers: u64) {
         11 | 12 => run.fault(Fault::Resume { node }),
         13 | 14 if from != to => run.fault(Fault::Cut { from, to }),
         15 | 16 if from != to => run.fault(Fault::Heal { from, to }),
-        17 => run.fault(Fault::SlowDisk { node, by: Span::millis(dice.below(300)) }),
+        17 => run.fault(Fault::SlowDisk { node, by: Span::millis(rng.below(300)) }),
         18 if from != to => run.fault(Fault::Duplication { from, to, percent: 30 }),
-        19 if from != to => run.fault(Fault::Delay { from, to, by: Span::millis(dice.below(50)) }),
+        19 if from != to => run.fault(Fault::Delay { from, to, by: Span::millis(rng.below(50)) }),
         20 => {
             let rest: Vec<u16> = (0..all as u16).filter(|other| *other != node.0).collect();
             run.set_partitioned(&[node.0], &rest, true);
@@ -53,34 +53,34 @@ fn disturb(run: &mut Run, dice: &mut Rng, servers: u64) {
     }
 }
 
-fn ask_something(run: &mut Run, dice: &mut Rng, servers: u64) {
-    let client = (servers + dice.below(2)) as u16;
-    let key = *dice.choose(&["x", "y", "z"]);
-    let server = 1 + dice.below(servers);
-    match dice.below(12) {
+fn ask_something(run: &mut Run, rng: &mut Rng, servers: u64) {
+    let client = (servers + rng.below(2)) as u16;
+    let key = *rng.choose(&["x", "y", "z"]);
+    let server = 1 + rng.below(servers);
+    match rng.below(12) {
         0 => run.input(client, &format!("use n{server}")),
         1 | 2 => run.input(client, &format!("get {key}")),
         3 => run.input(client, &format!("local get {key}")),
         4 => run.input(client, &format!("transfer n{server}")),
-        5 if servers > 5 || dice.below(3) == 0 => {
-            let word = *dice.choose(&["add", "add", "learn"]);
+        5 if servers > 5 || rng.below(3) == 0 => {
+            let word = *rng.choose(&["add", "add", "learn"]);
             run.input(client, &format!("member {word} n{server}"));
         }
-        _ => run.input(client, &format!("put {key} v{}", dice.position())),
+        _ => run.input(client, &format!("put {key} v{}", rng.position())),
     }
 }
 
 fn play(seed: u64) -> Run {
-    let mut dice = Rng::new(seed);
-    let chosen = options(&mut dice);
+    let mut rng = Rng::new(seed);
+    let chosen = options(&mut rng);
     let mut run = Run::new(seed, &chosen, &[]);
-    let servers = u64::from(run.world.config().servers());
+    let servers = u64::from(run.world.config().server_count());
     for _ in 0..60 {
-        match dice.below(3) {
-            0 => disturb(&mut run, &mut dice, servers),
-            _ => ask_something(&mut run, &mut dice, servers),
+        match rng.below(3) {
+            0 => disturb(&mut run, &mut rng, servers),
+            _ => ask_something(&mut run, &mut rng, servers),
         }
-        run.run_for(Span::millis(dice.below(200)));
+        run.run_for(Span::millis(rng.below(200)));
     }
     run.heal_all();
     run.run_for(Span::seconds(8));

@@ -51,7 +51,7 @@ pub struct Client {
 impl Client {
     pub fn boot(config: Config, services: &[Registration], ctx: &mut Ctx<'_>) -> Client {
         let (name, server) = (config.name(ctx.me()), config.first_server(ctx.me()));
-        let mut servers = ServerList(config.raft.founders(server).collect());
+        let mut servers = ServerList(config.raft.initial_voters(server).collect());
         servers.prefer(server);
         let mut client = Client {
             config,

@@ -103,7 +103,12 @@ impl Client {
                 let is_in_dc1 = rpc.datacenter.unwrap_or(self.config.datacenter(ctx.me())) == Datacenter::Dc1;
                 if let (Some(at), Method::Store(_), true) = (entry, &rpc.method, is_in_dc1) {
                     let is_write = !rpc.is_read();
-                    ctx.output(Output::Raft(raft::Output::Saw { at, operation, is_write, is_foreign: false }));
+                    ctx.output(Output::Raft(raft::Output::ResponseObserved {
+                        at,
+                        operation,
+                        is_write,
+                        is_from_second_cluster: false,
+                    }));
                 }
                 let completion = match result {
                     Err(error) => failure(&rpc, error),

@@ -2,7 +2,7 @@
 
 use describe::Table;
 use itertools::Itertools;
-use raft::replicated::{leader, servers};
+use raft::embedding::{leader, servers};
 use sim::World;
 use text::{Text, text};
 

@@ -2,7 +2,7 @@
 
 use describe::{BelievedLock, Certainty, Gauge, Holder, LockQueueView};
 use machines::key_value::Word;
-use raft::replicated::leader;
+use raft::embedding::leader;
 use sim::{NodeId, Span, World};
 use text::text;
 

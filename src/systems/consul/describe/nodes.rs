@@ -2,7 +2,7 @@
 
 use describe::{NodeView, ResourceLog, Row};
 use raft::describe::nodes::{disk_view, server_view};
-use raft::replicated::leader;
+use raft::embedding::leader;
 use sim::{NodeId, World};
 use swim::Status;
 use swim::describe::nodes::{detail, suspicion_streams};

@@ -6,7 +6,7 @@ mod router;
 use std::fmt;
 
 use machines::Machine;
-use raft::log::Place;
+use raft::log::EntryId;
 use sim::{NodeId, Span};
 
 pub use self::pool::{ConnPool, Finished, dial_channel};
@@ -68,7 +68,7 @@ pub enum Datacenter {
 pub struct Response {
     pub answer: Answer,
     /// The log entry that the answer reflects, for writes and consistent reads. Only the ghost uses it.
-    pub entry: Option<Place>,
+    pub entry: Option<EntryId>,
 }
 
 pub type RpcResult = Result<Response, RpcError>;

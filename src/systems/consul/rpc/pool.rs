@@ -18,7 +18,7 @@ const PING_TIMEOUT: Span = Span::seconds(10);
 
 /// The channel on which `from` dials `to`. Two servers can dial each other, so each direction has its own.
 pub fn dial_channel(from: NodeId, to: NodeId) -> u8 {
-    if from > to { raft::message::CLIENT } else { gossip::END_CHANNEL }
+    if from > to { raft::message::CLIENT_CHANNEL } else { gossip::END_CHANNEL }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

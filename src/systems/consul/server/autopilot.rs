@@ -1,6 +1,6 @@
 //! Autopilot (hashicorp/raft-autopilot): promotes stable non-voters and removes dead servers.
 
-use raft::members::Step;
+use raft::members::ChangeStep;
 use sim::{NodeId, Span};
 use swim::Status;
 
@@ -27,7 +27,7 @@ impl Server {
         let (raft, now) = (&self.raft, ctx.monotonic());
         for id in self.config.raft.server_ids() {
             let is_healthy = self.lan.peer(id).status == Status::Alive
-                && raft.last_contact(id).is_some_and(|at| now.since(at) <= self.config.raft.lease)
+                && raft.last_contact(id).is_some_and(|at| now.since(at) <= self.config.raft.leader_lease)
                 && raft
                     .progress(id)
                     .is_some_and(|progress| progress.matched + MAX_TRAILING_LOGS >= raft.log.last().index);
@@ -46,7 +46,7 @@ impl Server {
             let since = leader.stable_since.get(*id);
             since.is_some_and(|since| ctx.monotonic().since(*since) >= self.config.server_stabilization_time)
         };
-        leader.changes.extend(self.raft.members.learners.iter().filter(is_stable).map(|id| Step::AddVoter(*id)));
+        leader.changes.extend(self.raft.members.learners.iter().filter(is_stable).map(|id| ChangeStep::AddVoter(*id)));
         if self.config.cleanup_dead_servers {
             self.prune_dead_servers(ctx);
         }
@@ -56,7 +56,7 @@ impl Server {
     /// loses at most a minority of the known servers, and `min_quorum` of them remain (`adjudicateRemoval`).
     fn prune_dead_servers(&mut self, ctx: &mut Ctx<'_>) {
         let members = self.raft.members.clone();
-        let mut known = members.everyone().into_iter().filter(|id| self.lan.peer(*id).is_listed()).count() as u64;
+        let mut known = members.all_members().into_iter().filter(|id| self.lan.peer(*id).is_listed()).count() as u64;
         for (is_stale, is_voter) in [(true, false), (true, true), (false, false), (false, true)] {
             let mut max_removals = known.saturating_sub(1) / 2;
             for &id in if is_voter { &members.voters } else { &members.learners } {
@@ -66,7 +66,7 @@ impl Server {
                     continue;
                 }
                 if is_stale {
-                    self.queue_change(Step::Remove(id));
+                    self.queue_change(ChangeStep::Remove(id));
                 } else if known <= self.config.min_quorum {
                     ctx.note(
                         "Autopilot on {0} keeps dead server {1} because of min_quorum",

@@ -1,7 +1,7 @@
 //! The RPC endpoints of the server that serves a request, and blocking queries (`blockingquery.Query`).
 
 use machines::Machine;
-use raft::members::{Change, Step};
+use raft::members::{Change, ChangeStep};
 use raft::{Reply, RequestError};
 
 use super::Server;
@@ -26,7 +26,7 @@ impl Server {
                 Body::Peers { voters: members.voters.clone(), non_voters: members.learners.clone() }
             }
             Method::RemovePeer(peer) if self.raft.members.contains(peer) => {
-                return self.ask_raft(id, raft::Call::Change(Change(vec![Step::Remove(peer)])), ctx);
+                return self.ask_raft(id, raft::Call::Change(Change(vec![ChangeStep::Remove(peer)])), ctx);
             }
             Method::RemovePeer(_) => {
                 return self.respond(id, Err(RpcError::Rejected("id was not found in the Raft configuration")), ctx);
@@ -46,8 +46,10 @@ impl Server {
 
     pub(super) fn on_raft_reply(&mut self, id: u64, reply: Reply<Store>, ctx: &mut Ctx<'_>) {
         let error = match reply {
-            Reply::Done { answer: Answer { body: Body::Rejected(reason), .. }, .. } => RpcError::Rejected(reason),
-            Reply::Done { answer, at } => return self.respond_or_block(id, Response { answer, entry: Some(at) }, ctx),
+            Reply::Done { response: Answer { body: Body::Rejected(reason), .. }, .. } => RpcError::Rejected(reason),
+            Reply::Done { response: answer, at } => {
+                return self.respond_or_block(id, Response { answer, entry: Some(at) }, ctx);
+            }
             Reply::Failed { may_apply: true, .. } | Reply::Failed { error: RequestError::LeadershipLost, .. } => {
                 RpcError::LeadershipLost
             }

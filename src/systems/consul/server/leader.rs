@@ -1,7 +1,7 @@
 //! The leader loop (`agent/consul/leader.go`): reconciles gossip membership with the catalog and the Raft configuration.
 
 use litemap::LiteMap;
-use raft::members::{Change, Step};
+use raft::members::{Change, ChangeStep};
 use sim::{NodeId, Span, Time};
 use swim::Status;
 
@@ -24,7 +24,7 @@ pub struct Leader {
     pub(super) is_established: bool,
     pub(super) unreconciled: Vec<NodeId>,
     /// Raft configuration changes that wait for the previous one to commit.
-    pub(super) changes: Vec<Step>,
+    pub(super) changes: Vec<ChangeStep>,
     /// When each session with a TTL expires.
     pub session_expiries: LiteMap<u64, Time>,
     /// Since when each server has been healthy, according to Autopilot.
@@ -89,8 +89,8 @@ impl Server {
             };
             if self.config.raft.is_server(id) {
                 match status {
-                    MemberStatus::Alive => self.queue_change(Step::AddLearner(id)),
-                    MemberStatus::Left => self.queue_change(Step::Remove(id)),
+                    MemberStatus::Alive => self.queue_change(ChangeStep::AddLearner(id)),
+                    MemberStatus::Left => self.queue_change(ChangeStep::Remove(id)),
                     MemberStatus::Failed => {}
                 }
             }
@@ -126,7 +126,7 @@ impl Server {
         self.with_raft(&mut |raft, ctx| raft.submit(request.clone(), ctx), ctx);
     }
 
-    pub(super) fn queue_change(&mut self, step: Step) {
+    pub(super) fn queue_change(&mut self, step: ChangeStep) {
         if let Some(leader) = &mut self.leader {
             leader.changes.push(step);
         }
@@ -136,29 +136,29 @@ impl Server {
     fn apply_next_change(&mut self, ctx: &mut Ctx<'_>) {
         let Some(leader) = &mut self.leader else { return };
         let members = &self.raft.members;
-        let is_needed = |step: &Step| match *step {
-            Step::AddLearner(id) => !members.contains(id),
-            Step::AddVoter(id) => members.learners.contains(&id),
-            Step::Remove(id) => members.contains(id) && members.voters != [id],
+        let is_needed = |step: &ChangeStep| match *step {
+            ChangeStep::AddLearner(id) => !members.contains(id),
+            ChangeStep::AddVoter(id) => members.learners.contains(&id),
+            ChangeStep::Remove(id) => members.contains(id) && members.voters != [id],
         };
         let skipped = leader.changes.iter().take_while(|step| !is_needed(step)).count();
         leader.changes.drain(..skipped);
         let Some(&step) = leader.changes.first() else { return };
         let mut is_started = false;
-        self.with_raft(&mut |raft, ctx| is_started = raft.change_of_its_own(Change(vec![step]), ctx), ctx);
+        self.with_raft(&mut |raft, ctx| is_started = raft.propose_own_change(Change(vec![step]), ctx), ctx);
         let Some(leader) = self.leader.as_mut().filter(|_| is_started) else { return };
         leader.changes.remove(0);
-        let (both, server) = ([ctx.me().into(), step.who().into()], [step.who().into()]);
+        let (both, server) = ([ctx.me().into(), step.server().into()], [step.server().into()]);
         match step {
-            Step::AddLearner(_) => {
+            ChangeStep::AddLearner(_) => {
                 ctx.note("{0} adds {1} as a non-voter", both);
                 ctx.mark_as(config::NON_VOTER_ADDED, "{0} added as a non-voter", server);
             }
-            Step::AddVoter(_) => {
+            ChangeStep::AddVoter(_) => {
                 ctx.note("{0} promotes {1} to voter after the stabilization time", both);
                 ctx.mark_as(config::PROMOTED, "{0} promoted to voter", server);
             }
-            Step::Remove(_) => {
+            ChangeStep::Remove(_) => {
                 ctx.note("{0} removes {1} from the Raft configuration", both);
                 ctx.mark_as(config::SERVER_REMOVED, "server {0} removed", server);
             }

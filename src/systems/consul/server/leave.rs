@@ -1,6 +1,6 @@
 //! A server's graceful leave (`Server.Leave`).
 
-use raft::members::Step;
+use raft::members::ChangeStep;
 use sim::{Event, Span};
 use swim::Lifecycle;
 
@@ -44,7 +44,7 @@ impl Server {
     pub(super) fn advance_leave(&mut self, ctx: &mut Ctx<'_>) {
         if self.leave == Some(Leave::TransferringLeadership) && !self.raft.is_transferring() {
             // If the transfer failed, the leader removes itself.
-            self.queue_change(Step::Remove(ctx.me()));
+            self.queue_change(ChangeStep::Remove(ctx.me()));
             self.leave = Some(Leave::LeavingWan);
             self.step_gossip(Pool::Wan, Event::Input(swim::Input::Leave), ctx);
         }

@@ -32,7 +32,7 @@ fn cluster(seed: u64, options: &[(&str, &str)]) -> Run {
 }
 
 fn leader(run: &Run) -> Option<u16> {
-    raft::replicated::leader(&run.world).map(|leader| leader.me.0)
+    raft::embedding::leader(&run.world).map(|leader| leader.me.0)
 }
 
 fn followers(run: &Run) -> Vec<u16> {

@@ -124,7 +124,7 @@ impl Client {
                 self.start_command(call, require_leader, operation, ctx);
             }
             Input::Register { key, value } if value.is_empty() => {
-                let number = ctx.me().0 + 1 - self.config.raft.servers();
+                let number = ctx.me().0 + 1 - self.config.raft.server_count();
                 let purpose = Purpose::Command(ctx.invoke(Operation::Register(key.clone())));
                 self.register(format!("{key}c{number}").into(), format!("c{number}").into(), purpose, ctx);
             }

@@ -196,12 +196,17 @@ impl Client {
             Reply::Done { .. } if rpc.targets.len() > 1 => {
                 rpc.targets.remove(0);
             }
-            Reply::Done { answer, at } => {
+            Reply::Done { response: answer, at } => {
                 let rpc = self.take_rpc(position, ctx);
                 if let (Purpose::Command(operation), Call::Execute(_) | Call::Change(_)) = (rpc.purpose, &rpc.call) {
                     let is_write = rpc.call.is_write() && !matches!(answer.body, Body::Refused(_));
-                    let is_foreign = self.config.raft.is_foreign(member);
-                    ctx.output(Output::Raft(raft::Output::Saw { at, operation, is_write, is_foreign }));
+                    let is_foreign = self.config.raft.is_in_second_cluster(member);
+                    ctx.output(Output::Raft(raft::Output::ResponseObserved {
+                        at,
+                        operation,
+                        is_write,
+                        is_from_second_cluster: is_foreign,
+                    }));
                 }
                 match answer.body {
                     Body::Refused(refusal) => self.on_failure(rpc, refusal.error(), ctx),

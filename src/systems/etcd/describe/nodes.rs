@@ -2,7 +2,7 @@
 
 use describe::{BelievedLock, Certainty, Gauge, LogProgress, NodeView, ResourceLog, Row};
 use raft::describe::nodes::{disk_view, server_view};
-use raft::replicated::leader;
+use raft::embedding::leader;
 use sim::{NodeId, World};
 use text::{Text, text};
 

@@ -2,7 +2,7 @@
 //! a promotion (`PromoteMember`). A member waits for a leader, forwards the call, and retries until the request timeout.
 //! A call to a leader that is silent stays there until that timeout, even if another leader is elected.
 
-use raft::members::Step;
+use raft::members::ChangeStep;
 use raft::{Call, Change};
 use sim::{NodeId, Span, Time};
 
@@ -213,7 +213,7 @@ impl Server {
                 ctx.send(client, Message::KeepAliveResp { lease, ttl });
             }
             (Origin::Request { client, xid }, LeaderOp::Promote(learner), Ok(_)) => {
-                self.pass_to_raft(client, xid, Call::Change(Change(vec![Step::AddVoter(learner)])), ctx);
+                self.pass_to_raft(client, xid, Call::Change(Change(vec![ChangeStep::AddVoter(learner)])), ctx);
             }
             _ => ctx.expect(false, "a forwarded call does not match its origin"),
         }

@@ -63,7 +63,7 @@ impl Server {
     pub(super) fn ensure_leadership(&mut self, ctx: &mut Ctx<'_>) {
         let now = ctx.monotonic();
         let stall = now.since(std::mem::replace(&mut self.last_step, now));
-        let is_inactive = stall > self.config.raft.heartbeat.times(INACTIVE_TICKS);
+        let is_inactive = stall > self.config.raft.heartbeat_interval.times(INACTIVE_TICKS);
         if is_inactive && !self.lessor.expiry.is_empty() && !self.config.flaws.stale_leader_expires {
             self.read(OwnRead::EnsureLeadership, ctx);
         }

@@ -1,6 +1,6 @@
 //! The checks on membership changes, including `--strict-reconfig-check`.
 
-use raft::members::Step;
+use raft::members::ChangeStep;
 use raft::{Call, Change};
 use sim::{NodeId, Span, Time};
 
@@ -29,7 +29,7 @@ impl Server {
         match call {
             Call::Execute(Request::MemberPromote(member)) => Some(*member),
             Call::Change(Change(steps)) => match steps[..] {
-                [Step::AddVoter(member)] if self.raft.members.learners.contains(&member) => Some(member),
+                [ChangeStep::AddVoter(member)] if self.raft.members.learners.contains(&member) => Some(member),
                 _ => None,
             },
             _ => None,
@@ -37,21 +37,21 @@ impl Server {
     }
 
     /// The strict checks, then `ValidateConfigurationChange`. The leader checks promotions.
-    pub(super) fn check_change(&self, step: Step, now: Time) -> Result<(), &'static str> {
+    pub(super) fn check_change(&self, step: ChangeStep, now: Time) -> Result<(), &'static str> {
         let members = &self.raft.members;
         let is_member = |id| members.contains(id);
         match step {
-            Step::AddVoter(id) if members.learners.contains(&id) => Ok(()),
-            Step::AddVoter(id) => {
+            ChangeStep::AddVoter(id) if members.learners.contains(&id) => Ok(()),
+            ChangeStep::AddVoter(id) => {
                 self.may_add_member(false, now)?;
                 require(!is_member(id), errors::PEER_URL_EXISTS)
             }
-            Step::AddLearner(id) => {
+            ChangeStep::AddLearner(id) => {
                 self.may_add_member(true, now)?;
                 require(!is_member(id), errors::PEER_URL_EXISTS)?;
                 require(members.learners.len() < MAX_LEARNERS, errors::TOO_MANY_LEARNERS)
             }
-            Step::Remove(id) => {
+            ChangeStep::Remove(id) => {
                 self.may_remove_member(id, now)?;
                 require(is_member(id), errors::MEMBER_NOT_FOUND)
             }
@@ -110,7 +110,8 @@ impl Server {
 
     /// Whether a member has ever run (`IsStarted`). The initial members count as started.
     fn is_started(&self, id: NodeId) -> bool {
-        self.config.raft.founders(self.raft.me).any(|founder| founder == id) || self.raft.machine.started.contains(&id)
+        self.config.raft.initial_voters(self.raft.me).any(|founder| founder == id)
+            || self.raft.machine.started.contains(&id)
     }
 
     /// A member that was added announces through Raft that it is running (`publishV3`).
@@ -124,6 +125,6 @@ impl Server {
     pub(super) fn member_list(&self) -> Vec<Member> {
         let members = &self.raft.members;
         let member = |id| Member { id, is_learner: members.learners.contains(&id), is_started: self.is_started(id) };
-        members.everyone().into_iter().map(member).collect()
+        members.all_members().into_iter().map(member).collect()
     }
 }

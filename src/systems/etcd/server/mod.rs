@@ -12,7 +12,7 @@ mod watches;
 use std::cell::RefCell;
 use std::collections::VecDeque;
 
-use raft::message::CLIENT;
+use raft::message::CLIENT_CHANNEL;
 use sim::{Event, NodeId, Span, Time};
 use text::Text;
 
@@ -113,14 +113,14 @@ impl Server {
             Event::Connected { peer, channel: PEER } => self.forwarding.on_connected(peer),
             Event::Disconnected { peer, channel: PEER, .. } => self.forwarding.on_lost(peer, ctx.monotonic()),
             Event::Connected { peer, channel } => {
-                if channel == CLIENT {
+                if channel == CLIENT_CHANNEL {
                     self.clients.push(peer);
                     ctx.send(peer, if self.shutdown.is_some() { Message::GoAway } else { Message::Settings });
                 }
                 self.step_raft(Event::Connected { peer, channel }, ctx);
             }
             Event::Disconnected { peer, channel, reason: why } => {
-                if channel == CLIENT {
+                if channel == CLIENT_CHANNEL {
                     self.forget_client(peer);
                 }
                 self.step_raft(Event::Disconnected { peer, channel, reason: why }, ctx);
@@ -178,7 +178,7 @@ impl Server {
                 applied.replace(std::mem::take(&mut raft.machine.new_changes).into());
             },
             |output, ctx| {
-                if let raft::Output::Applies { answer: Some(answer), .. } = &output {
+                if let raft::Output::Applied { response: Some(answer), .. } = &output {
                     let mut applied = applied.borrow_mut();
                     let changes: Vec<Change> =
                         std::iter::from_fn(|| applied.pop_front_if(|change| change.revision <= answer.revision))
@@ -259,7 +259,7 @@ impl Server {
 
 /// Reports to the ghost, unless this member belongs to a second cluster: the properties are about the first.
 fn report(config: Config, output: Output, ctx: &mut Ctx<'_>) {
-    if !config.raft.is_foreign(ctx.me()) {
+    if !config.raft.is_in_second_cluster(ctx.me()) {
         ctx.output(output);
     }
 }

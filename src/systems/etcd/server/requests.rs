@@ -103,7 +103,7 @@ impl Server {
         for (id, mut reply) in self.raft.take_replies() {
             let Some(position) = self.own_reads.iter().position(|(pending, _)| *pending == id) else { continue };
             let (_, OwnRead::MemberList { client, xid }) = self.own_reads.remove(position) else { continue };
-            if let Reply::Done { answer, .. } = &mut reply {
+            if let Reply::Done { response: answer, .. } = &mut reply {
                 answer.body = Body::Members(self.member_list());
             }
             ctx.send(client, Message::Raft(raft::Message::ClientResponse { xid, reply }));

@@ -1,6 +1,6 @@
 //! How a member's process ends: on SIGTERM (`embed.Etcd.Close`), or because it was removed from the cluster.
 
-use raft::message::CLIENT;
+use raft::message::CLIENT_CHANNEL;
 use sim::{DisconnectReason, Event, Span};
 
 use super::Server;
@@ -56,10 +56,10 @@ impl Server {
         match self.shutdown {
             Some(Shutdown::Draining) => {
                 while let Some(&peer) = self.clients.first() {
-                    ctx.close(peer, CLIENT);
+                    ctx.close(peer, CLIENT_CHANNEL);
                     self.forget_client(peer);
                     self.step_raft(
-                        Event::Disconnected { peer, channel: CLIENT, reason: DisconnectReason::Closed },
+                        Event::Disconnected { peer, channel: CLIENT_CHANNEL, reason: DisconnectReason::Closed },
                         ctx,
                     );
                 }

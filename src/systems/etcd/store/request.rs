@@ -182,7 +182,7 @@ impl Request {
             ["alarm", "disarm"] => Ok(Request::AlarmDisarm),
             ["alarm", "list"] => Ok(Request::AlarmList),
             ["member", "list"] => Ok(Request::MemberList),
-            ["member", "promote", member] => Ok(Request::MemberPromote(raft::members::server(member)?)),
+            ["member", "promote", member] => Ok(Request::MemberPromote(raft::members::parse_server(member)?)),
             ["defrag"] => Ok(Request::Defragment),
             ["snapshot", "save"] => Ok(Request::Save),
             ["snapshot", "restore"] => {

@@ -8,7 +8,7 @@ mod seeds;
 mod serving;
 mod watches;
 
-use raft::replicated::leader;
+use raft::embedding::leader;
 use sim::testing::HistoryEvent;
 use sim::{Action, Completion, NodeId, QueuedEvent, Span};
 
@@ -33,7 +33,7 @@ fn cluster(seed: u64, options: &[(&str, &str)]) -> Run {
 
 /// The node of client c1, c2, and so on.
 fn client_id(run: &Run, number: u16) -> u16 {
-    run.world.config().raft.servers() + number - 1
+    run.world.config().raft.server_count() + number - 1
 }
 
 fn client(run: &Run, number: u16) -> &Client {

@@ -6,7 +6,7 @@
 use distro::Id;
 use machines::key_value::Word;
 use raft::RequestError;
-use raft::message::CLIENT;
+use raft::message::CLIENT_CHANNEL;
 use sim::{Completion, NodeId, OperationId, Span, Time};
 
 use super::Client;
@@ -148,7 +148,7 @@ impl Client {
             if self.connections.contains(&call.server) {
                 self.send(&mut call, ctx);
             } else {
-                ctx.connect(call.server, CLIENT);
+                ctx.connect(call.server, CLIENT_CHANNEL);
             }
         } else if self.rpc.status == Status::Running {
             call.server = self.server;
@@ -264,7 +264,7 @@ impl Client {
             call.failed_attempts < MAX_ATTEMPTS && ctx.monotonic() < call.deadline
         } else {
             call.server = self.server_after(call.server);
-            call.failed_attempts < self.config.raft.servers()
+            call.failed_attempts < self.config.raft.server_count()
         };
         if has_attempts_left {
             return self.attempt(call, ctx);
@@ -279,9 +279,14 @@ impl Client {
             raft::Reply::Failed { error, may_apply } => {
                 Reply::Failed(Failure { message: call.api.raft_error(error), may_apply })
             }
-            raft::Reply::Done { answer, at } => {
+            raft::Reply::Done { response: answer, at } => {
                 if let Some(operation) = call.operation {
-                    ctx.output(Output::Raft(raft::Output::Saw { at, operation, is_write: true, is_foreign: false }));
+                    ctx.output(Output::Raft(raft::Output::ResponseObserved {
+                        at,
+                        operation,
+                        is_write: true,
+                        is_from_second_cluster: false,
+                    }));
                 }
                 match (answer, &call.api) {
                     (directory::Answer::Locked(token), _) => Reply::Locked(token),

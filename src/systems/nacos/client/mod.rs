@@ -11,7 +11,7 @@ pub mod rpc;
 pub mod service;
 pub mod subscriptions;
 
-use raft::message::CLIENT;
+use raft::message::CLIENT_CHANNEL;
 use services::{Application, ServiceHost};
 use sim::{Completion, Event, NodeId, OperationId, Time};
 use text::Text;
@@ -61,7 +61,7 @@ impl Client {
     pub fn boot(config: Config, snapshot: Configurations, ctx: &Ctx<'_>) -> Client {
         Client {
             config,
-            server: NodeId((ctx.me().0 - config.raft.servers()) % config.raft.servers()),
+            server: NodeId((ctx.me().0 - config.raft.server_count()) % config.raft.server_count()),
             connections: Vec::new(),
             rpc: RpcClient::default(),
             calls: Vec::new(),
@@ -218,7 +218,7 @@ impl Client {
             self.start_rpc(ctx);
             self.close_connection(previous, ctx);
         } else {
-            ctx.close(previous, CLIENT);
+            ctx.close(previous, CLIENT_CHANNEL);
             self.on_http_lost(previous, ctx);
         }
     }
@@ -231,12 +231,12 @@ impl Client {
     }
 
     fn server_after(&self, server: NodeId) -> NodeId {
-        NodeId((server.0 + 1) % self.config.raft.servers())
+        NodeId((server.0 + 1) % self.config.raft.server_count())
     }
 
     /// The address under which a scripted client registers itself.
     fn address(&self, ctx: &Ctx<'_>) -> String {
-        format!("c{}", ctx.me().0 - self.config.raft.servers() + 1)
+        format!("c{}", ctx.me().0 - self.config.raft.server_count() + 1)
     }
 
     /// Starts the periodic 1.x heartbeats and lock renewals, unless they are running.

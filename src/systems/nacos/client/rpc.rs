@@ -3,7 +3,7 @@
 //! A connection that breaks is replaced at once. One that is idle, or on which a request has failed, is replaced only after
 //! four health checks have timed out. It stays open until its replacement is ready.
 
-use raft::message::CLIENT;
+use raft::message::CLIENT_CHANNEL;
 use sim::{DisconnectReason, NodeId, Span, Time};
 
 use super::Client;
@@ -72,7 +72,7 @@ impl Client {
     /// `RpcClient.start`
     pub(super) fn start_rpc(&mut self, ctx: &mut Ctx<'_>) {
         if let Task::Connect { server, .. } = self.rpc.task {
-            ctx.close(server, CLIENT);
+            ctx.close(server, CLIENT_CHANNEL);
         }
         (self.rpc.status, self.rpc.is_blocking) = (Status::Starting, true);
         self.connect(self.server, 0, ctx);
@@ -151,23 +151,23 @@ impl Client {
     fn connect(&mut self, server: NodeId, failures: u32, ctx: &mut Ctx<'_>) {
         self.rpc.task = Task::Connect { server, failures };
         self.close_connection(server, ctx);
-        ctx.connect(server, CLIENT);
+        ctx.connect(server, CLIENT_CHANNEL);
         ctx.cancel_timer(Timer::KeepAlive);
         ctx.set_timer(Timer::Reconnect, CHECK_TIMEOUT);
     }
 
     /// Closes the connection to `server` and fails the attempts that were sent on it.
     pub(super) fn close_connection(&mut self, server: NodeId, ctx: &mut Ctx<'_>) {
-        ctx.close(server, CLIENT);
+        ctx.close(server, CLIENT_CHANNEL);
         self.connections.retain(|other| *other != server);
         self.fail_attempts_at(server, ctx);
     }
 
     fn on_connect_failed(&mut self, server: NodeId, failures: u32, ctx: &mut Ctx<'_>) {
-        ctx.close(server, CLIENT);
+        ctx.close(server, CLIENT_CHANNEL);
         let next = self.server_after(server);
         if !self.rpc.is_blocking {
-            let rounds = u64::from(failures / u32::from(self.config.raft.servers()));
+            let rounds = u64::from(failures / u32::from(self.config.raft.server_count()));
             self.rpc.task = Task::Backoff { next, failures: failures + 1 };
             ctx.set_timer(Timer::Reconnect, BACKOFF_STEP.times((rounds + 1).min(MAX_BACKOFF_STEPS)));
         } else if failures + 1 < u32::from(MAX_ATTEMPTS) {
@@ -183,7 +183,7 @@ impl Client {
         match self.rpc.task {
             Task::Connect { server, .. } if server == peer => ctx.send(peer, Message::ServerCheck),
             _ if self.connections.contains(&peer) => {}
-            _ => ctx.close(peer, CLIENT),
+            _ => ctx.close(peer, CLIENT_CHANNEL),
         }
     }
 
@@ -191,7 +191,7 @@ impl Client {
         match self.rpc.task {
             // The attempt lasts for `serverCheckTimeOut`, whatever the transport's connect timeout.
             Task::Connect { server, .. } if server == peer && why == DisconnectReason::TimedOut => {
-                ctx.connect(peer, CLIENT)
+                ctx.connect(peer, CLIENT_CHANNEL)
             }
             Task::Connect { server, failures } if server == peer => self.on_connect_failed(server, failures, ctx),
             _ if !self.connections.contains(&peer) => {}

@@ -1,7 +1,7 @@
 //! The client inside an instance, a caller or a scaler. All instances register under one service, to which callers
 //! subscribe.
 
-use raft::message::CLIENT;
+use raft::message::CLIENT_CHANNEL;
 use services::{Address, Application, Role, ServiceHost};
 use text::Text;
 
@@ -37,7 +37,7 @@ impl ServiceHost for Client {
         for call in self.take_calls(|_| true, ctx) {
             complete(call.operation, Err(Failure::indeterminate(errors::UNAVAILABLE)), ctx);
         }
-        self.config.raft.server_ids().for_each(|server| ctx.close(server, CLIENT));
+        self.config.raft.server_ids().for_each(|server| ctx.close(server, CLIENT_CHANNEL));
         for timer in [Timer::KeepAlive, Timer::Reconnect, Timer::Beat] {
             ctx.cancel_timer(timer);
         }

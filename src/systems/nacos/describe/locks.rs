@@ -10,7 +10,7 @@ use crate::client::Client;
 use crate::directory::locks::Lock;
 use crate::node::clients;
 use crate::server::Server;
-use raft::replicated::leader;
+use raft::embedding::leader;
 
 fn gauge(world: &World<Nacos>, node: NodeId, label: &'static str, until: Time) -> Gauge {
     let clock = world.host(node).clock.monotonic(world.now());

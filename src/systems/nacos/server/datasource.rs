@@ -1,6 +1,6 @@
 //! A server's connection to MySQL, and its startup, which needs that connection.
 
-use raft::message::CLIENT;
+use raft::message::CLIENT_CHANNEL;
 use sim::{Event, NodeId, Span, Time};
 use text::Text;
 
@@ -54,7 +54,7 @@ impl DataSource {
         if self.is_connected {
             ctx.send(self.mysql, Message::Sql { number, sql: sql.clone() });
         } else {
-            ctx.connect(self.mysql, CLIENT);
+            ctx.connect(self.mysql, CLIENT_CHANNEL);
         }
         self.queries.push(Query { number, sql, requester, deadline: ctx.monotonic() + TIMEOUT });
         self.set_timer(ctx);
@@ -80,14 +80,14 @@ impl DataSource {
                 let expired = self.queries.extract_if(.., |query| query.deadline <= now);
                 finished.extend(expired.map(|query| (query, Err(Failure::rejected(errors::NO_JDBC_CONNECTION)))));
                 if !self.queries.is_empty() {
-                    ctx.connect(self.mysql, CLIENT);
+                    ctx.connect(self.mysql, CLIENT_CHANNEL);
                 }
             }
             Event::Timer(_) if self.queries.iter().all(|query| query.deadline > now) => {}
             // The connection broke, or a query timed out on it.
             Event::Timer(_) | Event::Disconnected { .. } if self.is_connected => {
                 self.is_connected = false;
-                ctx.close(self.mysql, CLIENT);
+                ctx.close(self.mysql, CLIENT_CHANNEL);
                 finished.extend(
                     self.queries.drain(..).map(|query| (query, Err(Failure::indeterminate(errors::LINK_FAILURE)))),
                 );

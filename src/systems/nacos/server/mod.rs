@@ -16,7 +16,7 @@ use std::hash::{Hash, Hasher};
 use litemap::LiteMap;
 use machines::key_value::Word;
 use raft::RequestError;
-use raft::message::CLIENT;
+use raft::message::CLIENT_CHANNEL;
 use sim::fingerprint::StableHasher;
 use sim::{Event, NodeId, Span, Time};
 use text::Text;
@@ -157,8 +157,8 @@ impl Server {
             Event::Disconnected { peer, channel: PROBE, reason: why } => self.on_probe_lost(peer, why, ctx),
             event => {
                 match &event {
-                    Event::Connected { peer, channel: CLIENT } => self.on_connected(*peer, ctx),
-                    Event::Disconnected { peer, channel: CLIENT, .. } => self.on_disconnected(*peer, ctx),
+                    Event::Connected { peer, channel: CLIENT_CHANNEL } => self.on_connected(*peer, ctx),
+                    Event::Disconnected { peer, channel: CLIENT_CHANNEL, .. } => self.on_disconnected(*peer, ctx),
                     _ => {}
                 }
                 self.step_raft(event, ctx);
@@ -266,7 +266,7 @@ impl Server {
         ctx.embed::<Log>(
             |ctx| step(raft, ctx),
             |output, ctx| {
-                has_changed |= matches!(output, raft::Output::Applies { answer: Some(_), .. });
+                has_changed |= matches!(output, raft::Output::Applied { response: Some(_), .. });
                 ctx.output(Output::Raft(output));
             },
         );

@@ -1,4 +1,4 @@
-//! Behaviours one by one.
+//! Elections, replication, snapshots and membership changes.
 
 use sim::{CrashKind, Fault, NodeId, Span};
 
@@ -21,7 +21,7 @@ fn a_leader_is_elected_and_commits() {
 }
 
 #[test]
-fn another_leads_once_the_leader_is_gone() {
+fn a_new_leader_is_elected_after_a_crash() {
     for how in [CrashKind::Process, CrashKind::PowerLoss] {
         let mut run = Run::new(2, &[], &[]);
         run.run_for(SECOND.times(3));
@@ -38,16 +38,16 @@ fn another_leads_once_the_leader_is_gone() {
 }
 
 #[test]
-fn one_that_asks_first_disturbs_nobody() {
+fn pre_vote_keeps_a_rejoining_server_from_disrupting_the_leader() {
     for (pre_vote, elections) in [("on", 1), ("off", 2)] {
         let options = [("voters", "3"), ("pre_vote", pre_vote)];
         let mut run = Run::new(3, &options, &[]);
         run.run_for(SECOND.times(3));
-        let away = (leader(&run) + 1) % 3;
-        let others: Vec<u16> = (0..3).filter(|id| *id != away).collect();
-        run.set_partitioned(&[away], &others, true);
+        let follower = (leader(&run) + 1) % 3;
+        let others: Vec<u16> = (0..3).filter(|id| *id != follower).collect();
+        run.set_partitioned(&[follower], &others, true);
         run.run_for(SECOND.times(10));
-        run.set_partitioned(&[away], &others, false);
+        run.set_partitioned(&[follower], &others, false);
         run.run_for(SECOND.times(5));
         run.assert_invariants();
         assert!(run.count(" elected") >= elections, "pre_vote {pre_vote}\n{run}");
@@ -56,14 +56,14 @@ fn one_that_asks_first_disturbs_nobody() {
 }
 
 #[test]
-fn a_member_that_used_to_lead_still_serves_its_clients() {
+fn a_former_leader_still_serves_its_clients() {
     let mut run = Run::new(3, &[("voters", "3"), ("clients", "3")], &[]);
     run.run_for(SECOND.times(3));
     let old = leader(&run);
     let others: Vec<u16> = (0..3).filter(|id| *id != old).collect();
-    let ask_everywhere = |run: &mut Run| (3..6).for_each(|client| run.input(client, "put x 1"));
-    // Each follower asks the leader over a connection, of which a cut leaves one half.
-    ask_everywhere(&mut run);
+    let write_through_every_server = |run: &mut Run| (3..6).for_each(|client| run.input(client, "put x 1"));
+    // Followers forward over connections to the leader, which the partition leaves half-open.
+    write_through_every_server(&mut run);
     run.run_for(SECOND);
     run.set_partitioned(&[old], &others, true);
     run.run_for(SECOND.times(10));
@@ -71,24 +71,24 @@ fn a_member_that_used_to_lead_still_serves_its_clients() {
     run.run_for(SECOND.times(5));
     assert_ne!(leader(&run), old);
     let before = run.count(" Done(");
-    ask_everywhere(&mut run);
+    write_through_every_server(&mut run);
     run.run_for(SECOND.times(2));
     run.assert_invariants();
     assert_eq!(run.count(" Done(") - before, 3, "{run}");
 }
 
 #[test]
-fn a_late_follower_is_sent_the_state() {
+fn a_lagging_follower_gets_a_snapshot() {
     let options = [("voters", "3"), ("snapshot_count", "5"), ("catch_up", "1"), ("snapshot_chunk", "8")];
     let mut run = Run::new(4, &options, &[]);
     run.run_for(SECOND.times(3));
-    let away = (leader(&run) + 1) % 3;
-    run.crash(away, CrashKind::PowerLoss);
+    let follower = (leader(&run) + 1) % 3;
+    run.crash(follower, CrashKind::PowerLoss);
     for number in 0..20 {
         run.input(3, &format!("put k{number} v{number}"));
         run.run_for(Span::millis(200));
     }
-    run.restart(away);
+    run.restart(follower);
     run.run_for(SECOND.times(5));
     run.assert_invariants();
     run.saw("snapshot installed");
@@ -96,7 +96,7 @@ fn a_late_follower_is_sent_the_state() {
 }
 
 #[test]
-fn members_change_one_by_one_and_together() {
+fn single_server_and_joint_membership_changes_complete() {
     let mut run = Run::new(5, &[("voters", "3"), ("spares", "2")], &[]);
     run.run_for(SECOND.times(3));
     run.input(5, "member learn n4");
@@ -109,25 +109,25 @@ fn members_change_one_by_one_and_together() {
     run.input(6, "put x 1");
     run.run_for(SECOND.times(6));
     run.assert_invariants();
-    let members = &crate::replicated::leader(&run.world).expect("somebody leads").members;
+    let members = &crate::embedding::leader(&run.world).expect("somebody leads").members;
     assert!(!members.is_joint() && members.voters.len() == 4, "{members:?}");
     assert!(!members.voters.contains(&NodeId(old)));
 }
 
 #[test]
-fn leadership_is_handed_over_without_a_pause() {
+fn leadership_transfer_needs_no_election_timeout() {
     let mut run = Run::new(6, &[], &[]);
     run.run_for(SECOND.times(3));
-    let heir = (leader(&run) + 1) % 5;
-    run.input(5, &format!("transfer n{}", heir + 1));
+    let transferee = (leader(&run) + 1) % 5;
+    run.input(5, &format!("transfer n{}", transferee + 1));
     run.run_for(Span::millis(100));
-    assert_eq!(leader(&run), heir);
+    assert_eq!(leader(&run), transferee);
     run.saw("#5 Done");
     run.assert_invariants();
 }
 
 #[test]
-fn a_leader_alone_steps_down_and_its_clients_wait() {
+fn an_isolated_leader_steps_down_and_its_writes_are_indeterminate() {
     let mut run = Run::new(7, &[("voters", "3")], &[]);
     run.run_for(SECOND.times(3));
     let old = leader(&run);
@@ -143,26 +143,26 @@ fn a_leader_alone_steps_down_and_its_clients_wait() {
 }
 
 #[test]
-fn a_removed_leader_leaves_once_the_rest_can_go_on() {
-    for count in ["applied", "appended"] {
-        let mut run = Run::new(8, &[("voters", "2"), ("clients", "1"), ("members", count)], &[]);
+fn a_removed_leader_steps_down_once_a_majority_has_its_log() {
+    for mode in ["applied", "appended"] {
+        let mut run = Run::new(8, &[("voters", "2"), ("clients", "1"), ("members", mode)], &[]);
         run.run_for(SECOND.times(3));
         let old = leader(&run);
         run.input(2, &format!("member remove n{}", old + 1));
         run.input(2, "put x 1");
         run.run_for(SECOND.times(10));
         assert_ne!(leader(&run), old);
-        assert_eq!(run.check_property("everyone_catches_up"), sim::PropertyResult::Holds, "{count}\n{run}");
+        assert_eq!(run.check_property("everyone_catches_up"), sim::PropertyResult::Holds, "{mode}\n{run}");
         run.assert_invariants();
     }
 }
 
 #[test]
-fn servers_that_do_not_exist_are_refused() {
+fn commands_that_name_unknown_servers_are_ignored() {
     let mut run = Run::new(9, &[("voters", "3")], &[]);
     run.run_for(SECOND.times(3));
-    for wrong in ["member add n9", "transfer n9", "use n9"] {
-        run.input(3, wrong);
+    for invalid in ["member add n9", "transfer n9", "use n9"] {
+        run.input(3, invalid);
     }
     run.run_for(SECOND.times(2));
     assert_eq!(run.count("unknown server"), 3);

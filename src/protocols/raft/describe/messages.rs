@@ -1,4 +1,4 @@
-//! Messages in flight.
+//! Labels and styles of messages in flight.
 
 use describe::{Epoch, Fill, LegendLine, MessageView, Row, Shape};
 use text::Text;
@@ -7,26 +7,28 @@ use super::term;
 use crate::message::Reply;
 use crate::{Machine, Message};
 
-const YES: Fill = Fill::Reply { positive: true };
-const NO: Fill = Fill::Reply { positive: false };
+const POSITIVE_REPLY: Fill = Fill::Reply { positive: true };
+const NEGATIVE_REPLY: Fill = Fill::Reply { positive: false };
 
-pub fn tag<M: Machine>(body: &Message<M>) -> MessageView {
-    let (label, shape, fill) = words(body);
-    MessageView { label, shape, fill, epoch: body.term().map(term).filter(|_| !is_local(body)), rows: rows(body) }
+pub fn message_view<M: Machine>(body: &Message<M>) -> MessageView {
+    let (label, shape, fill) = label_and_style(body);
+    MessageView { label, shape, fill, epoch: body.term().map(term).filter(|_| !is_pre_vote(body)), rows: rows(body) }
 }
 
-/// A vote that is only asked about begins no term.
-fn is_local<M: Machine>(body: &Message<M>) -> bool {
+/// A PreVote message carries a term that has not started, so it is drawn without one.
+fn is_pre_vote<M: Machine>(body: &Message<M>) -> bool {
     matches!(body, Message::Vote { is_pre: true, .. } | Message::VoteResp { is_pre: true, .. })
 }
 
-fn words<M: Machine>(body: &Message<M>) -> (String, Shape, Fill) {
+fn label_and_style<M: Machine>(body: &Message<M>) -> (String, Shape, Fill) {
     let name = crate::message::MESSAGES[usize::from(body.kind())];
     match body {
         Message::Vote { term, .. } => (format!("{name} t{term}"), Shape::Election, Fill::Request),
-        Message::VoteResp { granted, .. } => {
-            (if *granted { "yes" } else { "no" }.to_owned(), Shape::Election, if *granted { YES } else { NO })
-        }
+        Message::VoteResp { granted, .. } => (
+            if *granted { "yes" } else { "no" }.to_owned(),
+            Shape::Election,
+            if *granted { POSITIVE_REPLY } else { NEGATIVE_REPLY },
+        ),
         Message::App { prev, entries, commit, .. } if entries.is_empty() => {
             let fill = if *commit > 0 { Fill::Committed } else { Fill::Request };
             (format!("{name} {}", prev.index), if *commit > 0 { Shape::Decision } else { Shape::Proposal }, fill)
@@ -36,36 +38,36 @@ fn words<M: Machine>(body: &Message<M>) -> (String, Shape, Fill) {
             (format!("{name} {last}"), Shape::Proposal, Fill::Request)
         }
         Message::AppResp { index, hint, .. } => {
-            (format!("{name} {index}"), Shape::Proposal, if hint.is_none() { YES } else { NO })
+            (format!("{name} {index}"), Shape::Proposal, if hint.is_none() { POSITIVE_REPLY } else { NEGATIVE_REPLY })
         }
         Message::Heartbeat { reads, .. } => {
             (name.to_owned(), if *reads > 0 { Shape::Election } else { Shape::Routine }, Fill::Request)
         }
         Message::HeartbeatResp { reads, .. } => {
-            (name.to_owned(), if *reads > 0 { Shape::Election } else { Shape::Routine }, YES)
+            (name.to_owned(), if *reads > 0 { Shape::Election } else { Shape::Routine }, POSITIVE_REPLY)
         }
-        Message::Snap { place, .. } => (format!("{name} {}", place.index), Shape::Bulk, Fill::Request),
+        Message::Snap { last_included, .. } => (format!("{name} {}", last_included.index), Shape::Bulk, Fill::Request),
         Message::Chunk { .. } => (name.to_owned(), Shape::Bulk, Fill::Request),
         Message::TimeoutNow { .. } | Message::TransferLeader { .. } => {
             (name.to_owned(), Shape::Election, Fill::Request)
         }
-        Message::Prop(request) => (request.words(), Shape::Proposal, Fill::Request),
+        Message::Prop(request) => (request.label(), Shape::Proposal, Fill::Request),
         Message::ReadIndex { .. } => (name.to_owned(), Shape::Proposal, Fill::Request),
-        Message::ReadIndexResp { index, .. } => (format!("{name} {index}"), Shape::Proposal, YES),
+        Message::ReadIndexResp { index, .. } => (format!("{name} {index}"), Shape::Proposal, POSITIVE_REPLY),
         Message::ClientRequest { call, .. } => (call.to_string(), Shape::Proposal, Fill::Request),
         Message::ClientResponse { reply, .. } | Message::PropResp { reply, .. } => match reply {
-            Reply::Done { answer, .. } => (answer.to_string(), Shape::Decision, Fill::Committed),
-            Reply::Failed { .. } => ("Error".to_owned(), Shape::Decision, NO),
+            Reply::Done { response, .. } => (response.to_string(), Shape::Decision, Fill::Committed),
+            Reply::Failed { .. } => ("Error".to_owned(), Shape::Decision, NEGATIVE_REPLY),
         },
         Message::LinkHeartbeat => (name.to_owned(), Shape::Routine, Fill::Request),
-        Message::MemberRemoved { .. } => (name.to_owned(), Shape::Decision, NO),
+        Message::MemberRemoved { .. } => (name.to_owned(), Shape::Decision, NEGATIVE_REPLY),
     }
 }
 
 fn rows<M: Machine>(body: &Message<M>) -> Vec<Row> {
     match body {
         Message::Vote { last, .. } => {
-            vec![Row::new("last log index", last.index), Row::new("last log term", term_words(last.term))]
+            vec![Row::new("last log index", last.index), Row::new("last log term", term_label(last.term))]
         }
         Message::App { prev, entries, commit, .. } => {
             let mut rows = vec![Row::new("previous log index", prev.index), Row::new("commit index", *commit)];
@@ -73,7 +75,7 @@ fn rows<M: Machine>(body: &Message<M>) -> Vec<Row> {
                 entries
                     .iter()
                     .take(4)
-                    .filter_map(|entry| Some(Row::new("entry", Text::verbatim(entry.request.as_ref()?.words())))),
+                    .filter_map(|entry| Some(Row::new("entry", Text::verbatim(entry.request.as_ref()?.label())))),
             );
             rows
         }
@@ -89,20 +91,20 @@ fn rows<M: Machine>(body: &Message<M>) -> Vec<Row> {
     }
 }
 
-fn term_words(number: u32) -> String {
-    let Epoch { kind: of, number } = term(number);
-    format!("{}{number}", of.letter())
+fn term_label(number: u32) -> String {
+    let Epoch { kind, number } = term(number);
+    format!("{}{number}", kind.letter())
 }
 
 pub fn legend() -> Vec<LegendLine> {
-    let line = |shape, fill, words: &'static str| LegendLine { shape, fill, label: words.into() };
+    let line = |shape, fill, label: &'static str| LegendLine { shape, fill, label: label.into() };
     vec![
         line(Shape::Election, Fill::Request, "vote request"),
-        line(Shape::Election, YES, "vote granted"),
-        line(Shape::Election, NO, "vote rejected"),
+        line(Shape::Election, POSITIVE_REPLY, "vote granted"),
+        line(Shape::Election, NEGATIVE_REPLY, "vote rejected"),
         line(Shape::Proposal, Fill::Request, "append entries"),
-        line(Shape::Proposal, YES, "append acknowledged"),
-        line(Shape::Proposal, NO, "append rejected"),
+        line(Shape::Proposal, POSITIVE_REPLY, "append acknowledged"),
+        line(Shape::Proposal, NEGATIVE_REPLY, "append rejected"),
         line(Shape::Decision, Fill::Committed, "committed"),
         line(Shape::Bulk, Fill::Request, "snapshot"),
         line(Shape::Routine, Fill::Request, "heartbeat"),

@@ -1,0 +1,96 @@
+//! Access to Raft's state for the properties and views, in `system raft` and in the systems that embed it.
+
+use sim::{NodeId, Protocol, World};
+
+use super::server::{Node, Server};
+use super::{Config, Ghost, Machine, Message, Output, Raft, Stable, Timer};
+
+/// A system that runs Raft. Its Raft servers must come first in the roster.
+pub trait RaftSystem: Protocol {
+    type Machine: Machine;
+
+    fn raft_config(config: &Self::Config) -> &Config;
+    fn raft_ghost(ghost: &Self::Ghost) -> &Ghost;
+    fn raft_server(node: &Self::Node) -> Option<&Server<Self::Machine>>;
+    fn raft_stable(stable: &Self::Stable) -> &Stable<Self::Machine>;
+    fn as_raft_output(as_raft_output: &Self::Output) -> Option<&Output<Self::Machine>>;
+    fn as_raft_message(as_raft_message: &Self::Message) -> Option<&Message<Self::Machine>>;
+    fn as_raft_timer(as_raft_timer: &Self::Timer) -> Option<&Timer>;
+    /// The server that a client sends its requests to; `None` for other nodes.
+    fn current_server(node: &Self::Node) -> Option<NodeId>;
+}
+
+impl RaftSystem for Raft {
+    type Machine = super::machine::KeyValue;
+
+    fn raft_config(config: &Config) -> &Config {
+        config
+    }
+
+    fn raft_ghost(ghost: &Ghost) -> &Ghost {
+        ghost
+    }
+
+    fn raft_server(node: &Node) -> Option<&Server> {
+        match node {
+            Node::Server(server) => Some(server),
+            Node::Client(_) => None,
+        }
+    }
+
+    fn raft_stable(stable: &Stable) -> &Stable {
+        stable
+    }
+
+    fn as_raft_output(output: &Output) -> Option<&Output> {
+        Some(output)
+    }
+
+    fn as_raft_message(message: &Message) -> Option<&Message> {
+        Some(message)
+    }
+
+    fn as_raft_timer(timer: &Timer) -> Option<&Timer> {
+        Some(timer)
+    }
+
+    fn current_server(node: &Node) -> Option<NodeId> {
+        match node {
+            Node::Server(_) => None,
+            Node::Client(client) => Some(client.server),
+        }
+    }
+}
+
+/// The Raft server on a node, unless the node is down or has none.
+pub fn server<P: RaftSystem>(world: &World<P>, id: NodeId) -> Option<&Server<P::Machine>> {
+    world.node(id).and_then(P::raft_server)
+}
+
+/// The servers that the invariants cover: all but crashed ones, a second cluster and those left behind by a recovery.
+pub fn servers<P: RaftSystem>(world: &World<P>) -> impl Iterator<Item = &Server<P::Machine>> {
+    let config = P::raft_config(world.config());
+    let ghost = P::raft_ghost(world.ghost());
+    config
+        .server_ids()
+        .filter(|id| !config.is_in_second_cluster(*id) && ghost.is_in_cluster(*id))
+        .filter_map(|id| server(world, id))
+}
+
+/// The digest of each server's state machine.
+pub fn replica_digests<P: RaftSystem>(world: &World<P>) -> Vec<u64> {
+    servers(world).map(|server| server.machine.digest()).collect()
+}
+
+/// The leader of the highest term, unless it has crashed or stepped down.
+pub fn leader<P: RaftSystem>(world: &World<P>) -> Option<&Server<P::Machine>> {
+    let latest = P::raft_ghost(world.ghost()).latest_leadership()?;
+    server(world, latest.leader).filter(|server| server.is_leader() && server.term == latest.term)
+}
+
+/// The voters according to the server that has applied the most, or the initial voters if no server is running.
+pub fn current_voters<P: RaftSystem>(world: &World<P>) -> Vec<NodeId> {
+    let most_applied = servers(world).max_by_key(|server| server.applied);
+    let initial_voters = || (0..P::raft_config(world.config()).voters).map(NodeId).collect();
+    most_applied.map_or_else(initial_voters, |server| server.members.all_voters())
+}

@@ -1,0 +1,219 @@
+//! Raft's properties: those of Figure 3 and of etcd-io/raft's TLA+ specification, plus client guarantees and liveness.
+
+use sim::{Expectation, NodeId, Property, PropertyResult, World};
+use text::{Text, text};
+
+use super::Raft;
+use super::embedding::{RaftSystem, leader, server, servers};
+use super::ghost::Invariant;
+use super::log::EntryId;
+use super::machine::Machine;
+use super::server::{Server, ServerState};
+
+const fn always<P: RaftSystem>(
+    name: &'static str,
+    description: &'static str,
+    check: fn(&World<P>) -> PropertyResult,
+) -> Property<P> {
+    Property { name, description, expectation: Expectation::Always, check }
+}
+
+/// An invariant that the ghost checks as events happen.
+macro_rules! ghost_checked {
+    ($name:literal, $judged:expr, $says:literal) => {
+        always($name, $says, |world| P::raft_ghost(world.ghost()).checks.result($judged as u8, world.roster()))
+    };
+}
+
+pub const PROPERTIES: &[Property<Raft>] = &properties();
+
+pub const PROPERTY_COUNT: usize = 13;
+
+/// The properties of any system that embeds Raft.
+pub const fn properties<P: RaftSystem>() -> [Property<P>; PROPERTY_COUNT] {
+    [
+        ghost_checked!(
+            "one_vote",
+            Invariant::OneVote,
+            "A server votes for at most one candidate per term, even across restarts"
+        ),
+        ghost_checked!(
+            "one_leader_per_term",
+            Invariant::ElectionSafety,
+            "Election safety: at most one leader is elected per term"
+        ),
+        ghost_checked!(
+            "log_matching",
+            Invariant::LogMatching,
+            "Log matching: logs that share an entry's index and term are identical up to that entry"
+        ),
+        ghost_checked!(
+            "leader_completeness",
+            Invariant::LeaderCompleteness,
+            "Leader completeness: a new leader has every entry committed in earlier terms"
+        ),
+        ghost_checked!(
+            "state_machine_safety",
+            Invariant::StateMachineSafety,
+            "State machine safety: servers apply the same entries in the same order and reach the same state"
+        ),
+        always("committed_on_a_quorum", "Committed entries stay on the disks of a majority", committed_on_a_quorum),
+        always(
+            "recent_logs_have_all_committed",
+            "A log that is at least as up to date as another contains the other's committed entries",
+            recent_logs_have_all_committed,
+        ),
+        always(
+            "leaders_log_is_longest",
+            "No server has more entries from a leader's term than that leader",
+            leaders_log_is_longest,
+        ),
+        always("acks_are_durable", "A server acknowledges entries only after they are on disk", acks_are_durable),
+        ghost_checked!(
+            "linearizable",
+            Invariant::Linearizable,
+            "Requests are linearizable, except for local (serializable) reads"
+        ),
+        Property {
+            name: "a_leader_is_elected",
+            description: "A leader is elected",
+            expectation: Expectation::Sometimes,
+            check: |world| {
+                if P::raft_ghost(world.ghost()).leaderships.is_empty() {
+                    PropertyResult::Vacuous
+                } else {
+                    PropertyResult::Holds
+                }
+            },
+        },
+        Property {
+            name: "a_write_is_acknowledged",
+            description: "A write is acknowledged",
+            expectation: Expectation::Sometimes,
+            check: |world| {
+                if P::raft_ghost(world.ghost()).acknowledged.is_empty() {
+                    PropertyResult::Vacuous
+                } else {
+                    PropertyResult::Holds
+                }
+            },
+        },
+        Property {
+            name: "everyone_catches_up",
+            description: "After faults heal, there is a leader and every member catches up with it",
+            expectation: Expectation::Eventually,
+            check: everyone_catches_up,
+        },
+    ]
+}
+
+fn violated(description: Text, nodes: Vec<NodeId>) -> PropertyResult {
+    PropertyResult::Violated { message: description, nodes }
+}
+
+/// Whether a server would still have a committed entry after a crash now.
+pub fn is_on_disk<P: RaftSystem>(world: &World<P>, id: NodeId, entry_id: EntryId) -> bool {
+    P::raft_stable(world.host(id).disk.stable()).contains(entry_id)
+}
+
+fn committed_on_a_quorum<P: RaftSystem>(world: &World<P>) -> PropertyResult {
+    let Some((entry_id, members)) = P::raft_ghost(world.ghost()).committed.as_ref() else {
+        return PropertyResult::Vacuous;
+    };
+    if members.has_quorum(&|id| is_on_disk(world, id, *entry_id)) {
+        return PropertyResult::Holds;
+    }
+    let voters = members.all_voters();
+    let missing: Vec<NodeId> = voters.iter().copied().filter(|id| !is_on_disk(world, *id, *entry_id)).collect();
+    let held = voters.len() - missing.len();
+    violated(
+        text!(
+            "entry {index} is committed but is on only {held} of {voters} disks",
+            index = entry_id.index,
+            voters = voters.len()
+        ),
+        missing,
+    )
+}
+
+fn recent_logs_have_all_committed<P: RaftSystem>(world: &World<P>) -> PropertyResult {
+    let mut result = PropertyResult::Vacuous;
+    // A recovered server counts once a leader has been elected under its configuration.
+    let is_comparable = |server: &&Server<P::Machine>| !server.is_installing() && !server.members.is_forced();
+    for server in servers(world).filter(is_comparable) {
+        for other in servers(world).filter(|other| other.me != server.me).filter(is_comparable) {
+            let (Some(committed), Some(own_hash)) =
+                (other.log.prefix_hash(other.committed), server.log.prefix_hash(other.committed))
+            else {
+                continue;
+            };
+            if server.log.last() < other.log.last() || other.committed == 0 {
+                continue;
+            }
+            result = PropertyResult::Holds;
+            if own_hash != committed {
+                let description = text!("the logs differ at committed entry {index}", index = other.committed);
+                return violated(description, vec![server.me, other.me]);
+            }
+        }
+    }
+    result
+}
+
+fn leaders_log_is_longest<P: RaftSystem>(world: &World<P>) -> PropertyResult {
+    let mut result = PropertyResult::Vacuous;
+    for leader in servers(world).filter(|server| server.is_leader()) {
+        result = PropertyResult::Holds;
+        let last = leader.log.last();
+        let is_ahead_of_leader =
+            |server: &&Server<P::Machine>| server.log.last().term == leader.term && server.log.last() > last;
+        if let Some(other) = servers(world).find(is_ahead_of_leader) {
+            let description = text!(
+                "a server has entry {index} from the leader's term, but the leader does not",
+                index = other.log.last().index
+            );
+            return violated(description, vec![other.me, leader.me]);
+        }
+    }
+    result
+}
+
+/// An acknowledgement from an earlier term is exempt, because a later leader may have truncated the entries.
+fn acks_are_durable<P: RaftSystem>(world: &World<P>) -> PropertyResult {
+    let acks = &P::raft_ghost(world.ghost()).acks;
+    let is_durable = |id: NodeId, entry_id: EntryId| {
+        let stable = P::raft_stable(world.host(id).disk.stable());
+        let is_current = server(world, id).is_some_and(|server| server.term == entry_id.term);
+        !is_current || stable.log.last().index.max(stable.log.base().index) >= entry_id.index
+    };
+    match acks.iter().find(|(id, entry_id)| !is_durable(*id, *entry_id)) {
+        Some((id, entry_id)) => {
+            let name = world.roster().name(*id);
+            violated(
+                text!("{name} acknowledged entry {index} before it was on disk", index = entry_id.index),
+                vec![*id],
+            )
+        }
+        None if acks.is_empty() => PropertyResult::Vacuous,
+        None => PropertyResult::Holds,
+    }
+}
+
+fn everyone_catches_up<P: RaftSystem>(world: &World<P>) -> PropertyResult {
+    let Some(leader) = leader(world) else { return violated(text!("there is no leader"), Vec::new()) };
+    for id in leader.members.all_members() {
+        let applied = server(world, id).map_or(0, |server| server.applied);
+        if applied != leader.applied {
+            let name = world.roster().name(id);
+            return violated(
+                text!("{name} has applied up to index {applied}, the leader up to {index}", index = leader.applied),
+                vec![id],
+            );
+        }
+    }
+    PropertyResult::Holds
+}
+
+pub fn is_candidate<M: Machine>(server: &Server<M>) -> bool {
+    matches!(server.state, ServerState::Candidate(_))
+}
