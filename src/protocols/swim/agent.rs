@@ -10,7 +10,7 @@ use super::message::{Body, Message, Rumour, UserEvent};
 use super::peer::{Health, Peer, Suspicion};
 use super::probe::{Probe, Relay};
 use super::push_pull::PushPull;
-use super::rumours::Rumours;
+use super::rumours::RumourQueue;
 use super::{Swim, Timer};
 
 /// Serf's `ReapInterval`.
@@ -33,6 +33,7 @@ pub enum Lifecycle {
     Shutdown,
 }
 
+/// One member of the gossip pool: memberlist and Serf together.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Agent {
     pub me: NodeId,
@@ -41,22 +42,22 @@ pub struct Agent {
     /// Indexed by node id; includes the agent itself.
     pub peers: Vec<Peer>,
     /// The known members in probe order.
-    pub order: Vec<NodeId>,
+    pub probe_order: Vec<NodeId>,
     pub probe_index: u32,
     pub sequence: u32,
     pub probe: Option<Probe>,
     /// The next probe is due, but the previous one has not finished.
-    pub is_overdue: bool,
+    pub is_probe_overdue: bool,
     pub relays: Vec<Relay>,
     pub suspicions: Vec<Suspicion>,
-    pub rumours: Rumours,
+    pub rumours: RumourQueue,
     pub is_gossiping: bool,
     /// The offset of the gossip ticker.
-    pub phase: Span,
+    pub gossip_phase: Span,
     /// Lifeguard's health score (memberlist's awareness); 0 is healthy.
     pub health_score: u8,
     /// When the agent last refuted a suspicion. Only used for display.
-    pub refuted: Option<Time>,
+    pub last_refuted_at: Option<Time>,
     pub push_pulls: Vec<PushPull>,
     /// Serf's Lamport clock for member intents.
     pub clock: u32,
@@ -70,37 +71,37 @@ impl Agent {
     pub fn boot(me: NodeId, config: Config, ctx: &mut Context<'_, Swim>) -> Agent {
         let is_initial_member = config.starts_together && ctx.monotonic() == Time::ZERO;
         let mut peers = vec![Peer::default(); usize::from(config.agents)];
-        let mut order = vec![me];
+        let mut probe_order = vec![me];
         if is_initial_member {
-            order = config.initial_members(me).collect();
-            order.iter().for_each(|id| peers[usize::from(id.0)] = Peer::ALIVE);
+            probe_order = config.initial_members(me).collect();
+            probe_order.iter().for_each(|id| peers[usize::from(id.0)] = Peer::ALIVE);
         }
         let mut agent = Agent {
             me,
             config,
             lifecycle: if is_initial_member { Lifecycle::Member } else { Lifecycle::Joining },
             peers,
-            order,
+            probe_order,
             probe_index: 0,
             sequence: 0,
             probe: None,
-            is_overdue: false,
+            is_probe_overdue: false,
             relays: Vec::new(),
             suspicions: Vec::new(),
-            rumours: Rumours::default(),
+            rumours: RumourQueue::default(),
             is_gossiping: false,
-            phase: Span(ctx.random("gossip phase", config.gossip_interval.0)),
+            gossip_phase: Span(ctx.random("gossip phase", config.gossip_interval.0)),
             health_score: 0,
-            refuted: None,
+            last_refuted_at: None,
             push_pulls: Vec::new(),
             clock: 2,
             event_clock: 1,
             events: Vec::new(),
             event_min_time: 0,
         };
-        *agent.peer_mut(me) = Peer { since: ctx.monotonic(), ..Peer::ALIVE };
+        *agent.peer_mut(me) = Peer { state_changed_at: ctx.monotonic(), ..Peer::ALIVE };
         ctx.output(Output::Incarnation { incarnation: 1 });
-        agent.shuffle(ctx);
+        agent.shuffle_probe_order(ctx);
         let staggered = |ctx: &mut Context<'_, Swim>, span: Span| Span(ctx.random("stagger", span.0) + 1);
         let after = staggered(ctx, config.probe_interval);
         ctx.set_timer(Timer::Probe, after);
@@ -135,7 +136,7 @@ impl Agent {
             Body::Ack { sequence } => self.on_ack(from, sequence, ctx),
             Body::Nack { sequence } => self.on_nack(sequence),
             Body::Gossip => {}
-            Body::PushPull(state) => self.on_state(from, *state, ctx),
+            Body::PushPull(state) => self.on_remote_state(from, *state, ctx),
             Body::TcpPing { sequence, channel } => {
                 ctx.send(from, Message { body: Body::TcpAck { sequence, channel }, rumours: Vec::new() });
             }
@@ -203,33 +204,33 @@ impl Agent {
     }
 
     /// The cluster size that the formulas use, including the agent itself and dead members.
-    pub fn known(&self) -> u64 {
-        self.order.len() as u64
+    pub fn cluster_size(&self) -> u64 {
+        self.probe_order.len() as u64
     }
 
     /// Counts the members that match a predicate.
-    pub fn count(&self, is_one: impl Fn(&Peer) -> bool) -> u32 {
-        self.peers.iter().filter(|peer| is_one(peer)).count() as u32
+    pub fn count_peers(&self, predicate: impl Fn(&Peer) -> bool) -> u32 {
+        self.peers.iter().filter(|peer| predicate(peer)).count() as u32
     }
 
     fn push_pull_interval(&self) -> Span {
-        push_pull_scale(self.config.push_pull_interval, self.known())
+        push_pull_scale(self.config.push_pull_interval, self.cluster_size())
     }
 
-    /// Sends a message and piggybacks as many broadcasts as fit into the packet.
+    /// Sends a message and piggybacks as many broadcasts as fit into the packet (§4.1).
     pub fn send(&mut self, to: NodeId, body: Body, ctx: &mut Context<'_, Swim>) {
-        let rumours = self.rumours_for(&body, ctx);
+        let rumours = self.take_rumours(&body, ctx);
         ctx.send(to, Message { body, rumours });
     }
 
-    fn rumours_for(&mut self, body: &Body, ctx: &mut Context<'_, Swim>) -> Vec<Rumour> {
+    fn take_rumours(&mut self, body: &Body, ctx: &mut Context<'_, Swim>) -> Vec<Rumour> {
         if self.rumours.is_empty() {
             return Vec::new();
         }
-        let times = |members| retransmit_limit(u64::from(self.config.retransmit_mult), members) as u32;
-        let (limit, most) = (times(self.known()), times(u64::from(self.config.agents)));
-        let is_endless = self.config.flaws.endless_rumours;
-        let taken = self.rumours.take(body.room(), |transmits| {
+        let limit_for = |members| retransmit_limit(u64::from(self.config.retransmit_mult), members) as u32;
+        let (limit, most) = (limit_for(self.cluster_size()), limit_for(u64::from(self.config.agents)));
+        let is_endless = self.config.bugs.endless_rumours;
+        let taken = self.rumours.take(body.remaining_bytes(), |transmits| {
             let is_last = transmits >= limit && !is_endless;
             if is_last || transmits == most + 1 {
                 ctx.output(Output::Transmitted { times: transmits, most });
@@ -242,26 +243,26 @@ impl Agent {
 
     /// Queues a broadcast for the next gossip round.
     pub fn broadcast(&mut self, rumour: Rumour, ctx: &mut Context<'_, Swim>) {
-        self.rumours.put(rumour);
+        self.rumours.enqueue(rumour);
         if !self.is_gossiping {
             self.is_gossiping = true;
             let interval = self.config.gossip_interval;
-            let into = (ctx.monotonic() + self.phase).0 % interval.0;
-            ctx.set_timer(Timer::Gossip, Span(interval.0 - into));
+            let elapsed = (ctx.monotonic() + self.gossip_phase).0 % interval.0;
+            ctx.set_timer(Timer::Gossip, Span(interval.0 - elapsed));
         }
     }
 
     /// Sends queued broadcasts to `GossipNodes` random members, including recently dead ones.
     fn gossip(&mut self, ctx: &mut Context<'_, Swim>) {
         let now = ctx.monotonic();
-        let (me, timeout) = (self.me, self.config.gossip_to_the_dead);
+        let (me, timeout) = (self.me, self.config.gossip_to_the_dead_time);
         let receives_gossip = |id: NodeId, peer: &Peer| match peer.state.health {
             Health::Alive | Health::Suspect => id != me,
-            Health::Dead => now.since(peer.since) <= timeout,
+            Health::Dead => now.since(peer.state_changed_at) <= timeout,
             Health::Unknown | Health::Left => false,
         };
-        for to in self.pick(u32::from(self.config.gossip_nodes), ctx, receives_gossip) {
-            let rumours = self.rumours_for(&Body::Gossip, ctx);
+        for to in self.k_random_nodes(u32::from(self.config.gossip_nodes), ctx, receives_gossip) {
+            let rumours = self.take_rumours(&Body::Gossip, ctx);
             if rumours.is_empty() {
                 break;
             }
@@ -274,32 +275,38 @@ impl Agent {
     }
 
     /// Returns up to `count` random members that match a predicate (`kRandomNodes`).
-    pub fn pick(&self, count: u32, ctx: &mut Context<'_, Swim>, fits: impl Fn(NodeId, &Peer) -> bool) -> Vec<NodeId> {
-        let (all, count) = (self.order.len(), count as usize);
+    pub fn k_random_nodes(
+        &self,
+        count_peers: u32,
+        ctx: &mut Context<'_, Swim>,
+        predicate: impl Fn(NodeId, &Peer) -> bool,
+    ) -> Vec<NodeId> {
+        let (all, count_peers) = (self.probe_order.len(), count_peers as usize);
         let mut chosen = Vec::new();
         // In a large cluster, random sampling finds matches quickly.
-        for _ in 0..if all < 3 * count { 0 } else { all } {
-            let id = self.order[ctx.random("pick", all as u64) as usize];
-            if !chosen.contains(&id) && fits(id, self.peer(id)) {
+        for _ in 0..if all < 3 * count_peers { 0 } else { all } {
+            let id = self.probe_order[ctx.random("pick", all as u64) as usize];
+            if !chosen.contains(&id) && predicate(id, self.peer(id)) {
                 chosen.push(id);
             }
-            if chosen.len() >= count {
+            if chosen.len() >= count_peers {
                 return chosen;
             }
         }
-        let others = self.order.iter().copied().filter(|id| !chosen.contains(id) && fits(*id, self.peer(*id)));
+        let others =
+            self.probe_order.iter().copied().filter(|id| !chosen.contains(id) && predicate(*id, self.peer(*id)));
         let mut others: Vec<NodeId> = others.collect();
-        while chosen.len() < count && !others.is_empty() {
-            let place = ctx.random("pick", others.len() as u64) as usize;
-            chosen.push(others.swap_remove(place));
+        while chosen.len() < count_peers && !others.is_empty() {
+            let index = ctx.random("pick", others.len() as u64) as usize;
+            chosen.push(others.swap_remove(index));
         }
         chosen
     }
 
-    pub fn shuffle(&mut self, ctx: &mut Context<'_, Swim>) {
-        for last in (1..self.order.len()).rev() {
-            let place = ctx.random("shuffle", last as u64 + 1) as usize;
-            self.order.swap(last, place);
+    pub fn shuffle_probe_order(&mut self, ctx: &mut Context<'_, Swim>) {
+        for last in (1..self.probe_order.len()).rev() {
+            let index = ctx.random("shuffle", last as u64 + 1) as usize;
+            self.probe_order.swap(last, index);
         }
     }
 

@@ -58,7 +58,7 @@ pub const OPTIONS: &[OptionSpec] = &[
     retention("tombstone_timeout", "How long a member that left stays in the member list (TombstoneTimeout)"),
 ];
 
-pub const FLAWS: &[SeededBug] = &[
+pub const SEEDED_BUGS: &[SeededBug] = &[
     SeededBug {
         name: "no_indirect_probes",
         title: "No indirect probes: one missed ack makes a member suspect",
@@ -126,6 +126,7 @@ pub const MILESTONES: &[Milestone] = &[
     Milestone { name: "has left", title: "An agent left the cluster gracefully" },
 ];
 
+/// The parsed options, and the settings that only an embedding system changes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Config {
     pub agents: u16,
@@ -145,7 +146,7 @@ pub struct Config {
     pub gossip_interval: Span,
     pub push_pull_interval: Span,
     /// How long dead members still receive gossip (`GossipToTheDeadTime`).
-    pub gossip_to_the_dead: Span,
+    pub gossip_to_the_dead_time: Span,
     pub gossip_nodes: u8,
     pub indirect_checks: u8,
     pub suspicion_mult: u8,
@@ -156,11 +157,12 @@ pub struct Config {
     pub leave_propagate_delay: Span,
     /// The agent is a node's second one, in Consul's WAN pool. This only affects transcripts.
     pub is_wan_pool: bool,
-    pub flaws: Flaws,
+    pub bugs: Bugs,
 }
 
+/// The enabled seeded bugs; see [`SEEDED_BUGS`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Flaws {
+pub struct Bugs {
     pub no_indirect_probes: bool,
     pub no_suspicion: bool,
     pub no_incarnations: bool,
@@ -175,7 +177,7 @@ pub struct Flaws {
 /// The ratio of the maximum to the minimum suspicion timeout.
 const SUSPICION_MAX_TIMEOUT_MULT: u64 = 6;
 /// The maximum factor by which the health score stretches a probe (`AwarenessMaxMultiplier`).
-pub const AWARENESS_MAX: u8 = 8;
+pub const AWARENESS_MAX_MULTIPLIER: u8 = 8;
 
 impl Config {
     fn lan() -> Config {
@@ -192,7 +194,7 @@ impl Config {
             probe_timeout: Span::millis(500),
             gossip_interval: Span::millis(200),
             push_pull_interval: Span::seconds(30),
-            gossip_to_the_dead: Span::seconds(30),
+            gossip_to_the_dead_time: Span::seconds(30),
             gossip_nodes: 3,
             indirect_checks: 3,
             suspicion_mult: 4,
@@ -201,7 +203,7 @@ impl Config {
             tombstone_timeout: Span::ZERO,
             leave_propagate_delay: Span::seconds(1),
             is_wan_pool: false,
-            flaws: Flaws::default(),
+            bugs: Bugs::default(),
         }
     }
 
@@ -212,7 +214,7 @@ impl Config {
             probe_timeout: Span::seconds(3),
             gossip_interval: Span::millis(500),
             push_pull_interval: Span::seconds(60),
-            gossip_to_the_dead: Span::seconds(60),
+            gossip_to_the_dead_time: Span::seconds(60),
             gossip_nodes: 4,
             suspicion_mult: 6,
             ..Config::lan()
@@ -224,7 +226,7 @@ impl Config {
             probe_timeout: Span::millis(200),
             gossip_interval: Span::millis(100),
             push_pull_interval: Span::seconds(15),
-            gossip_to_the_dead: Span::seconds(15),
+            gossip_to_the_dead_time: Span::seconds(15),
             indirect_checks: 1,
             suspicion_mult: 3,
             retransmit_mult: 2,
@@ -238,29 +240,30 @@ impl Config {
             "local" => Config::local(),
             _ => Config::lan(),
         };
-        let or = |name, otherwise| Some(settings.span(name)).filter(|span| *span > Span::ZERO).unwrap_or(otherwise);
-        let has = |flaw| settings.has_bug(flaw);
+        let span_or =
+            |name, otherwise| Some(settings.span(name)).filter(|span| *span > Span::ZERO).unwrap_or(otherwise);
+        let has_bug = |bug| settings.has_bug(bug);
         Config {
             agents: settings.number("agents") as u16,
             starts_together: settings.is("start", "together"),
             lifeguard: settings.is("lifeguard", "on"),
             tcp_pings: settings.is("tcp_pings", "on"),
-            probe_interval: or("probe_interval", profile.probe_interval),
-            probe_timeout: or("probe_timeout", profile.probe_timeout),
-            gossip_interval: or("gossip_interval", profile.gossip_interval),
-            push_pull_interval: or("push_pull_interval", profile.push_pull_interval),
+            probe_interval: span_or("probe_interval", profile.probe_interval),
+            probe_timeout: span_or("probe_timeout", profile.probe_timeout),
+            gossip_interval: span_or("gossip_interval", profile.gossip_interval),
+            push_pull_interval: span_or("push_pull_interval", profile.push_pull_interval),
             reconnect_timeout: settings.span("reconnect_timeout"),
             tombstone_timeout: settings.span("tombstone_timeout"),
-            flaws: Flaws {
-                no_indirect_probes: has("no_indirect_probes"),
-                no_suspicion: has("no_suspicion"),
-                no_incarnations: has("no_incarnations"),
-                old_death_counts: has("old_death_counts"),
-                no_refutation: has("no_refutation"),
-                no_awareness: has("no_awareness"),
-                no_push_pull: has("no_push_pull"),
-                endless_rumours: has("endless_rumours"),
-                endless_suspicion: has("endless_suspicion"),
+            bugs: Bugs {
+                no_indirect_probes: has_bug("no_indirect_probes"),
+                no_suspicion: has_bug("no_suspicion"),
+                no_incarnations: has_bug("no_incarnations"),
+                old_death_counts: has_bug("old_death_counts"),
+                no_refutation: has_bug("no_refutation"),
+                no_awareness: has_bug("no_awareness"),
+                no_push_pull: has_bug("no_push_pull"),
+                endless_rumours: has_bug("endless_rumours"),
+                endless_suspicion: has_bug("endless_suspicion"),
             },
             ..profile
         }

@@ -1,7 +1,7 @@
-//! The protocol's presentation on the page.
+//! Views of the protocol for the page and the command line.
 
 pub mod nodes;
-pub mod tags;
+pub mod messages;
 
 use describe::{
     Describe, Epoch, LegendLine, MembershipMatrix, MessageView, Metric, MetricSource, NodeAction, NodeView, TrackValue,
@@ -14,7 +14,7 @@ use super::Swim;
 use super::agent::Lifecycle;
 use super::config::Config;
 use super::ghost::Failure;
-use super::input::{Answer, COMMANDS};
+use super::input::{COMMANDS, Response};
 use super::message::Message;
 use super::peer::Status;
 
@@ -76,20 +76,20 @@ impl Describe for Swim {
         ("Lamport clock", "A logical clock that orders join and leave intents, so that old ones are ignored"),
     ];
 
-    fn response_text(answer: &Answer) -> Text {
-        answer.text()
+    fn response_text(response: &Response) -> Text {
+        response.text()
     }
 
     fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
-        nodes::view(world, id)
+        nodes::node_view(world, id)
     }
 
     fn message_view(world: &World<Self>, _from: NodeId, message: &Message) -> MessageView {
-        tags::tag(world, message)
+        messages::message_view(world, message)
     }
 
     fn legend() -> Vec<LegendLine> {
-        tags::legend()
+        messages::legend()
     }
 
     fn leader(_world: &World<Self>) -> Option<(NodeId, Option<Epoch>)> {
@@ -103,18 +103,18 @@ impl Describe for Swim {
         let failure = ghost.failure.map_or(text!("none"), |failure| detection_times(world, &failure));
         vec![
             count("False positives", ghost.false_positives, true),
-            count("Suspicions", ghost.accused, false),
-            count("Refutations", ghost.refuted, false),
+            count("Suspicions", ghost.suspicions, false),
+            count("Refutations", ghost.refutations, false),
             Metric { label: "Last failure", source: MetricSource::Text(failure), is_main: false, must_be_zero: false },
         ]
     }
 
     fn tracks(world: &World<Self>) -> Vec<TrackValue> {
-        nodes::tenures(world)
+        nodes::tracks(world)
     }
 
     fn membership(world: &World<Self>) -> MembershipMatrix {
-        nodes::opinions(world, world.roster().len() as u16, Some)
+        nodes::membership(world, world.roster().len() as u16, Some)
     }
 
     fn is_fuzzable(settings: &Settings) -> bool {
@@ -122,41 +122,45 @@ impl Describe for Swim {
     }
 
     fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
-        let verb = |word, input: String, refused: Option<&'static str>| NodeAction {
-            label: word,
+        let verb = |label, input: String, refused: Option<&'static str>| NodeAction {
+            label,
             input,
             disabled_reason: refused.map(Text::from),
         };
         let Some(agent) = world.node(id) else { return Vec::new() };
-        let is_gone = (agent.lifecycle > Lifecycle::Member).then_some("the agent is leaving or has left");
-        let is_here = (agent.lifecycle < Lifecycle::Shutdown).then_some("the agent has not left");
+        let leave_refusal = (agent.lifecycle > Lifecycle::Member).then_some("the agent is leaving or has left");
+        let join_refusal = (agent.lifecycle < Lifecycle::Shutdown).then_some("the agent has not left");
         let failed = agent.peers.iter().zip(0..).find(|(peer, _)| peer.status == Status::Failed);
-        let (whom, nobody) =
+        let (target, force_leave_refusal) =
             failed.map_or((id, Some("the agent knows of no failed member")), |(_, failed)| (NodeId(failed), None));
         vec![
-            verb("Leave", "leave".to_owned(), is_gone),
-            verb("Rejoin cluster", "join".to_owned(), is_here),
-            verb("Force-leave failed member", format!("force-leave {}", world.roster().name(whom)), is_gone.or(nobody)),
-            verb("Send user event", "event deploy".to_owned(), is_gone),
+            verb("Leave", "leave".to_owned(), leave_refusal),
+            verb("Rejoin cluster", "join".to_owned(), join_refusal),
+            verb(
+                "Force-leave failed member",
+                format!("force-leave {}", world.roster().name(target)),
+                leave_refusal.or(force_leave_refusal),
+            ),
+            verb("Send user event", "event deploy".to_owned(), leave_refusal),
         ]
     }
 }
 
 /// Describes how long the detection of a failure took.
 fn detection_times(world: &World<Swim>, failure: &Failure) -> Text {
-    let name = world.roster().name(failure.who);
+    let name = world.roster().name(failure.node);
     let after = |at: Time| Span(at.since(failure.at).0 / 10_000 * 10_000);
-    match (failure.accused, failure.declared_dead.or(failure.heard), failure.heard) {
-        (_, Some(declared_dead), Some(heard)) => {
-            let accused = failure.accused.unwrap_or(declared_dead);
+    match (failure.suspected_at, failure.declared_dead_at.or(failure.last_informed_at), failure.last_informed_at) {
+        (_, Some(declared_dead), Some(informed_at)) => {
+            let suspected_at = failure.suspected_at.unwrap_or(declared_dead);
             text!(
                 "{name}: suspected after {suspected}, declared dead after {dead}, last agent informed after {informed}",
-                suspected = after(accused),
+                suspected = after(suspected_at),
                 dead = after(declared_dead),
-                informed = after(heard)
+                informed = after(informed_at)
             )
         }
-        (Some(accused), ..) => text!("{name}: suspected after {suspected}", suspected = after(accused)),
+        (Some(suspected_at), ..) => text!("{name}: suspected after {suspected}", suspected = after(suspected_at)),
         _ => text!("{name}: not detected"),
     }
 }

@@ -33,20 +33,20 @@ pub fn min_suspicion_timeout(mult: u64, members: u64, interval: Span) -> Span {
     Span(mult * log10(members).max(1_000) * interval.0 / 1_000)
 }
 
-/// The suspicion timeout after `confirmed` of `wanted` confirmations (`remainingSuspicionTime`).
-pub fn suspicion_timeout(confirmed: u64, wanted: u64, least: Span, most: Span) -> Span {
-    if wanted == 0 {
-        return least;
+/// The suspicion timeout after `confirmed` of `expected` confirmations (`remainingSuspicionTime`).
+pub fn suspicion_timeout(confirmed: u64, expected: u64, min: Span, max: Span) -> Span {
+    if expected == 0 {
+        return min;
     }
-    let share = (u128::from(log2(confirmed + 1)) << 32) / u128::from(log2(wanted + 1));
-    let less = ((share * u128::from(most.0.saturating_sub(least.0))) >> 32) as u64;
-    Span(most.0.saturating_sub(less) / 1_000 * 1_000).max(least)
+    let fraction = (u128::from(log2(confirmed + 1)) << 32) / u128::from(log2(expected + 1));
+    let reduction = ((fraction * u128::from(max.0.saturating_sub(min.0))) >> 32) as u64;
+    Span(max.0.saturating_sub(reduction) / 1_000 * 1_000).max(min)
 }
 
 /// The number of confirmations to expect; zero in a cluster that is too small.
-pub fn confirmations(mult: u64, members: u64) -> u64 {
-    let wanted = mult.saturating_sub(2);
-    if members < wanted + 2 { 0 } else { wanted }
+pub fn expected_confirmations(mult: u64, members: u64) -> u64 {
+    let expected = mult.saturating_sub(2);
+    if members < expected + 2 { 0 } else { expected }
 }
 
 /// How often an agent transmits a broadcast (`retransmitLimit`).
@@ -69,11 +69,11 @@ mod tests {
 
     /// As in memberlist's own tests.
     #[test]
-    fn suspicion_lasts_as_in_memberlist() {
+    fn suspicion_timeouts_match_memberlist() {
         for (members, millis) in [(5, 1_000), (10, 1_000), (50, 1_698), (100, 2_000), (500, 2_698), (1_000, 3_000)] {
             assert_eq!(min_suspicion_timeout(3, members, SECOND), Span::millis(millis * 3), "{members}");
         }
-        let (least, most) = (Span::seconds(2), Span::seconds(30));
+        let (min, max) = (Span::seconds(2), Span::seconds(30));
         let cases = [
             (0, 0, 30_000),
             (1, 2_000, 14_000),
@@ -83,11 +83,11 @@ mod tests {
             (5, 10_000, -8_000),
         ];
         for (confirmed, elapsed, left) in cases {
-            let time = suspicion_timeout(confirmed, 3, least, most).0 as i64 / 1_000;
+            let time = suspicion_timeout(confirmed, 3, min, max).0 as i64 / 1_000;
             assert_eq!(time - elapsed, left, "{confirmed} of 3");
         }
-        assert_eq!(suspicion_timeout(0, 0, least, most), least, "no confirmations are expected");
-        assert_eq!([3, 4, 5].map(|members| confirmations(4, members)), [0, 2, 2]);
+        assert_eq!(suspicion_timeout(0, 0, min, max), min, "no confirmations are expected");
+        assert_eq!([3, 4, 5].map(|members| expected_confirmations(4, members)), [0, 2, 2]);
     }
 
     /// As in memberlist's own tests.

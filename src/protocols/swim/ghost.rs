@@ -63,7 +63,7 @@ pub enum Invariant {
     Monotonic,
     MinimumTimeout,
     Awareness,
-    Rumours,
+    RetransmitLimit,
 }
 
 /// A suspicion that may be a false positive.
@@ -78,16 +78,16 @@ pub struct RaisedSuspicion {
 /// A failure, with the times at which it was detected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Failure {
-    pub who: NodeId,
+    pub node: NodeId,
     pub at: Time,
-    pub accused: Option<Time>,
-    pub declared_dead: Option<Time>,
+    pub suspected_at: Option<Time>,
+    pub declared_dead_at: Option<Time>,
     /// When the most recent agent learned of it.
-    pub heard: Option<Time>,
+    pub last_informed_at: Option<Time>,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-struct Known {
+struct AgentFacts {
     /// The highest incarnation that the agent has used.
     incarnation: u32,
     is_down: bool,
@@ -99,31 +99,31 @@ struct Known {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Ghost {
-    agents: Vec<Known>,
+    agents: Vec<AgentFacts>,
     /// The time of the last fault, heal, join or leave.
-    pub disturbed: Time,
+    pub last_disturbed_at: Time,
     pub last_suspicion: Option<RaisedSuspicion>,
     pub has_indirect_ack: bool,
     pub failure: Option<Failure>,
-    pub accused: u64,
+    pub suspicions: u64,
     /// How often a running member was declared dead.
     pub false_positives: u64,
-    pub refuted: u64,
-    pub judgements: PropertyChecks,
+    pub refutations: u64,
+    pub checks: PropertyChecks,
 }
 
 impl Ghost {
-    fn agent(&mut self, id: NodeId) -> &mut Known {
-        let place = usize::from(id.0);
-        if self.agents.len() <= place {
-            self.agents.resize(place + 1, Known { incarnation: 1, ..Known::default() });
+    fn agent(&mut self, id: NodeId) -> &mut AgentFacts {
+        let index = usize::from(id.0);
+        if self.agents.len() <= index {
+            self.agents.resize(index + 1, AgentFacts { incarnation: 1, ..AgentFacts::default() });
         }
-        &mut self.agents[place]
+        &mut self.agents[index]
     }
 
-    pub fn witness(&mut self, seen: &Observation<'_, Swim>) {
-        let (now, node) = (seen.now, seen.node);
-        match seen.event {
+    pub fn observe(&mut self, observation: &Observation<'_, Swim>) {
+        let (now, node) = (observation.now, observation.node);
+        match observation.event {
             TraceEvent::Output { output } => self.on_output(now, node, output),
             TraceEvent::Delivered { body, .. } => {
                 if matches!(body.body, Body::Ack { .. } | Body::Nack { .. } | Body::TcpAck { .. }) {
@@ -131,31 +131,32 @@ impl Ghost {
                 }
             }
             TraceEvent::Input { input: Input::Members | Input::Event(_) } => {}
-            TraceEvent::Fault { .. } | TraceEvent::Input { .. } => self.disturbed = now,
+            TraceEvent::Fault { .. } | TraceEvent::Input { .. } => self.last_disturbed_at = now,
             TraceEvent::Booted | TraceEvent::Resumed => {
-                self.disturbed = now;
-                let known = self.agent(node);
-                (known.is_down, known.missed_all_nacks) = (false, false);
+                self.last_disturbed_at = now;
+                let facts = self.agent(node);
+                (facts.is_down, facts.missed_all_nacks) = (false, false);
             }
             TraceEvent::Crashed { .. } | TraceEvent::Paused => {
-                self.disturbed = now;
+                self.last_disturbed_at = now;
                 self.agent(node).is_down = true;
-                self.failure = Some(Failure { who: node, at: now, accused: None, declared_dead: None, heard: None });
+                self.failure =
+                    Some(Failure { node, at: now, suspected_at: None, declared_dead_at: None, last_informed_at: None });
             }
             _ => {}
         }
     }
 
-    fn check(&mut self, claim: Invariant, holds: bool, nodes: &[NodeId], says: impl FnOnce() -> Text) {
-        self.judgements.check(claim as u8, holds, nodes, says);
+    fn check(&mut self, property: Invariant, holds: bool, nodes: &[NodeId], description: impl FnOnce() -> Text) {
+        self.checks.check(property as u8, holds, nodes, description);
     }
 
     fn on_output(&mut self, now: Time, node: NodeId, output: &Output) {
         match output {
             Output::Incarnation { incarnation } => {
-                self.refuted += u64::from(*incarnation > 1);
-                let known = self.agent(node);
-                known.incarnation = known.incarnation.max(*incarnation);
+                self.refutations += u64::from(*incarnation > 1);
+                let facts = self.agent(node);
+                facts.incarnation = facts.incarnation.max(*incarnation);
             }
             Output::StateChanged { about, was, is } => self.on_state_changed(now, node, *about, *was, *is),
             Output::ProbeFailed { about, raises_suspicion, waited, usual, has_others, missed_all_nacks } => {
@@ -165,12 +166,12 @@ impl Ghost {
                         text!("receives neither acks nor nacks, but does not slow down its probes")
                     });
                 }
-                self.accused += u64::from(*raises_suspicion);
-                if let Some(failure) = self.failure.as_mut().filter(|failure| failure.who == *about) {
-                    failure.accused.get_or_insert(now);
+                self.suspicions += u64::from(*raises_suspicion);
+                if let Some(failure) = self.failure.as_mut().filter(|failure| failure.node == *about) {
+                    failure.suspected_at.get_or_insert(now);
                 }
-                let is_calm = now.since(self.disturbed) > *waited;
-                if *raises_suspicion && *has_others && is_calm {
+                let is_undisturbed = now.since(self.last_disturbed_at) > *waited;
+                if *raises_suspicion && *has_others && is_undisturbed {
                     self.last_suspicion = Some(RaisedSuspicion { at: now, by: node, about: *about, waited: *waited });
                 }
             }
@@ -178,12 +179,12 @@ impl Ghost {
                 self.check(Invariant::MinimumTimeout, after >= least, &[node], || {
                     text!("declared a member dead after {after}; the minimum suspicion timeout is {least}")
                 });
-                if let Some(failure) = self.failure.as_mut().filter(|failure| failure.who == *about) {
-                    failure.declared_dead.get_or_insert(now);
+                if let Some(failure) = self.failure.as_mut().filter(|failure| failure.node == *about) {
+                    failure.declared_dead_at.get_or_insert(now);
                 }
             }
             Output::Transmitted { times, most } => {
-                self.check(Invariant::Rumours, times <= most, &[node], || {
+                self.check(Invariant::RetransmitLimit, times <= most, &[node], || {
                     text!("gossiped a broadcast {times} times; the retransmit limit is {most}")
                 });
             }
@@ -198,8 +199,8 @@ impl Ghost {
             self.agent(about).false_positive_incarnation = is.incarnation;
             self.false_positives += 1;
         }
-        if let Some(failure) = self.failure.as_mut().filter(|failure| failure.who == about && is.health.is_gone()) {
-            failure.heard = Some(now);
+        if let Some(failure) = self.failure.as_mut().filter(|failure| failure.node == about && is.health.is_gone()) {
+            failure.last_informed_at = Some(now);
         }
         let member = || format!("n{}", about.0 + 1);
         let is_own = is.incarnation <= own.incarnation;

@@ -6,14 +6,14 @@ use sim::NodeId;
 use sim::random::below;
 use text::{Text, text};
 
-use super::message::Name;
+use super::message::EventName;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Input {
     /// Counts the members by status.
     Members,
     /// Broadcasts a user event.
-    Event(Name),
+    Event(EventName),
     Leave,
     /// Rejoins after a leave.
     Join,
@@ -24,11 +24,11 @@ pub enum Input {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Operation {
     Members,
-    Event(Name),
+    Event(EventName),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
-pub enum Answer {
+pub enum Response {
     Members { alive: u32, failed: u32, left: u32 },
     Sent,
 }
@@ -49,7 +49,7 @@ const EVENTS: [&str; 4] = ["deploy", "reload", "flush", "rotate"];
 pub fn workload(kind: &str, bits: u64) -> Option<Input> {
     match kind {
         "members" => Some(Input::Members),
-        "events" => Name::new(EVENTS[below(bits, EVENTS.len() as u64) as usize]).map(Input::Event),
+        "events" => EventName::new(EVENTS[below(bits, EVENTS.len() as u64) as usize]).map(Input::Event),
         _ => None,
     }
 }
@@ -63,7 +63,7 @@ impl Input {
         let words: Vec<&str> = text.split_whitespace().collect();
         match words[..] {
             ["members"] => Ok(Input::Members),
-            ["event", name] => Name::new(name).map(Input::Event).ok_or_else(|| {
+            ["event", name] => EventName::new(name).map(Input::Event).ok_or_else(|| {
                 text!("invalid event name `{name}`: use up to 8 letters, digits or hyphens, such as `deploy`")
             }),
             ["leave"] => Ok(Input::Leave),
@@ -103,17 +103,17 @@ impl Display for Operation {
     }
 }
 
-impl Answer {
-    /// The answer as it is shown to the user.
+impl Response {
+    /// The response as it is shown to the user.
     pub fn text(&self) -> Text {
         match *self {
-            Answer::Members { alive, failed, left } => text!("{alive} alive, {failed} failed, {left} left"),
-            Answer::Sent => text!("sent"),
+            Response::Members { alive, failed, left } => text!("{alive} alive, {failed} failed, {left} left"),
+            Response::Sent => text!("sent"),
         }
     }
 }
 
-impl Display for Answer {
+impl Display for Response {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         f.write_str(&self.text())
     }

@@ -5,8 +5,8 @@ use sim::{Completion, Context, NodeId, Span};
 
 use super::agent::{Agent, Lifecycle};
 use super::ghost::Output;
-use super::input::{Answer, Input, Operation};
-use super::message::{Name, Rumour, UserEvent};
+use super::input::{Input, Operation, Response};
+use super::message::{EventName, Rumour, UserEvent};
 use super::peer::{Peer, Status};
 use super::{Swim, Timer};
 
@@ -19,18 +19,18 @@ impl Agent {
         match input {
             Input::Members => {
                 let operation = ctx.invoke(Operation::Members);
-                let of = |status: Status| self.count(|peer| peer.status == status);
-                let answer = Answer::Members {
-                    alive: of(Status::Alive),
-                    failed: of(Status::Failed),
-                    left: of(Status::Left) + of(Status::Leaving),
+                let count_with = |status: Status| self.count_peers(|peer| peer.status == status);
+                let response = Response::Members {
+                    alive: count_with(Status::Alive),
+                    failed: count_with(Status::Failed),
+                    left: count_with(Status::Left) + count_with(Status::Leaving),
                 };
-                ctx.complete(operation, Completion::Ok(answer));
+                ctx.complete(operation, Completion::Ok(response));
             }
             Input::Event(name) => {
                 let operation = ctx.invoke(Operation::Event(name));
                 self.send_user_event(name, ctx);
-                ctx.complete(operation, Completion::Ok(Answer::Sent));
+                ctx.complete(operation, Completion::Ok(Response::Sent));
             }
             Input::Join if self.lifecycle == Lifecycle::Shutdown => *self = Agent::boot(self.me, self.config, ctx),
             Input::Join => {}
@@ -39,7 +39,7 @@ impl Agent {
                 ctx.note("{0} ignores force-leave: unknown member", [self.me.into()]);
             }
             Input::ForceLeave(about) => {
-                let time = self.tick();
+                let time = self.increment_clock();
                 self.on_leave_intent(about, time, ctx);
                 self.broadcast(Rumour::LeaveIntent { about, time }, ctx);
             }
@@ -47,23 +47,23 @@ impl Agent {
     }
 
     /// Increments the Lamport clock and returns the time for a new intent.
-    fn tick(&mut self) -> u32 {
+    fn increment_clock(&mut self) -> u32 {
         self.clock += 1;
         self.clock - 1
     }
 
     /// Advances the Lamport clock past a received time.
-    pub(super) fn witness(&mut self, time: u32) {
+    pub(super) fn witness_time(&mut self, time: u32) {
         self.clock = self.clock.max(time.saturating_add(1));
     }
 
     /// Handles an intent. Returns whether it is new and must be rebroadcast.
     pub(super) fn on_join_intent(&mut self, about: NodeId, time: u32) -> bool {
-        self.witness(time);
+        self.witness_time(time);
         let peer = self.peer_mut(about);
-        let is_new = time > peer.time;
+        let is_new = time > peer.status_ltime;
         if is_new {
-            peer.time = time;
+            peer.status_ltime = time;
             match peer.status {
                 Status::Leaving => peer.status = Status::Alive,
                 Status::LeaveIntentBuffered => peer.status = Status::Unknown,
@@ -75,8 +75,8 @@ impl Agent {
 
     /// Handles an intent. Returns whether it is new and must be rebroadcast.
     pub(super) fn on_leave_intent(&mut self, about: NodeId, time: u32, ctx: &mut Context<'_, Swim>) -> bool {
-        self.witness(time);
-        if time <= self.peer(about).time {
+        self.witness_time(time);
+        if time <= self.peer(about).status_ltime {
             return false;
         }
         if about == self.me && self.lifecycle <= Lifecycle::Member {
@@ -84,7 +84,7 @@ impl Agent {
             return false;
         }
         let peer = self.peer_mut(about);
-        peer.time = time;
+        peer.status_ltime = time;
         let was = peer.status;
         peer.status = match was {
             Status::Unknown | Status::LeaveIntentBuffered => Status::LeaveIntentBuffered,
@@ -98,7 +98,7 @@ impl Agent {
     }
 
     /// Broadcasts a user event (`Serf.UserEvent`).
-    pub fn send_user_event(&mut self, name: Name, ctx: &mut Context<'_, Swim>) {
+    pub fn send_user_event(&mut self, name: EventName, ctx: &mut Context<'_, Swim>) {
         let event = UserEvent { time: self.event_clock, name };
         self.event_clock += 1;
         self.on_event(event, ctx);
@@ -147,7 +147,7 @@ impl Agent {
                 Status::Left => self.config.tombstone_timeout,
                 _ => continue,
             };
-            if now.since(peer.since) > timeout {
+            if now.since(peer.state_changed_at) > timeout {
                 *peer = Peer { state: peer.state, ..Peer::default() };
                 ctx.output(Output::Member { about: NodeId(id), is: Status::Unknown });
             }
@@ -159,7 +159,7 @@ impl Agent {
             return;
         }
         ctx.note("{0} broadcasts its intent to leave", [self.me.into()]);
-        let (about, time) = (self.me, self.tick());
+        let (about, time) = (self.me, self.increment_clock());
         self.lifecycle = Lifecycle::Leaving;
         self.on_leave_intent(about, time, ctx);
         if self.has_alive_members() {
@@ -192,7 +192,7 @@ impl Agent {
                     ctx.mark("has left");
                 }
                 for push_pull in std::mem::take(&mut self.push_pulls) {
-                    ctx.close(push_pull.with, self.side(push_pull.with));
+                    ctx.close(push_pull.peer, self.dial_channel(push_pull.peer));
                 }
             }
             Lifecycle::Joining | Lifecycle::Member | Lifecycle::Shutdown => {}

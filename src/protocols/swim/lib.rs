@@ -11,6 +11,23 @@
 //! Lifeguard reduces the false positives of an unhealthy agent. Missed nacks and refutations raise its health score, which
 //! stretches its probes up to eightfold, and a suspicion that no other agent confirms lasts up to six times longer.
 //!
+//! # Main types
+//!
+//! [`Swim`] is the protocol, [`Agent`] one member's state, and [`Message`] a packet with its piggybacked broadcasts.
+//! [`Health`] is memberlist's view of a member, and [`Status`] is Serf's. Nothing is stored on disk.
+//!
+//! # Invariants
+//!
+//! Only a member increments its own incarnation. Within one incarnation its state only moves from alive to suspect to
+//! dead, and it is declared dead no earlier than the minimum suspicion timeout (`properties`).
+//!
+//! # Sources
+//!
+//! - Das, Gupta and Motivala, "SWIM: Scalable Weakly-consistent Infection-style Process Group Membership Protocol"
+//!   (DSN 2002). Section numbers refer to this paper.
+//! - Dadgar, Phillips and Currey, "Lifeguard: Local Health Awareness for More Accurate Failure Detection" (2018).
+//! - <https://github.com/hashicorp/memberlist> and <https://github.com/hashicorp/serf>.
+//!
 //! `docs/systems/swim.md` lists the differences from memberlist and Serf, and how the model is validated.
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
@@ -23,7 +40,7 @@ pub mod formulas;
 mod ghost;
 mod input;
 mod intents;
-mod invariants;
+mod properties;
 mod message;
 mod peer;
 mod probe;
@@ -41,8 +58,8 @@ use text::Text;
 pub use agent::{Agent, Lifecycle};
 pub use config::Config;
 pub use ghost::{Ghost, Output};
-pub use input::{Answer, Input, Operation};
-pub use message::{Message, Name};
+pub use input::{Input, Operation, Response};
+pub use message::{EventName, Message};
 pub use peer::{Health, Status};
 
 /// The SWIM protocol.
@@ -77,7 +94,7 @@ impl ProtocolTypes for Swim {
     type Input = Input;
     type Output = Output;
     type Operation = Operation;
-    type Response = Answer;
+    type Response = Response;
 
     const MESSAGES: &'static [&'static str] = message::MESSAGES;
 
@@ -132,7 +149,7 @@ impl Protocol for Swim {
     }
 
     fn seeded_bugs() -> &'static [SeededBug] {
-        config::FLAWS
+        config::SEEDED_BUGS
     }
 
     fn milestones() -> &'static [Milestone] {
@@ -140,7 +157,7 @@ impl Protocol for Swim {
     }
 
     fn properties() -> &'static [Property<Self>] {
-        invariants::CLAIMS
+        properties::PROPERTIES
     }
 
     fn configure(settings: &Settings) -> Config {
@@ -180,6 +197,6 @@ impl Protocol for Swim {
     const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
 
     fn observe(ghost: &mut Ghost, seen: Observation<'_, Self>) {
-        ghost.witness(&seen);
+        ghost.observe(&seen);
     }
 }

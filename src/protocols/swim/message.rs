@@ -9,9 +9,9 @@ use super::peer::{NodeState, Status};
 pub const MESSAGES: &[&str] = &["Ping", "IndirectPing", "Ack", "Nack", "Gossip", "PushPull", "TcpPing", "TcpAck"];
 
 /// The payload size of a UDP packet (`UDPBufferSize`).
-pub const PACKET: u32 = 1_400;
+pub const UDP_PACKET_BYTES: u32 = 1_400;
 /// The length prefix of each broadcast in a packet.
-const LENGTH: u32 = 2;
+const LENGTH_PREFIX_BYTES: u32 = 2;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Message {
@@ -83,16 +83,17 @@ pub enum Rumour {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct UserEvent {
     pub time: u32,
-    pub name: Name,
+    pub name: EventName,
 }
 
 /// Up to eight ASCII characters, padded with zeros.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Name([u8; 8]);
+pub struct EventName([u8; 8]);
 
-impl Name {
-    pub fn new(text: &str) -> Option<Name> {
-        let mut name = Name::default();
+impl EventName {
+    /// `None` unless the text has 1 to 8 ASCII letters, digits or hyphens.
+    pub fn new(text: &str) -> Option<EventName> {
+        let mut name = EventName::default();
         let fits = !text.is_empty() && text.len() <= name.0.len();
         let is_plain = text.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-');
         name.0.iter_mut().zip(text.bytes()).for_each(|(letter, byte)| *letter = byte);
@@ -100,15 +101,15 @@ impl Name {
     }
 }
 
-impl Display for Name {
+impl Display for EventName {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         self.0.iter().take_while(|byte| **byte > 0).try_for_each(|byte| write!(f, "{}", char::from(*byte)))
     }
 }
 
-text::inspect_as_display!(Name);
+text::inspect_as_display!(EventName);
 
-impl Debug for Name {
+impl Debug for EventName {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         write!(f, "{self}")
     }
@@ -117,7 +118,7 @@ impl Debug for Name {
 impl Rumour {
     /// The size in bytes. Alive messages include the tags of a Consul agent.
     pub fn size(&self) -> u32 {
-        LENGTH
+        LENGTH_PREFIX_BYTES
             + match self {
                 Rumour::Alive { .. } => 160,
                 Rumour::Suspect { .. } | Rumour::Dead { .. } => 48,
@@ -135,7 +136,7 @@ impl Rumour {
     }
 
     /// The send priority: memberlist's messages, then intents, then user events.
-    pub fn rank(&self) -> u8 {
+    pub fn priority(&self) -> u8 {
         match self {
             Rumour::Alive { .. } | Rumour::Suspect { .. } | Rumour::Dead { .. } => 0,
             Rumour::JoinIntent { .. } | Rumour::LeaveIntent { .. } => 1,
@@ -172,8 +173,8 @@ impl Body {
     }
 
     /// The bytes that remain for broadcasts in this message's packet.
-    pub fn room(&self) -> u32 {
-        PACKET.saturating_sub(self.size())
+    pub fn remaining_bytes(&self) -> u32 {
+        UDP_PACKET_BYTES.saturating_sub(self.size())
     }
 }
 

@@ -46,17 +46,17 @@ pub struct Peer {
     pub state: NodeState,
     pub status: Status,
     /// The Lamport time of the newest intent (`statusLTime`).
-    pub time: u32,
+    pub status_ltime: u32,
     /// When its state last changed, on the observer's clock.
-    pub since: Time,
+    pub state_changed_at: Time,
 }
 
 impl Peer {
     pub const ALIVE: Peer = Peer {
         state: NodeState { health: Health::Alive, incarnation: 1 },
         status: Status::Alive,
-        time: 1,
-        since: Time::ZERO,
+        status_ltime: 1,
+        state_changed_at: Time::ZERO,
     };
 
     /// Whether the member is in Serf's member list.
@@ -69,23 +69,23 @@ impl Peer {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Suspicion {
     pub about: NodeId,
-    pub since: Time,
+    pub started_at: Time,
     /// The members that suspect it; the first one started the suspicion.
-    pub from: Vec<NodeId>,
+    pub suspecters: Vec<NodeId>,
     /// The number of confirmations that reduce the timeout to its minimum.
-    pub wanted: u32,
+    pub expected_confirmations: u32,
 }
 
 impl Suspicion {
-    pub fn confirmed(&self) -> u32 {
-        self.from.len() as u32 - 1
+    pub fn confirmations(&self) -> u32 {
+        self.suspecters.len() as u32 - 1
     }
 
     /// Counts a confirmation. Returns whether it is new and was still needed.
-    pub fn confirm(&mut self, from: NodeId) -> bool {
-        let is_new = self.confirmed() < self.wanted && !self.from.contains(&from);
+    pub fn confirm(&mut self, suspecters: NodeId) -> bool {
+        let is_new = self.confirmations() < self.expected_confirmations && !self.suspecters.contains(&suspecters);
         if is_new {
-            self.from.push(from);
+            self.suspecters.push(suspecters);
         }
         is_new
     }

@@ -1,25 +1,26 @@
-//! Failure detection (memberlist's `probeNode`): a direct ping, then indirect pings and a TCP ping.
+//! Failure detection (§3.1; memberlist's `probeNode`): a direct ping, then indirect pings and a TCP ping.
 
 use sim::{Context, NodeId, Span, Time};
 
 use super::agent::Agent;
-use super::config::AWARENESS_MAX;
+use super::config::AWARENESS_MAX_MULTIPLIER;
 use super::ghost::Output;
 use super::message::{Body, Message, Rumour};
 use super::peer::{Health, NodeState};
-use super::push_pull::PINGS;
+use super::push_pull::FIRST_PING_CHANNEL;
 use super::{Swim, Timer};
 
+/// The probe in progress.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Probe {
     pub about: NodeId,
     /// The target's state when the probe started.
     pub state: NodeState,
     pub sequence: u32,
-    pub began: Time,
-    pub ends: Time,
+    pub started_at: Time,
+    pub deadline: Time,
     /// The number of indirect pings that should yield an ack or a nack.
-    pub asked: u8,
+    pub expected_nacks: u8,
     pub nacks: u8,
     /// The TCP ping was acknowledged.
     pub has_tcp_ack: bool,
@@ -39,21 +40,21 @@ impl Agent {
     pub(super) fn on_probe_tick(&mut self, ctx: &mut Context<'_, Swim>) {
         ctx.set_timer(Timer::Probe, self.config.probe_interval);
         if self.probe.is_some() {
-            self.is_overdue = true;
+            self.is_probe_overdue = true;
         } else {
             self.probe_next(ctx);
         }
     }
 
-    /// Probes the next member in round-robin order.
+    /// Probes the next member in round-robin order (§4.3).
     fn probe_next(&mut self, ctx: &mut Context<'_, Swim>) {
-        for _ in 0..=self.order.len() {
-            if self.probe_index as usize >= self.order.len() {
+        for _ in 0..=self.probe_order.len() {
+            if self.probe_index as usize >= self.probe_order.len() {
                 self.reset_nodes(ctx);
-                self.shuffle(ctx);
+                self.shuffle_probe_order(ctx);
                 self.probe_index = 0;
             }
-            let about = self.order[self.probe_index as usize];
+            let about = self.probe_order[self.probe_index as usize];
             self.probe_index += 1;
             if about != self.me && !self.peer(about).state.health.is_gone() {
                 return self.probe(about, ctx);
@@ -66,8 +67,17 @@ impl Agent {
         self.sequence += 1;
         let (sequence, state) = (self.sequence, self.peer(about).state);
         let timeout = self.config.probe_interval.times(u64::from(self.health_score) + 1);
-        let ends = now + timeout;
-        self.probe = Some(Probe { about, state, sequence, began: now, ends, asked: 0, nacks: 0, has_tcp_ack: false });
+        let deadline = now + timeout;
+        self.probe = Some(Probe {
+            about,
+            state,
+            sequence,
+            started_at: now,
+            deadline,
+            expected_nacks: 0,
+            nacks: 0,
+            has_tcp_ack: false,
+        });
         let ping = Body::Ping { sequence };
         if state.health == Health::Suspect && self.config.lifeguard {
             // Lifeguard's buddy system: tell the suspect directly, so that it can refute sooner.
@@ -80,20 +90,21 @@ impl Agent {
     }
 
     pub(super) fn probe_indirectly(&mut self, ctx: &mut Context<'_, Swim>) {
-        let Some(Probe { about, sequence, ends, .. }) = self.probe else { return };
+        let Some(Probe { about, sequence, deadline, .. }) = self.probe else { return };
         let (me, nack) = (self.me, self.config.lifeguard);
-        let count = if self.config.flaws.no_indirect_probes { 0 } else { u32::from(self.config.indirect_checks) };
-        let others = self.pick(count, ctx, |id, peer| id != me && id != about && peer.state.health == Health::Alive);
+        let count = if self.config.bugs.no_indirect_probes { 0 } else { u32::from(self.config.indirect_checks) };
+        let others =
+            self.k_random_nodes(count, ctx, |id, peer| id != me && id != about && peer.state.health == Health::Alive);
         for &other in &others {
             self.send(other, Body::IndirectPing { sequence, target: about, nack }, ctx);
         }
         if let Some(probe) = self.probe.as_mut().filter(|_| nack) {
-            probe.asked = others.len() as u8;
+            probe.expected_nacks = others.len() as u8;
         }
-        if self.config.tcp_pings && !self.config.flaws.no_indirect_probes {
-            ctx.connect(about, PINGS + self.side(about));
+        if self.config.tcp_pings && !self.config.bugs.no_indirect_probes {
+            ctx.connect(about, FIRST_PING_CHANNEL + self.dial_channel(about));
         }
-        ctx.set_timer(Timer::ProbeDeadline, ends.since(ctx.monotonic()));
+        ctx.set_timer(Timer::ProbeDeadline, deadline.since(ctx.monotonic()));
     }
 
     pub(super) fn on_indirect_ping(
@@ -112,8 +123,8 @@ impl Agent {
     }
 
     fn take_relay(&mut self, sequence: u32) -> Option<Relay> {
-        let place = self.relays.iter().position(|relay| relay.sequence == sequence)?;
-        Some(self.relays.swap_remove(place))
+        let index = self.relays.iter().position(|relay| relay.sequence == sequence)?;
+        Some(self.relays.swap_remove(index))
     }
 
     pub(super) fn on_relay_timeout(&mut self, sequence: u32, ctx: &mut Context<'_, Swim>) {
@@ -154,20 +165,20 @@ impl Agent {
     /// Ends a probe that received no UDP ack.
     pub(super) fn on_probe_deadline(&mut self, ctx: &mut Context<'_, Swim>) {
         let Some(probe) = self.probe else { return };
-        let Probe { about, state, asked, nacks, .. } = probe;
+        let Probe { about, state, expected_nacks, nacks, .. } = probe;
         if probe.has_tcp_ack {
             self.apply_health_delta(-1);
             ctx.note("{0} reaches {1} by TCP ping, but not over UDP", [self.me.into(), about.into()]);
             return self.end_probe(ctx);
         }
-        self.apply_health_delta(if asked > 0 { asked.saturating_sub(nacks) as i8 } else { 1 });
+        self.apply_health_delta(if expected_nacks > 0 { expected_nacks.saturating_sub(nacks) as i8 } else { 1 });
         ctx.output(Output::ProbeFailed {
             about,
             raises_suspicion: self.peer(about).state.health == Health::Alive,
-            waited: ctx.monotonic().since(probe.began),
+            waited: ctx.monotonic().since(probe.started_at),
             usual: self.config.probe_interval,
-            has_others: self.count(|peer| peer.state.health == Health::Alive) > 2,
-            missed_all_nacks: asked > 0 && nacks == 0,
+            has_others: self.count_peers(|peer| peer.state.health == Health::Alive) > 2,
+            missed_all_nacks: expected_nacks > 0 && nacks == 0,
         });
         if self.peer(about).state.health == Health::Alive {
             if self.config.is_wan_pool {
@@ -177,7 +188,7 @@ impl Agent {
             }
             ctx.note("{0} suspects {1}: its probe was not acknowledged", [self.me.into(), about.into()]);
         }
-        if self.config.flaws.no_suspicion {
+        if self.config.bugs.no_suspicion {
             self.declare_dead(about, Span::ZERO, ctx);
         } else {
             self.on_suspect(about, state.incarnation, self.me, ctx);
@@ -189,15 +200,16 @@ impl Agent {
         let Some(probe) = self.probe.take() else { return };
         ctx.cancel_timer(Timer::ProbeTimeout);
         ctx.cancel_timer(Timer::ProbeDeadline);
-        ctx.close(probe.about, PINGS + self.side(probe.about));
-        if std::mem::take(&mut self.is_overdue) {
+        ctx.close(probe.about, FIRST_PING_CHANNEL + self.dial_channel(probe.about));
+        if std::mem::take(&mut self.is_probe_overdue) {
             self.probe_next(ctx);
         }
     }
 
+    /// Adjusts Lifeguard's health score (`awareness.ApplyDelta`).
     pub(super) fn apply_health_delta(&mut self, by: i8) {
-        if self.config.lifeguard && !self.config.flaws.no_awareness {
-            self.health_score = self.health_score.saturating_add_signed(by).min(AWARENESS_MAX - 1);
+        if self.config.lifeguard && !self.config.bugs.no_awareness {
+            self.health_score = self.health_score.saturating_add_signed(by).min(AWARENESS_MAX_MULTIPLIER - 1);
         }
     }
 }

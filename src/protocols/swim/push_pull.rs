@@ -1,4 +1,4 @@
-//! Push/pull: two agents exchange their full state over TCP. Agents join this way, and it repairs what gossip missed.
+//! Push/pull anti-entropy: two agents exchange their full state over TCP, to join and to repair missed updates.
 
 use sim::{Context, NodeId, Span};
 
@@ -9,26 +9,26 @@ use super::{Swim, Timer};
 
 /// The first channel for TCP pings. A pair of agents has two channels for push/pull and two for pings, one per dialing
 /// side.
-pub const PINGS: u8 = 2;
-const RETRY_JOIN: Span = Span::seconds(30);
+pub const FIRST_PING_CHANNEL: u8 = 2;
+const JOIN_RETRY_INTERVAL: Span = Span::seconds(30);
 
 /// A push/pull exchange that this agent started.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct PushPull {
-    pub with: NodeId,
+    pub peer: NodeId,
     pub is_join: bool,
 }
 
 impl Agent {
     /// The offset of the channel on which this agent dials `other`.
-    pub(super) fn side(&self, other: NodeId) -> u8 {
+    pub(super) fn dial_channel(&self, other: NodeId) -> u8 {
         u8::from(self.me > other)
     }
 
-    fn push_pull(&mut self, with: NodeId, is_join: bool, ctx: &mut Context<'_, Swim>) {
-        if !self.push_pulls.iter().any(|push_pull| push_pull.with == with) {
-            self.push_pulls.push(PushPull { with, is_join });
-            ctx.connect(with, self.side(with));
+    fn push_pull(&mut self, peer: NodeId, is_join: bool, ctx: &mut Context<'_, Swim>) {
+        if !self.push_pulls.iter().any(|push_pull| push_pull.peer == peer) {
+            self.push_pulls.push(PushPull { peer, is_join });
+            ctx.connect(peer, self.dial_channel(peer));
         }
     }
 
@@ -44,14 +44,14 @@ impl Agent {
             for seed in unknown_seeds {
                 self.push_pull(seed, true, ctx);
             }
-            ctx.set_timer(Timer::Join, RETRY_JOIN);
+            ctx.set_timer(Timer::Join, JOIN_RETRY_INTERVAL);
         }
     }
 
     pub(super) fn push_pull_random(&mut self, ctx: &mut Context<'_, Swim>) {
-        if !self.config.flaws.no_push_pull {
+        if !self.config.bugs.no_push_pull {
             let me = self.me;
-            let other = self.pick(1, ctx, |id, peer| id != me && peer.state.health == Health::Alive);
+            let other = self.k_random_nodes(1, ctx, |id, peer| id != me && peer.state.health == Health::Alive);
             other.into_iter().for_each(|other| self.push_pull(other, false, ctx));
         }
     }
@@ -59,9 +59,9 @@ impl Agent {
     /// Tries to reach a random failed member, with probability failed / alive (Serf's `reconnect`).
     pub(super) fn reconnect(&mut self, ctx: &mut Context<'_, Swim>) {
         let is_failed = |status: Status| status == Status::Failed;
-        let failed = u64::from(self.count(|peer| is_failed(peer.status)));
-        let alive = u64::from(self.count(|peer| peer.status == Status::Alive)).max(1);
-        if failed == 0 || self.config.flaws.no_push_pull || ctx.random("reconnect", alive) >= failed {
+        let failed = u64::from(self.count_peers(|peer| is_failed(peer.status)));
+        let alive = u64::from(self.count_peers(|peer| peer.status == Status::Alive)).max(1);
+        if failed == 0 || self.config.bugs.no_push_pull || ctx.random("reconnect", alive) >= failed {
             return;
         }
         let chosen = ctx.random("whom", failed) as usize;
@@ -72,30 +72,30 @@ impl Agent {
     }
 
     pub(super) fn on_connected(&mut self, peer: NodeId, channel: u8, ctx: &mut Context<'_, Swim>) {
-        let bare = |body| Message { body, rumours: Vec::new() };
-        if channel == PINGS + self.side(peer) {
+        let without_rumours = |body| Message { body, rumours: Vec::new() };
+        if channel == FIRST_PING_CHANNEL + self.dial_channel(peer) {
             if let Some(probe) = self.probe.filter(|probe| probe.about == peer) {
-                ctx.send(peer, bare(Body::TcpPing { sequence: probe.sequence, channel }));
+                ctx.send(peer, without_rumours(Body::TcpPing { sequence: probe.sequence, channel }));
             }
-        } else if channel == self.side(peer) {
-            ctx.send(peer, bare(Body::PushPull(Box::new(self.state(channel, false)))));
+        } else if channel == self.dial_channel(peer) {
+            ctx.send(peer, without_rumours(Body::PushPull(Box::new(self.local_state(channel, false)))));
         }
     }
 
     pub(super) fn on_lost(&mut self, peer: NodeId, channel: u8) {
-        if channel == self.side(peer) {
-            self.push_pulls.retain(|push_pull| push_pull.with != peer);
+        if channel == self.dial_channel(peer) {
+            self.push_pulls.retain(|push_pull| push_pull.peer != peer);
         }
     }
 
-    fn state(&self, channel: u8, is_response: bool) -> State {
+    fn local_state(&self, channel: u8, is_response: bool) -> State {
         let known =
             self.peers.iter().zip(0..).filter(|(peer, _)| peer.state.health != Health::Unknown || peer.is_listed());
         let entry = |(peer, id): (&super::peer::Peer, u16)| Entry {
             about: NodeId(id),
             state: peer.state,
             status: peer.status,
-            time: peer.time,
+            time: peer.status_ltime,
         };
         State {
             channel,
@@ -107,20 +107,20 @@ impl Agent {
         }
     }
 
-    pub(super) fn on_state(&mut self, from: NodeId, state: State, ctx: &mut Context<'_, Swim>) {
-        if !state.is_response {
-            let own = self.state(state.channel, true);
+    pub(super) fn on_remote_state(&mut self, from: NodeId, local_state: State, ctx: &mut Context<'_, Swim>) {
+        if !local_state.is_response {
+            let own = self.local_state(local_state.channel, true);
             ctx.send(from, Message { body: Body::PushPull(Box::new(own)), rumours: Vec::new() });
-            return self.merge(&state, ctx);
+            return self.merge_remote_state(&local_state, ctx);
         }
-        ctx.close(from, state.channel);
-        let Some(place) = self.push_pulls.iter().position(|push_pull| push_pull.with == from) else { return };
-        let push_pull = self.push_pulls.swap_remove(place);
+        ctx.close(from, local_state.channel);
+        let Some(index) = self.push_pulls.iter().position(|push_pull| push_pull.peer == from) else { return };
+        let push_pull = self.push_pulls.swap_remove(index);
         if push_pull.is_join {
-            self.event_min_time = self.event_min_time.max(state.event_clock);
+            self.event_min_time = self.event_min_time.max(local_state.event_clock);
         }
-        let is_clock_behind = self.clock < state.clock;
-        self.merge(&state, ctx);
+        let is_clock_behind = self.clock < local_state.clock;
+        self.merge_remote_state(&local_state, ctx);
         if self.lifecycle == Lifecycle::Joining && push_pull.is_join {
             self.lifecycle = Lifecycle::Member;
             if !self.config.joins_all_seeds {
@@ -139,20 +139,20 @@ impl Agent {
         }
     }
 
-    fn merge(&mut self, state: &State, ctx: &mut Context<'_, Swim>) {
-        for Entry { about, state, .. } in &state.members {
-            match state.health {
+    fn merge_remote_state(&mut self, local_state: &State, ctx: &mut Context<'_, Swim>) {
+        for Entry { about, state: local_state, .. } in &local_state.members {
+            match local_state.health {
                 Health::Unknown => {}
-                Health::Alive => self.on_alive(*about, state.incarnation, ctx),
+                Health::Alive => self.on_alive(*about, local_state.incarnation, ctx),
                 // A remote `dead` counts as a suspicion, so that the member can refute it (`mergeState`).
-                Health::Suspect | Health::Dead => self.on_suspect(*about, state.incarnation, self.me, ctx),
-                Health::Left => self.on_dead(*about, state.incarnation, *about, ctx),
+                Health::Suspect | Health::Dead => self.on_suspect(*about, local_state.incarnation, self.me, ctx),
+                Health::Left => self.on_dead(*about, local_state.incarnation, *about, ctx),
             }
         }
-        self.witness(state.clock.saturating_sub(1));
-        self.event_clock = self.event_clock.max(state.event_clock);
+        self.witness_time(local_state.clock.saturating_sub(1));
+        self.event_clock = self.event_clock.max(local_state.event_clock);
         // Left members come first. Their leave intents are one tick later than their last status (`MergeRemoteState`).
-        let (left, others): (Vec<&Entry>, Vec<&Entry>) = state
+        let (left, others): (Vec<&Entry>, Vec<&Entry>) = local_state
             .members
             .iter()
             .filter(|entry| entry.status >= Status::Alive)
@@ -163,7 +163,7 @@ impl Agent {
         for entry in others {
             self.on_join_intent(entry.about, entry.time);
         }
-        for event in &state.events {
+        for event in &local_state.events {
             self.on_event(*event, ctx);
         }
     }

@@ -5,30 +5,30 @@ use std::cmp::Reverse;
 use super::message::Rumour;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-struct Queued {
+struct QueuedRumour {
     rumour: Rumour,
     transmits: u32,
     /// The insertion order.
     number: u32,
 }
 
-impl Queued {
-    fn order(&self) -> (u8, u32, Reverse<u32>, Reverse<u32>) {
-        (self.rumour.rank(), self.transmits, Reverse(self.rumour.size()), Reverse(self.number))
+impl QueuedRumour {
+    fn sort_key(&self) -> (u8, u32, Reverse<u32>, Reverse<u32>) {
+        (self.rumour.priority(), self.transmits, Reverse(self.rumour.size()), Reverse(self.number))
     }
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Rumours {
+pub struct RumourQueue {
     /// Sorted by send priority.
-    queued: Vec<Queued>,
-    newest: u32,
+    queued: Vec<QueuedRumour>,
+    last_number: u32,
 }
 
 /// A lower bound on the size of a broadcast.
-const MIN_SIZE: u32 = 32;
+const MIN_RUMOUR_BYTES: u32 = 32;
 
-impl Rumours {
+impl RumourQueue {
     pub fn is_empty(&self) -> bool {
         self.queued.is_empty()
     }
@@ -45,39 +45,39 @@ impl Rumours {
         self.queued.iter().map(|queued| &queued.rumour)
     }
 
-    pub fn put(&mut self, rumour: Rumour) {
+    pub fn enqueue(&mut self, rumour: Rumour) {
         if let Some(subject) = rumour.subject() {
             self.queued.retain(|older| older.rumour.subject() != Some(subject));
         }
-        self.newest += 1;
-        self.insert(Queued { rumour, transmits: 0, number: self.newest });
+        self.last_number += 1;
+        self.insert(QueuedRumour { rumour, transmits: 0, number: self.last_number });
     }
 
-    fn insert(&mut self, queued: Queued) {
-        let place = self.queued.partition_point(|other| other.order() < queued.order());
-        self.queued.insert(place, queued);
+    fn insert(&mut self, queued: QueuedRumour) {
+        let index = self.queued.partition_point(|other| other.sort_key() < queued.sort_key());
+        self.queued.insert(index, queued);
     }
 
-    /// Returns the broadcasts that fit into `room` bytes. `is_last` gets each one's transmit count and decides whether
-    /// it leaves the queue.
-    pub fn take(&mut self, mut room: u32, mut is_last: impl FnMut(u32) -> bool) -> Vec<Rumour> {
-        let (mut taken, mut again) = (Vec::new(), Vec::new());
-        let mut place = 0;
-        while place < self.queued.len() && room > MIN_SIZE {
-            let size = self.queued[place].rumour.size();
-            if size > room {
-                place += 1;
+    /// Returns the broadcasts that fit into `budget` bytes. `is_last` gets each one's transmit count and decides
+    /// whether it leaves the queue.
+    pub fn take(&mut self, mut budget: u32, mut is_last: impl FnMut(u32) -> bool) -> Vec<Rumour> {
+        let (mut taken, mut requeued) = (Vec::new(), Vec::new());
+        let mut index = 0;
+        while index < self.queued.len() && budget > MIN_RUMOUR_BYTES {
+            let size = self.queued[index].rumour.size();
+            if size > budget {
+                index += 1;
                 continue;
             }
-            room -= size;
-            let mut queued = self.queued.remove(place);
+            budget -= size;
+            let mut queued = self.queued.remove(index);
             taken.push(queued.rumour);
             queued.transmits += 1;
             if !is_last(queued.transmits) {
-                again.push(queued);
+                requeued.push(queued);
             }
         }
-        again.into_iter().for_each(|queued| self.insert(queued));
+        requeued.into_iter().for_each(|queued| self.insert(queued));
         taken
     }
 }
@@ -93,9 +93,9 @@ mod tests {
 
     #[test]
     fn least_transmitted_goes_first_until_the_limit() {
-        let mut rumours = Rumours::default();
-        rumours.put(alive(1, 1));
-        rumours.put(alive(2, 1));
+        let mut rumours = RumourQueue::default();
+        rumours.enqueue(alive(1, 1));
+        rumours.enqueue(alive(2, 1));
         let one = alive(1, 1).size();
         assert_eq!(rumours.take(one, |transmits| transmits >= 2), [alive(2, 1)], "the newest of those never said");
         assert_eq!(rumours.take(one, |transmits| transmits >= 2), [alive(1, 1)]);
@@ -105,10 +105,10 @@ mod tests {
 
     #[test]
     fn newer_broadcast_invalidates_older() {
-        let mut rumours = Rumours::default();
-        rumours.put(alive(1, 1));
-        rumours.put(Rumour::Suspect { about: NodeId(1), incarnation: 1, from: NodeId(2) });
-        rumours.put(Rumour::LeaveIntent { about: NodeId(1), time: 3 });
+        let mut rumours = RumourQueue::default();
+        rumours.enqueue(alive(1, 1));
+        rumours.enqueue(Rumour::Suspect { about: NodeId(1), incarnation: 1, from: NodeId(2) });
+        rumours.enqueue(Rumour::LeaveIntent { about: NodeId(1), time: 3 });
         assert_eq!(rumours.len(), 2);
         let transmits = rumours.take(1_000, |_| true);
         assert!(transmits[0].is_failure() && transmits[1].subject().is_none());

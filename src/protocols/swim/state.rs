@@ -1,10 +1,10 @@
-//! memberlist's state transitions: `aliveNode`, `suspectNode`, `deadNode` and `refute`. Within one incarnation, a
-//! member only moves from alive to suspect to dead.
+//! The suspicion mechanism (§4.2; memberlist's `aliveNode`, `suspectNode`, `deadNode` and `refute`). Within one
+//! incarnation, a member only moves from alive to suspect to dead.
 
 use sim::{Context, NodeId, Span};
 
 use super::agent::{Agent, Lifecycle};
-use super::formulas::{confirmations, min_suspicion_timeout, suspicion_timeout};
+use super::formulas::{expected_confirmations, min_suspicion_timeout, suspicion_timeout};
 use super::ghost::Output;
 use super::message::Rumour;
 use super::peer::{Health, NodeState, Suspicion};
@@ -20,7 +20,7 @@ impl Agent {
             return;
         }
         let is_old = known.health != Health::Unknown && incarnation <= known.incarnation;
-        if is_old && !(self.config.flaws.no_incarnations && known.health != Health::Alive) {
+        if is_old && !(self.config.bugs.no_incarnations && known.health != Health::Alive) {
             return;
         }
         if known.health == Health::Unknown {
@@ -41,10 +41,10 @@ impl Agent {
             return;
         }
         let rumour = Rumour::Suspect { about, incarnation, from };
-        if let Some(place) = self.suspicions.iter().position(|suspicion| suspicion.about == about) {
-            if self.suspicions[place].confirm(from) {
+        if let Some(index) = self.suspicions.iter().position(|suspicion| suspicion.about == about) {
+            if self.suspicions[index].confirm(from) {
                 self.broadcast(rumour, ctx);
-                self.set_suspicion_timer(place, ctx);
+                self.set_suspicion_timer(index, ctx);
             }
             return;
         }
@@ -57,14 +57,19 @@ impl Agent {
         }
         self.broadcast(rumour, ctx);
         self.set_state(about, NodeState { health: Health::Suspect, incarnation }, ctx);
-        let wanted = if self.config.lifeguard { self.confirmations() } else { 0 };
-        self.suspicions.push(Suspicion { about, since: ctx.monotonic(), from: vec![from], wanted });
+        let expected_confirmations = if self.config.lifeguard { self.expected_confirmations() } else { 0 };
+        self.suspicions.push(Suspicion {
+            about,
+            started_at: ctx.monotonic(),
+            suspecters: vec![from],
+            expected_confirmations,
+        });
         self.set_suspicion_timer(self.suspicions.len() - 1, ctx);
     }
 
     pub(super) fn on_dead(&mut self, about: NodeId, incarnation: u32, from: NodeId, ctx: &mut Context<'_, Swim>) {
         let known = self.peer(about).state;
-        let is_old = incarnation < known.incarnation && !self.config.flaws.old_death_counts;
+        let is_old = incarnation < known.incarnation && !self.config.bugs.old_death_counts;
         if known.health == Health::Unknown || is_old {
             return;
         }
@@ -83,14 +88,14 @@ impl Agent {
     }
 
     /// Broadcasts an alive message with an incarnation above the suspected one.
-    fn refute(&mut self, accused: u32, ctx: &mut Context<'_, Swim>) {
-        if self.config.flaws.no_refutation {
+    fn refute(&mut self, suspected_incarnation: u32, ctx: &mut Context<'_, Swim>) {
+        if self.config.bugs.no_refutation {
             return;
         }
         let me = self.me;
-        let incarnation = self.peer(me).state.incarnation.max(accused) + 1;
+        let incarnation = self.peer(me).state.incarnation.max(suspected_incarnation) + 1;
         self.peer_mut(me).state.incarnation = incarnation;
-        self.refuted = Some(ctx.monotonic());
+        self.last_refuted_at = Some(ctx.monotonic());
         self.apply_health_delta(1);
         ctx.output(Output::Incarnation { incarnation });
         ctx.mark_as("refutes", "refutes with incarnation {0}", [incarnation.into()]);
@@ -103,63 +108,68 @@ impl Agent {
         let peer = self.peer_mut(about);
         let was = std::mem::replace(&mut peer.state, is);
         if was.health != is.health {
-            peer.since = now;
+            peer.state_changed_at = now;
         }
         ctx.output(Output::StateChanged { about, was, is });
     }
 
     /// Inserts a new member at a random position of the probe order.
     fn insert_member(&mut self, about: NodeId, ctx: &mut Context<'_, Swim>) {
-        let place = ctx.random("place", self.known()) as usize;
-        self.order.push(about);
-        let last = self.order.len() - 1;
-        self.order.swap(place, last);
+        let index = ctx.random("place", self.cluster_size()) as usize;
+        self.probe_order.push(about);
+        let last = self.probe_order.len() - 1;
+        self.probe_order.swap(index, last);
     }
 
     /// Forgets members that have been dead for longer than `GossipToTheDeadTime` (`resetNodes`).
     pub(super) fn reset_nodes(&mut self, ctx: &mut Context<'_, Swim>) {
         let now = ctx.monotonic();
-        let timeout = self.config.gossip_to_the_dead;
+        let timeout = self.config.gossip_to_the_dead_time;
         let peers = &mut self.peers;
-        self.order.retain(|id| {
+        self.probe_order.retain(|id| {
             let peer = &mut peers[usize::from(id.0)];
-            let is_over = peer.state.health.is_gone() && now.since(peer.since) > timeout;
-            if is_over {
+            let is_expired = peer.state.health.is_gone() && now.since(peer.state_changed_at) > timeout;
+            if is_expired {
                 peer.state = NodeState::default();
             }
-            !is_over
+            !is_expired
         });
     }
 
-    fn confirmations(&self) -> u32 {
-        confirmations(u64::from(self.config.suspicion_mult), self.known()) as u32
+    fn expected_confirmations(&self) -> u32 {
+        expected_confirmations(u64::from(self.config.suspicion_mult), self.cluster_size()) as u32
     }
 
     fn min_suspicion_timeout(&self) -> Span {
-        min_suspicion_timeout(u64::from(self.config.suspicion_mult), self.known(), self.config.probe_interval)
+        min_suspicion_timeout(u64::from(self.config.suspicion_mult), self.cluster_size(), self.config.probe_interval)
     }
 
     /// Sets the suspicion timer; each confirmation shortens it.
-    fn set_suspicion_timer(&self, place: usize, ctx: &mut Context<'_, Swim>) {
-        let suspicion = &self.suspicions[place];
-        let least = self.min_suspicion_timeout();
-        let most = least.times(self.config.suspicion_max_mult());
-        let time = suspicion_timeout(u64::from(suspicion.confirmed()), u64::from(suspicion.wanted), least, most);
-        let ends = suspicion.since + time;
-        ctx.set_timer(Timer::Suspicion(suspicion.about), ends.since(ctx.monotonic()));
+    fn set_suspicion_timer(&self, index: usize, ctx: &mut Context<'_, Swim>) {
+        let suspicion = &self.suspicions[index];
+        let min = self.min_suspicion_timeout();
+        let max = min.times(self.config.suspicion_max_mult());
+        let time = suspicion_timeout(
+            u64::from(suspicion.confirmations()),
+            u64::from(suspicion.expected_confirmations),
+            min,
+            max,
+        );
+        let deadline = suspicion.started_at + time;
+        ctx.set_timer(Timer::Suspicion(suspicion.about), deadline.since(ctx.monotonic()));
     }
 
     fn end_suspicion(&mut self, about: NodeId, ctx: &mut Context<'_, Swim>) {
-        if let Some(place) = self.suspicions.iter().position(|suspicion| suspicion.about == about) {
-            self.suspicions.swap_remove(place);
+        if let Some(index) = self.suspicions.iter().position(|suspicion| suspicion.about == about) {
+            self.suspicions.swap_remove(index);
             ctx.cancel_timer(Timer::Suspicion(about));
         }
     }
 
     pub(super) fn on_suspicion_timeout(&mut self, about: NodeId, ctx: &mut Context<'_, Swim>) {
         let suspicion = self.suspicions.iter().find(|suspicion| suspicion.about == about);
-        let Some(since) = suspicion.map(|suspicion| suspicion.since) else { return };
-        if !self.config.flaws.endless_suspicion {
+        let Some(since) = suspicion.map(|suspicion| suspicion.started_at) else { return };
+        if !self.config.bugs.endless_suspicion {
             self.declare_dead(about, ctx.monotonic().since(since), ctx);
         }
     }

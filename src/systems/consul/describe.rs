@@ -235,7 +235,7 @@ impl Describe for Consul {
     }
 
     fn membership(world: &World<Self>) -> MembershipMatrix {
-        swim::describe::nodes::opinions(world, world.config().lan.agents, Node::lan)
+        swim::describe::nodes::membership(world, world.config().lan.agents, Node::lan)
     }
 
     fn time_series(world: &World<Self>) -> Vec<TimeSeries> {
@@ -297,7 +297,7 @@ fn tag(world: &World<Consul>, body: &Message) -> MessageView {
     let mut rows = Vec::new();
     let (label, shape, fill) = match body {
         Message::Raft(body) => return raft_tags::message_view(body),
-        Message::Gossip(body) | Message::WanGossip(body) => return swim::describe::tags::tag(world, body),
+        Message::Gossip(body) | Message::WanGossip(body) => return swim::describe::messages::message_view(world, body),
         Message::Service(body) => return services::describe::message_view(body),
         Message::Rpc { frame, .. } => match frame {
             Frame::Request { rpc, .. } => {

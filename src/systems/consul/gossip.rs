@@ -99,7 +99,7 @@ impl ProtocolTypes for Wan {
     type Input = swim::Input;
     type Output = swim::Output;
     type Operation = swim::Operation;
-    type Response = swim::Answer;
+    type Response = swim::Response;
 
     const MESSAGES: &'static [&'static str] = Swim::MESSAGES;
 
@@ -131,7 +131,7 @@ impl Embeds<Swim> for Wan {
         child
     }
 
-    fn wrap_response(child: swim::Answer) -> swim::Answer {
+    fn wrap_response(child: swim::Response) -> swim::Response {
         child
     }
 }
@@ -158,7 +158,7 @@ macro_rules! embed_pool {
                 Operation::Gossip(child)
             }
 
-            fn wrap_response(child: swim::Answer) -> Outcome {
+            fn wrap_response(child: swim::Response) -> Outcome {
                 Outcome::Gossip(child)
             }
         }

@@ -127,7 +127,7 @@ pub enum Outcome {
     /// The lock was acquired at this index.
     Locked(u64),
     Done,
-    Gossip(swim::Answer),
+    Gossip(swim::Response),
     Service(services::Response),
 }
 

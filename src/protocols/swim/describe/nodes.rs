@@ -8,15 +8,15 @@ use sim::{NodeId, Protocol, Span, Time, World};
 use text::{Text, text};
 
 use crate::agent::{Agent, Lifecycle};
-use crate::invariants::members;
 use crate::peer::{Health, Peer, Status};
+use crate::properties::running_members;
 use crate::{Swim, Timer};
 
-pub fn view(world: &World<Swim>, id: NodeId) -> NodeView {
+pub fn node_view(world: &World<Swim>, id: NodeId) -> NodeView {
     let Some(agent) = world.node(id) else {
         return NodeView { label: text!("member"), role: "agent".to_owned(), ..NodeView::default() };
     };
-    let (label, standing) = match agent.lifecycle {
+    let (label, role_style) = match agent.lifecycle {
         Lifecycle::Joining => ("joining", RoleStyle::Looking),
         Lifecycle::Member => ("member", RoleStyle::Follower),
         Lifecycle::Leaving | Lifecycle::BroadcastingDeparture | Lifecycle::PropagatingLeave => {
@@ -28,7 +28,7 @@ pub fn view(world: &World<Swim>, id: NodeId) -> NodeView {
         label: label.into(),
         detail: detail(world, agent),
         role: "agent".to_owned(),
-        role_style: standing,
+        role_style,
         gauges: gauges(world, id, |timer| match timer {
             Timer::Suspicion(_) => Some("suspicion timeout"),
             Timer::ProbeDeadline => Some("probe deadline"),
@@ -36,11 +36,12 @@ pub fn view(world: &World<Swim>, id: NodeId) -> NodeView {
         }),
         progress: progress(agent),
         rows: rows(world, agent),
-        call_streams: suspicion_streams(agent, members(world)),
+        call_streams: suspicion_streams(agent, running_members(world)),
         ..NodeView::default()
     }
 }
 
+/// A short summary of the agent's refutation, health score and suspicions.
 pub fn detail<P: Protocol>(world: &World<P>, agent: &Agent) -> Text {
     let suspects = match agent.suspicions.as_slice() {
         [] => None,
@@ -48,7 +49,7 @@ pub fn detail<P: Protocol>(world: &World<P>, agent: &Agent) -> Text {
         many => Some(text!("suspects {count} nodes", count = many.len())),
     };
     match (agent.health_score, suspects) {
-        _ if refutes(world, agent) => text!("refutes"),
+        _ if has_just_refuted(world, agent) => text!("refutes"),
         (0, suspects) => suspects.unwrap_or_default(),
         (score, None) => text!("health score {score}"),
         (score, Some(suspects)) => text!("health score {score}, {suspects}"),
@@ -56,22 +57,24 @@ pub fn detail<P: Protocol>(world: &World<P>, agent: &Agent) -> Text {
 }
 
 /// How long a refutation stays visible.
-const REFUTING: Span = Span::seconds(1);
+const REFUTATION_HIGHLIGHT: Span = Span::seconds(1);
 
-fn refutes<P: Protocol>(world: &World<P>, agent: &Agent) -> bool {
-    agent.refuted.is_some_and(|at| world.host(agent.me).clock.monotonic(world.now()).since(at) < REFUTING)
+fn has_just_refuted<P: Protocol>(world: &World<P>, agent: &Agent) -> bool {
+    agent
+        .last_refuted_at
+        .is_some_and(|at| world.host(agent.me).clock.monotonic(world.now()).since(at) < REFUTATION_HIGHLIGHT)
 }
 
 /// Counters for script conditions such as `n3 has failed 1`.
 fn progress(agent: &Agent) -> Vec<LogProgress> {
     let suspected = |peer: &Peer| peer.state.health == Health::Suspect;
-    let of = |word: &str, upto: u32| LogProgress { stage: word.to_owned(), upto: u64::from(upto) };
+    let counter = |word: &str, upto: u32| LogProgress { stage: word.to_owned(), upto: u64::from(upto) };
     vec![
-        of("alive", agent.count(|peer| peer.status == Status::Alive) - agent.count(suspected)),
-        of("suspected", agent.count(suspected)),
-        of("failed", agent.count(|peer| peer.status == Status::Failed)),
-        of("left", agent.count(|peer| peer.status == Status::Left)),
-        of("heard", agent.events.len() as u32),
+        counter("alive", agent.count_peers(|peer| peer.status == Status::Alive) - agent.count_peers(suspected)),
+        counter("suspected", agent.count_peers(suspected)),
+        counter("failed", agent.count_peers(|peer| peer.status == Status::Failed)),
+        counter("left", agent.count_peers(|peer| peer.status == Status::Left)),
+        counter("heard", agent.events.len() as u32),
     ]
 }
 
@@ -87,7 +90,7 @@ fn rows(world: &World<Swim>, agent: &Agent) -> Vec<Row> {
         rows.push(Row::new("probing", name(probe.about)));
     }
     for suspicion in &agent.suspicions {
-        let (shared, wanted) = (suspicion.confirmed(), suspicion.wanted);
+        let (shared, wanted) = (suspicion.confirmations(), suspicion.expected_confirmations);
         rows.push(Row::new(
             text!("suspects {member}", member = name(suspicion.about)),
             text!("{shared} of {wanted} confirmations"),
@@ -97,10 +100,10 @@ fn rows(world: &World<Swim>, agent: &Agent) -> Vec<Row> {
 }
 
 /// How long a state change is highlighted: about two gossip rounds.
-const NEW: Span = Span::millis(400);
+const CHANGE_HIGHLIGHT: Span = Span::millis(400);
 
 /// The membership matrix of a system whose first `members` nodes gossip.
-pub fn opinions<'a, P: Protocol>(
+pub fn membership<'a, P: Protocol>(
     world: &'a World<P>,
     members: u16,
     agent: impl Fn(&'a P::Node) -> Option<&'a Agent>,
@@ -108,11 +111,13 @@ pub fn opinions<'a, P: Protocol>(
     let now = |id: NodeId| world.host(id).clock.monotonic(world.now());
     MembershipMatrix::from_fn(members, |by, about| {
         let agent = world.node(by).and_then(&agent).filter(|agent| agent.lifecycle < Lifecycle::Shutdown);
-        let Some(Peer { state, status, since, .. }) = agent.map(|agent| *agent.peer(about)) else {
+        let Some(Peer { state, status, state_changed_at, .. }) = agent.map(|agent| *agent.peer(about)) else {
             return [Some(MemberStatus::Unknown), None];
         };
-        let opinion = match (state.health, status) {
-            _ if by == about && agent.is_some_and(|agent| refutes(world, agent)) => Some(MemberStatus::Refuting),
+        let member_status = match (state.health, status) {
+            _ if by == about && agent.is_some_and(|agent| has_just_refuted(world, agent)) => {
+                Some(MemberStatus::Refuting)
+            }
             (Health::Alive, _) => None,
             (Health::Suspect, _) => Some(MemberStatus::Suspect),
             // Serf still lists members that memberlist has reaped.
@@ -120,8 +125,8 @@ pub fn opinions<'a, P: Protocol>(
             (Health::Dead | Health::Left, _) | (_, Status::Failed) => Some(MemberStatus::Dead),
             (Health::Unknown, _) => Some(MemberStatus::Unknown),
         };
-        let is_new = by != about && since > Time::ZERO && now(by).since(since) < NEW;
-        [opinion, is_new.then_some(MemberStatus::JustUpdated)]
+        let is_new = by != about && state_changed_at > Time::ZERO && now(by).since(state_changed_at) < CHANGE_HIGHLIGHT;
+        [member_status, is_new.then_some(MemberStatus::JustUpdated)]
     })
 }
 
@@ -132,25 +137,25 @@ const MAX_SUSPECTING_AGENTS: usize = 40;
 /// The suspicions that the agent's own probes raised or confirmed.
 pub fn suspicion_streams<'a>(agent: &Agent, all: impl Iterator<Item = &'a Agent>) -> Vec<CallStream> {
     let own = |agent: &Agent| {
-        let own = agent.suspicions.iter().filter(|suspicion| suspicion.from.contains(&agent.me));
+        let own = agent.suspicions.iter().filter(|suspicion| suspicion.suspecters.contains(&agent.me));
         own.map(|suspicion| CallStream::suspicion(suspicion.about)).take(MAX_SUSPECTS).collect::<Vec<CallStream>>()
     };
     let streams = own(agent);
-    let is_followed = || all.filter(|other| !own(other).is_empty()).count() <= MAX_SUSPECTING_AGENTS;
-    if !streams.is_empty() && is_followed() { streams } else { Vec::new() }
+    let is_within_limit = || all.filter(|other| !own(other).is_empty()).count() <= MAX_SUSPECTING_AGENTS;
+    if !streams.is_empty() && is_within_limit() { streams } else { Vec::new() }
 }
 
 /// The largest cluster for which the timeline has a lane per member.
 const MAX_LANES: usize = 60;
 
 /// Timeline values: members that any agent suspects, or that a majority considers dead.
-pub fn tenures(world: &World<Swim>) -> Vec<TrackValue> {
+pub fn tracks(world: &World<Swim>) -> Vec<TrackValue> {
     if world.roster().len() > MAX_LANES {
         return Vec::new();
     }
-    let judged = |id: NodeId| {
+    let member_value = |id: NodeId| {
         let (mut all, mut suspected, mut dead) = (0, 0, 0);
-        for agent in members(world).filter(|agent| agent.me != id) {
+        for agent in running_members(world).filter(|agent| agent.me != id) {
             all += 1;
             match agent.peer(id).state.health {
                 Health::Suspect => suspected += 1,
@@ -158,13 +163,13 @@ pub fn tenures(world: &World<Swim>) -> Vec<TrackValue> {
                 _ => {}
             }
         }
-        let (words, certainty) = match (suspected, dead) {
+        let (label, certainty) = match (suspected, dead) {
             (0, 0) => return None,
             (_, dead) if 2 * dead > all => ("dead", Certainty::Settled),
             _ => ("suspected", Certainty::Uncertain),
         };
-        let (subject, words) = (world.roster().name(id).to_owned(), Text::from(words));
-        Some(TrackValue { subject, track: Text::default(), label: words, certainty, kind: TrackKind::Authoritative })
+        let (subject, label) = (world.roster().name(id).to_owned(), Text::from(label));
+        Some(TrackValue { subject, track: Text::default(), label, certainty, kind: TrackKind::Authoritative })
     };
-    world.roster().ids().filter_map(judged).collect()
+    world.roster().ids().filter_map(member_value).collect()
 }

@@ -6,8 +6,8 @@ use super::Run;
 use crate::agent::Lifecycle;
 use crate::peer::{Health, Status};
 
-fn run(options: &[(&str, &str)], flaws: &[&str]) -> Run {
-    Run::new(7, options, flaws)
+fn run(options: &[(&str, &str)], bugs: &[&str]) -> Run {
+    Run::new(7, options, bugs)
 }
 
 fn health(run: &Run, at: u16, about: u16) -> Health {

@@ -56,7 +56,7 @@ impl Server {
 
     fn establish_leadership(&mut self, ctx: &mut Ctx<'_>) {
         // Consul's `consul:new-leader` event, which makes agents run a full anti-entropy sync.
-        if let Some(name) = swim::Name::new("leader") {
+        if let Some(name) = swim::EventName::new("leader") {
             gossip::run(Pool::Lan, &mut |ctx| self.lan.send_user_event(name, ctx), ctx);
         }
         self.update_session_timers(ctx);

@@ -15,7 +15,7 @@ macro_rules! invariant {
             name: $name,
             description: $says,
             expectation: Expectation::Always,
-            check: |world| world.ghost().judgements.result($judged as u8, world.roster()),
+            check: |world| world.ghost().checks.result($judged as u8, world.roster()),
         }
     };
 }
@@ -29,13 +29,13 @@ macro_rules! timed_invariant {
             expectation: Expectation::Always,
             check: |world| match world.network_config().always_lowest {
                 true => PropertyResult::Vacuous,
-                false => world.ghost().judgements.result($judged as u8, world.roster()),
+                false => world.ghost().checks.result($judged as u8, world.roster()),
             },
         }
     };
 }
 
-pub const CLAIMS: &[Property<Swim>] = &[
+pub const PROPERTIES: &[Property<Swim>] = &[
     invariant!(
         "incarnations_only_grow",
         Invariant::Incarnations,
@@ -58,7 +58,7 @@ pub const CLAIMS: &[Property<Swim>] = &[
     ),
     invariant!(
         "rumours_end",
-        Invariant::Rumours,
+        Invariant::RetransmitLimit,
         "An agent gossips a broadcast no more often than the retransmit limit"
     ),
     Property {
@@ -88,39 +88,39 @@ pub const CLAIMS: &[Property<Swim>] = &[
 ];
 
 /// The running agents that are not leaving.
-pub fn members(world: &World<Swim>) -> impl Iterator<Item = &Agent> {
+pub fn running_members(world: &World<Swim>) -> impl Iterator<Item = &Agent> {
     let up = world.roster().ids().filter(|id| world.host(*id).is_up());
     up.filter_map(|id| world.node(id)).filter(|agent| agent.lifecycle <= Lifecycle::Member)
 }
 
 fn one_bad_link_accuses_nobody(world: &World<Swim>) -> PropertyResult {
     let last_suspicion = world.ghost().last_suspicion.filter(|last_suspicion| last_suspicion.at == world.now());
-    let fine = if world.ghost().has_indirect_ack { PropertyResult::Holds } else { PropertyResult::Vacuous };
-    let Some(RaisedSuspicion { by, about, waited, .. }) = last_suspicion else { return fine };
+    let no_violation = if world.ghost().has_indirect_ack { PropertyResult::Holds } else { PropertyResult::Vacuous };
+    let Some(RaisedSuspicion { by, about, waited, .. }) = last_suspicion else { return no_violation };
     // The agent may have crashed in the same step.
-    let Some(prober) = world.node(by) else { return fine };
-    let (physics, config) = (world.network_config(), world.config());
+    let Some(prober) = world.node(by) else { return no_violation };
+    let (network, config) = (world.network_config(), world.config());
     // A skewed clock or a slow network explains a missed ack.
-    let is_quick = physics.loss_percent == 0 && physics.bandwidth >= 1_000_000 && world.host(by).clock.ppm == 0;
-    let has_time = physics.latency.median().times(10) < config.probe_timeout && config.allows_indirect_probes();
+    let is_network_fast = network.loss_percent == 0 && network.bandwidth >= 1_000_000 && world.host(by).clock.ppm == 0;
+    let has_time = network.latency.median().times(10) < config.probe_timeout && config.allows_indirect_probes();
     let is_whole = |a, b| [(a, b), (b, a)].iter().all(|(a, b)| world.network().faults(*a, *b) == LinkFaults::default());
     let can_help = |id| is_member(world, id) && is_whole(by, id) && is_whole(id, about);
     let now = world.host(by).clock.monotonic(world.now());
-    let asked = |id: NodeId| {
+    let may_have_relayed = |id: NodeId| {
         let peer = prober.peer(id);
-        peer.state.health == Health::Alive || now.since(peer.since) < waited
+        peer.state.health == Health::Alive || now.since(peer.state_changed_at) < waited
     };
-    let mut others = world.roster().ids().filter(|id| ![by, about].contains(id) && asked(*id));
-    if !is_quick || !has_time || !is_member(world, about) || !others.all(can_help) {
-        return fine;
+    let mut others = world.roster().ids().filter(|id| ![by, about].contains(id) && may_have_relayed(*id));
+    if !is_network_fast || !has_time || !is_member(world, about) || !others.all(can_help) {
+        return no_violation;
     }
     let name = |id| world.roster().name(id);
-    let says = text!(
+    let description = text!(
         "{agent} suspects {member}, although all other members can reach both",
         agent = name(by),
         member = name(about)
     );
-    PropertyResult::Violated { message: says, nodes: vec![by, about] }
+    PropertyResult::Violated { message: description, nodes: vec![by, about] }
 }
 
 /// How an agent's view of a member differs from the member's real state.
@@ -145,12 +145,12 @@ impl Mismatch {
 
 /// Reports the first pair of agent and member for which `mismatch` returns a value.
 fn find_mismatch(world: &World<Swim>, mismatch: impl Fn(&Agent, NodeId) -> Option<Mismatch>) -> PropertyResult {
-    for agent in members(world) {
+    for agent in running_members(world) {
         for id in world.roster().ids().filter(|id| *id != agent.me) {
             if let Some(mismatch) = mismatch(agent, id) {
                 let name = |id| world.roster().name(id);
-                let says = mismatch.text(name(agent.me), name(id));
-                return PropertyResult::Violated { message: says, nodes: vec![agent.me, id] };
+                let description = mismatch.text(name(agent.me), name(id));
+                return PropertyResult::Violated { message: description, nodes: vec![agent.me, id] };
             }
         }
     }
@@ -172,10 +172,11 @@ fn the_dead_are_known(world: &World<Swim>) -> PropertyResult {
 
 fn the_living_are_known(world: &World<Swim>) -> PropertyResult {
     let has_met = |agent: &Agent, id: NodeId| {
-        let takes_for_alive = |agent: &Agent, id| agent.peer(id).state.health == Health::Alive;
+        let considers_alive = |agent: &Agent, id| agent.peer(id).state.health == Health::Alive;
         // Serf reconnects only to failed members. A member that left rejoins through a seed.
-        let is_wanted = agent.peer(id).is_listed() && agent.peer(id).status != Status::Left;
-        is_wanted || members(world).any(|other| takes_for_alive(agent, other.me) && takes_for_alive(other, id))
+        let will_reconnect = agent.peer(id).is_listed() && agent.peer(id).status != Status::Left;
+        will_reconnect
+            || running_members(world).any(|other| considers_alive(agent, other.me) && considers_alive(other, id))
     };
     find_mismatch(world, |agent, id| {
         let can_meet = || is_member(world, id) && world.network().is_connected(agent.me, id);

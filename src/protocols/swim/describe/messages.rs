@@ -11,9 +11,9 @@ const DEAD: (Shape, Fill) = (Shape::Decision, Fill::Committed);
 const REFUTES: (Shape, Fill) = (Shape::Proposal, Fill::Reply { positive: true });
 
 /// The label of a gossip message, in any system that embeds SWIM.
-pub fn tag<P: Protocol>(world: &World<P>, message: &Message) -> MessageView {
+pub fn message_view<P: Protocol>(world: &World<P>, message: &Message) -> MessageView {
     let name = |id: &NodeId| world.roster().name(*id);
-    let words = |rumour: &Rumour| match rumour {
+    let label = |rumour: &Rumour| match rumour {
         Rumour::Alive { about, incarnation } => format!("ALIVE {} {incarnation}", name(about)),
         Rumour::Suspect { about, .. } => format!("SUSPECT {}", name(about)),
         Rumour::Dead { about, from, .. } if about == from => format!("LEFT {}", name(about)),
@@ -22,22 +22,22 @@ pub fn tag<P: Protocol>(world: &World<P>, message: &Message) -> MessageView {
         Rumour::LeaveIntent { about, .. } => format!("LEAVE {}", name(about)),
         Rumour::Event(event) => format!("EVENT {}", event.name),
     };
-    let look = |rumour: &Rumour| match rumour {
+    let severity_and_style = |rumour: &Rumour| match rumour {
         Rumour::Dead { .. } => (2, DEAD),
         Rumour::Suspect { .. } => (1, SUSPECT),
         // Incarnation 1 is a join, not a refutation.
         Rumour::Alive { incarnation: 2.., .. } => (0, REFUTES),
         _ => (0, (Shape::Routine, Fill::Request)),
     };
-    let most_severe = message.rumours.iter().rev().max_by_key(|rumour| look(rumour).0);
+    let most_severe = message.rumours.iter().rev().max_by_key(|rumour| severity_and_style(rumour).0);
     let (shape, fill) = match (&message.body, most_severe) {
         (Body::PushPull(_), _) => (Shape::Bulk, Fill::Request),
-        (_, Some(rumour)) => look(rumour).1,
+        (_, Some(rumour)) => severity_and_style(rumour).1,
         (_, None) => (Shape::Routine, Fill::Request),
     };
-    let short = MESSAGES[usize::from(message.body.kind())];
+    let kind_name = MESSAGES[usize::from(message.body.kind())];
     MessageView {
-        label: most_severe.map_or_else(|| short.to_uppercase(), words),
+        label: most_severe.map_or_else(|| kind_name.to_uppercase(), label),
         shape,
         fill,
         epoch: None,
@@ -45,13 +45,13 @@ pub fn tag<P: Protocol>(world: &World<P>, message: &Message) -> MessageView {
             .rumours
             .iter()
             .take(8)
-            .map(|rumour| Row::new("broadcast", Text::verbatim(words(rumour))))
+            .map(|rumour| Row::new("broadcast", Text::verbatim(label(rumour))))
             .collect(),
     }
 }
 
 pub fn legend() -> Vec<LegendLine> {
-    let line = |(shape, fill), words: &'static str| LegendLine { shape, fill, label: words.into() };
+    let line = |(shape, fill), label: &'static str| LegendLine { shape, fill, label: label.into() };
     vec![
         line(SUSPECT, "suspect message"),
         line(DEAD, "dead or left message"),
