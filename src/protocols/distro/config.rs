@@ -25,7 +25,7 @@ pub const OPTIONS: [OptionSpec; 5] = [
     OptionSpec::span("report", "2s", "Member report interval: each report goes to the next peer in turn"),
 ];
 
-pub const FLAWS: [SeededBug; 3] = [
+pub const SEEDED_BUGS: [SeededBug; 3] = [
     SeededBug {
         name: "snapshot_over_own",
         title: "Loading a snapshot overwrites the server's own clients (Nacos #15857)",
@@ -47,19 +47,20 @@ pub const FLAWS: [SeededBug; 3] = [
 ];
 
 pub const LOADED: &str = "snapshot loaded";
-pub const CORRECTED: &str = "replica repaired";
+pub const REPAIRED: &str = "replica repaired";
 pub const EXPIRED: &str = "client expired";
 pub const DOWN: &str = "server marked down";
 
 pub const MILESTONES: [Milestone; 4] = [
     Milestone { name: LOADED, title: "A server has loaded a full snapshot from a peer" },
-    Milestone { name: CORRECTED, title: "Revision verification finds a stale or missing replica" },
+    Milestone { name: REPAIRED, title: "Revision verification finds a stale or missing replica" },
     Milestone { name: EXPIRED, title: "A server removes a client that has not been verified within the expiry time" },
     Milestone { name: DOWN, title: "A server marks an unresponsive peer as DOWN" },
 ];
 
+/// The enabled seeded bugs; see [`SEEDED_BUGS`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Flaws {
+pub struct Bugs {
     pub snapshot_over_own: bool,
     pub no_verify: bool,
     pub no_expiry: bool,
@@ -69,11 +70,11 @@ pub struct Flaws {
 pub struct Config {
     pub servers: u16,
     pub sync_delay: Span,
-    pub verify: Span,
-    pub load_retry: Span,
-    pub expiry: Span,
-    pub report: Span,
-    pub flaws: Flaws,
+    pub verify_interval: Span,
+    pub load_retry_delay: Span,
+    pub client_expiry: Span,
+    pub report_interval: Span,
+    pub bugs: Bugs,
 }
 
 impl Config {
@@ -81,11 +82,11 @@ impl Config {
         Config {
             servers,
             sync_delay: settings.span("sync_delay"),
-            verify: settings.span("verify"),
-            load_retry: settings.span("load_retry"),
-            expiry: settings.span("client_expiry"),
-            report: settings.span("report"),
-            flaws: Flaws {
+            verify_interval: settings.span("verify"),
+            load_retry_delay: settings.span("load_retry"),
+            client_expiry: settings.span("client_expiry"),
+            report_interval: settings.span("report"),
+            bugs: Bugs {
                 snapshot_over_own: settings.has_bug("snapshot_over_own"),
                 no_verify: settings.has_bug("no_verify"),
                 no_expiry: settings.has_bug("no_expiry"),

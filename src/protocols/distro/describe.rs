@@ -4,12 +4,12 @@ use describe::{Fill, LegendLine, MessageView, Row, Shape};
 use sim::{NodeId, World};
 use text::{Text, text};
 
-use super::{Datum, DistroSystem, Message, Replica};
+use super::{ClientData, DistroSystem, Message, Replica};
 
 pub const CHINESE: &str = include_str!("chinese.txt");
-pub const RELEASED: &str = include_str!("released.txt");
+pub const LEGACY_SPELLINGS: &str = include_str!("released.txt");
 
-pub const NAMES: [(&str, &str); 4] = [
+pub const GLOSSARY: [(&str, &str); 4] = [
     (
         "Distro",
         "Nacos's AP protocol for ephemeral data: one server is responsible for each client and replicates it asynchronously to all others",
@@ -22,7 +22,7 @@ pub const NAMES: [(&str, &str); 4] = [
     ("snapshot", "A full copy of a server's clients, loaded by a server that has just started"),
 ];
 
-pub fn tag<D: Datum>(message: &Message<D>) -> MessageView {
+pub fn message_view<D: ClientData>(message: &Message<D>) -> MessageView {
     let reply = |positive| Fill::Reply { positive };
     let (label, shape, fill) = match message {
         Message::Change { copy, .. } => (format!("Change {}", copy.revision % 1_000), Shape::Proposal, Fill::Committed),
@@ -46,7 +46,7 @@ pub fn legend() -> LegendLine {
 }
 
 /// The number of clients for which a server is responsible, and its view of the members.
-pub fn rows<P: DistroSystem>(world: &World<P>, server: &Replica<P::Datum>) -> Vec<Row> {
+pub fn rows<P: DistroSystem>(world: &World<P>, server: &Replica<P::ClientData>) -> Vec<Row> {
     let name = |id: NodeId| world.roster().name(id);
     let own = server.clients.keys().filter(|id| server.is_responsible(**id)).count();
     let mut rows = vec![Row::new("responsible for", text!("{own} of {all} clients", all = server.clients.len()))];

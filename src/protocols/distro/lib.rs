@@ -6,7 +6,14 @@
 //! clients' revisions periodically, and syncs again on a mismatch. Nothing is on disk: a starting server loads a
 //! snapshot from a peer.
 //!
-//! [`replica`] has the protocol, [`members`] the member states, [`responsible`] the hash and [`loading`] the startup.
+//! [`Replica`] is one server's state, [`members`] has the member states, [`mapper`] the hash and [`loading`] the
+//! startup. A system that embeds Distro implements [`DistroSystem`].
+//!
+//! The invariant is that a client's data has a single writer. Once faults heal, all replicas converge, and clients
+//! without a responsible server expire ([`properties`]).
+//!
+//! Distro has no paper. The source is the package `com.alibaba.nacos.core.distributed.distro` and its users in
+//! <https://github.com/alibaba/nacos>.
 //! `docs/systems/nacos.md` lists the simplifications and common misconceptions.
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
@@ -14,12 +21,12 @@
 pub mod config;
 pub mod describe;
 pub mod ghost;
-pub mod invariants;
+pub mod properties;
 pub mod loading;
 pub mod members;
 pub mod message;
 pub mod replica;
-pub mod responsible;
+pub mod mapper;
 pub mod tasks;
 #[cfg(test)]
 mod tests;
@@ -42,12 +49,13 @@ pub struct Distro<D>(PhantomData<D>);
 pub type Ctx<'a, D> = Context<'a, Distro<D>>;
 
 /// The data that a client publishes.
-pub trait Datum: StateValue + Default + text::Inspect {}
-impl<D: StateValue + Default + text::Inspect> Datum for D {}
+pub trait ClientData: StateValue + Default + text::Inspect {}
+impl<D: StateValue + Default + text::Inspect> ClientData for D {}
 
 /// A client id: one connection of a client, or one incarnation of a client without a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, text::Inspect)]
-pub struct Id {
+#[inspect(name = "Id")]
+pub struct ClientId {
     pub client: NodeId,
     /// The server that it is connected to.
     pub server: Option<NodeId>,
@@ -55,7 +63,7 @@ pub struct Id {
     pub number: u64,
 }
 
-impl Id {
+impl ClientId {
     /// The address that is hashed: a host per client and a port per incarnation.
     pub fn address(self) -> String {
         format!("10.0.0.{}:{}", self.client.0 + 1, 1_024 + self.number % 60_000)
@@ -92,14 +100,14 @@ impl fmt::Display for Nothing {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Output {
     /// A client's data was changed or removed.
-    Changed(Id),
+    Changed(ClientId),
     /// A replica overwrote the data of a client for which this server is responsible.
-    Overwritten(Id),
+    Overwritten(ClientId),
     /// A client changed its own data.
-    Published(Id),
+    Published(ClientId),
 }
 
-impl<D: Datum> ProtocolTypes for Distro<D> {
+impl<D: ClientData> ProtocolTypes for Distro<D> {
     type Message = Message<D>;
     type Timer = Timer;
     type Record = Nothing;
@@ -142,15 +150,15 @@ impl<D: Datum> ProtocolTypes for Distro<D> {
 
 /// Gives Distro's properties and views access to a system that embeds it. Its servers come first in the roster.
 pub trait DistroSystem: Protocol {
-    type Datum: Datum;
+    type ClientData: ClientData;
 
-    fn distro(config: &Self::Config) -> &Config;
-    fn replica(node: &Self::Node) -> Option<&Replica<Self::Datum>>;
-    fn ghost(ghost: &Self::Ghost) -> &Ghost;
-    fn as_output(output: &Self::Output) -> Option<&Output>;
+    fn distro_config(config: &Self::Config) -> &Config;
+    fn distro_replica(node: &Self::Node) -> Option<&Replica<Self::ClientData>>;
+    fn distro_ghost(distro_ghost: &Self::Ghost) -> &Ghost;
+    fn as_distro_output(output: &Self::Output) -> Option<&Output>;
 }
 
-pub fn replicas<P: DistroSystem>(world: &World<P>) -> impl Iterator<Item = &Replica<P::Datum>> {
-    let servers = P::distro(world.config()).servers;
-    (0..servers).filter_map(|id| P::replica(world.node(NodeId(id))?))
+pub fn replicas<P: DistroSystem>(world: &World<P>) -> impl Iterator<Item = &Replica<P::ClientData>> {
+    let servers = P::distro_config(world.config()).servers;
+    (0..servers).filter_map(|id| P::distro_replica(world.node(NodeId(id))?))
 }

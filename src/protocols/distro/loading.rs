@@ -5,17 +5,17 @@ use sim::NodeId;
 
 use super::config::{self, SYNC_TIMEOUT};
 use super::message::SyncData;
-use super::{Ctx, Datum, Message, Output, Replica, Timer};
+use super::{ClientData, Ctx, Message, Output, Replica, Timer};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Loading {
+pub struct SnapshotLoad {
     pub is_done: bool,
     source: Option<NodeId>,
 }
 
-impl<D: Datum> Replica<D> {
+impl<D: ClientData> Replica<D> {
     /// Requests a snapshot from the next peer that is UP. After the last one, starts over later.
-    pub(super) fn load(&mut self, ctx: &mut Ctx<'_, D>) {
+    pub(super) fn request_snapshot(&mut self, ctx: &mut Ctx<'_, D>) {
         if self.loading.is_done {
             return;
         }
@@ -30,16 +30,16 @@ impl<D: Datum> Replica<D> {
             None if self.config.servers == 1 => self.loading.is_done = true,
             None => {
                 ctx.note("{0} cannot load a snapshot from any peer and will retry", [self.me.into()]);
-                ctx.set_timer(Timer::Load, self.config.load_retry);
+                ctx.set_timer(Timer::Load, self.config.load_retry_delay);
             }
         }
     }
 
-    pub(super) fn on_loaded(&mut self, from: NodeId, copies: Vec<SyncData<D>>, ctx: &mut Ctx<'_, D>) {
+    pub(super) fn on_snapshot(&mut self, from: NodeId, copies: Vec<SyncData<D>>, ctx: &mut Ctx<'_, D>) {
         if self.loading.is_done || self.loading.source != Some(from) {
             return;
         }
-        self.loading = Loading { is_done: true, source: None };
+        self.loading = SnapshotLoad { is_done: true, source: None };
         ctx.cancel_timer(Timer::Load);
         if !copies.is_empty() {
             ctx.note("{0} loads a full snapshot from {1}", [self.me.into(), from.into()]);
@@ -49,7 +49,7 @@ impl<D: Datum> Replica<D> {
             let (id, is_own) = (copy.id, self.is_responsible(copy.id));
             if !is_own {
                 self.apply_sync(copy, ctx);
-            } else if self.config.flaws.snapshot_over_own {
+            } else if self.config.bugs.snapshot_over_own {
                 let is_new = self.clients.get(&id).is_some_and(|client| client.data != copy.data);
                 self.apply_sync(copy, ctx);
                 if is_new {

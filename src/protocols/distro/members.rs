@@ -5,7 +5,7 @@
 
 use sim::NodeId;
 
-use super::responsible;
+use super::mapper;
 
 /// `nacos.core.member.fail-access-cnt`
 const MAX_FAIL_ACCESS_COUNT: u32 = 3;
@@ -22,18 +22,18 @@ pub struct Members {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum State {
+pub enum NodeState {
     Up,
     Suspicious,
     Down,
 }
 
-impl State {
+impl NodeState {
     pub fn name(self) -> &'static str {
         match self {
-            State::Up => "UP",
-            State::Suspicious => "SUSPICIOUS",
-            State::Down => "DOWN",
+            NodeState::Up => "UP",
+            NodeState::Suspicious => "SUSPICIOUS",
+            NodeState::Down => "DOWN",
         }
     }
 }
@@ -43,16 +43,16 @@ impl Members {
         Members { me, failures: vec![0; usize::from(servers)], cursor: me, is_report_pending: false }
     }
 
-    pub fn state(&self, server: NodeId) -> State {
+    pub fn state(&self, server: NodeId) -> NodeState {
         match self.failures[usize::from(server.0)] {
-            0 => State::Up,
-            1..=MAX_FAIL_ACCESS_COUNT => State::Suspicious,
-            _ => State::Down,
+            0 => NodeState::Up,
+            1..=MAX_FAIL_ACCESS_COUNT => NodeState::Suspicious,
+            _ => NodeState::Down,
         }
     }
 
     pub fn is_up(&self, server: NodeId) -> bool {
-        self.state(server) == State::Up
+        self.state(server) == NodeState::Up
     }
 
     pub fn peers(&self) -> impl Iterator<Item = NodeId> + use<> {
@@ -61,10 +61,10 @@ impl Members {
     }
 
     /// The responsible server for a client's address, among the members that are not DOWN (`DistroMapper.mapSrv`).
-    pub fn responsible(&self, address: &str) -> NodeId {
-        let is_healthy = |server: &NodeId| self.state(*server) != State::Down;
+    pub fn responsible_server(&self, address: &str) -> NodeId {
+        let is_healthy = |server: &NodeId| self.state(*server) != NodeState::Down;
         let healthy: Vec<NodeId> = (0..self.failures.len() as u16).map(NodeId).filter(is_healthy).collect();
-        healthy.get(responsible::index(address, healthy.len() as u32) as usize).copied().unwrap_or(self.me)
+        healthy.get(mapper::server_index(address, healthy.len() as u32) as usize).copied().unwrap_or(self.me)
     }
 
     pub fn on_success(&mut self, server: NodeId) {
@@ -98,10 +98,10 @@ mod tests {
     fn a_peer_is_suspicious_after_one_failure_and_down_after_four() {
         let (mut members, peer) = (Members::new(NodeId(0), 2), NodeId(1));
         assert_eq!([members.next_report_target(), members.next_report_target()], [Some(peer); 2]);
-        assert_eq!(members.state(peer), State::Suspicious);
+        assert_eq!(members.state(peer), NodeState::Suspicious);
         assert_eq!([(); 4].map(|()| members.on_fail(peer)), [false, false, true, false]);
-        assert_eq!(members.responsible("10.0.0.1:8848"), NodeId(0));
+        assert_eq!(members.responsible_server("10.0.0.1:8848"), NodeId(0));
         members.on_success(peer);
-        assert_eq!(members.state(peer), State::Up);
+        assert_eq!(members.state(peer), NodeState::Up);
     }
 }

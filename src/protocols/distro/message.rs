@@ -1,11 +1,11 @@
 //! Messages between servers.
 
-use super::{Datum, Id};
+use super::{ClientData, ClientId};
 
 /// A client's replicated state (`ClientSyncData`).
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct SyncData<D> {
-    pub id: Id,
+    pub id: ClientId,
     pub revision: u64,
     /// Whether its responsible server is chosen by hash.
     pub is_hashed: bool,
@@ -22,18 +22,18 @@ pub enum Message<D> {
     /// A client was removed.
     Delete {
         call: u64,
-        id: Id,
+        id: ClientId,
     },
     Ack {
         call: u64,
     },
     /// The revisions of the clients for which the sender is responsible.
     Verify {
-        revisions: Vec<(Id, u64)>,
+        revisions: Vec<(ClientId, u64)>,
     },
     /// The clients that the sender lacks or has with another revision.
     Verified {
-        mismatched: Vec<Id>,
+        mismatched: Vec<ClientId>,
     },
     SnapshotRequest,
     Snapshot {
@@ -47,7 +47,7 @@ pub enum Message<D> {
 pub const MESSAGES: [&str; 9] =
     ["Change", "Delete", "Ack", "Verify", "Verified", "SnapshotRequest", "Snapshot", "Report", "ReportAck"];
 
-impl<D: Datum> Message<D> {
+impl<D: ClientData> Message<D> {
     pub fn kind(&self) -> u8 {
         match self {
             Message::Change { .. } => 0,

@@ -7,12 +7,13 @@ use sim::fingerprint::StableHasher;
 use sim::{Event, NodeId, Time};
 
 use super::config::{self, CLEAN_INTERVAL, UNHEALTHY_REPORT_INTERVAL};
-use super::loading::Loading;
+use super::loading::SnapshotLoad;
 use super::members::Members;
 use super::message::SyncData;
-use super::tasks::Tasks;
-use super::{Config, Ctx, Datum, Distro, Id, Message, Output, Timer};
+use super::tasks::SyncTasks;
+use super::{ClientData, ClientId, Config, Ctx, Distro, Message, Output, Timer};
 
+/// One server's copy of a client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client<D> {
     pub attachment: Attachment,
@@ -40,17 +41,18 @@ impl<D> Client<D> {
     }
 }
 
+/// One server's Distro state.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Replica<D> {
     pub me: NodeId,
     pub config: Config,
-    pub clients: LiteMap<Id, Client<D>>,
+    pub clients: LiteMap<ClientId, Client<D>>,
     pub members: Members,
-    pub tasks: Tasks,
-    pub loading: Loading,
+    pub tasks: SyncTasks,
+    pub loading: SnapshotLoad,
 }
 
-impl<D: Datum> Replica<D> {
+impl<D: ClientData> Replica<D> {
     pub fn boot(config: Config, ctx: &mut Ctx<'_, D>) -> Replica<D> {
         let me = ctx.me();
         let mut replica = Replica {
@@ -58,18 +60,18 @@ impl<D: Datum> Replica<D> {
             config,
             clients: LiteMap::new(),
             members: Members::new(me, config.servers),
-            tasks: Tasks::starting_at(ctx.monotonic()),
-            loading: Loading::default(),
+            tasks: SyncTasks::starting_at(ctx.monotonic()),
+            loading: SnapshotLoad::default(),
         };
         if config.servers > 1 {
             ctx.set_timer(Timer::Clean, CLEAN_INTERVAL);
-            ctx.set_timer(Timer::Report, config.report);
+            ctx.set_timer(Timer::Report, config.report_interval);
             ctx.set_timer(Timer::ReportUnhealthy, UNHEALTHY_REPORT_INTERVAL);
-            if !config.flaws.no_verify {
-                ctx.set_timer(Timer::Verify, config.verify);
+            if !config.bugs.no_verify {
+                ctx.set_timer(Timer::Verify, config.verify_interval);
             }
         }
-        replica.load(ctx);
+        replica.request_snapshot(ctx);
         replica
     }
 
@@ -77,10 +79,10 @@ impl<D: Datum> Replica<D> {
         match event {
             Event::Message { from, body } => self.on_message(from, body, ctx),
             Event::Timer(Timer::Sync) => self.send_syncs(ctx),
-            Event::Timer(Timer::Verify) => self.verify(ctx),
-            Event::Timer(Timer::Clean) => self.clean(ctx),
-            Event::Timer(Timer::Load) => self.load(ctx),
-            Event::Timer(Timer::Report) => self.report(ctx),
+            Event::Timer(Timer::Verify) => self.send_verify(ctx),
+            Event::Timer(Timer::Clean) => self.expire_clients(ctx),
+            Event::Timer(Timer::Load) => self.request_snapshot(ctx),
+            Event::Timer(Timer::Report) => self.report_to_next_peer(ctx),
             Event::Timer(Timer::ReportUnhealthy) => self.report_to_unhealthy(ctx),
             _ => {}
         }
@@ -89,8 +91,8 @@ impl<D: Datum> Replica<D> {
     fn on_message(&mut self, from: NodeId, body: Message<D>, ctx: &mut Ctx<'_, D>) {
         match body {
             // Revisions are not compared: the last sync to arrive wins (`handlerClientSyncData`).
-            Message::Change { call, copy } => {
-                self.apply_sync(copy, ctx);
+            Message::Change { call, copy: sync_data } => {
+                self.apply_sync(sync_data, ctx);
                 ctx.send(from, Message::Ack { call });
             }
             Message::Delete { call, id } => {
@@ -116,13 +118,13 @@ impl<D: Datum> Replica<D> {
                         "Verification fails: {0} has a stale or missing replica of client {2}, so {1} syncs it again",
                         [from.into(), self.me.into(), id.client.into()],
                     );
-                    ctx.mark_as(config::CORRECTED, "resyncing client {0} to {1}", [id.client.into(), from.into()]);
+                    ctx.mark_as(config::REPAIRED, "resyncing client {0} to {1}", [id.client.into(), from.into()]);
                     self.tasks.add(from, id, ctx.monotonic());
                 }
                 self.send_syncs(ctx);
             }
-            Message::SnapshotRequest => ctx.send(from, Message::Snapshot { copies: self.copies() }),
-            Message::Snapshot { copies } => self.on_loaded(from, copies, ctx),
+            Message::SnapshotRequest => ctx.send(from, Message::Snapshot { copies: self.all_sync_data() }),
+            Message::Snapshot { copies: all_sync_data } => self.on_snapshot(from, all_sync_data, ctx),
             Message::Report => {
                 self.members.on_success(from);
                 ctx.send(from, Message::ReportAck);
@@ -132,29 +134,29 @@ impl<D: Datum> Replica<D> {
     }
 
     /// Whether this server is responsible for the client.
-    pub fn is_responsible(&self, id: Id) -> bool {
+    pub fn is_responsible(&self, id: ClientId) -> bool {
         match self.clients.get(&id).map(|client| client.attachment) {
             Some(Attachment::Local) => true,
-            Some(Attachment::Hashed) => self.members.responsible(&id.address()) == self.me,
+            Some(Attachment::Hashed) => self.members.responsible_server(&id.address()) == self.me,
             Some(Attachment::Remote) | None => false,
         }
     }
 
     /// Adds a client without data.
-    pub fn add_client(&mut self, id: Id, attachment: Attachment, ctx: &Ctx<'_, D>) {
+    pub fn add_client(&mut self, id: ClientId, attachment: Attachment, ctx: &Ctx<'_, D>) {
         let client = Client { attachment, revision: 0, data: D::default(), renewed_at: ctx.monotonic() };
         self.clients.insert(id, client);
     }
 
     /// Records a heartbeat.
-    pub fn on_beat(&mut self, id: Id, now: Time) {
+    pub fn on_beat(&mut self, id: ClientId, now: Time) {
         if let Some(client) = self.clients.get_mut(&id) {
             client.renewed_at = now;
         }
     }
 
     /// Replaces the data of a client for which this server is responsible.
-    pub fn publish(&mut self, id: Id, data: D, ctx: &mut Ctx<'_, D>) {
+    pub fn publish(&mut self, id: ClientId, data: D, ctx: &mut Ctx<'_, D>) {
         let Some(client) = self.clients.get_mut(&id) else { return };
         if client.data == data {
             return;
@@ -171,14 +173,15 @@ impl<D: Datum> Replica<D> {
     }
 
     /// Removes a client for which this server is responsible.
-    pub fn remove_client(&mut self, id: Id, ctx: &mut Ctx<'_, D>) {
+    pub fn remove_client(&mut self, id: ClientId, ctx: &mut Ctx<'_, D>) {
         if self.clients.remove(&id).is_some_and(|client| client.has_published()) {
             ctx.output(Output::Changed(id));
             self.schedule_sync(id, ctx);
         }
     }
 
-    pub fn schedule_sync(&mut self, id: Id, ctx: &mut Ctx<'_, D>) {
+    /// Schedules a sync of the client to every peer, after the sync delay.
+    pub fn schedule_sync(&mut self, id: ClientId, ctx: &mut Ctx<'_, D>) {
         let due = ctx.monotonic() + self.config.sync_delay;
         for other in self.members.peers() {
             self.tasks.add(other, id, due);
@@ -187,7 +190,7 @@ impl<D: Datum> Replica<D> {
     }
 
     fn set_sync_timer(&self, ctx: &mut Ctx<'_, D>) {
-        match self.tasks.next() {
+        match self.tasks.next_due() {
             Some(next) => ctx.set_timer(Timer::Sync, next.since(ctx.monotonic())),
             None => ctx.cancel_timer(Timer::Sync),
         }
@@ -197,25 +200,26 @@ impl<D: Datum> Replica<D> {
     fn send_syncs(&mut self, ctx: &mut Ctx<'_, D>) {
         for task in self.tasks.take_due(ctx.monotonic(), &self.members) {
             let Some(call) = task.call else { continue };
-            let copy = self.copy(task.id).map(|copy| Message::Change { call, copy });
-            ctx.send(task.to, copy.unwrap_or(Message::Delete { call, id: task.id }));
+            let sync_data = self.sync_data(task.id).map(|sync_data| Message::Change { call, copy: sync_data });
+            ctx.send(task.to, sync_data.unwrap_or(Message::Delete { call, id: task.id }));
         }
         self.set_sync_timer(ctx);
     }
 
-    fn copy(&self, id: Id) -> Option<SyncData<D>> {
+    fn sync_data(&self, id: ClientId) -> Option<SyncData<D>> {
         let client = self.clients.get(&id)?;
         let (revision, is_hashed) = (client.revision, client.attachment == Attachment::Hashed);
         Some(SyncData { id, revision, is_hashed, data: client.data.clone() })
     }
 
-    fn copies(&self) -> Vec<SyncData<D>> {
+    fn all_sync_data(&self) -> Vec<SyncData<D>> {
         let published = self.clients.iter().filter(|(_, client)| client.has_published());
-        published.filter_map(|(id, _)| self.copy(*id)).collect()
+        published.filter_map(|(id, _)| self.sync_data(*id)).collect()
     }
 
-    pub fn apply_sync(&mut self, copy: SyncData<D>, ctx: &mut Ctx<'_, D>) {
-        let SyncData { id, revision, is_hashed, data } = copy;
+    /// Stores a client's data from a peer, whatever its revision.
+    pub fn apply_sync(&mut self, sync_data: SyncData<D>, ctx: &mut Ctx<'_, D>) {
+        let SyncData { id, revision, is_hashed, data } = sync_data;
         if !self.clients.contains_key(&id) {
             self.add_client(id, if is_hashed { Attachment::Hashed } else { Attachment::Remote }, ctx);
         }
@@ -227,27 +231,28 @@ impl<D: Datum> Replica<D> {
         }
     }
 
-    fn verify(&mut self, ctx: &mut Ctx<'_, D>) {
-        ctx.set_timer(Timer::Verify, self.config.verify);
+    fn send_verify(&mut self, ctx: &mut Ctx<'_, D>) {
+        ctx.set_timer(Timer::Verify, self.config.verify_interval);
         let own = self.clients.iter().filter(|(id, client)| client.has_published() && self.is_responsible(**id));
-        let revisions: Vec<(Id, u64)> = own.map(|(id, client)| (*id, client.revision)).collect();
+        let revisions: Vec<(ClientId, u64)> = own.map(|(id, client)| (*id, client.revision)).collect();
         if self.loading.is_done && !revisions.is_empty() {
             let up = self.members.peers().filter(|peer| self.members.is_up(*peer));
             ctx.broadcast(up, Message::Verify { revisions });
         }
     }
 
-    fn clean(&mut self, ctx: &mut Ctx<'_, D>) {
+    fn expire_clients(&mut self, ctx: &mut Ctx<'_, D>) {
         ctx.set_timer(Timer::Clean, CLEAN_INTERVAL);
-        if self.config.flaws.no_expiry {
+        if self.config.bugs.no_expiry {
             return;
         }
         let now = ctx.monotonic();
-        let is_old = |client: &Client<D>| {
-            client.attachment != Attachment::Local && now.since(client.renewed_at) > self.config.expiry
+        let is_expired = |client: &Client<D>| {
+            client.attachment != Attachment::Local && now.since(client.renewed_at) > self.config.client_expiry
         };
-        let old: Vec<Id> = self.clients.iter().filter(|(_, client)| is_old(client)).map(|(id, _)| *id).collect();
-        for id in old {
+        let expired: Vec<ClientId> =
+            self.clients.iter().filter(|(_, client)| is_expired(client)).map(|(id, _)| *id).collect();
+        for id in expired {
             self.clients.remove(&id);
             ctx.note(
                 "{0} removes client {1}: it was not verified within the expiry time",
@@ -258,8 +263,8 @@ impl<D: Datum> Replica<D> {
         }
     }
 
-    fn report(&mut self, ctx: &mut Ctx<'_, D>) {
-        ctx.set_timer(Timer::Report, self.config.report);
+    fn report_to_next_peer(&mut self, ctx: &mut Ctx<'_, D>) {
+        ctx.set_timer(Timer::Report, self.config.report_interval);
         if let Some(peer) = self.members.next_report_target() {
             self.send_report(peer, ctx);
         }

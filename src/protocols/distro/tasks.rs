@@ -2,14 +2,14 @@
 
 use sim::{NodeId, Time};
 
-use super::Id;
+use super::ClientId;
 use super::config::SYNC_TIMEOUT;
 use super::members::Members;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Task {
+pub struct SyncTask {
     pub to: NodeId,
-    pub id: Id,
+    pub id: ClientId,
     /// When to send it or, once sent, when it times out.
     due: Time,
     /// Its request number, once sent.
@@ -17,38 +17,38 @@ pub struct Task {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Tasks {
-    all: Vec<Task>,
+pub struct SyncTasks {
+    tasks: Vec<SyncTask>,
     last_number: u64,
 }
 
-impl Tasks {
+impl SyncTasks {
     /// Adds a task, or merges it into an unsent one for the same peer and client.
-    pub fn add(&mut self, to: NodeId, id: Id, due: Time) {
-        let waits = self.all.iter_mut().find(|task| task.to == to && task.id == id && task.call.is_none());
-        match waits {
+    pub fn add(&mut self, to: NodeId, id: ClientId, due: Time) {
+        let unsent = self.tasks.iter_mut().find(|task| task.to == to && task.id == id && task.call.is_none());
+        match unsent {
             Some(task) => task.due = task.due.min(due),
-            None => self.all.push(Task { to, id, due, call: None }),
+            None => self.tasks.push(SyncTask { to, id, due, call: None }),
         }
     }
 
     pub fn acknowledge(&mut self, call: u64) {
-        self.all.retain(|task| task.call != Some(call));
+        self.tasks.retain(|task| task.call != Some(call));
     }
 
-    pub fn next(&self) -> Option<Time> {
-        self.all.iter().map(|task| task.due).min()
+    pub fn next_due(&self) -> Option<Time> {
+        self.tasks.iter().map(|task| task.due).min()
     }
 
     /// Returns the tasks to send now. A task for a peer that is not UP fails without being sent and is retried
     /// (`DistroClientTransportAgent.syncData`).
-    pub fn take_due(&mut self, now: Time, members: &Members) -> Vec<Task> {
-        let timed_out = self.all.extract_if(.., |task| task.call.is_some() && task.due <= now);
-        for task in timed_out.collect::<Vec<Task>>() {
+    pub fn take_due(&mut self, now: Time, members: &Members) -> Vec<SyncTask> {
+        let timed_out = self.tasks.extract_if(.., |task| task.call.is_some() && task.due <= now);
+        for task in timed_out.collect::<Vec<SyncTask>>() {
             self.add(task.to, task.id, now + SYNC_TIMEOUT);
         }
         let mut due = Vec::new();
-        for task in self.all.iter_mut().filter(|task| task.due <= now) {
+        for task in self.tasks.iter_mut().filter(|task| task.due <= now) {
             if !members.is_up(task.to) {
                 task.due = now + SYNC_TIMEOUT;
                 continue;
@@ -61,7 +61,7 @@ impl Tasks {
     }
 
     /// Request numbers start above those of earlier incarnations.
-    pub fn starting_at(now: Time) -> Tasks {
-        Tasks { all: Vec::new(), last_number: now.0 }
+    pub fn starting_at(now: Time) -> SyncTasks {
+        SyncTasks { tasks: Vec::new(), last_number: now.0 }
     }
 }

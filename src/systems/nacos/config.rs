@@ -142,8 +142,8 @@ const OWN_FLAWS: [SeededBug; 8] = [
     },
 ];
 
-const FLAWS_WITH_DISTRO: [SeededBug; OWN_FLAWS.len() + distro::config::FLAWS.len()] =
-    concat(&OWN_FLAWS, &distro::config::FLAWS);
+const FLAWS_WITH_DISTRO: [SeededBug; OWN_FLAWS.len() + distro::config::SEEDED_BUGS.len()] =
+    concat(&OWN_FLAWS, &distro::config::SEEDED_BUGS);
 
 pub const FLAWS: [SeededBug; FLAWS_WITH_DISTRO.len() + services::config::SEEDED_BUGS.len()] =
     concat(&FLAWS_WITH_DISTRO, &services::config::SEEDED_BUGS);

@@ -111,7 +111,7 @@ impl Describe for Nacos {
     const LEGACY_SPELLINGS: &'static [&'static str] = &[
         include_str!("released.txt"),
         raft::Raft::LEGACY_SPELLINGS[0],
-        distro::describe::RELEASED,
+        distro::describe::LEGACY_SPELLINGS,
         services::describe::LEGACY_SPELLINGS,
     ];
     const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[crate::input::COMMANDS, services::COMMANDS];
@@ -268,8 +268,8 @@ const OWN_NAMES: [(&str, &str); 16] = [
     ("term", "A numbered election period, such as t4, with at most one leader"),
 ];
 
-const WITH_DISTRO: [(&str, &str); OWN_NAMES.len() + distro::describe::NAMES.len()] =
-    concat(&OWN_NAMES, &distro::describe::NAMES);
+const WITH_DISTRO: [(&str, &str); OWN_NAMES.len() + distro::describe::GLOSSARY.len()] =
+    concat(&OWN_NAMES, &distro::describe::GLOSSARY);
 
 const NAMES: [(&str, &str); WITH_DISTRO.len() + services::describe::GLOSSARY.len()] =
     concat(&WITH_DISTRO, &services::describe::GLOSSARY);
@@ -319,7 +319,7 @@ fn tag(body: &Message) -> MessageView {
     let name = || MESSAGES[usize::from(body.kind())].to_owned();
     let (label, shape, fill) = match body {
         Message::Raft(body) => return raft_tags::message_view(body),
-        Message::Distro(body) => return distro::describe::tag(body),
+        Message::Distro(body) => return distro::describe::message_view(body),
         Message::Service(body) => return services::describe::message_view(body),
         Message::Request { request, .. } => match request {
             Request::Register { service, .. } => (format!("Register {service}"), Shape::Proposal, Fill::Request),

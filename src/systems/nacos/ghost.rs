@@ -66,7 +66,7 @@ pub struct Ghost {
 impl Ghost {
     pub fn witness(&mut self, seen: &Observation<'_, Nacos>) {
         self.raft.observe(seen);
-        self.distro.witness(seen);
+        self.distro.observe(seen);
         self.services.observe(seen);
         let node = seen.node;
         let is_on_connection = |body: &Message| body.route() == Route::Stream(CLIENT_CHANNEL);

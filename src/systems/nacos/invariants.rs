@@ -141,9 +141,12 @@ const OWN: [Property<Nacos>; 7] = [
 ];
 
 pub const CLAIMS: [Property<Nacos>;
-    raft::properties::PROPERTY_COUNT + distro::invariants::COUNT + OWN.len() + services::properties::PROPERTY_COUNT] = {
+    raft::properties::PROPERTY_COUNT
+        + distro::properties::PROPERTY_COUNT
+        + OWN.len()
+        + services::properties::PROPERTY_COUNT] = {
     let [a, b, c, d, e, f, g, h, i, j, k, l, m] = raft::properties::properties();
-    let [n, o, p] = distro::invariants::claims();
+    let [n, o, p] = distro::properties::properties();
     let [q1, q2, q3, q4, q5, q6, q7] = OWN;
     let [u, v, w, x, y] = services::properties::properties();
     [a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q1, q2, q3, q4, q5, q6, q7, u, v, w, x, y]

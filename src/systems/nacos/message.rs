@@ -1,6 +1,6 @@
 //! The messages of Nacos itself, beside those of Raft, Distro and the services.
 
-use distro::Id;
+use distro::ClientId;
 use machines::key_value::Word;
 use sim::{NodeId, ProtocolTypes, Route, concat};
 use text::Inspect;
@@ -108,7 +108,7 @@ pub enum Message {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Beat {
     pub number: u64,
-    pub id: Id,
+    pub id: ClientId,
     pub service: Word,
     pub instance: Instance,
     pub is_deregistration: bool,

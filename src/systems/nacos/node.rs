@@ -138,24 +138,24 @@ impl RaftSystem for Nacos {
 }
 
 impl DistroSystem for Nacos {
-    type Datum = Published;
+    type ClientData = Published;
 
-    fn distro(config: &Config) -> &distro::Config {
+    fn distro_config(config: &Config) -> &distro::Config {
         &config.distro
     }
 
-    fn replica(node: &Node) -> Option<&distro::Replica<Published>> {
+    fn distro_replica(node: &Node) -> Option<&distro::Replica<Published>> {
         match node {
             Node::Server(server) => Some(&server.distro),
             _ => None,
         }
     }
 
-    fn ghost(ghost: &Ghost) -> &distro::Ghost {
+    fn distro_ghost(ghost: &Ghost) -> &distro::Ghost {
         &ghost.distro
     }
 
-    fn as_output(output: &Output) -> Option<&distro::Output> {
+    fn as_distro_output(output: &Output) -> Option<&distro::Output> {
         match output {
             Output::Distro(output) => Some(output),
             _ => None,

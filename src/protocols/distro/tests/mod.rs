@@ -1,8 +1,8 @@
 //! Tests with servers only. Clients are simulated by inputs.
 
-mod bare;
-mod behaviours;
+mod test_system;
+mod replication;
 
-use bare::Bare;
+use test_system::TestSystem;
 
-pub type Run = sim::testing::TestRun<Bare>;
+pub type Run = sim::testing::TestRun<TestSystem>;

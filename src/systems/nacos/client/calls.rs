@@ -3,7 +3,7 @@
 //! A 2.x call makes up to four attempts within its timeout, all on the current connection (`RpcClient.request`). A 1.x call
 //! tries each server once (`NamingProxy.reqApi`).
 
-use distro::Id;
+use distro::ClientId;
 use machines::key_value::Word;
 use raft::RequestError;
 use raft::message::CLIENT_CHANNEL;
@@ -173,7 +173,7 @@ impl Client {
         let propose = |op| Message::Raft(raft::Message::ClientRequest { xid: number, call: raft::Call::Execute(op) });
         let request = |request| Message::Request { number, request };
         let beat = |service, instance, is_deregistration| {
-            let id = Id { client: me, server: None, number: self.started_at.0 / 1_000 };
+            let id = ClientId { client: me, server: None, number: self.started_at.0 / 1_000 };
             Message::Beat(Beat { number, id, service, instance, is_deregistration, is_relayed: false })
         };
         let is_grpc = self.config.is_grpc;

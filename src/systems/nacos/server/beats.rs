@@ -1,6 +1,6 @@
 //! The heartbeats of 1.x clients (`ClientBeatCheckTaskV2`). Only the responsible server handles and checks them.
 
-use distro::{Attachment, Id};
+use distro::{Attachment, ClientId};
 use sim::{NodeId, Span};
 
 use super::Server;
@@ -13,7 +13,7 @@ const IDLE_TIMEOUT: Span = Span::seconds(60);
 
 impl Server {
     pub(super) fn on_beat(&mut self, from: NodeId, beat: Beat, ctx: &mut Ctx<'_>) {
-        let responsible = self.distro.members.responsible(&beat.id.address());
+        let responsible = self.distro.members.responsible_server(&beat.id.address());
         let (client, number, is_relayed) = (beat.id.client, beat.number, beat.is_relayed);
         let error = if responsible == ctx.me() {
             self.handle_beat(beat, ctx).err()
@@ -47,12 +47,12 @@ impl Server {
         ctx.set_timer(Timer::HealthCheck, CHECK_INTERVAL);
         let now = ctx.monotonic();
         self.close_connections(|connection| now.since(connection.last_active) > IDLE_TIMEOUT, ctx);
-        for id in self.distro.clients.keys().copied().collect::<Vec<Id>>() {
+        for id in self.distro.clients.keys().copied().collect::<Vec<ClientId>>() {
             self.check_beat(id, ctx);
         }
     }
 
-    fn check_beat(&mut self, id: Id, ctx: &mut Ctx<'_>) {
+    fn check_beat(&mut self, id: ClientId, ctx: &mut Ctx<'_>) {
         let Some(client) = self.distro.clients.get(&id).filter(|_| self.distro.is_responsible(id)) else { return };
         let elapsed = ctx.monotonic().since(client.renewed_at);
         if elapsed > self.config.delete_timeout {

@@ -4,7 +4,7 @@
 //! server notifies the others until they acknowledge (`AsyncNotifyService`), and each server also polls for changes
 //! (`DumpChangeConfigWorker`). The seeded bug `told_once` leaves only a single notification and the full dump.
 
-use distro::members::State;
+use distro::members::NodeState;
 use machines::key_value::Word;
 use sim::{Event, NodeId, Span, Time};
 
@@ -105,7 +105,7 @@ impl Server {
         for one in self.notifications.iter_mut().filter(|one| one.due <= now) {
             one.due = now + MIN_RETRY_INTERVAL + Span::seconds(one.fail_count * one.fail_count);
             one.fail_count = (one.fail_count + 1).min(MAX_FAIL_COUNT);
-            if self.distro.members.state(one.server) != State::Down {
+            if self.distro.members.state(one.server) != NodeState::Down {
                 one.due += NOTIFY_TIMEOUT;
                 ctx.send(one.server, Message::Dump { number: one.number, key: one.key.clone() });
             }

@@ -97,7 +97,7 @@ impl Server {
     }
 
     fn start_check(&mut self, address: &Word, node: NodeId, ctx: &mut Ctx<'_>) {
-        let is_responsible = self.distro.members.responsible(address) == ctx.me();
+        let is_responsible = self.distro.members.responsible_server(address) == ctx.me();
         let is_busy = self.address_in_check(node).is_some();
         let Some(probe) = self.probes.get_mut(address) else { return };
         probe.next_check = ctx.monotonic() + if is_busy { CONNECT_TIMEOUT } else { probe.interval };

@@ -1,6 +1,6 @@
 //! A server's instance lists, merged from Distro's clients and Raft's instances and metadata (`ServiceStorage`).
 
-use distro::Id;
+use distro::ClientId;
 use litemap::LiteMap;
 use machines::key_value::Word;
 use services::Address;
@@ -40,7 +40,7 @@ impl Server {
     /// Registers an ephemeral instance of a client for which this server is responsible.
     pub(super) fn register(
         &mut self,
-        id: Id,
+        id: ClientId,
         service: Word,
         instance: Instance,
         ctx: &mut Ctx<'_>,
@@ -54,7 +54,7 @@ impl Server {
         Ok(())
     }
 
-    pub(super) fn deregister(&mut self, id: Id, service: &Word, address: &Word, ctx: &mut Ctx<'_>) {
+    pub(super) fn deregister(&mut self, id: ClientId, service: &Word, address: &Word, ctx: &mut Ctx<'_>) {
         let Some(mut data) = self.distro.clients.get(&id).map(|client| client.data.clone()) else { return };
         data.retain(|other, instance| other != service || instance.address != *address);
         self.with_distro(|distro, ctx| distro.publish(id, data, ctx), ctx);

@@ -9,11 +9,12 @@ use sim::{
 };
 
 use crate::{
-    Attachment, Config, Distro, DistroSystem, Ghost, Id, Message, Nothing, Output, Replica, Timer, config, invariants,
+    Attachment, ClientId, Config, Distro, DistroSystem, Ghost, Message, Nothing, Output, Replica, Timer, config,
+    properties,
 };
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Bare;
+pub struct TestSystem;
 
 type Inner = Distro<String>;
 
@@ -31,7 +32,7 @@ impl fmt::Display for Input {
     }
 }
 
-impl ProtocolTypes for Bare {
+impl ProtocolTypes for TestSystem {
     type Message = Message<String>;
     type Timer = Timer;
     type Record = Nothing;
@@ -55,7 +56,7 @@ impl ProtocolTypes for Bare {
     }
 }
 
-impl Embeds<Inner> for Bare {
+impl Embeds<Inner> for TestSystem {
     fn wrap_message(child: Message<String>) -> Message<String> {
         child
     }
@@ -79,9 +80,9 @@ impl Embeds<Inner> for Bare {
 
 const OPTIONS: [OptionSpec; 1 + config::OPTIONS.len()] =
     concat(&[OptionSpec::number("servers", "3", 1, 7, "How many")], &config::OPTIONS);
-const CLAIMS: [Property<Bare>; invariants::COUNT] = invariants::claims();
+const PROPERTIES: [Property<TestSystem>; properties::PROPERTY_COUNT] = properties::properties();
 
-impl Protocol for Bare {
+impl Protocol for TestSystem {
     const NAME: &'static str = "bare";
     const TITLE: &'static str = "";
     const SUMMARY: &'static str = "";
@@ -98,15 +99,15 @@ impl Protocol for Bare {
     }
 
     fn seeded_bugs() -> &'static [SeededBug] {
-        &config::FLAWS
+        &config::SEEDED_BUGS
     }
 
     fn milestones() -> &'static [Milestone] {
         &config::MILESTONES
     }
 
-    fn properties() -> &'static [Property<Bare>] {
-        &CLAIMS
+    fn properties() -> &'static [Property<TestSystem>] {
+        &PROPERTIES
     }
 
     fn configure(settings: &Settings) -> Config {
@@ -119,15 +120,15 @@ impl Protocol for Bare {
         roster
     }
 
-    fn boot(setup: BootInfo<'_, Bare>, (): &(), ctx: &mut Context<'_, Bare>) -> Replica<String> {
+    fn boot(setup: BootInfo<'_, TestSystem>, (): &(), ctx: &mut Context<'_, TestSystem>) -> Replica<String> {
         let mut replica = None;
         ctx.embed::<Inner>(|ctx| replica = Some(Replica::boot(*setup.config, ctx)), |output, ctx| ctx.output(output));
         replica.expect("it has booted")
     }
 
-    fn step(node: &mut Replica<String>, event: Event<Bare>, ctx: &mut Context<'_, Bare>) {
+    fn step(node: &mut Replica<String>, event: Event<TestSystem>, ctx: &mut Context<'_, TestSystem>) {
         let client = ctx.me();
-        let id = |number| Id { client, server: None, number };
+        let id = |number| ClientId { client, server: None, number };
         ctx.embed::<Inner>(
             |ctx| match event {
                 Event::Message { from, body } => node.step(Event::Message { from, body }, ctx),
@@ -162,27 +163,27 @@ impl Protocol for Bare {
 
     const WORKLOADS: &'static [(&'static str, &'static str)] = &[];
 
-    fn observe(ghost: &mut Ghost, seen: Observation<'_, Bare>) {
-        ghost.witness(&seen);
+    fn observe(ghost: &mut Ghost, seen: Observation<'_, TestSystem>) {
+        ghost.observe(&seen);
     }
 }
 
-impl DistroSystem for Bare {
-    type Datum = String;
+impl DistroSystem for TestSystem {
+    type ClientData = String;
 
-    fn distro(config: &Config) -> &Config {
+    fn distro_config(config: &Config) -> &Config {
         config
     }
 
-    fn replica(node: &Replica<String>) -> Option<&Replica<String>> {
+    fn distro_replica(node: &Replica<String>) -> Option<&Replica<String>> {
         Some(node)
     }
 
-    fn ghost(ghost: &Ghost) -> &Ghost {
+    fn distro_ghost(ghost: &Ghost) -> &Ghost {
         ghost
     }
 
-    fn as_output(output: &Output) -> Option<&Output> {
+    fn as_distro_output(output: &Output) -> Option<&Output> {
         Some(output)
     }
 }

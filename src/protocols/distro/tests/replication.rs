@@ -4,15 +4,15 @@ use sim::rng::Rng;
 use sim::{CrashKind, Fault, NodeId, PropertyResult, Span};
 
 use super::Run;
-use crate::members::State;
+use crate::members::NodeState;
 
 /// A server's clients and their data.
-fn known(run: &Run, server: u16) -> Vec<(u64, String)> {
+fn clients_of(run: &Run, server: u16) -> Vec<(u64, String)> {
     let replica = run.world.node(NodeId(server)).expect("it is up");
     replica.clients.iter().map(|(id, client)| (id.number, client.data.clone())).collect()
 }
 
-fn is(pairs: &[(u64, &str)]) -> Vec<(u64, String)> {
+fn owned(pairs: &[(u64, &str)]) -> Vec<(u64, String)> {
     pairs.iter().map(|(client, data)| (*client, (*data).to_owned())).collect()
 }
 
@@ -29,9 +29,9 @@ fn changes_are_merged_into_one_sync() {
         run.input(0, &format!("publish 1 {data}"));
         run.run_for(Span::millis(300));
     }
-    assert_eq!(known(&run, 1), []);
+    assert_eq!(clients_of(&run, 1), []);
     run.run_for(Span::millis(200));
-    assert_eq!((known(&run, 1), known(&run, 2)), (is(&[(1, "c")]), is(&[(1, "c")])));
+    assert_eq!((clients_of(&run, 1), clients_of(&run, 2)), (owned(&[(1, "c")]), owned(&[(1, "c")])));
     assert_eq!(run.trace.sent["Change"], 2, "{run}");
     run.assert_invariants();
 }
@@ -39,8 +39,8 @@ fn changes_are_merged_into_one_sync() {
 /// A delayed sync overwrites a newer one until the next verification.
 #[test]
 fn a_late_sync_wins_until_the_next_verification() {
-    for (flaws, stays) in [(&[][..], false), (&["no_verify"][..], true)] {
-        let mut run = Run::new(1, &[], flaws);
+    for (bugs, stays) in [(&[][..], false), (&["no_verify"][..], true)] {
+        let mut run = Run::new(1, &[], bugs);
         run.input(0, "open 1");
         run.input(0, "publish 1 old");
         slow(&mut run, Span::millis(2_000));
@@ -48,11 +48,11 @@ fn a_late_sync_wins_until_the_next_verification() {
         slow(&mut run, Span::ZERO);
         run.input(0, "publish 1 new");
         run.run_for(Span::millis(1_500));
-        assert_eq!(known(&run, 1), is(&[(1, "new")]));
+        assert_eq!(clients_of(&run, 1), owned(&[(1, "new")]));
         run.run_for(Span::millis(1_000));
-        assert_eq!(known(&run, 1), is(&[(1, "old")]));
+        assert_eq!(clients_of(&run, 1), owned(&[(1, "old")]));
         run.run_for(Span::seconds(4));
-        assert_eq!(known(&run, 1), is(&[(1, if stays { "old" } else { "new" })]), "{run}");
+        assert_eq!(clients_of(&run, 1), owned(&[(1, if stays { "old" } else { "new" })]), "{run}");
         let agree = run.check_property("servers_agree_on_clients");
         assert_eq!(matches!(agree, PropertyResult::Violated { .. }), stays, "{agree:?}");
     }
@@ -61,8 +61,8 @@ fn a_late_sync_wins_until_the_next_verification() {
 /// Nacos #15857, step by step.
 #[test]
 fn a_snapshot_does_not_overwrite_own_clients() {
-    for (flaws, stays) in [(&[][..], "both"), (&["snapshot_over_own"][..], "one")] {
-        let mut run = Run::new(1, &[("servers", "2"), ("load_retry", "10s")], flaws);
+    for (bugs, stays) in [(&[][..], "both"), (&["snapshot_over_own"][..], "one")] {
+        let mut run = Run::new(1, &[("servers", "2"), ("load_retry", "10s")], bugs);
         run.crash(0, CrashKind::Process);
         run.crash(1, CrashKind::Process);
         run.restart(0);
@@ -74,7 +74,7 @@ fn a_snapshot_does_not_overwrite_own_clients() {
         run.run_for(Span::millis(5_500));
         run.input(0, "publish 1 both");
         run.run_for(Span::seconds(20));
-        assert_eq!((known(&run, 0), known(&run, 1)), (is(&[(1, stays)]), is(&[(1, stays)])), "{run}");
+        assert_eq!((clients_of(&run, 0), clients_of(&run, 1)), (owned(&[(1, stays)]), owned(&[(1, stays)])), "{run}");
         assert_eq!(run.violations.is_empty(), stays == "both", "{:?}", run.violations);
     }
 }
@@ -88,9 +88,9 @@ fn a_client_without_a_responsible_server_expires() {
     run.run_for(Span::seconds(2));
     run.crash(0, CrashKind::PowerLoss);
     run.run_for(Span::seconds(175));
-    assert_eq!(known(&run, 1), is(&[(1, "a")]));
+    assert_eq!(clients_of(&run, 1), owned(&[(1, "a")]));
     run.run_for(Span::seconds(15));
-    assert_eq!(known(&run, 1), []);
+    assert_eq!(clients_of(&run, 1), []);
 }
 
 #[test]
@@ -101,9 +101,9 @@ fn a_crashed_peer_is_down_within_twelve_seconds_and_gets_no_syncs() {
         run.crash(2, CrashKind::Process);
         let state = |run: &Run| run.world.node(NodeId(0)).expect("it is up").members.state(NodeId(2));
         run.run_for(Span::seconds(5));
-        assert_ne!(state(&run), State::Down);
+        assert_ne!(state(&run), NodeState::Down);
         run.run_for(Span::seconds(7));
-        assert_eq!(state(&run), State::Down);
+        assert_eq!(state(&run), NodeState::Down);
         run.input(0, "open 1");
         run.input(0, "publish 1 a");
         run.run_for(Span::seconds(10));
@@ -112,29 +112,29 @@ fn a_crashed_peer_is_down_within_twelve_seconds_and_gets_no_syncs() {
 }
 
 /// Clients connect, publish and disconnect under random faults, which then heal.
-fn run_with_faults(seed: u64, flaws: &[&str]) -> Run {
-    let mut run = Run::new(seed, &[("jitter", "on"), ("latency", "50ms")], flaws);
-    let mut dice = Rng::new(seed);
+fn run_with_faults(seed: u64, bugs: &[&str]) -> Run {
+    let mut run = Run::new(seed, &[("jitter", "on"), ("latency", "50ms")], bugs);
+    let mut rng = Rng::new(seed);
     let mut clients = Vec::new();
     for turn in 1..60_u64 {
-        if dice.below(3) == 0 {
-            run.disturb(&mut dice, 3);
+        if rng.below(3) == 0 {
+            run.disturb(&mut rng, 3);
         }
-        if dice.below(3) == 0 {
-            let server = dice.below(3) as u16;
+        if rng.below(3) == 0 {
+            let server = rng.below(3) as u16;
             clients.push((server, turn));
             run.input(server, &format!("open {turn}"));
         } else if !clients.is_empty() {
-            let at = dice.below(clients.len() as u64) as usize;
+            let at = rng.below(clients.len() as u64) as usize;
             let (server, client) = clients[at];
-            if dice.below(5) == 0 {
+            if rng.below(5) == 0 {
                 clients.remove(at);
                 run.input(server, &format!("close {client}"));
             } else {
                 run.input(server, &format!("publish {client} {turn}"));
             }
         }
-        run.run_for(Span::millis(dice.below(2_500)));
+        run.run_for(Span::millis(rng.below(2_500)));
     }
     run.heal_all();
     // A server that loads late gets replicas that are about to expire, and keeps them for another expiry time.
@@ -147,8 +147,8 @@ fn servers_converge_after_random_faults() {
     for seed in 0..60 {
         let run = run_with_faults(seed, &[]);
         run.assert_invariants();
-        for claim in ["servers_agree_on_clients", "the_gone_are_forgotten"] {
-            let verdict = run.check_property(claim);
+        for property in ["servers_agree_on_clients", "the_gone_are_forgotten"] {
+            let verdict = run.check_property(property);
             assert!(!matches!(verdict, PropertyResult::Violated { .. }), "{verdict:?}\n{run}");
         }
     }
@@ -156,13 +156,13 @@ fn servers_converge_after_random_faults() {
 
 #[test]
 fn each_seeded_bug_violates_its_property() {
-    for flaw in crate::config::FLAWS {
+    for bug in crate::config::SEEDED_BUGS {
         let breaks = |seed| {
-            let run = run_with_faults(seed, &[flaw.name]);
-            let is_it = |(name, _): &(&str, String)| *name == flaw.violates;
+            let run = run_with_faults(seed, &[bug.name]);
+            let is_it = |(name, _): &(&str, String)| *name == bug.violates;
             run.violations.iter().any(is_it)
-                || matches!(run.check_property(flaw.violates), PropertyResult::Violated { .. })
+                || matches!(run.check_property(bug.violates), PropertyResult::Violated { .. })
         };
-        assert!((0..200).any(breaks), "{}", flaw.name);
+        assert!((0..200).any(breaks), "{}", bug.name);
     }
 }

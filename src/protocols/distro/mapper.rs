@@ -12,7 +12,7 @@ pub fn distro_hash(text: &str) -> u32 {
 }
 
 /// The index of the responsible server among `servers` servers.
-pub fn index(text: &str, servers: u32) -> u32 {
+pub fn server_index(text: &str, servers: u32) -> u32 {
     distro_hash(text) % servers.max(1)
 }
 
@@ -21,7 +21,7 @@ mod tests {
     use super::*;
 
     /// Values computed with a JDK.
-    const KNOWN: [(&str, i32, u32); 7] = [
+    const JDK_VECTORS: [(&str, i32, u32); 7] = [
         ("", 0, 0),
         ("a", 97, 97),
         ("1.1.1.1:8848", 1_523_888_772, 1_523_888_772),
@@ -32,17 +32,17 @@ mod tests {
     ];
 
     #[test]
-    fn hashes_are_those_of_java() {
-        for (text, java, distro) in KNOWN {
+    fn hashes_match_java() {
+        for (text, java, distro) in JDK_VECTORS {
             assert_eq!((java_hash(text), distro_hash(text)), (java, distro), "{text}");
         }
     }
 
     /// Going from three servers to two leaves only a third of the clients where they were.
     #[test]
-    fn one_server_less_moves_most_clients() {
+    fn removing_a_server_remaps_most_clients() {
         let clients = (0..1_200).map(|client| format!("10.0.{}.{}:8080", client / 200, client % 200));
-        let stay = clients.filter(|client| index(client, 3) == index(client, 2)).count();
+        let stay = clients.filter(|client| server_index(client, 3) == server_index(client, 2)).count();
         assert!((350..450).contains(&stay), "{stay}");
     }
 }

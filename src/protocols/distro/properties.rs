@@ -4,11 +4,11 @@ use sim::{Expectation, Property, PropertyResult, World};
 use text::text;
 
 use super::ghost::Invariant;
-use super::{DistroSystem, Id, Replica, replicas};
+use super::{ClientId, DistroSystem, Replica, replicas};
 
-pub const COUNT: usize = 3;
+pub const PROPERTY_COUNT: usize = 3;
 
-pub const fn claims<P: DistroSystem>() -> [Property<P>; COUNT] {
+pub const fn properties<P: DistroSystem>() -> [Property<P>; PROPERTY_COUNT] {
     [
         Property {
             name: "servers_agree_on_clients",
@@ -20,7 +20,7 @@ pub const fn claims<P: DistroSystem>() -> [Property<P>; COUNT] {
             name: "only_its_server_changes_a_client",
             description: "A client's data is changed only by its responsible server, at the client's request",
             expectation: Expectation::Always,
-            check: |world| P::ghost(world.ghost()).judgements.result(Invariant::Writer as u8, world.roster()),
+            check: |world| P::distro_ghost(world.ghost()).checks.result(Invariant::SingleWriter as u8, world.roster()),
         },
         Property {
             name: "the_gone_are_forgotten",
@@ -31,38 +31,39 @@ pub const fn claims<P: DistroSystem>() -> [Property<P>; COUNT] {
     ]
 }
 
-fn responsible_server<P: DistroSystem>(world: &World<P>, id: Id) -> Option<&Replica<P::Datum>> {
+fn responsible_server<P: DistroSystem>(world: &World<P>, id: ClientId) -> Option<&Replica<P::ClientData>> {
     replicas(world).find(|server| server.is_responsible(id))
 }
 
 fn servers_agree_on_clients<P: DistroSystem>(world: &World<P>) -> PropertyResult {
-    let mut verdict = PropertyResult::Vacuous;
+    let mut result = PropertyResult::Vacuous;
     for server in replicas(world) {
         let published = server.clients.iter().filter(|(_, client)| client.has_published());
         for (id, client) in published.filter(|(id, _)| server.is_responsible(**id)) {
-            verdict = PropertyResult::Holds;
-            let has = |other: &&Replica<P::Datum>| other.clients.get(id).is_none_or(|copy| copy.data != client.data);
-            if let Some(other) = replicas(world).find(has) {
+            result = PropertyResult::Holds;
+            let differs =
+                |other: &&Replica<P::ClientData>| other.clients.get(id).is_none_or(|copy| copy.data != client.data);
+            if let Some(other) = replicas(world).find(differs) {
                 let (name, client) = (world.roster().name(other.me), world.roster().name(id.client));
-                let says = text!("{name} has stale or missing data for client {client}");
-                return PropertyResult::Violated { message: says, nodes: vec![other.me] };
+                let description = text!("{name} has stale or missing data for client {client}");
+                return PropertyResult::Violated { message: description, nodes: vec![other.me] };
             }
         }
     }
-    verdict
+    result
 }
 
 fn the_gone_are_forgotten<P: DistroSystem>(world: &World<P>) -> PropertyResult {
-    let mut verdict = PropertyResult::Vacuous;
+    let mut result = PropertyResult::Vacuous;
     for server in replicas(world) {
         for id in server.clients.keys() {
-            verdict = PropertyResult::Holds;
+            result = PropertyResult::Holds;
             if responsible_server(world, *id).is_none() {
                 let (name, client) = (world.roster().name(server.me), world.roster().name(id.client));
-                let says = text!("{name} still keeps an old connection of client {client}");
-                return PropertyResult::Violated { message: says, nodes: vec![server.me] };
+                let description = text!("{name} still keeps an old connection of client {client}");
+                return PropertyResult::Violated { message: description, nodes: vec![server.me] };
             }
         }
     }
-    verdict
+    result
 }
