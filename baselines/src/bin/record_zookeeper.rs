@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use machines::Machine;
 use sim::dice::Rng;
-use zookeeper::tree::{Body, Life, Refusal, Request, Stat, Tree, Txn};
+use zookeeper::tree::{Body, CreateMode, Refusal, Request, Stat, Tree, Txn};
 use zookeeper_client::{Acls, AddWatchMode, Client, CreateMode, Error as ZooError, EventType, MultiWriteError};
 
 const SEED: u64 = 1;
@@ -76,11 +76,11 @@ fn refused(error: &ZooError) -> Result<Refusal, String> {
     })
 }
 
-fn mode(life: Life, is_sequential: bool) -> CreateMode {
+fn mode(life: CreateMode, is_sequential: bool) -> CreateMode {
     match (life, is_sequential) {
-        (Life::Ephemeral, true) => CreateMode::EphemeralSequential,
-        (Life::Ephemeral, false) => CreateMode::Ephemeral,
-        (Life::Container, _) => CreateMode::Container,
+        (CreateMode::Ephemeral, true) => CreateMode::EphemeralSequential,
+        (CreateMode::Ephemeral, false) => CreateMode::Ephemeral,
+        (CreateMode::Container, _) => CreateMode::Container,
         (_, true) => CreateMode::PersistentSequential,
         _ => CreateMode::Persistent,
     }

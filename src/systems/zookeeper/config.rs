@@ -83,7 +83,7 @@ const OWN_OPTIONS: [OptionSpec; 18] = [
 pub const OPTIONS: [OptionSpec; OWN_OPTIONS.len() + services::config::OPTIONS.len()] =
     concat(&OWN_OPTIONS, &services::config::OPTIONS);
 
-const OWN_FLAWS: [SeededBug; 12] = [
+const OWN_SEEDED_BUGS: [SeededBug; 12] = [
     SeededBug {
         name: "no_fencing",
         title: "The resource does not check fencing tokens",
@@ -161,21 +161,21 @@ const OWN_FLAWS: [SeededBug; 12] = [
     },
 ];
 
-pub const FLAWS: [SeededBug; OWN_FLAWS.len() + services::config::SEEDED_BUGS.len()] =
-    concat(&OWN_FLAWS, &services::config::SEEDED_BUGS);
+pub const SEEDED_BUGS: [SeededBug; OWN_SEEDED_BUGS.len() + services::config::SEEDED_BUGS.len()] =
+    concat(&OWN_SEEDED_BUGS, &services::config::SEEDED_BUGS);
 
 pub const CONNECTED: &str = "connected";
 pub const CONNECTED_READ_ONLY: &str = "connected, read-only";
 pub const SUSPENDED: &str = "suspended";
-pub const EXPIRED: &str = "expired";
+pub const SESSION_EXPIRED: &str = "expired";
 pub const SESSION_TIMED_OUT: &str = "session ended";
 pub const TIMEOUTS_RESET: &str = "session timeouts reset";
 pub const CLIENT_AHEAD: &str = "client ahead of server";
 pub const WATCH_FIRED: &str = "watch fired";
-pub const ACQUIRED: &str = "lock acquired";
-pub const RELEASED: &str = "lock released";
-pub const ACCEPTED: &str = "write accepted";
-pub const REFUSED: &str = "write rejected";
+pub const LOCK_ACQUIRED: &str = "lock acquired";
+pub const LOCK_RELEASED: &str = "lock released";
+pub const WRITE_ACCEPTED: &str = "write accepted";
+pub const WRITE_REJECTED: &str = "write rejected";
 
 const OWN_MILESTONES: [Milestone; 23] = [
     Milestone { name: zab::config::ELECTED, title: "A server won the election; it has no new epoch yet" },
@@ -198,7 +198,7 @@ const OWN_MILESTONES: [Milestone; 23] = [
         name: SUSPENDED,
         title: "A client lost its connection and does not know whether its session is still alive",
     },
-    Milestone { name: EXPIRED, title: "A client learned or decided that its session has expired" },
+    Milestone { name: SESSION_EXPIRED, title: "A client learned or decided that its session has expired" },
     Milestone { name: SESSION_TIMED_OUT, title: "The leader expired a session that timed out" },
     Milestone { name: TIMEOUTS_RESET, title: "A new leader restarted the timeout of every session" },
     Milestone {
@@ -206,27 +206,30 @@ const OWN_MILESTONES: [Milestone; 23] = [
         title: "A server rejected a client that has seen a higher zxid than the server has",
     },
     Milestone { name: WATCH_FIRED, title: "A client received a watch event" },
-    Milestone { name: ACQUIRED, title: "A client acquired a lock or leader latch, as far as it knows" },
-    Milestone { name: RELEASED, title: "A client is releasing a lock or leaving a latch, barrier or group" },
-    Milestone { name: ACCEPTED, title: "The resource accepted a write" },
-    Milestone { name: REFUSED, title: "The resource rejected a write with a stale fencing token" },
+    Milestone { name: LOCK_ACQUIRED, title: "A client acquired a lock or leader latch, as far as it knows" },
+    Milestone { name: LOCK_RELEASED, title: "A client is releasing a lock or leaving a latch, barrier or group" },
+    Milestone { name: WRITE_ACCEPTED, title: "The resource accepted a write" },
+    Milestone { name: WRITE_REJECTED, title: "The resource rejected a write with a stale fencing token" },
 ];
 
 pub const MILESTONES: [Milestone; OWN_MILESTONES.len() + services::config::MILESTONES.len()] =
     concat(&OWN_MILESTONES, &services::config::MILESTONES);
 
+/// The enabled seeded bugs of clients, servers and the resource. [`Rules`] has those of the data tree, and
+/// [`SEEDED_BUGS`] describes all.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Flaws {
+pub struct Bugs {
     pub no_fencing: bool,
     pub no_unique_id: bool,
     pub sessions_forgotten: bool,
-    pub watches_kept_blindly: bool,
+    pub restores_watches_without_firing: bool,
     pub event_advances_zxid: bool,
     pub no_failover: bool,
     pub keeps_unsent_requests: bool,
     pub pings_overtake: bool,
 }
 
+/// The parsed options of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Config {
     pub zab: zab::Config,
@@ -243,13 +246,13 @@ pub struct Config {
     /// Settings that affect how transactions are applied.
     pub rules: Rules,
     pub services: services::Config,
-    pub flaws: Flaws,
+    pub bugs: Bugs,
 }
 
 impl Config {
     /// The roster lists servers first, then clients, the resource, and the nodes of the service.
     pub fn new(settings: &Settings) -> Config {
-        let inner = settings.for_child(
+        let zab_settings = settings.for_child(
             Zab::options(),
             &[
                 ("voters", "servers"),
@@ -263,9 +266,9 @@ impl Config {
                 ("sync_limit", "sync_limit"),
             ],
         );
-        let flaw = |name| settings.has_bug(name);
+        let has_bug = |name| settings.has_bug(name);
         let keep_alive = settings.is("tcp_keep_alive", "on").then(|| settings.span("keepalive_time"));
-        let zab = zab::Config { keep_alive, ..zab::Config::new(&inner) };
+        let zab = zab::Config { keep_alive, ..zab::Config::new(&zab_settings) };
         let clients = settings.number("clients") as u16;
         Config {
             services: services::Config::new(settings, zab.server_count() + clients + u16::from(clients > 0)),
@@ -278,29 +281,30 @@ impl Config {
             read_only: settings.is("read_only", "on"),
             rules: Rules {
                 extended_types: settings.is("extended_types", "on"),
-                trusts_sessions: flaw("trusts_sessions"),
-                counts_children: flaw("counts_children"),
-                keeps_halves: flaw("keeps_halves"),
-                closes_quietly: flaw("closes_quietly"),
+                skips_session_check: has_bug("trusts_sessions"),
+                sequence_from_child_count: has_bug("counts_children"),
+                skips_multi_rollback: has_bug("keeps_halves"),
+                skips_pzxid_on_close: has_bug("closes_quietly"),
             },
-            flaws: Flaws {
-                no_fencing: flaw("no_fencing"),
-                no_unique_id: flaw("no_unique_id"),
-                sessions_forgotten: flaw("sessions_forgotten"),
-                watches_kept_blindly: flaw("watches_kept_blindly"),
-                event_advances_zxid: flaw("event_advances_zxid"),
-                no_failover: flaw("no_failover"),
-                keeps_unsent_requests: flaw("keeps_unsent_requests"),
-                pings_overtake: flaw("pings_overtake"),
+            bugs: Bugs {
+                no_fencing: has_bug("no_fencing"),
+                no_unique_id: has_bug("no_unique_id"),
+                sessions_forgotten: has_bug("sessions_forgotten"),
+                restores_watches_without_firing: has_bug("watches_kept_blindly"),
+                event_advances_zxid: has_bug("event_advances_zxid"),
+                no_failover: has_bug("no_failover"),
+                keeps_unsent_requests: has_bug("keeps_unsent_requests"),
+                pings_overtake: has_bug("pings_overtake"),
             },
         }
     }
 
     /// The session timeout that a server grants: between 2 and 20 ticks (`ZooKeeperServer.processConnectRequest`).
-    pub fn granted_timeout(&self, requested: Span) -> Span {
+    pub fn negotiated_timeout(&self, requested: Span) -> Span {
         requested.clamp(self.zab.tick_time.times(2), self.zab.tick_time.times(20))
     }
 
+    /// Returns the ID of the protected resource, which exists only if there are clients.
     pub fn resource(&self) -> NodeId {
         NodeId(self.zab.server_count() + self.clients)
     }

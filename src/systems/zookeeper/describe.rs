@@ -1,6 +1,6 @@
-//! Views of the system for the page and the command line.
+//! The system's views, scenarios and glossary, for the page and the command line.
 
-mod store;
+mod history;
 mod nodes;
 mod tree;
 
@@ -15,8 +15,8 @@ use sim::{NodeId, Settings, World};
 use text::{Text, text};
 use zab::describe::{acked_writes, cluster, epoch, messages as zab_tags, requirements};
 
-use super::client::recipe::{Kind, Phase};
-use super::invariants::{clients, leader};
+use super::client::recipe::{Phase, RecipeKind};
+use super::properties::{clients, leader};
 use super::{Message, Node, Operation, Outcome, Timer, ZooKeeper, input};
 
 const SCENARIOS: &[(&str, &str)] = &[
@@ -76,7 +76,7 @@ const SCENARIOS: &[(&str, &str)] = &[
     ("two_lists", scenario!("scenarios/two_lists.txt")),
 ];
 
-const NAMES: [(&str, &str); 10] = [
+const OWN_GLOSSARY: [(&str, &str); 10] = [
     ("znode", "A node in ZooKeeper's data tree: it has a path, a small value and a version"),
     (
         "fencing token",
@@ -117,7 +117,7 @@ impl Describe for ZooKeeper {
         &[input::COMMANDS, zab::RECONFIG_COMMANDS, services::COMMANDS];
     const SCENARIOS: &'static [(&'static str, &'static str)] = SCENARIOS;
 
-    const STORES: &'static [StoreMode] = store::STORES;
+    const STORES: &'static [StoreMode] = history::STORES;
 
     fn replica_hashes(world: &World<Self>) -> Vec<u64> {
         let servers = world.roster().ids().filter_map(|id| match world.node(id) {
@@ -127,23 +127,25 @@ impl Describe for ZooKeeper {
         servers.collect()
     }
 
-    const GLOSSARY: &'static [(&'static str, &'static str)] =
-        &concat::<_, { NAMES.len() + services::describe::GLOSSARY.len() }>(&NAMES, &services::describe::GLOSSARY);
+    const GLOSSARY: &'static [(&'static str, &'static str)] = &concat::<
+        _,
+        { OWN_GLOSSARY.len() + services::describe::GLOSSARY.len() },
+    >(&OWN_GLOSSARY, &services::describe::GLOSSARY);
 
-    fn response_text(answer: &Outcome) -> Text {
-        answer.text()
+    fn response_text(response: &Outcome) -> Text {
+        response.text()
     }
 
     fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
-        nodes::view(world, id)
+        nodes::node_view(world, id)
     }
 
     fn message_view(world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
-        tag(world, body)
+        message_view(world, body)
     }
 
     fn legend() -> Vec<LegendLine> {
-        let line = |shape, fill, words: &'static str| LegendLine { shape, fill, label: words.into() };
+        let line = |shape, fill, label: &'static str| LegendLine { shape, fill, label: label.into() };
         let (yes, no) = (Fill::Reply { positive: true }, Fill::Reply { positive: false });
         vec![
             line(Shape::Election, Fill::Request, "vote or new epoch"),
@@ -169,7 +171,7 @@ impl Describe for ZooKeeper {
     }
 
     fn node_groups(world: &World<Self>) -> Vec<NodeGroup> {
-        cluster::node_groups(world, &|client| home(world, client))
+        cluster::node_groups(world, &|client| home_server(world, client))
     }
 
     fn requirements(world: &World<Self>) -> Vec<Requirement> {
@@ -198,8 +200,8 @@ impl Describe for ZooKeeper {
             let has_pending_recipe = client.recipes.iter().any(|recipe| recipe.operation.is_some());
             match client.queue.first() {
                 Some(packet) if is_sent => {
-                    let what = text!("a reply to `{request}`", request = Text::verbatim(&packet.call));
-                    waits.push(WaitsFor::new(id, what, [server]));
+                    let target = text!("a reply to `{request}`", request = Text::verbatim(&packet.call));
+                    waits.push(WaitsFor::new(id, target, [server]));
                 }
                 packet if !is_sent && (packet.is_some() || has_pending_recipe) => {
                     waits.push(WaitsFor::new(id, text!("a connection to the ensemble"), [server]));
@@ -212,17 +214,17 @@ impl Describe for ZooKeeper {
                     other.recipes.iter().any(|recipe| recipe.znode.as_ref().is_some_and(|(own, _)| own == path))
                 });
                 let name = &recipe.name;
-                let what = match recipe.kind {
-                    Kind::LeaderLatch => text!("leader latch {name}"),
-                    Kind::Barrier(_) => text!("barrier {name}"),
-                    Kind::Queue => text!("an item in queue {name}"),
-                    Kind::Lock | Kind::ReadLock | Kind::Group => text!("lock {name}"),
+                let target = match recipe.kind {
+                    RecipeKind::LeaderLatch => text!("leader latch {name}"),
+                    RecipeKind::Barrier(_) => text!("barrier {name}"),
+                    RecipeKind::Queue => text!("an item in queue {name}"),
+                    RecipeKind::Lock | RecipeKind::ReadLock | RecipeKind::Group => text!("lock {name}"),
                 };
-                waits.push(WaitsFor::new(id, what, own.map(|(id, _)| id)));
+                waits.push(WaitsFor::new(id, target, own.map(|(id, _)| id)));
             }
         }
         let servers = world.roster().ids().filter_map(|id| world.node(id)?.zab());
-        waits.extend(cluster::server_waits(world, &|client| home(world, client), servers));
+        waits.extend(cluster::server_waits(world, &|client| home_server(world, client), servers));
         waits
     }
 
@@ -239,16 +241,16 @@ impl Describe for ZooKeeper {
         settings.number("clients") > 0
     }
 
-    fn checker_op(operation: &Operation, answer: Option<&Outcome>) -> Option<CheckerOp> {
-        store::said(operation, answer)
+    fn checker_op(operation: &Operation, response: Option<&Outcome>) -> Option<CheckerOp> {
+        history::checker_op(operation, response)
     }
 
     fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
-        let own = services::describe::node_actions(world, id);
-        if !own.is_empty() {
-            return own;
+        let service_actions = services::describe::node_actions(world, id);
+        if !service_actions.is_empty() {
+            return service_actions;
         }
-        let words: &[(&str, &str)] = match world.node(id) {
+        let commands: &[(&str, &str)] = match world.node(id) {
             Some(Node::Client(_)) => &[
                 ("Create", "create /x 1"),
                 ("Get and watch", "get -w /x"),
@@ -260,9 +262,9 @@ impl Describe for ZooKeeper {
             ],
             _ => &[],
         };
-        words
+        commands
             .iter()
-            .map(|(word, input)| NodeAction { label: word, input: (*input).to_owned(), disabled_reason: None })
+            .map(|(label, input)| NodeAction { label, input: (*input).to_owned(), disabled_reason: None })
             .collect()
     }
 
@@ -277,14 +279,14 @@ impl Describe for ZooKeeper {
 }
 
 /// The server on whose side of a partition a client is drawn.
-fn home(world: &World<ZooKeeper>, client: NodeId) -> Option<NodeId> {
+fn home_server(world: &World<ZooKeeper>, client: NodeId) -> Option<NodeId> {
     match world.node(client) {
-        Some(Node::Client(of)) => cluster::reachable_server(world, client, of.connection.server),
+        Some(Node::Client(state)) => cluster::reachable_server(world, client, state.connection.server),
         _ => None,
     }
 }
 
-fn tag(world: &World<ZooKeeper>, body: &Message) -> MessageView {
+fn message_view(world: &World<ZooKeeper>, body: &Message) -> MessageView {
     let (yes, no) = (Fill::Reply { positive: true }, Fill::Reply { positive: false });
     let (label, shape, fill) = match body {
         Message::Zab(body) => return zab_tags::message_view(body, world.config().zab.first_server),
@@ -315,8 +317,8 @@ fn tag(world: &World<ZooKeeper>, body: &Message) -> MessageView {
         }
     };
     let rows = match body {
-        Message::Event { zxid, event_type: what, .. } => {
-            vec![Row::new("event type", Text::verbatim(what.event_type())), Row::new("as of zxid", *zxid)]
+        Message::Event { zxid, event_type, .. } => {
+            vec![Row::new("event type", Text::verbatim(event_type.name())), Row::new("as of zxid", *zxid)]
         }
         _ => Vec::new(),
     };

@@ -8,12 +8,13 @@ use sim::random::below;
 use text::{Text, text};
 use zab::{Call, Change, parse_server};
 
-use super::client::recipe::Kind;
-use super::tree::{Life, Request, Tree, validate_path};
+use super::client::recipe::RecipeKind;
+use super::tree::{CreateMode, DataTree, Request, validate_path};
 
+/// A script command for a client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Input {
-    Call(Call<Tree>),
+    Call(Call<DataTree>),
     /// Sets the znode, or creates it.
     Put {
         path: Word,
@@ -24,7 +25,7 @@ pub enum Input {
         path: Word,
         children: bool,
     },
-    Acquire(Kind, Word),
+    Acquire(RecipeKind, Word),
     Release(Word),
     /// Writes to the resource with the fencing token of this lock.
     Write {
@@ -45,6 +46,7 @@ const OTHER_COMMANDS: &str = "`put x 1`, `register web`, `lookup web`, `lock pri
                     `write printer page`, `follow /web`, `track /config`, `addWatch /x`, `reconfig add n4`, `sync`, \
                     `close`, `use n2`";
 
+/// An example and a description of each command.
 pub const COMMANDS: &[(&str, &str)] = &[
     ("c1 create /x 1", "Create a persistent znode"),
     ("c1 create -e /x 1", "Create an ephemeral znode"),
@@ -82,7 +84,7 @@ pub const COMMANDS: &[(&str, &str)] = &[
 ];
 
 /// Converts a key or a recipe's name to an absolute path.
-pub fn absolute(key: &str) -> String {
+pub fn absolute_path(key: &str) -> String {
     if key.starts_with('/') { key.to_owned() } else { format!("/{key}") }
 }
 
@@ -91,11 +93,13 @@ fn recipe_name(name: &str) -> Word {
     name.strip_prefix('/').unwrap_or(name).into()
 }
 
-fn call(request: Request) -> Input {
+fn call_input(request: Request) -> Input {
     Input::Call(Call::Op(request.into()))
 }
 
 impl Input {
+    /// Parses a script command.
+    ///
     /// # Errors
     /// The text is not a valid command. The message lists valid ones.
     pub fn parse(text: &str) -> Result<Input, Text> {
@@ -104,40 +108,45 @@ impl Input {
         }
         let words: Vec<&str> = text.split_whitespace().collect();
         let path = |path: &str| validate_path(path, false).map(|()| Word::from(path));
-        let acquire =
-            |kind, name: &str| path(&format!("{}/x", absolute(name))).map(|_| Input::Acquire(kind, recipe_name(name)));
+        let acquire = |kind, name: &str| {
+            path(&format!("{}/x", absolute_path(name))).map(|_| Input::Acquire(kind, recipe_name(name)))
+        };
         Ok(match words[..] {
             // Commands that other stores and registries share.
-            ["put", key, data] => Input::Put { path: path(&absolute(key))?, data: data.into() },
-            ["get", key] if !key.starts_with('/') => call(Request::Get { path: path(&absolute(key))?, watch: false }),
-            ["register", name] => acquire(Kind::Group, name)?,
-            ["lookup", name] => call(Request::Children { path: path(&absolute(name))?, watch: false }),
+            ["put", key, data] => Input::Put { path: path(&absolute_path(key))?, data: data.into() },
+            ["get", key] if !key.starts_with('/') => {
+                call_input(Request::Get { path: path(&absolute_path(key))?, watch: false })
+            }
+            ["register", name] => acquire(RecipeKind::Group, name)?,
+            ["lookup", name] => call_input(Request::Children { path: path(&absolute_path(name))?, watch: false }),
             ["unlock", name] => Input::Release(recipe_name(name)),
-            ["lock", name] => acquire(Kind::Lock, name)?,
-            ["share", name] => acquire(Kind::ReadLock, name)?,
-            ["lead", name] => acquire(Kind::LeaderLatch, name)?,
-            ["join", name] => acquire(Kind::Group, name)?,
-            ["take", name] => acquire(Kind::Queue, name)?,
+            ["lock", name] => acquire(RecipeKind::Lock, name)?,
+            ["share", name] => acquire(RecipeKind::ReadLock, name)?,
+            ["lead", name] => acquire(RecipeKind::LeaderLatch, name)?,
+            ["join", name] => acquire(RecipeKind::Group, name)?,
+            ["take", name] => acquire(RecipeKind::Queue, name)?,
             ["meet", count, name] => {
                 let count = count
                     .parse()
                     .map_err(|_| text!("invalid number `{count}`: expected a command such as `meet 3 start`"))?;
-                acquire(Kind::Barrier(count), name)?
+                acquire(RecipeKind::Barrier(count), name)?
             }
             ["leave", name] => Input::Release(recipe_name(name)),
             ["write", lock, value] => Input::Write { lock: recipe_name(lock), value: value.into() },
-            ["follow", at] => Input::Cache { path: path(at)?, children: true },
-            ["track", at] => Input::Cache { path: path(at)?, children: false },
-            ["addWatch", at] | ["addWatch", "-m", "PERSISTENT_RECURSIVE", at] => {
-                call(Request::AddWatch { path: path(at)?, is_recursive: true })
+            ["follow", znode] => Input::Cache { path: path(znode)?, children: true },
+            ["track", znode] => Input::Cache { path: path(znode)?, children: false },
+            ["addWatch", znode] | ["addWatch", "-m", "PERSISTENT_RECURSIVE", znode] => {
+                call_input(Request::AddWatch { path: path(znode)?, is_recursive: true })
             }
-            ["addWatch", "-m", "PERSISTENT", at] => call(Request::AddWatch { path: path(at)?, is_recursive: false }),
+            ["addWatch", "-m", "PERSISTENT", znode] => {
+                call_input(Request::AddWatch { path: path(znode)?, is_recursive: false })
+            }
             ["sync"] => Input::Call(Call::Sync),
             ["close"] => Input::Close,
             ["reconfig", ..] => Input::Call(Call::Reconfig(Change::parse(&words[1..].join(" "))?)),
             ["use", name] => Input::Use(parse_server(name)?),
-            _ => Request::parse(text).map(call).map_err(|why| {
-                text!("{why}; other commands are {commands}", commands = Text::verbatim(OTHER_COMMANDS))
+            _ => Request::parse(text).map(call_input).map_err(|error| {
+                text!("{error}; other commands are {commands}", commands = Text::verbatim(OTHER_COMMANDS))
             })?,
         })
     }
@@ -160,6 +169,7 @@ impl fmt::Display for Input {
     }
 }
 
+/// The names and descriptions of the workloads.
 pub const WORKLOADS: &[(&str, &str)] = &[
     ("writes", "creates, sets and deletes three znodes"),
     ("reads", "reads one of three znodes, setting a watch half of the time"),
@@ -175,77 +185,83 @@ pub const WORKLOADS: &[(&str, &str)] = &[
     ("movers", "switches servers, creates ephemeral znodes, and closes its session"),
 ];
 
+/// Returns a client's `ordinal`-th command, sampled with the random `bits`, or `None` if `kind` is unknown.
 pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Input> {
     let node: Word = ["/x", "/y", "/z"][below(bits, 3) as usize].into();
     let value: Word = format!("{}{ordinal}", char::from(b'a' + (client.0 % 26) as u8)).into();
-    let own = format!("/{}", char::from(b'a' + (client.0 % 26) as u8));
+    let client_path = format!("/{}", char::from(b'a' + (client.0 % 26) as u8));
     Some(match kind {
         "writes" => match ordinal % 4 {
-            1 => call(Request::create(&node, &value, Life::Persistent)),
-            0 => call(Request::Delete { path: node, version: None }),
-            _ => call(Request::Set { path: node, data: value, version: None }),
+            1 => call_input(Request::create(&node, &value, CreateMode::Persistent)),
+            0 => call_input(Request::Delete { path: node, version: None }),
+            _ => call_input(Request::Set { path: node, data: value, version: None }),
         },
-        "reads" => call(Request::Get { path: node, watch: bits & 8 == 0 }),
-        "mixed" if bits & 4 == 0 => call(Request::Get { path: node, watch: false }),
+        "reads" => call_input(Request::Get { path: node, watch: bits & 8 == 0 }),
+        "mixed" if bits & 4 == 0 => call_input(Request::Get { path: node, watch: false }),
         "mixed" => Input::Put { path: node, data: value },
         "watchers" => match ordinal % 4 {
-            1 => call(Request::create("/x", &value, Life::Persistent)),
-            0 => call(Request::Set { path: "/x".into(), data: value, version: None }),
-            _ => call(Request::Get { path: "/x".into(), watch: true }),
+            1 => call_input(Request::create("/x", &value, CreateMode::Persistent)),
+            0 => call_input(Request::Set { path: "/x".into(), data: value, version: None }),
+            _ => call_input(Request::Get { path: "/x".into(), watch: true }),
         },
         "batches" => match ordinal % 6 {
-            0 => call(Request::AddWatch { path: "/".into(), is_recursive: true }),
+            0 => call_input(Request::AddWatch { path: "/".into(), is_recursive: true }),
             1 => Input::Cache { path: "/".into(), children: false },
             2 | 4 => Input::Use(NodeId(below(bits, 3) as u16)),
             // One transaction with many events, so that a connection can end between two of them.
             _ => {
-                let pair =
-                    [Request::create(&own, "", Life::Persistent), Request::Delete { path: own.into(), version: None }];
+                let pair = [
+                    Request::create(&client_path, "", CreateMode::Persistent),
+                    Request::Delete { path: client_path.into(), version: None },
+                ];
                 let mut batch: Vec<Request> = pair.iter().cycle().take(10).cloned().collect();
                 batch.push(Request::Set { path: "/".into(), data: value, version: None });
-                call(Request::Multi(batch))
+                call_input(Request::Multi(batch))
             }
         },
         "locks" => match ordinal % 6 {
-            1 => Input::Acquire(Kind::Lock, "printer".into()),
+            1 => Input::Acquire(RecipeKind::Lock, "printer".into()),
             0 => Input::Release("printer".into()),
             _ => Input::Write { lock: "printer".into(), value },
         },
         "voters" if ordinal.is_multiple_of(4) => Input::Call(Call::Reconfig(Change::random(bits))),
-        "voters" => call(Request::create(&node, &value, Life::Persistent)),
-        "members" if ordinal % 2 == 1 => Input::Acquire(Kind::Group, "web".into()),
+        "voters" => call_input(Request::create(&node, &value, CreateMode::Persistent)),
+        "members" if ordinal % 2 == 1 => Input::Acquire(RecipeKind::Group, "web".into()),
         "members" => Input::Release("web".into()),
         "numbered" => match ordinal % 5 {
-            1 => call(Request::create("/n", "", Life::Persistent)),
+            1 => call_input(Request::create("/n", "", CreateMode::Persistent)),
             4 => {
                 let path = format!("/n/i-{:010}", ordinal / 5).into();
-                call(Request::Delete { path, version: None })
+                call_input(Request::Delete { path, version: None })
             }
-            0 => call(Request::Children { path: "/n".into(), watch: true }),
-            _ => {
-                call(Request::Create { path: "/n/i-".into(), data: value, life: Life::Persistent, is_sequential: true })
-            }
+            0 => call_input(Request::Children { path: "/n".into(), watch: true }),
+            _ => call_input(Request::Create {
+                path: "/n/i-".into(),
+                data: value,
+                mode: CreateMode::Persistent,
+                is_sequential: true,
+            }),
         },
-        "together" if ordinal == 1 => call(Request::create(&own, "", Life::Persistent)),
+        "together" if ordinal == 1 => call_input(Request::create(&client_path, "", CreateMode::Persistent)),
         "together" => {
-            let set = Request::Set { path: own.clone().into(), data: value, version: None };
+            let set = Request::Set { path: client_path.clone().into(), data: value, version: None };
             let version = if bits & 1 == 0 { 0 } else { u32::MAX };
-            call(Request::Multi(vec![
+            call_input(Request::Multi(vec![
                 set,
-                Request::Set { path: own.into(), data: "".into(), version: (version > 0).then_some(version) },
+                Request::Set { path: client_path.into(), data: "".into(), version: (version > 0).then_some(version) },
             ]))
         }
         "registry" => match ordinal % 4 {
-            1 => Input::Acquire(Kind::Group, "web".into()),
+            1 => Input::Acquire(RecipeKind::Group, "web".into()),
             0 => Input::Close,
-            _ => call(Request::Children { path: "/web".into(), watch: true }),
+            _ => call_input(Request::Children { path: "/web".into(), watch: true }),
         },
         "movers" => match ordinal % 5 {
             1 => Input::Use(NodeId(below(bits, 3) as u16)),
             0 => Input::Close,
             _ => {
-                let path = format!("{own}-").into();
-                call(Request::Create { path, data: value, life: Life::Ephemeral, is_sequential: true })
+                let path = format!("{client_path}-").into();
+                call_input(Request::Create { path, data: value, mode: CreateMode::Ephemeral, is_sequential: true })
             }
         },
         _ => return None,
@@ -257,7 +273,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn inputs_print_as_they_are_read() {
+    fn inputs_round_trip() {
         for text in [
             "create /x 1",
             "put /x 1",
@@ -281,7 +297,7 @@ mod tests {
         ] {
             assert_eq!(Input::parse(text).expect(text).to_string(), text);
         }
-        for wrong in [
+        for invalid in [
             "",
             "create",
             "reconfig",
@@ -302,7 +318,7 @@ mod tests {
             "create -t 0 /x",
             "lock a//b",
         ] {
-            assert!(Input::parse(wrong).is_err(), "{wrong}");
+            assert!(Input::parse(invalid).is_err(), "{invalid}");
         }
     }
 }

@@ -1,8 +1,25 @@
-//! ZooKeeper: a replicated tree of znodes, sessions that expire without heartbeats, and watches. Locks, leader election and
-//! service discovery are client-side recipes.
+//! ZooKeeper: a tree of znodes replicated by Zab, sessions that expire without heartbeats, and watches. Locks, leader
+//! election and service discovery are client-side recipes.
 //!
-//! Changes to the tree and the start and end of each session are transactions. Session deadlines are not: only the leader tracks
-//! them, and a new leader restarts them.
+//! [`ZooKeeper`] is the system. Each of its nodes is a [`server::Server`] (Zab over the [`tree::DataTree`]), a
+//! [`client::Client`] (the Java client with Curator), or the [`resource::Resource`] that a lock protects.
+//!
+//! # Invariants
+//!
+//! - Changes to the tree and the start and end of each session are transactions. Session deadlines are not: only the
+//!   leader tracks them, and a new leader restarts them.
+//! - Every ephemeral znode belongs to a live session.
+//! - A client receives a watch event before any reply that reflects the change.
+//! - Within a session, a client never reads an older state, even after it switches servers.
+//!
+//! The [`properties`] module lists all checked properties.
+//!
+//! # Sources
+//!
+//! - Hunt, Konar, Junqueira and Reed, "ZooKeeper: Wait-free coordination for Internet-scale systems", USENIX ATC 2010:
+//!   section 2.3 for the guarantees and section 2.4 for the recipes.
+//! - <https://github.com/apache/zookeeper> (3.9) and <https://github.com/apache/curator>. Comments name the
+//!   corresponding upstream class or method in parentheses.
 //!
 //! `docs/systems/zookeeper.md` lists the differences from ZooKeeper, the validation, and common misconceptions.
 
@@ -13,7 +30,7 @@ mod config;
 mod describe;
 mod ghost;
 mod input;
-pub mod invariants;
+pub mod properties;
 mod message;
 mod node;
 pub mod resource;
@@ -40,15 +57,16 @@ pub use ghost::{Ghost, Output};
 pub use input::Input;
 pub use message::Message;
 pub use node::Node;
-use tree::{Body, Tree};
+use tree::{DataTree, Response};
 
-/// The replicated tree.
-type Log = Zab<Tree>;
+/// Zab with the data tree as its state machine.
+type TreeZab = Zab<DataTree>;
 
 /// The ZooKeeper system.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct ZooKeeper;
 
+/// A node's role in the roster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Role {
     Server,
@@ -58,6 +76,7 @@ pub enum Role {
     Service(services::Role),
 }
 
+/// The timers of all roles.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
     Zab(zab::Timer),
@@ -87,14 +106,14 @@ pub enum Timer {
 /// An operation in a client's history.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Operation {
-    Call(Call<Tree>),
+    Call(Call<DataTree>),
     /// Sets the znode, or creates it.
     Put {
         path: Word,
         data: Word,
     },
     /// Starts a recipe: acquires a lock, joins a group, and so on.
-    Acquire(client::recipe::Kind, Word),
+    Acquire(client::recipe::RecipeKind, Word),
     Release(Word),
     Write {
         lock: Word,
@@ -103,9 +122,10 @@ pub enum Operation {
     Service(services::Operation),
 }
 
+/// The result of a successful [`Operation`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Outcome {
-    Tree(Body),
+    Tree(Response),
     /// The zxid that created the recipe's znode, which is its fencing token.
     Acquired(Zxid),
     Service(services::Response),
@@ -131,7 +151,7 @@ impl Outcome {
         match self {
             Outcome::Tree(body) => body.text(),
             Outcome::Acquired(zxid) => Text::data(format!("#{zxid}")),
-            Outcome::Service(answer) => Text::data(answer),
+            Outcome::Service(response) => Text::data(response),
             Outcome::Ok => text!("ok"),
         }
     }
@@ -143,19 +163,20 @@ impl fmt::Display for Outcome {
     }
 }
 
+/// The context through which a node sends messages, sets timers and writes to disk.
 pub type Ctx<'a> = Context<'a, ZooKeeper>;
 
 impl ProtocolTypes for ZooKeeper {
     type Message = Message;
     type Timer = Timer;
-    type Record = zab::Record<Tree>;
+    type Record = zab::Record<DataTree>;
     type Input = Input;
     type Output = Output;
     type Operation = Operation;
     type Response = Outcome;
 
     const MESSAGES: &'static [&'static str] = &message::MESSAGES;
-    const FILES: &'static [&'static str] = <Log as ProtocolTypes>::FILES;
+    const FILES: &'static [&'static str] = <TreeZab as ProtocolTypes>::FILES;
 
     fn message_kind(message: &Message) -> u8 {
         message.kind()
@@ -174,7 +195,7 @@ impl ProtocolTypes for ZooKeeper {
 
     fn is_routine(message: &Message) -> bool {
         match message {
-            Message::Zab(message) => <Log as ProtocolTypes>::is_routine(message),
+            Message::Zab(message) => <TreeZab as ProtocolTypes>::is_routine(message),
             Message::Service(message) => message.is_traffic(),
             Message::Ping | Message::Pong { .. } | Message::Touch { .. } => true,
             _ => false,
@@ -185,13 +206,13 @@ impl ProtocolTypes for ZooKeeper {
         matches!(message, Message::Service(message) if message.is_traffic())
     }
 
-    fn file(record: &zab::Record<Tree>) -> u8 {
+    fn file(record: &zab::Record<DataTree>) -> u8 {
         record.file()
     }
 
     fn timer_name(timer: &Timer) -> String {
         match timer {
-            Timer::Zab(timer) => <Log as ProtocolTypes>::timer_name(timer),
+            Timer::Zab(timer) => <TreeZab as ProtocolTypes>::timer_name(timer),
             Timer::Service(timer) => <Services as ProtocolTypes>::timer_name(timer),
             Timer::SessionCheck => "session check".to_owned(),
             Timer::ReadOnly => "read-only".to_owned(),
@@ -207,8 +228,8 @@ impl ProtocolTypes for ZooKeeper {
     }
 }
 
-impl Embeds<Log> for ZooKeeper {
-    fn wrap_message(child: zab::Message<Tree>) -> Message {
+impl Embeds<TreeZab> for ZooKeeper {
+    fn wrap_message(child: zab::Message<DataTree>) -> Message {
         Message::Zab(child)
     }
 
@@ -216,15 +237,15 @@ impl Embeds<Log> for ZooKeeper {
         Timer::Zab(child)
     }
 
-    fn wrap_record(child: zab::Record<Tree>) -> zab::Record<Tree> {
+    fn wrap_record(child: zab::Record<DataTree>) -> zab::Record<DataTree> {
         child
     }
 
-    fn wrap_operation(child: Call<Tree>) -> Operation {
+    fn wrap_operation(child: Call<DataTree>) -> Operation {
         Operation::Call(child)
     }
 
-    fn wrap_response(child: Body) -> Outcome {
+    fn wrap_response(child: Response) -> Outcome {
         Outcome::Tree(child)
     }
 }
@@ -238,7 +259,7 @@ impl Embeds<Services> for ZooKeeper {
         Timer::Service(child)
     }
 
-    fn wrap_record(child: services::Nothing) -> zab::Record<Tree> {
+    fn wrap_record(child: services::Nothing) -> zab::Record<DataTree> {
         match child {}
     }
 
@@ -252,24 +273,24 @@ impl Embeds<Services> for ZooKeeper {
 }
 
 impl zab::ZabSystem for ZooKeeper {
-    type Machine = Tree;
+    type Machine = DataTree;
 
     fn zab_config(config: &Config) -> &zab::Config {
         &config.zab
     }
 
-    fn zab_stable(stable: &zab::Stable<Tree>) -> &zab::Stable<Tree> {
+    fn zab_stable(stable: &zab::Stable<DataTree>) -> &zab::Stable<DataTree> {
         stable
     }
 }
 
 /// Converts an event for the embedded Zab server; None if it is not for Zab.
-fn zab_event(event: Event<ZooKeeper>) -> Option<Event<Log>> {
+fn zab_event(event: Event<ZooKeeper>) -> Option<Event<TreeZab>> {
     Some(match event {
         Event::Timer(Timer::Zab(timer)) => Event::Timer(timer),
         Event::Durable { file, upto } => Event::Durable { file, upto },
         Event::Connected { peer, channel } => Event::Connected { peer, channel },
-        Event::Disconnected { peer, channel, reason: why } => Event::Disconnected { peer, channel, reason: why },
+        Event::Disconnected { peer, channel, reason: error } => Event::Disconnected { peer, channel, reason: error },
         _ => return None,
     })
 }
@@ -284,7 +305,7 @@ impl Protocol for ZooKeeper {
     type Role = Role;
     type Config = Config;
     type Node = Node;
-    type Stable = zab::Stable<Tree>;
+    type Stable = zab::Stable<DataTree>;
     type Ghost = Ghost;
 
     fn options() -> &'static [OptionSpec] {
@@ -292,7 +313,7 @@ impl Protocol for ZooKeeper {
     }
 
     fn seeded_bugs() -> &'static [SeededBug] {
-        &config::FLAWS
+        &config::SEEDED_BUGS
     }
 
     fn milestones() -> &'static [Milestone] {
@@ -300,7 +321,7 @@ impl Protocol for ZooKeeper {
     }
 
     fn properties() -> &'static [Property<Self>] {
-        &invariants::CLAIMS
+        &properties::PROPERTIES
     }
 
     fn validate(settings: &Settings) -> Result<(), InvalidSetting> {
@@ -326,7 +347,7 @@ impl Protocol for ZooKeeper {
         roster
     }
 
-    fn boot(setup: BootInfo<'_, Self>, stable: &zab::Stable<Tree>, ctx: &mut Context<'_, Self>) -> Node {
+    fn boot(setup: BootInfo<'_, Self>, stable: &zab::Stable<DataTree>, ctx: &mut Context<'_, Self>) -> Node {
         Node::boot(setup.role, *setup.config, stable, ctx)
     }
 
@@ -334,15 +355,15 @@ impl Protocol for ZooKeeper {
         node.step(event, ctx);
     }
 
-    fn replay(stable: &mut zab::Stable<Tree>, record: &zab::Record<Tree>) {
+    fn replay(stable: &mut zab::Stable<DataTree>, record: &zab::Record<DataTree>) {
         stable.replay(record);
     }
 
     fn is_listening(node: &Node, channel: u8) -> bool {
-        node.listens(channel)
+        node.is_listening(channel)
     }
 
-    fn erase(stable: &mut zab::Stable<Tree>, file: u8) {
+    fn erase(stable: &mut zab::Stable<DataTree>, file: u8) {
         stable.erase(file);
     }
 
@@ -360,7 +381,7 @@ impl Protocol for ZooKeeper {
 
     const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
 
-    fn observe(ghost: &mut Ghost, seen: Observation<'_, Self>) {
-        ghost.witness(&seen);
+    fn observe(ghost: &mut Ghost, observation: Observation<'_, Self>) {
+        ghost.observe(&observation);
     }
 }

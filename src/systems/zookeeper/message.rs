@@ -6,13 +6,14 @@ use sim::concat;
 use sim::{NodeId, ProtocolTypes, Route, Span};
 use zab::{Call, Zxid};
 
-use super::Log;
-use super::tree::{Request, Tree, What};
-use super::watches::Mode;
+use super::TreeZab;
+use super::tree::{DataTree, EventType, Request};
+use super::watches::WatchMode;
 
+/// A message between any two nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Message {
-    Zab(zab::Message<Tree>),
+    Zab(zab::Message<DataTree>),
     Service(services::Message),
     /// Client to server: a `ConnectRequest` for an existing session.
     Resume {
@@ -26,12 +27,12 @@ pub enum Message {
     /// Restores a client's watches after a reconnect.
     SetWatches {
         last_zxid_seen: Zxid,
-        watches: Vec<(Word, Mode)>,
+        watches: Vec<(Word, WatchMode)>,
     },
     /// A watch event.
     Event {
         path: Word,
-        event_type: What,
+        event_type: EventType,
         zxid: Zxid,
     },
     Ping,
@@ -58,6 +59,7 @@ pub enum Message {
     },
     /// The four-letter command `isro`.
     IsReadOnly,
+    /// The reply to `isro`: `rw` if `writes`, and otherwise `ro`.
     Mode {
         writes: bool,
     },
@@ -73,9 +75,9 @@ pub enum Message {
     },
 }
 
-const ZABS: &[&str] = <Log as ProtocolTypes>::MESSAGES;
+const ZAB_MESSAGES: &[&str] = <TreeZab as ProtocolTypes>::MESSAGES;
 
-const OWN: [&str; 15] = [
+const OWN_MESSAGES: [&str; 15] = [
     "RESUME",
     "RESUMED",
     "SETWATCHES",
@@ -93,21 +95,23 @@ const OWN: [&str; 15] = [
     "SESSIONMOVED",
 ];
 
-const WITHOUT_SERVICES: [&str; ZABS.len() + OWN.len()] = concat(ZABS, &OWN);
+const MESSAGES_WITHOUT_SERVICES: [&str; ZAB_MESSAGES.len() + OWN_MESSAGES.len()] = concat(ZAB_MESSAGES, &OWN_MESSAGES);
 
-pub const MESSAGES: [&str; WITHOUT_SERVICES.len() + services::message::MESSAGES.len()] =
-    concat(&WITHOUT_SERVICES, &services::message::MESSAGES);
+/// The message names, indexed by [`Message::kind`].
+pub const MESSAGES: [&str; MESSAGES_WITHOUT_SERVICES.len() + services::message::MESSAGES.len()] =
+    concat(&MESSAGES_WITHOUT_SERVICES, &services::message::MESSAGES);
 
 impl Message {
+    /// Returns the index of the message's name.
     pub fn kind(&self) -> u8 {
-        let own = match self {
+        let offset = match self {
             Message::Zab(zab::Message::ClientRequest { call: Call::Op(txn), .. })
                 if matches!(txn.request, Request::AddWatch { .. }) =>
             {
                 3
             }
             Message::Zab(message) => return message.kind(),
-            Message::Service(message) => return WITHOUT_SERVICES.len() as u8 + message.kind(),
+            Message::Service(message) => return MESSAGES_WITHOUT_SERVICES.len() as u8 + message.kind(),
             Message::Resume { .. } => 0,
             Message::Resumed { .. } => 1,
             Message::SetWatches { .. } => 2,
@@ -123,7 +127,7 @@ impl Message {
             Message::Mode { .. } => 13,
             Message::SessionMoved { .. } => 14,
         };
-        ZABS.len() as u8 + own
+        ZAB_MESSAGES.len() as u8 + offset
     }
 
     /// A client uses one connection for requests and events. Session messages between servers use Zab's quorum connection.

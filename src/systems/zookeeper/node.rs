@@ -6,9 +6,10 @@ use sim::Event;
 use super::client::Client;
 use super::resource::Resource;
 use super::server::{Replica, Server};
-use super::tree::Tree;
+use super::tree::DataTree;
 use super::{Config, Ctx, Ghost, Input, Message, Output, Role, Timer, ZooKeeper};
 
+/// The in-memory state of a running node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Node {
     Server(Box<Server>),
@@ -17,14 +18,15 @@ pub enum Node {
 }
 
 impl Node {
-    pub fn boot(role: Role, config: Config, stable: &zab::Stable<Tree>, ctx: &mut Ctx<'_>) -> Node {
+    /// Starts a node. A server recovers its state from `stable`.
+    pub fn boot(role: Role, config: Config, stable: &zab::Stable<DataTree>, ctx: &mut Ctx<'_>) -> Node {
         match role {
             Role::Server => Node::Server(Box::new(Server::boot(config, stable, ctx))),
             Role::Client => Node::Client(Box::new(Client::boot(config, ctx))),
             Role::Resource => Node::Resource(Box::new(Resource::boot(config))),
             Role::Service(role) => {
                 let mut client = Client::boot(config, ctx);
-                client.host(role, ctx);
+                client.start_application(role, ctx);
                 Node::Client(Box::new(client))
             }
         }
@@ -39,11 +41,11 @@ impl Node {
     }
 
     /// Whether the node accepts connections on `channel`.
-    pub fn listens(&self, channel: u8) -> bool {
+    pub fn is_listening(&self, channel: u8) -> bool {
         match self {
             Node::Server(server) => server.zab.is_listening(channel),
             Node::Client(client) if channel == services::message::CHANNEL => {
-                client.part.as_ref().is_some_and(|part| part.is_listening())
+                client.application.as_ref().is_some_and(|application| application.is_listening())
             }
             _ => true,
         }
@@ -65,7 +67,7 @@ impl ServiceSystem for ZooKeeper {
 
     fn application(node: &Node) -> Option<&Application> {
         match node {
-            Node::Client(client) => client.part.as_deref(),
+            Node::Client(client) => client.application.as_deref(),
             _ => None,
         }
     }

@@ -8,6 +8,7 @@ use zab::Zxid;
 use super::message::Message;
 use super::{Config, Ctx, Input, Output, ZooKeeper, config};
 
+/// Rejects a write whose token is lower than the highest accepted one, unless the seeded bug `no_fencing` is on.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Resource {
     config: Config,
@@ -22,14 +23,14 @@ impl Resource {
     pub fn step(&mut self, event: Event<ZooKeeper>, ctx: &mut Ctx<'_>) {
         match event {
             Event::Message { from, body: Message::Write { number, token, value } } => {
-                let is_accepted = self.fence.admit(token, from.0, value, !self.config.flaws.no_fencing);
+                let is_accepted = self.fence.admit(token, from.0, value, !self.config.bugs.no_fencing);
                 if is_accepted {
                     ctx.output(Output::Accepted { token });
                 }
                 let (milestone, template) = if is_accepted {
-                    (config::ACCEPTED, "write from {0} accepted (fencing token {1})")
+                    (config::WRITE_ACCEPTED, "write from {0} accepted (fencing token {1})")
                 } else {
-                    (config::REFUSED, "write from {0} rejected (stale fencing token {1})")
+                    (config::WRITE_REJECTED, "write from {0} rejected (stale fencing token {1})")
                 };
                 ctx.mark_as(milestone, template, [from.into(), format!("#{}", Zxid::from_u64(token)).into()]);
                 ctx.send(from, Message::Written { number, is_accepted });

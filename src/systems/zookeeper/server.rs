@@ -11,25 +11,27 @@ use text::Text;
 use zab::message::{CLIENT_CHANNEL, Write};
 use zab::{Call, Zab, Zxid};
 
-pub use self::read_only::ReadOnly;
+pub use self::read_only::ReadOnlyMode;
 use super::client::registry;
 use super::message::Message;
-use super::tracker::Tracker;
-use super::tree::{Body, Change, Request, Tree, Txn, What};
-use super::watches::{Mode, Watches};
-use super::{Config, Ctx, Input, Log, Output, Timer, ZooKeeper, config};
+use super::tracker::SessionTracker;
+use super::tree::{Change, DataTree, EventType, Request, Response, Txn};
+use super::watches::{WatchManager, WatchMode};
+use super::{Config, Ctx, Input, Output, Timer, TreeZab, ZooKeeper, config};
 
-pub type Replica = zab::server::Server<Tree>;
+/// A Zab server with the data tree as its state machine.
+pub type Replica = zab::server::Server<DataTree>;
 
 /// How often the leader deletes empty containers and expired TTL znodes (`znode.container.checkIntervalMs`).
 const CONTAINER_CHECK_INTERVAL: Span = Span::seconds(60);
 
+/// A running server (`QuorumPeer` with its `ZooKeeperServer`).
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Server {
     config: Config,
     pub zab: Replica,
-    pub tracker: Tracker,
-    pub watches: Watches,
+    pub tracker: SessionTracker,
+    pub watches: WatchManager,
     /// For each connected client, its session and whether it sent anything since the last report to the leader.
     clients: LiteMap<NodeId, (u64, bool)>,
     /// Pending reads that set a watch when they are answered, by client and xid.
@@ -37,36 +39,38 @@ pub struct Server {
     /// Unanswered pings, each with the xid of the request that it waits behind.
     pings: Vec<(NodeId, Option<u64>)>,
     /// This server believes that it is the established leader.
-    pub leads: bool,
-    pub read_only: ReadOnly,
+    pub is_leader: bool,
+    pub read_only: ReadOnlyMode,
     last_container_check: Time,
 }
 
 impl Server {
-    pub fn boot(config: Config, stable: &zab::Stable<Tree>, ctx: &mut Ctx<'_>) -> Server {
+    /// Starts a server from its snapshot and log. Connections, watches and session deadlines start empty.
+    pub fn boot(config: Config, stable: &zab::Stable<DataTree>, ctx: &mut Ctx<'_>) -> Server {
         let mut replica = None;
-        ctx.embed::<Zab<Tree>>(|ctx| replica = Some(Replica::boot(config.zab, stable, ctx)), |_, _| {});
+        ctx.embed::<Zab<DataTree>>(|ctx| replica = Some(Replica::boot(config.zab, stable, ctx)), |_, _| {});
         let Some(zab) = replica else { unreachable!("a child that is embedded steps") };
         ctx.set_timer(Timer::SessionCheck, config.half_tick());
         Server {
             config,
             zab,
-            tracker: Tracker::default(),
-            watches: Watches::default(),
+            tracker: SessionTracker::default(),
+            watches: WatchManager::default(),
             clients: LiteMap::new(),
             pending_watches: Vec::new(),
             pings: Vec::new(),
-            leads: false,
-            read_only: ReadOnly::default(),
+            is_leader: false,
+            read_only: ReadOnlyMode::default(),
             last_container_check: Time::ZERO,
         }
     }
 
+    /// Handles one event, then updates the state that depends on Zab.
     pub fn step(&mut self, event: Event<ZooKeeper>, ctx: &mut Ctx<'_>) {
         match event {
             Event::Message { from, body } => self.on_message(from, body, ctx),
             Event::Timer(Timer::SessionCheck) => self.check_sessions(ctx),
-            Event::Timer(Timer::ReadOnly) => self.on_no_leader(ctx),
+            Event::Timer(Timer::ReadOnly) => self.enter_read_only(ctx),
             // ZooKeeper has no shutdown hook: it neither hands over leadership nor closes sessions.
             Event::Input(Input::Stop) => return ctx.exit(),
             Event::Input(input) => {
@@ -83,11 +87,11 @@ impl Server {
             }
         }
         self.reconcile(ctx);
-        self.answer_pings(ctx);
+        self.reply_to_pings(ctx);
     }
 
     /// A ping waits behind its session's earlier requests, like a read (`CommitProcessor.run`).
-    fn answer_pings(&mut self, ctx: &mut Ctx<'_>) {
+    fn reply_to_pings(&mut self, ctx: &mut Ctx<'_>) {
         let zab = &self.zab;
         self.pings.retain(|(client, xid)| {
             let queue = zab.sessions.get(client);
@@ -100,7 +104,7 @@ impl Server {
     }
 
     fn remove_client(&mut self, client: NodeId) {
-        self.watches.forget(client);
+        self.watches.remove_client(client);
         self.clients.remove(&client);
         self.pending_watches.retain(|(other, ..)| *other != client);
         self.pings.retain(|(other, _)| *other != client);
@@ -118,7 +122,7 @@ impl Server {
         }
         match body {
             Message::Zab(zab::Message::ClientRequest { xid, call, last_zxid_seen })
-                if self.read_only == ReadOnly::Serving =>
+                if self.read_only == ReadOnlyMode::Serving =>
             {
                 self.on_read_only_request(from, xid, call, last_zxid_seen, ctx);
             }
@@ -145,24 +149,24 @@ impl Server {
             Message::SetWatches { last_zxid_seen, watches } => {
                 for (path, mode) in watches {
                     let (tree, last_zxid_seen) = (&self.zab.machine, last_zxid_seen.to_u64());
-                    if self.config.flaws.watches_kept_blindly {
+                    if self.config.bugs.restores_watches_without_firing {
                         self.watches.add(from, path, mode);
-                    } else if let Some(what) = self.watches.resume(from, &path, mode, last_zxid_seen, tree) {
-                        ctx.send(from, Message::Event { path, event_type: what, zxid: self.zab.applied.zxid });
+                    } else if let Some(event_type) = self.watches.restore(from, &path, mode, last_zxid_seen, tree) {
+                        ctx.send(from, Message::Event { path, event_type, zxid: self.zab.applied.zxid });
                     }
                 }
             }
             Message::Ping => {
                 let pending = self.zab.sessions.get(&from).and_then(VecDeque::back).map(|pending| pending.xid);
-                self.pings.push((from, pending.filter(|_| !self.config.flaws.pings_overtake)));
+                self.pings.push((from, pending.filter(|_| !self.config.bugs.pings_overtake)));
             }
             Message::IsReadOnly => ctx.send(from, Message::Mode { writes: self.zab.is_serving() }),
-            Message::Touch { sessions } if self.leads => {
+            Message::Touch { sessions } if self.is_leader => {
                 for session in sessions {
                     self.touch(session, ctx);
                 }
             }
-            Message::Revalidate { session, client } if self.leads => {
+            Message::Revalidate { session, client } if self.is_leader => {
                 let timeout = self.touch(session, ctx);
                 self.tracker.set_owner(session, from);
                 ctx.send(from, Message::Revalidated { client, timeout });
@@ -181,7 +185,7 @@ impl Server {
 
     /// Returns the session and client of a write whose session has since moved to another server (`SessionMovedException`). Only
     /// the leader checks this.
-    fn moved_session(&mut self, from: NodeId, body: &zab::Message<Tree>, me: NodeId) -> Option<(u64, NodeId)> {
+    fn moved_session(&mut self, from: NodeId, body: &zab::Message<DataTree>, me: NodeId) -> Option<(u64, NodeId)> {
         let (session, client, server) = match body {
             zab::Message::Request(zab::message::Request { client, write: Write::Op(txn), .. }) => {
                 (txn.session, *client, from)
@@ -191,36 +195,36 @@ impl Server {
             }
             _ => return None,
         };
-        (self.leads && session != 0 && !self.tracker.is_owner(session, server)).then_some((session, client))
+        (self.is_leader && session != 0 && !self.tracker.is_owner(session, server)).then_some((session, client))
     }
 
-    /// Adds the time and the session to a client's request, and remembers a watch that it asks for.
+    /// Adds the time and the session to a client's request, and records the watch that it sets, if any.
     fn prepare_request(&mut self, client: NodeId, xid: u64, txn: &mut Txn, ctx: &mut Ctx<'_>) {
         txn.at = (ctx.wall() / 1_000).unsigned_abs();
         txn.rules = self.config.rules;
         txn.session = self.clients.get(&client).map_or(0, |(session, _)| *session);
-        if let Request::Open { timeout } = &mut txn.request {
-            *timeout = self.config.granted_timeout(*timeout);
+        if let Request::CreateSession { timeout } = &mut txn.request {
+            *timeout = self.config.negotiated_timeout(*timeout);
         }
-        if txn.request.watched().is_some() {
+        if txn.request.watched_path().is_some() {
             self.pending_watches.push((client, xid, txn.request.clone()));
         }
     }
 
     fn on_resume(&mut self, client: NodeId, session: u64, last_zxid_seen: Zxid, ctx: &mut Ctx<'_>) {
-        let at = self.zab.applied.zxid;
+        let zxid = self.zab.applied.zxid;
         if !self.zab.is_serving() {
             self.close_connection(client, ctx);
-        } else if last_zxid_seen > at {
+        } else if last_zxid_seen > zxid {
             ctx.note(
                 "{2} rejects {0}: the client has seen zxid {1}, but the server is only at {3}",
-                [client.into(), last_zxid_seen.to_string().into(), ctx.me().into(), at.to_string().into()],
+                [client.into(), last_zxid_seen.to_string().into(), ctx.me().into(), zxid.to_string().into()],
             );
             ctx.mark_as(config::CLIENT_AHEAD, "rejected {0}, which has seen a higher zxid", [client.into()]);
             self.close_connection(client, ctx);
         } else {
             self.clients.insert(client, (session, true));
-            if self.leads {
+            if self.is_leader {
                 let timeout = self.touch(session, ctx);
                 self.tracker.set_owner(session, ctx.me());
                 self.on_revalidated(client, timeout, ctx);
@@ -243,51 +247,54 @@ impl Server {
         tree.sessions.get(&session).copied().filter(|_| is_alive)
     }
 
-    fn step_zab(&mut self, ctx: &mut Ctx<'_>, step: impl FnOnce(&mut Replica, &mut zab::server::Ctx<'_, Tree>)) {
+    fn step_zab(&mut self, ctx: &mut Ctx<'_>, step: impl FnOnce(&mut Replica, &mut zab::server::Ctx<'_, DataTree>)) {
         let Server { zab, watches, clients, pending_watches, .. } = self;
-        let (news, mut opened) = (RefCell::new(VecDeque::new()), None);
-        ctx.embed::<Log>(
+        let (pending_changes, mut opened_session) = (RefCell::new(VecDeque::new()), None);
+        ctx.embed::<TreeZab>(
             |ctx| {
                 step(zab, ctx);
-                news.replace(std::mem::take(&mut zab.machine.news).into());
+                pending_changes.replace(std::mem::take(&mut zab.machine.pending_changes).into());
             },
             |output, ctx| {
-                let (zxid, answer) = match output {
-                    zab::Output::Delivered { zxid, response: answer, .. } => (zxid, answer),
-                    zab::Output::ReadServed { client, xid, response: answer } => {
+                let (zxid, response) = match output {
+                    zab::Output::Delivered { zxid, response, .. } => (zxid, response),
+                    zab::Output::ReadServed { client, xid, response } => {
                         // The watch is registered before the next transaction is applied.
                         let index =
                             pending_watches.iter().position(|(other, number, _)| (*other, *number) == (client, xid));
                         if let Some((_, _, request)) = index.map(|index| pending_watches.remove(index))
-                            && let Some((path, mode)) = request.watched().zip(Mode::set_by(&request, &answer))
+                            && let Some((path, mode)) =
+                                request.watched_path().zip(WatchMode::set_by(&request, &response))
                         {
                             watches.add(client, path.clone(), mode);
                         }
                         return;
                     }
                     zab::Output::WriteAcknowledged { client, .. } => {
-                        if let Some(session) = opened.take() {
+                        if let Some(session) = opened_session.take() {
                             clients.insert(client, (session, true));
                         }
                         return;
                     }
                     _ => return,
                 };
-                opened = if let Body::Session { id, .. } = answer { Some(id) } else { None };
+                opened_session = if let Response::Session { id, .. } = response { Some(id) } else { None };
                 // Watch events are sent before any reply that reflects the change.
-                let mut news = news.borrow_mut();
-                let is_here = |change: &mut Change| change.zxid <= zxid.to_u64();
-                let changes: Vec<Change> = std::iter::from_fn(|| news.pop_front_if(is_here)).collect();
+                let mut pending_changes = pending_changes.borrow_mut();
+                let is_applied = |change: &mut Change| change.zxid <= zxid.to_u64();
+                let changes: Vec<Change> = std::iter::from_fn(|| pending_changes.pop_front_if(is_applied)).collect();
                 for change in &changes {
-                    if let Some(address) = registry::address(&change.path).filter(|_| change.what == What::Deleted) {
+                    if let Some(address) =
+                        registry::instance_address(&change.path).filter(|_| change.event_type == EventType::NodeDeleted)
+                    {
                         ctx.output(Output::Dropped(address));
                     }
-                    for client in watches.fire(change) {
-                        let Change { path, what, .. } = change.clone();
-                        ctx.send(client, Message::Event { path, event_type: what, zxid });
+                    for client in watches.trigger(change) {
+                        let Change { path, event_type, .. } = change.clone();
+                        ctx.send(client, Message::Event { path, event_type, zxid });
                     }
                 }
-                ctx.output(Output::Applied { zxid, answer, changes });
+                ctx.output(Output::Applied { zxid, response, changes });
             },
         );
     }
@@ -295,25 +302,25 @@ impl Server {
     /// After each step: drops the state of closed connections and ended sessions, and updates the session tracker.
     fn reconcile(&mut self, ctx: &mut Ctx<'_>) {
         // A server that stops serving closes all client connections.
-        let gone = self.clients.keys().filter(|client| !self.zab.sessions.contains_key(*client)).copied();
-        for client in gone.collect::<Vec<NodeId>>() {
+        let disconnected = self.clients.keys().filter(|client| !self.zab.sessions.contains_key(*client)).copied();
+        for client in disconnected.collect::<Vec<NodeId>>() {
             self.remove_client(client);
         }
         let tree = &self.zab.machine;
-        let over = self.clients.iter().filter(|(_, (session, _))| !tree.sessions.contains_key(session));
-        for client in over.map(|(client, _)| *client).collect::<Vec<NodeId>>() {
+        let ended = self.clients.iter().filter(|(_, (session, _))| !tree.sessions.contains_key(session));
+        for client in ended.map(|(client, _)| *client).collect::<Vec<NodeId>>() {
             self.close_connection(client, ctx);
         }
         self.update_read_only(ctx);
-        let leads = self.zab.known_leader() == Some(ctx.me());
-        if leads != self.leads {
-            self.leads = leads;
-            self.tracker = Tracker::default();
-            if leads && !self.zab.machine.sessions.is_empty() {
+        let is_leader = self.zab.known_leader() == Some(ctx.me());
+        if is_leader != self.is_leader {
+            self.is_leader = is_leader;
+            self.tracker = SessionTracker::default();
+            if is_leader && !self.zab.machine.sessions.is_empty() {
                 ctx.mark(config::TIMEOUTS_RESET);
             }
         }
-        if leads && !self.config.flaws.sessions_forgotten {
+        if is_leader && !self.config.bugs.sessions_forgotten {
             self.tracker.track_sessions(&self.zab.machine, ctx.monotonic(), self.config.zab.tick_time);
         }
     }
@@ -321,18 +328,18 @@ impl Server {
     /// Every half tick: a learner reports heartbeats to the leader, and the leader expires sessions.
     fn check_sessions(&mut self, ctx: &mut Ctx<'_>) {
         ctx.set_timer(Timer::SessionCheck, self.config.half_tick());
-        let heard = self
+        let touched = self
             .clients
             .iter_mut()
             .filter_map(|(_, (session, is_touched))| std::mem::take(is_touched).then_some(*session));
-        let heard: Vec<u64> = heard.collect();
-        if self.leads {
-            for session in heard {
+        let touched: Vec<u64> = touched.collect();
+        if self.is_leader {
+            for session in touched {
                 self.touch(session, ctx);
             }
             self.expire_sessions(ctx);
-        } else if let Some(leader) = self.zab.known_leader().filter(|_| !heard.is_empty()) {
-            ctx.send(leader, Message::Touch { sessions: heard });
+        } else if let Some(leader) = self.zab.known_leader().filter(|_| !touched.is_empty()) {
+            ctx.send(leader, Message::Touch { sessions: touched });
         }
     }
 
@@ -342,7 +349,7 @@ impl Server {
             ctx.note("The leader expires session {0}: no heartbeat within the session timeout", [session.into()]);
             ctx.mark_as(config::SESSION_TIMED_OUT, "session {0} ended (timed out)", [session.into()]);
             ctx.output(Output::SessionExpired { session });
-            self.submit(Request::Close { session }, ctx);
+            self.submit(Request::CloseSession { session }, ctx);
         }
         if now.since(self.last_container_check) >= CONTAINER_CHECK_INTERVAL {
             self.last_container_check = now;
@@ -353,8 +360,8 @@ impl Server {
     }
 
     fn submit(&mut self, request: Request, ctx: &mut Ctx<'_>) {
-        let at = (ctx.wall() / 1_000).unsigned_abs();
-        let txn = Txn { session: 0, at, rules: self.config.rules, request };
+        let time = (ctx.wall() / 1_000).unsigned_abs();
+        let txn = Txn { session: 0, at: time, rules: self.config.rules, request };
         self.step_zab(ctx, |zab, ctx| zab.submit(txn, ctx));
     }
 }

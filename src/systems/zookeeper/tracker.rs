@@ -4,10 +4,11 @@
 use litemap::LiteMap;
 use sim::{NodeId, Span, Time};
 
-use super::tree::Tree;
+use super::tree::DataTree;
 
+/// The deadline and the owning server of each session. Not replicated.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Tracker {
+pub struct SessionTracker {
     /// The deadline of each session, on the leader's clock. Empty at other servers.
     pub deadlines: LiteMap<u64, Time>,
     /// Sessions whose `closeSession` has been proposed.
@@ -17,12 +18,12 @@ pub struct Tracker {
 }
 
 /// Rounds up to the next tick (`ExpiryQueue.roundToNextInterval`).
-pub fn bucket(at: Time, tick: Span) -> Time {
+pub fn round_to_next_tick(at: Time, tick: Span) -> Time {
     let tick = tick.0.max(1);
     Time((at.0 / tick + 1) * tick)
 }
 
-impl Tracker {
+impl SessionTracker {
     /// Whether `server` owns the session (`SessionTrackerImpl.checkSession`). The first server to use a session becomes its
     /// owner.
     pub fn is_owner(&mut self, session: u64, server: NodeId) -> bool {
@@ -34,23 +35,23 @@ impl Tracker {
     }
 
     /// Tracks exactly the sessions in the tree, including those that have not sent a heartbeat yet.
-    pub fn track_sessions(&mut self, tree: &Tree, now: Time, tick: Span) {
+    pub fn track_sessions(&mut self, tree: &DataTree, now: Time, tick: Span) {
         self.deadlines.retain(|session, _| tree.sessions.contains_key(session));
         self.closing.retain(|session| tree.sessions.contains_key(session));
         self.owners.retain(|session, _| tree.sessions.contains_key(session));
         for (session, timeout) in &tree.sessions {
-            self.deadlines.entry(*session).or_insert_with(|| bucket(now + *timeout, tick));
+            self.deadlines.entry(*session).or_insert_with(|| round_to_next_tick(now + *timeout, tick));
         }
     }
 
     /// Records a heartbeat. Returns false if the session has ended or is closing.
-    pub fn touch(&mut self, session: u64, tree: &Tree, now: Time, tick: Span) -> bool {
+    pub fn touch(&mut self, session: u64, tree: &DataTree, now: Time, tick: Span) -> bool {
         let Some(timeout) = tree.sessions.get(&session).filter(|_| !self.closing.contains(&session)) else {
             return false;
         };
-        let end = bucket(now + *timeout, tick);
-        let known = self.deadlines.entry(session).or_insert(end);
-        *known = end.max(*known);
+        let deadline = round_to_next_tick(now + *timeout, tick);
+        let current = self.deadlines.entry(session).or_insert(deadline);
+        *current = deadline.max(*current);
         true
     }
 
@@ -71,7 +72,7 @@ mod tests {
     fn deadlines_are_rounded_up_to_a_tick() {
         let tick = Span::millis(2_000);
         for (at, end) in [(0, 2_000), (1_999, 2_000), (2_000, 4_000), (31_500, 32_000)] {
-            assert_eq!(bucket(Time(at * 1_000), tick), Time(end * 1_000), "{at}");
+            assert_eq!(round_to_next_tick(Time(at * 1_000), tick), Time(end * 1_000), "{at}");
         }
     }
 }

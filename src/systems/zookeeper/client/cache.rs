@@ -5,24 +5,26 @@ use machines::key_value::Word;
 use super::Client;
 use super::queue::Origin;
 use crate::Ctx;
-use crate::tree::{Body, Request};
-use crate::watches::Mode;
+use crate::tree::{Request, Response};
+use crate::watches::WatchMode;
 
+/// The local copy of one znode's data or children.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Cache {
     id: u64,
     pub path: Word,
     /// Caches the children instead of the data.
-    pub children: bool,
+    pub caches_children: bool,
+    /// The data as a single element, or the children's names. `None` before the first reply and for a missing znode.
     pub value: Option<Vec<Word>>,
     /// The znode does not exist, so its creation is watched.
     is_missing: bool,
 }
 
 impl Client {
-    pub(super) fn start_cache(&mut self, path: Word, children: bool, ctx: &mut Ctx<'_>) {
+    pub(super) fn start_cache(&mut self, path: Word, caches_children: bool, ctx: &mut Ctx<'_>) {
         let id = self.next_xid();
-        self.caches.push(Cache { id, path, children, value: None, is_missing: false });
+        self.caches.push(Cache { id, path, caches_children, value: None, is_missing: false });
         self.use_curator(ctx);
         self.refresh_cache(id, ctx);
     }
@@ -30,7 +32,7 @@ impl Client {
     fn refresh_cache(&mut self, id: u64, ctx: &mut Ctx<'_>) {
         let Some(cache) = self.caches.iter().find(|cache| cache.id == id) else { return };
         let (path, watch) = (cache.path.clone(), true);
-        let request = match (cache.is_missing, cache.children) {
+        let request = match (cache.is_missing, cache.caches_children) {
             (true, _) => Request::Exists { path, watch },
             (false, true) => Request::Children { path, watch },
             (false, false) => Request::Get { path, watch },
@@ -38,20 +40,20 @@ impl Client {
         self.submit(request, Origin::Cache(id), ctx);
     }
 
-    pub(super) fn on_cache_reply(&mut self, id: u64, answer: Body, ctx: &mut Ctx<'_>) {
+    pub(super) fn on_cache_reply(&mut self, id: u64, response: Response, ctx: &mut Ctx<'_>) {
         let Some(cache) = self.caches.iter_mut().find(|cache| cache.id == id) else { return };
-        match answer {
-            Body::Children(names) => {
+        match response {
+            Response::Children(names) => {
                 cache.value = Some(names);
                 self.update_caller(ctx);
             }
-            Body::Data { data, .. } => cache.value = Some(vec![data]),
-            Body::Refused(_) if !cache.is_missing => {
+            Response::Data { data, .. } => cache.value = Some(vec![data]),
+            Response::Refused(_) if !cache.is_missing => {
                 (cache.value, cache.is_missing) = (None, true);
                 self.refresh_cache(id, ctx);
             }
             // The znode was created between the two reads.
-            Body::Stat(_) => {
+            Response::Stat(_) => {
                 cache.is_missing = false;
                 self.refresh_cache(id, ctx);
             }
@@ -73,11 +75,12 @@ impl Client {
     /// Refreshes the caches that have no watch, because their read failed or their session ended.
     pub(super) fn resume_caches(&mut self, ctx: &mut Ctx<'_>) {
         // A data watch left from waiting for the znode does not cover its children.
-        let fits = |cache: &Cache, mode: Mode| {
-            mode.is_once() && (mode == Mode::Children) == (cache.children && !cache.is_missing)
+        let is_matching_mode = |cache: &Cache, mode: WatchMode| {
+            mode.is_one_time() && (mode == WatchMode::Children) == (cache.caches_children && !cache.is_missing)
         };
-        let is_watched =
-            |cache: &Cache| self.watches.iter().any(|watch| watch.path == cache.path && fits(cache, watch.mode));
+        let is_watched = |cache: &Cache| {
+            self.watches.iter().any(|watch| watch.path == cache.path && is_matching_mode(cache, watch.mode))
+        };
         let stale = self.caches.iter().filter(|cache| !is_watched(cache) && !self.is_pending(Origin::Cache(cache.id)));
         for id in stale.map(|cache| cache.id).collect::<Vec<u64>>() {
             self.refresh_cache(id, ctx);

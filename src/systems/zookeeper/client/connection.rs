@@ -13,16 +13,17 @@ use crate::{Ctx, Output, Timer, config};
 /// The sleep after a socket is closed (`ClientCnxnSocketNIO.cleanup`).
 const CLEANUP_DELAY: Span = Span::millis(100);
 /// The bound of the random sleep before a connection attempt (`SendThread.startConnect`).
-const MAX_JITTER: Span = Span::seconds(1);
+const MAX_CONNECT_JITTER: Span = Span::seconds(1);
 /// The additional sleep after all servers were tried (`HostProvider.next`).
 pub const SPIN_DELAY: Span = Span::seconds(1);
 /// The longest pause between two connection attempts, without [`SPIN_DELAY`].
-pub const MAX_BACKOFF: Span = Span(CLEANUP_DELAY.0 + MAX_JITTER.0);
+pub const MAX_BACKOFF: Span = Span(CLEANUP_DELAY.0 + MAX_CONNECT_JITTER.0);
 /// A client that wakes up after this much idle time sends its ping this much earlier.
 const PING_MARGIN: Span = Span::seconds(1);
-/// `MAX_SEND_PING_INTERVAL`.
+/// The longest time without a ping (`MAX_SEND_PING_INTERVAL`).
 const MAX_PING_INTERVAL: Span = Span::seconds(10);
 
+/// The state of the connection loop.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum State {
     /// There is no handle. The next command creates one.
@@ -43,6 +44,7 @@ impl State {
     }
 }
 
+/// The connection loop of one `ZooKeeper` handle.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Connection {
     /// The current server, or the next one to try.
@@ -63,6 +65,7 @@ pub struct Connection {
 }
 
 impl Connection {
+    /// Returns the state without a handle. The next handle first tries `server`.
     pub fn closed(server: NodeId) -> Connection {
         Connection {
             server,
@@ -84,12 +87,12 @@ impl Client {
         if self.session.exists() { self.session.timeout } else { self.config.session_timeout }
     }
 
-    /// `connectTimeout`: it covers both the TCP connection and the handshake.
+    /// The timeout for the TCP connection and the handshake together (`connectTimeout`).
     pub fn connect_timeout(&self) -> Span {
         Span(self.session_timeout().0 / u64::from(self.config.zab.server_count()))
     }
 
-    /// `readTimeout`: a third of the session timeout remains to find another server.
+    /// Two thirds of the session timeout (`readTimeout`), so that a third remains to find another server.
     fn read_timeout(&self) -> Span {
         Span(self.session_timeout().0 * 2 / 3)
     }
@@ -147,8 +150,8 @@ impl Client {
 
     /// Fails all requests, sent or not, and schedules the next attempt (`SendThread.cleanAndNotifyState`).
     ///
-    /// A new handle keeps its unsent requests until it has tried every server once. This stands for an application that waits for
-    /// its first connection before it sends anything.
+    /// A new handle keeps its unsent requests until it has tried every server once. This models an application that
+    /// waits for its first connection before it sends anything.
     pub(super) fn clean_up(&mut self, ctx: &mut Ctx<'_>) {
         let servers = self.config.zab.server_count();
         self.connection.failures = self.connection.failures.saturating_add(1);
@@ -159,14 +162,15 @@ impl Client {
             return;
         }
         let connection = &mut self.connection;
-        let step = u16::from(!self.config.flaws.no_failover);
-        let in_turn = NodeId((connection.server.0 + step) % servers);
-        connection.server = connection.rw_server.take().unwrap_or(in_turn);
+        let step = u16::from(!self.config.bugs.no_failover);
+        let next_server = NodeId((connection.server.0 + step) % servers);
+        connection.server = connection.rw_server.take().unwrap_or(next_server);
         connection.state = State::Backoff;
-        let jitter = if connection.is_first_connect { 0 } else { ctx.random("reconnect", MAX_JITTER.0 / 1_000) };
+        let jitter =
+            if connection.is_first_connect { 0 } else { ctx.random("reconnect", MAX_CONNECT_JITTER.0 / 1_000) };
         let spin = if connection.server == connection.last_connected { SPIN_DELAY } else { Span::ZERO };
         ctx.set_timer(Timer::Retry, Span::millis(jitter) + spin);
-        self.fail_requests("ConnectionLoss", is_first_round || self.config.flaws.keeps_unsent_requests, ctx);
+        self.fail_requests("ConnectionLoss", is_first_round || self.config.bugs.keeps_unsent_requests, ctx);
     }
 
     /// The `use` command: moves to another server at once. Only requests that were already sent fail.

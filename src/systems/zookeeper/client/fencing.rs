@@ -22,14 +22,14 @@ impl Client {
             return;
         }
         let number = self.next_xid();
-        self.writes.push((number, operation));
+        self.pending_writes.push((number, operation));
         ctx.set_timer(Timer::Write(number), WRITE_TIMEOUT);
         ctx.send(self.config.resource(), Message::Write { number, token: token.to_u64(), value });
     }
 
     fn take_write(&mut self, number: u64) -> Option<OperationId> {
-        let index = self.writes.iter().position(|(pending, _)| *pending == number)?;
-        Some(self.writes.remove(index).1)
+        let index = self.pending_writes.iter().position(|(pending, _)| *pending == number)?;
+        Some(self.pending_writes.remove(index).1)
     }
 
     pub(super) fn on_written(&mut self, number: u64, is_accepted: bool, ctx: &mut Ctx<'_>) {

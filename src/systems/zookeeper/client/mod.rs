@@ -32,12 +32,13 @@ use super::{Config, Ctx, Input, Operation, Timer, ZooKeeper};
 /// Commands are dropped while this many requests are pending.
 const MAX_PENDING: usize = 64;
 
+/// A client process: one `ZooKeeper` handle at a time, and the Curator recipes that use it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     config: Config,
     pub connection: Connection,
     pub session: Session,
-    search: ReadWriteSearch,
+    rw_search: ReadWriteSearch,
     /// The zxid of the latest reply (`ClientCnxn.lastZxid`). Watch events and ping replies do not advance it.
     pub last_zxid_seen: Zxid,
     /// Sent requests (`pendingQueue`), followed by unsent ones (`outgoingQueue`).
@@ -52,19 +53,20 @@ pub struct Client {
     /// The process exits once its session is closed.
     is_stopping: bool,
     /// Pending writes to the resource.
-    writes: Vec<(u64, OperationId)>,
+    pending_writes: Vec<(u64, OperationId)>,
     /// The service instance, caller or scaler that runs in this process.
-    pub part: Option<Box<Application>>,
+    pub application: Option<Box<Application>>,
 }
 
 impl Client {
+    /// Creates a client without a handle. Clients are spread over the servers in order.
     pub fn boot(config: Config, ctx: &Ctx<'_>) -> Client {
         let server = NodeId((ctx.me().0 - config.zab.server_count()) % config.zab.server_count());
         Client {
             config,
             connection: Connection::closed(server),
             session: Session::default(),
-            search: ReadWriteSearch::after(server),
+            rw_search: ReadWriteSearch::starting_after(server),
             last_zxid_seen: Zxid::ZERO,
             queue: Vec::new(),
             last_xid: ctx.monotonic().0,
@@ -73,8 +75,8 @@ impl Client {
             caches: Vec::new(),
             uses_curator: false,
             is_stopping: false,
-            writes: Vec::new(),
-            part: None,
+            pending_writes: Vec::new(),
+            application: None,
         }
     }
 
@@ -87,7 +89,9 @@ impl Client {
             Event::Message { body: Message::Written { number, is_accepted }, .. } => {
                 self.on_written(number, is_accepted, ctx);
             }
-            Event::Message { from, body: Message::Mode { writes } } => self.on_isro_reply(from, writes, ctx),
+            Event::Message { from, body: Message::Mode { writes: is_read_write } } => {
+                self.on_isro_reply(from, is_read_write, ctx)
+            }
             Event::Message { from, body } if from == server && matches!(state, State::Handshake | State::Connected) => {
                 self.record_receive(ctx);
                 self.on_message(body, ctx);
@@ -154,15 +158,15 @@ impl Client {
     fn on_message(&mut self, body: Message, ctx: &mut Ctx<'_>) {
         match body {
             Message::Zab(zab::Message::Reply { xid, reply }) => match reply {
-                Reply::Done { response: answer, at } => self.on_reply(xid, answer, at, ctx),
-                Reply::Refused { error: why, at } => self.on_reconfig_rejected(xid, why.as_str(), at, ctx),
+                Reply::Done { response, at } => self.on_reply(xid, response, at, ctx),
+                Reply::Refused { error, at } => self.on_reconfig_rejected(xid, error.as_str(), at, ctx),
                 // A real server closes the connection in both cases.
                 Reply::NotServing | Reply::ServerBehind => self.close_socket(ctx),
             },
             Message::Resumed { timeout: Some(_) } => self.on_connected(ctx),
             Message::Resumed { timeout: None } => {
                 ctx.note("{0} learns that its session has expired", [ctx.me().into()]);
-                self.expire(ctx);
+                self.on_session_expired(ctx);
             }
             Message::Event { path, event_type, zxid } => self.on_watch_event(&path, event_type, zxid, ctx),
             Message::Pong { zxid } => self.on_pong(zxid, ctx),
@@ -180,7 +184,7 @@ impl Client {
         self.record_send(ctx);
     }
 
-    fn send_request(&mut self, xid: u64, call: Call<crate::tree::Tree>, ctx: &mut Ctx<'_>) {
+    fn send_request(&mut self, xid: u64, call: Call<crate::tree::DataTree>, ctx: &mut Ctx<'_>) {
         self.send(Message::Zab(zab::Message::ClientRequest { xid, call, last_zxid_seen: self.last_zxid_seen }), ctx);
     }
 }

@@ -1,4 +1,4 @@
-//! How Curator's recipes handle a lost connection and a lost session.
+//! Curator's handling of a lost connection and a lost session.
 //!
 //! A blocking call first waits for a connection, then retries by `ExponentialBackoffRetry(1000, 3)`, and finally fails
 //! (`RetryLoop.callWithRetry`). A leader latch and a guaranteed delete run in the background and resume on every reconnect.
@@ -9,17 +9,17 @@ use sim::{Completion, Span};
 
 use super::Client;
 use super::queue::Origin;
-use super::recipe::{Kind, Phase, Recipe};
+use super::recipe::{Phase, Recipe, RecipeKind};
 use crate::{Ctx, Timer};
 
-/// `CuratorFrameworkFactory.DEFAULT_CONNECTION_TIMEOUT_MS`.
+/// How long a blocking call waits for a connection (`CuratorFrameworkFactory.DEFAULT_CONNECTION_TIMEOUT_MS`).
 const CONNECTION_TIMEOUT: Span = Span::seconds(15);
 const BASE_SLEEP: Span = Span::seconds(1);
 const MAX_RETRIES: u8 = 3;
 
 impl Recipe {
     fn is_background(&self) -> bool {
-        if self.phase == Phase::Deleting { self.operation.is_none() } else { self.kind == Kind::LeaderLatch }
+        if self.phase == Phase::Deleting { self.operation.is_none() } else { self.kind == RecipeKind::LeaderLatch }
     }
 }
 
@@ -47,18 +47,18 @@ impl Client {
     }
 
     fn await_connection(&mut self, id: u64, ctx: &mut Ctx<'_>) {
-        if self.recipe(id).is_some_and(|recipe| !recipe.is_background()) {
+        if self.recipe_mut(id).is_some_and(|recipe| !recipe.is_background()) {
             ctx.set_timer(Timer::Recipe(id), CONNECTION_TIMEOUT);
         }
     }
 
-    /// SUSPENDED. The `Disconnected` event also wakes every recipe that is blocked on a watch.
+    /// Handles Curator's SUSPENDED. The `Disconnected` event also wakes every recipe that is blocked on a watch.
     pub(super) fn on_suspended(&mut self, ctx: &mut Ctx<'_>) {
         self.start_session_timer(ctx);
         let waiting = self.idle_recipes(|recipe| matches!(recipe.phase, Phase::Waiting(_)));
         for id in waiting {
-            let Some(recipe) = self.recipe(id) else { continue };
-            if let Kind::Barrier(_) = recipe.kind {
+            let Some(recipe) = self.recipe_mut(id) else { continue };
+            if let RecipeKind::Barrier(_) = recipe.kind {
                 // `DistributedDoubleBarrier.enter` does not retry.
                 recipe.phase = Phase::Deleting;
                 if let Some(operation) = recipe.operation.take() {
@@ -71,7 +71,7 @@ impl Client {
         }
     }
 
-    /// RECONNECTED.
+    /// Handles Curator's RECONNECTED: every idle recipe sends the request of its current phase.
     pub(super) fn resume_recipes(&mut self, ctx: &mut Ctx<'_>) {
         for id in self.idle_recipes(|_| true) {
             self.resume_recipe(id, ctx);
@@ -84,10 +84,10 @@ impl Client {
         self.recipes.iter().filter(is_idle).filter(|recipe| filter(recipe)).map(|recipe| recipe.id).collect()
     }
 
-    /// LOST. Locks and memberships are gone. Waiters start again with a new znode (`LockInternals.attemptLock`), and so does a
-    /// leader latch (`LeaderLatch.reset`).
+    /// Handles Curator's LOST. Locks and memberships are gone. Waiters start again with a new znode
+    /// (`LockInternals.attemptLock`), and so does a leader latch (`LeaderLatch.reset`).
     pub(super) fn on_session_lost(&mut self) {
-        self.recipes.retain(|recipe| recipe.phase != Phase::Held || recipe.kind == Kind::LeaderLatch);
+        self.recipes.retain(|recipe| recipe.phase != Phase::Held || recipe.kind == RecipeKind::LeaderLatch);
         for recipe in self.recipes.iter_mut().filter(|recipe| recipe.phase != Phase::Deleting) {
             (recipe.phase, recipe.znode) = (Phase::New, None);
         }
@@ -95,7 +95,7 @@ impl Client {
 
     /// A recipe's request failed with `ConnectionLoss` or `SessionExpired` (`RetryLoopImpl.takeException`).
     pub(super) fn on_recipe_error(&mut self, id: u64, error: &'static str, ctx: &mut Ctx<'_>) {
-        let Some(recipe) = self.recipe(id).filter(|recipe| !recipe.is_background()) else { return };
+        let Some(recipe) = self.recipe_mut(id).filter(|recipe| !recipe.is_background()) else { return };
         if recipe.retries < MAX_RETRIES {
             recipe.retries += 1;
             recipe.is_sleeping = true;
@@ -114,7 +114,7 @@ impl Client {
             // The znode is deleted in the background (`FailedDeleteManager`, `FindAndDeleteProtectedNodeInBackground`).
             let completion = match recipe.error {
                 Some(error) => Completion::Failed(error),
-                None if was_deleting || matches!(recipe.kind, Kind::Group | Kind::Queue) => {
+                None if was_deleting || matches!(recipe.kind, RecipeKind::Group | RecipeKind::Queue) => {
                     Completion::Indeterminate(error)
                 }
                 None => Completion::Failed(error),

@@ -8,9 +8,10 @@ use zab::{Call, Zxid};
 use super::Client;
 use super::connection::{Connection, State};
 use super::queue::{Origin, Packet};
-use crate::tree::{Body, Request};
+use crate::tree::{Request, Response};
 use crate::{Ctx, Output, Timer, config};
 
+/// The client's view of its session.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Session {
     /// None before the first connection, and for a read-only session.
@@ -28,6 +29,7 @@ pub struct Session {
 }
 
 impl Session {
+    /// Whether the client has a global or a read-only session, connected or not.
     pub fn exists(&self) -> bool {
         self.id.is_some() || self.is_read_only
     }
@@ -41,23 +43,23 @@ impl Session {
 impl Client {
     pub(super) fn create_session(&mut self, ctx: &mut Ctx<'_>) {
         let xid = self.next_xid();
-        let call = Call::Op(Request::Open { timeout: self.config.session_timeout }.into());
+        let call = Call::Op(Request::CreateSession { timeout: self.config.session_timeout }.into());
         let packet =
             Packet { xid, call: call.clone(), origin: Origin::Session, is_sent: true, queued_at: ctx.monotonic() };
         self.queue.insert(0, packet);
         self.send_request(xid, call, ctx);
     }
 
-    pub(super) fn on_session_created(&mut self, answer: &Body, ctx: &mut Ctx<'_>) {
-        self.session = match *answer {
-            Body::Session { id, timeout } => {
+    pub(super) fn on_session_created(&mut self, response: &Response, ctx: &mut Ctx<'_>) {
+        self.session = match *response {
+            Response::Session { id, timeout } => {
                 ctx.note(
                     "{0} opens session {1} with a timeout of {2}",
                     [ctx.me().into(), id.into(), timeout.to_string().into()],
                 );
                 Session { id: Some(id), timeout, ..Session::default() }
             }
-            Body::ReadOnly { timeout } => Session { timeout, is_read_only: true, ..Session::default() },
+            Response::ReadOnly { timeout } => Session { timeout, is_read_only: true, ..Session::default() },
             _ => return,
         };
         self.on_connected(ctx);
@@ -80,11 +82,11 @@ impl Client {
         self.flush(ctx);
         self.resume_recipes(ctx);
         self.resume_caches(ctx);
-        self.register_again(ctx);
+        self.reregister_instance(ctx);
     }
 
-    /// Expires the session if no server was heard for 4/3 of its timeout (`expirationTimeout`, ZOOKEEPER-4508), and returns whether
-    /// it did. As upstream, this is checked only when a connection attempt starts or times out.
+    /// Expires the session if no server has responded for 4/3 of its timeout (`expirationTimeout`, ZOOKEEPER-4508), and
+    /// returns whether it did. As upstream, this is checked only when a connection attempt starts or times out.
     pub(super) fn check_expiration(&mut self, ctx: &mut Ctx<'_>) -> bool {
         let idle = ctx.monotonic().since(self.connection.last_heard);
         let is_due = self.config.client_expires && self.session.exists() && idle.0 >= self.session.timeout.0 * 4 / 3;
@@ -93,7 +95,7 @@ impl Client {
                 "{0} expires its own session: it has not heard from a server for 4/3 of the session timeout",
                 [ctx.me().into()],
             );
-            self.give_up_session(ctx);
+            self.abandon_session(ctx);
         }
         is_due
     }
@@ -101,19 +103,19 @@ impl Client {
     /// Curator has been suspended for a whole session timeout (`ConnectionStateManager.checkSessionExpiration`).
     pub(super) fn inject_session_expiration(&mut self, ctx: &mut Ctx<'_>) {
         ctx.note("{0} gives up its session: Curator has been suspended for the session timeout", [ctx.me().into()]);
-        self.give_up_session(ctx);
+        self.abandon_session(ctx);
     }
 
-    fn give_up_session(&mut self, ctx: &mut Ctx<'_>) {
+    fn abandon_session(&mut self, ctx: &mut Ctx<'_>) {
         if let Some(session) = self.session.id {
             ctx.output(Output::SessionExpired { session });
         }
-        self.expire(ctx);
+        self.on_session_expired(ctx);
     }
 
     /// The `Expired` event. Queued requests fail with `SessionExpired`.
-    pub(super) fn expire(&mut self, ctx: &mut Ctx<'_>) {
-        ctx.mark_as(config::EXPIRED, "session expired", []);
+    pub(super) fn on_session_expired(&mut self, ctx: &mut Ctx<'_>) {
+        ctx.mark_as(config::SESSION_EXPIRED, "session expired", []);
         // Recipes that were started after `close` belong to the next session.
         if !self.is_closing() {
             self.on_session_lost();
@@ -132,7 +134,8 @@ impl Client {
         self.last_zxid_seen = Zxid::ZERO;
         self.watches.clear();
         self.fail_requests(error, false, ctx);
-        let is_registered = self.part.as_ref().is_some_and(|part| part.serving_address().is_some());
+        let is_registered =
+            self.application.as_ref().is_some_and(|application| application.serving_address().is_some());
         if self.is_stopping {
             ctx.exit();
         } else if is_registered || !self.queue.is_empty() || !self.recipes.is_empty() || !self.caches.is_empty() {
@@ -151,7 +154,7 @@ impl Client {
         self.cancel_recipes("session closed", ctx);
         self.caches.clear();
         if self.connection.state != State::Closed {
-            self.submit(Request::Close { session: 0 }, Origin::Close, ctx);
+            self.submit(Request::CloseSession { session: 0 }, Origin::Close, ctx);
         }
         if !self.is_stopping {
             self.start_service(ctx);

@@ -8,16 +8,16 @@ use zab::describe::cluster::{role_summary, voter_rows};
 use zab::describe::log::log_view;
 use zab::describe::{committed_label, epoch};
 
-use super::tree::{leaves, queues};
+use super::tree::{lock_queues, znode_tree};
 use crate::client::Client;
 use crate::client::connection::State;
-use crate::client::recipe::{Kind, Phase};
-use crate::invariants::leader;
+use crate::client::recipe::{Phase, RecipeKind};
+use crate::properties::leader;
 use crate::resource::Resource;
-use crate::server::{ReadOnly, Server};
+use crate::server::{ReadOnlyMode, Server};
 use crate::{Node, Role, ZooKeeper};
 
-pub fn view(world: &World<ZooKeeper>, id: NodeId) -> NodeView {
+pub fn node_view(world: &World<ZooKeeper>, id: NodeId) -> NodeView {
     match world.node(id) {
         Some(Node::Server(server)) => server_view(world, id, server),
         Some(Node::Client(client)) => services::describe::node_view(world, id, client_view(world, id, client)),
@@ -29,8 +29,8 @@ pub fn view(world: &World<ZooKeeper>, id: NodeId) -> NodeView {
                 Role::Resource => "resource",
                 Role::Service(role) => return services::describe::role_view(role),
             };
-            let end = world.host(id).disk.stable().last().zxid;
-            let rows = if role == "server" { vec![Row::new("last zxid on disk", end)] } else { Vec::new() };
+            let last_zxid = world.host(id).disk.stable().last().zxid;
+            let rows = if role == "server" { vec![Row::new("last zxid on disk", last_zxid)] } else { Vec::new() };
             NodeView { label: role.into(), role: role.to_owned(), rows, ..NodeView::default() }
         }
     }
@@ -39,14 +39,14 @@ pub fn view(world: &World<ZooKeeper>, id: NodeId) -> NodeView {
 fn server_view(world: &World<ZooKeeper>, id: NodeId, server: &Server) -> NodeView {
     let name = |id: NodeId| world.roster().name(id);
     let newest = leader(world).map_or(0, |(_, server)| server.zab.journal.current_epoch());
-    let number = server.zab.epoch();
-    let behind = number < newest;
-    let (mut label, role, standing) = role_summary(&server.zab, number, behind, &name);
-    if server.read_only == ReadOnly::Serving {
+    let epoch_number = server.zab.epoch();
+    let has_stale_epoch = epoch_number < newest;
+    let (mut label, role, role_style) = role_summary(&server.zab, epoch_number, has_stale_epoch, &name);
+    if server.read_only == ReadOnlyMode::Serving {
         label = text!("read-only");
     }
     let tree = &server.zab.machine;
-    let leads = leader(world).is_some_and(|(leader, _)| leader == id);
+    let is_leader = leader(world).is_some_and(|(leader, _)| leader == id);
     let mut rows = vec![
         Row::new("applied", server.zab.applied.zxid),
         Row::new("znodes", tree.nodes.len() - 1),
@@ -57,32 +57,32 @@ fn server_view(world: &World<ZooKeeper>, id: NodeId, server: &Server) -> NodeVie
     NodeView {
         label,
         role: role.to_owned(),
-        role_style: standing,
-        epoch: Some(epoch(number)),
-        has_stale_epoch: behind,
+        role_style,
+        epoch: Some(epoch(epoch_number)),
+        has_stale_epoch,
         last: Some(server.zab.journal.log().last().zxid.to_string()),
         committed: committed_label(&server.zab),
         log: Some(log_view(&server.zab)),
         progress: vec![LogProgress { stage: "nodes".to_owned(), upto: tree.nodes.len() as u64 - 1 }],
-        queues: if leads { queues(world) } else { Vec::new() },
-        tree: if leads { leaves(world) } else { Vec::new() },
+        queues: if is_leader { lock_queues(world) } else { Vec::new() },
+        tree: if is_leader { znode_tree(world) } else { Vec::new() },
         rows,
         ..NodeView::default()
     }
 }
 
 fn client_view(world: &World<ZooKeeper>, id: NodeId, client: &Client) -> NodeView {
-    let slot = world.host(id);
-    let now = slot.clock.monotonic(world.now());
+    let host = world.host(id);
+    let now = host.clock.monotonic(world.now());
     let session = &client.session;
     // The client can assume that its session lasts until then.
-    let left = session.id.map(|id| Gauge {
+    let session_gauge = session.id.map(|id| Gauge {
         label: text!("session {id}"),
         ends_at: world.now() + (client.connection.last_heard + session.timeout).since(now),
         span: session.timeout,
     });
-    let is_sure = session.is_connected();
-    let (label, standing) = match (is_sure, session.id) {
+    let is_connected = session.is_connected();
+    let (label, role_style) = match (is_connected, session.id) {
         (true, _) if session.is_read_only => ("connected, read-only", RoleStyle::Observer),
         (true, _) => ("connected", RoleStyle::Follower),
         (_, Some(_)) => ("suspended", RoleStyle::Looking),
@@ -93,20 +93,22 @@ fn client_view(world: &World<ZooKeeper>, id: NodeId, client: &Client) -> NodeVie
     let mut role = "client";
     let mut beliefs = Vec::new();
     for recipe in &client.recipes {
-        if recipe.phase == Phase::Held && matches!(recipe.kind, Kind::Lock | Kind::LeaderLatch | Kind::ReadLock) {
+        if recipe.phase == Phase::Held
+            && matches!(recipe.kind, RecipeKind::Lock | RecipeKind::LeaderLatch | RecipeKind::ReadLock)
+        {
             role = "holder";
             beliefs.push(BelievedLock {
                 resource: recipe.name.to_string(),
                 token: recipe.token().map(|zxid| format!("#{zxid}")),
-                certainty: if is_sure { Certainty::Settled } else { Certainty::Uncertain },
-                gauge: left.clone(),
+                certainty: if is_connected { Certainty::Settled } else { Certainty::Uncertain },
+                gauge: session_gauge.clone(),
             });
         } else if role == "client" && !matches!(recipe.phase, Phase::Held | Phase::Deleting) {
             role = "waiter";
         }
     }
     let mut rows = vec![Row::new(
-        if is_sure { "connected to" } else { "next server" },
+        if is_connected { "connected to" } else { "next server" },
         Text::data(world.roster().name(client.connection.server)),
     )];
     rows.extend(session.id.map(|id| Row::new("session", id)));
@@ -120,8 +122,8 @@ fn client_view(world: &World<ZooKeeper>, id: NodeId, client: &Client) -> NodeVie
     NodeView {
         label: label.into(),
         role: role.to_owned(),
-        role_style: standing,
-        session: left,
+        role_style,
+        session: session_gauge,
         beliefs,
         rows,
         ..NodeView::default()
@@ -131,12 +133,12 @@ fn client_view(world: &World<ZooKeeper>, id: NodeId, client: &Client) -> NodeVie
 fn resource_view(world: &World<ZooKeeper>, resource: &Resource) -> NodeView {
     let zxid = |token: u64| format!("#{}", Zxid::from_u64(token));
     let highest = zxid(resource.fence.highest);
-    let mut strip = ResourceLog::from_fence(&resource.fence, zxid, |id| world.roster().name(id));
-    strip.note = text!("highest fencing token seen: {highest}");
+    let mut log = ResourceLog::from_fence(&resource.fence, zxid, |id| world.roster().name(id));
+    log.note = text!("highest fencing token seen: {highest}");
     NodeView {
         label: text!("fencing token {highest}"),
         role: "resource".to_owned(),
-        resource_log: Some(strip),
+        resource_log: Some(log),
         rows: vec![Row::new("highest fencing token", highest)],
         ..NodeView::default()
     }

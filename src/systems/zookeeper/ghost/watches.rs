@@ -1,4 +1,4 @@
-//! Checks that watches deliver what ZooKeeper guarantees.
+//! Checks ZooKeeper's delivery guarantee for watches.
 //!
 //! A server sends a watch event before any reply that reflects the change. So once a client has a reply or a ping reply at some
 //! zxid, every watch must have fired for the changes up to that zxid. There are two documented exceptions, both for changes made
@@ -9,17 +9,18 @@ use machines::key_value::Word;
 use sim::{ChunkedLog, NodeId};
 
 use crate::tree::Change;
-use crate::watches::Mode;
+use crate::watches::WatchMode;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Watch {
     client: NodeId,
     path: Word,
-    mode: Mode,
+    mode: WatchMode,
     /// Changes up to this zxid are checked or exempt. None from a disconnection until the next reply, for the two exceptions.
     checked_upto: Option<u64>,
 }
 
+/// Tracks committed changes, registered watches and delivered events.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct WatchChecker {
     /// Committed changes in zxid order. A transaction that servers only applied while synchronizing is missing.
@@ -38,21 +39,25 @@ impl WatchChecker {
         }
     }
 
-    pub fn add(&mut self, client: NodeId, path: Word, mode: Mode, zxid: u64) {
+    /// Tracks a watch that was set by a reply at `zxid`.
+    pub fn add(&mut self, client: NodeId, path: Word, mode: WatchMode, zxid: u64) {
         self.watches.push(Watch { client, path, mode, checked_upto: Some(zxid) });
     }
 
+    /// Records a delivered event, and removes the one-time watches that it fires.
     pub fn record_event(&mut self, client: NodeId, event: Change) {
-        let fires = |watch: &Watch| watch.client == client && watch.mode.covers(&watch.path, &event.path, event.what);
-        self.watches.retain(|watch| !(fires(watch) && watch.mode.is_once()));
+        let fires =
+            |watch: &Watch| watch.client == client && watch.mode.covers(&watch.path, &event.path, event.event_type);
+        self.watches.retain(|watch| !(fires(watch) && watch.mode.is_one_time()));
         if self.watches.iter().any(fires) {
             self.events.push((client, event));
         }
     }
 
+    /// Exempts the client's persistent and existence watches until its next reply.
     pub fn on_disconnected(&mut self, client: NodeId) {
         for watch in self.watches.iter_mut().filter(|watch| watch.client == client) {
-            if !matches!(watch.mode, Mode::Data | Mode::Children) {
+            if !matches!(watch.mode, WatchMode::Data | WatchMode::Children) {
                 watch.checked_upto = None;
             }
         }
@@ -74,7 +79,7 @@ impl WatchChecker {
                 (changes.first_index()..changes.next_index()).rev().filter_map(|index| changes.get(index));
             let due = newest_first.take_while(|change| change.zxid > from).filter(|change| change.zxid <= zxid);
             let is_delivered = |change: &Change| events.iter().any(|(to, event)| *to == client && event == change);
-            let missed = due.filter(|change| watch.mode.covers(&watch.path, &change.path, change.what));
+            let missed = due.filter(|change| watch.mode.covers(&watch.path, &change.path, change.event_type));
             match missed.filter(|change| !is_delivered(change)).last() {
                 Some(change) => return Some(Err(change.clone())),
                 None => result = Some(Ok(())),

@@ -1,23 +1,23 @@
 //! Tests that run the simulator.
 
-mod behaviours;
+mod server;
 mod client;
 mod read_only;
 mod recipes;
 mod recorded;
 mod seeds;
-mod serving;
+mod registry;
 
 use sim::testing::HistoryEvent;
 use sim::{Completion, NodeId, Span};
 
 use super::client::Client;
-use super::{Node, Outcome, ZooKeeper, invariants};
+use super::{Node, Outcome, ZooKeeper, properties};
 
 pub type Run = sim::testing::TestRun<ZooKeeper>;
 
 /// Three servers that have elected n3. The clients are nodes 3, 4 and 5, and start at n1, n2 and n3.
-fn started(seed: u64, options: &[(&str, &str)]) -> Run {
+fn cluster(seed: u64, options: &[(&str, &str)]) -> Run {
     let mut run = Run::new(seed, options, &[]);
     run.run_for(Span::seconds(1));
     run
@@ -29,7 +29,7 @@ fn client(run: &Run, id: u16) -> &Client {
 }
 
 /// The results of a client's operations so far.
-fn results(run: &Run, id: u16) -> Vec<Completion<Outcome>> {
+fn completions(run: &Run, id: u16) -> Vec<Completion<Outcome>> {
     let own = run.trace.history.iter().filter(|(operation, _)| operation.client == NodeId(id));
     own.filter_map(|(_, entry)| if let HistoryEvent::Completed(result) = entry { Some(result.clone()) } else { None })
         .collect()
@@ -37,7 +37,7 @@ fn results(run: &Run, id: u16) -> Vec<Completion<Outcome>> {
 
 /// Runs until `is_done`, and returns the elapsed milliseconds.
 #[track_caller]
-fn wait(run: &mut Run, is_done: impl Fn(&Run) -> bool) -> u64 {
+fn run_until(run: &mut Run, is_done: impl Fn(&Run) -> bool) -> u64 {
     let start = run.world.now();
     while !is_done(run) {
         assert!(run.world.now().since(start) < Span::seconds(120), "timed out\n{run}");
@@ -50,13 +50,13 @@ fn wait(run: &mut Run, is_done: impl Fn(&Run) -> bool) -> u64 {
 /// Runs one command to its end, and returns its result and the elapsed milliseconds.
 #[track_caller]
 fn call(run: &mut Run, id: u16, command: &str) -> (Completion<Outcome>, u64) {
-    let index = results(run, id).len();
+    let index = completions(run, id).len();
     run.input(id, command);
-    let elapsed = wait(run, |run| results(run, id).len() > index);
-    (results(run, id).swap_remove(index), elapsed)
+    let elapsed = run_until(run, |run| completions(run, id).len() > index);
+    (completions(run, id).swap_remove(index), elapsed)
 }
 
 /// The number of children that the leader has under `path`.
-fn children(run: &Run, path: &str) -> usize {
-    invariants::leader(&run.world).expect("a leader").1.zab.machine.children(path).count()
+fn child_count(run: &Run, path: &str) -> usize {
+    properties::leader(&run.world).expect("a leader").1.zab.machine.children(path).count()
 }

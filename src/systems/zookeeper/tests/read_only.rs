@@ -4,8 +4,8 @@ use sim::{CrashKind, Span};
 
 use super::Run;
 
-/// Clients 3 and 4; the first server is cut off from the other two, and client 3 from all but the first.
-fn cut_off(read_only: &str) -> Run {
+/// Nodes 3 and 4 are clients. n1 is partitioned from the other servers, and node 3 can reach only n1.
+fn with_minority_server(read_only: &str) -> Run {
     let mut run = Run::new(1, &[("read_only", read_only), ("clients", "2")], &[]);
     run.run_for(Span::seconds(1));
     run.input(4, "create /x 1");
@@ -19,10 +19,10 @@ fn cut_off(read_only: &str) -> Run {
 
 /// `ReadOnlyRequestProcessor`: reads are served, and everything else is rejected, including `sync`.
 #[test]
-fn a_server_without_a_quorum_serves_reads_alone() {
-    let mut run = cut_off("on");
-    for words in ["get /x", "set /x 3", "sync", "multi set /x 3", "lock printer", "take jobs"] {
-        run.input(3, words);
+fn a_server_without_a_quorum_serves_only_reads() {
+    let mut run = with_minority_server("on");
+    for command in ["get /x", "set /x 3", "sync", "multi set /x 3", "lock printer", "take jobs"] {
+        run.input(3, command);
         run.run_for(Span::seconds(1));
     }
     assert_eq!(run.count("#3 connected, read-only"), 1, "{run}");
@@ -32,8 +32,8 @@ fn a_server_without_a_quorum_serves_reads_alone() {
 }
 
 #[test]
-fn without_the_option_nobody_is_served_in_a_minority() {
-    let mut run = cut_off("off");
+fn a_minority_server_rejects_clients_without_read_only_mode() {
+    let mut run = with_minority_server("off");
     run.input(3, "get /x");
     run.run_for(Span::seconds(30));
     assert_eq!(run.count("#3 connected") + run.count("#3 Done"), 0, "{run}");
@@ -42,7 +42,7 @@ fn without_the_option_nobody_is_served_in_a_minority() {
 /// `QuorumPeer.run` waits 2 s, or one tick if that is longer.
 #[test]
 fn read_only_mode_starts_after_a_grace_period() {
-    for (tick, least, most) in [("500ms", 2_000, 2_100), ("2s", 2_000, 2_100), ("5s", 5_000, 5_100)] {
+    for (tick, min_ms, max_ms) in [("500ms", 2_000, 2_100), ("2s", 2_000, 2_100), ("5s", 5_000, 5_100)] {
         let mut run = Run::new(1, &[("read_only", "on"), ("tick_time", tick)], &[]);
         run.run_for(Span::seconds(1));
         assert_eq!(run.count("enters read-only mode"), 0, "{run}");
@@ -55,8 +55,8 @@ fn read_only_mode_starts_after_a_grace_period() {
         while run.count("enters read-only mode") == 0 && run.world.now().since(from) < Span::seconds(60) {
             run.run_for(Span::millis(10));
         }
-        let took = run.world.now().since(from);
-        assert!((Span::millis(least)..Span::millis(most)).contains(&took), "{tick} {took:?}\n{run}");
+        let elapsed = run.world.now().since(from);
+        assert!((Span::millis(min_ms)..Span::millis(max_ms)).contains(&elapsed), "{tick} {elapsed:?}\n{run}");
     }
 }
 
@@ -79,8 +79,8 @@ fn a_global_session_is_not_resumed_read_only() {
 
 /// `ClientCnxn.pingRwServer`: the client moves to the first read-write server, where its watches fire.
 #[test]
-fn a_client_that_can_only_read_finds_a_server_that_writes() {
-    let mut run = cut_off("on");
+fn a_read_only_client_moves_to_a_read_write_server() {
+    let mut run = with_minority_server("on");
     run.input(3, "get -w /x");
     run.run_for(Span::seconds(1));
     run.set_partitioned(&[3], &[2], false);

@@ -3,39 +3,40 @@
 
 use machines::Machine;
 
-use crate::tree::{Request, Tree, Txn, What};
+use crate::tree::{DataTree, EventType, Request, Txn};
 
 const RECORDED: &str = include_str!("recorded.txt");
 
 #[test]
 fn replies_and_events_match_a_real_server() {
-    let (mut tree, mut zxid, mut compared) = (Tree::default(), 0, 0);
+    let (mut tree, mut zxid, mut compared) = (DataTree::default(), 0, 0);
     let mut events = Vec::new();
     for line in RECORDED.lines().filter(|line| !line.starts_with('#')) {
-        let (words, expected) = line.split_once(" -> ").expect(line);
-        if words == "event" {
+        let (request, expected) = line.split_once(" -> ").expect(line);
+        if request == "event" {
             assert!(!events.is_empty(), "{line}");
             assert_eq!(events.remove(0), expected, "{line}");
             continue;
         }
-        let txn = Txn { session: 0, ..Txn::from(Request::parse(words).expect(words)) };
-        let answer = if txn.request.is_read() {
+        let txn = Txn { session: 0, ..Txn::from(Request::parse(request).expect(request)) };
+        let response = if txn.request.is_read() {
             tree.read(&txn)
         } else {
             zxid += 1;
             tree.apply_at(zxid, &txn)
         };
-        let answer = if let crate::tree::Body::Multi(_) = answer { "done".to_owned() } else { answer.facts(0) };
-        assert_eq!(answer, expected, "{line}");
+        let response =
+            if let crate::tree::Response::Multi(_) = response { "done".to_owned() } else { response.to_record_line(0) };
+        assert_eq!(response, expected, "{line}");
         compared += 1;
-        for change in std::mem::take(&mut tree.news) {
-            let told = match change.what {
-                What::Created => "created",
-                What::Deleted => "deleted",
-                What::Data => "changed",
-                What::Children => continue,
+        for change in std::mem::take(&mut tree.pending_changes) {
+            let name = match change.event_type {
+                EventType::NodeCreated => "created",
+                EventType::NodeDeleted => "deleted",
+                EventType::NodeDataChanged => "changed",
+                EventType::NodeChildrenChanged => continue,
             };
-            events.push(format!("{told} {}", change.path));
+            events.push(format!("{name} {}", change.path));
         }
     }
     assert!(events.is_empty(), "more was told: {events:?}");

@@ -58,7 +58,7 @@ fn random_faults_violate_no_property() {
     for seed in 1..120 {
         let run = play(seed);
         run.assert_invariants();
-        for (count, what) in done.iter_mut().zip([
+        for (count, event_type) in done.iter_mut().zip([
             "lock acquired",
             "write accepted",
             "watch fired",
@@ -66,10 +66,10 @@ fn random_faults_violate_no_property() {
             "suspended",
             "session ended",
         ]) {
-            *count += run.count(what);
+            *count += run.count(event_type);
         }
-        let verdict = run.check_property("sessions_of_the_dead_end");
-        assert!(matches!(verdict, PropertyResult::Holds), "{verdict:?}\n{run}");
+        let result = run.check_property("sessions_of_the_dead_end");
+        assert!(matches!(result, PropertyResult::Holds), "{result:?}\n{run}");
     }
     assert!(done.iter().all(|count| *count > 20), "all of it happened: {done:?}");
 }

@@ -1,6 +1,6 @@
 //! The replicated state: znodes and sessions. It combines the checks of `PrepRequestProcessor` with the changes of `DataTree`.
 
-mod answer;
+mod response;
 mod snapshot;
 mod request;
 
@@ -11,28 +11,42 @@ use serde::{Deserialize, Serialize};
 use sim::Span;
 use sim::fingerprint::hash_of;
 
-pub use answer::{Body, Refusal, Stat};
-pub use request::{Life, Request, Rules, Txn, validate_path};
+pub use request::{CreateMode, Request, Rules, Txn, validate_path};
+pub use response::{ErrorCode, Response, Stat};
 
 pub const ROOT: &str = "/";
 
+/// A node of the data tree (`DataNode`).
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, text::Inspect)]
 pub struct Znode {
     pub data: Word,
-    /// czxid, mzxid and pzxid.
-    pub created: u64,
-    pub modified: u64,
-    pub children_changed: u64,
-    /// ctime and mtime, in milliseconds.
-    pub created_at: u64,
-    pub modified_at: u64,
+    /// The zxid of the creation.
+    #[inspect(name = "created")]
+    pub czxid: u64,
+    /// The zxid of the last change of the data.
+    #[inspect(name = "modified")]
+    pub mzxid: u64,
+    /// The zxid of the last creation or deletion of a child.
+    #[inspect(name = "children_changed")]
+    pub pzxid: u64,
+    /// The wall-clock time of the creation, in milliseconds.
+    #[inspect(name = "created_at")]
+    pub ctime: u64,
+    /// The wall-clock time of the last change of the data, in milliseconds.
+    #[inspect(name = "modified_at")]
+    pub mtime: u64,
+    /// The number of changes of the data.
     pub version: u32,
     /// The number of children ever created, which is the next sequence number.
-    pub creations: u32,
-    pub children: u32,
+    #[inspect(name = "creations")]
+    pub next_sequence: u32,
+    #[inspect(name = "children")]
+    pub num_children: u32,
     /// The session that owns an ephemeral znode.
-    pub owner: Option<u64>,
-    pub life: Life,
+    #[inspect(name = "owner")]
+    pub ephemeral_owner: Option<u64>,
+    #[inspect(name = "life")]
+    pub mode: CreateMode,
 }
 
 /// A change that fires watches.
@@ -40,60 +54,70 @@ pub struct Znode {
 pub struct Change {
     pub zxid: u64,
     pub path: Word,
-    pub what: What,
+    #[inspect(name = "what")]
+    pub event_type: EventType,
 }
 
 /// The type of a watch event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
-pub enum What {
-    Created,
-    Deleted,
-    Data,
-    Children,
+pub enum EventType {
+    #[inspect(name = "Created")]
+    NodeCreated,
+    #[inspect(name = "Deleted")]
+    NodeDeleted,
+    #[inspect(name = "Data")]
+    NodeDataChanged,
+    #[inspect(name = "Children")]
+    NodeChildrenChanged,
 }
 
-impl What {
+impl EventType {
     /// The name of the event type in ZooKeeper (`Watcher.Event.EventType`).
-    pub fn event_type(self) -> &'static str {
+    pub fn name(self) -> &'static str {
         match self {
-            What::Created => "NodeCreated",
-            What::Deleted => "NodeDeleted",
-            What::Data => "NodeDataChanged",
-            What::Children => "NodeChildrenChanged",
+            EventType::NodeCreated => "NodeCreated",
+            EventType::NodeDeleted => "NodeDeleted",
+            EventType::NodeDataChanged => "NodeDataChanged",
+            EventType::NodeChildrenChanged => "NodeChildrenChanged",
         }
     }
 }
 
+/// Zab's state machine: the znodes by path, and the sessions. The root always exists.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
-pub struct Tree {
+#[inspect(name = "Tree")]
+pub struct DataTree {
     pub nodes: LiteMap<Word, Znode>,
     /// Sessions and their timeouts.
     pub sessions: LiteMap<u64, Span>,
-    opened: u64,
+    #[inspect(name = "opened")]
+    last_session_id: u64,
     /// Changes for which the server has not fired watches yet.
-    pub news: Vec<Change>,
+    #[inspect(name = "news")]
+    pub pending_changes: Vec<Change>,
 }
 
-impl Default for Tree {
-    fn default() -> Tree {
+impl Default for DataTree {
+    fn default() -> DataTree {
         let root = Znode {
             data: "".into(),
-            created: 0,
-            modified: 0,
-            children_changed: 0,
-            created_at: 0,
-            modified_at: 0,
+            czxid: 0,
+            mzxid: 0,
+            pzxid: 0,
+            ctime: 0,
+            mtime: 0,
             version: 0,
-            creations: 0,
-            children: 0,
-            owner: None,
-            life: Life::Persistent,
+            next_sequence: 0,
+            num_children: 0,
+            ephemeral_owner: None,
+            mode: CreateMode::Persistent,
         };
         let nodes = LiteMap::from_iter([(ROOT.into(), root)]);
-        Tree { nodes, sessions: LiteMap::new(), opened: 0, news: Vec::new() }
+        DataTree { nodes, sessions: LiteMap::new(), last_session_id: 0, pending_changes: Vec::new() }
     }
 }
 
+/// Returns the parent of an absolute path. The root is its own parent.
 pub fn parent(path: &str) -> &str {
     match path.rfind('/') {
         Some(0) | None => ROOT,
@@ -101,7 +125,7 @@ pub fn parent(path: &str) -> &str {
     }
 }
 
-impl Tree {
+impl DataTree {
     pub fn get(&self, path: &str) -> Option<&Znode> {
         self.nodes.get(path)
     }
@@ -115,165 +139,169 @@ impl Tree {
     /// Empty containers and expired TTL znodes, which the leader deletes (`ContainerManager`).
     pub fn expired_znodes(&self, now: u64) -> Vec<Word> {
         let is_expired = |node: &Znode| {
-            node.children == 0
-                && match node.life {
-                    Life::Container => node.creations > 0,
-                    Life::Ttl(ttl) => now.saturating_sub(node.modified_at) > ttl,
-                    Life::Persistent | Life::Ephemeral => false,
+            node.num_children == 0
+                && match node.mode {
+                    CreateMode::Container => node.next_sequence > 0,
+                    CreateMode::Ttl(ttl) => now.saturating_sub(node.mtime) > ttl,
+                    CreateMode::Persistent | CreateMode::Ephemeral => false,
                 }
         };
         self.nodes.iter().filter(|(_, node)| is_expired(node)).map(|(path, _)| path.clone()).collect()
     }
 
-    fn record_change(&mut self, zxid: u64, path: &str, what: What) {
-        self.news.push(Change { zxid, path: path.into(), what });
+    fn record_change(&mut self, zxid: u64, path: &str, event_type: EventType) {
+        self.pending_changes.push(Change { zxid, path: path.into(), event_type });
     }
 
-    fn create(&mut self, zxid: u64, txn: &Txn, request: &Request) -> Result<Body, Refusal> {
-        let Request::Create { path, data, life, is_sequential } = request else { return Ok(Body::Done) };
-        let parent_node = self.nodes.get_mut(parent(path)).ok_or(Refusal::NoNode)?;
-        if parent_node.owner.is_some() {
-            return Err(Refusal::NoChildrenForEphemerals);
+    fn create(&mut self, zxid: u64, txn: &Txn, request: &Request) -> Result<Response, ErrorCode> {
+        let Request::Create { path, data, mode, is_sequential } = request else { return Ok(Response::Done) };
+        let parent_node = self.nodes.get_mut(parent(path)).ok_or(ErrorCode::NoNode)?;
+        if parent_node.ephemeral_owner.is_some() {
+            return Err(ErrorCode::NoChildrenForEphemerals);
         }
-        let number = if txn.rules.counts_children { parent_node.children } else { parent_node.creations };
+        let number =
+            if txn.rules.sequence_from_child_count { parent_node.num_children } else { parent_node.next_sequence };
         let path: Word = if *is_sequential { format!("{path}{number:010}").into() } else { path.clone() };
         if self.nodes.contains_key(&path) {
-            return Err(if *is_sequential { Refusal::NumberTaken } else { Refusal::NodeExists });
+            return Err(if *is_sequential { ErrorCode::SequenceNumberReused } else { ErrorCode::NodeExists });
         }
         if let Some(parent_node) = self.nodes.get_mut(parent(&path)) {
-            parent_node.creations += 1;
-            parent_node.children += 1;
-            parent_node.children_changed = zxid;
+            parent_node.next_sequence += 1;
+            parent_node.num_children += 1;
+            parent_node.pzxid = zxid;
         }
         let node = Znode {
             data: data.clone(),
-            created: zxid,
-            modified: zxid,
-            children_changed: zxid,
-            created_at: txn.at,
-            modified_at: txn.at,
+            czxid: zxid,
+            mzxid: zxid,
+            pzxid: zxid,
+            ctime: txn.at,
+            mtime: txn.at,
             version: 0,
-            creations: 0,
-            children: 0,
-            owner: (*life == Life::Ephemeral).then_some(txn.session),
-            life: *life,
+            next_sequence: 0,
+            num_children: 0,
+            ephemeral_owner: (*mode == CreateMode::Ephemeral).then_some(txn.session),
+            mode: *mode,
         };
         self.nodes.insert(path.clone(), node);
-        self.record_change(zxid, &path, What::Created);
-        self.record_change(zxid, parent(&path), What::Children);
-        Ok(Body::Created(path))
+        self.record_change(zxid, &path, EventType::NodeCreated);
+        self.record_change(zxid, parent(&path), EventType::NodeChildrenChanged);
+        Ok(Response::Created(path))
     }
 
-    fn remove(&mut self, zxid: u64, path: &Word, stamps_parent: bool) {
+    fn remove(&mut self, zxid: u64, path: &Word, updates_pzxid: bool) {
         self.nodes.remove(path);
         if let Some(parent_node) = self.nodes.get_mut(parent(path)) {
-            parent_node.children = parent_node.children.saturating_sub(1);
-            if stamps_parent {
-                parent_node.children_changed = zxid;
+            parent_node.num_children = parent_node.num_children.saturating_sub(1);
+            if updates_pzxid {
+                parent_node.pzxid = zxid;
             }
         }
-        self.record_change(zxid, path, What::Deleted);
-        self.record_change(zxid, parent(path), What::Children);
+        self.record_change(zxid, path, EventType::NodeDeleted);
+        self.record_change(zxid, parent(path), EventType::NodeChildrenChanged);
     }
 
-    fn close(&mut self, zxid: u64, session: u64, rules: Rules) {
-        let is_own = |node: &Znode| node.owner == Some(session);
-        let own: Vec<Word> = self.nodes.iter().filter(|(_, node)| is_own(node)).map(|(path, _)| path.clone()).collect();
-        for path in own {
-            self.remove(zxid, &path, !rules.closes_quietly);
+    fn close_session(&mut self, zxid: u64, session: u64, rules: Rules) {
+        let is_owned = |node: &Znode| node.ephemeral_owner == Some(session);
+        let ephemerals: Vec<Word> =
+            self.nodes.iter().filter(|(_, node)| is_owned(node)).map(|(path, _)| path.clone()).collect();
+        for path in ephemerals {
+            self.remove(zxid, &path, !rules.skips_pzxid_on_close);
         }
         self.sessions.remove(&session);
     }
 
-    fn check_version(&mut self, path: &str, version: Option<u32>) -> Result<&mut Znode, Refusal> {
-        let node = self.nodes.get_mut(path).ok_or(Refusal::NoNode)?;
+    fn check_version(&mut self, path: &str, version: Option<u32>) -> Result<&mut Znode, ErrorCode> {
+        let node = self.nodes.get_mut(path).ok_or(ErrorCode::NoNode)?;
         if version.is_some_and(|version| version != node.version) {
-            return Err(Refusal::BadVersion);
+            return Err(ErrorCode::BadVersion);
         }
         Ok(node)
     }
 
-    fn execute(&mut self, zxid: u64, txn: &Txn, request: &Request) -> Result<Body, Refusal> {
+    fn execute(&mut self, zxid: u64, txn: &Txn, request: &Request) -> Result<Response, ErrorCode> {
         match request {
             // `PrepRequestProcessor.validateCreateRequest`.
-            Request::Create { life: Life::Ttl(_), .. } if !txn.rules.extended_types => Err(Refusal::Unimplemented),
+            Request::Create { mode: CreateMode::Ttl(_), .. } if !txn.rules.extended_types => {
+                Err(ErrorCode::Unimplemented)
+            }
             Request::Create { .. } => self.create(zxid, txn, request),
             // `PrepRequestProcessor.getParentPathAndValidate`.
-            Request::Delete { path, .. } if **path == *ROOT => Err(Refusal::BadArguments),
+            Request::Delete { path, .. } if **path == *ROOT => Err(ErrorCode::BadArguments),
             Request::Delete { path, version } => {
-                if self.check_version(path, *version)?.children > 0 {
-                    return Err(Refusal::NotEmpty);
+                if self.check_version(path, *version)?.num_children > 0 {
+                    return Err(ErrorCode::NotEmpty);
                 }
                 self.remove(zxid, path, true);
-                Ok(Body::Done)
+                Ok(Response::Done)
             }
             Request::Set { path, data, version } => {
                 let node = self.check_version(path, *version)?;
                 node.data.clone_from(data);
-                (node.modified, node.modified_at, node.version) = (zxid, txn.at, node.version + 1);
+                (node.mzxid, node.mtime, node.version) = (zxid, txn.at, node.version + 1);
                 let stat = Stat::of(node);
-                self.record_change(zxid, path, What::Data);
-                Ok(Body::Stat(stat))
+                self.record_change(zxid, path, EventType::NodeDataChanged);
+                Ok(Response::Stat(stat))
             }
-            Request::Check { path, version } => self.check_version(path, Some(*version)).map(|_| Body::Done),
-            _ => Ok(self.answer(request)),
+            Request::Check { path, version } => self.check_version(path, Some(*version)).map(|_| Response::Done),
+            _ => Ok(self.query(request)),
         }
     }
 
     /// Applies a multi atomically (`PrepRequestProcessor.rollbackPendingChanges`).
-    fn execute_multi(&mut self, zxid: u64, txn: &Txn, requests: &[Request]) -> Body {
-        let before = (!txn.rules.keeps_halves).then(|| self.clone());
-        let mut answers = Vec::new();
-        for (place, request) in requests.iter().enumerate() {
+    fn execute_multi(&mut self, zxid: u64, txn: &Txn, requests: &[Request]) -> Response {
+        let before = (!txn.rules.skips_multi_rollback).then(|| self.clone());
+        let mut responses = Vec::new();
+        for (index, request) in requests.iter().enumerate() {
             match self.execute(zxid, txn, request) {
-                Ok(answer) => answers.push(answer),
-                Err(why) => {
+                Ok(query) => responses.push(query),
+                Err(error) => {
                     *self = before.unwrap_or_else(|| self.clone());
-                    return Body::Aborted { place: place as u32, why };
+                    return Response::Aborted { index: index as u32, error };
                 }
             }
         }
-        Body::Multi(answers)
+        Response::Multi(responses)
     }
 
-    fn answer(&self, request: &Request) -> Body {
+    fn query(&self, request: &Request) -> Response {
         let (Request::Get { path, .. } | Request::Exists { path, .. } | Request::Children { path, .. }) = request
         else {
-            return Body::Done;
+            return Response::Done;
         };
         match (self.get(path), request) {
-            (None, _) => Body::Refused(Refusal::NoNode),
-            (Some(node), Request::Get { .. }) => Body::Data { data: node.data.clone(), stat: Stat::of(node) },
-            (Some(node), Request::Exists { .. }) => Body::Stat(Stat::of(node)),
-            (Some(_), _) => Body::Children(self.children(path).map(Word::from).collect()),
+            (None, _) => Response::Refused(ErrorCode::NoNode),
+            (Some(node), Request::Get { .. }) => Response::Data { data: node.data.clone(), stat: Stat::of(node) },
+            (Some(node), Request::Exists { .. }) => Response::Stat(Stat::of(node)),
+            (Some(_), _) => Response::Children(self.children(path).map(Word::from).collect()),
         }
     }
 }
 
-impl Machine for Tree {
+impl Machine for DataTree {
     type Op = Txn;
-    type Response = Body;
+    type Response = Response;
 
-    fn apply(&mut self, txn: &Txn) -> Body {
+    fn apply(&mut self, txn: &Txn) -> Response {
         self.apply_at(0, txn)
     }
 
-    fn apply_at(&mut self, zxid: u64, txn: &Txn) -> Body {
+    fn apply_at(&mut self, zxid: u64, txn: &Txn) -> Response {
         match &txn.request {
-            Request::Open { timeout } => {
-                self.opened += 1;
-                self.sessions.insert(self.opened, *timeout);
-                Body::Session { id: self.opened, timeout: *timeout }
+            Request::CreateSession { timeout } => {
+                self.last_session_id += 1;
+                self.sessions.insert(self.last_session_id, *timeout);
+                Response::Session { id: self.last_session_id, timeout: *timeout }
             }
-            Request::Close { session } => {
-                self.close(zxid, *session, txn.rules);
-                Body::Done
+            Request::CloseSession { session } => {
+                self.close_session(zxid, *session, txn.rules);
+                Response::Done
             }
-            _ if txn.session > 0 && !txn.rules.trusts_sessions && !self.sessions.contains_key(&txn.session) => {
-                Body::Refused(Refusal::SessionExpired)
+            _ if txn.session > 0 && !txn.rules.skips_session_check && !self.sessions.contains_key(&txn.session) => {
+                Response::Refused(ErrorCode::SessionExpired)
             }
             Request::Multi(requests) => self.execute_multi(zxid, txn, requests),
-            request => self.execute(zxid, txn, request).unwrap_or_else(Body::Refused),
+            request => self.execute(zxid, txn, request).unwrap_or_else(Response::Refused),
         }
     }
 
@@ -281,19 +309,19 @@ impl Machine for Tree {
         txn.request.is_read()
     }
 
-    fn read(&self, txn: &Txn) -> Body {
-        self.answer(&txn.request)
+    fn read(&self, txn: &Txn) -> Response {
+        self.query(&txn.request)
     }
 
     fn digest(&self) -> u64 {
-        hash_of(&(&self.nodes, &self.sessions, self.opened))
+        hash_of(&(&self.nodes, &self.sessions, self.last_session_id))
     }
 
     fn encode(&self) -> Vec<u8> {
         snapshot::encode(self)
     }
 
-    fn decode(bytes: &[u8]) -> Tree {
+    fn decode(bytes: &[u8]) -> DataTree {
         snapshot::decode(bytes)
     }
 }

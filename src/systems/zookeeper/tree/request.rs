@@ -7,12 +7,12 @@ use serde::{Deserialize, Serialize};
 use sim::Span;
 use text::{Text, text};
 
-/// `EphemeralType.TTL.maxValue`.
-const MAX_TTL: u64 = (1 << 40) - 1;
+/// The longest TTL of a znode (`EphemeralType.TTL.maxValue`).
+const MAX_TTL_MS: u64 = (1 << 40) - 1;
 
 /// The lifetime of a znode (`CreateMode`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, text::Inspect)]
-pub enum Life {
+pub enum CreateMode {
     Persistent,
     /// Deleted when its session ends.
     Ephemeral,
@@ -22,12 +22,14 @@ pub enum Life {
     Ttl(u64),
 }
 
+/// An operation on the data tree. A `version` of `None` matches any version.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Request {
     Create {
         path: Word,
         data: Word,
-        life: Life,
+        #[inspect(name = "life")]
+        mode: CreateMode,
         is_sequential: bool,
     },
     Delete {
@@ -61,10 +63,12 @@ pub enum Request {
         path: Word,
         is_recursive: bool,
     },
-    Open {
+    #[inspect(name = "Open")]
+    CreateSession {
         timeout: Span,
     },
-    Close {
+    #[inspect(name = "Close")]
+    CloseSession {
         session: u64,
     },
 }
@@ -75,13 +79,17 @@ pub struct Rules {
     /// `extendedTypesEnabled`: TTL znodes can be created.
     pub extended_types: bool,
     /// ZOOKEEPER-1208: the session is not checked.
-    pub trusts_sessions: bool,
+    #[inspect(name = "trusts_sessions")]
+    pub skips_session_check: bool,
     /// ZOOKEEPER-1046: the sequence number is the current number of children.
-    pub counts_children: bool,
+    #[inspect(name = "counts_children")]
+    pub sequence_from_child_count: bool,
     /// ZOOKEEPER-1624: a failed multi is not rolled back.
-    pub keeps_halves: bool,
+    #[inspect(name = "keeps_halves")]
+    pub skips_multi_rollback: bool,
     /// ZOOKEEPER-3145: closing a session does not update the parent's pzxid.
-    pub closes_quietly: bool,
+    #[inspect(name = "closes_quietly")]
+    pub skips_pzxid_on_close: bool,
 }
 
 /// A logged request, with its session and the wall-clock time of the server that received it.
@@ -89,6 +97,7 @@ pub struct Rules {
 pub struct Txn {
     /// Zero for the leader's own transactions.
     pub session: u64,
+    /// In milliseconds.
     pub at: u64,
     pub rules: Rules,
     pub request: Request,
@@ -115,15 +124,16 @@ fn usage() -> Text {
 
 impl Request {
     /// A request to create a znode that is not sequential.
-    pub fn create(path: &str, data: &str, life: Life) -> Request {
-        Request::Create { path: path.into(), data: data.into(), life, is_sequential: false }
+    pub fn create(path: &str, data: &str, mode: CreateMode) -> Request {
+        Request::Create { path: path.into(), data: data.into(), mode, is_sequential: false }
     }
 
+    /// Whether the client's own server serves the request, without a transaction.
     pub fn is_read(&self) -> bool {
         self.read_path().is_some()
     }
 
-    /// The path of a request that the client's own server answers; None for a transaction.
+    /// Returns the path of a read, or `None` for a transaction.
     pub fn read_path(&self) -> Option<&Word> {
         match self {
             Request::Get { path, .. }
@@ -135,7 +145,7 @@ impl Request {
     }
 
     /// The path on which this request sets a watch.
-    pub fn watched(&self) -> Option<&Word> {
+    pub fn watched_path(&self) -> Option<&Word> {
         match self {
             Request::Get { path, watch: true }
             | Request::Exists { path, watch: true }
@@ -145,13 +155,16 @@ impl Request {
         }
     }
 
+    /// Parses a `zkCli.sh` command, or a `multi` of comma-separated ones.
+    ///
     /// # Errors
     /// The text is not a valid command. The message lists valid ones.
     pub fn parse(text: &str) -> Result<Request, Text> {
         let text = text.trim();
         if let Some(parts) = text.strip_prefix("multi ") {
             let parts: Vec<Request> = parts.split(',').map(Request::parse).collect::<Result<_, Text>>()?;
-            return if parts.iter().any(|part| part.is_read() || matches!(part, Request::Multi(_))) {
+            return if parts.iter().any(|application| application.is_read() || matches!(application, Request::Multi(_)))
+            {
                 Err(text!("a multi can only contain `create`, `set`, `delete` and `check`"))
             } else {
                 Ok(Request::Multi(parts))
@@ -159,30 +172,30 @@ impl Request {
         }
         let mut words = text.split_whitespace();
         let verb = words.next().unwrap_or_default();
-        let (mut plain, mut flags) = (Vec::new(), Flags::default());
+        let (mut arguments, mut flags) = (Vec::new(), Flags::default());
         while let Some(word) = words.next() {
             match word {
                 "-s" => flags.is_sequential = true,
-                "-e" => flags.set_life(Life::Ephemeral)?,
-                "-c" => flags.set_life(Life::Container)?,
+                "-e" => flags.set_mode(CreateMode::Ephemeral)?,
+                "-c" => flags.set_mode(CreateMode::Container)?,
                 "-w" => flags.watch = true,
-                "-t" => flags.set_life(Life::Ttl(number(words.next())?))?,
+                "-t" => flags.set_mode(CreateMode::Ttl(number(words.next())?))?,
                 "-v" => flags.version = Some(number(words.next())?),
-                other if other.starts_with('-') && plain.is_empty() => {
+                other if other.starts_with('-') && arguments.is_empty() => {
                     return Err(text!("unknown flag `{other}`: {usage}", usage = usage()));
                 }
-                other => plain.push(other),
+                other => arguments.push(other),
             }
         }
-        let path: Word = plain.first().copied().ok_or_else(usage)?.into();
+        let path: Word = arguments.first().copied().ok_or_else(usage)?.into();
         validate_path(&path, flags.is_sequential)?;
-        let data: Word = plain[1..].join(" ").into();
-        let Flags { is_sequential, life, watch, version } = flags;
+        let data: Word = arguments[1..].join(" ").into();
+        let Flags { is_sequential, mode, watch, version } = flags;
         match verb {
-            "create" if is_sequential && life == Some(Life::Container) => {
+            "create" if is_sequential && mode == Some(CreateMode::Container) => {
                 Err(text!("a container cannot be sequential"))
             }
-            "create" => Ok(Request::Create { path, data, life: life.unwrap_or(Life::Persistent), is_sequential }),
+            "create" => Ok(Request::Create { path, data, mode: mode.unwrap_or(CreateMode::Persistent), is_sequential }),
             "set" => Ok(Request::Set { path, data, version }),
             "delete" => Ok(Request::Delete { path, version }),
             "check" => Ok(Request::Check { path, version: version.unwrap_or_default() }),
@@ -197,18 +210,18 @@ impl Request {
 #[derive(Default)]
 struct Flags {
     is_sequential: bool,
-    life: Option<Life>,
+    mode: Option<CreateMode>,
     watch: bool,
     version: Option<u32>,
 }
 
 impl Flags {
     /// Rejects the combinations that `CreateCommand.exec` rejects.
-    fn set_life(&mut self, life: Life) -> Result<(), Text> {
-        if matches!(life, Life::Ttl(ttl) if !(1..=MAX_TTL).contains(&ttl)) {
-            return Err(text!("the TTL must be between 1 and {max} milliseconds", max = MAX_TTL));
+    fn set_mode(&mut self, mode: CreateMode) -> Result<(), Text> {
+        if matches!(mode, CreateMode::Ttl(ttl) if !(1..=MAX_TTL_MS).contains(&ttl)) {
+            return Err(text!("the TTL must be between 1 and {max} milliseconds", max = MAX_TTL_MS));
         }
-        if self.life.replace(life).is_some_and(|other| other != life) {
+        if self.mode.replace(mode).is_some_and(|other| other != mode) {
             return Err(text!("only one of `-e`, `-c` and `-t` can be given"));
         }
         Ok(())
@@ -219,7 +232,7 @@ fn number<T: std::str::FromStr>(word: Option<&str>) -> Result<T, Text> {
     word.and_then(|word| word.parse().ok()).ok_or_else(|| text!("`-t` and `-v` must be followed by a number"))
 }
 
-/// `PathUtils.validatePath`. A sequential path is checked with a digit appended.
+/// Checks a path (`PathUtils.validatePath`). A sequential path is checked with a digit appended.
 ///
 /// # Errors
 /// The path is relative, has an empty, `.` or `..` segment, or contains a forbidden character.
@@ -239,32 +252,34 @@ impl fmt::Display for Request {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let watch = |watch: &bool| if *watch { " -w" } else { "" };
         let version = |version: &Option<u32>| version.map_or_else(String::new, |version| format!(" -v {version}"));
-        let with = |data: &Word| if data.is_empty() { String::new() } else { format!(" {data}") };
+        let data_suffix = |data: &Word| if data.is_empty() { String::new() } else { format!(" {data}") };
         match self {
-            Request::Create { path, data, life, is_sequential } => {
+            Request::Create { path, data, mode, is_sequential } => {
                 f.write_str("create")?;
-                match life {
-                    Life::Persistent => {}
-                    Life::Ephemeral => f.write_str(" -e")?,
-                    Life::Container => f.write_str(" -c")?,
-                    Life::Ttl(ttl) => write!(f, " -t {ttl}")?,
+                match mode {
+                    CreateMode::Persistent => {}
+                    CreateMode::Ephemeral => f.write_str(" -e")?,
+                    CreateMode::Container => f.write_str(" -c")?,
+                    CreateMode::Ttl(ttl) => write!(f, " -t {ttl}")?,
                 }
-                write!(f, "{} {path}{}", if *is_sequential { " -s" } else { "" }, with(data))
+                write!(f, "{} {path}{}", if *is_sequential { " -s" } else { "" }, data_suffix(data))
             }
-            Request::Delete { path, version: at } => write!(f, "delete{} {path}", version(at)),
-            Request::Set { path, data, version: at } => write!(f, "set{} {path}{}", version(at), with(data)),
+            Request::Delete { path, version: expected } => write!(f, "delete{} {path}", version(expected)),
+            Request::Set { path, data, version: expected } => {
+                write!(f, "set{} {path}{}", version(expected), data_suffix(data))
+            }
             Request::Check { path, version } => write!(f, "check -v {version} {path}"),
             Request::Multi(requests) => {
                 let all: Vec<String> = requests.iter().map(ToString::to_string).collect();
                 write!(f, "multi {}", all.join(", "))
             }
-            Request::Get { path, watch: is } => write!(f, "get{} {path}", watch(is)),
-            Request::Exists { path, watch: is } => write!(f, "stat{} {path}", watch(is)),
-            Request::Children { path, watch: is } => write!(f, "ls{} {path}", watch(is)),
+            Request::Get { path, watch: has_watch } => write!(f, "get{} {path}", watch(has_watch)),
+            Request::Exists { path, watch: has_watch } => write!(f, "stat{} {path}", watch(has_watch)),
+            Request::Children { path, watch: has_watch } => write!(f, "ls{} {path}", watch(has_watch)),
             Request::AddWatch { path, is_recursive: true } => write!(f, "addWatch {path}"),
             Request::AddWatch { path, .. } => write!(f, "addWatch -m PERSISTENT {path}"),
-            Request::Open { timeout } => write!(f, "createSession {timeout}"),
-            Request::Close { session } => write!(f, "closeSession {session}"),
+            Request::CreateSession { timeout } => write!(f, "createSession {timeout}"),
+            Request::CloseSession { session } => write!(f, "closeSession {session}"),
         }
     }
 }

@@ -4,26 +4,33 @@ use machines::key_value::Word;
 use serde::{Deserialize, Serialize};
 use sim::Span;
 
-use super::{Tree, Znode};
+use super::{DataTree, Znode};
 
 #[derive(Serialize, Deserialize)]
 struct Snapshot {
     nodes: Vec<(Word, Znode)>,
     sessions: Vec<(u64, Span)>,
-    opened: u64,
+    last_session_id: u64,
 }
 
-pub fn encode(tree: &Tree) -> Vec<u8> {
-    let copy = Snapshot {
+pub fn encode(tree: &DataTree) -> Vec<u8> {
+    let snapshot = Snapshot {
         nodes: tree.nodes.iter().map(|(path, node)| (path.clone(), node.clone())).collect(),
         sessions: tree.sessions.iter().map(|(session, timeout)| (*session, *timeout)).collect(),
-        opened: tree.opened,
+        last_session_id: tree.last_session_id,
     };
-    postcard::to_allocvec(&copy).unwrap_or_default()
+    postcard::to_allocvec(&snapshot).unwrap_or_default()
 }
 
 /// Returns an empty tree for corrupt input, which the caller detects by the digest.
-pub fn decode(bytes: &[u8]) -> Tree {
-    let Ok(Snapshot { nodes, sessions, opened }) = postcard::from_bytes(bytes) else { return Tree::default() };
-    Tree { nodes: nodes.into_iter().collect(), sessions: sessions.into_iter().collect(), opened, news: Vec::new() }
+pub fn decode(bytes: &[u8]) -> DataTree {
+    let Ok(Snapshot { nodes, sessions, last_session_id }) = postcard::from_bytes(bytes) else {
+        return DataTree::default();
+    };
+    DataTree {
+        nodes: nodes.into_iter().collect(),
+        sessions: sessions.into_iter().collect(),
+        last_session_id,
+        pending_changes: Vec::new(),
+    }
 }

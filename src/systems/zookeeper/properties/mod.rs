@@ -7,60 +7,64 @@ use text::{Text, text};
 
 use super::client::Client;
 use super::client::recipe::{Phase, sequence_number};
-use super::ghost::Check;
+use super::ghost::Invariant;
 use super::server::Server;
 use super::tree::parent;
 use super::{Node, ZooKeeper};
 
 const fn always(
     name: &'static str,
-    says: &'static str,
+    description: &'static str,
     check: fn(&World<ZooKeeper>) -> PropertyResult,
 ) -> Property<ZooKeeper> {
-    Property { name, description: says, expectation: Expectation::Always, check }
+    Property { name, description, expectation: Expectation::Always, check }
 }
 
 /// An invariant that the ghost checks as events happen.
 macro_rules! ghost_checked {
     ($name:literal, $check:expr, $says:literal) => {
-        always($name, $says, |world| world.ghost().judgements.result($check as u8, world.roster()))
+        always($name, $says, |world| world.ghost().checks.result($check as u8, world.roster()))
     };
 }
 
-const OWN: [Property<ZooKeeper>; 13] = [
+const OWN_PROPERTIES: [Property<ZooKeeper>; 13] = [
     always("ephemerals_have_a_session", "Every ephemeral znode belongs to a live session", ephemerals_have_a_session),
-    always("every_session_is_timed", "The leader tracks the timeout of every session", every_session_is_timed),
+    always("every_session_is_timed", "The leader tracks the timeout of every session", leader_tracks_every_session),
     ghost_checked!(
         "no_news_before_its_event",
-        Check::WatchOrder,
+        Invariant::WatchOrder,
         "Watch ordering: a client receives the watch event before it sees the changed znode"
     ),
     ghost_checked!(
         "numbers_are_given_once",
-        Check::SequenceNumbers,
+        Invariant::SequenceNumbers,
         "Sequence numbers under a parent are never reused"
     ),
-    ghost_checked!("all_or_nothing", Check::Atomicity, "A multi is atomic: all of its operations are applied, or none"),
+    ghost_checked!(
+        "all_or_nothing",
+        Invariant::Atomicity,
+        "A multi is atomic: all of its operations are applied, or none"
+    ),
     ghost_checked!(
         "sessions_see_forward",
-        Check::MonotonicReads,
+        Invariant::MonotonicReads,
         "Monotonic reads: within a session a client never sees an older state, even after switching servers"
     ),
     always(
         "nobody_waits_for_itself",
         "No client waits for a lock behind a znode of its own session",
-        nobody_waits_for_itself,
+        no_client_waits_for_itself,
     ),
     ghost_checked!(
         "accepted_zxids_never_decrease",
-        Check::Fencing,
+        Invariant::Fencing,
         "Fencing: the tokens (zxids) of the writes that the resource accepts never decrease"
     ),
     Property {
         name: "sessions_of_the_dead_end",
         description: "Once faults have healed, every session without a client expires",
         expectation: Expectation::Eventually,
-        check: sessions_of_the_dead_end,
+        check: orphaned_sessions_expire,
     },
     always(
         "healthy_clients_keep_their_session",
@@ -69,7 +73,7 @@ const OWN: [Property<ZooKeeper>; 13] = [
     ),
     ghost_checked!(
         "watches_miss_nothing",
-        Check::WatchDelivery,
+        Invariant::WatchDelivery,
         "A one-time watch fires for the next change, even across a reconnect; a persistent watch fires for every \
          change while connected"
     ),
@@ -80,17 +84,19 @@ const OWN: [Property<ZooKeeper>; 13] = [
     ),
     ghost_checked!(
         "replies_in_order",
-        Check::ReplyOrder,
+        Invariant::ReplyOrder,
         "FIFO order: a ping is answered after the session's earlier requests"
     ),
 ];
 
-pub const CLAIMS: [Property<ZooKeeper>; OWN.len() + services::properties::PROPERTY_COUNT] = {
-    let [a, b, c, d, e, f, g, h, i, j, k, l, m] = OWN;
+/// All properties: ZooKeeper's own, then those of the services.
+pub const PROPERTIES: [Property<ZooKeeper>; OWN_PROPERTIES.len() + services::properties::PROPERTY_COUNT] = {
+    let [a, b, c, d, e, f, g, h, i, j, k, l, m] = OWN_PROPERTIES;
     let [n, o, p, q, r] = services::properties::properties();
     [a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r]
 };
 
+/// Returns the running clients, including those of instances and callers.
 pub fn clients(world: &World<ZooKeeper>) -> impl Iterator<Item = (NodeId, &Client)> {
     world.roster().ids().filter_map(|id| match world.node(id) {
         Some(Node::Client(client)) => Some((id, &**client)),
@@ -101,77 +107,80 @@ pub fn clients(world: &World<ZooKeeper>) -> impl Iterator<Item = (NodeId, &Clien
 /// The established leader with the highest epoch.
 pub fn leader(world: &World<ZooKeeper>) -> Option<(NodeId, &Server)> {
     let leading = world.roster().of_kind(NodeKind::Server).filter_map(|id| match world.node(id) {
-        Some(Node::Server(server)) if server.leads => Some((id, &**server)),
+        Some(Node::Server(server)) if server.is_leader => Some((id, &**server)),
         _ => None,
     });
     leading.max_by_key(|(_, server)| server.zab.journal.current_epoch())
 }
 
 fn ephemerals_have_a_session(world: &World<ZooKeeper>) -> PropertyResult {
-    let mut verdict = PropertyResult::Vacuous;
+    let mut result = PropertyResult::Vacuous;
     for id in world.roster().of_kind(NodeKind::Server) {
         let Some(zab) = world.node(id).and_then(Node::zab).filter(|zab| zab.is_serving()) else { continue };
         for (path, node) in &zab.machine.nodes {
-            let Some(owner) = node.owner else { continue };
-            verdict = PropertyResult::Holds;
+            let Some(owner) = node.ephemeral_owner else { continue };
+            result = PropertyResult::Holds;
             if !zab.machine.sessions.contains_key(&owner) {
-                let says = text!(
+                let message = text!(
                     "{server} has ephemeral znode {path} of session {owner}, which has ended",
                     path = Text::verbatim(path),
                     server = world.roster().name(id)
                 );
-                return PropertyResult::Violated { message: says, nodes: vec![id] };
+                return PropertyResult::Violated { message, nodes: vec![id] };
             }
         }
     }
-    verdict
+    result
 }
 
-fn every_session_is_timed(world: &World<ZooKeeper>) -> PropertyResult {
+fn leader_tracks_every_session(world: &World<ZooKeeper>) -> PropertyResult {
     let Some((id, leader)) = leader(world) else { return PropertyResult::Vacuous };
     let sessions = &leader.zab.machine.sessions;
     match sessions.keys().find(|session| !leader.tracker.deadlines.contains_key(*session)) {
         Some(session) => {
-            let says = text!("the leader does not track session {session}, so it never expires");
-            PropertyResult::Violated { message: says, nodes: vec![id] }
+            let message = text!("the leader does not track session {session}, so it never expires");
+            PropertyResult::Violated { message, nodes: vec![id] }
         }
         None if sessions.is_empty() => PropertyResult::Vacuous,
         None => PropertyResult::Holds,
     }
 }
 
-fn nobody_waits_for_itself(world: &World<ZooKeeper>) -> PropertyResult {
+fn no_client_waits_for_itself(world: &World<ZooKeeper>) -> PropertyResult {
     let Some((_, leader)) = leader(world) else { return PropertyResult::Vacuous };
-    let mut verdict = PropertyResult::Vacuous;
+    let mut result = PropertyResult::Vacuous;
     for (id, client) in clients(world) {
         for recipe in &client.recipes {
-            let (Phase::Waiting(_), Some((own, _))) = (&recipe.phase, &recipe.znode) else { continue };
-            verdict = PropertyResult::Holds;
+            let (Phase::Waiting(_), Some((own_path, _))) = (&recipe.phase, &recipe.znode) else { continue };
+            result = PropertyResult::Holds;
             // The znode of a failed attempt is about to be deleted in the background.
             if client.recipes.iter().any(|other| other.name == recipe.name && other.phase == Phase::Deleting) {
                 continue;
             }
-            let is_ahead = |path: &str| parent(path) == parent(own) && sequence_number(path) < sequence_number(own);
-            let mut ephemerals = leader.zab.machine.nodes.iter().filter(|(_, node)| node.owner.is_some());
-            if let Some((path, _)) = ephemerals.find(|(path, node)| node.owner == client.session.id && is_ahead(path)) {
-                let says = text!(
+            let is_ahead =
+                |path: &str| parent(path) == parent(own_path) && sequence_number(path) < sequence_number(own_path);
+            let mut ephemerals = leader.zab.machine.nodes.iter().filter(|(_, node)| node.ephemeral_owner.is_some());
+            if let Some((path, _)) =
+                ephemerals.find(|(path, node)| node.ephemeral_owner == client.session.id && is_ahead(path))
+            {
+                let message = text!(
                     "{client} is waiting for {path}, which it created itself",
                     path = Text::verbatim(path),
                     client = world.roster().name(id)
                 );
-                return PropertyResult::Violated { message: says, nodes: vec![id] };
+                return PropertyResult::Violated { message, nodes: vec![id] };
             }
         }
     }
-    verdict
+    result
 }
 
-fn sessions_of_the_dead_end(world: &World<ZooKeeper>) -> PropertyResult {
-    let Some((at, leader)) = leader(world) else { return PropertyResult::Vacuous };
+fn orphaned_sessions_expire(world: &World<ZooKeeper>) -> PropertyResult {
+    let Some((leader_id, leader)) = leader(world) else { return PropertyResult::Vacuous };
     for session in leader.zab.machine.sessions.keys() {
         if !clients(world).any(|(_, client)| client.session.id == Some(*session)) {
-            let says = text!("session {session} has no client but has not expired");
-            return PropertyResult::Violated { message: says, nodes: vec![at] };
+            let message = text!("session {session} has no client but has not expired");
+            return PropertyResult::Violated { message, nodes: vec![leader_id] };
         }
     }
     PropertyResult::Holds

@@ -6,22 +6,22 @@ use sim::{Fault, NodeId, PropertyResult, Span};
 use crate::ZooKeeper;
 
 #[test]
-fn the_dead_are_remembered() {
+fn a_dead_instance_stays_listed_until_its_session_expires() {
     testing::assert_dead_instance_is_called_until_expiry::<ZooKeeper>();
 }
 
 #[test]
-fn the_drained_lose_nothing() {
+fn draining_loses_no_requests() {
     testing::assert_draining_loses_no_request::<ZooKeeper>();
 }
 
 #[test]
-fn promises_hold() {
+fn properties_hold_under_faults() {
     testing::assert_properties_hold::<ZooKeeper>(20);
 }
 
 #[test]
-fn mistakes_are_found() {
+fn seeded_bugs_are_found() {
     testing::assert_seeded_bugs_are_found::<ZooKeeper>(20);
 }
 

@@ -4,30 +4,30 @@ use machines::Machine;
 use sim::{CrashKind, Fault, NodeId, Span};
 
 use super::Run;
-use crate::tree::{Request, Tree, Txn};
+use crate::tree::{DataTree, Request, Txn};
 
-fn tree(lines: &[&str]) -> (Tree, Vec<String>) {
-    let mut tree = Tree::default();
-    let answers = lines.iter().zip(1..).map(|(line, zxid)| {
+fn tree(lines: &[&str]) -> (DataTree, Vec<String>) {
+    let mut tree = DataTree::default();
+    let responses = lines.iter().zip(1..).map(|(line, zxid)| {
         let txn = Txn::from(Request::parse(line).expect(line));
         if txn.request.is_read() { tree.read(&txn) } else { tree.apply_at(zxid, &txn) }.to_string()
     });
-    let answers = answers.collect();
-    (tree, answers)
+    let responses = responses.collect();
+    (tree, responses)
 }
 
 /// `DataTree.createNode`, as measured on 3.8.0: sequence numbers are not reused, and cversion counts creations and deletions.
 #[test]
 fn sequence_numbers_are_not_reused() {
     let lines = ["create /a", "create -s /a/n", "create -s /a/n", "delete /a/n0000000000", "create -s /a/n", "stat /a"];
-    let (tree, answers) = tree(&lines);
-    assert_eq!(answers[1..5], ["/a/n0000000000", "/a/n0000000001", "ok", "/a/n0000000002"]);
+    let (tree, responses) = tree(&lines);
+    assert_eq!(responses[1..5], ["/a/n0000000000", "/a/n0000000001", "ok", "/a/n0000000002"]);
     let node = tree.get("/a").expect("it is there");
-    assert_eq!((2 * node.creations - node.children, node.children), (4, 2));
+    assert_eq!((2 * node.next_sequence - node.num_children, node.num_children), (4, 2));
 }
 
 #[test]
-fn the_tree_refuses_as_zookeeper_does() {
+fn invalid_requests_return_zookeepers_error_codes() {
     for (lines, last) in [
         (&["get /x"][..], "NoNode"),
         (&["create /x/y"], "NoNode"),
@@ -51,16 +51,16 @@ fn the_tree_refuses_as_zookeeper_does() {
 fn a_truncated_snapshot_has_another_digest() {
     let (tree, _) = tree(&["create /x 1", "create -s /x/n- 2", "create -c /c"]);
     let bytes = tree.encode();
-    assert_eq!(Tree::decode(&bytes).digest(), tree.digest());
+    assert_eq!(DataTree::decode(&bytes).digest(), tree.digest());
     for end in 0..bytes.len() {
-        assert_ne!(Tree::decode(&bytes[..end]).digest(), tree.digest(), "cut at {end}");
+        assert_ne!(DataTree::decode(&bytes[..end]).digest(), tree.digest(), "cut at {end}");
     }
 }
 
 /// A session lasts its timeout plus up to one tick. Closing it ends it at once.
 #[test]
-fn an_ephemeral_node_goes_with_its_session() {
-    for (closes, least, most) in [(true, 0, 100), (false, 9_000, 13_000)] {
+fn an_ephemeral_znode_is_deleted_when_its_session_ends() {
+    for (closes, min_ms, max_ms) in [(true, 0, 100), (false, 9_000, 13_000)] {
         let mut run = Run::new(1, &[("session_timeout", "10s")], &[]);
         run.run_for(Span::seconds(1));
         run.input(3, "create -e /x");
@@ -76,21 +76,21 @@ fn an_ephemeral_node_goes_with_its_session() {
         while run.count("#4 watch fired") == 0 && run.world.now().since(from) < Span::seconds(60) {
             run.run_for(Span::millis(10));
         }
-        let took = run.world.now().since(from);
-        assert!((Span::millis(least)..Span::millis(most)).contains(&took), "{closes} {took:?}\n{run}");
+        let elapsed = run.world.now().since(from);
+        assert!((Span::millis(min_ms)..Span::millis(max_ms)).contains(&elapsed), "{closes} {elapsed:?}\n{run}");
         run.assert_invariants();
     }
 }
 
 /// `ClientCnxn.close`: a close during a connection attempt is sent on the new connection.
 #[test]
-fn a_session_can_be_closed_on_the_way_to_another_server() {
+fn a_session_can_be_closed_while_switching_servers() {
     let mut run = Run::new(1, &[("clients", "1")], &[]);
     run.run_for(Span::seconds(1));
     run.input(3, "create -e /x");
     run.run_for(Span::seconds(1));
-    for words in ["use n2", "close"] {
-        run.input(3, words);
+    for command in ["use n2", "close"] {
+        run.input(3, command);
     }
     run.run_for(Span::seconds(1));
     run.input(3, "get /x");
@@ -101,7 +101,7 @@ fn a_session_can_be_closed_on_the_way_to_another_server() {
 
 /// Pipelined requests are answered in order, and each watch is set before the next change.
 #[test]
-fn a_watch_is_there_before_the_next_change() {
+fn a_watch_is_registered_before_the_next_transaction_is_applied() {
     let mut run = Run::new(1, &[("servers", "1"), ("clients", "1")], &[]);
     run.run_for(Span::seconds(1));
     for line in ["create /n", "ls -w /n", "create -s /n/i-", "ls -w /n", "create -s /n/i-", "ls -w /n"] {
@@ -139,8 +139,8 @@ fn a_cancelled_acquire_leaves_no_znode() {
 fn a_recipe_has_one_pending_request() {
     let mut run = Run::new(1, &[("clients", "2"), ("servers", "1")], &[]);
     run.run_for(Span::seconds(1));
-    for (client, words) in [(1, "lock printer"), (2, "lock printer"), (2, "leave printer")] {
-        run.input(client, words);
+    for (client, command) in [(1, "lock printer"), (2, "lock printer"), (2, "leave printer")] {
+        run.input(client, command);
         run.run_for(Span::seconds(1));
     }
     run.input(2, "lock printer");

@@ -1,4 +1,4 @@
-//! Invariants that depend on time. Each applies only where the network leaves the client enough of it.
+//! Invariants that depend on time. Each applies only if the network is fast enough for the client to meet it.
 
 use sim::{Health, LinkFaults, NodeId, NodeKind, PropertyResult, Span, World};
 use text::{Text, text};
@@ -19,11 +19,11 @@ pub fn healthy_clients_keep_their_session(world: &World<ZooKeeper>) -> PropertyR
         let owner = clients(world).find(|(_, client)| client.session.id == Some(*session)).map(|(id, _)| id);
         let client = if is_server { owner } else { Some(*node) };
         if let Some(client) = client.filter(|client| could_renew(world, *client)) {
-            let says = text!(
+            let message = text!(
                 "session {session} of {client} expired although {client} could reach a healthy quorum",
                 client = world.roster().name(client)
             );
-            return PropertyResult::Violated { message: says, nodes: vec![client] };
+            return PropertyResult::Violated { message, nodes: vec![client] };
         }
     }
     if clients(world).any(|(_, client)| client.session.id.is_some()) {
@@ -35,14 +35,14 @@ pub fn healthy_clients_keep_their_session(world: &World<ZooKeeper>) -> PropertyR
 
 /// Whether a healthy quorum has been reachable for at least as long as `client` needs in the worst case to connect to it.
 fn could_renew(world: &World<ZooKeeper>, client: NodeId) -> bool {
-    let (config, physics, ghost) = (world.config(), world.network_config(), world.ghost());
+    let (config, network_config, ghost) = (world.config(), world.network_config(), world.ghost());
     let Some((leader_id, leader)) = leader(world) else { return false };
     let is_serving = |id| world.node(id).and_then(Node::zab).is_some_and(|zab| zab.is_serving());
     let has_quorum = leader.zab.journal.quorum_configs().has_quorum(&is_serving);
-    let timeout = config.granted_timeout(config.session_timeout);
+    let timeout = config.negotiated_timeout(config.session_timeout);
     let connect_timeout = Span(timeout.0 / u64::from(config.zab.server_count()));
-    let handshake = (physics.latency.median() + physics.disk_latency.median()).times(HANDSHAKE_STEPS);
-    let is_fast_enough = physics.loss_percent == 0 && handshake < connect_timeout.min(Span(timeout.0 / 3));
+    let handshake = (network_config.latency.median() + network_config.disk_latency.median()).times(HANDSHAKE_STEPS);
+    let is_fast_enough = network_config.loss_percent == 0 && handshake < connect_timeout.min(Span(timeout.0 / 3));
     if !has_quorum || !is_fast_enough || world.is_held() || !is_healthy(world, client) {
         return false;
     }
@@ -66,8 +66,8 @@ fn could_renew(world: &World<ZooKeeper>, client: NodeId) -> bool {
 }
 
 fn is_healthy(world: &World<ZooKeeper>, id: NodeId) -> bool {
-    let slot = world.host(id);
-    slot.is_up() && slot.clock.ppm == 0 && slot.extra_sync_latency() == Span::ZERO && !slot.is_disk_failing()
+    let host = world.host(id);
+    host.is_up() && host.clock.ppm == 0 && host.extra_sync_latency() == Span::ZERO && !host.is_disk_failing()
 }
 
 fn is_fault_free(world: &World<ZooKeeper>, a: NodeId, b: NodeId) -> bool {
@@ -76,22 +76,22 @@ fn is_fault_free(world: &World<ZooKeeper>, a: NodeId, b: NodeId) -> bool {
 
 /// A request of a suspended client leaves the queue by the end of the next connection attempt.
 pub fn disconnected_requests_fail(world: &World<ZooKeeper>) -> PropertyResult {
-    let mut verdict = PropertyResult::Vacuous;
+    let mut result = PropertyResult::Vacuous;
     for (id, client) in clients(world).filter(|(_, client)| client.session.suspended_at.is_some()) {
         let Some(packet) = client.queue.iter().find(|packet| packet.is_from_user()) else { continue };
-        verdict = PropertyResult::Holds;
+        result = PropertyResult::Holds;
         let limit = MAX_BACKOFF + SPIN_DELAY + client.connect_timeout();
-        let slot = world.host(id);
-        let has_run = slot.is_up() && !world.is_held() && world.now().since(world.ghost().last_stall) > limit;
-        let waited = slot.clock.monotonic(world.now()).since(packet.queued_at);
-        if waited > limit && has_run && slot.clock.ppm == 0 && !client.is_closing() {
-            let says = text!(
+        let host = world.host(id);
+        let has_run = host.is_up() && !world.is_held() && world.now().since(world.ghost().last_stall) > limit;
+        let waited = host.clock.monotonic(world.now()).since(packet.queued_at);
+        if waited > limit && has_run && host.clock.ppm == 0 && !client.is_closing() {
+            let message = text!(
                 "{client} has kept `{request}` queued through a failed connection attempt",
                 client = world.roster().name(id),
                 request = Text::verbatim(&packet.call)
             );
-            return PropertyResult::Violated { message: says, nodes: vec![id] };
+            return PropertyResult::Violated { message, nodes: vec![id] };
         }
     }
-    verdict
+    result
 }

@@ -4,7 +4,7 @@ use checker_types::Value;
 use describe::{CheckerOp, StoreMode};
 use zab::Call;
 
-use crate::tree::{Body, Life, Request};
+use crate::tree::{CreateMode, Request, Response};
 use crate::{Operation, Outcome};
 
 pub const STORES: &[StoreMode] = &[StoreMode {
@@ -16,7 +16,7 @@ pub const STORES: &[StoreMode] = &[StoreMode {
 }];
 
 /// Maps an operation on one znode's data to a register operation. Returns None for all others.
-pub fn said(operation: &Operation, answer: Option<&Outcome>) -> Option<CheckerOp> {
+pub fn checker_op(operation: &Operation, response: Option<&Outcome>) -> Option<CheckerOp> {
     let pair = |path: &str, value: Value| Value::list([Value::text(path), value]);
     let request = match operation {
         Operation::Put { path, data } => {
@@ -27,12 +27,12 @@ pub fn said(operation: &Operation, answer: Option<&Outcome>) -> Option<CheckerOp
     };
     let (function, value) = match request {
         Request::Set { path, data, .. }
-        | Request::Create { path, data, life: Life::Persistent, is_sequential: false } => {
+        | Request::Create { path, data, mode: CreateMode::Persistent, is_sequential: false } => {
             ("put", pair(path, Value::text(data)))
         }
         Request::Delete { path, .. } => ("delete", pair(path, Value::Nil)),
-        Request::Get { path, .. } => match answer {
-            Some(Outcome::Tree(Body::Data { data, .. })) => ("get", pair(path, Value::text(data))),
+        Request::Get { path, .. } => match response {
+            Some(Outcome::Tree(Response::Data { data, .. })) => ("get", pair(path, Value::text(data))),
             _ => ("get", pair(path, Value::Nil)),
         },
         _ => return None,
