@@ -117,14 +117,14 @@ impl Server {
             other => other.to_string(),
         };
         let (said, complaint) = self.ctl(&words.split(' ').collect::<Vec<_>>(), &input, None)?;
-        let refusals = [Refusal::Compacted, Refusal::NotYet, Refusal::Duplicate, Refusal::NoLease, Refusal::NoSpace];
+        let refusals = [Refusal::Compacted, Refusal::FutureRevision, Refusal::Duplicate, Refusal::LeaseNotFound, Refusal::NoSpace];
         if let Some(why) = refusals.into_iter().find(|why| complaint.contains(why.words())) {
             return Ok((None, Body::Refused(why)));
         }
         let answer: Value = serde_json::from_str(&said).unwrap_or_default();
         let revision = answer["header"]["revision"].as_u64().or(answer["revision"].as_u64());
         let body = match request {
-            Request::Range(_) => Body::Got(self.pairs(&answer)),
+            Request::Range(_) => Body::Range(self.pairs(&answer)),
             Request::Delete(_) => Body::Deleted(answer["deleted"].as_u64().unwrap_or(0)),
             Request::Grant { .. } => {
                 self.leases.push(answer["ID"].as_u64().unwrap_or(0));
@@ -134,7 +134,7 @@ impl Server {
                 let answers = answer["responses"].as_array().into_iter().flatten().map(|answer| {
                     let answer = &answer["Response"];
                     if answer["ResponseRange"].is_object() {
-                        Body::Got(self.pairs(&answer["ResponseRange"]))
+                        Body::Range(self.pairs(&answer["ResponseRange"]))
                     } else if answer["ResponseDeleteRange"].is_object() {
                         Body::Deleted(answer["ResponseDeleteRange"]["deleted"].as_u64().unwrap_or(0))
                     } else {

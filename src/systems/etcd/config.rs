@@ -6,12 +6,12 @@ use text::text;
 
 use raft::Raft;
 
-/// `maxElectionMs`.
+/// The longest election timeout with which etcd starts (`maxElectionMs`).
 const MAX_ELECTION_TIMEOUT: Span = Span::seconds(50);
 /// gRPC raises a shorter keepalive time to this (`KeepaliveMinPingTime`).
 const MIN_KEEPALIVE_TIME: Span = Span::seconds(10);
 
-const SWITCH: &[&str] = &["on", "off"];
+const ON_OFF: &[&str] = &["on", "off"];
 
 const OWN_OPTIONS: [OptionSpec; 17] = [
     OptionSpec::number("members", "3", 1, 7, "Initial number of members"),
@@ -29,7 +29,7 @@ const OWN_OPTIONS: [OptionSpec; 17] = [
         "pre_vote",
         "on",
         "PreVote: a member checks that it could win before it increments its term (pre-vote)",
-        SWITCH,
+        ON_OFF,
     ),
     OptionSpec::number("snapshot_count", "10000", 1, 1_000_000, "Entries applied between snapshots (snapshot-count)"),
     OptionSpec::number("catch_up", "5000", 0, 1_000_000, "Entries retained after a snapshot for lagging followers"),
@@ -39,7 +39,7 @@ const OWN_OPTIONS: [OptionSpec; 17] = [
         "failover",
         "on",
         "Client endpoints: all initial members, used round robin (on), or a single member (off)",
-        SWITCH,
+        ON_OFF,
     ),
     OptionSpec::span("request_timeout", "5s", "Client deadline for a request, including its retries (command-timeout)"),
     OptionSpec::number("max_unary_retries", "100", 1, 100, "Maximum attempts of a client request (MaxUnaryRetries)"),
@@ -49,14 +49,14 @@ const OWN_OPTIONS: [OptionSpec; 17] = [
         "strict_reconfig_check",
         "on",
         "Reject membership changes that would lose quorum (strict-reconfig-check)",
-        SWITCH,
+        ON_OFF,
     ),
 ];
 
 pub const OPTIONS: [OptionSpec; OWN_OPTIONS.len() + services::config::OPTIONS.len()] =
     concat(&OWN_OPTIONS, &services::config::OPTIONS);
 
-const OWN_FLAWS: [SeededBug; 7] = [
+const OWN_SEEDED_BUGS: [SeededBug; 7] = [
     SeededBug {
         name: "no_fencing",
         title: "The resource does not check fencing tokens",
@@ -101,8 +101,8 @@ const OWN_FLAWS: [SeededBug; 7] = [
     },
 ];
 
-pub const FLAWS: [SeededBug; OWN_FLAWS.len() + services::config::SEEDED_BUGS.len()] =
-    concat(&OWN_FLAWS, &services::config::SEEDED_BUGS);
+pub const SEEDED_BUGS: [SeededBug; OWN_SEEDED_BUGS.len() + services::config::SEEDED_BUGS.len()] =
+    concat(&OWN_SEEDED_BUGS, &services::config::SEEDED_BUGS);
 
 pub const LOCK_ACQUIRED: &str = "lock acquired";
 pub const LOCK_RELEASED: &str = "lock released";
@@ -117,7 +117,7 @@ pub const WRITE_REJECTED: &str = "write rejected";
 pub const ENDPOINT_SWITCHED: &str = "endpoint switched";
 pub const MEMBER_STOPPED: &str = "member stopped";
 
-const OWN: [Milestone; 12] = [
+const OWN_MILESTONES: [Milestone; 12] = [
     Milestone { name: LOCK_ACQUIRED, title: "A client acquires a lock" },
     Milestone { name: LOCK_RELEASED, title: "A client releases a lock" },
     Milestone { name: SESSION_EXPIRED, title: "A client finds that its session lease has expired" },
@@ -137,21 +137,24 @@ const OWN: [Milestone; 12] = [
 
 const RAFT_MILESTONES: &[Milestone] = raft::config::MILESTONES;
 
-const WITHOUT_SERVICES: [Milestone; RAFT_MILESTONES.len() + OWN.len()] = concat(RAFT_MILESTONES, &OWN);
+const MILESTONES_WITHOUT_SERVICES: [Milestone; RAFT_MILESTONES.len() + OWN_MILESTONES.len()] =
+    concat(RAFT_MILESTONES, &OWN_MILESTONES);
 
-pub const MILESTONES: [Milestone; WITHOUT_SERVICES.len() + services::config::MILESTONES.len()] =
-    concat(&WITHOUT_SERVICES, &services::config::MILESTONES);
+pub const MILESTONES: [Milestone; MILESTONES_WITHOUT_SERVICES.len() + services::config::MILESTONES.len()] =
+    concat(&MILESTONES_WITHOUT_SERVICES, &services::config::MILESTONES);
 
+/// The enabled seeded bugs. [`SEEDED_BUGS`] describes them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Flaws {
+pub struct Bugs {
     pub no_fencing: bool,
-    pub no_second_look: bool,
+    pub skips_own_key_check: bool,
     pub tombstone_lost: bool,
     pub keepalive_not_retried: bool,
     pub stale_leader_expires: bool,
     pub watch_resumes_from_now: bool,
 }
 
+/// The parsed options of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Config {
     pub raft: raft::Config,
@@ -166,13 +169,13 @@ pub struct Config {
     pub keepalive_timeout: Span,
     pub strict_reconfig_check: bool,
     pub services: services::Config,
-    pub flaws: Flaws,
+    pub bugs: Bugs,
 }
 
 impl Config {
     /// Members come first in the roster, then clients, the resource, and the nodes of the service.
     pub fn new(settings: &Settings) -> Config {
-        let inner = settings.for_child(
+        let raft_settings = settings.for_child(
             Raft::options(),
             &[
                 ("voters", "members"),
@@ -186,7 +189,7 @@ impl Config {
                 ("request_timeout", "request_timeout"),
             ],
         );
-        let mut raft = raft::Config::new(&inner);
+        let mut raft = raft::Config::new(&raft_settings);
         raft.peer_streams = true;
         raft.syncs_commit = true;
         raft.has_two_clusters = settings.is("initial_cluster_state", "new");
@@ -203,9 +206,9 @@ impl Config {
             keepalive_time: settings.span("keepalive_time").max(MIN_KEEPALIVE_TIME),
             keepalive_timeout: settings.span("keepalive_timeout"),
             strict_reconfig_check: settings.is("strict_reconfig_check", "on"),
-            flaws: Flaws {
+            bugs: Bugs {
                 no_fencing: settings.has_bug("no_fencing"),
-                no_second_look: settings.has_bug("no_second_look"),
+                skips_own_key_check: settings.has_bug("no_second_look"),
                 tombstone_lost: settings.has_bug("tombstone_lost"),
                 keepalive_not_retried: settings.has_bug("keepalive_not_retried"),
                 stale_leader_expires: settings.has_bug("stale_leader_expires"),
@@ -219,12 +222,13 @@ impl Config {
         self.raft.heartbeat_interval.times(3 * self.raft.election_ticks() / 2).0.div_ceil(1_000_000)
     }
 
+    /// Returns the ID of the protected resource, which exists only if there are clients.
     pub fn resource(&self) -> NodeId {
         NodeId(self.raft.server_count() + self.clients)
     }
 }
 
-/// Refuses the settings with which etcd does not start (`embed.Config.Validate`).
+/// Rejects the settings with which etcd does not start (`embed.Config.Validate`).
 pub fn validate(settings: &Settings) -> Result<(), InvalidSetting> {
     let (heartbeat, election) = (settings.span("heartbeat"), settings.span("election_timeout"));
     let (heartbeat_ms, election_ms) = (heartbeat.0 / 1_000, election.0 / 1_000);

@@ -1,4 +1,4 @@
-//! How the page and the command line show the system.
+//! The system's views, scenarios and glossary, for the page and the command line.
 
 mod history;
 mod nodes;
@@ -75,7 +75,7 @@ const SCENARIOS: &[(&str, &str)] = &[
     ("two_lists", scenario!("scenarios/two_lists.txt")),
 ];
 
-const NAMES: [(&str, &str); 15] = [
+const OWN_GLOSSARY: [(&str, &str); 15] = [
     (
         "fencing token",
         "A number that grows with each lock holder, here the lock key's create revision; the resource rejects older ones",
@@ -139,23 +139,25 @@ impl Describe for Etcd {
         replica_digests(world)
     }
 
-    const GLOSSARY: &'static [(&'static str, &'static str)] =
-        &concat::<_, { NAMES.len() + services::describe::GLOSSARY.len() }>(&NAMES, &services::describe::GLOSSARY);
+    const GLOSSARY: &'static [(&'static str, &'static str)] = &concat::<
+        _,
+        { OWN_GLOSSARY.len() + services::describe::GLOSSARY.len() },
+    >(&OWN_GLOSSARY, &services::describe::GLOSSARY);
 
     fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
-        nodes::view(world, id)
+        nodes::node_view(world, id)
     }
 
     fn message_view(_world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
-        tag(body)
+        message_view(body)
     }
 
-    fn response_text(answer: &Outcome) -> Text {
-        answer.text()
+    fn response_text(response: &Outcome) -> Text {
+        response.text()
     }
 
     fn legend() -> Vec<LegendLine> {
-        let line = |shape, fill, words: &'static str| LegendLine { shape, fill, label: words.into() };
+        let line = |shape, fill, label: &'static str| LegendLine { shape, fill, label: label.into() };
         let mut lines = raft_tags::legend();
         lines.push(line(Shape::Decision, Fill::Reply { positive: true }, "event or response"));
         lines.push(line(Shape::Decision, Fill::Reply { positive: false }, "error or cancellation"));
@@ -193,10 +195,10 @@ impl Describe for Etcd {
         let mut waits = Vec::new();
         for (id, client) in clients(world) {
             if let Some(rpc) = client.rpcs.first() {
-                let what = text!("a response to `{call}`", call = Text::verbatim(&rpc.call));
+                let target = text!("a response to `{call}`", call = Text::verbatim(&rpc.call));
                 waits.push(match rpc.member() {
-                    Some(member) => WaitsFor::new(id, what, [member]),
-                    None => WaitsFor::new(id, what, client.balancer.members()).requiring(1),
+                    Some(member) => WaitsFor::new(id, target, [member]),
+                    None => WaitsFor::new(id, target, client.balancer.members()).requiring(1),
                 });
             }
             for lock in client.locks.iter().filter(|lock| lock.phase == Phase::Waiting) {
@@ -227,16 +229,16 @@ impl Describe for Etcd {
         services::describe::tables(world)
     }
 
-    fn checker_op(operation: &Operation, answer: Option<&Outcome>) -> Option<CheckerOp> {
-        history::checker_op(operation, answer)
+    fn checker_op(operation: &Operation, response: Option<&Outcome>) -> Option<CheckerOp> {
+        history::checker_op(operation, response)
     }
 
     fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
-        let own = services::describe::node_actions(world, id);
-        if !own.is_empty() {
-            return own;
+        let service_actions = services::describe::node_actions(world, id);
+        if !service_actions.is_empty() {
+            return service_actions;
         }
-        let words: &[(&str, &str)] = match world.node(id) {
+        let commands: &[(&str, &str)] = match world.node(id) {
             Some(Node::Client(_)) => &[
                 ("Put", "put x 1"),
                 ("Get", "get x"),
@@ -247,9 +249,9 @@ impl Describe for Etcd {
             ],
             _ => &[],
         };
-        words
+        commands
             .iter()
-            .map(|(word, input)| NodeAction { label: word, input: (*input).to_owned(), disabled_reason: None })
+            .map(|(label, input)| NodeAction { label, input: (*input).to_owned(), disabled_reason: None })
             .collect()
     }
 
@@ -270,7 +272,7 @@ fn clients(world: &World<Etcd>) -> impl Iterator<Item = (NodeId, &Client)> {
     })
 }
 
-fn tag(body: &Message) -> MessageView {
+fn message_view(body: &Message) -> MessageView {
     let yes = Fill::Reply { positive: true };
     let no = Fill::Reply { positive: false };
     let (label, shape, fill) = match body {

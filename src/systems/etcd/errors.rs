@@ -3,7 +3,7 @@
 use raft::RequestError;
 use sim::DisconnectReason;
 
-use super::store::Refusal;
+use super::store::StoreError;
 
 pub const TIMEOUT: &str = "etcdserver: request timed out";
 pub const TIMEOUT_LEADER_FAIL: &str = "etcdserver: request timed out, possibly due to previous leader failure";
@@ -41,7 +41,7 @@ pub fn is_unavailable(error: &str) -> bool {
 
 /// Whether repeating a background request is pointless.
 pub fn is_permanent(error: &str) -> bool {
-    [Refusal::NoLease.error(), Refusal::NoSpace.error(), TTL_TOO_LARGE].contains(&error)
+    [StoreError::LeaseNotFound.message(), StoreError::NoSpace.message(), TTL_TOO_LARGE].contains(&error)
 }
 
 /// etcd's wording of a failure in Raft's request path.

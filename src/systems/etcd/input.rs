@@ -9,10 +9,11 @@ use sim::NodeId;
 use sim::random::below;
 use text::{Text, text};
 
-use super::store::{Keys, Pick, Range, Request, Store};
+use super::store::{Keys, Range, Request, Selection, Store};
 
 const REQUIRE_LEADER: &str = "--require-leader";
 
+/// A script command for a client or a member.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Input {
     /// A unary request.
@@ -107,7 +108,9 @@ impl Input {
         let server = raft::members::parse_server;
         match words[..] {
             ["register", name] => Ok(Input::Register { key: format!("{name}/").into(), value: "".into() }),
-            ["lookup", name] => Ok(unary(Request::Range(Range::of(Keys::under(&format!("{name}/")), Pick::All)))),
+            ["lookup", name] => {
+                Ok(unary_input(Request::Range(Range::new(Keys::with_prefix(&format!("{name}/")), Selection::All))))
+            }
             ["register", key, value] => Ok(Input::Register { key: key.into(), value: value.into() }),
             ["cache", prefix] => Ok(Input::Cache(prefix.into())),
             ["lock", name] => Ok(Input::Lock(name.into())),
@@ -119,7 +122,7 @@ impl Input {
                 Ok(Input::Use(members.iter().map(|member| server(member)).collect::<Result<_, _>>()?))
             }
             ["watch", key, ref flags @ ..] => {
-                let (mut keys, mut from, mut require_leader) = (Keys::one(key), 0, false);
+                let (mut keys, mut from, mut require_leader) = (Keys::exact(key), 0, false);
                 for flag in flags {
                     match (*flag, flag.strip_prefix("--rev=")) {
                         (_, Some(start)) => {
@@ -161,7 +164,7 @@ fn to_call(request: Request) -> Call<Store> {
     if is_local { Call::Local(request) } else { Call::Execute(request) }
 }
 
-fn unary(request: Request) -> Input {
+fn unary_input(request: Request) -> Input {
     Input::Call { call: to_call(request), require_leader: false }
 }
 
@@ -201,6 +204,7 @@ impl fmt::Display for Input {
     }
 }
 
+/// The names and descriptions of the workloads.
 pub const WORKLOADS: &[(&str, &str)] = &[
     ("writes", "writes a new value to one of three keys"),
     ("reads", "reads one of three keys"),
@@ -211,15 +215,16 @@ pub const WORKLOADS: &[(&str, &str)] = &[
     ("watches", "alternately watches and writes one of three keys"),
 ];
 
+/// Returns a client's `ordinal`-th command, sampled with the random `bits`, or `None` if `kind` is unknown.
 pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Input> {
     let key: Word = ["x", "y", "z"][below(bits, 3) as usize].into();
     let value: Word = format!("{}{ordinal}", char::from(b'a' + (client.0 % 26) as u8)).into();
-    let get = |key: &str| Range::of(Keys::one(key), Pick::All);
-    let put = |key: Word, value: Word| unary(Request::Put { key, value, lease: None });
+    let get = |key: &str| Range::new(Keys::exact(key), Selection::All);
+    let put = |key: Word, value: Word| unary_input(Request::Put { key, value, lease: None });
     Some(match kind {
         "writes" => put(key, value),
-        "reads" => unary(Request::Range(get(&key))),
-        "mixed" if bits & 1 == 0 => unary(Request::Range(get(&key))),
+        "reads" => unary_input(Request::Range(get(&key))),
+        "mixed" if bits & 1 == 0 => unary_input(Request::Range(get(&key))),
         "mixed" => put(key, value),
         "locks" => match ordinal % 6 {
             1 => Input::Lock("printer".into()),
@@ -232,13 +237,13 @@ pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<I
             let revision = ordinal.div_ceil(4) * 2 + 1;
             match ordinal % 4 {
                 2 => put("x".into(), value),
-                3 => unary(Request::Delete(Keys::one("x"))),
-                0 => unary(Request::Compact { revision, drops_tombstone: false }),
-                _ => Input::Watch { keys: Keys::one("x"), from: revision - 2, require_leader: false },
+                3 => unary_input(Request::Delete(Keys::exact("x"))),
+                0 => unary_input(Request::Compact { revision, drops_tombstone: false }),
+                _ => Input::Watch { keys: Keys::exact("x"), from: revision - 2, require_leader: false },
             }
         }
         "registered" => Input::Register { key: format!("web/{value}").into(), value: "here".into() },
-        "watches" if ordinal % 2 == 1 => Input::Watch { keys: Keys::one(&key), from: 0, require_leader: false },
+        "watches" if ordinal % 2 == 1 => Input::Watch { keys: Keys::exact(&key), from: 0, require_leader: false },
         "watches" => put(key, value),
         _ => return None,
     })

@@ -1,9 +1,22 @@
 //! etcd: a key-value store replicated by Raft, with leases and watches, and its client library clientv3.
 //!
-//! The Raft log holds every write, every compaction, and each lease's grant and revocation. It does not hold a lease's
-//! remaining time: only the leader tracks that, so a new leader resets every lease to its full TTL.
+//! [`Etcd`] is the system. Each of its nodes is a [`server::Server`] (a member: Raft over the MVCC [`store::Store`]), a
+//! [`client::Client`], or the [`resource::Resource`] that a distributed lock protects.
 //!
-//! `docs/systems/etcd.md` has the differences from real etcd and common misconceptions.
+//! # Invariants
+//!
+//! - The Raft log holds every write, every compaction, and each lease's grant and revocation. It does not hold a
+//!   lease's remaining time: only the leader tracks that, so a new leader resets every lease to its full TTL.
+//! - A watch delivers every event once and in order, or fails with a compaction error.
+//! - A client acquires a lock only if its key is first in the queue. The key's create revision is the fencing token.
+//!
+//! The [`properties`] module lists all checked properties.
+//!
+//! # Sources
+//!
+//! <https://github.com/etcd-io/etcd> at commit `c34dc7ee0`: the server, the lessor, the MVCC store and `client/v3`.
+//! Comments name the corresponding upstream function or constant in parentheses. `docs/systems/etcd.md` lists the
+//! differences from etcd and common misconceptions.
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
@@ -14,7 +27,7 @@ mod disk;
 pub mod errors;
 mod ghost;
 mod input;
-pub mod invariants;
+pub mod properties;
 mod message;
 mod node;
 pub mod resource;
@@ -40,7 +53,7 @@ pub use ghost::{Ghost, Output};
 pub use input::Input;
 pub use message::Message;
 pub use node::Node;
-use store::{Answer, Store};
+use store::{Response, Store};
 
 /// Raft with the store as its state machine.
 type StoreRaft = Raft<Store>;
@@ -49,6 +62,7 @@ type StoreRaft = Raft<Store>;
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Etcd;
 
+/// A node's role in the roster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Role {
     Server,
@@ -58,6 +72,7 @@ pub enum Role {
     Service(services::Role),
 }
 
+/// The timers of all roles.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
     Raft(raft::Timer),
@@ -101,9 +116,10 @@ pub enum Operation {
     Service(services::Operation),
 }
 
+/// The result of a successful [`Operation`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Outcome {
-    Store(Answer),
+    Store(Response),
     /// The lock is held, with this fencing token.
     Locked(u64),
     Service(services::Response),
@@ -130,9 +146,9 @@ impl Outcome {
     /// The outcome as shown to the user.
     pub fn text(&self) -> Text {
         match self {
-            Outcome::Store(answer) => answer.body.text(),
+            Outcome::Store(response) => response.body.text(),
             Outcome::Locked(revision) => format!("#{revision}").into(),
-            Outcome::Service(answer) => Text::data(answer),
+            Outcome::Service(response) => Text::data(response),
             Outcome::Ok => text!("ok"),
         }
     }
@@ -144,6 +160,7 @@ impl fmt::Display for Outcome {
     }
 }
 
+/// The context through which a node sends messages, sets timers and writes to disk.
 pub type Ctx<'a> = Context<'a, Etcd>;
 
 impl ProtocolTypes for Etcd {
@@ -168,7 +185,7 @@ impl ProtocolTypes for Etcd {
             Message::Raft(message) => message.route(),
             Message::Service(message) => <Services as ProtocolTypes>::route(message),
             Message::Renew { .. } | Message::Renewed { .. } | Message::Promote { .. } | Message::PeerResp { .. } => {
-                Route::Stream(message::PEER)
+                Route::Stream(message::PEER_CHANNEL)
             }
             Message::Write { .. } | Message::Written { .. } => Route::Datagram,
             _ => Route::Stream(raft::message::CLIENT_CHANNEL),
@@ -240,7 +257,7 @@ impl Embeds<StoreRaft> for Etcd {
         Operation::Call(child)
     }
 
-    fn wrap_response(child: Answer) -> Outcome {
+    fn wrap_response(child: Response) -> Outcome {
         Outcome::Store(child)
     }
 }
@@ -285,7 +302,7 @@ impl Protocol for Etcd {
     }
 
     fn seeded_bugs() -> &'static [SeededBug] {
-        &config::FLAWS
+        &config::SEEDED_BUGS
     }
 
     fn milestones() -> &'static [Milestone] {
@@ -293,7 +310,7 @@ impl Protocol for Etcd {
     }
 
     fn properties() -> &'static [Property<Self>] {
-        &invariants::CLAIMS
+        &properties::PROPERTIES
     }
 
     fn validate(settings: &Settings) -> Result<(), InvalidSetting> {
@@ -332,7 +349,7 @@ impl Protocol for Etcd {
     }
 
     fn is_listening(node: &Node, channel: u8) -> bool {
-        node.listens(channel)
+        node.is_listening(channel)
     }
 
     fn parse_input(text: &str) -> Result<Input, Text> {
@@ -356,7 +373,7 @@ impl Protocol for Etcd {
 
     const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
 
-    fn observe(ghost: &mut Ghost, seen: Observation<'_, Self>) {
-        ghost.witness(&seen);
+    fn observe(ghost: &mut Ghost, observation: Observation<'_, Self>) {
+        ghost.observe(&observation);
     }
 }

@@ -10,8 +10,9 @@ use super::StoreRaft;
 use super::store::{Change, Keys, Store};
 
 /// The channel on which a member forwards lease renewals and promotions to the leader (peer HTTP).
-pub const PEER: u8 = 5;
+pub const PEER_CHANNEL: u8 = 5;
 
+/// A message between any two nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Message {
     Raft(raft::Message<Store>),
@@ -21,7 +22,7 @@ pub enum Message {
         xid: u64,
         call: Call<Store>,
     },
-    /// The client has given up on a unary request.
+    /// The client has canceled a unary request.
     RstStream {
         xid: u64,
     },
@@ -108,7 +109,7 @@ pub enum Message {
 
 const RAFT_MESSAGES: &[&str] = <StoreRaft as sim::ProtocolTypes>::MESSAGES;
 
-const OWN: [&str; 20] = [
+const OWN_MESSAGES: [&str; 20] = [
     "Watch",
     "Unwatch",
     "Events",
@@ -131,16 +132,19 @@ const OWN: [&str; 20] = [
     "GoAway",
 ];
 
-const WITHOUT_SERVICES: [&str; RAFT_MESSAGES.len() + OWN.len()] = concat(RAFT_MESSAGES, &OWN);
+const MESSAGES_WITHOUT_SERVICES: [&str; RAFT_MESSAGES.len() + OWN_MESSAGES.len()] =
+    concat(RAFT_MESSAGES, &OWN_MESSAGES);
 
-pub const MESSAGES: [&str; WITHOUT_SERVICES.len() + services::message::MESSAGES.len()] =
-    concat(&WITHOUT_SERVICES, &services::message::MESSAGES);
+/// The message names, indexed by [`Message::kind`].
+pub const MESSAGES: [&str; MESSAGES_WITHOUT_SERVICES.len() + services::message::MESSAGES.len()] =
+    concat(&MESSAGES_WITHOUT_SERVICES, &services::message::MESSAGES);
 
 impl Message {
+    /// Returns the index of the message's name.
     pub fn kind(&self) -> u8 {
-        let own = match self {
+        let offset = match self {
             Message::Raft(message) => return message.kind(),
-            Message::Service(message) => return WITHOUT_SERVICES.len() as u8 + message.kind(),
+            Message::Service(message) => return MESSAGES_WITHOUT_SERVICES.len() as u8 + message.kind(),
             Message::Watch { .. } => 0,
             Message::Unwatch { .. } => 1,
             Message::Events { .. } => 2,
@@ -162,6 +166,6 @@ impl Message {
             Message::PingAck => 18,
             Message::GoAway => 19,
         };
-        RAFT_MESSAGES.len() as u8 + own
+        RAFT_MESSAGES.len() as u8 + offset
     }
 }

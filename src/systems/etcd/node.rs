@@ -10,6 +10,7 @@ use super::server::{Replica, Server};
 use super::store::Store;
 use super::{Config, Ctx, Etcd, Ghost, Input, Message, Output, Role, Stable, Timer};
 
+/// The in-memory state of a running node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Node {
     Server(Box<Server>),
@@ -18,6 +19,7 @@ pub enum Node {
 }
 
 impl Node {
+    /// Starts a node. A member recovers its state from `stable`.
     pub fn boot(role: Role, config: Config, stable: &Stable, ctx: &mut Ctx<'_>) -> Node {
         match role {
             Role::Server => Node::Server(Box::new(Server::boot(config, stable, ctx))),
@@ -29,17 +31,17 @@ impl Node {
             Role::Resource => Node::Resource(Box::new(Resource::boot(config))),
             Role::Service(role) => {
                 let mut client = Client::boot(config, ctx);
-                client.start_service(role, ctx);
+                client.start_application(role, ctx);
                 Node::Client(Box::new(client))
             }
         }
     }
 
     /// Whether the node accepts connections on a channel. A stopped instance and a member that is shutting down do not.
-    pub fn listens(&self, channel: u8) -> bool {
+    pub fn is_listening(&self, channel: u8) -> bool {
         match self {
             Node::Client(client) if channel == services::message::CHANNEL => {
-                client.part.as_ref().is_some_and(|part| part.is_listening())
+                client.application.as_ref().is_some_and(|application| application.is_listening())
             }
             Node::Server(server) if channel == raft::message::CLIENT_CHANNEL => server.shutdown.is_none(),
             _ => true,
@@ -113,7 +115,7 @@ impl ServiceSystem for Etcd {
 
     fn application(node: &Node) -> Option<&Application> {
         match node {
-            Node::Client(client) => client.part.as_deref(),
+            Node::Client(client) => client.application.as_deref(),
             _ => None,
         }
     }

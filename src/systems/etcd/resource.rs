@@ -7,6 +7,7 @@ use text::Text;
 use super::message::Message;
 use super::{Config, Ctx, Etcd, Input, Output, config};
 
+/// Rejects a write whose token is lower than the highest accepted one, unless the seeded bug `no_fencing` is on.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Resource {
     config: Config,
@@ -22,7 +23,7 @@ impl Resource {
         match event {
             Event::Message { from, body: Message::Write { number, token, value } } => {
                 let highest = self.fence.highest;
-                let is_accepted = self.fence.admit(token, from.0, value, !self.config.flaws.no_fencing);
+                let is_accepted = self.fence.admit(token, from.0, value, !self.config.bugs.no_fencing);
                 if is_accepted {
                     ctx.output(Output::Accepted { token });
                 }

@@ -7,9 +7,10 @@ use sim::{Completion, OperationId};
 use text::Text;
 
 use super::{Client, Purpose};
-use crate::store::{Answer, Body, Compare, Keys, Pair, Pick, Range, Request, Target};
+use crate::store::{Compare, CompareTarget, KeyValue, Keys, Range, Request, Response, ResponseBody, Selection};
 use crate::{Ctx, Operation, Outcome, Output, config, errors};
 
+/// A lock or election that the client holds or waits for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Lock {
     /// Identifies this attempt, so that responses to an earlier one are ignored.
@@ -20,12 +21,13 @@ pub struct Lock {
     pub key: Word,
     lease: Option<u64>,
     /// The key's create revision, which is the fencing token.
-    pub revision: u64,
+    pub create_revision: u64,
     pub phase: Phase,
     /// The `lock` or `campaign` that has not returned yet.
     pub operation: Option<OperationId>,
 }
 
+/// The steps of `Mutex.Lock`, in order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Phase {
     /// Waiting for the session lease, or for an earlier unlock to finish.
@@ -41,13 +43,13 @@ pub enum Phase {
     Held,
 }
 
-fn get(keys: Keys, pick: Pick) -> Request {
-    Request::Range(Range::of(keys, pick))
+fn range_request(keys: Keys, pick: Selection) -> Request {
+    Request::Range(Range::new(keys, pick))
 }
 
 impl Lock {
     fn prefix(&self) -> Keys {
-        Keys::under(&format!("{}/", self.name))
+        Keys::with_prefix(&format!("{}/", self.name))
     }
 }
 
@@ -58,7 +60,7 @@ impl Client {
             return ctx.complete(operation, Completion::Failed("lock already held or requested"));
         }
         let (id, key, phase, operation) = (operation.number, "".into(), Phase::Starting, Some(operation));
-        self.locks.push(Lock { id, name, is_election, key, lease: None, revision: 0, phase, operation });
+        self.locks.push(Lock { id, name, is_election, key, lease: None, create_revision: 0, phase, operation });
     }
 
     /// Creates the keys of the locks that can start.
@@ -70,49 +72,56 @@ impl Client {
             self.ensure_session(ctx);
             let (Some(lease), lock) = (self.session.lease, &mut self.locks[position]) else { return };
             let key: Word = format!("{}/{lease}", lock.name).into();
-            let unlock = Call::Execute(Request::Delete(Keys::one(&key)));
+            let unlock = Call::Execute(Request::Delete(Keys::exact(&key)));
             if self.rpcs.iter().any(|rpc| rpc.call == unlock) {
                 continue;
             }
             (lock.key, lock.lease, lock.phase) = (key.clone(), Some(lease), Phase::Enqueuing);
-            let (own, owner) = (get(Keys::one(&key), Pick::All), get(lock.prefix(), Pick::First));
+            let (own_key, owner) =
+                (range_request(Keys::exact(&key), Selection::All), range_request(lock.prefix(), Selection::First));
             let request = Request::Txn {
-                when: vec![Compare { target: Target::Create, key: key.clone(), number: 0 }],
-                then: vec![Request::Put { key, value: "held".into(), lease: Some(lease) }, own.clone(), owner.clone()],
-                otherwise: vec![own, owner],
+                when: vec![Compare { target: CompareTarget::Create, key: key.clone(), number: 0 }],
+                then: vec![
+                    Request::Put { key, value: "held".into(), lease: Some(lease) },
+                    own_key.clone(),
+                    owner.clone(),
+                ],
+                otherwise: vec![own_key, owner],
             };
             let purpose = Purpose::Enqueue(lock.id);
             self.request(request, purpose, ctx);
         }
     }
 
-    pub(super) fn on_lock_response(&mut self, id: u64, answer: Answer, ctx: &mut Ctx<'_>) {
+    pub(super) fn on_lock_response(&mut self, id: u64, response: Response, ctx: &mut Ctx<'_>) {
         let Some(lock) = self.locks.iter_mut().find(|lock| lock.id == id) else { return };
-        let revision = answer.revision;
-        match (lock.phase, answer.body) {
-            (Phase::Enqueuing, Body::Txn { answers, .. }) => {
-                let mut results = answers.into_iter().filter_map(|answer| match answer {
-                    Body::Got(pairs) => pairs.into_iter().next(),
+        let revision = response.revision;
+        match (lock.phase, response.body) {
+            (Phase::Enqueuing, ResponseBody::Txn { answers, .. }) => {
+                let mut results = answers.into_iter().filter_map(|response| match response {
+                    ResponseBody::Range(pairs) => pairs.into_iter().next(),
                     _ => None,
                 });
-                let (own, owner) = (results.next(), results.next());
-                lock.revision = own.as_ref().map_or(0, |own| own.created);
-                if own == owner { self.acquire(id, revision, ctx) } else { self.find_predecessor(id, ctx) }
+                let (own_key, owner) = (results.next(), results.next());
+                lock.create_revision = own_key.as_ref().map_or(0, |own_key| own_key.create_revision);
+                if own_key == owner { self.acquire(id, revision, ctx) } else { self.find_predecessor(id, ctx) }
             }
-            (Phase::FindingPredecessor, Body::Got(pairs)) => match pairs.first() {
-                Some(Pair { key, .. }) => {
+            (Phase::FindingPredecessor, ResponseBody::Range(pairs)) => match pairs.first() {
+                Some(KeyValue { key, .. }) => {
                     lock.phase = Phase::Waiting;
                     self.watch_predecessor(id, key, revision);
                 }
                 // Unlike `Mutex.Lock`, `Election.Campaign` does not check that its own key still exists.
-                None if lock.is_election || self.config.flaws.no_second_look => self.acquire(id, revision, ctx),
+                None if lock.is_election || self.config.bugs.skips_own_key_check => self.acquire(id, revision, ctx),
                 None => {
                     lock.phase = Phase::Checking;
-                    let own = get(Keys::one(&lock.key), Pick::All);
-                    self.request(own, Purpose::Lock(id), ctx);
+                    let own_key = range_request(Keys::exact(&lock.key), Selection::All);
+                    self.request(own_key, Purpose::Lock(id), ctx);
                 }
             },
-            (Phase::Checking, Body::Got(own)) if own.first().is_some_and(|own| own.created == lock.revision) => {
+            (Phase::Checking, ResponseBody::Range(own_key))
+                if own_key.first().is_some_and(|own_key| own_key.create_revision == lock.create_revision) =>
+            {
                 self.acquire(id, revision, ctx);
             }
             _ => self.fail_lock(id, Completion::Failed(errors::SESSION_EXPIRED), ctx),
@@ -122,14 +131,14 @@ impl Client {
     pub(super) fn find_predecessor(&mut self, id: u64, ctx: &mut Ctx<'_>) {
         let Some(lock) = self.locks.iter_mut().find(|lock| lock.id == id) else { return };
         lock.phase = Phase::FindingPredecessor;
-        let request = get(lock.prefix(), Pick::LastBefore(lock.revision));
+        let request = range_request(lock.prefix(), Selection::LastBefore(lock.create_revision));
         self.request(request, Purpose::Lock(id), ctx);
     }
 
     fn acquire(&mut self, id: u64, revision: u64, ctx: &mut Ctx<'_>) {
         let Some(lock) = self.locks.iter_mut().find(|lock| lock.id == id) else { return };
         lock.phase = Phase::Held;
-        let (key, token) = (lock.key.clone(), lock.revision);
+        let (key, token) = (lock.key.clone(), lock.create_revision);
         ctx.note(
             "{0} holds lock \"{1}\" with fencing token {2}",
             [ctx.me().into(), lock.name.to_string().into(), token.into()],
@@ -142,7 +151,8 @@ impl Client {
         self.drop_held_locks();
     }
 
-    /// Forgets the held locks whose session has ended. Waiters do not watch the session, and find out when their turn comes.
+    /// Drops the held locks whose session has ended. A waiter does not watch its session, so it notices the loss only
+    /// when it reaches the head of the queue.
     pub(super) fn drop_held_locks(&mut self) {
         self.locks.retain(|lock| lock.phase != Phase::Held || lock.lease == self.session.lease);
     }
@@ -161,7 +171,7 @@ impl Client {
     /// Ends an attempt with an error. As in `Mutex.Lock`, the key is deleted if waiting failed, but not if creating it did.
     pub(super) fn fail_lock(&mut self, id: u64, failure: Completion<Outcome>, ctx: &mut Ctx<'_>) {
         if let Some(lock) = self.remove_lock(id, failure, ctx).filter(|lock| lock.phase == Phase::Waiting) {
-            self.request(Request::Delete(Keys::one(&lock.key)), Purpose::Deletion, ctx);
+            self.request(Request::Delete(Keys::exact(&lock.key)), Purpose::Deletion, ctx);
         }
     }
 
@@ -181,7 +191,7 @@ impl Client {
         if lock.phase == Phase::Starting {
             ctx.complete(operation, Completion::Ok(Outcome::Ok));
         } else {
-            self.request(Request::Delete(Keys::one(&lock.key)), Purpose::Command(operation), ctx);
+            self.request(Request::Delete(Keys::exact(&lock.key)), Purpose::Command(operation), ctx);
         }
     }
 }

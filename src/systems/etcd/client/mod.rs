@@ -2,7 +2,7 @@
 
 pub mod balancer;
 pub mod lock;
-pub mod serving;
+pub mod registry;
 pub mod session;
 pub mod unary;
 pub mod watch;
@@ -25,6 +25,7 @@ use super::{Config, Ctx, Etcd, Input, Operation, Outcome, Timer, config, errors}
 /// Commands are dropped while this many requests are pending.
 const MAX_PENDING: usize = 64;
 
+/// A client process, with its connections, pending requests, session, locks and watches.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     config: Config,
@@ -36,12 +37,13 @@ pub struct Client {
     pub locks: Vec<Lock>,
     pub watches: Vec<Watch>,
     /// The pending writes to the resource.
-    writes: Vec<(u64, OperationId)>,
-    /// Its role in a service, if it has one.
-    pub part: Option<Box<Application>>,
+    pending_writes: Vec<(u64, OperationId)>,
+    /// The service instance, caller or scaler that runs in this process.
+    pub application: Option<Box<Application>>,
 }
 
 impl Client {
+    /// Creates a client with no open connection.
     pub fn boot(config: Config, ctx: &Ctx<'_>) -> Client {
         Client {
             config,
@@ -51,19 +53,20 @@ impl Client {
             session: Session::default(),
             locks: Vec::new(),
             watches: Vec::new(),
-            writes: Vec::new(),
-            part: None,
+            pending_writes: Vec::new(),
+            application: None,
         }
     }
 
+    /// Handles one event, then sends the requests that it made ready.
     pub fn step(&mut self, event: Event<Etcd>, ctx: &mut Ctx<'_>) {
         match self.dispatch_to_application(event, ctx) {
             Some(Event::Input(input)) => self.on_input(input, ctx),
             Some(Event::Message { from, body }) => self.on_message(from, body, ctx),
             Some(Event::Timer(timer)) => self.on_timer(timer, ctx),
-            Some(Event::Disconnected { peer, reason: why, .. }) => {
-                self.balancer.on_lost(peer, why, ctx);
-                self.on_connection_closed(peer, errors::from_loss(why), ctx);
+            Some(Event::Disconnected { peer, reason, .. }) => {
+                self.balancer.on_lost(peer, reason, ctx);
+                self.on_connection_closed(peer, errors::from_loss(reason), ctx);
             }
             Some(Event::Connected { .. } | Event::Durable { .. }) | None => {}
         }
@@ -106,7 +109,7 @@ impl Client {
 
     fn on_input(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         let is_server = |id: &NodeId| self.config.raft.is_server(*id);
-        let names_servers = match &input {
+        let are_servers_known = match &input {
             Input::Call { call: Call::Execute(Request::MemberPromote(member)), .. } => is_server(member),
             Input::Call { call, .. } => self.config.raft.knows_servers(call),
             Input::Use(members) => members.iter().all(is_server),
@@ -114,7 +117,7 @@ impl Client {
         };
         match input {
             Input::Stop => self.close_session_and_exit(ctx),
-            _ if !names_servers => ctx.note("{0} ignores the command: unknown server", [ctx.me().into()]),
+            _ if !are_servers_known => ctx.note("{0} ignores the command: unknown server", [ctx.me().into()]),
             _ if self.rpcs.len() >= MAX_PENDING => ctx.note(
                 "{0} has too many pending requests and drops `{1}`",
                 [ctx.me().into(), Text::verbatim(&input).into()],
@@ -206,19 +209,19 @@ impl Client {
     fn write(&mut self, lock: Word, value: Word, ctx: &mut Ctx<'_>) {
         let operation = ctx.invoke(Operation::Write { lock: lock.clone(), value: value.clone() });
         let held = self.locks.iter().find(|held| held.name == lock && held.phase == Phase::Held);
-        let Some(token) = held.map(|held| held.revision) else {
+        let Some(token) = held.map(|held| held.create_revision) else {
             return ctx.complete(operation, Completion::Failed("lock not held"));
         };
         let number = self.next_id();
-        self.writes.push((number, operation));
+        self.pending_writes.push((number, operation));
         ctx.set_timer(Timer::Request(number), self.config.raft.request_timeout);
         ctx.send(self.config.resource(), Message::Write { number, token, value });
     }
 
     fn finish_write(&mut self, number: u64, completion: Completion<Outcome>, ctx: &mut Ctx<'_>) {
-        let Some(position) = self.writes.iter().position(|(pending, _)| *pending == number) else { return };
+        let Some(position) = self.pending_writes.iter().position(|(pending, _)| *pending == number) else { return };
         ctx.cancel_timer(Timer::Request(number));
-        ctx.complete(self.writes.remove(position).1, completion);
+        ctx.complete(self.pending_writes.remove(position).1, completion);
     }
 }
 

@@ -10,7 +10,7 @@ use text::Text;
 use super::{Client, Purpose, mark_switch};
 use crate::ghost::{SessionEnd, SessionLoss};
 use crate::message::Message;
-use crate::store::{Body, Request};
+use crate::store::{Request, ResponseBody};
 use crate::{Ctx, Output, Timer, config};
 
 /// The period of the send loop, and the pause before a stream is reopened (`retryConnWait`).
@@ -34,6 +34,7 @@ enum Stream {
     Backoff,
 }
 
+/// The session lease and the state of its keep-alive loop. The default value has no lease.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Session {
     pub lease: Option<u64>,
@@ -46,9 +47,9 @@ pub struct Session {
     stream: Stream,
     previous_member: Option<NodeId>,
     /// A keep-alive has been sent since the last response.
-    is_unanswered: bool,
+    is_awaiting_response: bool,
     /// The puts that wait for the lease.
-    waiting: Vec<(Word, Word, Purpose)>,
+    pending_puts: Vec<(Word, Word, Purpose)>,
 }
 
 impl Session {
@@ -69,7 +70,7 @@ impl Session {
 
     /// Drops a put that still waits for the lease.
     pub(super) fn cancel_put(&mut self, key: &Word) {
-        self.waiting.retain(|(waiting, ..)| waiting != key);
+        self.pending_puts.retain(|(pending_puts, ..)| pending_puts != key);
     }
 
     fn set_deadline(&mut self, deadline: Time, ctx: &mut Ctx<'_>) {
@@ -97,13 +98,13 @@ impl Client {
         self.ensure_session(ctx);
         match self.session.lease {
             Some(lease) => self.request(Request::Put { key, value, lease: Some(lease) }, purpose, ctx),
-            None => self.session.waiting.push((key, value, purpose)),
+            None => self.session.pending_puts.push((key, value, purpose)),
         }
     }
 
-    pub(super) fn on_granted(&mut self, body: &Body, ctx: &mut Ctx<'_>) {
-        let Body::Granted { lease, ttl } = *body else { return };
-        let (now, waiting) = (ctx.monotonic(), std::mem::take(&mut self.session.waiting));
+    pub(super) fn on_granted(&mut self, body: &ResponseBody, ctx: &mut Ctx<'_>) {
+        let ResponseBody::Granted { lease, ttl } = *body else { return };
+        let (now, waiting) = (ctx.monotonic(), std::mem::take(&mut self.session.pending_puts));
         self.session = Session { lease: Some(lease), ttl: Span::seconds(ttl), started_at: now, ..Session::default() };
         self.session.set_deadline(now + FIRST_KEEP_ALIVE_TIMEOUT, ctx);
         for (key, value, purpose) in waiting {
@@ -113,7 +114,7 @@ impl Client {
 
     pub(super) fn on_grant_failed(&mut self, error: &'static str, ctx: &mut Ctx<'_>) {
         ctx.note("{0} could not get a lease: {1}", [ctx.me().into(), Text::verbatim(error).into()]);
-        for (.., purpose) in std::mem::take(&mut self.session.waiting) {
+        for (.., purpose) in std::mem::take(&mut self.session.pending_puts) {
             if let Purpose::Command(operation) = purpose {
                 ctx.complete(operation, Completion::Failed(error));
             }
@@ -121,7 +122,7 @@ impl Client {
         self.fail_locks_without_lease(error, ctx);
     }
 
-    /// `resetRecv`.
+    /// Opens the stream on the next ready endpoint, if the client has a lease and no stream (`resetRecv`).
     pub(super) fn open_keep_alive_stream(&mut self, ctx: &mut Ctx<'_>) {
         if self.session.lease.is_none() || self.session.stream != Stream::Closed {
             return;
@@ -140,7 +141,7 @@ impl Client {
             return;
         };
         if session.next_keep_alive <= now {
-            if std::mem::replace(&mut session.is_unanswered, true) && self.config.flaws.keepalive_not_retried {
+            if std::mem::replace(&mut session.is_awaiting_response, true) && self.config.bugs.keepalive_not_retried {
                 return;
             }
             let opens = !std::mem::replace(has_sent, true);
@@ -161,14 +162,14 @@ impl Client {
     pub(super) fn on_keep_alive_failed(&mut self, error: &'static str, ctx: &mut Ctx<'_>) {
         ctx.note("{0}'s keep-alive stream fails: {1}", [ctx.me().into(), Text::verbatim(error).into()]);
         self.session.stream = Stream::Backoff;
-        if self.config.flaws.keepalive_not_retried {
+        if self.config.bugs.keepalive_not_retried {
             ctx.cancel_timer(Timer::KeepAlive);
         } else {
             ctx.set_timer(Timer::KeepAlive, RETRY_CONN_WAIT);
         }
     }
 
-    /// `recvKeepAlive`.
+    /// Extends the lease deadline, or ends the session if `ttl` is 0 (`recvKeepAlive`).
     pub(super) fn on_keep_alive_resp(&mut self, lease: u64, ttl: u64, ctx: &mut Ctx<'_>) {
         if self.session.lease != Some(lease) {
             return;
@@ -177,7 +178,7 @@ impl Client {
             return self.expire_session(SessionEnd::NotFound, ctx);
         }
         let (now, ttl) = (ctx.monotonic(), Span::seconds(ttl));
-        self.session.is_unanswered = false;
+        self.session.is_awaiting_response = false;
         self.session.next_keep_alive = now + Span(ttl.0 / 3);
         self.session.set_deadline(now + ttl, ctx);
         self.send_keep_alive(ctx);
@@ -204,7 +205,7 @@ impl Client {
         let Some(lease) = self.orphan_session(ctx) else { return };
         ctx.note("{0} finds that its session lease has expired", [ctx.me().into()]);
         ctx.mark(config::SESSION_EXPIRED);
-        let connected_at = self.balancer.ready().map(|endpoint| endpoint.ready_at).min();
+        let connected_at = self.balancer.ready_endpoints().map(|endpoint| endpoint.ready_at).min();
         ctx.output(Output::SessionLost(Box::new(SessionLoss {
             lease,
             end,
@@ -215,7 +216,7 @@ impl Client {
             server_timeout: self.config.raft.server_timeout,
         })));
         self.drop_held_locks();
-        self.register_again(ctx);
+        self.reregister_instance(ctx);
     }
 
     /// On SIGTERM the application revokes its lease (`Session.Close`), which releases its locks and registrations at once.

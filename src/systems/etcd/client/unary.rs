@@ -10,7 +10,7 @@ use text::Text;
 
 use super::Client;
 use crate::message::Message;
-use crate::store::{Answer, Body, Request, Store};
+use crate::store::{Request, Response, ResponseBody, Store};
 use crate::{Ctx, Outcome, Output, Timer, errors};
 
 /// The pause after each round of attempts that covers a quorum (`defaultBackoffWaitBetween`).
@@ -18,6 +18,7 @@ const RETRY_BACKOFF: Span = Span::millis(25);
 /// The pause before the application repeats a background request or a watch that has failed.
 pub const APPLICATION_BACKOFF: Span = Span::millis(500);
 
+/// A unary request in progress, across its attempts.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Rpc {
     id: u64,
@@ -93,13 +94,13 @@ impl Rpc {
     }
 
     /// The completion for an error: indeterminate if an attempt may have taken effect.
-    fn failure(&self, error: &'static str) -> Completion<Outcome> {
+    fn failed_completion(&self, error: &'static str) -> Completion<Outcome> {
         if self.may_apply && self.has_effect() { Completion::Indeterminate(error) } else { Completion::Failed(error) }
     }
 }
 
 impl Client {
-    fn start(&mut self, call: Call<Store>, purpose: Purpose, ctx: &mut Ctx<'_>) -> &mut Rpc {
+    fn start_rpc(&mut self, call: Call<Store>, purpose: Purpose, ctx: &mut Ctx<'_>) -> &mut Rpc {
         let id = self.next_id();
         if !matches!(purpose, Purpose::Enqueue(_)) {
             ctx.set_timer(Timer::Request(id), self.config.raft.request_timeout);
@@ -110,7 +111,7 @@ impl Client {
     }
 
     pub(super) fn request(&mut self, request: Request, purpose: Purpose, ctx: &mut Ctx<'_>) {
-        self.start(Call::Execute(request), purpose, ctx);
+        self.start_rpc(Call::Execute(request), purpose, ctx);
     }
 
     pub(super) fn start_command(
@@ -121,7 +122,7 @@ impl Client {
         ctx: &mut Ctx<'_>,
     ) {
         let targets = if call == Call::Local(Request::Defragment) { self.balancer.members() } else { Vec::new() };
-        let rpc = self.start(call, Purpose::Command(operation), ctx);
+        let rpc = self.start_rpc(call, Purpose::Command(operation), ctx);
         (rpc.require_leader, rpc.targets) = (require_leader, targets);
     }
 
@@ -196,27 +197,27 @@ impl Client {
             Reply::Done { .. } if rpc.targets.len() > 1 => {
                 rpc.targets.remove(0);
             }
-            Reply::Done { response: answer, at } => {
+            Reply::Done { response, at } => {
                 let rpc = self.take_rpc(position, ctx);
                 if let (Purpose::Command(operation), Call::Execute(_) | Call::Change(_)) = (rpc.purpose, &rpc.call) {
-                    let is_write = rpc.call.is_write() && !matches!(answer.body, Body::Refused(_));
-                    let is_foreign = self.config.raft.is_in_second_cluster(member);
+                    let is_write = rpc.call.is_write() && !matches!(response.body, ResponseBody::Refused(_));
+                    let is_from_second_cluster = self.config.raft.is_in_second_cluster(member);
                     ctx.output(Output::Raft(raft::Output::ResponseObserved {
                         at,
                         operation,
                         is_write,
-                        is_from_second_cluster: is_foreign,
+                        is_from_second_cluster,
                     }));
                 }
-                match answer.body {
-                    Body::Refused(refusal) => self.on_failure(rpc, refusal.error(), ctx),
-                    _ => self.on_success(rpc.purpose, answer, ctx),
+                match response.body {
+                    ResponseBody::Refused(refusal) => self.on_failure(rpc, refusal.message(), ctx),
+                    _ => self.on_success(rpc.purpose, response, ctx),
                 }
             }
         }
     }
 
-    /// `isSafeRetry` and `roundRobinQuorumBackoff`.
+    /// Retries the request if that is safe (`isSafeRetry`, `roundRobinQuorumBackoff`), and fails it otherwise.
     fn on_attempt_failed(&mut self, position: usize, error: &'static str, is_unavailable: bool, ctx: &mut Ctx<'_>) {
         let endpoints = self.balancer.endpoints.len() as u64;
         let rpc = &mut self.rpcs[position];
@@ -237,29 +238,29 @@ impl Client {
         }
     }
 
-    fn on_success(&mut self, purpose: Purpose, answer: Answer, ctx: &mut Ctx<'_>) {
+    fn on_success(&mut self, purpose: Purpose, response: Response, ctx: &mut Ctx<'_>) {
         match purpose {
-            Purpose::Command(operation) => ctx.complete(operation, Completion::Ok(Outcome::Store(answer))),
-            Purpose::Grant => self.on_granted(&answer.body, ctx),
+            Purpose::Command(operation) => ctx.complete(operation, Completion::Ok(Outcome::Store(response))),
+            Purpose::Grant => self.on_granted(&response.body, ctx),
             Purpose::Close => ctx.exit(),
             Purpose::Registration | Purpose::Deletion => {}
-            Purpose::Enqueue(id) | Purpose::Lock(id) => self.on_lock_response(id, answer, ctx),
-            Purpose::List(id) => self.on_listed(id, answer, ctx),
+            Purpose::Enqueue(id) | Purpose::Lock(id) => self.on_lock_response(id, response, ctx),
+            Purpose::List(id) => self.on_listed(id, response, ctx),
         }
     }
 
     fn on_failure(&mut self, rpc: Rpc, error: &'static str, ctx: &mut Ctx<'_>) {
         let is_permanent = errors::is_permanent(error);
         match rpc.purpose {
-            Purpose::Command(operation) => ctx.complete(operation, rpc.failure(error)),
+            Purpose::Command(operation) => ctx.complete(operation, rpc.failed_completion(error)),
             Purpose::Close => ctx.exit(),
-            Purpose::Enqueue(id) => self.fail_lock(id, rpc.failure(error), ctx),
+            Purpose::Enqueue(id) => self.fail_lock(id, rpc.failed_completion(error), ctx),
             Purpose::Grant if is_permanent => self.on_grant_failed(error, ctx),
             Purpose::Registration if is_permanent => {
                 ctx.note("{0} could not register: {1}", [ctx.me().into(), Text::verbatim(error).into()]);
             }
             purpose => {
-                let rpc = self.start(rpc.call, purpose, ctx);
+                let rpc = self.start_rpc(rpc.call, purpose, ctx);
                 rpc.state = State::Backoff;
                 ctx.set_timer(Timer::Retry(rpc.id), APPLICATION_BACKOFF);
             }

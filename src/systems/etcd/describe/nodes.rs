@@ -6,11 +6,11 @@ use raft::embedding::leader;
 use sim::{NodeId, World};
 use text::{Text, text};
 
-use super::store::{lane, leaves, queues};
+use super::store::{key_tree, lock_queues, revision_log};
 use crate::client::Client;
 use crate::client::balancer::State;
 use crate::client::lock::Phase;
-use crate::client::watch::Kind;
+use crate::client::watch::WatchKind;
 use crate::resource::Resource;
 use crate::server::Server;
 use crate::{Etcd, Node, Role};
@@ -18,21 +18,21 @@ use crate::{Etcd, Node, Role};
 /// The maximum number of keys that the inspector lists.
 const MAX_KEYS: usize = 8;
 
-pub fn view(world: &World<Etcd>, id: NodeId) -> NodeView {
+pub fn node_view(world: &World<Etcd>, id: NodeId) -> NodeView {
     match world.node(id) {
         Some(Node::Server(server)) => member_view(world, server),
         Some(Node::Client(client)) => services::describe::node_view(world, id, client_view(world, id, client)),
         Some(Node::Resource(resource)) => resource_view(world, resource),
         None => match world.roster().get(id).role {
             Role::Server => disk_view(world, id),
-            Role::Client => plain("client"),
-            Role::Resource => plain("resource"),
+            Role::Client => role_view("client"),
+            Role::Resource => role_view("resource"),
             Role::Service(role) => services::describe::role_view(role),
         },
     }
 }
 
-fn plain(role: &'static str) -> NodeView {
+fn role_view(role: &'static str) -> NodeView {
     NodeView { label: role.into(), role: role.to_owned(), ..NodeView::default() }
 }
 
@@ -46,23 +46,23 @@ fn member_view(world: &World<Etcd>, server: &Server) -> NodeView {
     ));
     let alarm = |member: &NodeId| Text::verbatim(format!("NOSPACE {}", world.roster().name(*member)));
     rows.extend(store.alarms.iter().map(|member| Row::new("alarm", alarm(member))));
-    let pairs: Vec<_> = store.pairs().take(MAX_KEYS).collect();
+    let pairs: Vec<_> = store.key_values().take(MAX_KEYS).collect();
     rows.extend(pairs.into_iter().map(|pair| Row::new(format!("{} =", pair.key), Text::verbatim(pair.value))));
     rows.append(&mut view.rows);
-    let leads = leader(world).is_some_and(|leader| leader.me == server.raft.me);
+    let is_leader = leader(world).is_some_and(|leader| leader.me == server.raft.me);
     NodeView {
         last: None,
         committed: Some(store.revision.to_string()),
-        log: Some(lane(world, server, leads)),
-        log_title: leads.then(|| text!("revisions")),
+        log: Some(revision_log(world, server, is_leader)),
+        log_title: is_leader.then(|| text!("revisions")),
         progress: vec![LogProgress { stage: "revision".to_owned(), upto: store.revision }],
         detail: match server.shutdown {
             Some(_) => text!("shutting down"),
             None if store.alarms.is_empty() => view.detail,
             None => text!("NOSPACE alarm"),
         },
-        queues: if leads { queues(world, server) } else { Vec::new() },
-        tree: if leads { leaves(world, server) } else { Vec::new() },
+        queues: if is_leader { lock_queues(world, server) } else { Vec::new() },
+        tree: if is_leader { key_tree(world, server) } else { Vec::new() },
         rows,
         ..view
     }
@@ -78,7 +78,7 @@ fn byte_size(bytes: u64) -> Text {
 
 fn client_view(world: &World<Etcd>, id: NodeId, client: &Client) -> NodeView {
     let clock = world.host(id).clock.monotonic(world.now());
-    let left = |lease: u64| Gauge {
+    let lease_gauge = |lease: u64| Gauge {
         label: text!("lease {lease}"),
         ends_at: world.now() + client.session.deadline.since(clock),
         span: client.session.ttl,
@@ -92,12 +92,12 @@ fn client_view(world: &World<Etcd>, id: NodeId, client: &Client) -> NodeView {
             continue;
         }
         role = "holder";
-        let has_key = leader_store.is_none_or(|store| store.pairs().any(|pair| pair.key == lock.key));
+        let has_key = leader_store.is_none_or(|store| store.key_values().any(|pair| pair.key == lock.key));
         beliefs.push(BelievedLock {
             resource: lock.name.to_string(),
-            token: Some(format!("#{}", lock.revision)),
+            token: Some(format!("#{}", lock.create_revision)),
             certainty: if has_key { Certainty::Settled } else { Certainty::Uncertain },
-            gauge: client.session.lease.map(left),
+            gauge: client.session.lease.map(lease_gauge),
         });
     }
     let name = |id: NodeId| Text::data(world.roster().name(id));
@@ -117,12 +117,12 @@ fn client_view(world: &World<Etcd>, id: NodeId, client: &Client) -> NodeView {
     for watch in &client.watches {
         rows.extend(watch.member().map(|member| Row::new("watch stream", name(member))));
         match &watch.kind {
-            Kind::Cache(cache) => {
-                rows.push(Row::new("cache revision", watch.next.saturating_sub(1)));
+            WatchKind::Cache(cache) => {
+                rows.push(Row::new("cache revision", watch.next_revision.saturating_sub(1)));
                 let keys = cache.iter().take(MAX_KEYS);
                 rows.extend(keys.map(|(key, value)| Row::new(format!("{key} ="), Text::data(value))));
             }
-            Kind::Plain | Kind::Lock(_) => rows.push(Row::new("watching", Text::verbatim(&watch.keys))),
+            WatchKind::Plain | WatchKind::Lock(_) => rows.push(Row::new("watching", Text::verbatim(&watch.keys))),
         }
     }
     NodeView { label: text!("client"), role: role.to_owned(), beliefs, rows, ..NodeView::default() }
@@ -131,12 +131,12 @@ fn client_view(world: &World<Etcd>, id: NodeId, client: &Client) -> NodeView {
 fn resource_view(world: &World<Etcd>, resource: &Resource) -> NodeView {
     let revision = |token: u64| format!("#{token}");
     let highest = revision(resource.fence.highest);
-    let mut strip = ResourceLog::from_fence(&resource.fence, revision, |id| world.roster().name(id));
-    strip.note = text!("highest fencing token: {highest}");
+    let mut log = ResourceLog::from_fence(&resource.fence, revision, |id| world.roster().name(id));
+    log.note = text!("highest fencing token: {highest}");
     NodeView {
         label: text!("highest token {highest}"),
         role: "resource".to_owned(),
-        resource_log: Some(strip),
+        resource_log: Some(log),
         rows: vec![Row::new("highest fencing token", highest)],
         ..NodeView::default()
     }

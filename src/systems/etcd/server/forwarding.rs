@@ -8,12 +8,13 @@ use sim::{NodeId, Span, Time};
 
 use super::Server;
 use super::requests::reject;
-use crate::message::{Message, PEER};
+use crate::message::{Message, PEER_CHANNEL};
 use crate::{Ctx, Timer, errors};
 
 /// The pause after a failed attempt.
 const RETRY_WAIT: Span = Span::millis(50);
 
+/// An operation that only the leader can perform: on a lease, or on a learner.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum LeaderOp {
     Renew(u64),
@@ -29,6 +30,7 @@ pub enum Origin {
 }
 
 impl Origin {
+    /// Returns the client, or `None` for a call that another member forwarded.
     pub fn client(self) -> Option<NodeId> {
         match self {
             Origin::KeepAlive { client } | Origin::Request { client, .. } => Some(client),
@@ -67,6 +69,7 @@ impl LeaderCall {
     }
 }
 
+/// A member's pending calls to the leader, and the peer connections that carry them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Forwarding {
     calls: Vec<LeaderCall>,
@@ -81,6 +84,7 @@ impl Forwarding {
         self.connected.push(peer);
     }
 
+    /// Drops the calls from `peer`, and schedules a retry of the calls to it.
     pub fn on_lost(&mut self, peer: NodeId, now: Time) {
         self.connected.retain(|other| *other != peer);
         self.cancel(|origin| matches!(origin, Origin::Peer { member, .. } if member == peer));
@@ -91,6 +95,7 @@ impl Forwarding {
         }
     }
 
+    /// Drops the matching calls without a response.
     pub fn cancel(&mut self, is_canceled: impl Fn(Origin) -> bool) {
         self.calls.retain(|call| !is_canceled(call.origin));
     }
@@ -115,7 +120,7 @@ impl Server {
             Message::Promote { id, learner } => {
                 return self.call_leader(Origin::Peer { member, id }, LeaderOp::Promote(learner), ctx);
             }
-            Message::Renewed { lease, ttl: 0, .. } if self.config.flaws.stale_leader_expires => {
+            Message::Renewed { lease, ttl: 0, .. } if self.config.bugs.stale_leader_expires => {
                 for stream in self.keep_alives.iter().filter(|stream| stream.lease == lease) {
                     ctx.send(stream.client, Message::KeepAliveResp { lease, ttl: 0 });
                 }
@@ -139,7 +144,7 @@ impl Server {
 
     pub(super) fn poll_leader_calls(&mut self, ctx: &mut Ctx<'_>) {
         for mut call in std::mem::take(&mut self.forwarding.calls) {
-            match self.poll(&mut call, ctx) {
+            match self.poll_call(&mut call, ctx) {
                 Some(result) => self.finish_call(call, result, ctx),
                 None => self.forwarding.calls.push(call),
             }
@@ -153,13 +158,13 @@ impl Server {
         }
     }
 
-    /// Forgets the timer that has fired, so that it is set again if a call still waits.
+    /// Clears the wakeup time, so that the timer is set again if a call still waits.
     pub(super) fn on_forward_timer(&mut self) {
         self.forwarding.wakeup = None;
     }
 
     /// Advances a call, and returns its result once it has one. The result of a renewal is the TTL.
-    fn poll(&mut self, call: &mut LeaderCall, ctx: &mut Ctx<'_>) -> Option<Result<u64, &'static str>> {
+    fn poll_call(&mut self, call: &mut LeaderCall, ctx: &mut Ctx<'_>) -> Option<Result<u64, &'static str>> {
         let now = ctx.monotonic();
         match call.state {
             State::NoLeader(_) if now >= call.deadline => return Some(Err(errors::NO_LEADER)),
@@ -170,7 +175,7 @@ impl Server {
                 return None;
             }
             // With the seeded bug, a renewal is repeated at the new leader and the old leader's response stays valid.
-            State::Sent(leader) if self.config.flaws.stale_leader_expires && self.raft.lead != Some(leader) => {}
+            State::Sent(leader) if self.config.bugs.stale_leader_expires && self.raft.lead != Some(leader) => {}
             State::Dialing(_) | State::Sent(_) => return None,
             State::Ready | State::NoLeader(_) | State::Backoff(_) => {}
         }
@@ -191,7 +196,7 @@ impl Server {
     fn forward(&self, call: &mut LeaderCall, leader: NodeId, ctx: &mut Ctx<'_>) {
         if !self.forwarding.connected.contains(&leader) {
             call.state = State::Dialing(leader);
-            return ctx.connect(leader, PEER);
+            return ctx.connect(leader, PEER_CHANNEL);
         }
         call.state = State::Sent(leader);
         let body = match call.op {

@@ -8,6 +8,7 @@ use super::forwarding::{LeaderOp, Origin};
 use crate::Ctx;
 use crate::message::Message;
 
+/// An open keep-alive stream. A client has at most one.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct KeepAliveStream {
     pub client: NodeId,

@@ -4,18 +4,19 @@
 use litemap::LiteMap;
 use sim::{Span, Time};
 
-use super::requests::OwnRead;
-use super::{Server, report};
+use super::requests::InternalRead;
+use super::{Server, report_to_ghost};
 use crate::store::Request;
 use crate::{Ctx, Output, config};
 
 /// The interval at which the leader looks for expired leases.
-pub const CHECK_INTERVAL: Span = Span::millis(500);
+pub const LEASE_CHECK_INTERVAL: Span = Span::millis(500);
 /// The time after which an unfinished revocation is proposed again (`defaultExpiredleaseRetryInterval`).
-const REVOKE_RETRY: Span = Span::seconds(3);
+const REVOKE_RETRY_INTERVAL: Span = Span::seconds(3);
 /// A leader that has not run for this many heartbeat intervals may have been replaced (`isActive`).
 const INACTIVE_TICKS: u64 = 3;
 
+/// A member's lease deadlines. Only the primary lessor, at the leader, has any.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Lessor {
     /// The term in which this member is the primary lessor.
@@ -43,7 +44,7 @@ impl Server {
         let mut start = ctx.monotonic();
         if primary_term != self.lessor.primary_term {
             self.lessor = Lessor { primary_term, ..Lessor::default() };
-            report(self.config, Output::Primary(is_primary), ctx);
+            report_to_ghost(self.config, Output::Primary(is_primary), ctx);
             start += self.config.raft.election_timeout;
             if is_primary && !leases.is_empty() {
                 ctx.mark(config::LEASES_RESET);
@@ -64,13 +65,13 @@ impl Server {
         let now = ctx.monotonic();
         let stall = now.since(std::mem::replace(&mut self.last_step, now));
         let is_inactive = stall > self.config.raft.heartbeat_interval.times(INACTIVE_TICKS);
-        if is_inactive && !self.lessor.expiry.is_empty() && !self.config.flaws.stale_leader_expires {
-            self.read(OwnRead::EnsureLeadership, ctx);
+        if is_inactive && !self.lessor.expiry.is_empty() && !self.config.bugs.stale_leader_expires {
+            self.start_internal_read(InternalRead::EnsureLeadership, ctx);
         }
     }
 
     fn is_confirming_leadership(&self) -> bool {
-        self.own_reads.iter().any(|(_, purpose)| *purpose == OwnRead::EnsureLeadership)
+        self.internal_reads.iter().any(|(_, purpose)| *purpose == InternalRead::EnsureLeadership)
     }
 
     /// Renews a lease at the primary and returns its TTL, or 0 if it does not exist (`lessor.Renew`).
@@ -87,11 +88,15 @@ impl Server {
                 *expiry = now + Span::seconds(*ttl);
                 return Some(*ttl);
             }
-            Some(_) if !self.config.flaws.stale_leader_expires => return None,
+            Some(_) if !self.config.bugs.stale_leader_expires => return None,
             None if self.raft.applied < self.raft.committed => return None,
             _ => {}
         }
-        report(self.config, Output::LeaseNotFound { lease, term: self.raft.term, applied: self.raft.applied }, ctx);
+        report_to_ghost(
+            self.config,
+            Output::LeaseNotFound { lease, term: self.raft.term, applied: self.raft.applied },
+            ctx,
+        );
         Some(0)
     }
 
@@ -101,13 +106,14 @@ impl Server {
         }
         let now = ctx.monotonic();
         let Lessor { expiry, revoking, .. } = &self.lessor;
-        let is_due = |lease: &u64| revoking.get(lease).is_none_or(|proposed| now.since(*proposed) >= REVOKE_RETRY);
+        let is_due =
+            |lease: &u64| revoking.get(lease).is_none_or(|proposed| now.since(*proposed) >= REVOKE_RETRY_INTERVAL);
         let expired = expiry.iter().filter(|(lease, expiry)| **expiry <= now && is_due(lease));
         for lease in expired.map(|(lease, _)| *lease).collect::<Vec<u64>>() {
             if self.lessor.revoking.insert(lease, now).is_none() {
                 ctx.note("{1} revokes lease {0}, which was not renewed in time", [lease.into(), ctx.me().into()]);
                 ctx.mark_as(config::LEASE_EXPIRED, "lease {0} expired", [lease.into()]);
-                report(self.config, Output::LeaseExpired { lease, term: self.raft.term }, ctx);
+                report_to_ghost(self.config, Output::LeaseExpired { lease, term: self.raft.term }, ctx);
             }
             self.propose(Request::Revoke { lease }, ctx);
         }

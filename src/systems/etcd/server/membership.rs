@@ -25,7 +25,7 @@ fn require(condition: bool, error: &'static str) -> Result<(), &'static str> {
 
 impl Server {
     /// The learner that a request promotes. `member add` of a learner means `member promote`.
-    pub(super) fn promotion(&self, call: &Call<Store>) -> Option<NodeId> {
+    pub(super) fn promoted_learner(&self, call: &Call<Store>) -> Option<NodeId> {
         match call {
             Call::Execute(Request::MemberPromote(member)) => Some(*member),
             Call::Change(Change(steps)) => match steps[..] {
@@ -36,7 +36,7 @@ impl Server {
         }
     }
 
-    /// The strict checks, then `ValidateConfigurationChange`. The leader checks promotions.
+    /// Runs the strict checks, then those of `ValidateConfigurationChange`. The leader checks promotions separately.
     pub(super) fn check_change(&self, step: ChangeStep, now: Time) -> Result<(), &'static str> {
         let members = &self.raft.members;
         let is_member = |id| members.contains(id);
@@ -85,7 +85,7 @@ impl Server {
         require(self.healthy_voters(now) > quorum(voters.len() - 1), errors::UNHEALTHY)
     }
 
-    /// `mayPromoteMember`, at the leader.
+    /// Checks at the leader that `id` is a learner that has caught up (`mayPromoteMember`).
     pub(super) fn may_promote_member(&self, id: NodeId) -> Result<(), &'static str> {
         let members = &self.raft.members;
         require(members.contains(id), errors::MEMBER_NOT_FOUND)?;
@@ -96,7 +96,7 @@ impl Server {
         require(is_ready || !self.config.strict_reconfig_check, errors::NOT_ENOUGH_STARTED)
     }
 
-    /// `numConnectedSince`: this member, and the voters that have been connected for the health interval.
+    /// Counts this member and the voters that have been connected for the health interval (`numConnectedSince`).
     fn healthy_voters(&self, now: Time) -> usize {
         let is_healthy = |id: NodeId| {
             id == self.raft.me || self.raft.active_since(id).is_some_and(|since| now.since(since) > HEALTH_INTERVAL)
@@ -110,7 +110,7 @@ impl Server {
 
     /// Whether a member has ever run (`IsStarted`). The initial members count as started.
     fn is_started(&self, id: NodeId) -> bool {
-        self.config.raft.initial_voters(self.raft.me).any(|founder| founder == id)
+        self.config.raft.initial_voters(self.raft.me).any(|initial| initial == id)
             || self.raft.machine.started.contains(&id)
     }
 

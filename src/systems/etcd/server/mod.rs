@@ -20,19 +20,21 @@ use self::forwarding::Forwarding;
 use self::keep_alive::KeepAliveStream;
 use self::lessor::Lessor;
 use self::quota::Backend;
-use self::requests::OwnRead;
+use self::requests::InternalRead;
 use self::shutdown::Shutdown;
 use self::watches::Watcher;
-use super::disk::{DB, Stable};
-use super::message::{Message, PEER};
+use super::disk::{DB_FILE, Stable};
+use super::message::{Message, PEER_CHANNEL};
 use super::store::{Change, Request, Store};
 use super::{Config, Ctx, Etcd, Input, Output, StoreRaft, Timer, config, errors};
 
+/// A Raft server with the store as its state machine.
 pub type Replica = raft::server::Server<Store>;
 
 /// Consecutive samples without a leader after which streams that require one are canceled (`maxNoLeaderCnt`).
 const MAX_NO_LEADER_COUNT: u8 = 3;
 
+/// A running member (`EtcdServer`).
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Server {
     config: Config,
@@ -42,7 +44,7 @@ pub struct Server {
     pub watchers: Vec<Watcher>,
     keep_alives: Vec<KeepAliveStream>,
     forwarding: Forwarding,
-    own_reads: Vec<(u64, OwnRead)>,
+    internal_reads: Vec<(u64, InternalRead)>,
     /// The connected clients.
     clients: Vec<NodeId>,
     pub shutdown: Option<Shutdown>,
@@ -61,16 +63,17 @@ pub struct Server {
 }
 
 impl Server {
+    /// Starts a member from its snapshot and WAL. Watches, streams and lease deadlines start empty.
     pub fn boot(config: Config, stable: &Stable, ctx: &mut Ctx<'_>) -> Server {
         let mut replica = None;
         ctx.embed::<StoreRaft>(
             |ctx| replica = Some(Replica::boot(config.raft, &stable.raft, ctx)),
-            |output, ctx| report(config, Output::Raft(output), ctx),
+            |output, ctx| report_to_ghost(config, Output::Raft(output), ctx),
         );
         let Some(mut raft) = replica else { unreachable!("`embed` runs its closure") };
         raft.machine.new_changes.clear();
         raft.machine.last_cost = 0;
-        ctx.set_timer(Timer::LeaseCheck, lessor::CHECK_INTERVAL);
+        ctx.set_timer(Timer::LeaseCheck, lessor::LEASE_CHECK_INTERVAL);
         let now = ctx.monotonic();
         let mut server = Server {
             config,
@@ -79,7 +82,7 @@ impl Server {
             watchers: Vec::new(),
             keep_alives: Vec::new(),
             forwarding: Forwarding::default(),
-            own_reads: Vec::new(),
+            internal_reads: Vec::new(),
             clients: Vec::new(),
             shutdown: None,
             is_exiting: false,
@@ -95,23 +98,24 @@ impl Server {
         server
     }
 
+    /// Handles one event, then updates the state that depends on Raft.
     pub fn step(&mut self, event: Event<Etcd>, ctx: &mut Ctx<'_>) {
         self.ensure_leadership(ctx);
         match event {
             Event::Message { from, body } => self.on_message(from, body, ctx),
             Event::Timer(Timer::Raft(timer)) => self.step_raft(Event::Timer(timer), ctx),
             Event::Timer(Timer::LeaseCheck) => {
-                ctx.set_timer(Timer::LeaseCheck, lessor::CHECK_INTERVAL);
+                ctx.set_timer(Timer::LeaseCheck, lessor::LEASE_CHECK_INTERVAL);
                 self.revoke_expired_leases(ctx);
                 self.publish(ctx);
             }
             Event::Timer(Timer::MonitorLeader) => self.monitor_leader(ctx),
             Event::Timer(Timer::Shutdown) => self.on_shutdown_timer(ctx),
             Event::Timer(Timer::Forward) => self.on_forward_timer(),
-            Event::Timer(_) | Event::Durable { file: DB, .. } => {}
+            Event::Timer(_) | Event::Durable { file: DB_FILE, .. } => {}
             Event::Durable { file, upto } => self.step_raft(Event::Durable { file, upto }, ctx),
-            Event::Connected { peer, channel: PEER } => self.forwarding.on_connected(peer),
-            Event::Disconnected { peer, channel: PEER, .. } => self.forwarding.on_lost(peer, ctx.monotonic()),
+            Event::Connected { peer, channel: PEER_CHANNEL } => self.forwarding.on_connected(peer),
+            Event::Disconnected { peer, channel: PEER_CHANNEL, .. } => self.forwarding.on_lost(peer, ctx.monotonic()),
             Event::Connected { peer, channel } => {
                 if channel == CLIENT_CHANNEL {
                     self.clients.push(peer);
@@ -119,11 +123,11 @@ impl Server {
                 }
                 self.step_raft(Event::Connected { peer, channel }, ctx);
             }
-            Event::Disconnected { peer, channel, reason: why } => {
+            Event::Disconnected { peer, channel, reason } => {
                 if channel == CLIENT_CHANNEL {
-                    self.forget_client(peer);
+                    self.remove_client(peer);
                 }
-                self.step_raft(Event::Disconnected { peer, channel, reason: why }, ctx);
+                self.step_raft(Event::Disconnected { peer, channel, reason }, ctx);
             }
             Event::Input(Input::Stop) => self.stop(ctx),
             Event::Input(Input::ForceNewCluster) => {
@@ -146,8 +150,8 @@ impl Server {
             Message::RstStream { xid } => self.cancel_request(from, xid),
             Message::Raft(body) => self.step_raft(Event::Message { from, body }, ctx),
             Message::Ping => ctx.send(from, Message::PingAck),
-            Message::Watch { id, keys, from: next, require_leader } => {
-                self.create_watcher(Watcher { client: from, id, keys, next, require_leader }, ctx);
+            Message::Watch { id, keys, from: next_revision, require_leader } => {
+                self.create_watcher(Watcher { client: from, id, keys, next_revision, require_leader }, ctx);
             }
             Message::Unwatch { id } => self.watchers.retain(|watcher| (watcher.client, watcher.id) != (from, id)),
             Message::KeepAlive { stream, lease, opens } => self.on_keep_alive(from, stream, lease, opens, ctx),
@@ -158,7 +162,7 @@ impl Server {
         }
     }
 
-    fn forget_client(&mut self, client: NodeId) {
+    fn remove_client(&mut self, client: NodeId) {
         self.clients.retain(|other| *other != client);
         self.watchers.retain(|watcher| watcher.client != client);
         self.keep_alives.retain(|stream| stream.client != client);
@@ -178,16 +182,16 @@ impl Server {
                 applied.replace(std::mem::take(&mut raft.machine.new_changes).into());
             },
             |output, ctx| {
-                if let raft::Output::Applied { response: Some(answer), .. } = &output {
+                if let raft::Output::Applied { response: Some(response), .. } = &output {
                     let mut applied = applied.borrow_mut();
                     let changes: Vec<Change> =
-                        std::iter::from_fn(|| applied.pop_front_if(|change| change.revision <= answer.revision))
+                        std::iter::from_fn(|| applied.pop_front_if(|change| change.revision <= response.revision))
                             .collect();
                     if !changes.is_empty() {
-                        report(config, Output::Changed(changes), ctx);
+                        report_to_ghost(config, Output::Changed(changes), ctx);
                     }
                 }
-                report(config, Output::Raft(output), ctx);
+                report_to_ghost(config, Output::Raft(output), ctx);
             },
         );
     }
@@ -208,14 +212,14 @@ impl Server {
 
     /// Brings everything that depends on Raft's state up to date.
     fn after_step(&mut self, ctx: &mut Ctx<'_>) {
-        self.finish_own_reads(ctx);
+        self.finish_internal_reads(ctx);
         self.update_backend(ctx);
         self.update_lessor(ctx);
         self.poll_leader_calls(ctx);
         if self.restores != self.raft.machine.restores {
             // A real restore restarts the members, which ends every stream.
             self.restores = self.raft.machine.restores;
-            report(self.config, Output::Restored, ctx);
+            report_to_ghost(self.config, Output::Restored, ctx);
             self.cancel_watchers(|_| true, errors::STOPPED, ctx);
         }
         self.send_events(ctx);
@@ -258,7 +262,7 @@ impl Server {
 }
 
 /// Reports to the ghost, unless this member belongs to a second cluster: the properties are about the first.
-fn report(config: Config, output: Output, ctx: &mut Ctx<'_>) {
+fn report_to_ghost(config: Config, output: Output, ctx: &mut Ctx<'_>) {
     if !config.raft.is_in_second_cluster(ctx.me()) {
         ctx.output(output);
     }

@@ -2,10 +2,11 @@
 //! (`v3rpc/quota.go`) and when it applies one (`apply/quota.go`), and raises an alarm under its own ID.
 
 use super::Server;
-use crate::disk::{DB, DbSize, Record};
+use crate::disk::{DB_FILE, DbSize, Record};
 use crate::store::Request;
 use crate::{Ctx, config};
 
+/// A member's DB file, of which only the size is modelled.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Backend {
     /// The file's size in bytes. Compaction frees space inside the file; only defragmentation shrinks it.
@@ -21,7 +22,7 @@ impl Backend {
 }
 
 impl Server {
-    /// `BackendQuota.Available`.
+    /// Whether `cost` more bytes fit under the quota (`BackendQuota.Available`).
     pub(super) fn has_space_for(&self, cost: u64) -> bool {
         cost == 0 || self.backend.size + cost < self.config.quota
     }
@@ -63,6 +64,6 @@ impl Server {
     fn record_size(&mut self, ctx: &mut Ctx<'_>) {
         self.backend.recorded = DbSize { bytes: self.backend.size, index: self.raft.applied };
         ctx.write(Record::DbSize(self.backend.recorded));
-        ctx.sync(DB);
+        ctx.sync(DB_FILE);
     }
 }

@@ -7,17 +7,17 @@ use sim::{Event, NodeId};
 use super::Server;
 use super::forwarding::{LeaderOp, Origin};
 use crate::message::Message;
-use crate::store::{Body, Request, Store};
+use crate::store::{Request, ResponseBody, Store};
 use crate::{Ctx, errors};
 
 /// The default of `--max-txn-ops`.
 const MAX_TXN_OPS: usize = 128;
-/// `MaxLeaseTTL`, in seconds.
+/// The longest TTL that a client may request, in seconds (`MaxLeaseTTL`).
 const MAX_LEASE_TTL: u64 = 9_000_000_000;
 
 /// The purpose of a linearizable read that the member makes itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum OwnRead {
+pub enum InternalRead {
     MemberList { client: NodeId, xid: u64 },
     EnsureLeadership,
 }
@@ -34,12 +34,14 @@ impl Server {
         if let Err(error) = self.check_request(&call, require_leader, ctx) {
             return reject(client, xid, error, ctx);
         }
-        if let Some(learner) = self.promotion(&call) {
+        if let Some(learner) = self.promoted_learner(&call) {
             return self.call_leader(Origin::Request { client, xid }, LeaderOp::Promote(learner), ctx);
         }
         let call = match call {
-            Call::Execute(Request::MemberList) => return self.read(OwnRead::MemberList { client, xid }, ctx),
-            Call::Execute(request) => Call::Execute(self.prepare(request, ctx)),
+            Call::Execute(Request::MemberList) => {
+                return self.start_internal_read(InternalRead::MemberList { client, xid }, ctx);
+            }
+            Call::Execute(request) => Call::Execute(self.prepare_proposal(request, ctx)),
             Call::Local(Request::Defragment) => {
                 self.defragment(ctx);
                 call
@@ -58,7 +60,7 @@ impl Server {
         self.forwarding.cancel(|origin| origin == Origin::Request { client, xid });
     }
 
-    /// `newUnaryInterceptor`, then the handler's own validation.
+    /// Runs the checks of `newUnaryInterceptor`, then the handler's own validation.
     fn check_request(&self, call: &Call<Store>, require_leader: bool, ctx: &Ctx<'_>) -> Result<(), &'static str> {
         if self.is_learner() && !matches!(call, Call::Local(Request::Range(_))) {
             return Err(errors::NOT_FOR_LEARNER);
@@ -75,36 +77,36 @@ impl Server {
             {
                 Err(errors::TOO_MANY_OPS)
             }
-            Call::Execute(request) => request.check_duplicates().map_err(|refusal| refusal.error()),
+            Call::Execute(request) => request.check_duplicates().map_err(|refusal| refusal.message()),
             Call::Transfer(_) | Call::Local(_) => Ok(()),
         }
     }
 
     /// Returns the request that is proposed in place of the client's.
-    fn prepare(&mut self, request: Request, ctx: &mut Ctx<'_>) -> Request {
+    fn prepare_proposal(&mut self, request: Request, ctx: &mut Ctx<'_>) -> Request {
         match request {
             request if !self.has_space_for(request.cost()) => self.raise_alarm(ctx),
             Request::Grant { ttl } => Request::Grant { ttl: ttl.max(self.config.min_lease_ttl()) },
             Request::Compact { revision, .. } => {
-                Request::Compact { revision, drops_tombstone: self.config.flaws.tombstone_lost }
+                Request::Compact { revision, drops_tombstone: self.config.bugs.tombstone_lost }
             }
             request => request,
         }
     }
 
     /// Starts a linearizable read (`LinearizableReadNotify`).
-    pub(super) fn read(&mut self, purpose: OwnRead, ctx: &mut Ctx<'_>) {
+    pub(super) fn start_internal_read(&mut self, purpose: InternalRead, ctx: &mut Ctx<'_>) {
         let id = self.next_id();
-        self.own_reads.push((id, purpose));
+        self.internal_reads.push((id, purpose));
         self.with_raft(ctx, |raft, ctx| raft.request(id, Call::Execute(Request::MemberList), ctx));
     }
 
-    pub(super) fn finish_own_reads(&mut self, ctx: &mut Ctx<'_>) {
+    pub(super) fn finish_internal_reads(&mut self, ctx: &mut Ctx<'_>) {
         for (id, mut reply) in self.raft.take_replies() {
-            let Some(position) = self.own_reads.iter().position(|(pending, _)| *pending == id) else { continue };
-            let (_, OwnRead::MemberList { client, xid }) = self.own_reads.remove(position) else { continue };
-            if let Reply::Done { response: answer, .. } = &mut reply {
-                answer.body = Body::Members(self.member_list());
+            let Some(position) = self.internal_reads.iter().position(|(pending, _)| *pending == id) else { continue };
+            let (_, InternalRead::MemberList { client, xid }) = self.internal_reads.remove(position) else { continue };
+            if let Reply::Done { response, .. } = &mut reply {
+                response.body = ResponseBody::Members(self.member_list());
             }
             ctx.send(client, Message::Raft(raft::Message::ClientResponse { xid, reply }));
         }

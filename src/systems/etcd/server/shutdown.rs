@@ -1,4 +1,4 @@
-//! How a member's process ends: on SIGTERM (`embed.Etcd.Close`), or because it was removed from the cluster.
+//! A member's exit: on SIGTERM (`embed.Etcd.Close`), or after its removal from the cluster.
 
 use raft::message::CLIENT_CHANNEL;
 use sim::{DisconnectReason, Event, Span};
@@ -12,6 +12,7 @@ const FOLLOWER_EXIT_DELAY: Span = Span::millis(100);
 /// A removed leader stays for this long, so that the others learn that its removal is committed (`stopWithDelay`).
 const LEADER_EXIT_DELAY: Span = Span::seconds(1);
 
+/// The phases of a graceful shutdown, in order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Shutdown {
     /// Waiting for the clients' requests and streams to end (`GracefulStop`).
@@ -57,7 +58,7 @@ impl Server {
             Some(Shutdown::Draining) => {
                 while let Some(&peer) = self.clients.first() {
                     ctx.close(peer, CLIENT_CHANNEL);
-                    self.forget_client(peer);
+                    self.remove_client(peer);
                     self.step_raft(
                         Event::Disconnected { peer, channel: CLIENT_CHANNEL, reason: DisconnectReason::Closed },
                         ctx,

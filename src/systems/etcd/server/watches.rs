@@ -7,13 +7,14 @@ use crate::message::Message;
 use crate::store::Keys;
 use crate::{Ctx, config, errors};
 
+/// The member's side of one watch.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Watcher {
     pub client: NodeId,
     pub id: u64,
     pub keys: Keys,
     /// The first revision that has not been sent.
-    pub next: u64,
+    pub next_revision: u64,
     pub require_leader: bool,
 }
 
@@ -30,8 +31,8 @@ impl Server {
             return ctx.send(client, Message::StreamError { id, error });
         }
         let revision = self.raft.machine.revision;
-        if watcher.next == 0 {
-            watcher.next = revision + 1;
+        if watcher.next_revision == 0 {
+            watcher.next_revision = revision + 1;
         }
         ctx.send(client, Message::Created { id, revision });
         self.watchers.push(watcher);
@@ -39,14 +40,14 @@ impl Server {
 
     pub(super) fn send_events(&mut self, ctx: &mut Ctx<'_>) {
         let store = &self.raft.machine;
-        self.watchers.retain_mut(|Watcher { client, id, keys, next, .. }| {
-            if *next < store.compacted {
+        self.watchers.retain_mut(|Watcher { client, id, keys, next_revision, .. }| {
+            if *next_revision < store.compacted {
                 ctx.send(*client, Message::Cancelled { id: *id, compacted: store.compacted });
                 return false;
             }
-            if *next <= store.revision {
-                let changes = store.changes(keys, *next);
-                *next = store.revision + 1;
+            if *next_revision <= store.revision {
+                let changes = store.changes(keys, *next_revision);
+                *next_revision = store.revision + 1;
                 if !changes.is_empty() {
                     ctx.send(*client, Message::Events { id: *id, revision: store.revision, changes });
                 }

@@ -6,7 +6,7 @@ use machines::key_value::Word;
 use sim::NodeId;
 use text::{Inspect, Text, text};
 
-use super::{OVERHEAD, Refusal};
+use super::{StoreError, VERSION_OVERHEAD_BYTES};
 
 /// One key, or all keys with a prefix.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
@@ -16,22 +16,22 @@ pub struct Keys {
 }
 
 impl Keys {
-    pub fn one(key: &str) -> Keys {
+    pub fn exact(key: &str) -> Keys {
         Keys { key: key.into(), is_prefix: false }
     }
 
-    pub fn under(prefix: &str) -> Keys {
+    pub fn with_prefix(prefix: &str) -> Keys {
         Keys { key: prefix.into(), is_prefix: true }
     }
 
-    pub fn has(&self, key: &str) -> bool {
+    pub fn contains(&self, key: &str) -> bool {
         if self.is_prefix { key.starts_with(&*self.key) } else { *key == *self.key }
     }
 }
 
 /// Which of the matching keys a range request returns.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Inspect)]
-pub enum Pick {
+pub enum Selection {
     #[default]
     All,
     /// The key with the lowest create revision (`WithFirstCreate`).
@@ -40,37 +40,42 @@ pub enum Pick {
     LastBefore(u64),
 }
 
+/// A read of one key or of a prefix (`RangeRequest`).
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Range {
     pub keys: Keys,
     /// The revision to read; the current one if `None`.
     pub revision: Option<u64>,
-    pub pick: Pick,
+    pub pick: Selection,
     /// Served from the member's own state, which may be stale (`--consistency=s`).
     pub is_serializable: bool,
 }
 
 impl Range {
-    pub fn of(keys: Keys, pick: Pick) -> Range {
+    /// Creates a linearizable read of the current revision.
+    pub fn new(keys: Keys, pick: Selection) -> Range {
         Range { keys, revision: None, pick, is_serializable: false }
     }
 }
 
+/// The field that a comparison reads: the create revision, the mod revision or the version. All are 0 for a missing
+/// key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
-pub enum Target {
+pub enum CompareTarget {
     Create,
     Mod,
     Version,
 }
 
-/// `create x = 0`
+/// An equality test in a transaction, such as `create x = 0`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Compare {
-    pub target: Target,
+    pub target: CompareTarget,
     pub key: Word,
     pub number: u64,
 }
 
+/// A request to the store.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Request {
     Range(Range),
@@ -105,7 +110,7 @@ pub enum Request {
     AlarmList,
     /// Records that an added member is running.
     Publish(NodeId),
-    /// The member answers this after a linearizable read.
+    /// Served by the receiving member after a linearizable read.
     MemberList,
     /// The member turns this into a configuration change once the leader has checked the learner.
     MemberPromote(NodeId),
@@ -140,7 +145,7 @@ impl Request {
         if words.first() == Some(&"txn") {
             return Request::parse_txn(text);
         }
-        let value = |name: &str| flags.iter().find_map(|flag| flag.strip_prefix(name)?.strip_prefix('='));
+        let flag_value = |name: &str| flags.iter().find_map(|flag| flag.strip_prefix(name)?.strip_prefix('='));
         let allow_flags = |names: &[&str]| {
             let unknown = flags.iter().find(|flag| !names.contains(&flag.split('=').next().unwrap_or(flag)));
             unknown.map_or(Ok(()), |flag| {
@@ -152,23 +157,23 @@ impl Request {
         };
         let keys = |key: &str| Keys { key: key.into(), is_prefix: flags.contains(&"--prefix") };
         match words[..] {
-            ["put", key, put] => {
+            ["put", key, put_value] => {
                 allow_flags(&["--lease"])?;
                 Ok(Request::Put {
                     key: key.into(),
-                    value: put.into(),
-                    lease: value("--lease").map(number).transpose()?.filter(|lease| *lease > 0),
+                    value: put_value.into(),
+                    lease: flag_value("--lease").map(number).transpose()?.filter(|lease| *lease > 0),
                 })
             }
             ["get", key] => {
                 allow_flags(&["--prefix", "--rev", "--consistency"])?;
-                let revision = value("--rev").map(number).transpose()?.filter(|revision| *revision > 0);
-                let is_serializable = match value("--consistency") {
+                let revision = flag_value("--rev").map(number).transpose()?.filter(|revision| *revision > 0);
+                let is_serializable = match flag_value("--consistency") {
                     None | Some("l") => false,
                     Some("s") => true,
                     Some(other) => return Err(text!("unknown consistency `{other}`; expected `l` or `s`")),
                 };
-                Ok(Request::Range(Range { keys: keys(key), revision, pick: Pick::All, is_serializable }))
+                Ok(Request::Range(Range { keys: keys(key), revision, pick: Selection::All, is_serializable }))
             }
             ["del", key] => {
                 allow_flags(&["--prefix"])?;
@@ -202,25 +207,30 @@ impl Request {
             rest.split_once(" then ").ok_or("a txn needs `then`, as in `txn create x = 0 then put x 1`")?;
         let (then, otherwise) = rest.split_once(" else ").unwrap_or((rest, ""));
         let parts = |text: &str| -> Vec<String> {
-            text.split(',').map(|part| part.trim().to_owned()).filter(|part| !part.is_empty()).collect()
+            text.split(',')
+                .map(|application| application.trim().to_owned())
+                .filter(|application| !application.is_empty())
+                .collect()
         };
         let compare = |text: &String| match text.split_whitespace().collect::<Vec<_>>()[..] {
-            [target, key, "=", with] => {
+            [target, key, "=", operand] => {
                 let target = match target {
-                    "create" => Target::Create,
-                    "mod" => Target::Mod,
-                    "version" => Target::Version,
+                    "create" => CompareTarget::Create,
+                    "mod" => CompareTarget::Mod,
+                    "version" => CompareTarget::Version,
                     other => {
                         return Err(text!(
                             "unknown comparison target `{other}`; expected `create`, `mod` or `version`"
                         ));
                     }
                 };
-                Ok(Compare { target, key: key.into(), number: number(with)? })
+                Ok(Compare { target, key: key.into(), number: number(operand)? })
             }
             _ => Err(text!("invalid comparison `{text}`; expected one such as `create x = 0`")),
         };
-        let requests = |text: &str| parts(text).iter().map(|part| Request::parse(part)).collect::<Result<Vec<_>, _>>();
+        let requests = |text: &str| {
+            parts(text).iter().map(|application| Request::parse(application)).collect::<Result<Vec<_>, _>>()
+        };
         let when = parts(when).iter().map(compare).collect::<Result<Vec<_>, _>>()?;
         let (then, otherwise) = (requests(then)?, requests(otherwise)?);
         if then.iter().chain(&otherwise).any(|request| !request.is_allowed_in_txn()) {
@@ -237,8 +247,8 @@ impl Request {
     pub fn cost(&self) -> u64 {
         let total = |requests: &[Request]| requests.iter().map(Request::cost).sum::<u64>();
         match self {
-            Request::Put { key, value, .. } => OVERHEAD + (key.len() + value.len()) as u64,
-            Request::Grant { .. } => OVERHEAD,
+            Request::Put { key, value, .. } => VERSION_OVERHEAD_BYTES + (key.len() + value.len()) as u64,
+            Request::Grant { .. } => VERSION_OVERHEAD_BYTES,
             Request::Txn { then, otherwise, .. } => total(then).max(total(otherwise)),
             _ => 0,
         }
@@ -248,10 +258,10 @@ impl Request {
     ///
     /// # Errors
     /// [`Refusal::Duplicate`] if one does.
-    pub fn check_duplicates(&self) -> Result<(), Refusal> {
+    pub fn check_duplicates(&self) -> Result<(), StoreError> {
         match self {
             Request::Txn { then, otherwise, .. } if has_duplicates(then) || has_duplicates(otherwise) => {
-                Err(Refusal::Duplicate)
+                Err(StoreError::DuplicateKey)
             }
             _ => Ok(()),
         }
@@ -268,7 +278,8 @@ fn has_duplicates(requests: &[Request]) -> bool {
             put.push(key);
         }
     }
-    let deleted = |key: &Word| requests.iter().any(|other| matches!(other, Request::Delete(keys) if keys.has(key)));
+    let deleted =
+        |key: &Word| requests.iter().any(|other| matches!(other, Request::Delete(keys) if keys.contains(key)));
     put.into_iter().any(deleted)
 }
 
@@ -278,7 +289,7 @@ impl fmt::Display for Keys {
     }
 }
 
-fn joined(requests: &[Request]) -> String {
+fn join_requests(requests: &[Request]) -> String {
     requests.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ")
 }
 
@@ -289,9 +300,9 @@ impl fmt::Display for Request {
                 write!(f, "get {keys}")?;
                 revision.map_or(Ok(()), |revision| write!(f, " --rev={revision}"))?;
                 match pick {
-                    Pick::All => {}
-                    Pick::First => write!(f, " --first")?,
-                    Pick::LastBefore(revision) => write!(f, " --last-before={revision}")?,
+                    Selection::All => {}
+                    Selection::First => write!(f, " --first")?,
+                    Selection::LastBefore(revision) => write!(f, " --last-before={revision}")?,
                 }
                 f.write_str(if *is_serializable { " --consistency=s" } else { "" })
             }
@@ -303,14 +314,14 @@ impl fmt::Display for Request {
             Request::Txn { when, then, otherwise } => {
                 let compared = when.iter().map(|Compare { target, key, number }| {
                     let target = match target {
-                        Target::Create => "create",
-                        Target::Mod => "mod",
-                        Target::Version => "version",
+                        CompareTarget::Create => "create",
+                        CompareTarget::Mod => "mod",
+                        CompareTarget::Version => "version",
                     };
                     format!("{target} {key} = {number}")
                 });
-                write!(f, "txn {} then {}", compared.collect::<Vec<_>>().join(", "), joined(then))?;
-                if otherwise.is_empty() { Ok(()) } else { write!(f, " else {}", joined(otherwise)) }
+                write!(f, "txn {} then {}", compared.collect::<Vec<_>>().join(", "), join_requests(then))?;
+                if otherwise.is_empty() { Ok(()) } else { write!(f, " else {}", join_requests(otherwise)) }
             }
             Request::Compact { revision, .. } => write!(f, "compact {revision}"),
             Request::Grant { ttl } => write!(f, "lease grant {ttl}"),

@@ -2,7 +2,7 @@
 
 use super::*;
 
-pub fn after(lines: &[&str]) -> Store {
+pub fn store_after(lines: &[&str]) -> Store {
     let mut store = Store::default();
     for line in lines {
         store.apply(&Request::parse(line).expect(line));
@@ -13,7 +13,7 @@ pub fn after(lines: &[&str]) -> Store {
 #[test]
 fn requests_return_responses_and_revisions() {
     let mut store = Store::default();
-    for (line, answer, revision) in [
+    for (line, expected, revision) in [
         ("get x", "not found", 1),
         ("put x 1", "ok", 2),
         ("put x 2", "ok", 3),
@@ -40,10 +40,10 @@ fn requests_return_responses_and_revisions() {
         ("snapshot restore", "no snapshot was saved", 9),
     ] {
         let response = store.apply(&Request::parse(line).expect(line));
-        assert_eq!((response.to_string().as_str(), response.revision), (answer, revision), "{line}");
+        assert_eq!((response.to_string().as_str(), response.revision), (expected, revision), "{line}");
     }
-    let x = store.pairs().find(|pair| &*pair.key == "x").expect("x exists");
-    assert_eq!((x.created, x.modified, x.version), (8, 8, 1), "a deletion resets the version");
+    let x = store.key_values().find(|pair| &*pair.key == "x").expect("x exists");
+    assert_eq!((x.create_revision, x.mod_revision, x.version), (8, 8, 1), "a deletion resets the version");
 }
 
 #[test]
@@ -51,29 +51,29 @@ fn compaction_keeps_the_state_and_the_tombstone_at_its_revision() {
     // keyIndex's own example: put, put, delete, put, delete.
     let lines = ["put x 1", "put x 2", "del x", "put x 3", "del x"];
     for (revision, kept) in [(3, vec![3, 4, 5, 6]), (5, vec![5, 6]), (6, vec![6])] {
-        let mut store = after(&lines);
+        let mut store = store_after(&lines);
         store.apply(&Request::Compact { revision, drops_tombstone: false });
-        let changes = store.changes(&Keys::one("x"), 0);
+        let changes = store.changes(&Keys::exact("x"), 0);
         assert_eq!(changes.iter().map(|change| change.revision).collect::<Vec<_>>(), kept);
     }
-    let mut store = after(&[&lines[..], &["put y 1"]].concat());
+    let mut store = store_after(&[&lines[..], &["put y 1"]].concat());
     store.apply(&Request::Compact { revision: 7, drops_tombstone: false });
-    assert!(store.changes(&Keys::one("x"), 0).is_empty());
-    assert_eq!(store.bytes, after(&["put y 1"]).bytes);
+    assert!(store.changes(&Keys::exact("x"), 0).is_empty());
+    assert_eq!(store.bytes, store_after(&["put y 1"]).bytes);
 }
 
 #[test]
 fn an_alarm_refuses_only_requests_that_need_space() {
-    let mut store = after(&["put x 1"]);
+    let mut store = store_after(&["put x 1"]);
     store.apply(&Request::AlarmActivate(NodeId(1)));
-    for (line, answer) in [
+    for (line, expected) in [
         ("put x 2", "database space exceeded"),
         ("alarm list", "memberID:n2 alarm:NOSPACE"),
         ("get x", "1"),
         ("del x", "deleted 1"),
         ("alarm disarm", "ok"),
     ] {
-        assert_eq!(store.apply(&Request::parse(line).expect(line)).to_string(), answer);
+        assert_eq!(store.apply(&Request::parse(line).expect(line)).to_string(), expected);
     }
     assert_eq!(store.apply(&Request::parse("put x 2").expect("valid")).to_string(), "ok");
 }

@@ -5,7 +5,7 @@ mod members;
 mod recorded;
 mod requests;
 mod seeds;
-mod serving;
+mod registry;
 mod watches;
 
 use raft::embedding::leader;
@@ -31,7 +31,7 @@ fn cluster(seed: u64, options: &[(&str, &str)]) -> Run {
     run
 }
 
-/// The node of client c1, c2, and so on.
+/// Returns the node ID of a client; `number` is 1 for c1.
 fn client_id(run: &Run, number: u16) -> u16 {
     run.world.config().raft.server_count() + number - 1
 }
@@ -46,7 +46,7 @@ fn store(run: &Run) -> &Store {
 }
 
 fn has_key(run: &Run, key: &str) -> bool {
-    store(run).pairs().any(|pair| *pair.key == *key)
+    store(run).key_values().any(|pair| *pair.key == *key)
 }
 
 /// Gives a client a command without waiting for it.
@@ -56,7 +56,7 @@ fn send(run: &mut Run, number: u16, command: &str) {
 
 /// Runs until a condition holds, and returns how long that took.
 #[track_caller]
-fn wait(run: &mut Run, condition: impl Fn(&Run) -> bool) -> Span {
+fn run_until(run: &mut Run, condition: impl Fn(&Run) -> bool) -> Span {
     let start = run.world.now();
     while !condition(run) {
         assert!(run.world.now().since(start) < Span::seconds(60), "{run}");
@@ -67,7 +67,7 @@ fn wait(run: &mut Run, condition: impl Fn(&Run) -> bool) -> Span {
 }
 
 /// The completion of a client's last operation, if it has ended.
-fn result(run: &Run, number: u16) -> Option<Completion<Outcome>> {
+fn last_completion(run: &Run, number: u16) -> Option<Completion<Outcome>> {
     let id = NodeId(client_id(run, number));
     match run.trace.history.iter().rfind(|(operation, _)| operation.client == id)? {
         (_, HistoryEvent::Completed(completion)) => Some(completion.clone()),
@@ -77,16 +77,16 @@ fn result(run: &Run, number: u16) -> Option<Completion<Outcome>> {
 
 /// Runs a command to its end, and returns its completion and duration.
 #[track_caller]
-fn timed(run: &mut Run, number: u16, command: &str) -> (Completion<Outcome>, Span) {
+fn call(run: &mut Run, number: u16, command: &str) -> (Completion<Outcome>, Span) {
     send(run, number, command);
-    let took = wait(run, |run| result(run, number).is_some());
-    (result(run, number).expect("it has ended"), took)
+    let elapsed = run_until(run, |run| last_completion(run, number).is_some());
+    (last_completion(run, number).expect("it has ended"), elapsed)
 }
 
 /// Runs a command that must succeed, and returns the response as users see it.
 #[track_caller]
-fn ok(run: &mut Run, number: u16, command: &str) -> String {
-    match timed(run, number, command).0 {
+fn call_ok(run: &mut Run, number: u16, command: &str) -> String {
+    match call(run, number, command).0 {
         Completion::Ok(outcome) => outcome.to_string(),
         other => panic!("{command}: {other:?}\n{run}"),
     }
@@ -94,10 +94,10 @@ fn ok(run: &mut Run, number: u16, command: &str) -> String {
 
 /// Runs a command that must fail at once with an error.
 #[track_caller]
-fn refused(run: &mut Run, number: u16, command: &str, error: &'static str) {
-    let (completion, took) = timed(run, number, command);
+fn assert_refused(run: &mut Run, number: u16, command: &str, error: &'static str) {
+    let (completion, elapsed) = call(run, number, command);
     assert_eq!(completion, Completion::Failed(error), "{command}");
-    assert!(took < Span::millis(100), "{command} took {took}");
+    assert!(elapsed < Span::millis(100), "{command} took {elapsed}");
 }
 
 #[track_caller]

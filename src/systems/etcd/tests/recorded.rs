@@ -9,34 +9,34 @@ use crate::{Config, Etcd, Input};
 const RECORDED: &str = include_str!("recorded.txt");
 
 /// The events that a watch from a revision receives.
-fn watched(store: &Store, text: &str) -> String {
+fn watch_events(store: &Store, text: &str) -> String {
     let Ok(Input::Watch { keys, from, .. }) = Input::parse(text) else { panic!("{text}") };
     if from < store.compacted {
         return format!("compacted to {}", store.compacted);
     }
     let changes = store.changes(&keys, from);
-    let words = changes.iter().map(|change| match &change.value {
+    let events = changes.iter().map(|change| match &change.value {
         Some(value) => format!("{} put {} {value}", change.revision, change.key),
         None => format!("{} del {}", change.revision, change.key),
     });
-    words.collect::<Vec<_>>().join(", ")
+    events.collect::<Vec<_>>().join(", ")
 }
 
 #[test]
-fn the_store_answers_as_a_real_server_did() {
+fn responses_match_a_real_server() {
     let mut store = Store::default();
     let min_ttl = Config::new(&Settings::defaults(Etcd::options())).min_lease_ttl();
     for line in RECORDED.lines().filter(|line| !line.starts_with('#')) {
-        let (request, answer) = line.split_once(" -> ").expect("a request and its answer");
-        let ours = if request.starts_with("watch") {
-            watched(&store, request)
+        let (request, response) = line.split_once(" -> ").expect("a request and its answer");
+        let actual = if request.starts_with("watch") {
+            watch_events(&store, request)
         } else {
-            let answer = store.apply(&match Request::parse(request).expect(request) {
+            let response = store.apply(&match Request::parse(request).expect(request) {
                 Request::Grant { ttl } => Request::Grant { ttl: ttl.max(min_ttl) },
                 request => request,
             });
-            format!("{}: {}", answer.revision, answer.body.facts())
+            format!("{}: {}", response.revision, response.body.to_record_line())
         };
-        assert_eq!(ours, answer, "{request}");
+        assert_eq!(actual, response, "{request}");
     }
 }

@@ -2,8 +2,8 @@
 
 use sim::{Completion, CrashKind, Fault, NodeId, Protocol, Settings, Span};
 
-use super::{N1, N2, N3, assert_between, client_id, cluster, has_key, ok, refused, send, store, timed};
-use crate::store::Refusal;
+use super::{N1, N2, N3, assert_between, assert_refused, call, call_ok, client_id, cluster, has_key, send, store};
+use crate::store::StoreError;
 use crate::{Etcd, errors};
 
 const LONG_DEADLINE: (&str, &str) = ("request_timeout", "20s");
@@ -17,7 +17,7 @@ fn every_third_put_fails_while_one_endpoint_is_partitioned_or_paused() {
         } else {
             run.set_partitioned(&[N2], &[N1, N3], true);
         }
-        let outcome = |_| if matches!(timed(&mut run, 2, "put x 1").0, Completion::Ok(_)) { '.' } else { 'X' };
+        let outcome = |_| if matches!(call(&mut run, 2, "put x 1").0, Completion::Ok(_)) { '.' } else { 'X' };
         assert_eq!((0..15).map(outcome).collect::<String>(), "X..X..X..X..X..");
     }
 }
@@ -28,16 +28,16 @@ fn a_crashed_endpoint_is_skipped_and_a_paused_one_after_the_keepalive_timeout() 
     run.crash(N2, CrashKind::Process);
     run.run_for(Span::millis(10));
     for _ in 0..3 {
-        ok(&mut run, 2, "put x 1");
+        call_ok(&mut run, 2, "put x 1");
     }
 
     let mut run = cluster(1, &[("request_timeout", "60s")]);
     run.fault(Fault::Pause { node: NodeId(N2) });
-    let (completion, took) = timed(&mut run, 2, "put x 1");
+    let (completion, elapsed) = call(&mut run, 2, "put x 1");
     assert_eq!(completion, Completion::Indeterminate(errors::PING_FAILED));
-    assert_between(took, 38_000, 40_000);
+    assert_between(elapsed, 38_000, 40_000);
     for _ in 0..3 {
-        ok(&mut run, 2, "put x 1");
+        call_ok(&mut run, 2, "put x 1");
     }
 }
 
@@ -48,13 +48,13 @@ fn a_put_just_after_the_leader_crashes_is_lost_and_a_read_is_retried() {
         run.crash(N1, CrashKind::Process);
         run.run_for(Span::millis(100));
         send(&mut run, 3, "get x");
-        let (completion, took) = timed(&mut run, 2, "put x 1");
+        let (completion, elapsed) = call(&mut run, 2, "put x 1");
         assert!(
             matches!(completion, Completion::Indeterminate(errors::TIMEOUT | errors::TIMEOUT_LEADER_FAIL)),
             "{run}"
         );
-        assert_between(took, 7_000, 7_010);
-        assert!(matches!(super::result(&run, 3), Some(Completion::Ok(_))), "{run}");
+        assert_between(elapsed, 7_000, 7_010);
+        assert!(matches!(super::last_completion(&run, 3), Some(Completion::Ok(_))), "{run}");
         assert!(!has_key(&run, "x"));
     }
 }
@@ -63,7 +63,7 @@ fn a_put_just_after_the_leader_crashes_is_lost_and_a_read_is_retried() {
 fn a_read_without_retries_fails_when_the_leader_changes() {
     let mut run = cluster(1, &[("max_unary_retries", "1"), LONG_DEADLINE]);
     run.crash(N1, CrashKind::Process);
-    assert_eq!(timed(&mut run, 2, "get x").0, Completion::Failed(errors::LEADER_CHANGED));
+    assert_eq!(call(&mut run, 2, "get x").0, Completion::Failed(errors::LEADER_CHANGED));
 }
 
 #[test]
@@ -77,12 +77,12 @@ fn requests_without_a_quorum_fail_with_etcds_errors_and_are_not_applied_later() 
         ("put x 1", Completion::Failed(errors::DEADLINE_EXCEEDED)),
         ("get x", Completion::Failed(errors::TIMEOUT)),
     ] {
-        let (completion, took) = timed(&mut run, 1, command);
+        let (completion, elapsed) = call(&mut run, 1, command);
         assert_eq!(completion, expected, "{command}");
-        assert_between(took, 7_000, 7_010);
+        assert_between(elapsed, 7_000, 7_010);
     }
-    refused(&mut run, 1, "put x 1 --require-leader", errors::NO_LEADER);
-    assert_eq!(ok(&mut run, 1, "get x --consistency=s"), "not found");
+    assert_refused(&mut run, 1, "put x 1 --require-leader", errors::NO_LEADER);
+    assert_eq!(call_ok(&mut run, 1, "get x --consistency=s"), "not found");
     run.heal_all();
     run.run_for(Span::seconds(5));
     assert!(!has_key(&run, "x"));
@@ -93,7 +93,7 @@ fn the_clients_deadline_cancels_a_put_that_waits_for_a_leader() {
     let mut run = cluster(1, &[("request_timeout", "1s")]);
     run.set_partitioned(&[N2], &[N1, N3], true);
     run.run_for(Span::seconds(3));
-    assert_eq!(timed(&mut run, 2, "put x 1"), (Completion::Indeterminate(errors::DEADLINE_EXCEEDED), Span::seconds(1)));
+    assert_eq!(call(&mut run, 2, "put x 1"), (Completion::Indeterminate(errors::DEADLINE_EXCEEDED), Span::seconds(1)));
     run.run_for(Span::millis(10));
     run.heal_all();
     run.run_for(Span::seconds(3));
@@ -107,17 +107,17 @@ fn a_write_is_not_repeated_after_its_connection_breaks() {
     run.run_for(Span::millis(2));
     run.crash(N2, CrashKind::Process);
     run.run_for(Span::seconds(1));
-    assert_eq!(super::result(&run, 2), Some(Completion::Indeterminate(errors::EOF)));
+    assert_eq!(super::last_completion(&run, 2), Some(Completion::Indeterminate(errors::EOF)));
     assert!(store(&run).revision <= 2);
 }
 
 #[test]
 fn invalid_arguments_are_refused() {
     let mut run = cluster(1, &[]);
-    refused(&mut run, 1, "lease grant 9000000001", errors::TTL_TOO_LARGE);
-    refused(&mut run, 1, "txn create x = 0 then put x 1, put x 2", Refusal::Duplicate.error());
-    refused(&mut run, 1, &format!("txn create x = 0 then {}", ["get x"; 129].join(", ")), errors::TOO_MANY_OPS);
-    refused(&mut run, 1, "get x --rev=9", "etcdserver: mvcc: required revision is a future revision");
+    assert_refused(&mut run, 1, "lease grant 9000000001", errors::TTL_TOO_LARGE);
+    assert_refused(&mut run, 1, "txn create x = 0 then put x 1, put x 2", StoreError::DuplicateKey.message());
+    assert_refused(&mut run, 1, &format!("txn create x = 0 then {}", ["get x"; 129].join(", ")), errors::TOO_MANY_OPS);
+    assert_refused(&mut run, 1, "get x --rev=9", "etcdserver: mvcc: required revision is a future revision");
 }
 
 #[test]
@@ -143,6 +143,8 @@ fn a_restarted_client_ignores_responses_to_its_previous_process() {
     run.run_for(Span::millis(50));
     run.fault(Fault::Resume { node: NodeId(N2) });
     run.run_for(Span::seconds(1));
-    assert!(matches!(super::result(&run, 1), Some(Completion::Ok(outcome)) if outcome.to_string() == "not found"));
+    assert!(
+        matches!(super::last_completion(&run, 1), Some(Completion::Ok(outcome)) if outcome.to_string() == "not found")
+    );
     run.assert_invariants();
 }

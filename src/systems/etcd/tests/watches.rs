@@ -2,7 +2,7 @@
 
 use sim::{CrashKind, Fault, NodeId, Span};
 
-use super::{N2, N3, assert_between, client, cluster, ok, send, wait};
+use super::{N2, N3, assert_between, call_ok, client, cluster, run_until, send};
 
 #[test]
 fn a_watch_that_has_had_no_event_resumes_from_its_creation() {
@@ -10,10 +10,10 @@ fn a_watch_that_has_had_no_event_resumes_from_its_creation() {
     send(&mut run, 2, "watch x");
     run.run_for(Span::millis(100));
     run.crash(N2, CrashKind::Process);
-    ok(&mut run, 1, "put x 1");
+    call_ok(&mut run, 1, "put x 1");
     run.restart(N2);
     run.run_for(Span::seconds(3));
-    assert_eq!(client(&run, 2).watches[0].next, 3, "the put at revision 2 was delivered");
+    assert_eq!(client(&run, 2).watches[0].next_revision, 3, "the put at revision 2 was delivered");
     run.assert_invariants();
 }
 
@@ -41,7 +41,7 @@ fn only_a_watch_that_requires_a_leader_ends_after_quorum_loss() {
         run.run_for(Span::millis(seed * 100));
         run.crash(N2, CrashKind::Process);
         run.crash(N3, CrashKind::Process);
-        assert_between(wait(&mut run, |run| client(run, 1).watches.len() == 1), 2_900, 5_000);
+        assert_between(run_until(&mut run, |run| client(run, 1).watches.len() == 1), 2_900, 5_000);
         assert_eq!(&*client(&run, 1).watches[0].keys.key, "plain");
     }
 }

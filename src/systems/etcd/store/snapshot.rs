@@ -1,4 +1,6 @@
 //! The store's snapshot format: a header line, then one line per alarm, started member, lease and version.
+//!
+//! The bytes are sent in Raft's snapshot chunks, so the format determines simulated sizes and trace hashes.
 
 use std::sync::Arc;
 
@@ -45,8 +47,8 @@ pub fn decode(bytes: &[u8]) -> Store {
     let text = String::from_utf8_lossy(bytes);
     let mut lines = text.split_inclusive('\n').filter_map(|line| line.strip_suffix('\n'));
     let numbers = |words: &[&str]| words.iter().map(|word| word.parse().ok()).collect::<Option<Vec<u64>>>();
-    let head = lines.next().map(|line| line.split(' ').skip(1).collect::<Vec<_>>());
-    if let Some([revision, compacted, last_lease, restores]) = head.and_then(|words| numbers(&words)).as_deref() {
+    let header = lines.next().map(|line| line.split(' ').skip(1).collect::<Vec<_>>());
+    if let Some([revision, compacted, last_lease, restores]) = header.and_then(|words| numbers(&words)).as_deref() {
         (store.revision, store.compacted) = (*revision, *compacted);
         (store.last_lease, store.restores) = (*last_lease, *restores);
     }
@@ -83,7 +85,7 @@ pub fn decode(bytes: &[u8]) -> Store {
             _ => None,
         };
         if let Some(version) = version {
-            store.add(&Word::from(words[1]), version);
+            store.add_version(&Word::from(words[1]), version);
         }
     }
     store.saved = (!saved.is_empty()).then(|| Arc::new(decode(saved.as_bytes())));
@@ -95,11 +97,11 @@ mod tests {
     use machines::Machine;
 
     use super::*;
-    use crate::store::tests::after;
+    use crate::store::tests::store_after;
 
     #[test]
     fn decoding_inverts_encoding_and_truncation_changes_the_digest() {
-        let mut store = after(&[
+        let mut store = store_after(&[
             "lease grant 5",
             "put x 1 --lease=1",
             "put lease 2",
@@ -112,8 +114,8 @@ mod tests {
         (store.new_changes, store.last_cost) = (Vec::new(), 0);
         let bytes = store.encode();
         assert_eq!(Store::decode(&bytes), store);
-        for short in [0, 3, bytes.len() / 2, bytes.len() - 1] {
-            assert_ne!(Store::decode(&bytes[..short]).digest(), store.digest(), "{short}");
+        for length in [0, 3, bytes.len() / 2, bytes.len() - 1] {
+            assert_ne!(Store::decode(&bytes[..length]).digest(), store.digest(), "{length}");
         }
     }
 }

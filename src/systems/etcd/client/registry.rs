@@ -4,7 +4,7 @@
 use machines::key_value::Word;
 use services::{Address, Application, Role, ServiceHost};
 
-use super::watch::Kind;
+use super::watch::WatchKind;
 use super::{Client, Purpose};
 use crate::store::{Keys, Request};
 use crate::{Ctx, Etcd};
@@ -13,11 +13,11 @@ use crate::{Ctx, Etcd};
 const PREFIX: &str = "app/";
 
 /// The instance that a key registers.
-pub fn address(key: &str) -> Option<Address> {
+pub fn instance_address(key: &str) -> Option<Address> {
     Address::parse(key.strip_prefix(PREFIX)?)
 }
 
-fn key(address: Address) -> Word {
+fn instance_key(address: Address) -> Word {
     format!("{PREFIX}{address}").into()
 }
 
@@ -25,23 +25,23 @@ impl ServiceHost for Client {
     type System = Etcd;
 
     fn application(&mut self) -> &mut Option<Box<Application>> {
-        &mut self.part
+        &mut self.application
     }
 
     fn register_instance(&mut self, address: Address, ctx: &mut Ctx<'_>) {
         let value: Word = self.config.services.weight(address.instance).to_string().into();
         if self.config.services.bugs.registers_for_good {
-            let request = Request::Put { key: key(address), value, lease: None };
+            let request = Request::Put { key: instance_key(address), value, lease: None };
             self.request(request, Purpose::Registration, ctx);
         } else {
-            self.register(key(address), value, Purpose::Registration, ctx);
+            self.register(instance_key(address), value, Purpose::Registration, ctx);
         }
     }
 
     fn deregister_instance(&mut self, address: Address, ctx: &mut Ctx<'_>) {
-        self.session.cancel_put(&key(address));
+        self.session.cancel_put(&instance_key(address));
         self.cancel_rpcs(&|purpose| purpose == Purpose::Registration, ctx);
-        self.request(Request::Delete(Keys::one(&key(address))), Purpose::Deletion, ctx);
+        self.request(Request::Delete(Keys::exact(&instance_key(address))), Purpose::Deletion, ctx);
     }
 
     /// The lease is no longer renewed, so any keys that are left expire with it.
@@ -52,7 +52,8 @@ impl ServiceHost for Client {
 }
 
 impl Client {
-    pub fn start_service(&mut self, role: Role, ctx: &mut Ctx<'_>) {
+    /// Runs an instance, a caller or a scaler in this process. A caller starts its cache of instances.
+    pub fn start_application(&mut self, role: Role, ctx: &mut Ctx<'_>) {
         self.boot_application(role, self.config.services, ctx);
         if role == Role::Caller {
             self.cache(PREFIX, ctx);
@@ -61,8 +62,8 @@ impl Client {
     }
 
     /// Registers a running instance under a new lease after its session has ended.
-    pub(super) fn register_again(&mut self, ctx: &mut Ctx<'_>) {
-        if let Some(address) = self.part.as_ref().and_then(|part| part.serving_address()) {
+    pub(super) fn reregister_instance(&mut self, ctx: &mut Ctx<'_>) {
+        if let Some(address) = self.application.as_ref().and_then(|application| application.serving_address()) {
             // A pending put still names the old lease.
             self.cancel_rpcs(&|purpose| purpose == Purpose::Registration, ctx);
             self.register_instance(address, ctx);
@@ -75,10 +76,11 @@ impl Client {
             return;
         }
         let cache = self.watches.iter().find_map(|watch| match &watch.kind {
-            Kind::Cache(cache) if watch.keys == Keys::under(PREFIX) => Some(cache),
+            WatchKind::Cache(cache) if watch.keys == Keys::with_prefix(PREFIX) => Some(cache),
             _ => None,
         });
-        let known = cache.into_iter().flat_map(|cache| cache.keys()).filter_map(|key| address(key)).collect();
-        self.set_instances(known, ctx);
+        let instances =
+            cache.into_iter().flat_map(|cache| cache.keys()).filter_map(|key| instance_address(key)).collect();
+        self.set_instances(instances, ctx);
     }
 }
