@@ -6,7 +6,7 @@ use sim::concat;
 use sim::{Milestone, NodeId, OptionRange, OptionSpec, Protocol, SeededBug, Settings, Span};
 
 /// `cacheMillis`, the poll interval of a 1.x subscriber.
-const DEFAULT_PULL: Span = Span::seconds(10);
+const DEFAULT_POLL_INTERVAL: Span = Span::seconds(10);
 
 const OWN_OPTIONS: [OptionSpec; 20] = [
     OptionSpec::number("servers", "3", 1, 7, "Number of servers"),
@@ -85,13 +85,13 @@ const OWN_OPTIONS: [OptionSpec; 20] = [
     OptionSpec::span("request_timeout", "3s", "Client request timeout"),
 ];
 
-const WITH_DISTRO: [OptionSpec; OWN_OPTIONS.len() + distro::config::OPTIONS.len()] =
+const OPTIONS_WITHOUT_SERVICES: [OptionSpec; OWN_OPTIONS.len() + distro::config::OPTIONS.len()] =
     concat(&OWN_OPTIONS, &distro::config::OPTIONS);
 
-pub const OPTIONS: [OptionSpec; WITH_DISTRO.len() + services::config::OPTIONS.len()] =
-    concat(&WITH_DISTRO, &services::config::OPTIONS);
+pub const OPTIONS: [OptionSpec; OPTIONS_WITHOUT_SERVICES.len() + services::config::OPTIONS.len()] =
+    concat(&OPTIONS_WITHOUT_SERVICES, &services::config::OPTIONS);
 
-const OWN_FLAWS: [SeededBug; 8] = [
+const OWN_SEEDED_BUGS: [SeededBug; 8] = [
     SeededBug {
         name: "loads_before_it_serves",
         title: "A server rejects clients until it has loaded a Distro snapshot (an alternative fix for Nacos #15857)",
@@ -142,55 +142,60 @@ const OWN_FLAWS: [SeededBug; 8] = [
     },
 ];
 
-const FLAWS_WITH_DISTRO: [SeededBug; OWN_FLAWS.len() + distro::config::SEEDED_BUGS.len()] =
-    concat(&OWN_FLAWS, &distro::config::SEEDED_BUGS);
+const SEEDED_BUGS_WITHOUT_SERVICES: [SeededBug; OWN_SEEDED_BUGS.len() + distro::config::SEEDED_BUGS.len()] =
+    concat(&OWN_SEEDED_BUGS, &distro::config::SEEDED_BUGS);
 
-pub const FLAWS: [SeededBug; FLAWS_WITH_DISTRO.len() + services::config::SEEDED_BUGS.len()] =
-    concat(&FLAWS_WITH_DISTRO, &services::config::SEEDED_BUGS);
+pub const SEEDED_BUGS: [SeededBug; SEEDED_BUGS_WITHOUT_SERVICES.len() + services::config::SEEDED_BUGS.len()] =
+    concat(&SEEDED_BUGS_WITHOUT_SERVICES, &services::config::SEEDED_BUGS);
 
-pub const UNHEALTHY: &str = "instance unhealthy";
-pub const REMOVED: &str = "instance removed";
-pub const PUSHED: &str = "change pushed";
-pub const PROTECTED: &str = "protection threshold reached";
-pub const MOVED: &str = "client switched server";
-pub const LOADED: &str = "configuration loaded";
-pub const RECEIVED: &str = "configuration received";
-pub const LOCKED: &str = "lock acquired";
-pub const LOST: &str = "lock lost";
+pub const INSTANCE_UNHEALTHY: &str = "instance unhealthy";
+pub const INSTANCE_REMOVED: &str = "instance removed";
+pub const CHANGE_PUSHED: &str = "change pushed";
+pub const PROTECTION_REACHED: &str = "protection threshold reached";
+pub const SERVER_SWITCHED: &str = "client switched server";
+pub const CONFIG_LOADED: &str = "configuration loaded";
+pub const CONFIG_RECEIVED: &str = "configuration received";
+pub const LOCK_ACQUIRED: &str = "lock acquired";
+pub const LOCK_LOST: &str = "lock lost";
 pub const LOCK_EXPIRED: &str = "lock expired";
 pub const PUSH_RETRIED: &str = "push retried";
-pub const IGNORED: &str = "empty list ignored";
-pub const FELL_BACK: &str = "local snapshot used";
+pub const EMPTY_LIST_IGNORED: &str = "empty list ignored";
+pub const LOCAL_SNAPSHOT_USED: &str = "local snapshot used";
 pub const START_FAILED: &str = "startup failed";
 
-const OWN: [Milestone; 14] = [
+const OWN_MILESTONES: [Milestone; 14] = [
     Milestone {
-        name: UNHEALTHY,
+        name: INSTANCE_UNHEALTHY,
         title: "A server marked an instance unhealthy after missed heartbeats or failed probes",
     },
-    Milestone { name: REMOVED, title: "A server removed the instances of a client that timed out" },
-    Milestone { name: PUSHED, title: "A server pushed a service's new instance list to its subscribers" },
-    Milestone { name: PROTECTED, title: "Too few instances are healthy, so all are reported healthy" },
-    Milestone { name: MOVED, title: "A client switched to another server" },
-    Milestone { name: LOADED, title: "A server started serving a new value of a configuration" },
-    Milestone { name: RECEIVED, title: "A listener received a new value of a configuration" },
-    Milestone { name: LOCKED, title: "A client acquired a lock" },
-    Milestone { name: LOST, title: "A client learned that it no longer holds its lock" },
+    Milestone { name: INSTANCE_REMOVED, title: "A server removed the instances of a client that timed out" },
+    Milestone { name: CHANGE_PUSHED, title: "A server pushed a service's new instance list to its subscribers" },
+    Milestone { name: PROTECTION_REACHED, title: "Too few instances are healthy, so all are reported healthy" },
+    Milestone { name: SERVER_SWITCHED, title: "A client switched to another server" },
+    Milestone { name: CONFIG_LOADED, title: "A server started serving a new value of a configuration" },
+    Milestone { name: CONFIG_RECEIVED, title: "A listener received a new value of a configuration" },
+    Milestone { name: LOCK_ACQUIRED, title: "A client acquired a lock" },
+    Milestone { name: LOCK_LOST, title: "A client learned that it no longer holds its lock" },
     Milestone { name: LOCK_EXPIRED, title: "The leader expired a lock that was not renewed" },
     Milestone { name: PUSH_RETRIED, title: "A server repeated a push that the subscriber had not acknowledged" },
-    Milestone { name: IGNORED, title: "Empty-push protection kept a subscriber's old instance list" },
-    Milestone { name: FELL_BACK, title: "A client could not read a configuration and used its local snapshot" },
+    Milestone { name: EMPTY_LIST_IGNORED, title: "Empty-push protection kept a subscriber's old instance list" },
+    Milestone {
+        name: LOCAL_SNAPSHOT_USED,
+        title: "A client could not read a configuration and used its local snapshot",
+    },
     Milestone { name: START_FAILED, title: "A server could not start because MySQL is unreachable" },
 ];
 
-const RAFT: &[Milestone] = raft::config::MILESTONES;
-const WITH_RAFT: [Milestone; RAFT.len() + OWN.len()] = concat(RAFT, &OWN);
-const INNER: [Milestone; WITH_RAFT.len() + distro::config::MILESTONES.len()] =
-    concat(&WITH_RAFT, &distro::config::MILESTONES);
+const RAFT_MILESTONES: &[Milestone] = raft::config::MILESTONES;
+const RAFT_AND_OWN_MILESTONES: [Milestone; RAFT_MILESTONES.len() + OWN_MILESTONES.len()] =
+    concat(RAFT_MILESTONES, &OWN_MILESTONES);
+const MILESTONES_WITHOUT_SERVICES: [Milestone; RAFT_AND_OWN_MILESTONES.len() + distro::config::MILESTONES.len()] =
+    concat(&RAFT_AND_OWN_MILESTONES, &distro::config::MILESTONES);
 
-pub const MILESTONES: [Milestone; INNER.len() + services::config::MILESTONES.len()] =
-    concat(&INNER, &services::config::MILESTONES);
+pub const MILESTONES: [Milestone; MILESTONES_WITHOUT_SERVICES.len() + services::config::MILESTONES.len()] =
+    concat(&MILESTONES_WITHOUT_SERVICES, &services::config::MILESTONES);
 
+/// The parsed options of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Config {
     pub raft: raft::Config,
@@ -206,26 +211,27 @@ pub struct Config {
     pub protect_threshold: Option<u32>,
     pub push_empty_protection: bool,
     pub shutdown_time: Span,
-    pub beat: Span,
+    pub beat_interval: Span,
     pub beat_timeout: Span,
     pub delete_timeout: Span,
     /// `None` if subscribers do not poll.
-    pub pull: Option<Span>,
+    pub poll_interval: Option<Span>,
     pub request_timeout: Span,
-    pub compare: Span,
-    pub dump_all: Span,
+    pub compare_interval: Span,
+    pub dump_all_interval: Span,
     pub lock_ttl: Span,
-    pub is_checked: bool,
-    pub flaws: Flaws,
+    pub checks_linearizability: bool,
+    pub bugs: Bugs,
 }
 
+/// The enabled seeded bugs. [`SEEDED_BUGS`] describes them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Flaws {
-    pub loads_before_it_serves: bool,
+pub struct Bugs {
+    pub rejects_until_loaded: bool,
     pub index_lost: bool,
-    pub told_once: bool,
-    pub clock_in_the_lock: bool,
-    pub anyone_unlocks: bool,
+    pub notifies_once: bool,
+    pub expires_locks_by_local_clock: bool,
+    pub skips_owner_check: bool,
     pub switch_without_health_check: bool,
     pub redo_only_after_success: bool,
     pub no_subscriber_redo: bool,
@@ -234,14 +240,14 @@ pub struct Flaws {
 impl Config {
     /// The roster has the servers, the clients, the nodes of the service, and MySQL, in this order.
     pub fn new(settings: &Settings) -> Config {
-        let named = [
+        let raft_options = [
             ("voters", "servers"),
             ("election_timeout", "election_timeout"),
             ("lease", "election_timeout"),
             ("request_timeout", "request_timeout"),
             ("snapshot_count", "snapshot_count"),
         ];
-        let mut raft = raft::Config::new(&settings.for_child(Raft::options(), &named));
+        let mut raft = raft::Config::new(&settings.for_child(Raft::options(), &raft_options));
         raft.use_jraft_rules();
         let clients = settings.number("clients") as u16;
         let servers = raft.server_count();
@@ -260,24 +266,24 @@ impl Config {
             protect_threshold: (threshold > 0 || settings.is("service_metadata", "on")).then_some(threshold),
             push_empty_protection: settings.is("push_empty_protection", "on"),
             shutdown_time: settings.span("shutdown_time"),
-            beat: settings.span("beat"),
+            beat_interval: settings.span("beat"),
             beat_timeout: settings.span("beat_timeout"),
             delete_timeout: settings.span("delete_timeout"),
-            pull: match settings.span("pull") {
-                Span::ZERO => (!is_grpc).then_some(DEFAULT_PULL),
+            poll_interval: match settings.span("pull") {
+                Span::ZERO => (!is_grpc).then_some(DEFAULT_POLL_INTERVAL),
                 interval => Some(interval),
             },
             request_timeout: settings.span("request_timeout"),
-            compare: settings.span("compare"),
-            dump_all: settings.span("dump_all"),
+            compare_interval: settings.span("compare"),
+            dump_all_interval: settings.span("dump_all"),
             lock_ttl: settings.span("lock_ttl"),
-            is_checked: settings.is("judged", "on"),
-            flaws: Flaws {
-                loads_before_it_serves: settings.has_bug("loads_before_it_serves"),
+            checks_linearizability: settings.is("judged", "on"),
+            bugs: Bugs {
+                rejects_until_loaded: settings.has_bug("loads_before_it_serves"),
                 index_lost: settings.has_bug("index_lost"),
-                told_once: settings.has_bug("told_once"),
-                clock_in_the_lock: settings.has_bug("clock_in_the_lock"),
-                anyone_unlocks: settings.has_bug("anyone_unlocks"),
+                notifies_once: settings.has_bug("told_once"),
+                expires_locks_by_local_clock: settings.has_bug("clock_in_the_lock"),
+                skips_owner_check: settings.has_bug("anyone_unlocks"),
                 switch_without_health_check: settings.has_bug("switch_without_health_check"),
                 redo_only_after_success: settings.has_bug("redo_only_after_success"),
                 no_subscriber_redo: settings.has_bug("no_subscriber_redo"),
@@ -285,13 +291,13 @@ impl Config {
         }
     }
 
-    /// `NamingUtils.checkInstanceIsLegal`: a 1.x instance must beat at least once within each of its timeouts.
+    /// Whether a 1.x instance sends a heartbeat within each of its timeouts (`NamingUtils.checkInstanceIsLegal`).
     pub fn is_beat_valid(&self) -> bool {
-        self.is_grpc || self.beat <= self.beat_timeout.min(self.delete_timeout)
+        self.is_grpc || self.beat_interval <= self.beat_timeout.min(self.delete_timeout)
     }
 
     /// The node on which the instance with this address runs.
-    pub fn node(&self, address: &str) -> Option<NodeId> {
+    pub fn node_of_address(&self, address: &str) -> Option<NodeId> {
         match (Address::parse(address), address.strip_prefix('c').and_then(|number| number.parse::<u16>().ok())) {
             (Some(address), _) => Some(self.services.node(address.instance)),
             (None, Some(client)) => Some(NodeId(self.raft.server_count() + client.checked_sub(1)?)),

@@ -1,4 +1,4 @@
-//! How Nacos is presented: its scenarios, glossary, views and message labels.
+//! The system's views, scenarios and glossary, for the page and the command line.
 
 mod locks;
 mod nodes;
@@ -18,7 +18,7 @@ use sim::concat;
 use sim::{NodeId, Settings, Span, World};
 use text::{Text, text};
 
-use super::client::calls::Api;
+use super::client::calls::ApiRequest;
 use super::client::rpc::Task;
 use super::message::{MESSAGES, Reply, Request, Sql};
 use super::node::servers;
@@ -70,9 +70,9 @@ const SCENARIOS: &[(&str, &str)] = &[
     ("rolling_restart_loses", scenario!("scenarios/rolling_restart_loses.txt")),
 ];
 
-const fn store(manner: &'static str, write: &'static str, read: &'static str) -> StoreMode {
+const fn store_profile(data_kind: &'static str, write: &'static str, read: &'static str) -> StoreMode {
     StoreMode {
-        description: manner,
+        description: data_kind,
         options: &[("servers", "5"), ("clients", "4"), ("judged", "on")],
         write,
         read,
@@ -81,9 +81,9 @@ const fn store(manner: &'static str, write: &'static str, read: &'static str) ->
 }
 
 const STORES: &[StoreMode] = &[
-    store("ephemeral instances", "register KEY", "instance KEY WRITER"),
-    store("persistent instances", "register KEY --persistent", "instance KEY WRITER"),
-    store("configurations", "put KEY VALUE", "get KEY"),
+    store_profile("ephemeral instances", "register KEY", "instance KEY WRITER"),
+    store_profile("persistent instances", "register KEY --persistent", "instance KEY WRITER"),
+    store_profile("configurations", "put KEY VALUE", "get KEY"),
 ];
 
 impl Describe for Nacos {
@@ -117,22 +117,22 @@ impl Describe for Nacos {
     const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[crate::input::COMMANDS, services::COMMANDS];
     const STORES: &'static [StoreMode] = STORES;
 
-    const GLOSSARY: &'static [(&'static str, &'static str)] = &NAMES;
+    const GLOSSARY: &'static [(&'static str, &'static str)] = &GLOSSARY;
 
     fn response_text(answer: &Outcome) -> Text {
         answer.text()
     }
 
     fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
-        nodes::view(world, id)
+        nodes::node_view(world, id)
     }
 
     fn message_view(_world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
-        tag(body)
+        message_view(body)
     }
 
     fn legend() -> Vec<LegendLine> {
-        let line = |shape, fill, words: &'static str| LegendLine { shape, fill, label: words.into() };
+        let line = |shape, fill, label: &'static str| LegendLine { shape, fill, label: label.into() };
         let mut lines = raft_tags::legend();
         lines.push(distro::describe::legend());
         lines.push(line(Shape::Decision, Fill::Reply { positive: true }, "push, response"));
@@ -169,7 +169,7 @@ impl Describe for Nacos {
     }
 
     fn waits(world: &World<Self>) -> Vec<WaitsFor> {
-        let own = world.roster().ids().filter_map(|id| wait(id, world.node(id)?));
+        let own = world.roster().ids().filter_map(|id| node_wait(id, world.node(id)?));
         own.chain(locks::waits(world)).chain(cluster::server_waits(world)).collect()
     }
 
@@ -208,24 +208,24 @@ impl Describe for Nacos {
             consistency: ConsistencyModel::Linearizable,
             assumptions: Assumptions::default(),
         };
-        world.config().is_checked.then_some(guarantee)
+        world.config().checks_linearizability.then_some(guarantee)
     }
 
     fn checker_op(operation: &Operation, answer: Option<&Outcome>) -> Option<CheckerOp> {
-        let seen = match answer {
+        let value_read = match answer {
             Some(Outcome::Value(Some(value))) => Some(key_value::Response::Value(value.clone())),
             _ => None,
         };
-        let (function, value) = key_value_operation(&operation.as_key_value()?, seen.as_ref());
+        let (function, value) = key_value_operation(&operation.as_key_value()?, value_read.as_ref());
         Some(CheckerOp { function, value })
     }
 
     fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
-        let own = services::describe::node_actions(world, id);
-        if !own.is_empty() {
-            return own;
+        let service_actions = services::describe::node_actions(world, id);
+        if !service_actions.is_empty() {
+            return service_actions;
         }
-        let words: &[(&str, &str)] = match world.node(id) {
+        let commands: &[(&str, &str)] = match world.node(id) {
             Some(Node::Client(_)) => &[
                 ("Register", "register orders"),
                 ("Deregister", "deregister orders"),
@@ -239,14 +239,14 @@ impl Describe for Nacos {
             ],
             _ => &[],
         };
-        words
+        commands
             .iter()
-            .map(|(word, input)| NodeAction { label: word, input: (*input).to_owned(), disabled_reason: None })
+            .map(|(label, input)| NodeAction { label, input: (*input).to_owned(), disabled_reason: None })
             .collect()
     }
 }
 
-const OWN_NAMES: [(&str, &str); 16] = [
+const OWN_GLOSSARY: [(&str, &str); 16] = [
     ("ephemeral instance", "Registered only while its client is alive; replicated by Distro"),
     ("persistent instance", "Registered until it is explicitly deregistered; replicated by Raft"),
     (
@@ -268,44 +268,47 @@ const OWN_NAMES: [(&str, &str); 16] = [
     ("term", "A numbered election period, such as t4, with at most one leader"),
 ];
 
-const WITH_DISTRO: [(&str, &str); OWN_NAMES.len() + distro::describe::GLOSSARY.len()] =
-    concat(&OWN_NAMES, &distro::describe::GLOSSARY);
+const GLOSSARY_WITHOUT_SERVICES: [(&str, &str); OWN_GLOSSARY.len() + distro::describe::GLOSSARY.len()] =
+    concat(&OWN_GLOSSARY, &distro::describe::GLOSSARY);
 
-const NAMES: [(&str, &str); WITH_DISTRO.len() + services::describe::GLOSSARY.len()] =
-    concat(&WITH_DISTRO, &services::describe::GLOSSARY);
+const GLOSSARY: [(&str, &str); GLOSSARY_WITHOUT_SERVICES.len() + services::describe::GLOSSARY.len()] =
+    concat(&GLOSSARY_WITHOUT_SERVICES, &services::describe::GLOSSARY);
 
-/// The command that corresponds to a call, or `None` for background traffic that nobody waits for.
-fn command(api: &Api) -> Option<String> {
+/// Returns the script command that corresponds to a request, or `None` for background traffic.
+fn command_text(api: &ApiRequest) -> Option<String> {
     let kind = |is_persistent: &bool| if *is_persistent { " --persistent" } else { "" };
     Some(match api {
-        Api::Register { service, is_persistent, .. } => format!("register {service}{}", kind(is_persistent)),
-        Api::Deregister { service, is_persistent, .. } => format!("deregister {service}{}", kind(is_persistent)),
-        Api::GetInstances { service, address: Some(address), .. } => format!("instance {service} {address}"),
-        Api::GetInstances { service, subscribes: true, .. } => format!("subscribe {service}"),
-        Api::GetInstances { service, .. } => format!("instances {service}"),
-        Api::UpdateInstance { service, address, weight: Some(weight), .. } => {
+        ApiRequest::Register { service, is_persistent, .. } => format!("register {service}{}", kind(is_persistent)),
+        ApiRequest::Deregister { service, is_persistent, .. } => format!("deregister {service}{}", kind(is_persistent)),
+        ApiRequest::GetInstances { service, address: Some(address), .. } => format!("instance {service} {address}"),
+        ApiRequest::GetInstances { service, subscribes: true, .. } => format!("subscribe {service}"),
+        ApiRequest::GetInstances { service, .. } => format!("instances {service}"),
+        ApiRequest::UpdateInstance { service, address, weight: Some(weight), .. } => {
             format!("weight {service} {address} {weight}")
         }
-        Api::UpdateInstance { service, address, is_enabled: Some(true), .. } => format!("online {service} {address}"),
-        Api::UpdateInstance { service, address, .. } => format!("offline {service} {address}"),
-        Api::PublishConfig { key, value } => format!("publish {key} {value}"),
-        Api::GetConfig(key) => format!("config {key}"),
-        Api::Lock { name, .. } => format!("lock {name}"),
-        Api::Unlock { name, .. } => format!("unlock {name}"),
-        Api::Beat { .. } | Api::BatchListen => return None,
+        ApiRequest::UpdateInstance { service, address, is_enabled: Some(true), .. } => {
+            format!("online {service} {address}")
+        }
+        ApiRequest::UpdateInstance { service, address, .. } => format!("offline {service} {address}"),
+        ApiRequest::PublishConfig { key, value } => format!("publish {key} {value}"),
+        ApiRequest::GetConfig(key) => format!("config {key}"),
+        ApiRequest::Lock { name, .. } => format!("lock {name}"),
+        ApiRequest::Unlock { name, .. } => format!("unlock {name}"),
+        ApiRequest::Beat { .. } | ApiRequest::BatchListen => return None,
     })
 }
 
-/// What a client or a server waits for, apart from locks and Raft.
-fn wait(id: NodeId, node: &Node) -> Option<WaitsFor> {
+/// Returns the connection or response that a node waits for, apart from locks and Raft.
+fn node_wait(id: NodeId, node: &Node) -> Option<WaitsFor> {
     let datasource = match node {
         Node::Client(client) => {
             if let Task::Connect { server, .. } | Task::Backoff { next: server, .. } = client.rpc.task {
                 return Some(WaitsFor::new(id, text!("a connection to a server"), [server]));
             }
-            let (request, server) = client.calls.iter().find_map(|call| Some((command(&call.api)?, call.server)))?;
-            let what = text!("a response to `{request}`", request = Text::verbatim(request));
-            return Some(WaitsFor::new(id, what, [server]));
+            let (request, server) =
+                client.calls.iter().find_map(|call| Some((command_text(&call.api)?, call.server)))?;
+            let target = text!("a response to `{request}`", request = Text::verbatim(request));
+            return Some(WaitsFor::new(id, target, [server]));
         }
         Node::Starting(startup) => &startup.datasource,
         Node::Server(server) => server.datasource.as_ref().filter(|datasource| !datasource.queries.is_empty())?,
@@ -314,7 +317,7 @@ fn wait(id: NodeId, node: &Node) -> Option<WaitsFor> {
     Some(WaitsFor::new(id, text!("a response from MySQL"), [datasource.mysql]))
 }
 
-fn tag(body: &Message) -> MessageView {
+fn message_view(body: &Message) -> MessageView {
     let (yes, no) = (Fill::Reply { positive: true }, Fill::Reply { positive: false });
     let name = || MESSAGES[usize::from(body.kind())].to_owned();
     let (label, shape, fill) = match body {

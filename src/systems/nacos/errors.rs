@@ -31,7 +31,7 @@ pub const NO_JDBC_CONNECTION: &str = "Failed to obtain JDBC Connection";
 pub const LINK_FAILURE: &str = "Communications link failure";
 pub const DUMP_FAILED: &str = "Nacos Server did not start because dumpservice bean construction failure";
 
-/// Why a request failed.
+/// The error of a failed request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Failure {
     pub message: &'static str,
@@ -40,10 +40,12 @@ pub struct Failure {
 }
 
 impl Failure {
+    /// A failure of a request that has had no effect.
     pub const fn rejected(message: &'static str) -> Failure {
         Failure { message, may_apply: false }
     }
 
+    /// A failure of a request that may have taken effect.
     pub const fn indeterminate(message: &'static str) -> Failure {
         Failure { message, may_apply: true }
     }

@@ -6,21 +6,21 @@ use services::Address;
 use sim::{NodeId, Observation, PropertyChecks, Route, TraceEvent};
 use text::{Inspect, text};
 
-use super::directory::Directory;
-use super::directory::locks::LockEvent;
+use super::state_machine::StateMachine;
+use super::state_machine::locks::LockEvent;
 use super::{Message, Nacos};
 
-/// Events for the ghost state.
+/// The events that nodes report to the ghost.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Output {
-    Raft(raft::Output<Directory>),
+    Raft(raft::Output<StateMachine>),
     Distro(distro::Output),
     Service(services::Output),
     /// A server no longer lists this instance for callers.
     Dropped(Address),
     /// A server applied a change to a lock.
     Lock(LockEvent),
-    /// A server handled, or refused to handle, a request about ephemeral instances.
+    /// A server handled or rejected a request about ephemeral instances.
     EphemeralRequest {
         is_answered: bool,
     },
@@ -50,6 +50,7 @@ struct Link {
     was_paused: bool,
 }
 
+/// The history that the properties need and that no node keeps.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Ghost {
     pub raft: raft::Ghost,
@@ -60,37 +61,40 @@ pub struct Ghost {
     /// By server and client.
     links: LiteMap<(NodeId, NodeId), Link>,
     paused: Vec<NodeId>,
-    pub judgements: PropertyChecks,
+    pub checks: PropertyChecks,
 }
 
 impl Ghost {
-    pub fn witness(&mut self, seen: &Observation<'_, Nacos>) {
-        self.raft.observe(seen);
-        self.distro.observe(seen);
-        self.services.observe(seen);
-        let node = seen.node;
+    /// Updates the history with one trace event, and checks the invariants that apply to it.
+    pub fn observe(&mut self, observation: &Observation<'_, Nacos>) {
+        self.raft.observe(observation);
+        self.distro.observe(observation);
+        self.services.observe(observation);
+        let node = observation.node;
         let is_on_connection = |body: &Message| body.route() == Route::Stream(CLIENT_CHANNEL);
-        match seen.event {
-            TraceEvent::Output { output: Output::Dropped(address) } => self.services.on_delisted(*address, seen.now),
+        match observation.event {
+            TraceEvent::Output { output: Output::Dropped(address) } => {
+                self.services.on_delisted(*address, observation.now)
+            }
             TraceEvent::Output { output } => self.on_output(node, output),
             TraceEvent::Connected { peer, channel: CLIENT_CHANNEL } if *peer < node => {
-                self.link(node, *peer).undelivered = 0
+                self.link_mut(node, *peer).undelivered = 0
             }
             TraceEvent::Sent { to, body, .. } | TraceEvent::Unsent { to, body } if is_on_connection(body) => {
-                self.link(node, *to).undelivered += 1;
+                self.link_mut(node, *to).undelivered += 1;
             }
             TraceEvent::Delivered { from, body, .. } if is_on_connection(body) => {
                 let is_paused = self.paused.contains(&node) || self.paused.contains(from);
-                let link = self.link(node, *from);
-                link.undelivered = link.undelivered.saturating_sub(1);
+                let link_mut = self.link_mut(node, *from);
+                link_mut.undelivered = link_mut.undelivered.saturating_sub(1);
                 if matches!(***body, Message::ServerCheckResponse | Message::HealthCheckResponse) {
-                    link.was_paused = is_paused;
+                    link_mut.was_paused = is_paused;
                 }
             }
             TraceEvent::Paused => {
                 self.paused.push(node);
-                for (&(server, client), link) in self.links.iter_mut() {
-                    link.was_paused |= server == node || client == node;
+                for (&(server, client), link_mut) in self.links.iter_mut() {
+                    link_mut.was_paused |= server == node || client == node;
                 }
             }
             TraceEvent::Resumed | TraceEvent::Crashed { .. } => self.paused.retain(|other| *other != node),
@@ -99,33 +103,33 @@ impl Ghost {
     }
 
     /// Servers come first in the roster, so the lower id is the server's.
-    fn link(&mut self, a: NodeId, b: NodeId) -> &mut Link {
+    fn link_mut(&mut self, a: NodeId, b: NodeId) -> &mut Link {
         self.links.entry((a.min(b), a.max(b))).or_default()
     }
 
     fn on_output(&mut self, node: NodeId, output: &Output) {
         match output {
             Output::EphemeralRequest { is_answered } => {
-                self.judgements.check(Invariant::Availability as u8, *is_answered, &[node], || {
+                self.checks.check(Invariant::Availability as u8, *is_answered, &[node], || {
                     text!("rejected a request about ephemeral instances")
                 });
             }
             Output::AbandonsConnection { peer } => {
-                let is_unreachable = *self.link(node, *peer) != Link::default();
-                self.judgements.check(Invariant::KeepsInstances as u8, is_unreachable, &[node], || {
+                let is_unreachable = *self.link_mut(node, *peer) != Link::default();
+                self.checks.check(Invariant::KeepsInstances as u8, is_unreachable, &[node], || {
                     text!("gave up a working connection, and with it the client's ephemeral instances")
                 });
             }
             // Every server reports each grant; the first report counts.
-            Output::Lock(LockEvent::Granted { to, token }) if !self.grants.iter().any(|(known, _)| known >= token) => {
+            Output::Lock(LockEvent::Granted { to, token }) if !self.grants.iter().any(|(other, _)| other >= token) => {
                 let excess = self.grants.len().saturating_sub(MAX_GRANTS);
                 self.grants.drain(..excess);
                 self.grants.push((*token, *to));
             }
             Output::Lock(LockEvent::Released { token, by }) => {
-                let Some((_, holder)) = self.grants.iter().find(|(known, _)| known == token) else { return };
+                let Some((_, holder)) = self.grants.iter().find(|(other, _)| other == token) else { return };
                 let holds = by.is_none_or(|by| by == *holder);
-                self.judgements.check(Invariant::LockOwner as u8, holds, &[node], || {
+                self.checks.check(Invariant::LockOwner as u8, holds, &[node], || {
                     text!("let a client release a lock held by another client")
                 });
             }

@@ -8,6 +8,7 @@ use text::{Text, text};
 
 use super::naming::Weight;
 
+/// A script command for a client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Input {
     /// Registers the client itself as an instance.
@@ -55,6 +56,7 @@ pub enum Input {
     Service(services::Input),
 }
 
+/// An example and a description of each command.
 pub const COMMANDS: &[(&str, &str)] = &[
     ("c1 register orders", "Register this client as an ephemeral instance of a service"),
     ("c1 register ledger --persistent", "Register a persistent instance"),
@@ -163,6 +165,7 @@ impl fmt::Display for Input {
     }
 }
 
+/// The names and descriptions of the workloads.
 pub const WORKLOADS: &[(&str, &str)] = &[
     ("ephemeral", "repeatedly registers, looks up and deregisters ephemeral instances of two services"),
     ("persistent", "repeatedly registers, looks up and deregisters persistent instances of two services"),
@@ -172,6 +175,7 @@ pub const WORKLOADS: &[(&str, &str)] = &[
     ("mixed", "registers instances of both kinds, subscribes, changes a weight and publishes a configuration"),
 ];
 
+/// Returns a client's `ordinal`-th command, sampled with the random `bits`, or `None` if `kind` is unknown.
 pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Input> {
     let is_persistent = kind == "persistent";
     let names = if is_persistent { ["ledger", "audit"] } else { ["orders", "users"] };
@@ -212,7 +216,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn inputs_print_as_they_are_read() {
+    fn inputs_round_trip() {
         for text in [
             "register orders",
             "register orders --persistent",
@@ -237,7 +241,7 @@ mod tests {
         ] {
             assert_eq!(Input::parse(text).expect(text).to_string(), text);
         }
-        for wrong in [
+        for invalid in [
             "register",
             "register a b",
             "instances",
@@ -247,7 +251,7 @@ mod tests {
             "register a --weight -1",
             "weight a c1 x",
         ] {
-            assert!(Input::parse(wrong).is_err(), "{wrong}");
+            assert!(Input::parse(invalid).is_err(), "{invalid}");
         }
     }
 }

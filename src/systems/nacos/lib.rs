@@ -1,26 +1,40 @@
 //! Nacos: a service registry and configuration center, with the callers that depend on it.
 //!
-//! Ephemeral instances are replicated by [Distro](distro), which stays available in any partition. Persistent instances,
-//! instance metadata and locks are in a Raft log and need a majority. Configurations are in that log too, or in MySQL.
+//! [`Nacos`] is the system. Each of its nodes is a [`server::Server`] (Distro, and Raft over the
+//! [`state_machine::StateMachine`]), a [`client::Client`] (the Java SDK, 1.x or 2.x), or the optional MySQL database.
 //!
-//! `docs/systems/nacos.md` describes the model, its differences from Nacos, and common misconceptions.
+//! # Invariants
+//!
+//! - Ephemeral instances are replicated by [Distro](distro), which stays available in any partition.
+//! - Persistent instances, instance metadata and locks are in a Raft log and need a majority. Configurations are in
+//!   that log too, or in MySQL.
+//! - Servers read from local state, so reads are not linearizable. After faults heal, servers, subscribers and
+//!   listeners converge.
+//!
+//! The [`properties`] module lists all checked properties.
+//!
+//! # Sources
+//!
+//! <https://github.com/alibaba/nacos> at commit `486e198`, and tag 1.4.8 for the 1.x client. Comments name the
+//! corresponding upstream class or method in parentheses. `docs/systems/nacos.md` describes the model, its differences
+//! from Nacos, and common misconceptions.
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
 pub mod client;
 mod config;
 mod describe;
-pub mod directory;
+pub mod state_machine;
 pub mod errors;
 mod ghost;
 mod input;
-pub mod invariants;
+pub mod properties;
 mod message;
 mod mysql;
 pub mod naming;
 mod node;
 pub mod server;
-mod storage;
+mod disk;
 #[cfg(test)]
 mod tests;
 
@@ -35,25 +49,27 @@ use sim::{
 };
 
 pub use config::Config;
-use directory::Directory;
+use disk::{Record, Stable};
 pub use ghost::{Ghost, Output};
 pub use input::Input;
 use machines::Machine;
 use machines::key_value::{self, Word};
 pub use message::Message;
-use naming::{Published, ServiceInfo};
+use naming::{PublishedInstances, ServiceInfo};
 pub use node::Node;
-use storage::{Record, Stable};
+use state_machine::StateMachine;
 use text::{Text, text};
 
-/// The replicated directory.
-type Log = Raft<Directory>;
-/// The ephemeral clients that Distro replicates.
-type Clients = Distro<Published>;
+/// Raft with the state machine for persistent data.
+type NacosRaft = Raft<StateMachine>;
+/// Distro with each client's ephemeral instances as its data.
+type NacosDistro = Distro<PublishedInstances>;
 
+/// The Nacos system.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Nacos;
 
+/// A node's role in the roster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Role {
     Server,
@@ -64,6 +80,7 @@ pub enum Role {
     Service(services::Role),
 }
 
+/// The timers of all roles.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
     Raft(raft::Timer),
@@ -100,23 +117,24 @@ pub enum Timer {
     /// Client: sends 1.x heartbeats and renews locks.
     Beat,
     /// Client: polls an instance list.
-    Pull,
+    Poll,
     /// Client: compares its configurations with the server's.
     Compare,
 }
 
-/// An operation of the history.
+/// An operation in a client's history.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Operation {
-    /// A scripted command. `by` is the address under which the client registers.
+    /// A script command. `client_address` is the address under which the client registers.
     Command {
         input: Input,
-        by: Word,
+        client_address: Word,
     },
-    Log(Call<Directory>),
+    Raft(Call<StateMachine>),
     Service(services::Operation),
 }
 
+/// The result of a successful [`Operation`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Outcome {
     Done,
@@ -124,20 +142,20 @@ pub enum Outcome {
     Value(Option<Word>),
     /// The lock's token.
     Locked(u64),
-    Log(directory::Answer),
+    Raft(state_machine::Response),
     Service(services::Response),
 }
 
 impl Operation {
     /// The operation for the checker's key-value model, in which instances and configurations are keys.
     fn as_key_value(&self) -> Option<key_value::Op> {
-        let Operation::Command { input, by } = self else { return None };
+        let Operation::Command { input, client_address } = self else { return None };
         let instance = |service: &Word, address: &Word| Word::from(format!("{service} {address}"));
         Some(match input {
             Input::Register { service, .. } => {
-                key_value::Op::Put { key: instance(service, by), value: client::REGISTERED.into() }
+                key_value::Op::Put { key: instance(service, client_address), value: client::REGISTERED.into() }
             }
-            Input::Deregister { service, .. } => key_value::Op::Delete { key: instance(service, by) },
+            Input::Deregister { service, .. } => key_value::Op::Delete { key: instance(service, client_address) },
             Input::Instance { service, address } => key_value::Op::Get { key: instance(service, address) },
             Input::Publish { key, value } => key_value::Op::Put { key: key.clone(), value: value.clone() },
             Input::Read(key) | Input::Listen(key) => key_value::Op::Get { key: key.clone() },
@@ -150,14 +168,14 @@ impl fmt::Display for Operation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Operation::Command { input, .. } => input.fmt(f),
-            Operation::Log(call) => call.fmt(f),
+            Operation::Raft(call) => call.fmt(f),
             Operation::Service(operation) => operation.fmt(f),
         }
     }
 }
 
 impl Outcome {
-    /// The answer as users see it.
+    /// The result as it is shown to the user.
     fn text(&self) -> Text {
         match self {
             Outcome::Done => text!("ok"),
@@ -166,8 +184,8 @@ impl Outcome {
             Outcome::Value(Some(value)) => Text::data(value),
             Outcome::Value(None) => text!("not found"),
             Outcome::Locked(token) => Text::data(format!("#{token}")),
-            Outcome::Log(answer) => Directory::response_text(answer),
-            Outcome::Service(answer) => Text::data(answer),
+            Outcome::Raft(response) => StateMachine::response_text(response),
+            Outcome::Service(response) => Text::data(response),
         }
     }
 }
@@ -178,6 +196,7 @@ impl fmt::Display for Outcome {
     }
 }
 
+/// The context through which a node sends messages, sets timers and writes to disk.
 pub type Ctx<'a> = Context<'a, Nacos>;
 
 impl ProtocolTypes for Nacos {
@@ -190,7 +209,7 @@ impl ProtocolTypes for Nacos {
     type Response = Outcome;
 
     const MESSAGES: &'static [&'static str] = &message::MESSAGES;
-    const FILES: &'static [&'static str] = &storage::FILES;
+    const FILES: &'static [&'static str] = &disk::FILES;
 
     fn message_kind(message: &Message) -> u8 {
         message.kind()
@@ -219,8 +238,8 @@ impl ProtocolTypes for Nacos {
 
     fn timer_name(timer: &Timer) -> String {
         match timer {
-            Timer::Raft(timer) => <Log as ProtocolTypes>::timer_name(timer),
-            Timer::Distro(timer) => <Clients as ProtocolTypes>::timer_name(timer),
+            Timer::Raft(timer) => <NacosRaft as ProtocolTypes>::timer_name(timer),
+            Timer::Distro(timer) => <NacosDistro as ProtocolTypes>::timer_name(timer),
             Timer::Service(timer) => <Services as ProtocolTypes>::timer_name(timer),
             Timer::Request(number) => format!("request {number}"),
             Timer::HealthCheck => "health check".to_owned(),
@@ -237,14 +256,14 @@ impl ProtocolTypes for Nacos {
             Timer::Reconnect => "retry".to_owned(),
             Timer::Redo => "redo".to_owned(),
             Timer::Beat => "beat".to_owned(),
-            Timer::Pull => "pull".to_owned(),
+            Timer::Poll => "pull".to_owned(),
             Timer::Compare => "compare".to_owned(),
         }
     }
 }
 
-impl Embeds<Log> for Nacos {
-    fn wrap_message(child: raft::Message<Directory>) -> Message {
+impl Embeds<NacosRaft> for Nacos {
+    fn wrap_message(child: raft::Message<StateMachine>) -> Message {
         Message::Raft(child)
     }
 
@@ -252,21 +271,21 @@ impl Embeds<Log> for Nacos {
         Timer::Raft(child)
     }
 
-    fn wrap_record(child: raft::Record<Directory>) -> Record {
+    fn wrap_record(child: raft::Record<StateMachine>) -> Record {
         Record::Raft(child)
     }
 
-    fn wrap_operation(child: Call<Directory>) -> Operation {
-        Operation::Log(child)
+    fn wrap_operation(child: Call<StateMachine>) -> Operation {
+        Operation::Raft(child)
     }
 
-    fn wrap_response(child: directory::Answer) -> Outcome {
-        Outcome::Log(child)
+    fn wrap_response(child: state_machine::Response) -> Outcome {
+        Outcome::Raft(child)
     }
 }
 
-impl Embeds<Clients> for Nacos {
-    fn wrap_message(child: distro::Message<Published>) -> Message {
+impl Embeds<NacosDistro> for Nacos {
+    fn wrap_message(child: distro::Message<PublishedInstances>) -> Message {
         Message::Distro(child)
     }
 
@@ -327,7 +346,7 @@ impl Protocol for Nacos {
     }
 
     fn seeded_bugs() -> &'static [SeededBug] {
-        &config::FLAWS
+        &config::SEEDED_BUGS
     }
 
     fn milestones() -> &'static [Milestone] {
@@ -335,7 +354,7 @@ impl Protocol for Nacos {
     }
 
     fn properties() -> &'static [Property<Self>] {
-        &invariants::CLAIMS
+        &properties::PROPERTIES
     }
 
     fn configure(settings: &Settings) -> Config {
@@ -374,7 +393,7 @@ impl Protocol for Nacos {
     }
 
     fn is_listening(node: &Node, channel: u8) -> bool {
-        node.listens(channel)
+        node.is_listening(channel)
     }
 
     fn parse_input(text: &str) -> Result<Input, Text> {
@@ -391,7 +410,7 @@ impl Protocol for Nacos {
 
     const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
 
-    fn observe(ghost: &mut Ghost, seen: Observation<'_, Self>) {
-        ghost.witness(&seen);
+    fn observe(ghost: &mut Ghost, observation: Observation<'_, Self>) {
+        ghost.observe(&observation);
     }
 }

@@ -1,23 +1,24 @@
-//! The messages of Nacos itself, beside those of Raft, Distro and the services.
+//! The messages of Nacos itself, in addition to those of Raft, Distro and the services.
 
 use distro::ClientId;
 use machines::key_value::Word;
 use sim::{NodeId, ProtocolTypes, Route, concat};
 use text::Inspect;
 
-use super::directory::Directory;
+use super::disk::Configurations;
 use super::errors::Failure;
-use super::naming::{Instance, Published, ServiceInfo};
-use super::storage::Configurations;
-use super::{Clients, Log};
+use super::naming::{Instance, PublishedInstances, ServiceInfo};
+use super::state_machine::StateMachine;
+use super::{NacosDistro, NacosRaft};
 
 /// The channel of a server's TCP health checks of persistent instances.
-pub const PROBE: u8 = services::message::CHANNEL + 1;
+pub const PROBE_CHANNEL: u8 = services::message::CHANNEL + 1;
 
+/// A message between any two nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Message {
-    Raft(raft::Message<Directory>),
-    Distro(distro::Message<Published>),
+    Raft(raft::Message<StateMachine>),
+    Distro(distro::Message<PublishedInstances>),
     Service(services::Message),
     /// A client request that does not go through Raft.
     Request {
@@ -50,7 +51,7 @@ pub enum Message {
     ClientDetection,
     ClientDetectionResponse,
     Beat(Beat),
-    /// The response to a `Beat`, which returns by the same way.
+    /// The response to a `Beat`. It returns through the server that relayed the `Beat`, if any.
     BeatAck {
         client: NodeId,
         number: u64,
@@ -115,6 +116,7 @@ pub struct Beat {
     pub is_relayed: bool,
 }
 
+/// A client request that does not go through Raft.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Request {
     Register {
@@ -147,6 +149,7 @@ pub enum Request {
     },
 }
 
+/// A server's reply to a client request.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Reply {
     Done,
@@ -159,6 +162,7 @@ pub enum Reply {
     Failed(Failure),
 }
 
+/// A query on MySQL's table of configurations.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Sql {
     Upsert {
@@ -169,9 +173,9 @@ pub enum Sql {
     Select(Option<Word>),
 }
 
-const RAFT: &[&str] = <Log as ProtocolTypes>::MESSAGES;
-const DISTRO: &[&str] = <Clients as ProtocolTypes>::MESSAGES;
-const OWN: [&str; 22] = [
+const RAFT_MESSAGES: &[&str] = <NacosRaft as ProtocolTypes>::MESSAGES;
+const DISTRO_MESSAGES: &[&str] = <NacosDistro as ProtocolTypes>::MESSAGES;
+const OWN_MESSAGES: [&str; 22] = [
     "Request",
     "Response",
     "Push",
@@ -196,18 +200,21 @@ const OWN: [&str; 22] = [
     "Renewed",
 ];
 
-const INNER: [&str; RAFT.len() + DISTRO.len()] = concat(RAFT, DISTRO);
-const WITHOUT_SERVICES: [&str; INNER.len() + OWN.len()] = concat(&INNER, &OWN);
+const EMBEDDED_MESSAGES: [&str; RAFT_MESSAGES.len() + DISTRO_MESSAGES.len()] = concat(RAFT_MESSAGES, DISTRO_MESSAGES);
+const MESSAGES_WITHOUT_SERVICES: [&str; EMBEDDED_MESSAGES.len() + OWN_MESSAGES.len()] =
+    concat(&EMBEDDED_MESSAGES, &OWN_MESSAGES);
 
-pub const MESSAGES: [&str; WITHOUT_SERVICES.len() + services::message::MESSAGES.len()] =
-    concat(&WITHOUT_SERVICES, &services::message::MESSAGES);
+/// The message names, indexed by [`Message::kind`].
+pub const MESSAGES: [&str; MESSAGES_WITHOUT_SERVICES.len() + services::message::MESSAGES.len()] =
+    concat(&MESSAGES_WITHOUT_SERVICES, &services::message::MESSAGES);
 
 impl Message {
+    /// Returns the index of the message's name.
     pub fn kind(&self) -> u8 {
-        let own = match self {
+        let offset = match self {
             Message::Raft(message) => return message.kind(),
-            Message::Distro(message) => return RAFT.len() as u8 + message.kind(),
-            Message::Service(message) => return WITHOUT_SERVICES.len() as u8 + message.kind(),
+            Message::Distro(message) => return RAFT_MESSAGES.len() as u8 + message.kind(),
+            Message::Service(message) => return MESSAGES_WITHOUT_SERVICES.len() as u8 + message.kind(),
             Message::Request { .. } => 0,
             Message::Response { .. } => 1,
             Message::Push { .. } => 2,
@@ -231,16 +238,16 @@ impl Message {
             Message::Renew { .. } => 20,
             Message::Renewed { .. } => 21,
         };
-        INNER.len() as u8 + own
+        EMBEDDED_MESSAGES.len() as u8 + offset
     }
 
     /// Naming, configuration and lock requests share one connection. A server's connection to MySQL uses the same channel.
     pub fn route(&self) -> Route {
         match self {
             Message::Raft(message) => message.route(),
-            Message::Distro(message) => <Clients as ProtocolTypes>::route(message),
+            Message::Distro(message) => <NacosDistro as ProtocolTypes>::route(message),
             Message::Service(message) => <services::Services as ProtocolTypes>::route(message),
-            Message::Probe { .. } | Message::ProbeAck { .. } => Route::Stream(PROBE),
+            Message::Probe { .. } | Message::ProbeAck { .. } => Route::Stream(PROBE_CHANNEL),
             Message::Beat(Beat { is_relayed: true, .. })
             | Message::BeatAck { is_relayed: true, .. }
             | Message::Push { is_udp: true, .. }

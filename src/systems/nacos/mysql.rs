@@ -3,10 +3,11 @@
 use machines::key_value::Word;
 use sim::{Event, NodeId};
 
+use super::disk::{CONFIG_FILE, Configurations, Record};
 use super::message::Sql;
-use super::storage::{CONFIG_FILE, Configurations, Record};
 use super::{Ctx, Input, Message, Nacos};
 
+/// The database process. It commits and acknowledges a write once the write is durable.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Mysql {
     /// The committed rows.

@@ -31,6 +31,7 @@ impl fmt::Display for Weight {
 
 text::inspect_as_display!(Weight);
 
+/// One instance of a service, identified by its address.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Inspect)]
 pub struct Instance {
     pub address: Word,
@@ -43,12 +44,14 @@ pub struct Instance {
 }
 
 impl Instance {
+    /// Creates a healthy, enabled instance.
     pub fn new(address: impl Into<Word>, weight: Weight) -> Instance {
         Instance { address: address.into(), weight, is_healthy: true, is_checked: true, is_enabled: true }
     }
 }
 
-/// What an operator has set for an instance. It overrides the registered values (`InstanceUtil.updateInstanceMetadata`).
+/// An operator's settings for an instance. They override the registered values
+/// (`InstanceUtil.updateInstanceMetadata`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct InstanceMetadata {
     pub is_enabled: bool,
@@ -56,7 +59,7 @@ pub struct InstanceMetadata {
 }
 
 /// A client's ephemeral instances, one per service.
-pub type Published = LiteMap<Word, Instance>;
+pub type PublishedInstances = LiteMap<Word, Instance>;
 
 /// The instance list of a service, as clients get it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
@@ -72,8 +75,8 @@ impl ServiceInfo {
     pub fn new(instances: &[Instance], threshold: Option<u32>) -> ServiceInfo {
         let mut instances: Vec<Instance> = instances.iter().filter(|instance| instance.is_enabled).cloned().collect();
         let healthy = instances.iter().filter(|instance| instance.is_healthy).count() as u32;
-        let all = instances.len() as u32;
-        let is_protected = healthy < all && threshold.is_some_and(|threshold| healthy * 100 <= threshold * all);
+        let total = instances.len() as u32;
+        let is_protected = healthy < total && threshold.is_some_and(|threshold| healthy * 100 <= threshold * total);
         instances.iter_mut().for_each(|instance| instance.is_healthy |= is_protected);
         ServiceInfo { instances, is_protected }
     }
@@ -102,12 +105,12 @@ impl ServiceInfo {
 mod tests {
     use super::*;
 
-    fn selected(healthy: u32, all: u32, threshold: Option<u32>) -> (usize, bool) {
+    fn selected(healthy: u32, total: u32, threshold: Option<u32>) -> (usize, bool) {
         let instance = |number: u32| Instance {
             is_healthy: number < healthy,
             ..Instance::new(number.to_string(), Weight::DEFAULT)
         };
-        let info = ServiceInfo::new(&(0..all).map(instance).collect::<Vec<_>>(), threshold);
+        let info = ServiceInfo::new(&(0..total).map(instance).collect::<Vec<_>>(), threshold);
         (info.selected().count(), info.is_protected)
     }
 

@@ -1,4 +1,4 @@
-//! The nodes of a run, and how Raft, Distro and the services find their state in them.
+//! A node of any role, and the accessors that Raft, Distro and the services need.
 
 use distro::DistroSystem;
 use raft::embedding::RaftSystem;
@@ -7,15 +7,16 @@ use services::{Application, ServiceSystem};
 use sim::{Event, NodeId, World};
 
 use super::client::Client;
-use super::directory::Directory;
-use super::message::PROBE;
+use super::disk::Stable;
+use super::message::PROBE_CHANNEL;
 use super::mysql::Mysql;
-use super::naming::Published;
+use super::naming::PublishedInstances;
 use super::server::datasource::Startup;
 use super::server::{Replica, Server};
-use super::storage::Stable;
+use super::state_machine::StateMachine;
 use super::{Config, Ctx, Ghost, Input, Message, Nacos, Output, Role, Timer};
 
+/// The in-memory state of a running node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Node {
     /// A server that has not yet loaded the configurations from MySQL.
@@ -26,6 +27,7 @@ pub enum Node {
 }
 
 impl Node {
+    /// Starts a node from its durable state. With MySQL, a server begins as [`Node::Starting`].
     pub fn boot(role: Role, config: Config, stable: &Stable, ctx: &mut Ctx<'_>) -> Node {
         match (role, config.mysql) {
             (Role::Server, Some(mysql)) => {
@@ -36,7 +38,7 @@ impl Node {
             (Role::Client | Role::Service(_), _) => {
                 let mut client = Client::boot(config, stable.configurations.clone(), ctx);
                 if let Role::Service(role) = role {
-                    client.start_part(role, ctx);
+                    client.start_application(role, ctx);
                 }
                 Node::Client(Box::new(client))
             }
@@ -44,14 +46,16 @@ impl Node {
     }
 
     /// Whether the node accepts connections on `channel`.
-    pub fn listens(&self, channel: u8) -> bool {
+    pub fn is_listening(&self, channel: u8) -> bool {
         match (self, channel) {
             (Node::Starting(_), _) => false,
             (Node::Server(server), CLIENT_CHANNEL) => !server.is_stopping,
             (Node::Client(client), services::message::CHANNEL) => {
-                client.part.as_deref().is_some_and(Application::is_listening)
+                client.application.as_deref().is_some_and(Application::is_listening)
             }
-            (Node::Client(client), PROBE) => client.part.as_deref().is_none_or(Application::is_listening),
+            (Node::Client(client), PROBE_CHANNEL) => {
+                client.application.as_deref().is_none_or(Application::is_listening)
+            }
             _ => true,
         }
     }
@@ -87,7 +91,7 @@ pub fn clients(world: &World<Nacos>) -> impl Iterator<Item = (NodeId, &Client)> 
 }
 
 impl RaftSystem for Nacos {
-    type Machine = Directory;
+    type Machine = StateMachine;
 
     fn raft_config(config: &Config) -> &raft::Config {
         &config.raft
@@ -104,18 +108,18 @@ impl RaftSystem for Nacos {
         }
     }
 
-    fn raft_stable(stable: &Stable) -> &raft::Stable<Directory> {
+    fn raft_stable(stable: &Stable) -> &raft::Stable<StateMachine> {
         &stable.raft
     }
 
-    fn as_raft_output(output: &Output) -> Option<&raft::Output<Directory>> {
+    fn as_raft_output(output: &Output) -> Option<&raft::Output<StateMachine>> {
         match output {
             Output::Raft(output) => Some(output),
             _ => None,
         }
     }
 
-    fn as_raft_message(message: &Message) -> Option<&raft::Message<Directory>> {
+    fn as_raft_message(message: &Message) -> Option<&raft::Message<StateMachine>> {
         match message {
             Message::Raft(message) => Some(message),
             _ => None,
@@ -138,13 +142,13 @@ impl RaftSystem for Nacos {
 }
 
 impl DistroSystem for Nacos {
-    type ClientData = Published;
+    type ClientData = PublishedInstances;
 
     fn distro_config(config: &Config) -> &distro::Config {
         &config.distro
     }
 
-    fn distro_replica(node: &Node) -> Option<&distro::Replica<Published>> {
+    fn distro_replica(node: &Node) -> Option<&distro::Replica<PublishedInstances>> {
         match node {
             Node::Server(server) => Some(&server.distro),
             _ => None,
@@ -170,7 +174,7 @@ impl ServiceSystem for Nacos {
 
     fn application(node: &Node) -> Option<&Application> {
         match node {
-            Node::Client(client) => client.part.as_deref(),
+            Node::Client(client) => client.application.as_deref(),
             _ => None,
         }
     }

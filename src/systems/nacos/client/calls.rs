@@ -11,18 +11,19 @@ use sim::{Completion, NodeId, OperationId, Span, Time};
 
 use super::Client;
 use super::rpc::{MAX_ATTEMPTS, Status};
-use crate::directory::{self, Directory};
 use crate::errors::{self, Failure};
 use crate::message::{Beat, Message, Reply, Request};
 use crate::naming::{Instance, Weight};
-use crate::server::LONG_POLL;
+use crate::server::LONG_POLL_TIMEOUT;
+use crate::state_machine::{self, StateMachine};
 use crate::{Ctx, Outcome, Output, Timer};
 
 /// How long an attempt waits for a reconnect before it fails.
 const RECONNECT_WAIT: Span = Span::millis(100);
 
+/// A request of the SDK, independent of the protocol (1.x or 2.x) that carries it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Api {
+pub enum ApiRequest {
     Register {
         service: Word,
         instance: Instance,
@@ -68,18 +69,18 @@ pub enum Api {
     },
 }
 
-impl Api {
+impl ApiRequest {
     /// Whether a 2.x server reports a failure as an `ErrorResponse`, which the client retries.
     fn retries_server_errors(&self) -> bool {
-        matches!(self, Api::Register { .. } | Api::Deregister { .. } | Api::GetInstances { .. })
+        matches!(self, ApiRequest::Register { .. } | ApiRequest::Deregister { .. } | ApiRequest::GetInstances { .. })
     }
 
     fn raft_error(&self, error: RequestError) -> &'static str {
         match (error, self) {
             (RequestError::Rejected(message), _) => message,
-            (_, Api::UpdateInstance { .. }) => errors::METADATA_FAILED,
-            (RequestError::NoLeader, Api::PublishConfig { .. }) => errors::NO_CONFIG_LEADER,
-            (RequestError::NoLeader, Api::Lock { .. } | Api::Unlock { .. }) => errors::NO_LOCK_LEADER,
+            (_, ApiRequest::UpdateInstance { .. }) => errors::METADATA_FAILED,
+            (RequestError::NoLeader, ApiRequest::PublishConfig { .. }) => errors::NO_CONFIG_LEADER,
+            (RequestError::NoLeader, ApiRequest::Lock { .. } | ApiRequest::Unlock { .. }) => errors::NO_LOCK_LEADER,
             (RequestError::NoLeader, _) => errors::NO_NAMING_LEADER,
             (RequestError::LeaderUnreachable, _) => errors::UNAVAILABLE,
             (RequestError::LeadershipLost, _) => errors::LEADER_STEPPED_DOWN,
@@ -92,7 +93,7 @@ impl Api {
 /// An API call that has not returned yet.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Call {
-    pub api: Api,
+    pub api: ApiRequest,
     /// `None` for the client's background requests.
     pub(super) operation: Option<OperationId>,
     /// The request number of the current attempt.
@@ -116,7 +117,7 @@ enum State {
 }
 
 impl Client {
-    pub(super) fn call(&mut self, api: Api, operation: Option<OperationId>, ctx: &mut Ctx<'_>) {
+    pub(super) fn call(&mut self, api: ApiRequest, operation: Option<OperationId>, ctx: &mut Ctx<'_>) {
         if self.config.is_grpc && self.rpc.status == Status::Initialized {
             self.start_rpc(ctx);
         }
@@ -128,7 +129,7 @@ impl Client {
         );
     }
 
-    pub(super) fn is_calling(&self, filter: impl Fn(&Api) -> bool) -> bool {
+    pub(super) fn has_pending_call(&self, filter: impl Fn(&ApiRequest) -> bool) -> bool {
         self.calls.iter().any(|call| filter(&call.api))
     }
 
@@ -144,7 +145,10 @@ impl Client {
         (call.number, call.state) = (self.last_number, State::Queued);
         let (timer, timeout) = (Timer::Request(call.number), self.config.request_timeout);
         if !self.config.is_grpc {
-            ctx.set_timer(timer, if call.api == Api::BatchListen { LONG_POLL + timeout } else { timeout });
+            ctx.set_timer(
+                timer,
+                if call.api == ApiRequest::BatchListen { LONG_POLL_TIMEOUT + timeout } else { timeout },
+            );
             if self.connections.contains(&call.server) {
                 self.send(&mut call, ctx);
             } else {
@@ -166,10 +170,10 @@ impl Client {
 
     fn send(&self, call: &mut Call, ctx: &mut Ctx<'_>) {
         call.state = State::Sent;
-        ctx.send(call.server, self.message(call.number, call.api.clone(), ctx.me()));
+        ctx.send(call.server, self.request_message(call.number, call.api.clone(), ctx.me()));
     }
 
-    fn message(&self, number: u64, api: Api, me: NodeId) -> Message {
+    fn request_message(&self, number: u64, api: ApiRequest, me: NodeId) -> Message {
         let propose = |op| Message::Raft(raft::Message::ClientRequest { xid: number, call: raft::Call::Execute(op) });
         let request = |request| Message::Request { number, request };
         let beat = |service, instance, is_deregistration| {
@@ -178,37 +182,43 @@ impl Client {
         };
         let is_grpc = self.config.is_grpc;
         match api {
-            Api::Register { service, instance, is_persistent: true } => {
-                propose(directory::Request::Register { service, instance })
+            ApiRequest::Register { service, instance, is_persistent: true } => {
+                propose(state_machine::Request::Register { service, instance })
             }
-            Api::Deregister { service, instance, is_persistent: true } => {
-                propose(directory::Request::Deregister { service, address: instance.address })
+            ApiRequest::Deregister { service, instance, is_persistent: true } => {
+                propose(state_machine::Request::Deregister { service, address: instance.address })
             }
-            Api::Register { service, instance, .. } if is_grpc => request(Request::Register { service, instance }),
-            Api::Deregister { service, instance, .. } if is_grpc => {
+            ApiRequest::Register { service, instance, .. } if is_grpc => {
+                request(Request::Register { service, instance })
+            }
+            ApiRequest::Deregister { service, instance, .. } if is_grpc => {
                 request(Request::Deregister { service, address: instance.address })
             }
-            Api::Register { service, instance, .. } | Api::Beat { service, instance } => beat(service, instance, false),
-            Api::Deregister { service, instance, .. } => beat(service, instance, true),
-            Api::GetInstances { service, subscribes: true, .. } => request(Request::Subscribe { service }),
-            Api::GetInstances { service, .. } => request(Request::Query { service }),
-            Api::UpdateInstance { service, address, is_enabled, weight } => {
-                propose(directory::Request::UpdateMetadata { service, address, is_enabled, weight })
+            ApiRequest::Register { service, instance, .. } | ApiRequest::Beat { service, instance } => {
+                beat(service, instance, false)
             }
-            Api::PublishConfig { key, value } if self.config.mysql.is_some() => {
+            ApiRequest::Deregister { service, instance, .. } => beat(service, instance, true),
+            ApiRequest::GetInstances { service, subscribes: true, .. } => request(Request::Subscribe { service }),
+            ApiRequest::GetInstances { service, .. } => request(Request::Query { service }),
+            ApiRequest::UpdateInstance { service, address, is_enabled, weight } => {
+                propose(state_machine::Request::UpdateMetadata { service, address, is_enabled, weight })
+            }
+            ApiRequest::PublishConfig { key, value } if self.config.mysql.is_some() => {
                 request(Request::Publish { key, value })
             }
-            Api::PublishConfig { key, value } => propose(directory::Request::Publish { key, value }),
-            Api::GetConfig(key) => request(Request::Read { key }),
-            Api::BatchListen => request(Request::Listen { digests: self.digests(), is_long_poll: !is_grpc }),
-            Api::Lock { name, number } => propose(directory::Request::Lock { name, client: me, number, expires_at: 0 }),
-            Api::Unlock { name, number } => {
-                propose(directory::Request::Unlock { name, client: me, number, checks_owner: true })
+            ApiRequest::PublishConfig { key, value } => propose(state_machine::Request::Publish { key, value }),
+            ApiRequest::GetConfig(key) => request(Request::Read { key }),
+            ApiRequest::BatchListen => request(Request::Listen { digests: self.digests(), is_long_poll: !is_grpc }),
+            ApiRequest::Lock { name, number } => {
+                propose(state_machine::Request::Lock { name, client: me, number, expires_at: 0 })
+            }
+            ApiRequest::Unlock { name, number } => {
+                propose(state_machine::Request::Unlock { name, client: me, number, checks_owner: true })
             }
         }
     }
 
-    /// The 2.x client has started, or failed to. The timeouts of the calls that waited for it begin now.
+    /// Starts the calls that waited for the 2.x client's startup, successful or not. Their timeouts begin now.
     pub(super) fn release_queued_calls(&mut self, ctx: &mut Ctx<'_>) {
         for call in self.take_calls(|call| call.state == State::Queued, ctx) {
             self.attempt(Call { deadline: ctx.monotonic() + self.config.request_timeout, ..call }, ctx);
@@ -247,13 +257,15 @@ impl Client {
     }
 
     fn on_no_response(&mut self, call: Call, grpc_error: &'static str, ctx: &mut Ctx<'_>) {
-        let message = match call.api {
+        let request_message = match call.api {
             _ if self.config.is_grpc => grpc_error,
-            Api::PublishConfig { .. } | Api::GetConfig(_) | Api::BatchListen => errors::NO_AVAILABLE_SERVER,
+            ApiRequest::PublishConfig { .. } | ApiRequest::GetConfig(_) | ApiRequest::BatchListen => {
+                errors::NO_AVAILABLE_SERVER
+            }
             _ => errors::ALL_SERVERS_TRIED,
         };
         let may_apply = call.state == State::Sent;
-        self.retry(call, Failure { message, may_apply }, ctx);
+        self.retry(call, Failure { message: request_message, may_apply }, ctx);
     }
 
     /// Starts the next attempt after a failed one, or fails the call.
@@ -270,16 +282,16 @@ impl Client {
             return self.attempt(call, ctx);
         }
         self.on_request_failed(ctx);
-        self.finish(call, Reply::Failed(failure), ctx);
+        self.finish_call(call, Reply::Failed(failure), ctx);
     }
 
-    pub(super) fn on_raft_reply(&mut self, xid: u64, reply: raft::Reply<Directory>, ctx: &mut Ctx<'_>) {
+    pub(super) fn on_raft_reply(&mut self, xid: u64, reply: raft::Reply<StateMachine>, ctx: &mut Ctx<'_>) {
         let Some(call) = self.calls.iter().find(|call| call.number == xid) else { return };
         let reply = match reply {
             raft::Reply::Failed { error, may_apply } => {
                 Reply::Failed(Failure { message: call.api.raft_error(error), may_apply })
             }
-            raft::Reply::Done { response: answer, at } => {
+            raft::Reply::Done { response, at } => {
                 if let Some(operation) = call.operation {
                     ctx.output(Output::Raft(raft::Output::ResponseObserved {
                         at,
@@ -288,9 +300,9 @@ impl Client {
                         is_from_second_cluster: false,
                     }));
                 }
-                match (answer, &call.api) {
-                    (directory::Answer::Locked(token), _) => Reply::Locked(token),
-                    (directory::Answer::Absent, Api::Unlock { .. }) => {
+                match (response, &call.api) {
+                    (state_machine::Response::Locked(token), _) => Reply::Locked(token),
+                    (state_machine::Response::Absent, ApiRequest::Unlock { .. }) => {
                         Reply::Failed(Failure::rejected(errors::LOCK_NOT_HELD))
                     }
                     _ => Reply::Done,
@@ -303,7 +315,9 @@ impl Client {
     pub(super) fn on_reply(&mut self, number: u64, reply: Reply, ctx: &mut Ctx<'_>) {
         let Some(call) = self.take_calls(|call| call.number == number, ctx).pop() else { return };
         match reply {
-            Reply::Failed(failure) if call.api.retries_server_errors() || matches!(call.api, Api::Beat { .. }) => {
+            Reply::Failed(failure)
+                if call.api.retries_server_errors() || matches!(call.api, ApiRequest::Beat { .. }) =>
+            {
                 self.retry(call, failure, ctx);
             }
             _ => {
@@ -311,31 +325,33 @@ impl Client {
                 if !self.config.is_grpc && call.failed_attempts > 0 {
                     self.set_server(call.server, ctx);
                 }
-                self.finish(call, reply, ctx);
+                self.finish_call(call, reply, ctx);
             }
         }
     }
 
     /// Returns from a call with its last reply.
-    fn finish(&mut self, call: Call, mut reply: Reply, ctx: &mut Ctx<'_>) {
+    fn finish_call(&mut self, call: Call, mut reply: Reply, ctx: &mut Ctx<'_>) {
         if let Reply::Failed(failure) = &mut reply {
             failure.may_apply |= call.may_apply;
         }
         let is_command = call.operation.is_some();
         let result = match call.api {
-            Api::Register { .. } | Api::Deregister { .. } | Api::Beat { .. } => {
+            ApiRequest::Register { .. } | ApiRequest::Deregister { .. } | ApiRequest::Beat { .. } => {
                 self.on_registration_reply(&call.api, &reply, is_command)
             }
-            Api::GetInstances { service, address, subscribes } => {
+            ApiRequest::GetInstances { service, address, subscribes } => {
                 self.on_instances_reply(&service, address.as_ref(), subscribes, reply, ctx)
             }
-            Api::GetConfig(key) => Ok(Outcome::Value(self.on_config_reply(&key, reply, is_command, ctx))),
-            Api::BatchListen => return self.on_listen_reply(reply, ctx),
-            Api::Lock { name, .. } => return self.on_lock_reply(&name, &reply, ctx),
-            Api::UpdateInstance { .. } | Api::PublishConfig { .. } | Api::Unlock { .. } => match reply {
-                Reply::Failed(failure) => Err(failure),
-                _ => Ok(Outcome::Done),
-            },
+            ApiRequest::GetConfig(key) => Ok(Outcome::Value(self.on_config_reply(&key, reply, is_command, ctx))),
+            ApiRequest::BatchListen => return self.on_listen_reply(reply, ctx),
+            ApiRequest::Lock { name, .. } => return self.on_lock_reply(&name, &reply, ctx),
+            ApiRequest::UpdateInstance { .. } | ApiRequest::PublishConfig { .. } | ApiRequest::Unlock { .. } => {
+                match reply {
+                    Reply::Failed(failure) => Err(failure),
+                    _ => Ok(Outcome::Done),
+                }
+            }
         };
         self.schedule_redo(ctx);
         complete(call.operation, result, ctx);

@@ -11,16 +11,16 @@ use sim::{OperationId, Span};
 use text::{Text, text};
 
 use super::Client;
-use super::calls::Api;
+use super::calls::ApiRequest;
 use super::rpc::Status;
+use crate::disk::{CONFIG_FILE, Record};
 use crate::message::Reply;
-use crate::storage::{CONFIG_FILE, Record};
 use crate::{Ctx, Timer, config};
 
 /// The pause after a failed long poll (`configRetryTime`).
 const LONG_POLL_PENALTY: Span = Span::seconds(2);
 
-/// `CacheData`
+/// A listener on one configuration, with the last value that it received (`CacheData`).
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Listener {
     pub key: Word,
@@ -34,18 +34,18 @@ pub fn digest(value: Option<&Word>) -> u64 {
     hasher.finish()
 }
 
-/// `ParamUtils.isValid`
+/// Whether a dataId has only permitted characters (`ParamUtils.isValid`).
 pub(super) fn is_valid_data_id(key: &str) -> bool {
     key.chars().all(|char| char.is_alphanumeric() || "_-.:".contains(char))
 }
 
 impl Client {
-    /// `getConfigAndSignListener`
+    /// Adds a listener and reads the current value (`getConfigAndSignListener`).
     pub(super) fn add_listener(&mut self, key: Word, operation: Option<OperationId>, ctx: &mut Ctx<'_>) {
         if !self.listeners.iter().any(|listener| listener.key == key) {
             self.listeners.push(Listener { key: key.clone(), value: self.snapshot.get(&key).cloned() });
         }
-        self.call(Api::GetConfig(key), operation, ctx);
+        self.call(ApiRequest::GetConfig(key), operation, ctx);
     }
 
     /// Sends all digests, replacing an earlier request that is still pending.
@@ -54,11 +54,11 @@ impl Client {
         if self.listeners.is_empty() || self.is_listen_due {
             return;
         }
-        self.take_calls(|call| call.api == Api::BatchListen, ctx);
+        self.take_calls(|call| call.api == ApiRequest::BatchListen, ctx);
         if self.config.is_grpc {
-            ctx.set_timer(Timer::Compare, self.config.compare);
+            ctx.set_timer(Timer::Compare, self.config.compare_interval);
         }
-        self.call(Api::BatchListen, None, ctx);
+        self.call(ApiRequest::BatchListen, None, ctx);
     }
 
     pub(super) fn digests(&self) -> Vec<(Word, u64)> {
@@ -72,7 +72,7 @@ impl Client {
         }
         for key in keys {
             ctx.report("{0} is notified that {1} has changed", [ctx.me().into(), key.clone().into()]);
-            self.call(Api::GetConfig(key), None, ctx);
+            self.call(ApiRequest::GetConfig(key), None, ctx);
         }
     }
 
@@ -93,7 +93,11 @@ impl Client {
         let listener = self.listeners.iter().position(|listener| listener.key == *key);
         let Reply::Value(value) = reply else {
             if is_command {
-                ctx.mark_as(config::FELL_BACK, "request failed, using the local snapshot of {0}", [key.clone().into()]);
+                ctx.mark_as(
+                    config::LOCAL_SNAPSHOT_USED,
+                    "request failed, using the local snapshot of {0}",
+                    [key.clone().into()],
+                );
             }
             if listener.is_some() {
                 self.retry_listen(ctx);
@@ -103,8 +107,12 @@ impl Client {
         self.save_snapshot(key, value.clone(), ctx);
         if let Some(index) = listener {
             if std::mem::replace(&mut self.listeners[index].value, value.clone()) != value {
-                let shown = value.as_ref().map_or_else(|| text!("not found"), Text::data);
-                ctx.mark_as(config::RECEIVED, "configuration received: {0} = {1}", [key.clone().into(), shown.into()]);
+                let value_text = value.as_ref().map_or_else(|| text!("not found"), Text::data);
+                ctx.mark_as(
+                    config::CONFIG_RECEIVED,
+                    "configuration received: {0} = {1}",
+                    [key.clone().into(), value_text.into()],
+                );
             }
             self.batch_listen(ctx);
         }

@@ -1,14 +1,15 @@
-//! The locks that a client holds or waits for. It renews them every `beat`, and considers one lost when its TTL has
-//! passed by the client's own clock.
+//! The locks that a client holds or waits for. It renews them at every heartbeat interval, and considers one lost when
+//! its TTL has passed by the client's own clock.
 
 use machines::key_value::Word;
 use sim::{Completion, OperationId, Time};
 
 use super::Client;
-use super::calls::Api;
+use super::calls::ApiRequest;
 use crate::message::{Message, Reply};
 use crate::{Ctx, Outcome, config, errors};
 
+/// The client's view of one lock.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Lock {
     pub name: Word,
@@ -42,28 +43,32 @@ impl Client {
         });
         self.locks[index].numbers.push(number);
         self.locks[index].waiting.extend(operation);
-        self.call(Api::Lock { name, number }, None, ctx);
+        self.call(ApiRequest::Lock { name, number }, None, ctx);
     }
 
     pub(super) fn unlock(&mut self, name: Word, operation: Option<OperationId>, ctx: &mut Ctx<'_>) {
         let lock = self.locks.iter_mut().find(|lock| lock.name == name && lock.token.is_some());
         // With the seeded bug `anyone_unlocks`, a client may also release a lock that it does not hold.
         let number = lock.and_then(|lock| lock.numbers.pop()).unwrap_or_default();
-        if number == 0 && !self.config.flaws.anyone_unlocks {
+        if number == 0 && !self.config.bugs.skips_owner_check {
             let refused = Completion::Failed(errors::LOCK_NOT_HELD);
             return operation.map_or((), |operation| ctx.complete(operation, refused));
         }
         self.locks.retain(|lock| !lock.numbers.is_empty());
-        self.call(Api::Unlock { name, number }, operation, ctx);
+        self.call(ApiRequest::Unlock { name, number }, operation, ctx);
     }
 
     /// Repeats the acquisitions that are neither pending nor queued. The lock may have been granted meanwhile.
     pub(super) fn retry_locks(&mut self, ctx: &mut Ctx<'_>) {
-        let is_pending =
-            |name: &Word| self.is_calling(|api| matches!(api, Api::Lock { name: other, .. } if other == name));
-        let waits = self.locks.iter().filter(|lock| lock.token.is_none() && !lock.is_queued && !is_pending(&lock.name));
-        let retries: Vec<Api> = waits
-            .flat_map(|lock| lock.numbers.iter().map(|number| Api::Lock { name: lock.name.clone(), number: *number }))
+        let is_pending = |name: &Word| {
+            self.has_pending_call(|api| matches!(api, ApiRequest::Lock { name: other, .. } if other == name))
+        };
+        let waiters =
+            self.locks.iter().filter(|lock| lock.token.is_none() && !lock.is_queued && !is_pending(&lock.name));
+        let retries: Vec<ApiRequest> = waiters
+            .flat_map(|lock| {
+                lock.numbers.iter().map(|number| ApiRequest::Lock { name: lock.name.clone(), number: *number })
+            })
             .collect();
         for api in retries {
             self.call(api, None, ctx);
@@ -91,7 +96,7 @@ impl Client {
         if lock.token != Some(token) {
             (lock.token, lock.expires_at) = (Some(token), expires_at);
             ctx.note("{0} acquires lock \"{1}\"", [ctx.me().into(), name.clone().into()]);
-            ctx.mark_as(config::LOCKED, "lock \"{0}\" acquired", [name.clone().into()]);
+            ctx.mark_as(config::LOCK_ACQUIRED, "lock \"{0}\" acquired", [name.clone().into()]);
         }
         for operation in std::mem::take(&mut lock.waiting) {
             ctx.complete(operation, Completion::Ok(Outcome::Locked(token)));
@@ -114,7 +119,7 @@ impl Client {
 
     fn lose_lock(&self, name: &Word, ctx: &mut Ctx<'_>) {
         ctx.note("{0} has lost lock \"{1}\"", [ctx.me().into(), name.clone().into()]);
-        ctx.mark_as(config::LOST, "lock \"{0}\" lost", [name.clone().into()]);
+        ctx.mark_as(config::LOCK_LOST, "lock \"{0}\" lost", [name.clone().into()]);
     }
 
     pub(super) fn on_renewed(&mut self, name: &Word, token: u64, is_held: bool, ctx: &mut Ctx<'_>) {

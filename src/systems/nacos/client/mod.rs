@@ -8,7 +8,7 @@ pub mod configurations;
 pub mod locks;
 pub mod registrations;
 pub mod rpc;
-pub mod service;
+pub mod registry;
 pub mod subscriptions;
 
 use raft::message::CLIENT_CHANNEL;
@@ -16,15 +16,15 @@ use services::{Application, ServiceHost};
 use sim::{Completion, Event, NodeId, OperationId, Time};
 use text::Text;
 
-use self::calls::{Api, Call};
+use self::calls::{ApiRequest, Call};
 use self::configurations::{Listener, is_valid_data_id};
 use self::locks::Lock;
 use self::registrations::Registration;
 use self::rpc::RpcClient;
 use self::subscriptions::Subscription;
-use super::message::{Message, PROBE, Reply};
+use super::disk::Configurations;
+use super::message::{Message, PROBE_CHANNEL, Reply};
 use super::naming::{Instance, Weight};
-use super::storage::Configurations;
 use super::{Config, Ctx, Input, Nacos, Operation, Timer, config, errors};
 
 /// Commands are dropped while this many calls are pending.
@@ -32,6 +32,7 @@ const MAX_CALLS: usize = 64;
 /// The value of a registered instance in the history.
 pub const REGISTERED: &str = "registered";
 
+/// A client process with its SDK.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     config: Config,
@@ -54,10 +55,12 @@ pub struct Client {
     pub snapshot: Configurations,
     pub locks: Vec<Lock>,
     /// The instance, caller or scaler that uses this client.
-    pub part: Option<Box<Application>>,
+    pub application: Option<Box<Application>>,
 }
 
 impl Client {
+    /// Creates an unconnected client with the configuration `snapshot` from its disk. Clients are spread over the
+    /// servers in order.
     pub fn boot(config: Config, snapshot: Configurations, ctx: &Ctx<'_>) -> Client {
         Client {
             config,
@@ -74,7 +77,7 @@ impl Client {
             is_listen_due: false,
             snapshot,
             locks: Vec::new(),
-            part: None,
+            application: None,
         }
     }
 
@@ -83,18 +86,18 @@ impl Client {
         match event {
             Event::Input(input) => self.on_input(input, ctx),
             Event::Message { from, body } => self.on_message(from, body, ctx),
-            Event::Connected { channel: PROBE, .. } | Event::Disconnected { channel: PROBE, .. } => {}
+            Event::Connected { channel: PROBE_CHANNEL, .. } | Event::Disconnected { channel: PROBE_CHANNEL, .. } => {}
             Event::Connected { peer, .. } if self.config.is_grpc => self.on_transport_ready(peer, ctx),
-            Event::Disconnected { peer, reason: why, .. } if self.config.is_grpc => {
-                self.on_transport_lost(peer, why, ctx)
+            Event::Disconnected { peer, reason, .. } if self.config.is_grpc => {
+                self.on_transport_lost(peer, reason, ctx)
             }
             Event::Connected { peer, .. } => self.on_http_connected(peer, ctx),
             Event::Disconnected { peer, .. } => self.on_http_lost(peer, ctx),
             Event::Timer(Timer::Request(number)) => self.on_request_timer(number, ctx),
             Event::Timer(Timer::KeepAlive | Timer::Reconnect) => self.on_rpc_timer(ctx),
             Event::Timer(Timer::Redo) => self.redo(ctx),
-            Event::Timer(Timer::Beat) => self.beat(ctx),
-            Event::Timer(Timer::Pull) => self.poll_subscriptions(ctx),
+            Event::Timer(Timer::Beat) => self.on_beat_timer(ctx),
+            Event::Timer(Timer::Poll) => self.poll_subscriptions(ctx),
             Event::Timer(Timer::Compare) => self.batch_listen(ctx),
             Event::Timer(_) | Event::Durable { .. } => {}
         }
@@ -103,7 +106,7 @@ impl Client {
     fn on_message(&mut self, from: NodeId, body: Message, ctx: &mut Ctx<'_>) {
         match body {
             Message::Probe { address } => {
-                let is_open = self.serves(&address);
+                let is_open = self.listens_at(&address);
                 ctx.send(from, Message::ProbeAck { address, is_open });
             }
             Message::Renewed { name, token, is_held } => self.on_renewed(&name, token, is_held, ctx),
@@ -121,7 +124,7 @@ impl Client {
         }
     }
 
-    /// `RpcClient.handleServerRequest`
+    /// Handles a request that a server initiates, such as a push (`RpcClient.handleServerRequest`).
     fn on_server_request(&mut self, from: NodeId, request: Message, ctx: &mut Ctx<'_>) {
         self.rpc.last_active = ctx.monotonic();
         match request {
@@ -154,7 +157,8 @@ impl Client {
                 );
             }
             _ => {
-                let operation = ctx.invoke(Operation::Command { input: input.clone(), by: self.address(ctx).into() });
+                let operation =
+                    ctx.invoke(Operation::Command { input: input.clone(), client_address: self.address(ctx).into() });
                 match self.check_arguments(&input) {
                     Ok(()) => self.execute(input, operation, ctx),
                     Err(error) => ctx.complete(operation, Completion::Failed(error)),
@@ -188,15 +192,15 @@ impl Client {
             Input::Instances(service) => self.look_up(service, None, operation, ctx),
             Input::Instance { service, address } => self.look_up(service, Some(address), operation, ctx),
             Input::SetEnabled { service, address, is_enabled } => {
-                let api = Api::UpdateInstance { service, address, is_enabled: Some(is_enabled), weight: None };
+                let api = ApiRequest::UpdateInstance { service, address, is_enabled: Some(is_enabled), weight: None };
                 self.call(api, operation, ctx);
             }
             Input::SetWeight { service, address, weight } => {
-                let api = Api::UpdateInstance { service, address, is_enabled: None, weight: Some(weight) };
+                let api = ApiRequest::UpdateInstance { service, address, is_enabled: None, weight: Some(weight) };
                 self.call(api, operation, ctx);
             }
-            Input::Publish { key, value } => self.call(Api::PublishConfig { key, value }, operation, ctx),
-            Input::Read(key) => self.call(Api::GetConfig(key), operation, ctx),
+            Input::Publish { key, value } => self.call(ApiRequest::PublishConfig { key, value }, operation, ctx),
+            Input::Read(key) => self.call(ApiRequest::GetConfig(key), operation, ctx),
             Input::Listen(key) => self.add_listener(key, operation, ctx),
             Input::Lock(name) => self.lock(name, operation, ctx),
             Input::Unlock(name) => self.unlock(name, operation, ctx),
@@ -226,7 +230,7 @@ impl Client {
     fn set_server(&mut self, server: NodeId, ctx: &mut Ctx<'_>) {
         if std::mem::replace(&mut self.server, server) != server {
             ctx.note("{0} switches to server {1}", [ctx.me().into(), server.into()]);
-            ctx.mark_as(config::MOVED, "switched to server {0}", [server.into()]);
+            ctx.mark_as(config::SERVER_SWITCHED, "switched to server {0}", [server.into()]);
         }
     }
 
@@ -242,12 +246,12 @@ impl Client {
     /// Starts the periodic 1.x heartbeats and lock renewals, unless they are running.
     fn schedule_beat(&mut self, ctx: &mut Ctx<'_>) {
         if !std::mem::replace(&mut self.is_beat_scheduled, true) {
-            ctx.set_timer(Timer::Beat, self.config.beat);
+            ctx.set_timer(Timer::Beat, self.config.beat_interval);
         }
     }
 
-    fn beat(&mut self, ctx: &mut Ctx<'_>) {
-        ctx.set_timer(Timer::Beat, self.config.beat);
+    fn on_beat_timer(&mut self, ctx: &mut Ctx<'_>) {
+        ctx.set_timer(Timer::Beat, self.config.beat_interval);
         self.send_beats(ctx);
         self.renew_locks(ctx);
         self.retry_locks(ctx);

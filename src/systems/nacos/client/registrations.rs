@@ -8,17 +8,17 @@ use machines::key_value::Word;
 use sim::{OperationId, Span};
 
 use super::Client;
-use super::calls::Api;
+use super::calls::ApiRequest;
 use super::rpc::Status;
 use crate::errors::Failure;
 use crate::message::Reply;
 use crate::naming::Instance;
 use crate::{Ctx, Outcome, Timer};
 
-/// `redoDelayTime`
+/// The period of the redo task (`redoDelayTime`).
 const REDO_INTERVAL: Span = Span::seconds(3);
 
-/// `InstanceRedoData`
+/// An instance that the client keeps registered, or still has to deregister (`InstanceRedoData`).
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Registration {
     pub service: Word,
@@ -34,12 +34,11 @@ pub struct Registration {
 
 impl Registration {
     /// Whether `api` registers, renews or deregisters this instance.
-    fn matches(&self, api: &Api) -> bool {
+    fn matches(&self, api: &ApiRequest) -> bool {
         let (service, is_persistent) = match api {
-            Api::Register { service, is_persistent, .. } | Api::Deregister { service, is_persistent, .. } => {
-                (service, *is_persistent)
-            }
-            Api::Beat { service, .. } => (service, false),
+            ApiRequest::Register { service, is_persistent, .. }
+            | ApiRequest::Deregister { service, is_persistent, .. } => (service, *is_persistent),
+            ApiRequest::Beat { service, .. } => (service, false),
             _ => return false,
         };
         self.service == *service && self.is_persistent == is_persistent
@@ -55,9 +54,9 @@ impl Client {
         operation: Option<OperationId>,
         ctx: &mut Ctx<'_>,
     ) {
-        let api = Api::Register { service: service.clone(), instance: instance.clone(), is_persistent };
-        let is_cached = is_persistent || !self.config.flaws.redo_only_after_success;
-        self.registrations.retain(|one| !one.matches(&api));
+        let api = ApiRequest::Register { service: service.clone(), instance: instance.clone(), is_persistent };
+        let is_cached = is_persistent || !self.config.bugs.redo_only_after_success;
+        self.registrations.retain(|registration| !registration.matches(&api));
         self.registrations.push(Registration {
             service,
             instance,
@@ -80,18 +79,18 @@ impl Client {
         operation: Option<OperationId>,
         ctx: &mut Ctx<'_>,
     ) {
-        let beat = |api: &Api| matches!(api, Api::Beat { service: other, .. } if *other == service && !is_persistent);
+        let beat = |api: &ApiRequest| matches!(api, ApiRequest::Beat { service: other, .. } if *other == service && !is_persistent);
         self.take_calls(|call| beat(&call.api), ctx);
-        let api = Api::Deregister { service, instance, is_persistent };
-        for one in self.registrations.iter_mut().filter(|one| one.matches(&api)) {
-            one.is_expected = false;
+        let api = ApiRequest::Deregister { service, instance, is_persistent };
+        for registration in self.registrations.iter_mut().filter(|registration| registration.matches(&api)) {
+            registration.is_expected = false;
         }
         self.call(api, operation, ctx);
     }
 
     pub(super) fn on_registration_reply(
         &mut self,
-        api: &Api,
+        api: &ApiRequest,
         reply: &Reply,
         is_command: bool,
     ) -> Result<Outcome, Failure> {
@@ -99,57 +98,67 @@ impl Client {
             Reply::Failed(failure) => Err(*failure),
             _ => Ok(Outcome::Done),
         };
-        let Some(index) = self.registrations.iter().position(|one| one.matches(api)) else { return result };
-        let is_deregistration = matches!(api, Api::Deregister { .. });
-        let one = &mut self.registrations[index];
+        let Some(index) = self.registrations.iter().position(|registration| registration.matches(api)) else {
+            return result;
+        };
+        let is_deregistration = matches!(api, ApiRequest::Deregister { .. });
+        let registration = &mut self.registrations[index];
         match &mut result {
-            Ok(_) => (one.is_registered, one.is_cached) = (!is_deregistration, true),
-            Err(_) if one.is_persistent && is_command => (one.is_expected, one.is_registered) = (false, false),
+            Ok(_) => (registration.is_registered, registration.is_cached) = (!is_deregistration, true),
+            Err(_) if registration.is_persistent && is_command => {
+                (registration.is_expected, registration.is_registered) = (false, false)
+            }
             Err(failure) => {
                 // Redo, the next heartbeat or the lack of heartbeats will complete it.
-                failure.may_apply |= one.is_cached;
+                failure.may_apply |= registration.is_cached;
                 // The instance was registered again meanwhile, and this request may have undone that.
-                one.is_registered &= !(is_deregistration && one.is_expected);
+                registration.is_registered &= !(is_deregistration && registration.is_expected);
             }
         }
         // 1.x stops the heartbeats and does not repeat a deregistration.
-        let is_forgotten = !one.is_registered || !self.config.is_grpc && !one.is_persistent;
-        if !one.is_expected && is_forgotten {
+        let is_finished = !registration.is_registered || !self.config.is_grpc && !registration.is_persistent;
+        if !registration.is_expected && is_finished {
             self.registrations.remove(index);
         }
         result
     }
 
-    /// `NamingGrpcRedoService.onDisConnect`
+    /// Marks ephemeral instances and subscriptions as unconfirmed (`NamingGrpcRedoService.onDisConnect`).
     pub(super) fn mark_for_redo(&mut self) {
-        self.registrations.iter_mut().for_each(|one| one.is_registered &= one.is_persistent);
-        self.registrations.retain(|one| one.is_expected || one.is_registered);
-        if !self.config.flaws.no_subscriber_redo {
-            self.subscriptions.iter_mut().for_each(|one| one.is_registered = false);
+        self.registrations.iter_mut().for_each(|registration| registration.is_registered &= registration.is_persistent);
+        self.registrations.retain(|registration| registration.is_expected || registration.is_registered);
+        if !self.config.bugs.no_subscriber_redo {
+            self.subscriptions.iter_mut().for_each(|registration| registration.is_registered = false);
         }
     }
 
     /// The requests that the next run of the redo task would send.
-    fn redo_requests(&self) -> Vec<Api> {
+    fn redo_requests(&self) -> Vec<ApiRequest> {
         let is_grpc = self.config.is_grpc;
-        let needs_redo = |one: &&Registration| {
-            let is_covered = one.is_cached && (is_grpc || one.is_persistent);
-            is_covered && one.is_expected != one.is_registered && !self.is_calling(|api| one.matches(api))
+        let needs_redo = |registration: &&Registration| {
+            let is_covered = registration.is_cached && (is_grpc || registration.is_persistent);
+            is_covered
+                && registration.is_expected != registration.is_registered
+                && !self.has_pending_call(|api| registration.matches(api))
         };
-        let instances = self.registrations.iter().filter(needs_redo).cloned().map(|one| {
-            let Registration { service, instance, is_persistent, .. } = one;
-            if one.is_expected {
-                Api::Register { service, instance, is_persistent }
+        let instances = self.registrations.iter().filter(needs_redo).cloned().map(|registration| {
+            let Registration { service, instance, is_persistent, .. } = registration;
+            if registration.is_expected {
+                ApiRequest::Register { service, instance, is_persistent }
             } else {
-                Api::Deregister { service, instance, is_persistent }
+                ApiRequest::Deregister { service, instance, is_persistent }
             }
         });
         let subscriptions = self
             .subscriptions
             .iter()
-            .filter(|one| is_grpc && !one.is_registered)
-            .map(|one| Api::GetInstances { service: one.service.clone(), address: None, subscribes: true })
-            .filter(|request| !self.is_calling(|api| api == request));
+            .filter(|registration| is_grpc && !registration.is_registered)
+            .map(|registration| ApiRequest::GetInstances {
+                service: registration.service.clone(),
+                address: None,
+                subscribes: true,
+            })
+            .filter(|request| !self.has_pending_call(|api| api == request));
         instances.chain(subscriptions).collect()
     }
 
@@ -161,7 +170,7 @@ impl Client {
         }
     }
 
-    /// `RedoScheduledTask.run`
+    /// Repeats the unconfirmed registrations, deregistrations and subscriptions (`RedoScheduledTask.run`).
     pub(super) fn redo(&mut self, ctx: &mut Ctx<'_>) {
         if self.config.is_grpc && self.rpc.status != Status::Running {
             return;
@@ -176,9 +185,17 @@ impl Client {
         if self.config.is_grpc {
             return;
         }
-        for one in self.registrations.clone() {
-            if one.is_expected && one.is_cached && !one.is_persistent && !self.is_calling(|api| one.matches(api)) {
-                self.call(Api::Beat { service: one.service, instance: one.instance }, None, ctx);
+        for registration in self.registrations.clone() {
+            if registration.is_expected
+                && registration.is_cached
+                && !registration.is_persistent
+                && !self.has_pending_call(|api| registration.matches(api))
+            {
+                self.call(
+                    ApiRequest::Beat { service: registration.service, instance: registration.instance },
+                    None,
+                    ctx,
+                );
             }
         }
     }

@@ -9,9 +9,9 @@ use sim::{DisconnectReason, NodeId, Span, Time};
 use super::Client;
 use crate::{Ctx, Message, Output, Timer};
 
-/// `retryTimes + 1`, and likewise `healthCheckRetryTimes + 1`.
+/// The attempts of a request (`retryTimes + 1`) and of a health check (`healthCheckRetryTimes + 1`).
 pub const MAX_ATTEMPTS: u16 = 4;
-/// `healthCheckTimeOut` and `serverCheckTimeOut`.
+/// The timeout of a health check (`healthCheckTimeOut`) and of a connection attempt (`serverCheckTimeOut`).
 const CHECK_TIMEOUT: Span = Span::seconds(3);
 /// The longest random delay before the first health check.
 const HEALTH_CHECK_JITTER: Span = Span::millis(500);
@@ -19,6 +19,7 @@ const HEALTH_CHECK_JITTER: Span = Span::millis(500);
 const BACKOFF_STEP: Span = Span::millis(100);
 const MAX_BACKOFF_STEPS: u64 = 50;
 
+/// The connection state of a 2.x client.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct RpcClient {
     pub status: Status,
@@ -29,7 +30,7 @@ pub struct RpcClient {
     pub last_active: Time,
 }
 
-/// `RpcClientStatus`
+/// The status that determines whether requests are sent (`RpcClientStatus`).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Status {
     #[default]
@@ -40,6 +41,7 @@ pub enum Status {
 }
 
 impl Status {
+    /// Returns the name of the Java constant, as in Nacos's logs.
     pub fn name(self) -> &'static str {
         match self {
             Status::Initialized => "INITIALIZED",
@@ -50,7 +52,7 @@ impl Status {
     }
 }
 
-/// What the client's worker thread is doing. `failures` counts the failed connection attempts so far.
+/// The current task of the client's worker thread. `failures` counts the failed connection attempts so far.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Task {
     #[default]
@@ -69,7 +71,7 @@ pub enum Task {
 }
 
 impl Client {
-    /// `RpcClient.start`
+    /// Starts the first connection attempts, for which requests wait (`RpcClient.start`).
     pub(super) fn start_rpc(&mut self, ctx: &mut Ctx<'_>) {
         if let Task::Connect { server, .. } = self.rpc.task {
             ctx.close(server, CLIENT_CHANNEL);
@@ -81,10 +83,10 @@ impl Client {
     pub(super) fn on_rpc_timer(&mut self, ctx: &mut Ctx<'_>) {
         match self.rpc.task {
             Task::Idle if self.rpc.status != Status::Running => {}
-            Task::Idle if ctx.monotonic().since(self.rpc.last_active) >= self.config.beat => {
+            Task::Idle if ctx.monotonic().since(self.rpc.last_active) >= self.config.beat_interval => {
                 self.start_health_check(ctx)
             }
-            Task::Idle => ctx.set_timer(Timer::KeepAlive, self.config.beat),
+            Task::Idle => ctx.set_timer(Timer::KeepAlive, self.config.beat_interval),
             Task::HealthCheck { sent: MAX_ATTEMPTS } => {
                 ctx.note("{0} gives up on {1} after four failed health checks", [ctx.me().into(), self.server.into()]);
                 self.abandon_connection(ctx);
@@ -105,7 +107,7 @@ impl Client {
             return;
         }
         self.rpc.status = Status::Unhealthy;
-        if self.config.flaws.switch_without_health_check {
+        if self.config.bugs.switch_without_health_check {
             self.abandon_connection(ctx);
         } else if self.rpc.task == Task::Idle {
             self.start_health_check(ctx);
@@ -127,7 +129,7 @@ impl Client {
     fn set_running(&mut self, ctx: &mut Ctx<'_>) {
         let last_active = ctx.monotonic();
         self.rpc = RpcClient { status: Status::Running, task: Task::Idle, is_blocking: false, last_active };
-        ctx.set_timer(Timer::KeepAlive, self.config.beat);
+        ctx.set_timer(Timer::KeepAlive, self.config.beat_interval);
         self.schedule_redo(ctx);
         if self.is_listen_due {
             self.batch_listen(ctx);
@@ -135,7 +137,7 @@ impl Client {
     }
 
     fn abandon_connection(&mut self, ctx: &mut Ctx<'_>) {
-        if self.registrations.iter().any(|one| one.is_registered && !one.is_persistent) {
+        if self.registrations.iter().any(|registration| registration.is_registered && !registration.is_persistent) {
             ctx.output(Output::AbandonsConnection { peer: self.server });
         }
         self.reconnect(ctx);
@@ -187,10 +189,10 @@ impl Client {
         }
     }
 
-    pub(super) fn on_transport_lost(&mut self, peer: NodeId, why: DisconnectReason, ctx: &mut Ctx<'_>) {
+    pub(super) fn on_transport_lost(&mut self, peer: NodeId, reason: DisconnectReason, ctx: &mut Ctx<'_>) {
         match self.rpc.task {
             // The attempt lasts for `serverCheckTimeOut`, whatever the transport's connect timeout.
-            Task::Connect { server, .. } if server == peer && why == DisconnectReason::TimedOut => {
+            Task::Connect { server, .. } if server == peer && reason == DisconnectReason::TimedOut => {
                 ctx.connect(peer, CLIENT_CHANNEL)
             }
             Task::Connect { server, failures } if server == peer => self.on_connect_failed(server, failures, ctx),
@@ -204,7 +206,7 @@ impl Client {
         }
     }
 
-    /// The new connection is ready. Its server knows nothing of this client, so all state must be sent again.
+    /// Switches to the new connection. Its server has no state for this client, so everything is sent again.
     pub(super) fn on_server_checked(&mut self, from: NodeId, ctx: &mut Ctx<'_>) {
         if !matches!(self.rpc.task, Task::Connect { server, .. } if server == from) {
             return;

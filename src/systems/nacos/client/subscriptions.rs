@@ -8,8 +8,8 @@ use services::{Address, ServiceHost};
 use sim::{NodeId, OperationId, Span, Time};
 use text::Text;
 
-use super::calls::{Api, complete};
-use super::service::SERVICE;
+use super::calls::{ApiRequest, complete};
+use super::registry::SERVICE;
 use super::{Client, REGISTERED};
 use crate::errors::Failure;
 use crate::message::Reply;
@@ -21,6 +21,7 @@ const POLL_BACKOFF: Span = Span::seconds(1);
 const MAX_POLL_BACKOFF: Span = Span::seconds(60);
 const MAX_FAIL_COUNT: u8 = 6;
 
+/// A subscription to one service, with the cached instance list.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Subscription {
     pub service: Word,
@@ -39,12 +40,12 @@ fn lookup_outcome(info: ServiceInfo, address: Option<&Word>) -> Outcome {
 }
 
 impl Client {
-    fn subscription(&mut self, service: &Word) -> Option<&mut Subscription> {
-        self.subscriptions.iter_mut().find(|one| one.service == *service)
+    fn subscription_mut(&mut self, service: &Word) -> Option<&mut Subscription> {
+        self.subscriptions.iter_mut().find(|subscription| subscription.service == *service)
     }
 
     pub(super) fn subscribe(&mut self, service: Word, operation: Option<OperationId>, ctx: &mut Ctx<'_>) {
-        if self.subscription(&service).is_none() {
+        if self.subscription_mut(&service).is_none() {
             let service = service.clone();
             self.subscriptions.push(Subscription {
                 service,
@@ -57,7 +58,7 @@ impl Client {
         self.look_up(service, None, operation, ctx);
     }
 
-    /// `NacosNamingService.tryToSubscribe` for a subscribed service, and a query for any other.
+    /// Looks up a subscribed service through the cache (`NacosNamingService.tryToSubscribe`), and any other by a query.
     pub(super) fn look_up(
         &mut self,
         service: Word,
@@ -65,13 +66,13 @@ impl Client {
         operation: Option<OperationId>,
         ctx: &mut Ctx<'_>,
     ) {
-        match self.subscription(&service) {
+        match self.subscription_mut(&service) {
             Some(Subscription { cached: Some(info), is_registered: true, .. }) => {
                 complete(operation, Ok(lookup_outcome(info.clone(), address.as_ref())), ctx);
             }
-            subscription => {
-                let subscribes = subscription.is_some();
-                self.call(Api::GetInstances { service, address, subscribes }, operation, ctx);
+            subscription_mut => {
+                let subscribes = subscription_mut.is_some();
+                self.call(ApiRequest::GetInstances { service, address, subscribes }, operation, ctx);
             }
         }
     }
@@ -92,21 +93,22 @@ impl Client {
         if let Ok(info) = &result {
             self.process_service_info(service, info, ctx);
         }
-        let interval = self.config.pull;
-        if let Some(one) = self.subscription(service) {
-            one.is_registered |= subscribes && result.is_ok();
+        let interval = self.config.poll_interval;
+        if let Some(subscription) = self.subscription_mut(service) {
+            subscription.is_registered |= subscribes && result.is_ok();
             let has_instances = result.as_ref().is_ok_and(|info| !info.instances.is_empty());
-            one.fail_count = if has_instances { 0 } else { (one.fail_count + 1).min(MAX_FAIL_COUNT) };
-            let backoff = POLL_BACKOFF.times(1 << one.fail_count).min(MAX_POLL_BACKOFF);
-            one.next_poll = interval.map(|interval| ctx.monotonic() + if has_instances { interval } else { backoff });
-            result = result.or_else(|failure| one.cached.clone().ok_or(failure));
+            subscription.fail_count = if has_instances { 0 } else { (subscription.fail_count + 1).min(MAX_FAIL_COUNT) };
+            let backoff = POLL_BACKOFF.times(1 << subscription.fail_count).min(MAX_POLL_BACKOFF);
+            subscription.next_poll =
+                interval.map(|interval| ctx.monotonic() + if has_instances { interval } else { backoff });
+            result = result.or_else(|failure| subscription.cached.clone().ok_or(failure));
             self.schedule_poll(ctx);
         }
         result.map(|info| lookup_outcome(info, address))
     }
 
     pub(super) fn on_push(&mut self, from: NodeId, service: &Word, info: &ServiceInfo, ctx: &mut Ctx<'_>) {
-        if self.process_service_info(service, info, ctx) && self.part.is_none() {
+        if self.process_service_info(service, info, ctx) && self.application.is_none() {
             let args = [ctx.me().into(), from.into(), Text::verbatim(service).into(), info.text().into()];
             ctx.report("{0} receives a push from {1} for {2}: {3}", args);
         }
@@ -115,38 +117,41 @@ impl Client {
     /// Updates the cache and returns whether it changed (`ServiceInfoHolder.processServiceInfo`).
     fn process_service_info(&mut self, service: &Word, info: &ServiceInfo, ctx: &mut Ctx<'_>) -> bool {
         let is_ignored = self.config.push_empty_protection && !info.is_valid();
-        let Some(one) = self.subscription(service).filter(|one| one.cached.as_ref() != Some(info)) else {
+        let Some(subscription) =
+            self.subscription_mut(service).filter(|subscription| subscription.cached.as_ref() != Some(info))
+        else {
             return false;
         };
         if is_ignored {
-            if one.cached.is_some() {
-                ctx.mark_as(config::IGNORED, "empty list of {0} ignored", [Text::verbatim(service).into()]);
+            if subscription.cached.is_some() {
+                ctx.mark_as(config::EMPTY_LIST_IGNORED, "empty list of {0} ignored", [Text::verbatim(service).into()]);
             }
             return false;
         }
-        one.cached = Some(info.clone());
+        subscription.cached = Some(info.clone());
         if **service == *SERVICE && self.is_caller() {
-            let instances = info.selected().filter_map(|one| Some((Address::parse(&one.address)?, one.weight.0)));
+            let instances = info
+                .selected()
+                .filter_map(|subscription| Some((Address::parse(&subscription.address)?, subscription.weight.0)));
             self.set_weighted_instances(instances.collect(), ctx);
         }
         true
     }
 
     fn schedule_poll(&self, ctx: &mut Ctx<'_>) {
-        if let Some(next) = self.subscriptions.iter().filter_map(|one| one.next_poll).min() {
-            ctx.set_timer(Timer::Pull, next.since(ctx.monotonic()));
+        if let Some(next) = self.subscriptions.iter().filter_map(|subscription| subscription.next_poll).min() {
+            ctx.set_timer(Timer::Poll, next.since(ctx.monotonic()));
         }
     }
 
     /// A 1.x poll also renews the subscription at the server that responds.
     pub(super) fn poll_subscriptions(&mut self, ctx: &mut Ctx<'_>) {
         let now = ctx.monotonic();
-        let due = self
-            .subscriptions
-            .iter_mut()
-            .filter_map(|one| one.next_poll.take_if(|at| *at <= now).map(|_| one.service.clone()));
+        let due = self.subscriptions.iter_mut().filter_map(|subscription| {
+            subscription.next_poll.take_if(|at| *at <= now).map(|_| subscription.service.clone())
+        });
         for service in due.collect::<Vec<Word>>() {
-            self.call(Api::GetInstances { service, address: None, subscribes: !self.config.is_grpc }, None, ctx);
+            self.call(ApiRequest::GetInstances { service, address: None, subscribes: !self.config.is_grpc }, None, ctx);
         }
         self.schedule_poll(ctx);
     }

@@ -1,4 +1,4 @@
-//! Views of locks: their holders and queues at the leader, and what each client believes.
+//! Views of locks: their holders and queues at the leader, and the locks that each client believes it holds.
 
 use describe::{BelievedLock, Certainty, Gauge, Holder, LockQueueView, Waiter, WaitsFor};
 use machines::key_value::Word;
@@ -7,9 +7,9 @@ use text::text;
 
 use crate::Nacos;
 use crate::client::Client;
-use crate::directory::locks::Lock;
 use crate::node::clients;
 use crate::server::Server;
+use crate::state_machine::locks::Lock;
 use raft::embedding::leader;
 
 fn gauge(world: &World<Nacos>, node: NodeId, label: &'static str, until: Time) -> Gauge {
@@ -17,8 +17,8 @@ fn gauge(world: &World<Nacos>, node: NodeId, label: &'static str, until: Time) -
     Gauge { label: label.into(), ends_at: world.now() + until.since(clock), span: world.config().lock_ttl }
 }
 
-/// The locks as the leader has them.
-pub fn queues(world: &World<Nacos>, server: &Server) -> Vec<LockQueueView> {
+/// Returns the holder and the waiters of each lock in the server's state machine.
+pub fn lock_queues(world: &World<Nacos>, server: &Server) -> Vec<LockQueueView> {
     let name = |id: NodeId| world.roster().name(id).to_owned();
     let queue = |(resource, lock): (&Word, &Lock)| {
         let client = lock.holder.client;
@@ -26,12 +26,12 @@ pub fn queues(world: &World<Nacos>, server: &Server) -> Vec<LockQueueView> {
         let token = Some(format!("#{}", lock.token));
         let holder =
             Holder { name: name(client), node: Some(client), token, certainty: Certainty::Settled, gauge: ends };
-        let waiters = lock.waiting.iter().map(|one| one.client);
-        let ticket = |client| Waiter { name: name(client), node: Some(client), gauge: None };
+        let waiters = lock.waiting.iter().map(|owner| owner.client);
+        let waiter = |client| Waiter { name: name(client), node: Some(client), gauge: None };
         LockQueueView {
             resource: resource.to_string(),
             holders: vec![holder],
-            waiters: waiters.map(ticket).collect(),
+            waiters: waiters.map(waiter).collect(),
             next_token: None,
         }
     };
@@ -39,12 +39,12 @@ pub fn queues(world: &World<Nacos>, server: &Server) -> Vec<LockQueueView> {
 }
 
 pub fn beliefs(world: &World<Nacos>, client: &Client, me: NodeId) -> Vec<BelievedLock> {
-    let agreed = leader(world).map(|leader| &leader.machine.locks);
+    let leader_locks = leader(world).map(|leader| &leader.machine.locks);
     let mut beliefs = Vec::new();
     for lock in &client.locks {
         let Some(token) = lock.token else { continue };
-        let is_confirmed =
-            agreed.is_none_or(|locks| locks.held_by(me).any(|(name, held)| *name == lock.name && held.token == token));
+        let is_confirmed = leader_locks
+            .is_none_or(|locks| locks.held_by(me).any(|(name, held)| *name == lock.name && held.token == token));
         beliefs.push(BelievedLock {
             resource: lock.name.to_string(),
             token: Some(format!("#{token}")),
@@ -60,8 +60,9 @@ pub fn waits(world: &World<Nacos>) -> Vec<WaitsFor> {
     let mut waits = Vec::new();
     for (id, client) in clients(world) {
         for lock in client.locks.iter().filter(|lock| lock.token.is_none()) {
-            let has = |other: &Client| other.locks.iter().any(|held| held.name == lock.name && held.token.is_some());
-            let holder = clients(world).find(|(_, other)| has(other)).map(|(id, _)| id);
+            let holds_lock =
+                |other: &Client| other.locks.iter().any(|held| held.name == lock.name && held.token.is_some());
+            let holder = clients(world).find(|(_, other)| holds_lock(other)).map(|(id, _)| id);
             waits.push(WaitsFor::new(id, text!("lock \"{name}\"", name = lock.name), holder));
         }
     }

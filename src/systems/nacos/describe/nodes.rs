@@ -7,27 +7,27 @@ use text::{Text, text};
 
 use super::locks;
 use crate::client::Client;
+use crate::disk::Configurations;
 use crate::naming::ServiceInfo;
 use crate::server::Server;
-use crate::storage::Configurations;
 use crate::{Nacos, Node, Role};
 
-pub fn view(world: &World<Nacos>, id: NodeId) -> NodeView {
+pub fn node_view(world: &World<Nacos>, id: NodeId) -> NodeView {
     match world.node(id) {
-        Some(Node::Server(server)) => server_with_clients(world, server),
+        Some(Node::Server(server)) => nacos_server_view(world, server),
         Some(Node::Client(client)) => services::describe::node_view(world, id, client_view(world, id, client)),
         Some(Node::Starting(_)) => NodeView { label: "starting".into(), ..disk_view(world, id) },
-        Some(Node::Mysql(mysql)) => NodeView { rows: configuration_rows(&mysql.rows).collect(), ..plain("mysql") },
+        Some(Node::Mysql(mysql)) => NodeView { rows: configuration_rows(&mysql.rows).collect(), ..role_view("mysql") },
         None => match world.roster().get(id).role {
             Role::Server => disk_view(world, id),
-            Role::Mysql => plain("mysql"),
-            Role::Client => plain("client"),
+            Role::Mysql => role_view("mysql"),
+            Role::Client => role_view("client"),
             Role::Service(role) => services::describe::role_view(role),
         },
     }
 }
 
-fn plain(role: &'static str) -> NodeView {
+fn role_view(role: &'static str) -> NodeView {
     NodeView { label: role.into(), role: role.to_owned(), ..NodeView::default() }
 }
 
@@ -35,7 +35,7 @@ fn configuration_rows(configurations: &Configurations) -> impl Iterator<Item = R
     configurations.iter().map(|(key, value)| Row::new(Text::verbatim(format!("{key} =")), Text::data(value)))
 }
 
-fn server_with_clients(world: &World<Nacos>, server: &Server) -> NodeView {
+fn nacos_server_view(world: &World<Nacos>, server: &Server) -> NodeView {
     let mut view = server_view(world, &server.raft);
     let mut rows: Vec<Row> = Vec::new();
     for (service, instances) in &server.registry.services {
@@ -45,7 +45,7 @@ fn server_with_clients(world: &World<Nacos>, server: &Server) -> NodeView {
     rows.extend(distro::describe::rows(world, &server.distro));
     rows.append(&mut view.rows);
     let all: usize = server.registry.services.values().map(Vec::len).sum();
-    let queues = if server.raft.is_leader() { locks::queues(world, server) } else { Vec::new() };
+    let queues = if server.raft.is_leader() { locks::lock_queues(world, server) } else { Vec::new() };
     let detail = match all {
         _ if server.is_stopping => text!("shutting down"),
         1 => text!("1 instance"),
@@ -60,13 +60,13 @@ fn client_view(world: &World<Nacos>, id: NodeId, client: &Client) -> NodeView {
     if world.config().is_grpc {
         rows.push(Row::new("client status", Text::verbatim(client.rpc.status.name())));
     }
-    for one in &client.registrations {
-        let state = match (one.is_expected, one.is_registered) {
+    for registration in &client.registrations {
+        let state = match (registration.is_expected, registration.is_registered) {
             (true, false) => "registering",
             (true, true) => "registered",
             (false, _) => "deregistering",
         };
-        rows.push(Row::new(Text::verbatim(&one.service), state));
+        rows.push(Row::new(Text::verbatim(&registration.service), state));
     }
     for subscription in &client.subscriptions {
         let cached = subscription.cached.as_ref().map_or_else(|| text!("not received yet"), ServiceInfo::text);
@@ -77,13 +77,13 @@ fn client_view(world: &World<Nacos>, id: NodeId, client: &Client) -> NodeView {
         rows.push(Row::new(Text::verbatim(format!("{} =", listener.key)), text!("not found")));
     }
     let beliefs = locks::beliefs(world, client, id);
-    let waits = client.locks.len() > beliefs.len();
-    let role = if waits {
+    let is_waiting = client.locks.len() > beliefs.len();
+    let role = if is_waiting {
         "waiter"
     } else if beliefs.is_empty() {
         "client"
     } else {
         "holder"
     };
-    NodeView { role: role.to_owned(), beliefs, rows, ..plain("client") }
+    NodeView { role: role.to_owned(), beliefs, rows, ..role_view("client") }
 }

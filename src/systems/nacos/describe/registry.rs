@@ -19,19 +19,20 @@ pub fn table(world: &World<Nacos>) -> Option<Table> {
         _ => None,
     };
     let servers: Vec<Option<&Server>> = nodes.iter().map(server).collect();
-    let up = || servers.iter().flatten();
-    let named = up().flat_map(|server| &server.registry.services);
-    let instances = named.flat_map(|(service, view)| view.iter().map(move |one| (&**service, &*one.address)));
+    let running = || servers.iter().flatten();
+    let services = running().flat_map(|server| &server.registry.services);
+    let instances =
+        services.flat_map(|(service, list)| list.iter().map(move |instance| (&**service, &*instance.address)));
     let responsible = |service: &str, address: &str| {
-        let server = up().find(|server| is_responsible(server, service, address));
+        let server = running().find(|server| is_responsible(server, service, address));
         server.map_or_else(String::new, |server| world.roster().name(server.raft.me).to_owned())
     };
     let mut rows = Vec::new();
     for (service, address) in sorted_unique(instances.collect()) {
-        let cells = servers.iter().map(|server| server.map_or("", |server| symbol(server, service, address)));
+        let cells = servers.iter().map(|server| server.map_or("", |server| health_symbol(server, service, address)));
         rows.push(row(format!("{service} {address}"), cells.collect(), responsible(service, address)));
     }
-    let keys = up().flat_map(|server| server.configurations.keys().map(|key| &**key));
+    let keys = running().flat_map(|server| server.configurations.keys().map(|key| &**key));
     for key in sorted_unique(keys.collect()) {
         let cells = servers.iter().map(|server| server.map_or("", |server| value(server, key)));
         rows.push(row(key.to_owned(), cells.collect(), String::new()));
@@ -44,10 +45,10 @@ pub fn table(world: &World<Nacos>) -> Option<Table> {
     (!rows.is_empty()).then_some(Table { title, columns, rows, is_next_to_stage: true })
 }
 
-fn sorted_unique<T: Ord + Copy>(mut all: Vec<T>) -> Vec<T> {
-    all.sort();
-    all.dedup();
-    all
+fn sorted_unique<T: Ord + Copy>(mut items: Vec<T>) -> Vec<T> {
+    items.sort();
+    items.dedup();
+    items
 }
 
 /// Marks the row if the running servers disagree.
@@ -72,7 +73,7 @@ fn value<'a>(server: &'a Server, key: &str) -> &'a str {
     server.configurations.get(key).map_or("–", |value| value)
 }
 
-fn symbol(server: &Server, service: &str, address: &str) -> &'static str {
+fn health_symbol(server: &Server, service: &str, address: &str) -> &'static str {
     match server.instance(service, address) {
         Some(instance) if !instance.is_enabled => "‖",
         Some(instance) if instance.is_healthy => "✓",

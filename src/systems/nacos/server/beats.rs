@@ -7,6 +7,7 @@ use super::Server;
 use crate::message::{Beat, Message};
 use crate::{Ctx, Timer, config, errors};
 
+/// How often a server checks for missed heartbeats.
 pub const CHECK_INTERVAL: Span = Span::seconds(5);
 /// An HTTP connection that is idle for this long is closed, which also ends its subscriptions.
 const IDLE_TIMEOUT: Span = Span::seconds(60);
@@ -57,13 +58,13 @@ impl Server {
         let elapsed = ctx.monotonic().since(client.renewed_at);
         if elapsed > self.config.delete_timeout {
             ctx.note("{0} removes {1} after a heartbeat timeout", [ctx.me().into(), id.client.into()]);
-            ctx.mark_as(config::REMOVED, "instance {0} removed", [id.client.into()]);
+            ctx.mark_as(config::INSTANCE_REMOVED, "instance {0} removed", [id.client.into()]);
             self.with_distro(|distro, ctx| distro.remove_client(id, ctx), ctx);
         } else if elapsed > self.config.beat_timeout && client.data.values().any(|instance| instance.is_healthy) {
             let mut data = client.data.clone();
             data.iter_mut().for_each(|(_, instance)| instance.is_healthy = false);
             ctx.note("{0} marks {1} unhealthy after missed heartbeats", [ctx.me().into(), id.client.into()]);
-            ctx.mark_as(config::UNHEALTHY, "instance {0} unhealthy", [id.client.into()]);
+            ctx.mark_as(config::INSTANCE_UNHEALTHY, "instance {0} unhealthy", [id.client.into()]);
             self.with_distro(|distro, ctx| distro.publish(id, data, ctx), ctx);
         }
     }

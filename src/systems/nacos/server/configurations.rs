@@ -1,4 +1,4 @@
-//! The configurations that a server serves from its cache, and its listeners. [`super::dump`] fills the cache.
+//! The configurations that a server serves from its cache, and its listeners. The `dump` module fills the cache.
 
 use machines::key_value::Word;
 use sim::{NodeId, Span};
@@ -10,7 +10,7 @@ use crate::message::{Message, Reply};
 use crate::{Ctx, Timer, config};
 
 /// How long a long poll is held: the client's 30 s, less time for the response.
-pub const LONG_POLL: Span = Span::millis(29_500);
+pub const LONG_POLL_TIMEOUT: Span = Span::millis(29_500);
 
 impl Server {
     /// Updates the cache and notifies the listeners (`ConfigCacheService.dump`).
@@ -18,7 +18,7 @@ impl Server {
         if self.configurations.insert(key.clone(), value.clone()) == Some(value) {
             return;
         }
-        ctx.mark_as(config::LOADED, "configuration {0} loaded", [key.clone().into()]);
+        ctx.mark_as(config::CONFIG_LOADED, "configuration {0} loaded", [key.clone().into()]);
         for connection in self.connections.iter_mut().filter(|connection| connection.listened.contains(&key)) {
             if self.config.is_grpc {
                 connection.add_push(Topic::Config(key.clone()), true, ctx.monotonic());
@@ -38,11 +38,12 @@ impl Server {
         is_long_poll: bool,
         ctx: &mut Ctx<'_>,
     ) -> Option<Reply> {
-        let differs = |(key, theirs): &&(Word, u64)| digest(self.configurations.get(key)) != *theirs;
+        let differs = |(key, client_digest): &&(Word, u64)| digest(self.configurations.get(key)) != *client_digest;
         let modified: Vec<Word> = digests.iter().filter(differs).map(|(key, _)| key.clone()).collect();
-        let connection = self.connection(from)?;
+        let connection = self.connection_mut(from)?;
         connection.listened = digests.into_iter().map(|(key, _)| key).collect();
-        connection.long_poll = (is_long_poll && modified.is_empty()).then(|| (number, ctx.monotonic() + LONG_POLL));
+        connection.long_poll =
+            (is_long_poll && modified.is_empty()).then(|| (number, ctx.monotonic() + LONG_POLL_TIMEOUT));
         if connection.long_poll.is_none() {
             return Some(Reply::Modified(modified));
         }

@@ -5,10 +5,10 @@ use sim::{Event, NodeId, Span, Time};
 use text::Text;
 
 use super::Server;
-use crate::directory::Directory;
+use crate::disk::Configurations;
 use crate::errors::{self, Failure};
 use crate::message::{Message, Sql};
-use crate::storage::Configurations;
+use crate::state_machine::StateMachine;
 use crate::{Config, Ctx, Input, Nacos, Timer, config};
 
 /// How long a query waits for a connection (the pool's `connectionTimeout`), and then for its result (`queryTimeout`).
@@ -22,11 +22,12 @@ const RESTART_DELAY: Span = Span::seconds(10);
 pub struct DataSource {
     pub mysql: NodeId,
     pub is_connected: bool,
-    /// All are sent while connected, and none otherwise.
+    /// The pending queries. All have been sent while connected, and none otherwise.
     pub queries: Vec<Query>,
     last_number: u64,
 }
 
+/// A pending SQL statement.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Query {
     number: u64,
@@ -36,9 +37,10 @@ pub struct Query {
     deadline: Time,
 }
 
-type Finished = Vec<(Query, Result<Configurations, Failure>)>;
+type FinishedQueries = Vec<(Query, Result<Configurations, Failure>)>;
 
 impl DataSource {
+    /// Whether an event belongs to the connection to MySQL.
     pub fn handles(&self, event: &Event<Nacos>) -> bool {
         match event {
             Event::Message { from: peer, .. } | Event::Connected { peer, .. } | Event::Disconnected { peer, .. } => {
@@ -48,6 +50,7 @@ impl DataSource {
         }
     }
 
+    /// Sends a statement, connecting first if necessary. [`DataSource::step`] returns its result.
     pub fn execute(&mut self, sql: Sql, requester: Option<(NodeId, u64)>, ctx: &mut Ctx<'_>) {
         self.last_number += 1;
         let number = self.last_number;
@@ -61,9 +64,9 @@ impl DataSource {
     }
 
     /// Handles an event for which [`DataSource::handles`] is true, and returns the queries that it finished.
-    pub fn step(&mut self, event: Event<Nacos>, ctx: &mut Ctx<'_>) -> Finished {
+    pub fn step(&mut self, event: Event<Nacos>, ctx: &mut Ctx<'_>) -> FinishedQueries {
         let now = ctx.monotonic();
-        let mut finished = Finished::new();
+        let mut finished = FinishedQueries::new();
         match event {
             Event::Connected { .. } => {
                 self.is_connected = true;
@@ -100,8 +103,8 @@ impl DataSource {
 
     fn set_timer(&self, ctx: &mut Ctx<'_>) {
         match self.queries.iter().map(|query| query.deadline.since(ctx.monotonic())).min() {
-            Some(left) if self.is_connected => ctx.set_timer(Timer::Sql, left),
-            Some(left) => ctx.set_timer(Timer::Sql, left.min(RECONNECT_DELAY)),
+            Some(remaining) if self.is_connected => ctx.set_timer(Timer::Sql, remaining),
+            Some(remaining) => ctx.set_timer(Timer::Sql, remaining.min(RECONNECT_DELAY)),
             None => ctx.cancel_timer(Timer::Sql),
         }
     }
@@ -111,12 +114,12 @@ impl DataSource {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Startup {
     config: Config,
-    stable: raft::Stable<Directory>,
+    stable: raft::Stable<StateMachine>,
     pub datasource: DataSource,
 }
 
 impl Startup {
-    pub fn boot(config: Config, mysql: NodeId, stable: raft::Stable<Directory>, ctx: &mut Ctx<'_>) -> Startup {
+    pub fn boot(config: Config, mysql: NodeId, stable: raft::Stable<StateMachine>, ctx: &mut Ctx<'_>) -> Startup {
         let mut datasource =
             DataSource { mysql, is_connected: false, queries: Vec::new(), last_number: ctx.monotonic().0 };
         datasource.execute(Sql::Select(None), None, ctx);

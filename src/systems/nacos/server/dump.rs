@@ -12,7 +12,7 @@ use super::Server;
 use crate::message::{Message, Reply, Sql};
 use crate::{Ctx, Nacos, Timer};
 
-/// `dumpChangeWorkerInterval`
+/// How often a server polls MySQL for changes (`dumpChangeWorkerInterval`).
 const DUMP_CHANGE_INTERVAL: Span = Span::seconds(30);
 const NOTIFY_TIMEOUT: Span = Span::seconds(1);
 /// A failed notification is retried after this time, plus the square of its earlier failures in seconds.
@@ -31,17 +31,20 @@ pub struct Notification {
 
 impl Server {
     pub(super) fn start_dump_tasks(&mut self, ctx: &mut Ctx<'_>) {
-        ctx.set_timer(Timer::DumpAll, self.config.dump_all);
+        ctx.set_timer(Timer::DumpAll, self.config.dump_all_interval);
         if self.datasource.is_none() {
             self.dump(None, ctx);
-        } else if !self.config.flaws.told_once {
+        } else if !self.config.bugs.notifies_once {
             let delay = Span(ctx.random("dump change", DUMP_CHANGE_INTERVAL.0));
             ctx.set_timer(Timer::DumpChange, delay);
         }
     }
 
     pub(super) fn on_dump_timer(&mut self, timer: Timer, ctx: &mut Ctx<'_>) {
-        ctx.set_timer(timer, if timer == Timer::DumpAll { self.config.dump_all } else { DUMP_CHANGE_INTERVAL });
+        ctx.set_timer(
+            timer,
+            if timer == Timer::DumpAll { self.config.dump_all_interval } else { DUMP_CHANGE_INTERVAL },
+        );
         self.dump(None, ctx);
     }
 
@@ -57,12 +60,12 @@ impl Server {
         }
     }
 
-    /// Dumps what Raft has just applied.
+    /// Loads the configurations that Raft has just applied into the cache.
     pub(super) fn dump_applied(&mut self, ctx: &mut Ctx<'_>) {
         if self.datasource.is_some() {
             return;
         }
-        if !std::mem::replace(&mut self.has_dumped, true) || !self.config.flaws.told_once {
+        if !std::mem::replace(&mut self.has_dumped, true) || !self.config.bugs.notifies_once {
             self.dump(None, ctx);
         }
         let stored = &self.raft.machine.configurations;
@@ -102,15 +105,19 @@ impl Server {
 
     pub(super) fn send_notifications(&mut self, ctx: &mut Ctx<'_>) {
         let now = ctx.monotonic();
-        for one in self.notifications.iter_mut().filter(|one| one.due <= now) {
-            one.due = now + MIN_RETRY_INTERVAL + Span::seconds(one.fail_count * one.fail_count);
-            one.fail_count = (one.fail_count + 1).min(MAX_FAIL_COUNT);
-            if self.distro.members.state(one.server) != NodeState::Down {
-                one.due += NOTIFY_TIMEOUT;
-                ctx.send(one.server, Message::Dump { number: one.number, key: one.key.clone() });
+        for notification in self.notifications.iter_mut().filter(|notification| notification.due <= now) {
+            notification.due =
+                now + MIN_RETRY_INTERVAL + Span::seconds(notification.fail_count * notification.fail_count);
+            notification.fail_count = (notification.fail_count + 1).min(MAX_FAIL_COUNT);
+            if self.distro.members.state(notification.server) != NodeState::Down {
+                notification.due += NOTIFY_TIMEOUT;
+                ctx.send(
+                    notification.server,
+                    Message::Dump { number: notification.number, key: notification.key.clone() },
+                );
             }
         }
-        if self.config.flaws.told_once {
+        if self.config.bugs.notifies_once {
             self.notifications.clear();
         }
         self.set_notify_timer(ctx);

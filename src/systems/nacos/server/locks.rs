@@ -5,20 +5,20 @@ use machines::key_value::Word;
 use sim::{NodeId, Time};
 
 use super::Server;
-use crate::directory::Request;
 use crate::message::Message;
+use crate::state_machine::Request;
 use crate::{Ctx, Output, config};
 
 impl Server {
     /// Notifies the new holders of locks that are connected to this server.
     pub(super) fn notify_lock_holders(&mut self, ctx: &mut Ctx<'_>) {
-        for event in std::mem::take(&mut self.raft.machine.events) {
+        for event in std::mem::take(&mut self.raft.machine.lock_events) {
             ctx.output(Output::Lock(event));
         }
         for (name, lock) in &self.raft.machine.locks.held {
             let client = lock.holder.client;
-            let is_here = self.connections.iter().any(|connection| connection.id.client == client);
-            if is_here && self.granted_tokens.get(name) != Some(&lock.token) {
+            let is_connected = self.connections.iter().any(|connection| connection.id.client == client);
+            if is_connected && self.granted_tokens.get(name) != Some(&lock.token) {
                 ctx.send(client, Message::LockGranted { name: name.clone(), token: lock.token });
             }
         }
@@ -65,7 +65,7 @@ impl Server {
             Some(leader) if leader != ctx.me() => ctx.send(leader, Message::Renew { client, name, token }),
             Some(_) if self.raft.is_leader() => {
                 let expires_at = ctx.monotonic() + self.config.lock_ttl;
-                let deadline = self.lock_deadlines.get_mut(&name).filter(|(known, _)| *known == token);
+                let deadline = self.lock_deadlines.get_mut(&name).filter(|(current, _)| *current == token);
                 let is_held = deadline.map(|(_, old)| *old = expires_at).is_some();
                 ctx.send(client, Message::Renewed { name, token, is_held });
             }

@@ -5,10 +5,10 @@ use sim::Span;
 
 use super::Server;
 use crate::Ctx;
-use crate::directory::Request;
+use crate::state_machine::Request;
 
-/// `nacos.naming.clean.expired-metadata.expired-time`
-const EXPIRY: Span = Span::seconds(60);
+/// How long metadata outlives its instance (`nacos.naming.clean.expired-metadata.expired-time`).
+const METADATA_EXPIRY: Span = Span::seconds(60);
 
 impl Server {
     pub(super) fn expire_metadata(&mut self, ctx: &mut Ctx<'_>) {
@@ -21,7 +21,7 @@ impl Server {
             return;
         }
         for ((service, address), since) in self.orphaned_metadata.clone() {
-            if now.since(since) > EXPIRY {
+            if now.since(since) > METADATA_EXPIRY {
                 self.submit(Request::RemoveMetadata { service, address }, ctx);
             }
         }

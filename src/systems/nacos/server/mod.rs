@@ -21,30 +21,32 @@ use sim::fingerprint::StableHasher;
 use sim::{Event, NodeId, Span, Time};
 use text::Text;
 
-pub use self::configurations::LONG_POLL;
+pub use self::configurations::LONG_POLL_TIMEOUT;
 use self::connections::Connection;
 use self::datasource::DataSource;
 use self::dump::Notification;
 use self::probes::Probe;
 use self::push::Topic;
 use self::registry::Registry;
-use super::directory::{self, Directory};
+use super::disk::Configurations;
 use super::errors::{self, Failure};
-use super::message::{Message, PROBE, Reply, Request, Sql};
-use super::naming::Published;
-use super::storage::Configurations;
-use super::{Clients, Config, Ctx, Input, Log, Nacos, Output, Timer};
+use super::message::{Message, PROBE_CHANNEL, Reply, Request, Sql};
+use super::naming::PublishedInstances;
+use super::state_machine::{self, StateMachine};
+use super::{Config, Ctx, Input, Nacos, NacosDistro, NacosRaft, Output, Timer};
 
-pub type Replica = raft::server::Server<Directory>;
+/// A Raft server with the state machine for persistent data.
+pub type Replica = raft::server::Server<StateMachine>;
 
 /// The interval at which locks and instance metadata expire.
 const EXPIRY_INTERVAL: Span = Span::seconds(3);
 
+/// A running server.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Server {
     config: Config,
     pub raft: Replica,
-    pub distro: distro::Replica<Published>,
+    pub distro: distro::Replica<PublishedInstances>,
     pub registry: Registry,
     pub connections: Vec<Connection>,
     /// The last number given to a push or a notification. It starts above those of earlier incarnations.
@@ -72,31 +74,32 @@ pub struct Server {
 }
 
 /// Converts an event for the Raft replica, or returns `None` if it is not one.
-fn raft_event(event: Event<Nacos>) -> Option<Event<Log>> {
+fn raft_event(event: Event<Nacos>) -> Option<Event<NacosRaft>> {
     Some(match event {
         Event::Message { from, body: Message::Raft(body) } => Event::Message { from, body },
         Event::Timer(Timer::Raft(timer)) => Event::Timer(timer),
         Event::Durable { file, upto } => Event::Durable { file, upto },
         Event::Connected { peer, channel } => Event::Connected { peer, channel },
-        Event::Disconnected { peer, channel, reason: why } => Event::Disconnected { peer, channel, reason: why },
+        Event::Disconnected { peer, channel, reason } => Event::Disconnected { peer, channel, reason },
         _ => return None,
     })
 }
 
 impl Server {
-    /// With MySQL, `external` has the connection and the configurations that were loaded at startup.
+    /// Starts a server from Raft's files. With MySQL, `external` has the connection and the configurations that were
+    /// loaded at startup.
     pub fn boot(
         config: Config,
-        stable: &raft::Stable<Directory>,
+        stable: &raft::Stable<StateMachine>,
         external: Option<(DataSource, Configurations)>,
         ctx: &mut Ctx<'_>,
     ) -> Server {
         let (mut raft, mut distro) = (None, None);
-        ctx.embed::<Log>(
+        ctx.embed::<NacosRaft>(
             |ctx| raft = Some(Replica::boot(config.raft, stable, ctx)),
             |output, ctx| ctx.output(Output::Raft(output)),
         );
-        ctx.embed::<Clients>(
+        ctx.embed::<NacosDistro>(
             |ctx| distro = Some(distro::Replica::boot(config.distro, ctx)),
             |output, ctx| ctx.output(Output::Distro(output)),
         );
@@ -124,7 +127,7 @@ impl Server {
         ctx.set_timer(Timer::Expire, EXPIRY_INTERVAL);
         ctx.set_timer(
             Timer::HealthCheck,
-            if config.is_grpc { connections::FIRST_EJECT } else { beats::CHECK_INTERVAL },
+            if config.is_grpc { connections::FIRST_EJECT_DELAY } else { beats::CHECK_INTERVAL },
         );
         server.start_dump_tasks(ctx);
         server.refresh_registry(ctx);
@@ -153,8 +156,8 @@ impl Server {
                     [ctx.me().into(), Text::verbatim(&input).into()],
                 );
             }
-            Event::Connected { peer, channel: PROBE } => self.on_probe_connected(peer, ctx),
-            Event::Disconnected { peer, channel: PROBE, reason: why } => self.on_probe_lost(peer, why, ctx),
+            Event::Connected { peer, channel: PROBE_CHANNEL } => self.on_probe_connected(peer, ctx),
+            Event::Disconnected { peer, channel: PROBE_CHANNEL, reason } => self.on_probe_lost(peer, reason, ctx),
             event => {
                 match &event {
                     Event::Connected { peer, channel: CLIENT_CHANNEL } => self.on_connected(*peer, ctx),
@@ -232,11 +235,11 @@ impl Server {
 
     fn with_distro(
         &mut self,
-        step: impl FnOnce(&mut distro::Replica<Published>, &mut distro::Ctx<'_, Published>),
+        step: impl FnOnce(&mut distro::Replica<PublishedInstances>, &mut distro::Ctx<'_, PublishedInstances>),
         ctx: &mut Ctx<'_>,
     ) {
         let (distro, mut has_changed) = (&mut self.distro, false);
-        ctx.embed::<Clients>(
+        ctx.embed::<NacosDistro>(
             |ctx| step(distro, ctx),
             |output, ctx| {
                 has_changed |= matches!(output, distro::Output::Changed(_));
@@ -256,14 +259,18 @@ impl Server {
     }
 
     /// Proposes a write of the server's own. It is lost if there is no leader.
-    fn submit(&mut self, request: directory::Request, ctx: &mut Ctx<'_>) {
+    fn submit(&mut self, request: state_machine::Request, ctx: &mut Ctx<'_>) {
         self.with_raft(|raft, ctx| raft.submit(request, ctx), ctx);
     }
 
-    fn with_raft(&mut self, step: impl FnOnce(&mut Replica, &mut raft::server::Ctx<'_, Directory>), ctx: &mut Ctx<'_>) {
+    fn with_raft(
+        &mut self,
+        step: impl FnOnce(&mut Replica, &mut raft::server::Ctx<'_, StateMachine>),
+        ctx: &mut Ctx<'_>,
+    ) {
         let (raft, mut has_changed) = (&mut self.raft, false);
-        raft.machine.clock = self.config.flaws.clock_in_the_lock.then(|| ctx.wall());
-        ctx.embed::<Log>(
+        raft.machine.clock = self.config.bugs.expires_locks_by_local_clock.then(|| ctx.wall());
+        ctx.embed::<NacosRaft>(
             |ctx| step(raft, ctx),
             |output, ctx| {
                 has_changed |= matches!(output, raft::Output::Applied { response: Some(_), .. });
@@ -280,8 +287,8 @@ impl Server {
     }
 
     /// Handles a client's write that goes through Raft.
-    fn on_write(&mut self, from: NodeId, xid: u64, mut request: directory::Request, ctx: &mut Ctx<'_>) {
-        let message = match self.prepare(&mut request, ctx) {
+    fn on_write(&mut self, from: NodeId, xid: u64, mut request: state_machine::Request, ctx: &mut Ctx<'_>) {
+        let message = match self.prepare_write(&mut request, ctx) {
             Ok(()) => raft::Message::ClientRequest { xid, call: raft::Call::Execute(request) },
             Err(error) => {
                 return ctx.send(from, Message::Raft(raft::Message::rejection(xid, RequestError::Rejected(error))));
@@ -291,30 +298,32 @@ impl Server {
     }
 
     /// Validates a write and fills in the values that the server decides.
-    fn prepare(&mut self, request: &mut directory::Request, ctx: &Ctx<'_>) -> Result<(), &'static str> {
+    fn prepare_write(&mut self, request: &mut state_machine::Request, ctx: &Ctx<'_>) -> Result<(), &'static str> {
         match request {
-            directory::Request::Register { service, .. } if self.is_ephemeral(service) => {
+            state_machine::Request::Register { service, .. } if self.is_ephemeral(service) => {
                 return Err(errors::SERVICE_IS_EPHEMERAL);
             }
-            directory::Request::UpdateMetadata { service, .. } if !self.registry.services.contains_key(service) => {
+            state_machine::Request::UpdateMetadata { service, .. } if !self.registry.services.contains_key(service) => {
                 return Err(errors::SERVICE_NOT_FOUND);
             }
             // An edit stores both values, so the one that was not edited is pinned too.
-            directory::Request::UpdateMetadata { service, address, is_enabled, weight } => {
+            state_machine::Request::UpdateMetadata { service, address, is_enabled, weight } => {
                 let current = self.instance(service, address);
                 *is_enabled = is_enabled.or(current.map(|instance| instance.is_enabled));
                 *weight = weight.or(current.map(|instance| instance.weight));
             }
-            directory::Request::Publish { key, .. } if self.config.flaws.told_once => self.publishing.push(key.clone()),
-            directory::Request::Lock { expires_at, .. } => *expires_at = ctx.wall() + self.config.lock_ttl.0 as i64,
-            directory::Request::Unlock { checks_owner, .. } => *checks_owner = !self.config.flaws.anyone_unlocks,
+            state_machine::Request::Publish { key, .. } if self.config.bugs.notifies_once => {
+                self.publishing.push(key.clone())
+            }
+            state_machine::Request::Lock { expires_at, .. } => *expires_at = ctx.wall() + self.config.lock_ttl.0 as i64,
+            state_machine::Request::Unlock { checks_owner, .. } => *checks_owner = !self.config.bugs.skips_owner_check,
             _ => {}
         }
         Ok(())
     }
 
     fn on_request(&mut self, from: NodeId, number: u64, request: Request, ctx: &mut Ctx<'_>) {
-        let is_answered = !self.config.flaws.loads_before_it_serves || self.distro.loading.is_done;
+        let is_answered = !self.config.bugs.rejects_until_loaded || self.distro.loading.is_done;
         let is_naming = !matches!(request, Request::Read { .. } | Request::Publish { .. } | Request::Listen { .. });
         if is_naming {
             ctx.output(Output::EphemeralRequest { is_answered });
@@ -322,7 +331,7 @@ impl Server {
         let reply = if is_naming && !is_answered {
             Some(Reply::Failed(Failure::rejected(errors::SNAPSHOT_NOT_LOADED)))
         } else {
-            self.handle(from, number, request, ctx)
+            self.handle_request(from, number, request, ctx)
         };
         if let Some(reply) = reply {
             ctx.send(from, Message::Response { number, reply });
@@ -330,8 +339,8 @@ impl Server {
     }
 
     /// Returns the reply, or `None` if it is sent later or the connection is closed.
-    fn handle(&mut self, from: NodeId, number: u64, request: Request, ctx: &mut Ctx<'_>) -> Option<Reply> {
-        let connection = self.connection(from)?;
+    fn handle_request(&mut self, from: NodeId, number: u64, request: Request, ctx: &mut Ctx<'_>) -> Option<Reply> {
+        let connection = self.connection_mut(from)?;
         let id = connection.id;
         Some(match request {
             Request::Register { service, instance } => match self.register(id, service, instance, ctx) {

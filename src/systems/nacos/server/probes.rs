@@ -8,12 +8,12 @@ use machines::key_value::Word;
 use sim::{DisconnectReason, NodeId, Span, Time};
 
 use super::Server;
-use crate::directory::Request;
-use crate::message::{Message, PROBE};
+use crate::message::{Message, PROBE_CHANNEL};
+use crate::state_machine::Request;
 use crate::{Ctx, Timer, config};
 
 const CONNECT_TIMEOUT: Span = Span::millis(500);
-/// `checkTimes`
+/// The consecutive timeouts or successes that change an instance's health (`checkTimes`).
 const CHECK_TIMES: u8 = 3;
 /// `TcpHealthParams`: the bounds of the check interval.
 const MIN_INTERVAL: Span = Span::seconds(1);
@@ -21,7 +21,7 @@ const MAX_INTERVAL: Span = Span::seconds(5);
 /// The first interval is this much plus a random part of `MAX_INTERVAL`.
 const FIRST_INTERVAL: Span = Span::seconds(2);
 
-/// `HealthCheckTaskV2`
+/// The periodic health check of one address (`HealthCheckTaskV2`).
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Probe {
     node: NodeId,
@@ -50,10 +50,13 @@ impl Server {
     /// Keeps one task for each address of a persistent instance.
     pub(super) fn refresh_probes(&mut self, ctx: &mut Ctx<'_>) {
         let checked = || self.raft.machine.instances.values().filter(|instance| instance.is_checked);
-        self.probes.retain(|address, probe| probe.running.is_some() || checked().any(|one| one.address == *address));
+        self.probes
+            .retain(|address, probe| probe.running.is_some() || checked().any(|instance| instance.address == *address));
         let mut has_added = false;
         for address in checked().map(|instance| &instance.address) {
-            let Some(node) = self.config.node(address).filter(|_| !self.probes.contains_key(address)) else { continue };
+            let Some(node) = self.config.node_of_address(address).filter(|_| !self.probes.contains_key(address)) else {
+                continue;
+            };
             let bound = 1 + ctx.random("probe", MAX_INTERVAL.0);
             let interval = FIRST_INTERVAL + Span(ctx.random("probe", bound));
             let next_check = ctx.monotonic() + interval;
@@ -103,23 +106,23 @@ impl Server {
         probe.next_check = ctx.monotonic() + if is_busy { CONNECT_TIMEOUT } else { probe.interval };
         if is_responsible && !is_busy {
             probe.running = Some(Check { deadline: ctx.monotonic() + CONNECT_TIMEOUT, is_connected: false });
-            ctx.connect(node, PROBE);
+            ctx.connect(node, PROBE_CHANNEL);
         }
     }
 
     pub(super) fn on_probe_connected(&mut self, node: NodeId, ctx: &mut Ctx<'_>) {
-        let Some(address) = self.address_in_check(node) else { return ctx.close(node, PROBE) };
+        let Some(address) = self.address_in_check(node) else { return ctx.close(node, PROBE_CHANNEL) };
         if let Some(check) = self.probes.get_mut(&address).and_then(|probe| probe.running.as_mut()) {
             check.is_connected = true;
         }
         ctx.send(node, Message::Probe { address });
     }
 
-    pub(super) fn on_probe_lost(&mut self, node: NodeId, why: DisconnectReason, ctx: &mut Ctx<'_>) {
+    pub(super) fn on_probe_lost(&mut self, node: NodeId, reason: DisconnectReason, ctx: &mut Ctx<'_>) {
         if let Some(address) = self.address_in_check(node) {
             self.finish_check(
                 &address,
-                if why == DisconnectReason::Refused { CheckResult::Refused } else { CheckResult::TimedOut },
+                if reason == DisconnectReason::Refused { CheckResult::Refused } else { CheckResult::TimedOut },
                 ctx,
             );
         }
@@ -132,8 +135,8 @@ impl Server {
     fn finish_check(&mut self, address: &Word, result: CheckResult, ctx: &mut Ctx<'_>) {
         let Some(probe) = self.probes.get_mut(address).filter(|probe| probe.running.is_some()) else { return };
         probe.running = None;
-        ctx.close(probe.node, PROBE);
-        // `reEvaluateCheckRt`
+        ctx.close(probe.node, PROBE_CHANNEL);
+        // Adapts the interval to the response time (`reEvaluateCheckRt`).
         let response_time = match result {
             CheckResult::Ok => Span::ZERO,
             CheckResult::Refused => MAX_INTERVAL,
@@ -143,7 +146,8 @@ impl Server {
 
         let is_healthy = result == CheckResult::Ok;
         let instances = self.raft.machine.instances.iter();
-        let outdated = instances.filter(|(_, one)| one.address == *address && one.is_healthy != is_healthy);
+        let outdated =
+            instances.filter(|(_, instance)| instance.address == *address && instance.is_healthy != is_healthy);
         let services: Vec<Word> = outdated.map(|((service, _), _)| service.clone()).collect();
         probe.streak = if services.is_empty() { 0 } else { probe.streak.saturating_add(1) };
         if (result == CheckResult::Refused || probe.streak >= CHECK_TIMES) && self.raft.lead.is_some() {
@@ -154,7 +158,7 @@ impl Server {
                         "{0} marks {1} unhealthy after a failed health check",
                         [ctx.me().into(), address.clone().into()],
                     );
-                    ctx.mark_as(config::UNHEALTHY, "instance {0} unhealthy", [address.clone().into()]);
+                    ctx.mark_as(config::INSTANCE_UNHEALTHY, "instance {0} unhealthy", [address.clone().into()]);
                 }
                 self.submit(Request::SetHealth { service, address: address.clone(), is_healthy }, ctx);
             }

@@ -12,14 +12,15 @@ use crate::{Ctx, Message, Timer, config};
 
 /// `pushTaskDelay`: changes to a service within this time are merged.
 const PUSH_DELAY: Span = Span::millis(500);
-/// `pushTaskTimeout`
+/// How long a server waits for the acknowledgement of a push (`pushTaskTimeout`).
 const PUSH_TIMEOUT: Span = Span::seconds(5);
-/// `pushTaskRetryDelay`
+/// The pause between a push's timeout and its retry (`pushTaskRetryDelay`).
 const PUSH_RETRY_DELAY: Span = Span::seconds(1);
 const NOTIFY_TIMEOUT: Span = Span::seconds(3);
 /// A configuration notification is retried after this time, multiplied by its attempts so far.
 const NOTIFY_RETRY_STEP: Span = Span::seconds(2);
 
+/// The subject of a push: a service name or a dataId.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Topic {
     Service(Word),
@@ -60,7 +61,7 @@ impl Server {
     }
 
     pub(super) fn on_push_ack(&mut self, client: NodeId, number: u64, ctx: &mut Ctx<'_>) {
-        if let Some(connection) = self.connection(client) {
+        if let Some(connection) = self.connection_mut(client) {
             connection.pushes.retain(|task| task.number != Some(number));
             self.set_push_timer(ctx);
         }
@@ -88,7 +89,7 @@ impl Server {
                             let args = [Text::verbatim(&service).into(), client.into()];
                             ctx.mark_as(config::PUSH_RETRIED, "push of {0} to {1} retried", args);
                         } else if task.is_change && !announced.contains(&service) {
-                            announce(&service, info.is_protected, ctx);
+                            mark_change_pushed(&service, info.is_protected, ctx);
                             announced.push(service.clone());
                         }
                         ctx.send(client, Message::Push { number, service, info, is_udp: !self.config.is_grpc });
@@ -102,10 +103,14 @@ impl Server {
 }
 
 /// Marks the milestones of a changed instance list, once for all its subscribers.
-fn announce(service: &Word, is_protected: bool, ctx: &mut Ctx<'_>) {
+fn mark_change_pushed(service: &Word, is_protected: bool, ctx: &mut Ctx<'_>) {
     if is_protected {
         ctx.note("{0} reports all instances as healthy: the protection threshold is reached", [ctx.me().into()]);
-        ctx.mark_as(config::PROTECTED, "protection threshold reached for {0}", [Text::verbatim(service).into()]);
+        ctx.mark_as(
+            config::PROTECTION_REACHED,
+            "protection threshold reached for {0}",
+            [Text::verbatim(service).into()],
+        );
     }
-    ctx.mark_as(config::PUSHED, "change of {0} pushed", [Text::verbatim(service).into()]);
+    ctx.mark_as(config::CHANGE_PUSHED, "change of {0} pushed", [Text::verbatim(service).into()]);
 }

@@ -7,10 +7,11 @@ use services::Address;
 
 use super::Server;
 use super::push::Topic;
-use crate::client::service::SERVICE;
+use crate::client::registry::SERVICE;
 use crate::naming::{Instance, ServiceInfo};
 use crate::{Ctx, Output, errors};
 
+/// The instance lists that a server serves.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Registry {
     /// The instances of each service, sorted by address.
@@ -62,20 +63,21 @@ impl Server {
 
     /// Rebuilds the instance lists and schedules a push for each one that changed.
     pub(super) fn refresh_registry(&mut self, ctx: &mut Ctx<'_>) {
-        for service in self.raft.machine.registered.drain(..) {
+        for service in self.raft.machine.registered_services.drain(..) {
             self.registry.indexed.insert(service, ());
         }
         self.registry.applied = self.raft.applied;
         let services = self.merge_instances();
         let before = std::mem::replace(&mut self.registry.services, services);
-        let now = &self.registry.services;
-        let updated = now.keys().filter(|service| before.get(*service) != now.get(*service));
-        let removed = before.keys().filter(|service| !now.contains_key(*service));
+        let after = &self.registry.services;
+        let updated = after.keys().filter(|service| before.get(*service) != after.get(*service));
+        let removed = before.keys().filter(|service| !after.contains_key(*service));
         for service in updated.chain(removed).cloned().collect::<Vec<Word>>() {
             if *service == *SERVICE {
                 self.report_dropped(before.get(&service), ctx);
             }
-            for connection in self.connections.iter_mut().filter(|one| one.subscribed.contains(&service)) {
+            for connection in self.connections.iter_mut().filter(|connection| connection.subscribed.contains(&service))
+            {
                 connection.add_push(Topic::Service(service.clone()), true, ctx.monotonic());
             }
             self.set_push_timer(ctx);
@@ -85,7 +87,7 @@ impl Server {
     fn merge_instances(&self) -> LiteMap<Word, Vec<Instance>> {
         let mut services: LiteMap<Word, Vec<Instance>> = LiteMap::new();
         let ephemeral = self.distro.clients.values().flat_map(|client| client.data.iter());
-        let is_indexed = |service: &Word| !self.config.flaws.index_lost || self.registry.indexed.contains_key(service);
+        let is_indexed = |service: &Word| !self.config.bugs.index_lost || self.registry.indexed.contains_key(service);
         let persistent = self.raft.machine.instances.iter().map(|((service, _), instance)| (service, instance));
         for (service, instance) in ephemeral.chain(persistent.filter(|(service, _)| is_indexed(service))) {
             let list = services.entry(service.clone()).or_default();
@@ -96,14 +98,16 @@ impl Server {
             }
         }
         for ((service, address), metadata) in &self.raft.machine.metadata {
-            for instance in services.get_mut(service).into_iter().flatten().filter(|one| one.address == *address) {
+            for instance in
+                services.get_mut(service).into_iter().flatten().filter(|instance| instance.address == *address)
+            {
                 (instance.is_enabled, instance.weight) = (metadata.is_enabled, metadata.weight);
             }
         }
         services
     }
 
-    /// Tells the ghost state which instances of the callers' service this server has stopped listing.
+    /// Reports to the ghost the instances of the callers' service that this server has stopped listing.
     fn report_dropped(&self, before: Option<&Vec<Instance>>, ctx: &mut Ctx<'_>) {
         let is_listed = |instance: &Instance| instance.is_healthy && instance.is_enabled;
         for instance in before.into_iter().flatten().filter(|instance| is_listed(instance)) {

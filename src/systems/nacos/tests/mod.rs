@@ -2,7 +2,7 @@
 
 mod client;
 mod server;
-mod serving;
+mod registry;
 
 use sim::testing::HistoryEvent;
 use sim::{Completion, NodeId, Span};
@@ -18,7 +18,7 @@ const C1: u16 = 3;
 const C2: u16 = 4;
 
 /// A run with a Raft leader, at a time that varies with the seed.
-fn started(seed: u64, options: &[(&str, &str)]) -> Run {
+fn cluster(seed: u64, options: &[(&str, &str)]) -> Run {
     let mut run = Run::new(seed, options, &[]);
     run.run_for(Span::millis(15_000 + seed * 337));
     run
@@ -26,7 +26,7 @@ fn started(seed: u64, options: &[(&str, &str)]) -> Run {
 
 /// Runs until `condition` holds, and returns how long that took, to within 50 ms.
 #[track_caller]
-fn time_until(run: &mut Run, condition: impl Fn(&Run) -> bool) -> Span {
+fn run_until(run: &mut Run, condition: impl Fn(&Run) -> bool) -> Span {
     let start = run.world.now();
     while !condition(run) {
         assert!(run.world.now().since(start) < Span::seconds(60), "timed out\n{run}");
@@ -39,9 +39,9 @@ fn time_until(run: &mut Run, condition: impl Fn(&Run) -> bool) -> Span {
 #[track_caller]
 fn call(run: &mut Run, client: u16, command: &str) -> (Completion<Outcome>, Span) {
     run.input(client, command);
-    let took = time_until(run, |run| matches!(run.trace.history.last(), Some((_, HistoryEvent::Completed(_)))));
+    let elapsed = run_until(run, |run| matches!(run.trace.history.last(), Some((_, HistoryEvent::Completed(_)))));
     let Some((_, HistoryEvent::Completed(completion))) = run.trace.history.last() else { unreachable!() };
-    (completion.clone(), took)
+    (completion.clone(), elapsed)
 }
 
 fn server(run: &Run, id: u16) -> &Server {
@@ -55,6 +55,6 @@ fn client(run: &Run, id: u16) -> &Client {
 }
 
 #[track_caller]
-fn assert_millis(span: Span, from: u64, to: u64) {
+fn assert_between(span: Span, from: u64, to: u64) {
     assert!((Span::millis(from)..=Span::millis(to)).contains(&span), "{span}");
 }

@@ -11,45 +11,47 @@ use super::{Nacos, Node};
 
 /// Checks that every server lists the registrations that match `filter`.
 fn check_registrations(world: &World<Nacos>, filter: impl Fn(&Registration) -> bool) -> PropertyResult {
-    let mut verdict = PropertyResult::Vacuous;
+    let mut result = PropertyResult::Vacuous;
     for (id, client) in clients(world) {
-        for Registration { service, instance, .. } in client.registrations.iter().filter(|one| filter(one)) {
-            verdict = PropertyResult::Holds;
+        for Registration { service, instance, .. } in
+            client.registrations.iter().filter(|registration| filter(registration))
+        {
+            result = PropertyResult::Holds;
             if let Some((server, _)) =
                 servers(world).find(|(_, server)| server.instance(service, &instance.address).is_none())
             {
                 let (server_name, name) = (world.roster().name(server), world.roster().name(id));
-                let says = text!(
+                let message = text!(
                     "{server_name} is missing instance {name} of service {service}",
                     service = Text::verbatim(service)
                 );
-                return PropertyResult::Violated { message: says, nodes: vec![server, id] };
+                return PropertyResult::Violated { message, nodes: vec![server, id] };
             }
         }
     }
-    verdict
+    result
 }
 
-fn registrations_last(world: &World<Nacos>) -> PropertyResult {
-    check_registrations(world, |one| {
+fn registrations_are_kept(world: &World<Nacos>) -> PropertyResult {
+    check_registrations(world, |registration| {
         // A delayed earlier deregistration may have removed a persistent instance. Then the log decides.
-        let key = (one.service.clone(), one.instance.address.clone());
+        let key = (registration.service.clone(), registration.instance.address.clone());
         let is_in_log = || leader(world).is_some_and(|leader| leader.machine.instances.contains_key(&key));
-        one.is_expected && one.is_registered && (!one.is_persistent || is_in_log())
+        registration.is_expected && registration.is_registered && (!registration.is_persistent || is_in_log())
     })
 }
 
 /// A persistent service keeps rejecting ephemeral instances, so they are exempt.
 fn ephemeral_instances_are_restored(world: &World<Nacos>) -> PropertyResult {
-    check_registrations(world, |one| {
-        let is_rejected = || servers(world).any(|(_, server)| server.raft.machine.has_service(&one.service));
-        one.is_expected && !one.is_persistent && !is_rejected()
+    check_registrations(world, |registration| {
+        let is_rejected = || servers(world).any(|(_, server)| server.raft.machine.has_service(&registration.service));
+        registration.is_expected && !registration.is_persistent && !is_rejected()
     })
 }
 
 /// Empty-push protection keeps an old list on purpose, so a list that it ignores is exempt.
 fn subscribers_converge(world: &World<Nacos>) -> PropertyResult {
-    let mut verdict = PropertyResult::Vacuous;
+    let mut result = PropertyResult::Vacuous;
     for (id, client) in clients(world) {
         let Some(Node::Server(server)) = world.node(client.server) else { continue };
         for subscription in &client.subscriptions {
@@ -58,17 +60,17 @@ fn subscribers_converge(world: &World<Nacos>) -> PropertyResult {
                 continue;
             }
             if subscription.cached.as_ref() != Some(&current) {
-                let says = text!(
+                let message = text!(
                     "{node} has a stale instance list of service {service}",
                     node = world.roster().name(id),
                     service = Text::verbatim(&subscription.service)
                 );
-                return PropertyResult::Violated { message: says, nodes: vec![id] };
+                return PropertyResult::Violated { message, nodes: vec![id] };
             }
-            verdict = PropertyResult::Holds;
+            result = PropertyResult::Holds;
         }
     }
-    verdict
+    result
 }
 
 fn configurations_converge(world: &World<Nacos>) -> PropertyResult {
@@ -84,29 +86,29 @@ fn configurations_converge(world: &World<Nacos>) -> PropertyResult {
     });
     match stale_server.or(stale_client.map(|(id, _)| id)) {
         Some(id) => {
-            let says = text!("{node} has a stale configuration", node = world.roster().name(id));
-            PropertyResult::Violated { message: says, nodes: vec![id] }
+            let message = text!("{node} has a stale configuration", node = world.roster().name(id));
+            PropertyResult::Violated { message, nodes: vec![id] }
         }
         None => PropertyResult::Holds,
     }
 }
 
-fn verdict(world: &World<Nacos>, invariant: Invariant) -> PropertyResult {
-    world.ghost().judgements.result(invariant as u8, world.roster())
+fn result(world: &World<Nacos>, invariant: Invariant) -> PropertyResult {
+    world.ghost().checks.result(invariant as u8, world.roster())
 }
 
-const OWN: [Property<Nacos>; 7] = [
+const OWN_PROPERTIES: [Property<Nacos>; 7] = [
     Property {
         name: "registrations_last",
         description: "After faults heal, every server has the registrations of all live clients",
         expectation: Expectation::Eventually,
-        check: registrations_last,
+        check: registrations_are_kept,
     },
     Property {
         name: "every_server_answers",
         description: "Availability: a running server handles requests about ephemeral instances, even when partitioned",
         expectation: Expectation::Always,
-        check: |world| verdict(world, Invariant::Availability),
+        check: |world| result(world, Invariant::Availability),
     },
     Property {
         name: "configurations_come_right",
@@ -118,13 +120,13 @@ const OWN: [Property<Nacos>; 7] = [
         name: "only_the_holder_gives_back",
         description: "A lock is released only by its holder or by expiry",
         expectation: Expectation::Always,
-        check: |world| verdict(world, Invariant::LockOwner),
+        check: |world| result(world, Invariant::LockOwner),
     },
     Property {
         name: "reachable_clients_keep_instances",
         description: "A 2.x client that can reach its server keeps its connection, and so its ephemeral instances",
         expectation: Expectation::Always,
-        check: |world| verdict(world, Invariant::KeepsInstances),
+        check: |world| result(world, Invariant::KeepsInstances),
     },
     Property {
         name: "ephemeral_instances_are_restored",
@@ -140,14 +142,15 @@ const OWN: [Property<Nacos>; 7] = [
     },
 ];
 
-pub const CLAIMS: [Property<Nacos>;
+/// All properties: Raft's, Distro's, Nacos's own, then those of the services.
+pub const PROPERTIES: [Property<Nacos>;
     raft::properties::PROPERTY_COUNT
         + distro::properties::PROPERTY_COUNT
-        + OWN.len()
+        + OWN_PROPERTIES.len()
         + services::properties::PROPERTY_COUNT] = {
     let [a, b, c, d, e, f, g, h, i, j, k, l, m] = raft::properties::properties();
     let [n, o, p] = distro::properties::properties();
-    let [q1, q2, q3, q4, q5, q6, q7] = OWN;
+    let [q1, q2, q3, q4, q5, q6, q7] = OWN_PROPERTIES;
     let [u, v, w, x, y] = services::properties::properties();
     [a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q1, q2, q3, q4, q5, q6, q7, u, v, w, x, y]
 };

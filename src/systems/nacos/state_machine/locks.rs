@@ -6,13 +6,16 @@ use machines::key_value::Word;
 use sim::NodeId;
 use text::Inspect;
 
+/// The replicated lock table. Tokens increase across all locks.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub struct Locks {
     pub held: LiteMap<Word, Lock>,
     /// The number of grants so far, which is the last token.
-    granted: u64,
+    #[inspect(name = "granted")]
+    last_token: u64,
 }
 
+/// A held lock, with its fencing token and its waiters.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Lock {
     pub holder: Owner,
@@ -59,11 +62,14 @@ impl Locks {
             return Some(self.grant(name, owner, Vec::new(), expires_at, events));
         };
         let is_holder = lock.holder.client == client;
-        let known =
-            if is_holder { Some(&mut lock.holder) } else { lock.waiting.iter_mut().find(|one| one.client == client) };
-        match known {
-            Some(known) if known.requests.contains(&request) => {}
-            Some(known) => known.requests.push(request),
+        let existing = if is_holder {
+            Some(&mut lock.holder)
+        } else {
+            lock.waiting.iter_mut().find(|owner| owner.client == client)
+        };
+        match existing {
+            Some(existing) if existing.requests.contains(&request) => {}
+            Some(existing) => existing.requests.push(request),
             None => lock.waiting.push(owner),
         }
         is_holder.then_some(lock.token)
@@ -77,8 +83,8 @@ impl Locks {
         expires_at: i64,
         events: &mut Vec<LockEvent>,
     ) -> u64 {
-        self.granted += 1;
-        let token = self.granted;
+        self.last_token += 1;
+        let token = self.last_token;
         events.push(LockEvent::Granted { to: holder.client, token });
         self.held.insert(name.clone(), Lock { holder, token, waiting, expires_at });
         token
@@ -98,16 +104,16 @@ impl Locks {
         if !checks_owner {
             return self.release(name, token, Some(client), events);
         }
-        let everyone = [&mut lock.holder].into_iter().chain(&mut lock.waiting);
-        let Some(owner) = everyone.into_iter().find(|one| one.client == client) else { return false };
+        let owners = [&mut lock.holder].into_iter().chain(&mut lock.waiting);
+        let Some(owner) = owners.into_iter().find(|owner| owner.client == client) else { return false };
         let before = owner.requests.len();
-        owner.requests.retain(|known| *known != request);
-        let was_known = owner.requests.len() < before;
+        owner.requests.retain(|existing| *existing != request);
+        let was_present = owner.requests.len() < before;
         lock.waiting.retain(|waiting| !waiting.requests.is_empty());
         if lock.holder.requests.is_empty() {
             self.release(name, token, Some(client), events);
         }
-        was_known
+        was_present
     }
 
     pub fn held_by(&self, client: NodeId) -> impl Iterator<Item = (&Word, &Lock)> {
@@ -135,12 +141,13 @@ impl Locks {
         }
     }
 
+    /// Encodes the table for a snapshot: a header line, then one line per lock.
     pub fn encode(&self) -> String {
-        let owner = |one: &Owner| {
-            let requests: Vec<String> = one.requests.iter().map(ToString::to_string).collect();
-            format!(" {}:{}", one.client.0, requests.join(","))
+        let owner = |owner: &Owner| {
+            let requests: Vec<String> = owner.requests.iter().map(ToString::to_string).collect();
+            format!(" {}:{}", owner.client.0, requests.join(","))
         };
-        let mut text = format!("locks {}\n", self.granted);
+        let mut text = format!("locks {}\n", self.last_token);
         for (name, lock) in &self.held {
             text += &format!("lock {name} {} {}", lock.token, lock.expires_at);
             text.extend([&lock.holder].into_iter().chain(&lock.waiting).map(owner));
@@ -152,14 +159,14 @@ impl Locks {
     /// Decodes one line of [`Locks::encode`].
     pub fn decode_line(&mut self, words: &[&str]) -> Option<()> {
         match words {
-            ["locks", granted] => self.granted = granted.parse().ok()?,
-            ["lock", name, token, expires_at, claimants @ ..] => {
+            ["locks", last_token] => self.last_token = last_token.parse().ok()?,
+            ["lock", name, token, expires_at, owners @ ..] => {
                 let owner = |text: &&str| {
                     let (client, requests) = text.split_once(':')?;
                     let requests = requests.split(',').map(|request| request.parse().ok()).collect::<Option<_>>()?;
                     Some(Owner { client: NodeId(client.parse().ok()?), requests })
                 };
-                let mut waiting = claimants.iter().map(owner).collect::<Option<Vec<Owner>>>()?;
+                let mut waiting = owners.iter().map(owner).collect::<Option<Vec<Owner>>>()?;
                 let holder = (!waiting.is_empty()).then(|| waiting.remove(0))?;
                 let lock = Lock { holder, token: token.parse().ok()?, waiting, expires_at: expires_at.parse().ok()? };
                 self.held.insert((*name).into(), lock);
@@ -188,8 +195,11 @@ mod tests {
             .lines()
             .for_each(|line| copy.decode_line(&line.split(' ').collect::<Vec<_>>()).expect("it reads"));
         assert_eq!(copy, locks);
-        let mut back = |client, request| locks.unlock(&printer, NodeId(client), request, true, &mut events);
-        assert_eq!([back(4, 1), back(1, 2), back(1, 2), back(3, 1), back(1, 1)], [false, true, false, true, true]);
+        let mut unlock = |client, request| locks.unlock(&printer, NodeId(client), request, true, &mut events);
+        assert_eq!(
+            [unlock(4, 1), unlock(1, 2), unlock(1, 2), unlock(3, 1), unlock(1, 1)],
+            [false, true, false, true, true]
+        );
         assert_eq!(locks.held.get(&printer).map(|lock| (lock.holder.client, lock.token)), Some((NodeId(2), 2)));
         assert!(!locks.release(&printer, 1, None, &mut events) && locks.release(&printer, 2, None, &mut events));
         assert!(locks.held.is_empty());

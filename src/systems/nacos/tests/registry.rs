@@ -6,7 +6,7 @@ use sim::{CrashKind, Span};
 use crate::Nacos;
 
 /// How long each stage took to remove an instance whose host lost power.
-fn blame(options: &[(&str, &str)]) -> [Span; 4] {
+fn removal_delays(options: &[(&str, &str)]) -> [Span; 4] {
     let mut run = testing::run::<Nacos>(1, options, &[]);
     run.run_for(Span::seconds(20));
     assert_eq!(testing::total_outcomes(&run).to_dead_instance, 0, "{run}");
@@ -16,23 +16,23 @@ fn blame(options: &[(&str, &str)]) -> [Span; 4] {
     run.world.ghost().services.crashes.first().expect("one died").stage_durations(run.world.now())
 }
 
-fn is_within(span: Span, from: u64, to: u64) {
+fn assert_seconds_between(span: Span, from: u64, to: u64) {
     assert!(span >= Span::seconds(from) && span <= Span::seconds(to), "{span}");
 }
 
 #[test]
 fn a_dead_host_is_removed_after_about_twenty_five_seconds() {
-    let [registration, servers, lists, _] = blame(&[]);
-    is_within(registration, 19, 28);
-    is_within(servers + lists, 1, 2);
+    let [registration, servers, lists, _] = removal_delays(&[]);
+    assert_seconds_between(registration, 19, 28);
+    assert_seconds_between(servers + lists, 1, 2);
 }
 
 /// Unhealthy instances are listed, but not called.
 #[test]
 fn missed_heartbeats_count_after_fifteen_seconds() {
-    let [registration, servers, lists, _] = blame(&[("sdk", "1.x")]);
-    is_within(registration, 10, 20);
-    is_within(servers + lists, 1, 2);
+    let [registration, servers, lists, _] = removal_delays(&[("sdk", "1.x")]);
+    assert_seconds_between(registration, 10, 20);
+    assert_seconds_between(servers + lists, 1, 2);
 }
 
 #[test]
@@ -52,18 +52,18 @@ fn weights_set_in_the_registry_reach_callers() {
 }
 
 #[test]
-fn the_drained_lose_nothing() {
+fn draining_loses_no_requests() {
     testing::assert_draining_loses_no_request::<Nacos>();
 }
 
 #[test]
-fn promises_hold() {
+fn properties_hold_under_faults() {
     for sdk in ["2.x", "1.x"] {
         testing::assert_properties_hold_with::<Nacos>(20, &[("sdk", sdk), ("client_expiry", "30s")]);
     }
 }
 
 #[test]
-fn mistakes_are_found() {
+fn seeded_bugs_are_found() {
     testing::assert_seeded_bugs_are_found::<Nacos>(20);
 }

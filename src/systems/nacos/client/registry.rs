@@ -11,13 +11,14 @@ use crate::errors::{self, Failure};
 use crate::naming::{Instance, Weight};
 use crate::{Ctx, Nacos, Timer};
 
+/// The service under which all instances register.
 pub const SERVICE: &str = "app";
 
 impl ServiceHost for Client {
     type System = Nacos;
 
     fn application(&mut self) -> &mut Option<Box<Application>> {
-        &mut self.part
+        &mut self.application
     }
 
     fn register_instance(&mut self, address: Address, ctx: &mut Ctx<'_>) {
@@ -42,12 +43,13 @@ impl ServiceHost for Client {
             ctx.cancel_timer(timer);
         }
         let fresh = Client::boot(self.config, std::mem::take(&mut self.snapshot), ctx);
-        *self = Client { part: self.part.take(), ..fresh };
+        *self = Client { application: self.application.take(), ..fresh };
     }
 }
 
 impl Client {
-    pub fn start_part(&mut self, role: Role, ctx: &mut Ctx<'_>) {
+    /// Runs an instance, a caller or a scaler in this process. A caller subscribes to [`SERVICE`].
+    pub fn start_application(&mut self, role: Role, ctx: &mut Ctx<'_>) {
         self.boot_application(role, self.config.services, ctx);
         if role == Role::Caller {
             self.subscribe(SERVICE.into(), None, ctx);
@@ -61,8 +63,8 @@ impl Client {
     }
 
     /// Whether the node's process listens at `address`. A restarted instance has a new one.
-    pub(super) fn serves(&self, address: &str) -> bool {
-        match self.part.as_deref() {
+    pub(super) fn listens_at(&self, address: &str) -> bool {
+        match self.application.as_deref() {
             Some(Application::Instance(instance)) => instance.is_listening() && instance.address.to_string() == address,
             _ => true,
         }

@@ -1,23 +1,24 @@
-//! What nodes keep on disk: a server's Raft state, and the configurations in MySQL or in a client's snapshot.
+//! Durable state: a server's Raft files, and the configurations in MySQL or in a client's snapshot.
 
 use litemap::LiteMap;
 use machines::key_value::Word;
 use sim::{ProtocolTypes, concat};
 use text::Inspect;
 
-use super::Log;
-use super::directory::Directory;
+use super::NacosRaft;
+use super::state_machine::StateMachine;
 
-const RAFT_FILES: &[&str] = <Log as ProtocolTypes>::FILES;
+const RAFT_FILES: &[&str] = <NacosRaft as ProtocolTypes>::FILES;
 pub const CONFIG_FILE: u8 = RAFT_FILES.len() as u8;
 pub const FILES: [&str; RAFT_FILES.len() + 1] = concat(RAFT_FILES, &["config"]);
 
 /// Configurations by dataId.
 pub type Configurations = LiteMap<Word, Word>;
 
+/// One write to a node's disk.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Record {
-    Raft(raft::Record<Directory>),
+    Raft(raft::Record<StateMachine>),
     /// Sets or deletes a configuration.
     Config {
         key: Word,
@@ -26,6 +27,7 @@ pub enum Record {
 }
 
 impl Record {
+    /// Returns the index of the record's file.
     pub fn file(&self) -> u8 {
         match self {
             Record::Raft(record) => record.file(),
@@ -34,13 +36,15 @@ impl Record {
     }
 }
 
+/// The durable state of a node of any role.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
-    pub raft: raft::Stable<Directory>,
+    pub raft: raft::Stable<StateMachine>,
     pub configurations: Configurations,
 }
 
 impl Stable {
+    /// Applies a record that has become durable.
     pub fn replay(&mut self, record: &Record) {
         match record {
             Record::Raft(record) => self.raft.replay(record),
@@ -49,6 +53,7 @@ impl Stable {
         }
     }
 
+    /// Deletes a file. Any of Raft's files takes all of Raft's state with it.
     pub fn erase(&mut self, file: u8) {
         if file == CONFIG_FILE {
             self.configurations.clear();

@@ -15,6 +15,7 @@ use text::{Inspect, Text, text};
 use self::locks::{LockEvent, Locks};
 use super::naming::{Instance, InstanceMetadata, Weight};
 
+/// A write in the Raft log.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Request {
     Register {
@@ -65,8 +66,9 @@ pub enum Request {
     },
 }
 
+/// The result of applying a [`Request`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
-pub enum Answer {
+pub enum Response {
     #[default]
     Done,
     /// The instance, metadata or lock does not exist.
@@ -76,8 +78,11 @@ pub enum Answer {
     Queued,
 }
 
+/// The replicated state. `lock_events`, `registered_services` and `clock` are local to one server, and are not part of
+/// snapshots or digests.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
-pub struct Directory {
+#[inspect(name = "Directory")]
+pub struct StateMachine {
     /// By service and address.
     pub instances: LiteMap<(Word, Word), Instance>,
     /// Operators' edits of instances of either kind, by service and address.
@@ -85,9 +90,11 @@ pub struct Directory {
     pub configurations: LiteMap<Word, Word>,
     pub locks: Locks,
     /// Changes to locks that the server has not yet consumed.
-    pub events: Vec<LockEvent>,
+    #[inspect(name = "events")]
+    pub lock_events: Vec<LockEvent>,
     /// Services registered by entries that the server has not yet consumed.
-    pub registered: Vec<Word>,
+    #[inspect(name = "registered")]
+    pub registered_services: Vec<Word>,
     /// With the seeded bug `clock_in_the_lock`: the wall clock of the applying server.
     pub clock: Option<i64>,
 }
@@ -110,27 +117,28 @@ impl fmt::Display for Request {
     }
 }
 
-impl fmt::Display for Answer {
+impl fmt::Display for Response {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        Directory::response_text(self).fmt(f)
+        StateMachine::response_text(self).fmt(f)
     }
 }
 
-impl Directory {
+impl StateMachine {
+    /// Whether the service has a persistent instance.
     pub fn has_service(&self, service: &Word) -> bool {
         self.instances.keys().any(|(other, _)| other == service)
     }
 }
 
-impl Machine for Directory {
+impl Machine for StateMachine {
     type Op = Request;
-    type Response = Answer;
+    type Response = Response;
 
-    fn apply(&mut self, request: &Request) -> Answer {
+    fn apply(&mut self, request: &Request) -> Response {
         let is_done = match request {
             Request::Register { service, instance } => {
                 self.instances.insert((service.clone(), instance.address.clone()), instance.clone());
-                self.registered.push(service.clone());
+                self.registered_services.push(service.clone());
                 true
             }
             Request::Deregister { service, address } => {
@@ -154,27 +162,27 @@ impl Machine for Directory {
             }
             Request::Lock { name, client, number, expires_at } => {
                 if let Some(clock) = self.clock {
-                    self.locks.expire_by_clock(name, clock, &mut self.events);
+                    self.locks.expire_by_clock(name, clock, &mut self.lock_events);
                 }
-                return match self.locks.acquire(name, *client, *number, *expires_at, &mut self.events) {
-                    Some(token) => Answer::Locked(token),
-                    None => Answer::Queued,
+                return match self.locks.acquire(name, *client, *number, *expires_at, &mut self.lock_events) {
+                    Some(token) => Response::Locked(token),
+                    None => Response::Queued,
                 };
             }
             Request::Unlock { name, client, number, checks_owner } => {
-                self.locks.unlock(name, *client, *number, *checks_owner, &mut self.events)
+                self.locks.unlock(name, *client, *number, *checks_owner, &mut self.lock_events)
             }
-            Request::Expire { name, token } => self.locks.release(name, *token, None, &mut self.events),
+            Request::Expire { name, token } => self.locks.release(name, *token, None, &mut self.lock_events),
         };
-        if is_done { Answer::Done } else { Answer::Absent }
+        if is_done { Response::Done } else { Response::Absent }
     }
 
-    fn response_text(answer: &Answer) -> Text {
-        match answer {
-            Answer::Done => text!("ok"),
-            Answer::Absent => text!("not found"),
-            Answer::Locked(token) => Text::data(format!("#{token}")),
-            Answer::Queued => text!("queued"),
+    fn response_text(response: &Response) -> Text {
+        match response {
+            Response::Done => text!("ok"),
+            Response::Absent => text!("not found"),
+            Response::Locked(token) => Text::data(format!("#{token}")),
+            Response::Queued => text!("queued"),
         }
     }
 
@@ -182,8 +190,8 @@ impl Machine for Directory {
         false
     }
 
-    fn read(&self, _: &Request) -> Answer {
-        Answer::Absent
+    fn read(&self, _: &Request) -> Response {
+        Response::Absent
     }
 
     fn digest(&self) -> u64 {
@@ -192,7 +200,8 @@ impl Machine for Directory {
         hasher.finish()
     }
 
-    /// One line per item.
+    /// Writes one line per item. The bytes are sent in Raft's snapshot chunks, so the format determines simulated sizes
+    /// and trace hashes.
     fn encode(&self) -> Vec<u8> {
         let mut text = self.locks.encode();
         for ((service, address), Instance { weight, is_healthy, is_checked, .. }) in &self.instances {
@@ -208,8 +217,8 @@ impl Machine for Directory {
         text.into_bytes()
     }
 
-    fn decode(bytes: &[u8]) -> Directory {
-        let mut directory = Directory::default();
+    fn decode(bytes: &[u8]) -> StateMachine {
+        let mut machine = StateMachine::default();
         for line in String::from_utf8_lossy(bytes).lines() {
             let words: Vec<&str> = line.split(' ').collect();
             match words[..] {
@@ -217,22 +226,20 @@ impl Machine for Directory {
                     let (is_healthy, is_checked) = (is_healthy == "1", is_checked == "1");
                     let weight = Weight(weight.parse().unwrap_or_default());
                     let instance = Instance { is_healthy, is_checked, ..Instance::new(address, weight) };
-                    directory.instances.insert((service.into(), address.into()), instance);
+                    machine.instances.insert((service.into(), address.into()), instance);
                 }
                 ["metadata", service, address, weight, is_enabled] => {
                     let (is_enabled, weight) = (is_enabled == "1", Weight(weight.parse().unwrap_or_default()));
-                    directory
-                        .metadata
-                        .insert((service.into(), address.into()), InstanceMetadata { is_enabled, weight });
+                    machine.metadata.insert((service.into(), address.into()), InstanceMetadata { is_enabled, weight });
                 }
                 ["configuration", key, value] => {
-                    directory.configurations.insert(key.into(), value.into());
+                    machine.configurations.insert(key.into(), value.into());
                 }
                 // A damaged line is skipped, which changes the digest.
-                _ => _ = directory.locks.decode_line(&words),
+                _ => _ = machine.locks.decode_line(&words),
             }
         }
-        directory
+        machine
     }
 }
 
@@ -242,26 +249,26 @@ mod tests {
 
     #[test]
     fn snapshots_round_trip() {
-        let mut directory = Directory::default();
+        let mut machine = StateMachine::default();
         for (service, address, is_healthy) in [("orders", "c1", true), ("orders", "c2", false), ("users", "c1", true)] {
             let instance = Instance { is_healthy, ..Instance::new(address, Weight::DEFAULT) };
-            assert_eq!(directory.apply(&Request::Register { service: service.into(), instance }), Answer::Done);
+            assert_eq!(machine.apply(&Request::Register { service: service.into(), instance }), Response::Done);
         }
-        assert_eq!(directory.apply(&Request::Publish { key: "app.yaml".into(), value: "1".into() }), Answer::Done);
-        let off = Request::UpdateMetadata {
+        assert_eq!(machine.apply(&Request::Publish { key: "app.yaml".into(), value: "1".into() }), Response::Done);
+        let take_offline = Request::UpdateMetadata {
             service: "orders".into(),
             address: "c2".into(),
             is_enabled: Some(false),
             weight: Some(Weight(50)),
         };
-        assert_eq!(directory.apply(&off), Answer::Done);
+        assert_eq!(machine.apply(&take_offline), Response::Done);
         let lock = |client| Request::Lock { name: "printer".into(), client: NodeId(client), number: 7, expires_at: -5 };
-        assert_eq!([3, 4].map(|client| directory.apply(&lock(client))), [Answer::Locked(1), Answer::Queued]);
-        directory.events.clear();
-        directory.registered.clear();
-        assert_eq!(Directory::decode(&directory.encode()), directory);
-        let gone = Request::Deregister { service: "users".into(), address: "c1".into() };
-        assert_eq!((directory.apply(&gone), directory.apply(&gone)), (Answer::Done, Answer::Absent));
-        assert!(directory.has_service(&"orders".into()) && !directory.has_service(&"users".into()));
+        assert_eq!([3, 4].map(|client| machine.apply(&lock(client))), [Response::Locked(1), Response::Queued]);
+        machine.lock_events.clear();
+        machine.registered_services.clear();
+        assert_eq!(StateMachine::decode(&machine.encode()), machine);
+        let deregister = Request::Deregister { service: "users".into(), address: "c1".into() };
+        assert_eq!((machine.apply(&deregister), machine.apply(&deregister)), (Response::Done, Response::Absent));
+        assert!(machine.has_service(&"orders".into()) && !machine.has_service(&"users".into()));
     }
 }
