@@ -120,7 +120,7 @@ const OWN_OPTIONS: [OptionSpec; 21] = [
 pub const OPTIONS: [OptionSpec; OWN_OPTIONS.len() + services::config::OPTIONS.len()] =
     concat(&OWN_OPTIONS, &services::config::OPTIONS);
 
-const OWN_FLAWS: [SeededBug; 7] = [
+const OWN_SEEDED_BUGS: [SeededBug; 7] = [
     SeededBug {
         name: "no_lock_delay",
         title: "No lock-delay: a key can be acquired as soon as its session is invalidated",
@@ -165,8 +165,8 @@ const OWN_FLAWS: [SeededBug; 7] = [
     },
 ];
 
-pub const FLAWS: [SeededBug; OWN_FLAWS.len() + services::config::SEEDED_BUGS.len()] =
-    concat(&OWN_FLAWS, &services::config::SEEDED_BUGS);
+pub const SEEDED_BUGS: [SeededBug; OWN_SEEDED_BUGS.len() + services::config::SEEDED_BUGS.len()] =
+    concat(&OWN_SEEDED_BUGS, &services::config::SEEDED_BUGS);
 
 pub const CATALOG_CORRECTED: &str = "catalog corrected";
 pub const SERF_CRITICAL: &str = "serfHealth critical";
@@ -185,7 +185,7 @@ pub const SESSION_EXPIRED: &str = "session expired";
 pub const WRITE_ACCEPTED: &str = "write accepted";
 pub const WRITE_REJECTED: &str = "write rejected";
 
-const OWN: [Milestone; 14] = [
+const OWN_MILESTONES: [Milestone; 14] = [
     Milestone { name: LOCK_ACQUIRED, title: "An agent learned that it acquired a lock" },
     Milestone { name: LOCK_RELEASED, title: "An agent released its lock" },
     Milestone { name: LOCK_LOST, title: "An agent learned that it lost its lock" },
@@ -217,19 +217,22 @@ const OWN: [Milestone; 14] = [
     Milestone { name: SWITCHED_SERVER, title: "An agent switched to another server" },
 ];
 
-const RAFT: &[Milestone] = raft::config::MILESTONES;
-const GOSSIP: &[Milestone] = swim::config::MILESTONES;
-const WITH_GOSSIP: [Milestone; RAFT.len() + GOSSIP.len()] = concat(RAFT, GOSSIP);
-const WITHOUT_SERVICES: [Milestone; WITH_GOSSIP.len() + OWN.len()] = concat(&WITH_GOSSIP, &OWN);
+const RAFT_MILESTONES: &[Milestone] = raft::config::MILESTONES;
+const GOSSIP_MILESTONES: &[Milestone] = swim::config::MILESTONES;
+const EMBEDDED_MILESTONES: [Milestone; RAFT_MILESTONES.len() + GOSSIP_MILESTONES.len()] =
+    concat(RAFT_MILESTONES, GOSSIP_MILESTONES);
+const MILESTONES_WITHOUT_SERVICES: [Milestone; EMBEDDED_MILESTONES.len() + OWN_MILESTONES.len()] =
+    concat(&EMBEDDED_MILESTONES, &OWN_MILESTONES);
 
-pub const MILESTONES: [Milestone; WITHOUT_SERVICES.len() + services::config::MILESTONES.len()] =
-    concat(&WITHOUT_SERVICES, &services::config::MILESTONES);
+pub const MILESTONES: [Milestone; MILESTONES_WITHOUT_SERVICES.len() + services::config::MILESTONES.len()] =
+    concat(&MILESTONES_WITHOUT_SERVICES, &services::config::MILESTONES);
 
+/// The enabled seeded bugs. [`SEEDED_BUGS`] describes them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Flaws {
+pub struct Bugs {
     pub no_lock_delay: bool,
     pub session_without_checks: bool,
-    pub lock_index_anew: bool,
+    pub fences_with_lock_index: bool,
     pub renews_at_one_server: bool,
     pub renewal_not_forwarded: bool,
     pub watch_skips_changes: bool,
@@ -242,6 +245,7 @@ const RECONNECT_TIMEOUT: Span = Span::seconds(72 * 3_600);
 /// Consul raises Serf's `LeavePropagateDelay` from 1 s.
 const LEAVE_PROPAGATE_DELAY: Span = Span::seconds(3);
 
+/// The parsed options of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Config {
     pub raft: raft::Config,
@@ -268,7 +272,7 @@ pub struct Config {
     pub monitor_retries: u64,
     pub monitor_retry_time: Span,
     pub has_lock_watchdog: bool,
-    pub flaws: Flaws,
+    pub bugs: Bugs,
 }
 
 impl Config {
@@ -307,7 +311,7 @@ impl Config {
             is_wan_pool: true,
             ..swim::Config::wan()
         });
-        let seconds = |name| settings.span(name).0.div_ceil(1_000_000);
+        let seconds = |node_name| settings.span(node_name).0.div_ceil(1_000_000);
         Config {
             raft,
             lan,
@@ -328,10 +332,10 @@ impl Config {
             monitor_retries: settings.number("monitor_retries"),
             monitor_retry_time: settings.span("monitor_retry_time"),
             has_lock_watchdog: settings.is("lock_watchdog", "on"),
-            flaws: Flaws {
+            bugs: Bugs {
                 no_lock_delay: settings.has_bug("no_lock_delay"),
                 session_without_checks: settings.has_bug("session_without_checks"),
-                lock_index_anew: settings.has_bug("lock_index_anew"),
+                fences_with_lock_index: settings.has_bug("lock_index_anew"),
                 renews_at_one_server: settings.has_bug("renews_at_one_server"),
                 renewal_not_forwarded: settings.has_bug("renewal_not_forwarded"),
                 watch_skips_changes: settings.has_bug("watch_skips_changes"),
@@ -340,6 +344,7 @@ impl Config {
         }
     }
 
+    /// Returns the ID of the protected resource, which exists only if there are clients.
     pub fn resource(&self) -> NodeId {
         NodeId(self.lan.agents)
     }
@@ -366,12 +371,12 @@ impl Config {
     }
 
     /// A node's name in the catalog.
-    pub fn name(&self, id: NodeId) -> Word {
+    pub fn node_name(&self, id: NodeId) -> Word {
         super::Consul::roster(self).name(id).into()
     }
 
     /// Sends an output to the ghost, unless the node is in dc2. The properties cover dc1 only.
-    pub fn report(&self, output: Output, ctx: &mut Ctx<'_>) {
+    pub fn report_to_ghost(&self, output: Output, ctx: &mut Ctx<'_>) {
         if self.datacenter(ctx.me()) == Datacenter::Dc1 {
             ctx.output(output);
         }

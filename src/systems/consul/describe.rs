@@ -1,4 +1,4 @@
-//! The system's presentation on the page.
+//! The system's views, scenarios and glossary, for the page and the command line.
 
 mod catalog;
 mod history;
@@ -19,7 +19,7 @@ use text::{Text, text};
 use super::client::Client;
 use super::message::Frame;
 use super::rpc::Method;
-use super::store::Body;
+use super::store::ReplyBody;
 use super::{Consul, Message, Node, Operation, Outcome, Timer};
 
 const SCENARIOS: &[(&str, &str)] = &[
@@ -72,7 +72,7 @@ const SCENARIOS: &[(&str, &str)] = &[
     ("rolling_restart_loses", scenario!("scenarios/rolling_restart_loses.txt")),
 ];
 
-const OWN_NAMES: [(&str, &str); 18] = [
+const OWN_GLOSSARY: [(&str, &str); 18] = [
     ("agent", "The Consul process on each node; it owns the node's service registrations and health checks"),
     ("catalog", "The servers' replicated record of all nodes, services and their health"),
     ("gossip", "The SWIM protocol by which agents track membership and detect failures, without a coordinator"),
@@ -105,8 +105,8 @@ const OWN_NAMES: [(&str, &str); 18] = [
     ("term", "Raft's election number, shown as t4; a term has at most one leader"),
 ];
 
-const NAMES: [(&str, &str); OWN_NAMES.len() + services::describe::GLOSSARY.len()] =
-    concat(&OWN_NAMES, &services::describe::GLOSSARY);
+const GLOSSARY: [(&str, &str); OWN_GLOSSARY.len() + services::describe::GLOSSARY.len()] =
+    concat(&OWN_GLOSSARY, &services::describe::GLOSSARY);
 
 impl Describe for Consul {
     const FUZZ_FORGET: bool = true;
@@ -138,32 +138,32 @@ impl Describe for Consul {
     const START_FLAGS: &'static [(&'static str, &'static str)] = crate::input::START_FLAGS;
     const SCENARIOS: &'static [(&'static str, &'static str)] = SCENARIOS;
 
-    const GLOSSARY: &'static [(&'static str, &'static str)] = &NAMES;
+    const GLOSSARY: &'static [(&'static str, &'static str)] = &GLOSSARY;
 
     const STORES: &'static [StoreMode] = history::STORES;
 
-    fn response_text(answer: &Outcome) -> Text {
-        answer.text()
+    fn response_text(reply: &Outcome) -> Text {
+        reply.text()
     }
 
     fn replica_hashes(world: &World<Self>) -> Vec<u64> {
         replica_digests(world)
     }
 
-    fn checker_op(operation: &Operation, answer: Option<&Outcome>) -> Option<CheckerOp> {
-        history::said(operation, answer)
+    fn checker_op(operation: &Operation, reply: Option<&Outcome>) -> Option<CheckerOp> {
+        history::checker_op(operation, reply)
     }
 
     fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
-        nodes::view(world, id)
+        nodes::node_view(world, id)
     }
 
     fn message_view(world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
-        tag(world, body)
+        message_view(world, body)
     }
 
     fn legend() -> Vec<LegendLine> {
-        let line = |shape, fill, words: &'static str| LegendLine { shape, fill, label: words.into() };
+        let line = |shape, fill, label: &'static str| LegendLine { shape, fill, label: label.into() };
         let mut lines = raft_tags::legend();
         lines.push(line(Shape::Decision, Fill::Reply { positive: true }, "write, response"));
         lines.push(line(Shape::Decision, Fill::Reply { positive: false }, "error response"));
@@ -249,11 +249,11 @@ impl Describe for Consul {
     }
 
     fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
-        let own = services::describe::node_actions(world, id);
-        if !own.is_empty() {
-            return own;
+        let service_actions = services::describe::node_actions(world, id);
+        if !service_actions.is_empty() {
+            return service_actions;
         }
-        let words: &[(&str, &str)] = match world.node(id) {
+        let commands: &[(&str, &str)] = match world.node(id) {
             Some(Node::Client(_)) => &[
                 ("Put", "put x 1"),
                 ("Get", "get x"),
@@ -268,9 +268,9 @@ impl Describe for Consul {
             ],
             _ => &[],
         };
-        words
+        commands
             .iter()
-            .map(|(word, input)| NodeAction { label: word, input: (*input).to_owned(), disabled_reason: None })
+            .map(|(label, input)| NodeAction { label, input: (*input).to_owned(), disabled_reason: None })
             .collect()
     }
 
@@ -291,7 +291,7 @@ fn clients(world: &World<Consul>) -> impl Iterator<Item = (NodeId, &Client)> {
     })
 }
 
-fn tag(world: &World<Consul>, body: &Message) -> MessageView {
+fn message_view(world: &World<Consul>, body: &Message) -> MessageView {
     let yes = Fill::Reply { positive: true };
     let no = Fill::Reply { positive: false };
     let mut rows = Vec::new();
@@ -310,7 +310,8 @@ fn tag(world: &World<Consul>, body: &Message) -> MessageView {
             }
             Frame::Response { response, .. } => {
                 rows.push(Row::new("index", response.answer.index));
-                let is_negative = matches!(response.answer.body, Body::Unchanged | Body::Renewed { exists: false });
+                let is_negative =
+                    matches!(response.answer.body, ReplyBody::Unchanged | ReplyBody::Renewed { exists: false });
                 (response.answer.to_string(), Shape::Decision, if is_negative { no } else { yes })
             }
             Frame::Error { error, .. } => {

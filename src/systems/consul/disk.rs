@@ -2,12 +2,13 @@
 
 use sim::{ProtocolTypes, concat};
 
-use crate::Log;
+use crate::StoreRaft;
 use crate::store::{Registration, Store};
 
-pub const SERVICES_FILE: u8 = Log::FILES.len() as u8;
-pub const FILES: [&str; Log::FILES.len() + 1] = concat(Log::FILES, &["services"]);
+pub const SERVICES_FILE: u8 = StoreRaft::FILES.len() as u8;
+pub const FILES: [&str; StoreRaft::FILES.len() + 1] = concat(StoreRaft::FILES, &["services"]);
 
+/// One write to the data directory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Record {
     Raft(raft::Record<Store>),
@@ -15,6 +16,7 @@ pub enum Record {
     Services(Vec<Registration>),
 }
 
+/// The durable state of an agent.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     pub raft: raft::Stable<Store>,
@@ -22,6 +24,7 @@ pub struct Stable {
 }
 
 impl Record {
+    /// Returns the index of the record's file.
     pub fn file(&self) -> u8 {
         match self {
             Record::Raft(record) => record.file(),
@@ -31,6 +34,7 @@ impl Record {
 }
 
 impl Stable {
+    /// Applies a record that has become durable.
     pub fn replay(&mut self, record: &Record) {
         match record {
             Record::Raft(record) => self.raft.replay(record),
@@ -38,6 +42,7 @@ impl Stable {
         }
     }
 
+    /// Deletes a file. Any of Raft's files takes all of Raft's state with it.
     pub fn erase(&mut self, file: u8) {
         if file == SERVICES_FILE {
             self.services.clear();

@@ -8,6 +8,7 @@ use crate::{Config, Consul, Ctx, Input, Message, Operation, Outcome, Record, Tim
 /// Each pool uses four channels, after those of Raft and of services.
 pub const LAN_CHANNEL: u8 = services::message::CHANNEL + 1;
 pub const WAN_CHANNEL: u8 = LAN_CHANNEL + 4;
+/// The first channel after those of the pools.
 pub const END_CHANNEL: u8 = WAN_CHANNEL + 4;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,7 +35,7 @@ pub fn classify(event: Event<Consul>, config: &Config) -> Result<(Pool, Event<Sw
     };
     Ok(match event {
         Event::Input(Input::ForceLeave(name)) => {
-            let member = (0..config.lan.agents).find(|id| config.name(NodeId(*id)) == name);
+            let member = (0..config.lan.agents).find(|id| config.node_name(NodeId(*id)) == name);
             // An unknown name becomes an id that is out of range, which Serf reports.
             (Pool::Lan, Event::Input(swim::Input::ForceLeave(NodeId(member.unwrap_or(config.lan.agents)))))
         }
@@ -47,9 +48,9 @@ pub fn classify(event: Event<Consul>, config: &Config) -> Result<(Pool, Event<Sw
             let (pool, channel) = split(channel);
             (pool, Event::Connected { peer, channel })
         }
-        Event::Disconnected { peer, channel: channel @ LAN_CHANNEL..END_CHANNEL, reason: why } => {
+        Event::Disconnected { peer, channel: channel @ LAN_CHANNEL..END_CHANNEL, reason } => {
             let (pool, channel) = split(channel);
-            (pool, Event::Disconnected { peer, channel, reason: why })
+            (pool, Event::Disconnected { peer, channel, reason })
         }
         event => return Err(event),
     })
@@ -59,7 +60,7 @@ pub fn classify(event: Event<Consul>, config: &Config) -> Result<(Pool, Event<Sw
 pub fn run(pool: Pool, step: &mut dyn FnMut(&mut Context<'_, Swim>), ctx: &mut Ctx<'_>) -> SerfEvents {
     let mut events = SerfEvents::default();
     let mut record = |output| match output {
-        swim::Output::Member { about, .. } => events.members.push(about),
+        swim::Output::Member { about: member, .. } => events.members.push(member),
         swim::Output::UserEvent => events.has_new_leader = true,
         _ => {}
     };
@@ -70,6 +71,7 @@ pub fn run(pool: Pool, step: &mut dyn FnMut(&mut Context<'_, Swim>), ctx: &mut C
     events
 }
 
+/// Starts this node's member of a pool.
 pub fn boot(pool: Pool, config: swim::Config, ctx: &mut Ctx<'_>) -> Agent {
     let mut agent = None;
     run(pool, &mut |ctx| agent = Some(Agent::boot(ctx.me(), config, ctx)), ctx);
@@ -77,6 +79,7 @@ pub fn boot(pool: Pool, config: swim::Config, ctx: &mut Ctx<'_>) -> Agent {
     agent
 }
 
+/// Passes one event to this node's member of a pool.
 pub fn step(pool: Pool, agent: &mut Agent, event: Event<Swim>, ctx: &mut Ctx<'_>) -> SerfEvents {
     let mut event = Some(event);
     run(pool, &mut |ctx| event.take().into_iter().for_each(|event| agent.step(event, ctx)), ctx)

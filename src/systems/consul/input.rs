@@ -11,6 +11,7 @@ use text::{Text, text};
 use crate::rpc::{Consistency, Datacenter, Method, Rpc};
 use crate::store::{Registration, Request};
 
+/// A script command for an agent.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Input {
     /// A request that the agent sends to a server.
@@ -49,6 +50,7 @@ pub enum Input {
 pub const START_FLAGS: &[(&str, &str)] =
     &[("restart n1 --peers n1 n2", "Start a server with a peers.json that replaces its Raft configuration")];
 
+/// An example and a description of each command.
 pub const COMMANDS: &[(&str, &str)] = &[
     ("c1 put x 1", "Write a key"),
     (
@@ -88,12 +90,12 @@ pub const COMMANDS: &[(&str, &str)] = &[
 
 const EXAMPLES: &str = "`put x 1`, `get x`, `register web`, `health web`, `watch x`, `lock printer`, `leave`";
 
-fn number(text: &str) -> Result<u64, Text> {
+fn parse_number(text: &str) -> Result<u64, Text> {
     text.parse().map_err(|_| text!("expected a number, found `{text}`"))
 }
 
 /// Parses a request to the store, without its flags.
-fn request(words: &[&str]) -> Option<Request> {
+fn parse_request(words: &[&str]) -> Option<Request> {
     Some(match *words {
         ["put", key, value] => Request::Put { key: key.into(), value: value.into(), flags: 0, cas: None },
         ["del", key] => Request::Delete { key: key.into(), cas: None },
@@ -114,9 +116,9 @@ fn request(words: &[&str]) -> Option<Request> {
 fn with_flag(mut rpc: Rpc, flag: &str) -> Result<Rpc, Text> {
     let is_read = rpc.is_read();
     match (&mut rpc.method, flag.split_once('=').unwrap_or((flag, ""))) {
-        (Method::Store(Request::Put { flags, .. }), ("--flags", text)) => *flags = number(text)?,
+        (Method::Store(Request::Put { flags, .. }), ("--flags", text)) => *flags = parse_number(text)?,
         (Method::Store(Request::Put { cas, .. } | Request::Delete { cas, .. }), ("--cas", text)) => {
-            *cas = Some(number(text)?);
+            *cas = Some(parse_number(text)?);
         }
         (_, (name @ ("--stale" | "--consistent"), "")) if is_read => {
             let consistency = if name == "--stale" { Consistency::Stale } else { Consistency::Consistent };
@@ -125,7 +127,7 @@ fn with_flag(mut rpc: Rpc, flag: &str) -> Result<Rpc, Text> {
             }
             rpc.consistency = consistency;
         }
-        (Method::Store(_), ("--index", text)) if is_read => rpc.index = number(text)?,
+        (Method::Store(_), ("--index", text)) if is_read => rpc.index = parse_number(text)?,
         (Method::Store(_), ("--wait", text)) if is_read => {
             rpc.wait = Span::parse(text)
                 .ok_or_else(|| text!("invalid wait time `{text}`: expected a duration such as `10s`"))?;
@@ -153,7 +155,7 @@ impl Input {
             ["operator", "raft", "remove-peer", server] => {
                 Some(Method::RemovePeer(raft::members::parse_server(server.strip_prefix("-id=").unwrap_or(server))?))
             }
-            _ => request(&words).map(Method::Store),
+            _ => parse_request(&words).map(Method::Store),
         };
         if let Some(method) = method {
             return flags.into_iter().try_fold(method.into(), with_flag).map(Input::Rpc);
@@ -229,6 +231,7 @@ impl fmt::Display for Input {
     }
 }
 
+/// The names and descriptions of the workloads.
 pub const WORKLOADS: &[(&str, &str)] = &[
     ("writes", "Puts a new value under one of three keys"),
     ("reads", "Gets one of three keys, rotating through the default, consistent and stale modes"),
@@ -238,6 +241,7 @@ pub const WORKLOADS: &[(&str, &str)] = &[
     ("dc1", "Alternates puts and consistent reads with --dc=dc1"),
 ];
 
+/// Returns a client's `ordinal`-th command, sampled with the random `bits`, or `None` if `kind` is unknown.
 pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Input> {
     let key = || Word::from(["x", "y", "z"][below(bits, 3) as usize]);
     let value = || Word::from(format!("{}{ordinal}", char::from(b'a' + (client.0 % 26) as u8)));

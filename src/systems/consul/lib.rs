@@ -1,11 +1,26 @@
 //! Consul: agents that track each other by gossip, and servers that replicate a catalog and a KV store with Raft.
 //!
-//! - Gossip ([swim]) decides which nodes are alive. The leader writes that to the catalog as each node's `serfHealth` check.
-//! - Each agent is the source of truth for its own services. Anti-entropy corrects the catalog every one to two minutes.
-//! - Agents send RPCs to one server, which forwards them to the leader or to another datacenter (`rpc`, [server]).
+//! [`Consul`] is the system. Each of its nodes is a [`server::Server`] (Raft over the [`store::Store`]), a client agent
+//! with its application, or the resource that a lock protects.
+//!
+//! - Gossip ([`swim`]) decides which nodes are alive. The leader writes that to the catalog as `serfHealth` checks.
+//! - Each agent is the source of truth for its services. Anti-entropy corrects the catalog every one to two minutes.
+//! - Agents send RPCs to one server, which forwards them to the leader or to another datacenter (`rpc`, [`server`]).
 //! - Locks, session renewal and watches are loops in the client library (`client`).
 //!
-//! `docs/systems/consul.md` lists the differences from Consul, common misconceptions, and how the model is validated.
+//! # Invariants
+//!
+//! - A key is held by at most one session, and that session is valid.
+//! - Session TTLs and lock-delays are not in the Raft log: the leader enforces them by its own clock.
+//! - After faults heal, the catalog matches the running nodes and their local services.
+//!
+//! The [`properties`] module lists all checked properties.
+//!
+//! # Sources
+//!
+//! <https://github.com/hashicorp/consul>, with hashicorp/raft, raft-autopilot, memberlist and serf. Comments name the
+//! corresponding upstream function or constant in parentheses. `docs/systems/consul.md` lists the differences from
+//! Consul, common misconceptions, and how the model is validated.
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
@@ -16,7 +31,7 @@ mod disk;
 mod ghost;
 mod gossip;
 mod input;
-pub mod invariants;
+pub mod properties;
 mod message;
 mod node;
 mod resource;
@@ -45,15 +60,16 @@ pub use input::Input;
 pub use message::Message;
 pub use node::Node;
 use rpc::{Datacenter, Rpc};
-use store::{Answer, Store};
+use store::{Store, StoreReply};
 
-/// The replicated store.
-type Log = Raft<Store>;
+/// Raft with the state store as its state machine.
+type StoreRaft = Raft<Store>;
 
 /// The Consul system.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Consul;
 
+/// A node's role in the roster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Role {
     Server,
@@ -63,6 +79,7 @@ pub enum Role {
     Service(services::Role),
 }
 
+/// The timers of all roles.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
     Raft(raft::Timer),
@@ -101,12 +118,12 @@ pub enum Timer {
     Write(u64),
 }
 
-/// An operation of the history.
+/// An operation in a client's history.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Operation {
     /// A request, with the datacenter that serves it.
     Rpc(Rpc, Datacenter),
-    Log(Call<Store>),
+    Raft(Call<Store>),
     Register {
         service: Word,
         has_check: bool,
@@ -121,9 +138,10 @@ pub enum Operation {
     Service(services::Operation),
 }
 
+/// The result of a successful [`Operation`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Outcome {
-    Store(Answer),
+    Store(StoreReply),
     /// The lock was acquired at this index.
     Locked(u64),
     Done,
@@ -135,7 +153,7 @@ impl fmt::Display for Operation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Operation::Rpc(rpc, _) => rpc.fmt(f),
-            Operation::Log(call) => call.fmt(f),
+            Operation::Raft(call) => call.fmt(f),
             Operation::Register { service, has_check } => {
                 Input::Register { service: service.clone(), has_check: *has_check }.fmt(f)
             }
@@ -152,11 +170,11 @@ impl Outcome {
     /// The result as it is shown to the user.
     fn text(&self) -> Text {
         match self {
-            Outcome::Store(answer) => answer.text(),
+            Outcome::Store(reply) => reply.text(),
             Outcome::Locked(index) => Text::data(format!("#{index}")),
             Outcome::Done => text!("ok"),
-            Outcome::Gossip(answer) => answer.text(),
-            Outcome::Service(answer) => Text::data(answer),
+            Outcome::Gossip(reply) => reply.text(),
+            Outcome::Service(reply) => Text::data(reply),
         }
     }
 }
@@ -167,6 +185,7 @@ impl fmt::Display for Outcome {
     }
 }
 
+/// The context through which a node sends messages, sets timers and writes to disk.
 pub type Ctx<'a> = Context<'a, Consul>;
 
 impl ProtocolTypes for Consul {
@@ -211,7 +230,7 @@ impl ProtocolTypes for Consul {
 
     fn timer_name(timer: &Timer) -> String {
         match timer {
-            Timer::Raft(timer) => <Log as ProtocolTypes>::timer_name(timer),
+            Timer::Raft(timer) => <StoreRaft as ProtocolTypes>::timer_name(timer),
             Timer::Gossip(timer) => <Swim as ProtocolTypes>::timer_name(timer),
             Timer::Service(timer) => <Services as ProtocolTypes>::timer_name(timer),
             Timer::WanGossip(timer) => gossip::Wan::timer_name(timer),
@@ -233,7 +252,7 @@ impl ProtocolTypes for Consul {
     }
 }
 
-impl Embeds<Log> for Consul {
+impl Embeds<StoreRaft> for Consul {
     fn wrap_message(child: raft::Message<Store>) -> Message {
         Message::Raft(child)
     }
@@ -247,10 +266,10 @@ impl Embeds<Log> for Consul {
     }
 
     fn wrap_operation(child: Call<Store>) -> Operation {
-        Operation::Log(child)
+        Operation::Raft(child)
     }
 
-    fn wrap_response(child: Answer) -> Outcome {
+    fn wrap_response(child: StoreReply) -> Outcome {
         Outcome::Store(child)
     }
 }
@@ -294,7 +313,7 @@ impl Protocol for Consul {
     }
 
     fn seeded_bugs() -> &'static [SeededBug] {
-        &config::FLAWS
+        &config::SEEDED_BUGS
     }
 
     fn milestones() -> &'static [Milestone] {
@@ -302,7 +321,7 @@ impl Protocol for Consul {
     }
 
     fn properties() -> &'static [Property<Self>] {
-        &invariants::CLAIMS
+        &properties::PROPERTIES
     }
 
     fn configure(settings: &Settings) -> Config {
@@ -341,7 +360,7 @@ impl Protocol for Consul {
     }
 
     fn is_listening(node: &Node, channel: u8) -> bool {
-        node.listens(channel)
+        node.is_listening(channel)
     }
 
     fn parse_input(text: &str) -> Result<Input, Text> {
@@ -362,7 +381,7 @@ impl Protocol for Consul {
 
     const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
 
-    fn observe(ghost: &mut Ghost, seen: Observation<'_, Self>) {
-        ghost.witness(&seen);
+    fn observe(ghost: &mut Ghost, observation: Observation<'_, Self>) {
+        ghost.observe(&observation);
     }
 }

@@ -4,9 +4,10 @@ use machines::key_value::Word;
 use sim::{ProtocolTypes, Route, concat};
 
 use crate::rpc::{Method, Response, Rpc, RpcError};
-use crate::store::{Body, Request, Store};
-use crate::{Log, gossip};
+use crate::store::{ReplyBody, Request, Store};
+use crate::{StoreRaft, gossip};
 
+/// A message between any two nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Message {
     Raft(raft::Message<Store>),
@@ -43,35 +44,42 @@ pub enum Frame {
     Pong,
 }
 
-const RAFT: &[&str] = <Log as ProtocolTypes>::MESSAGES;
-const GOSSIP: &[&str] = <swim::Swim as ProtocolTypes>::MESSAGES;
-const OWN: [&str; 9] =
+const RAFT_MESSAGES: &[&str] = <StoreRaft as ProtocolTypes>::MESSAGES;
+const GOSSIP_MESSAGES: &[&str] = <swim::Swim as ProtocolTypes>::MESSAGES;
+const OWN_MESSAGES: [&str; 9] =
     ["Query", "QueryResp", "RpcError", "KeepAlive", "KeepAliveResp", "Renew", "Renewed", "Write", "Written"];
 
 /// RPCs that write use the names of Raft's client messages.
 const CLIENT_REQUEST: u8 = 15;
 const CLIENT_RESPONSE: u8 = 16;
 
-const WITH_GOSSIP: [&str; RAFT.len() + GOSSIP.len()] = concat(RAFT, GOSSIP);
-const WITHOUT_SERVICES: [&str; WITH_GOSSIP.len() + OWN.len()] = concat(&WITH_GOSSIP, &OWN);
+const EMBEDDED_MESSAGES: [&str; RAFT_MESSAGES.len() + GOSSIP_MESSAGES.len()] = concat(RAFT_MESSAGES, GOSSIP_MESSAGES);
+const MESSAGES_WITHOUT_SERVICES: [&str; EMBEDDED_MESSAGES.len() + OWN_MESSAGES.len()] =
+    concat(&EMBEDDED_MESSAGES, &OWN_MESSAGES);
 
-pub const MESSAGES: [&str; WITHOUT_SERVICES.len() + services::message::MESSAGES.len()] =
-    concat(&WITHOUT_SERVICES, &services::message::MESSAGES);
+/// The message names, indexed by [`Message::kind`].
+pub const MESSAGES: [&str; MESSAGES_WITHOUT_SERVICES.len() + services::message::MESSAGES.len()] =
+    concat(&MESSAGES_WITHOUT_SERVICES, &services::message::MESSAGES);
 
 impl Message {
-    /// The message's position in [`MESSAGES`].
+    /// Returns the index of the message's name.
     pub fn kind(&self) -> u8 {
-        let own = match self {
+        let offset = match self {
             Message::Raft(message) => return message.kind(),
-            Message::Gossip(message) | Message::WanGossip(message) => return RAFT.len() as u8 + message.body.kind(),
-            Message::Service(message) => return WITHOUT_SERVICES.len() as u8 + message.kind(),
+            Message::Gossip(message) | Message::WanGossip(message) => {
+                return RAFT_MESSAGES.len() as u8 + message.body.kind();
+            }
+            Message::Service(message) => return MESSAGES_WITHOUT_SERVICES.len() as u8 + message.kind(),
             Message::Rpc { frame, .. } => match frame {
                 Frame::Request { rpc: Rpc { method: Method::RenewSession(_), .. }, .. } => 5,
                 Frame::Request { rpc, .. } if rpc.is_read() => 0,
                 Frame::Request { .. } => return CLIENT_REQUEST,
                 Frame::Response { response, .. } => match response.answer.body {
-                    Body::Found(_) | Body::Instances(_) | Body::NodeServices(_) | Body::Peers { .. } => 1,
-                    Body::Renewed { .. } => 6,
+                    ReplyBody::Found(_)
+                    | ReplyBody::Instances(_)
+                    | ReplyBody::NodeServices(_)
+                    | ReplyBody::Peers { .. } => 1,
+                    ReplyBody::Renewed { .. } => 6,
                     _ => return CLIENT_RESPONSE,
                 },
                 Frame::Error { .. } => 2,
@@ -81,7 +89,7 @@ impl Message {
             Message::Write { .. } => 7,
             Message::Written { .. } => 8,
         };
-        WITH_GOSSIP.len() as u8 + own
+        EMBEDDED_MESSAGES.len() as u8 + offset
     }
 
     pub fn route(&self) -> Route {
@@ -113,7 +121,7 @@ impl Message {
                         || matches!(rpc.method, Method::RenewSession(_) | Method::Store(Request::NodeServices(_)))
                 }
                 Frame::Response { response, .. } => {
-                    matches!(response.answer.body, Body::NodeServices(_) | Body::Renewed { exists: true })
+                    matches!(response.answer.body, ReplyBody::NodeServices(_) | ReplyBody::Renewed { exists: true })
                 }
                 Frame::Error { .. } => false,
                 Frame::Ping | Frame::Pong => true,

@@ -1,4 +1,4 @@
-//! The node types, and how Raft's and the services' generic code reaches into them.
+//! A node of any role, and the accessors that Raft and the services need.
 
 use raft::embedding::RaftSystem;
 use services::{Application, ServiceSystem};
@@ -11,6 +11,7 @@ use super::server::{Replica, Server};
 use super::store::Store;
 use super::{Config, Consul, Ctx, Ghost, Input, Message, Output, Role, Timer};
 
+/// The in-memory state of a running node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Node {
     Server(Box<Server>),
@@ -19,6 +20,7 @@ pub enum Node {
 }
 
 impl Node {
+    /// Starts a node. A server recovers Raft's state from `stable`, and a client agent its services.
     pub fn boot(role: Role, config: Config, stable: &Stable, ctx: &mut Ctx<'_>) -> Node {
         match role {
             Role::Server => Node::Server(Box::new(Server::boot(config, &stable.raft, ctx))),
@@ -26,7 +28,7 @@ impl Node {
             Role::Resource => Node::Resource(Box::default()),
             Role::Service(role) => {
                 let mut client = Client::boot(config, &stable.services, ctx);
-                client.start_part(role, ctx);
+                client.start_application(role, ctx);
                 Node::Client(Box::new(client))
             }
         }
@@ -42,10 +44,10 @@ impl Node {
     }
 
     /// Whether the node accepts connections on a channel. A stopped service instance does not.
-    pub fn listens(&self, channel: u8) -> bool {
+    pub fn is_listening(&self, channel: u8) -> bool {
         match self {
             Node::Client(client) if channel == services::message::CHANNEL => {
-                client.part.as_ref().is_some_and(|part| part.is_listening())
+                client.application.as_ref().is_some_and(|application| application.is_listening())
             }
             _ => true,
         }
@@ -118,7 +120,7 @@ impl ServiceSystem for Consul {
 
     fn application(node: &Node) -> Option<&Application> {
         match node {
-            Node::Client(client) => client.part.as_deref(),
+            Node::Client(client) => client.application.as_deref(),
             _ => None,
         }
     }

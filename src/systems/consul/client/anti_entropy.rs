@@ -1,7 +1,7 @@
 //! The agent's local services (`agent/local`) and their synchronization with the catalog (`agent/ae`).
 //!
-//! The agent is the source of truth. It writes each change to the catalog once. A periodic full sync repairs failed writes and
-//! undoes whatever else was written for its node.
+//! The agent is the source of truth. It writes each change to the catalog once. A periodic full sync repairs failed
+//! writes and reverts any other write for its node.
 
 use machines::key_value::Word;
 use sim::{Completion, OperationId, Span};
@@ -9,8 +9,8 @@ use sim::{Completion, OperationId, Span};
 use super::Client;
 use super::requests::Purpose;
 use crate::disk::{Record, SERVICES_FILE};
-use crate::rpc::{Consistency, Method, Rpc, RpcError, stagger};
-use crate::store::{Answer, Body, Registration, Request};
+use crate::rpc::{Consistency, Method, Rpc, RpcError, random_stagger};
+use crate::store::{Registration, ReplyBody, Request, StoreReply};
 use crate::{Ctx, Operation, Outcome, Timer, config};
 
 /// A full sync starts within this time after a server joins or a leader is elected (`serverUpIntv`).
@@ -18,6 +18,7 @@ const SERVER_UP_INTERVAL: Span = Span::seconds(3);
 /// A failed full sync is retried after one to two times this interval (`retryFailIntv`).
 const RETRY_FAIL_INTERVAL: Span = Span::seconds(15);
 
+/// The agent's services, and the progress of their synchronization (`local.State`).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct LocalState {
     pub services: Vec<LocalService>,
@@ -28,9 +29,10 @@ pub struct LocalState {
     /// Whether another full sync starts when the read of the current one ends.
     is_sync_due: bool,
     /// `register` operations, which return when their service's write has succeeded or failed.
-    registering: Vec<(Word, OperationId)>,
+    pending_registrations: Vec<(Word, OperationId)>,
 }
 
+/// A service that is registered with the agent (`local.ServiceState`).
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct LocalService {
     /// The catalog node: the agent's own, except with the seeded bug `registers_for_good`.
@@ -70,7 +72,7 @@ impl LocalState {
         self.services.iter().filter(is_registered).map(|local| &local.registration)
     }
 
-    fn find(&mut self, service: &str) -> Option<&mut LocalService> {
+    fn find_mut(&mut self, service: &str) -> Option<&mut LocalService> {
         self.services.iter_mut().find(|local| *local.registration.service == *service)
     }
 }
@@ -88,7 +90,7 @@ impl Client {
     /// Registers a service. A check starts as critical. The operation succeeds even if the catalog cannot be reached.
     pub(super) fn register(&mut self, service: Word, has_check: bool, ctx: &mut Ctx<'_>) {
         let operation = ctx.invoke(Operation::Register { service: service.clone(), has_check });
-        self.local.registering.push((service.clone(), operation));
+        self.local.pending_registrations.push((service.clone(), operation));
         let name = self.name.clone();
         self.add_service(&name, Registration { service, address: name.clone(), is_passing: !has_check }, ctx);
         self.persist_services(ctx);
@@ -102,7 +104,7 @@ impl Client {
 
     /// Sets the state of a service's check, or deregisters the service if `is_passing` is `None`.
     pub(super) fn update_service(&mut self, service: &str, is_passing: Option<bool>, ctx: &mut Ctx<'_>) {
-        let Some(local) = self.local.find(service).filter(|local| !local.is_deleted) else {
+        let Some(local) = self.local.find_mut(service).filter(|local| !local.is_deleted) else {
             return ctx.note("{0} has no local service {1}", [ctx.me().into(), service.into()]);
         };
         if is_passing == Some(local.registration.is_passing) {
@@ -139,7 +141,7 @@ impl Client {
 
     pub(super) fn on_service_synced(&mut self, rpc: &Rpc, is_ok: bool, ctx: &mut Ctx<'_>) {
         let Some(service) = service_of(rpc) else { return };
-        if let Some(local) = self.local.find(service) {
+        if let Some(local) = self.local.find_mut(service) {
             let request = local.request();
             if rpc.method != Method::Store(request.clone()) {
                 // The service changed while this write was pending.
@@ -149,7 +151,7 @@ impl Client {
             local.is_in_sync = is_ok;
         }
         self.local.services.retain(|local| !(local.is_deleted && local.is_in_sync));
-        self.local.registering.retain(|(other, operation)| {
+        self.local.pending_registrations.retain(|(other, operation)| {
             if other == service {
                 ctx.complete(*operation, Completion::Ok(Outcome::Done));
             }
@@ -164,7 +166,7 @@ impl Client {
     /// Sets the timer to between one and two intervals, unless a server event has set it to less.
     fn schedule_full_sync(&mut self, interval: Span, ctx: &mut Ctx<'_>) {
         if !self.local.is_triggered {
-            let delay = interval + stagger("anti-entropy", interval, ctx);
+            let delay = interval + random_stagger("anti-entropy", interval, ctx);
             ctx.set_timer(Timer::AntiEntropy, delay);
         }
     }
@@ -172,7 +174,7 @@ impl Client {
     /// A server joined or a leader was elected (`ServerUp`).
     pub(super) fn on_server_up(&mut self, ctx: &mut Ctx<'_>) {
         if !std::mem::replace(&mut self.local.is_triggered, true) {
-            let delay = stagger("server up", SERVER_UP_INTERVAL, ctx);
+            let delay = random_stagger("server up", SERVER_UP_INTERVAL, ctx);
             ctx.set_timer(Timer::AntiEntropy, delay);
         }
     }
@@ -189,9 +191,9 @@ impl Client {
     }
 
     /// Compares the catalog with the local services and writes the differences (`updateSyncState`).
-    pub(super) fn update_sync_state(&mut self, result: Result<Answer, RpcError>, ctx: &mut Ctx<'_>) {
+    pub(super) fn update_sync_state(&mut self, result: Result<StoreReply, RpcError>, ctx: &mut Ctx<'_>) {
         let is_sync_due = std::mem::take(&mut self.local.is_sync_due);
-        let Ok(Answer { body: Body::NodeServices(remote), .. }) = result else {
+        let Ok(StoreReply { body: ReplyBody::NodeServices(remote), .. }) = result else {
             return if is_sync_due { self.sync_full(ctx) } else { self.schedule_full_sync(RETRY_FAIL_INTERVAL, ctx) };
         };
         let mut has_drifted = false;
@@ -201,7 +203,7 @@ impl Client {
             local.is_in_sync = is_in_sync;
         }
         for registration in remote {
-            if self.local.find(&registration.service).is_none() {
+            if self.local.find_mut(&registration.service).is_none() {
                 has_drifted = true;
                 self.local
                     .services

@@ -8,10 +8,10 @@ use sim::{Completion, OperationId, Span};
 use text::Text;
 
 use super::Client;
-use super::requests::{Purpose, failure};
+use super::requests::{Purpose, failed_completion};
 use super::session::Session;
 use crate::rpc::{Consistency, Datacenter, Rpc, RpcError};
-use crate::store::{Answer, Body, LOCK_FLAG_VALUE, Request};
+use crate::store::{LOCK_FLAG_VALUE, ReplyBody, Request, StoreReply};
 use crate::{Ctx, Message, Operation, Outcome, Timer, config};
 
 /// The wait time of a waiter's blocking query (`DefaultLockWaitTime`).
@@ -21,6 +21,7 @@ const LOCK_RETRY_TIME: Span = Span::seconds(5);
 /// The application's timeout for a write to the resource.
 const WRITE_TIMEOUT: Span = Span::seconds(10);
 
+/// A lock that the application holds or waits for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Lock {
     pub id: u64,
@@ -37,6 +38,7 @@ pub struct Lock {
     operation: Option<OperationId>,
 }
 
+/// The steps of `Lock.Lock`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Phase {
     CreatingSession,
@@ -52,6 +54,7 @@ pub enum Phase {
 }
 
 impl Lock {
+    /// Whether the application believes that it holds the lock. Its session may already be invalid.
     pub fn is_held(&self) -> bool {
         matches!(self.phase, Phase::Held { .. })
     }
@@ -97,27 +100,33 @@ impl Client {
         self.call(rpc, Purpose::Lock(id), ctx);
     }
 
-    pub(super) fn on_lock_result(&mut self, id: u64, rpc: &Rpc, result: Result<Answer, RpcError>, ctx: &mut Ctx<'_>) {
+    pub(super) fn on_lock_result(
+        &mut self,
+        id: u64,
+        rpc: &Rpc,
+        result: Result<StoreReply, RpcError>,
+        ctx: &mut Ctx<'_>,
+    ) {
         let (config, value) = (self.config, self.name.clone());
         let Some(lock) = self.lock_mut(id) else {
             // The lock was cancelled while its session was being created.
-            if let Ok(Answer { body: Body::Session(session), .. }) = result {
+            if let Ok(StoreReply { body: ReplyBody::Session(session), .. }) = result {
                 self.destroy_session(session, ctx);
             }
             return;
         };
-        let Answer { index, body } = match (result, lock.phase) {
-            (Ok(answer), _) => answer,
+        let StoreReply { index, body } = match (result, lock.phase) {
+            (Ok(reply), _) => reply,
             (Err(error), Phase::Held { retries_left }) => return self.on_monitor_error(id, error, retries_left, ctx),
-            (Err(error), _) => return self.close_lock(id, failure(rpc, error), None, ctx),
+            (Err(error), _) => return self.close_lock(id, failed_completion(rpc, error), None, ctx),
         };
         let held = Phase::Held { retries_left: config.monitor_retries };
         match (lock.phase, body) {
-            (_, Body::Session(session)) => {
+            (_, ReplyBody::Session(session)) => {
                 lock.phase = Phase::Waiting;
                 self.start_renewal(id, session, ctx);
             }
-            (_, Body::Acquired(lock_index)) => {
+            (_, ReplyBody::Acquired(lock_index)) => {
                 (lock.phase, lock.wait_index, lock.acquired_at, lock.lock_index) = (held, 0, index, lock_index);
                 let key = Text::verbatim(&lock.key);
                 ctx.note(
@@ -129,7 +138,7 @@ impl Client {
                     ctx.complete(operation, Completion::Ok(Outcome::Locked(index)));
                 }
             }
-            (phase, Body::Found(entry)) => {
+            (phase, ReplyBody::Found(entry)) => {
                 let holder = entry.as_ref().and_then(|entry| entry.session);
                 match phase {
                     Phase::Held { .. } if holder == lock.session_id() => (lock.phase, lock.wait_index) = (held, index),
@@ -202,7 +211,7 @@ impl Client {
         }
         if let Some(session) = lock.session_id() {
             self.stop_renewal(id, session, ctx);
-            self.cancel(Purpose::Lock(id), ctx);
+            self.cancel_calls(Purpose::Lock(id), ctx);
             ctx.cancel_timer(Timer::Lock(id));
             if lock.is_held() || lock.phase == Phase::Acquiring {
                 let release = Request::Release { key: lock.key, value: self.name.clone(), session };
@@ -224,17 +233,17 @@ impl Client {
             return ctx.complete(operation, Completion::Failed("the resource is in the other datacenter"));
         }
         let acquired_at = lock.acquired_at;
-        let token = if self.config.flaws.lock_index_anew { lock.lock_index } else { acquired_at };
+        let token = if self.config.bugs.fences_with_lock_index { lock.lock_index } else { acquired_at };
         let id = self.next_id();
-        self.writes.push((id, operation));
+        self.pending_writes.push((id, operation));
         ctx.set_timer(Timer::Write(id), WRITE_TIMEOUT);
         ctx.send(self.config.resource(), Message::Write { id, token, acquired_at, value });
     }
 
     /// Completes a write to the resource; `is_accepted` is `None` after a timeout.
     pub(super) fn finish_write(&mut self, id: u64, is_accepted: Option<bool>, ctx: &mut Ctx<'_>) {
-        let Some(position) = self.writes.iter().position(|(other, _)| *other == id) else { return };
-        let (_, operation) = self.writes.remove(position);
+        let Some(position) = self.pending_writes.iter().position(|(other, _)| *other == id) else { return };
+        let (_, operation) = self.pending_writes.remove(position);
         ctx.cancel_timer(Timer::Write(id));
         let completion = match is_accepted {
             Some(true) => Completion::Ok(Outcome::Done),

@@ -1,7 +1,7 @@
 //! A client agent, together with the application on its node, which uses Consul's `api` library.
 
 pub mod anti_entropy;
-pub mod carrier;
+pub mod registry;
 pub mod lock;
 mod requests;
 mod session;
@@ -25,6 +25,7 @@ use crate::{Config, Consul, Ctx, Input, Message, Operation, Timer, config};
 /// Commands are dropped while this many RPCs are in progress.
 const MAX_CALLS: usize = 64;
 
+/// A running client agent and its application.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     config: Config,
@@ -43,14 +44,15 @@ pub struct Client {
     pub watches: Vec<Watch>,
     pub locks: Vec<Lock>,
     /// Writes to the resource that await a response.
-    writes: Vec<(u64, OperationId)>,
+    pending_writes: Vec<(u64, OperationId)>,
     /// The service instance, caller or scaler on this node.
-    pub part: Option<Box<Application>>,
+    pub application: Option<Box<Application>>,
 }
 
 impl Client {
+    /// Starts an agent with the `services` from its data directory. It joins the LAN pool and starts a full sync.
     pub fn boot(config: Config, services: &[Registration], ctx: &mut Ctx<'_>) -> Client {
-        let (name, server) = (config.name(ctx.me()), config.first_server(ctx.me()));
+        let (name, server) = (config.node_name(ctx.me()), config.first_server(ctx.me()));
         let mut servers = ServerList(config.raft.initial_voters(server).collect());
         servers.prefer(server);
         let mut client = Client {
@@ -65,8 +67,8 @@ impl Client {
             last_id: ctx.monotonic().0,
             watches: Vec::new(),
             locks: Vec::new(),
-            writes: Vec::new(),
-            part: None,
+            pending_writes: Vec::new(),
+            application: None,
         };
         client.sync_full(ctx);
         client
@@ -91,7 +93,7 @@ impl Client {
         for attempt in finished {
             self.on_attempt_finished(attempt, ctx);
         }
-        if let Some(server) = self.servers.find().filter(|server| *server != self.server) {
+        if let Some(server) = self.servers.find_server().filter(|server| *server != self.server) {
             self.server = server;
             ctx.note("{0} switches to server {1}", [ctx.me().into(), server.into()]);
             ctx.mark_as(config::SWITCHED_SERVER, "switched to server {0}", [server.into()]);
@@ -131,14 +133,14 @@ impl Client {
     }
 
     fn on_input(&mut self, input: Input, ctx: &mut Ctx<'_>) {
-        let words = || Text::verbatim(input.to_string());
+        let command_text = || Text::verbatim(input.to_string());
         match input {
             Input::Leave | Input::Stop if input == Input::Leave || self.config.clients_leave_on_terminate => {
                 self.step_gossip(Event::Input(swim::Input::Leave), ctx);
             }
             Input::Stop => ctx.exit(),
             _ if self.calls.len() >= MAX_CALLS => {
-                ctx.note("{0} drops `{1}`: too many pending requests", [ctx.me().into(), words().into()]);
+                ctx.note("{0} drops `{1}`: too many pending requests", [ctx.me().into(), command_text().into()]);
             }
             Input::Rpc(rpc) => {
                 let datacenter = rpc.datacenter.unwrap_or(self.config.datacenter(ctx.me()));
@@ -161,7 +163,7 @@ impl Client {
             Input::Service(_) => {
                 ctx.note(
                     "{0} ignores `{1}`: it is not a service instance or a caller",
-                    [ctx.me().into(), words().into()],
+                    [ctx.me().into(), command_text().into()],
                 );
             }
             Input::Leave | Input::Members | Input::ForceLeave(_) => {}

@@ -3,8 +3,8 @@
 use sim::{Completion, NodeId, OperationId, Time};
 
 use super::Client;
-use crate::rpc::{self, Datacenter, Finished, Method, Rpc, RpcError, RpcResult};
-use crate::store::{Body, Request};
+use crate::rpc::{self, Datacenter, FinishedAttempt, Method, Rpc, RpcError, RpcResult};
+use crate::store::{ReplyBody, Request};
 use crate::{Ctx, Outcome, Output, Timer};
 
 /// An RPC in progress, across its attempts.
@@ -13,10 +13,10 @@ pub struct Call {
     id: u64,
     pub(super) rpc: Rpc,
     pub(super) purpose: Purpose,
-    started: Time,
+    started_at: Time,
 }
 
-/// Where the result of a call goes.
+/// The receiver of a call's result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Purpose {
     User(OperationId),
@@ -38,7 +38,7 @@ pub enum Purpose {
 }
 
 /// The completion of an operation whose RPC failed.
-pub fn failure(rpc: &Rpc, error: RpcError) -> Completion<Outcome> {
+pub fn failed_completion(rpc: &Rpc, error: RpcError) -> Completion<Outcome> {
     if error.is_indeterminate() && !rpc.is_read() {
         Completion::Indeterminate(error.as_str())
     } else {
@@ -56,34 +56,39 @@ impl Client {
     /// Starts an RPC. If no server is known, its purpose gets the error before this returns.
     pub(super) fn call(&mut self, rpc: Rpc, purpose: Purpose, ctx: &mut Ctx<'_>) {
         let id = self.next_id();
-        self.calls.push(Call { id, rpc, purpose, started: ctx.monotonic() });
+        self.calls.push(Call { id, rpc, purpose, started_at: ctx.monotonic() });
         self.attempt(id, ctx);
     }
 
     pub(super) fn attempt(&mut self, id: u64, ctx: &mut Ctx<'_>) {
         let Some(call) = self.calls.iter().find(|call| call.id == id) else { return };
-        let is_pinned = self.config.flaws.renews_at_one_server && matches!(call.purpose, Purpose::Renew(_));
-        match if is_pinned { Some(self.config.first_server(ctx.me())) } else { self.servers.find() } {
+        let is_pinned = self.config.bugs.renews_at_one_server && matches!(call.purpose, Purpose::Renew(_));
+        match if is_pinned { Some(self.config.first_server(ctx.me())) } else { self.servers.find_server() } {
             Some(server) => self.pool.call(id, server, call.rpc.clone(), ctx),
-            None => self.finish(id, Err(RpcError::NoServers), ctx),
+            None => self.finish_call(id, Err(RpcError::NoServers), ctx),
         }
     }
 
-    /// After any error, the agent moves to the next server. It retries only what is safe to repeat.
-    pub(super) fn on_attempt_finished(&mut self, Finished { id, server, result }: Finished, ctx: &mut Ctx<'_>) {
+    /// Handles the end of an attempt. After any error, the agent moves to the next server. It retries only requests
+    /// that are safe to repeat.
+    pub(super) fn on_attempt_finished(
+        &mut self,
+        FinishedAttempt { id, server, result }: FinishedAttempt,
+        ctx: &mut Ctx<'_>,
+    ) {
         let Some(call) = self.calls.iter().find(|call| call.id == id) else { return };
         if let Err(error) = result {
             self.servers.notify_failed(server);
-            if call.rpc.can_retry(error, ctx.monotonic().since(call.started)) {
+            if call.rpc.can_retry(error, ctx.monotonic().since(call.started_at)) {
                 let delay = rpc::retry_delay(ctx);
                 return ctx.set_timer(Timer::Retry(id), delay);
             }
         }
-        self.finish(id, result, ctx);
+        self.finish_call(id, result, ctx);
     }
 
     /// Abandons the calls for a purpose.
-    pub(super) fn cancel(&mut self, purpose: Purpose, ctx: &mut Ctx<'_>) {
+    pub(super) fn cancel_calls(&mut self, purpose: Purpose, ctx: &mut Ctx<'_>) {
         self.calls.retain(|call| {
             if call.purpose == purpose {
                 self.pool.cancel(call.id, ctx);
@@ -93,7 +98,7 @@ impl Client {
         });
     }
 
-    fn finish(&mut self, id: u64, result: RpcResult, ctx: &mut Ctx<'_>) {
+    fn finish_call(&mut self, id: u64, result: RpcResult, ctx: &mut Ctx<'_>) {
         let Some(position) = self.calls.iter().position(|call| call.id == id) else { return };
         let Call { rpc, purpose, .. } = self.calls.remove(position);
         let entry = result.as_ref().ok().and_then(|response| response.entry);
@@ -111,8 +116,8 @@ impl Client {
                     }));
                 }
                 let completion = match result {
-                    Err(error) => failure(&rpc, error),
-                    Ok(answer) if answer.body != Body::Unchanged => Completion::Ok(Outcome::Store(answer)),
+                    Err(error) => failed_completion(&rpc, error),
+                    Ok(reply) if reply.body != ReplyBody::Unchanged => Completion::Ok(Outcome::Store(reply)),
                     Ok(_) if rpc.method == Method::Store(Request::Restore) => Completion::Failed("no snapshot saved"),
                     Ok(_) => Completion::Failed("CAS index mismatch"),
                 };
@@ -127,7 +132,7 @@ impl Client {
                 if let Some(operation) = unlock {
                     // `Lock.Unlock` ignores whether the session still held the key.
                     let completion =
-                        result.map_or_else(|error| failure(&rpc, error), |_| Completion::Ok(Outcome::Done));
+                        result.map_or_else(|error| failed_completion(&rpc, error), |_| Completion::Ok(Outcome::Done));
                     ctx.complete(operation, completion);
                 }
                 self.destroy_session(session, ctx);

@@ -1,6 +1,6 @@
 //! A lock's session and its renewal (`Session.RenewPeriodic` in `api/session.go`).
 //!
-//! The lock ignores how the renewal loop ends, so a holder is not told when the loop gives up.
+//! The lock ignores how the renewal loop ends, so a holder is not notified when the loop gives up.
 
 use sim::{Span, Time};
 
@@ -8,12 +8,13 @@ use super::Client;
 use super::requests::Purpose;
 use crate::ghost::SessionEvent;
 use crate::rpc::{Method, RpcError};
-use crate::store::{self, Answer, Behavior, Body, Request};
+use crate::store::{self, Behavior, ReplyBody, Request, StoreReply};
 use crate::{Ctx, Output, Timer, config};
 
 /// The pause after a failed renewal.
-const RENEW_RETRY: Span = Span::seconds(1);
+const RENEW_RETRY_DELAY: Span = Span::seconds(1);
 
+/// The client's view of a session.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Session {
     pub id: u64,
@@ -24,7 +25,7 @@ pub struct Session {
 impl Client {
     /// The settings of a new session.
     pub(super) fn session_entry(&self) -> store::Session {
-        let has_checks = !self.config.flaws.session_without_checks;
+        let has_checks = !self.config.bugs.session_without_checks;
         let service = self.local.registered(&self.name).next().filter(|_| has_checks && self.config.checks_service);
         store::Session {
             node: self.name.clone(),
@@ -40,7 +41,7 @@ impl Client {
     pub(super) fn start_renewal(&mut self, lock_id: u64, session: u64, ctx: &mut Ctx<'_>) {
         let Some(lock) = self.lock_mut(lock_id) else { return };
         lock.session = Some(Session { id: session, renewed_at: ctx.monotonic() });
-        if self.config.flaws.session_without_checks {
+        if self.config.bugs.session_without_checks {
             return;
         }
         let ttl = Span::seconds(self.config.session_ttl);
@@ -48,7 +49,7 @@ impl Client {
         if self.config.has_lock_watchdog {
             ctx.set_timer(Timer::Watchdog(lock_id), ttl);
         }
-        self.config.report(Output::Session { session, event: SessionEvent::Renewed }, ctx);
+        self.config.report_to_ghost(Output::Session { session, event: SessionEvent::Renewed }, ctx);
     }
 
     pub(super) fn renew_session(&mut self, lock_id: u64, ctx: &mut Ctx<'_>) {
@@ -58,13 +59,13 @@ impl Client {
     }
 
     /// A failed renewal is retried every second, until a whole TTL has passed without a successful one.
-    pub(super) fn on_renewal_result(&mut self, lock_id: u64, result: Result<Answer, RpcError>, ctx: &mut Ctx<'_>) {
+    pub(super) fn on_renewal_result(&mut self, lock_id: u64, result: Result<StoreReply, RpcError>, ctx: &mut Ctx<'_>) {
         let Some(Session { id: session, renewed_at }) = self.lock_mut(lock_id).and_then(|lock| lock.session.clone())
         else {
             return;
         };
         let event = match result {
-            Ok(Answer { body: Body::Renewed { exists: true }, .. }) => {
+            Ok(StoreReply { body: ReplyBody::Renewed { exists: true }, .. }) => {
                 return self.start_renewal(lock_id, session, ctx);
             }
             Ok(_) => {
@@ -74,22 +75,22 @@ impl Client {
             }
             Err(_) => {
                 let event = SessionEvent::RenewalFailed { known_servers: self.servers.0.clone() };
-                self.config.report(Output::Session { session, event }, ctx);
+                self.config.report_to_ghost(Output::Session { session, event }, ctx);
                 if ctx.monotonic().since(renewed_at) <= Span::seconds(self.config.session_ttl) {
-                    return ctx.set_timer(Timer::Renew(lock_id), RENEW_RETRY);
+                    return ctx.set_timer(Timer::Renew(lock_id), RENEW_RETRY_DELAY);
                 }
                 ctx.mark_as(config::SESSION_ENDED, "stops renewing session {0}", [session.into()]);
                 SessionEvent::Abandoned
             }
         };
-        self.config.report(Output::Session { session, event }, ctx);
+        self.config.report_to_ghost(Output::Session { session, event }, ctx);
     }
 
     pub(super) fn stop_renewal(&mut self, lock_id: u64, session: u64, ctx: &mut Ctx<'_>) {
-        self.cancel(Purpose::Renew(lock_id), ctx);
+        self.cancel_calls(Purpose::Renew(lock_id), ctx);
         ctx.cancel_timer(Timer::Renew(lock_id));
         ctx.cancel_timer(Timer::Watchdog(lock_id));
-        self.config.report(Output::Session { session, event: SessionEvent::Closed }, ctx);
+        self.config.report_to_ghost(Output::Session { session, event: SessionEvent::Closed }, ctx);
     }
 
     /// Tries once to destroy a session. If that fails, the session ends by its TTL.

@@ -7,16 +7,17 @@ use sim::Span;
 use text::Text;
 
 use super::Client;
-use super::carrier::SERVICE;
+use super::registry::SERVICE;
 use super::requests::Purpose;
 use crate::rpc::{Rpc, RpcError};
-use crate::store::{Answer, Body, Request};
+use crate::store::{ReplyBody, Request, StoreReply};
 use crate::{Ctx, Timer};
 
 /// The backoff is this interval times the square of the number of consecutive failures.
 const RETRY_INTERVAL: Span = Span::seconds(5);
 const MAX_BACKOFF: Span = Span::seconds(180);
 
+/// One watch plan.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Watch {
     id: u64,
@@ -24,7 +25,8 @@ pub struct Watch {
     /// The index from which the next query blocks; 0 does not block.
     pub index: u64,
     /// The result that was last delivered to the handler.
-    pub result: Option<Body>,
+    pub result: Option<ReplyBody>,
+    /// The number of consecutive errors.
     pub failures: u64,
 }
 
@@ -43,12 +45,12 @@ impl Client {
         }
     }
 
-    pub(super) fn on_watch_result(&mut self, id: u64, result: Result<Answer, RpcError>, ctx: &mut Ctx<'_>) {
+    pub(super) fn on_watch_result(&mut self, id: u64, result: Result<StoreReply, RpcError>, ctx: &mut Ctx<'_>) {
         let is_caller = self.is_caller();
         let Some(watch) = self.watches.iter_mut().find(|watch| watch.id == id) else { return };
         let query = || Text::verbatim(watch.request.to_string());
-        let answer = match result {
-            Ok(answer) => answer,
+        let reply = match result {
+            Ok(reply) => reply,
             Err(error) => {
                 (watch.index, watch.failures) = (0, watch.failures + 1);
                 let backoff = RETRY_INTERVAL.times(watch.failures * watch.failures).min(MAX_BACKOFF);
@@ -61,23 +63,26 @@ impl Client {
         };
         let is_resumed = std::mem::take(&mut watch.failures) > 0 && watch.result.is_some();
         // An index that goes back, as after a snapshot restore, is reset (`WaitIndexVal.Next`).
-        watch.index = if answer.index < watch.index { 0 } else { answer.index };
-        let is_changed = watch.result.as_ref() != Some(&answer.body);
-        let is_skipped = is_resumed && self.config.flaws.watch_skips_changes;
+        watch.index = if reply.index < watch.index { 0 } else { reply.index };
+        let is_changed = watch.result.as_ref() != Some(&reply.body);
+        let is_skipped = is_resumed && self.config.bugs.watch_skips_changes;
         if (is_changed || is_resumed) && !is_skipped {
             let is_discovery =
                 is_caller && matches!(&watch.request, Request::Instances { service, .. } if **service == *SERVICE);
             if !is_discovery {
-                let args = [ctx.me().into(), query().into(), answer.text().into(), answer.index.into()];
+                let args = [ctx.me().into(), query().into(), reply.text().into(), reply.index.into()];
                 if is_changed {
                     ctx.report("{0}'s watch on `{1}` returns: {2} (index {3})", args);
                 } else {
                     ctx.report("{0}'s watch on `{1}` returns an unchanged result: {2} (index {3})", args);
                 }
             }
-            watch.result = Some(answer.body.clone());
-            if let (Body::Instances(instances), true) = (answer.body, is_discovery && is_changed) {
-                self.set_instances(instances.iter().filter_map(|one| Address::parse(&one.address)).collect(), ctx);
+            watch.result = Some(reply.body.clone());
+            if let (ReplyBody::Instances(instances), true) = (reply.body, is_discovery && is_changed) {
+                self.set_instances(
+                    instances.iter().filter_map(|instance| Address::parse(&instance.address)).collect(),
+                    ctx,
+                );
             }
         }
         self.query_watch(id, ctx);

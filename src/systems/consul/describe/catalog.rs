@@ -8,7 +8,7 @@ use text::{Text, text};
 
 use crate::Consul;
 
-/// Unhealthy nodes are listed first, then nodes with services.
+/// The maximum number of rows. Unhealthy nodes are listed first, then nodes with services.
 const MAX_ROWS: usize = 40;
 
 pub fn tables(world: &World<Consul>) -> Vec<Table> {

@@ -1,15 +1,15 @@
-//! The read modes for the CAP comparison, and the history as the checker reads it.
+//! The read modes for the CAP comparison, and the mapping of operations for the linearizability checker.
 
 use checker_types::Value;
 use describe::{CheckerOp, StoreMode};
 
 use crate::rpc::{Datacenter, Method, Rpc};
-use crate::store::{Body, Request};
+use crate::store::{ReplyBody, Request};
 use crate::{Operation, Outcome};
 
-const fn store(manner: &'static str, read: &'static str) -> StoreMode {
+const fn store_profile(read_mode: &'static str, read: &'static str) -> StoreMode {
     StoreMode {
-        description: manner,
+        description: read_mode,
         options: &[("servers", "5"), ("clients", "4")],
         write: "put KEY VALUE",
         read,
@@ -17,11 +17,14 @@ const fn store(manner: &'static str, read: &'static str) -> StoreMode {
     }
 }
 
-pub const STORES: &[StoreMode] =
-    &[store("", "get KEY"), store("consistent reads", "get KEY --consistent"), store("stale reads", "get KEY --stale")];
+pub const STORES: &[StoreMode] = &[
+    store_profile("", "get KEY"),
+    store_profile("consistent reads", "get KEY --consistent"),
+    store_profile("stale reads", "get KEY --stale"),
+];
 
 /// Converts a plain KV operation for the checker. Keys in dc2 are registers of their own.
-pub fn said(operation: &Operation, answer: Option<&Outcome>) -> Option<CheckerOp> {
+pub fn checker_op(operation: &Operation, reply: Option<&Outcome>) -> Option<CheckerOp> {
     let Operation::Rpc(Rpc { method: Method::Store(request), .. }, datacenter) = operation else { return None };
     let prefix = if *datacenter == Datacenter::Dc2 { "dc2/" } else { "" };
     let pair = |key: &str, value: Value| Value::list([Value::text(&format!("{prefix}{key}")), value]);
@@ -29,14 +32,14 @@ pub fn said(operation: &Operation, answer: Option<&Outcome>) -> Option<CheckerOp
         Request::Put { key, value, cas: None, .. } => ("put", pair(key, Value::text(value))),
         Request::Delete { key, cas: None } => ("delete", pair(key, Value::Nil)),
         Request::Get(key) => {
-            let seen = match answer {
-                Some(Outcome::Store(answer)) => match &answer.body {
-                    Body::Found(entry) => entry.as_ref().map(|entry| Value::text(&entry.value)),
+            let value_read = match reply {
+                Some(Outcome::Store(reply)) => match &reply.body {
+                    ReplyBody::Found(entry) => entry.as_ref().map(|entry| Value::text(&entry.value)),
                     _ => None,
                 },
                 _ => None,
             };
-            ("get", pair(key, seen.unwrap_or_default()))
+            ("get", pair(key, value_read.unwrap_or_default()))
         }
         _ => return None,
     };

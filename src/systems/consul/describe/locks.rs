@@ -43,7 +43,7 @@ pub fn is_delayed(world: &World<Consul>, key: &Word) -> bool {
 }
 
 /// The locked keys, each with the time that its session has left on the leader's clock.
-pub fn queues(world: &World<Consul>, server: &Server) -> Vec<LockQueueView> {
+pub fn lock_queues(world: &World<Consul>, server: &Server) -> Vec<LockQueueView> {
     let store = &server.raft.machine;
     let now = world.host(server.raft.me).clock.monotonic(world.now());
     let held = store.keys.iter().filter_map(|(key, entry)| Some((key, entry.session?)));

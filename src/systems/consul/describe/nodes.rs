@@ -18,40 +18,40 @@ use crate::{Consul, Node, Role};
 /// The number of keys that the inspector lists.
 const MAX_KEYS: usize = 8;
 
-pub fn view(world: &World<Consul>, id: NodeId) -> NodeView {
-    let mut view = by_role(world, id);
+pub fn node_view(world: &World<Consul>, id: NodeId) -> NodeView {
+    let mut view = base_view(world, id);
     let member = |id| world.node(id).and_then(Node::lan);
-    if let Some(own) = member(id) {
-        view.call_streams.extend(suspicion_streams(own, world.roster().ids().filter_map(member)));
+    if let Some(agent) = member(id) {
+        view.call_streams.extend(suspicion_streams(agent, world.roster().ids().filter_map(member)));
         if view.detail.is_empty() {
-            view.detail = detail(world, own);
+            view.detail = detail(world, agent);
         }
     }
     view
 }
 
-fn by_role(world: &World<Consul>, id: NodeId) -> NodeView {
+fn base_view(world: &World<Consul>, id: NodeId) -> NodeView {
     match world.node(id) {
         Some(Node::Server(server)) => consul_server_view(world, server),
         Some(Node::Client(client)) => services::describe::node_view(world, id, client_view(world, id, client)),
         Some(Node::Resource(resource)) => resource_view(world, resource),
         None => match world.roster().get(id).role {
             Role::Server => disk_view(world, id),
-            Role::Client => plain("client"),
-            Role::Resource => plain("resource"),
+            Role::Client => role_view("client"),
+            Role::Resource => role_view("resource"),
             Role::Service(role) => services::describe::role_view(role),
         },
     }
 }
 
-fn plain(role: &'static str) -> NodeView {
+fn role_view(role: &'static str) -> NodeView {
     NodeView { label: role.into(), role: role.to_owned(), ..NodeView::default() }
 }
 
 /// The names of the members that an agent lists as failed.
-fn failed(world: &World<Consul>, member: &swim::Agent) -> String {
-    let everyone = world.roster().ids().filter(|id| id.0 < world.config().lan.agents);
-    let failed = everyone.filter(|id| member.peer(*id).status == Status::Failed);
+fn failed_members(world: &World<Consul>, member: &swim::Agent) -> String {
+    let agents = world.roster().ids().filter(|id| id.0 < world.config().lan.agents);
+    let failed = agents.filter(|id| member.peer(*id).status == Status::Failed);
     failed.map(|id| world.roster().name(id)).collect::<Vec<_>>().join(" ")
 }
 
@@ -60,25 +60,25 @@ fn consul_server_view(world: &World<Consul>, server: &Server) -> NodeView {
     let mut view = server_view(world, &server.raft);
     let mut rows = vec![Row::new("index", store.index)];
     rows.extend(store.keys.iter().take(MAX_KEYS).map(|(key, entry)| Row::new(format!("{key} ="), entry.value.clone())));
-    let failed = failed(world, &server.lan);
+    let failed = failed_members(world, &server.lan);
     if !failed.is_empty() {
         rows.push(Row::new("failed members", failed));
     }
-    if let Some(remote) = server.remote_servers.find() {
+    if let Some(remote) = server.remote_servers.find_server() {
         rows.push(Row::new("server in the other datacenter", Text::data(world.roster().name(remote))));
     }
     if server.is_leaving() {
         view.detail = text!("leaving");
     }
     rows.append(&mut view.rows);
-    let leads = leader(world).is_some_and(|leader| leader.me == server.raft.me);
-    NodeView { rows, queues: if leads { locks::queues(world, server) } else { Vec::new() }, ..view }
+    let is_leader = leader(world).is_some_and(|leader| leader.me == server.raft.me);
+    NodeView { rows, queues: if is_leader { locks::lock_queues(world, server) } else { Vec::new() }, ..view }
 }
 
 fn client_view(world: &World<Consul>, id: NodeId, client: &Client) -> NodeView {
     let link = if client.pool.is_connected(client.server) { "connected to" } else { "server (not connected)" };
     let server =
-        client.servers.find().map_or(text!("No known Consul servers"), |id| Text::data(world.roster().name(id)));
+        client.servers.find_server().map_or(text!("No known Consul servers"), |id| Text::data(world.roster().name(id)));
     let mut rows = vec![Row::new(link, server)];
     for local in &client.local.services {
         let state = match (local.is_deleted, local.is_in_sync, local.registration.is_passing) {
@@ -95,7 +95,7 @@ fn client_view(world: &World<Consul>, id: NodeId, client: &Client) -> NodeView {
             if watch.failures > 0 { text!("backing off") } else { text!("index {index}", index = watch.index) },
         ));
     }
-    let failed = failed(world, &client.lan);
+    let failed = failed_members(world, &client.lan);
     if !failed.is_empty() {
         rows.push(Row::new("failed members", failed));
     }
@@ -115,12 +115,12 @@ fn client_view(world: &World<Consul>, id: NodeId, client: &Client) -> NodeView {
 fn resource_view(world: &World<Consul>, resource: &Resource) -> NodeView {
     let token = |token: u64| format!("#{token}");
     let highest = token(resource.fence.highest);
-    let mut strip = ResourceLog::from_fence(&resource.fence, token, |id| world.roster().name(id));
-    strip.note = text!("highest token seen: {highest}");
+    let mut log = ResourceLog::from_fence(&resource.fence, token, |id| world.roster().name(id));
+    log.note = text!("highest token seen: {highest}");
     NodeView {
         label: text!("highest token {highest}"),
-        resource_log: Some(strip),
+        resource_log: Some(log),
         rows: vec![Row::new("highest token", highest)],
-        ..plain("resource")
+        ..role_view("resource")
     }
 }

@@ -1,7 +1,8 @@
 //! Checks that a session's TTL does not run out while its agent can reach a healthy cluster.
 //!
-//! The cluster is healthy while all running servers follow the same running leader and no fault is active, other than crashed
-//! processes. Consul promises no more: a renewal that waits for a silent server or for an election can miss the TTL.
+//! The cluster is healthy while all running servers follow the same running leader and no fault is active, other than
+//! crashed processes. Consul guarantees no more: a renewal that waits for a silent server or for an election can miss
+//! the TTL.
 
 use litemap::LiteMap;
 use sim::{CrashKind, Fault, NodeId, Observation, PropertyChecks, Span, Time, TraceEvent};
@@ -14,9 +15,10 @@ use crate::Consul;
 const SETTLE_TIME: Span = Span::seconds(10);
 /// The same for a fault that is never healed, and may leave a dead connection that only a keep-alive detects.
 const KEEP_ALIVE_TIME: Span = Span::seconds(40);
-/// A bandwidth limit of at least this many bytes per second is no fault.
-const AMPLE_BANDWIDTH: u64 = 1_000_000;
+/// A bandwidth limit of at least this many bytes per second does not count as a fault.
+const MIN_HEALTHY_BANDWIDTH: u64 = 1_000_000;
 
+/// A step in a session's life, reported by its agent or by the leader.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum SessionEvent {
     /// The agent learned that the session was created or renewed.
@@ -45,8 +47,9 @@ enum FaultKind {
     Hold,
 }
 
+/// Tracks the cluster's health, and the sessions that must not expire.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Sessions {
+pub struct SessionChecker {
     /// The agent of each session that is being renewed, if the cluster has been healthy since its last renewal.
     protected: LiteMap<u64, NodeId>,
     /// The leader that each running server knows.
@@ -56,7 +59,7 @@ pub struct Sessions {
     settled_at: Time,
 }
 
-impl Sessions {
+impl SessionChecker {
     /// The running leader, if all running servers follow it.
     fn agreed_leader(&self) -> Option<NodeId> {
         let leader = (*self.known_leaders.values().next()?)?;
@@ -64,16 +67,16 @@ impl Sessions {
         (is_agreed && self.known_leaders.contains_key(&leader)).then_some(leader)
     }
 
-    pub fn witness(&mut self, seen: &Observation<'_, Consul>, judgements: &mut PropertyChecks) {
-        let (node, now) = (seen.node, seen.now);
-        match seen.event {
+    pub fn observe(&mut self, observation: &Observation<'_, Consul>, checks: &mut PropertyChecks) {
+        let (node, now) = (observation.node, observation.now);
+        match observation.event {
             TraceEvent::Fault { fault } => self.on_fault(fault, now),
             TraceEvent::Paused => self.set_fault((FaultKind::Pause, node, node), true, now),
             TraceEvent::Resumed => self.set_fault((FaultKind::Pause, node, node), false, now),
             TraceEvent::Booted => self.set_fault((FaultKind::PowerLoss, node, node), false, now),
-            TraceEvent::Crashed { kind: how } => {
+            TraceEvent::Crashed { kind } => {
                 let was_server = self.known_leaders.remove(&node).is_some();
-                self.set_fault((FaultKind::PowerLoss, node, node), was_server && *how != CrashKind::Process, now);
+                self.set_fault((FaultKind::PowerLoss, node, node), was_server && *kind != CrashKind::Process, now);
                 self.set_fault((FaultKind::Pause, node, node), false, now);
                 let has_leader = self.agreed_leader().is_some();
                 self.protected.retain(|_, agent| has_leader && *agent != node);
@@ -83,7 +86,7 @@ impl Sessions {
                 self.protected.clear();
             }
             TraceEvent::Output { output: Output::Session { session, event } } => {
-                self.on_session_event(node, *session, event, now, judgements);
+                self.on_session_event(node, *session, event, now, checks);
             }
             _ => {}
         }
@@ -95,7 +98,7 @@ impl Sessions {
         id: u64,
         event: &SessionEvent,
         now: Time,
-        judgements: &mut PropertyChecks,
+        checks: &mut PropertyChecks,
     ) {
         let (agent, leader) = (self.protected.remove(&id), self.agreed_leader());
         let is_protected = match event {
@@ -111,7 +114,7 @@ impl Sessions {
         }
         if let Some(agent) = agent {
             let is_lost = matches!(event, SessionEvent::Abandoned | SessionEvent::Expired);
-            judgements.check(Invariant::SessionKept as u8, !is_lost, &[agent], || {
+            checks.check(Invariant::SessionKept as u8, !is_lost, &[agent], || {
                 text!("did not renew session {id} within its TTL, although it could reach a healthy cluster")
             });
         }
@@ -124,7 +127,7 @@ impl Sessions {
             Fault::Delay { from, to, by } => ((FaultKind::Latency, from, to), by > Span::ZERO),
             Fault::PacketLoss { from, to, percent } => ((FaultKind::Loss, from, to), percent > 0),
             Fault::LimitBandwidth { from, to, bandwidth } => {
-                ((FaultKind::Bandwidth, from, to), bandwidth.is_some_and(|limit| limit < AMPLE_BANDWIDTH))
+                ((FaultKind::Bandwidth, from, to), bandwidth.is_some_and(|limit| limit < MIN_HEALTHY_BANDWIDTH))
             }
             Fault::HoldLink { from, to } => ((FaultKind::Hold, from, to), true),
             Fault::ReleaseLink { from, to } => ((FaultKind::Hold, from, to), false),
@@ -141,7 +144,7 @@ impl Sessions {
             | Fault::StepClock { .. }
             | Fault::SetFailpoint { .. }
             | Fault::ClearFailpoints => return,
-            _ => return self.disturb(now + KEEP_ALIVE_TIME),
+            _ => return self.mark_unhealthy_until(now + KEEP_ALIVE_TIME),
         };
         self.set_fault(fault, is_active, now);
     }
@@ -150,11 +153,11 @@ impl Sessions {
         if is_active != self.faults.contains(&fault) {
             self.faults.retain(|other| *other != fault);
             self.faults.extend(is_active.then_some(fault));
-            self.disturb(now + SETTLE_TIME);
+            self.mark_unhealthy_until(now + SETTLE_TIME);
         }
     }
 
-    fn disturb(&mut self, until: Time) {
+    fn mark_unhealthy_until(&mut self, until: Time) {
         self.protected.clear();
         self.settled_at = self.settled_at.max(until);
     }

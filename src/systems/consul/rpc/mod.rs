@@ -9,10 +9,10 @@ use machines::Machine;
 use raft::log::EntryId;
 use sim::{NodeId, Span};
 
-pub use self::pool::{ConnPool, Finished, dial_channel};
+pub use self::pool::{ConnPool, FinishedAttempt, dial_channel};
 pub use self::router::ServerList;
 use crate::Ctx;
-use crate::store::{Answer, Request, Store};
+use crate::store::{Request, Store, StoreReply};
 
 /// How long a request is retried while there is no leader (`rpc_hold_timeout`).
 const RPC_HOLD_TIMEOUT: Span = Span::seconds(7);
@@ -36,6 +36,7 @@ pub struct Rpc {
     pub datacenter: Option<Datacenter>,
 }
 
+/// The endpoint that a request calls, with its arguments.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Method {
     /// A read or write of the replicated state.
@@ -48,6 +49,7 @@ pub enum Method {
     RemovePeer(NodeId),
 }
 
+/// The consistency mode of a read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Consistency {
     /// Served by the leader, without confirming that it is still the leader.
@@ -64,15 +66,17 @@ pub enum Datacenter {
     Dc2,
 }
 
+/// The result of a successful RPC.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Response {
-    pub answer: Answer,
-    /// The log entry that the answer reflects, for writes and consistent reads. Only the ghost uses it.
+    pub answer: StoreReply,
+    /// The log entry that the result reflects, for writes and consistent reads. Only the ghost uses it.
     pub entry: Option<EntryId>,
 }
 
 pub type RpcResult = Result<Response, RpcError>;
 
+/// The reason for which an RPC fails.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum RpcError {
     NoLeader,
@@ -117,8 +121,8 @@ impl RpcError {
     }
 }
 
-impl From<Answer> for Response {
-    fn from(answer: Answer) -> Response {
+impl From<StoreReply> for Response {
+    fn from(answer: StoreReply) -> Response {
         Response { answer, entry: None }
     }
 }
@@ -136,6 +140,7 @@ impl From<Request> for Rpc {
 }
 
 impl Rpc {
+    /// Whether the request leaves the replicated state unchanged. A session renewal does.
     pub fn is_read(&self) -> bool {
         match &self.method {
             Method::Store(request) => Store::is_read(request),
@@ -161,18 +166,18 @@ impl Rpc {
 }
 
 /// A random duration below `limit` (`lib.RandomStagger`).
-pub fn stagger(purpose: &'static str, limit: Span, ctx: &mut Ctx<'_>) -> Span {
+pub fn random_stagger(purpose: &'static str, limit: Span, ctx: &mut Ctx<'_>) -> Span {
     Span(ctx.random(purpose, limit.0.max(1)))
 }
 
 /// The delay before a retry. It is at least 1 ms, so that time advances even if every random value is 0.
 pub fn retry_delay(ctx: &mut Ctx<'_>) -> Span {
-    stagger("rpc retry", Span(RPC_HOLD_TIMEOUT.0 / JITTER_FRACTION), ctx).max(Span::millis(1))
+    random_stagger("rpc retry", Span(RPC_HOLD_TIMEOUT.0 / JITTER_FRACTION), ctx).max(Span::millis(1))
 }
 
 /// The time after which a blocking query returns without a change (`rpcQueryTimeout`).
 pub fn query_timeout(rpc: &Rpc, ctx: &mut Ctx<'_>) -> Span {
-    rpc.query_time() + stagger("query timeout", Span(rpc.query_time().0 / JITTER_FRACTION), ctx)
+    rpc.query_time() + random_stagger("query timeout", Span(rpc.query_time().0 / JITTER_FRACTION), ctx)
 }
 
 impl fmt::Display for Method {

@@ -9,7 +9,7 @@ use super::{JITTER_FRACTION, RPC_HOLD_TIMEOUT, Rpc, RpcError, RpcResult};
 use crate::message::{Frame, Message};
 use crate::{Consul, Ctx, Timer, gossip};
 
-/// `DefaultDialTimeout`
+/// How long a connection attempt may last (`DefaultDialTimeout`).
 const DIAL_TIMEOUT: Span = Span::seconds(10);
 /// yamux's `KeepAliveInterval`.
 const KEEP_ALIVE_INTERVAL: Span = Span::seconds(30);
@@ -21,12 +21,13 @@ pub fn dial_channel(from: NodeId, to: NodeId) -> u8 {
     if from > to { raft::message::CLIENT_CHANNEL } else { gossip::END_CHANNEL }
 }
 
+/// A node's outgoing connections, at most one per server, and the attempts in progress on them.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct ConnPool {
-    /// `rpc_client_timeout`
+    /// The timeout of an attempt that is not a blocking query (`rpc_client_timeout`).
     timeout: Span,
     connections: Vec<(NodeId, State)>,
-    pending: Vec<Pending>,
+    pending: Vec<PendingAttempt>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -37,7 +38,7 @@ enum State {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct Pending {
+struct PendingAttempt {
     id: u64,
     server: NodeId,
     /// The request, while it waits for the connection.
@@ -45,7 +46,7 @@ struct Pending {
 }
 
 /// The end of one attempt.
-pub struct Finished {
+pub struct FinishedAttempt {
     pub id: u64,
     pub server: NodeId,
     pub result: RpcResult,
@@ -74,7 +75,7 @@ impl ConnPool {
     }
 
     /// Changes a connection's state and sets the timer that ends that state.
-    fn enter(&mut self, server: NodeId, state: State, ctx: &mut Ctx<'_>) {
+    fn set_state(&mut self, server: NodeId, state: State, ctx: &mut Ctx<'_>) {
         self.connections.retain(|(peer, _)| *peer != server);
         self.connections.push((server, state));
         let timeout = match state {
@@ -93,16 +94,16 @@ impl ConnPool {
         };
         ctx.set_timer(Timer::Request(id), timeout);
         if self.state(server).is_none() {
-            self.enter(server, State::Dialing, ctx);
+            self.set_state(server, State::Dialing, ctx);
             ctx.connect(server, dial_channel(ctx.me(), server));
         }
-        self.pending.push(Pending { id, server, unsent: Some(rpc) });
+        self.pending.push(PendingAttempt { id, server, unsent: Some(rpc) });
         if self.is_connected(server) {
             self.flush(server, ctx);
         }
     }
 
-    /// Discards an attempt. The server is not told.
+    /// Discards an attempt without notifying the server.
     pub fn cancel(&mut self, id: u64, ctx: &mut Ctx<'_>) {
         self.pending.retain(|pending| pending.id != id);
         ctx.cancel_timer(Timer::Request(id));
@@ -120,20 +121,20 @@ impl ConnPool {
     pub fn step(
         &mut self,
         event: Event<Consul>,
-        finished: &mut Vec<Finished>,
+        finished: &mut Vec<FinishedAttempt>,
         ctx: &mut Ctx<'_>,
     ) -> Option<Event<Consul>> {
         match event {
             Event::Connected { peer, channel } if channel == dial_channel(ctx.me(), peer) => {
                 if self.state(peer) == Some(State::Dialing) {
-                    self.enter(peer, State::Open, ctx);
+                    self.set_state(peer, State::Open, ctx);
                     self.flush(peer, ctx);
                 }
             }
-            Event::Disconnected { peer, channel, reason: why } if channel == dial_channel(ctx.me(), peer) => {
+            Event::Disconnected { peer, channel, reason } if channel == dial_channel(ctx.me(), peer) => {
                 match self.state(peer) {
                     // The network's connect timeout stands for one SYN; the dialer keeps trying until its own timeout.
-                    Some(State::Dialing) if why == DisconnectReason::TimedOut => ctx.connect(peer, channel),
+                    Some(State::Dialing) if reason == DisconnectReason::TimedOut => ctx.connect(peer, channel),
                     Some(State::Dialing) => self.close(peer, RpcError::ConnectionRefused, finished, ctx),
                     Some(_) => self.close(peer, RpcError::Eof, finished, ctx),
                     None => {}
@@ -142,7 +143,7 @@ impl ConnPool {
             Event::Timer(Timer::KeepAlive(server)) => match self.state(server) {
                 Some(State::Dialing) => self.close(server, RpcError::DialTimeout, finished, ctx),
                 Some(State::Open) => {
-                    self.enter(server, State::AwaitingPong, ctx);
+                    self.set_state(server, State::AwaitingPong, ctx);
                     send(server, Frame::Ping, ctx);
                 }
                 Some(State::AwaitingPong) => {
@@ -153,7 +154,7 @@ impl ConnPool {
             },
             Event::Message { from, body: Message::Rpc { frame: Frame::Pong, .. } } => {
                 if self.state(from) == Some(State::AwaitingPong) {
-                    self.enter(from, State::Open, ctx);
+                    self.set_state(from, State::Open, ctx);
                 }
             }
             Event::Message { body: Message::Rpc { frame: Frame::Response { id, response }, .. }, .. } => {
@@ -171,15 +172,15 @@ impl ConnPool {
         None
     }
 
-    fn finish(&mut self, id: u64, result: RpcResult, finished: &mut Vec<Finished>, ctx: &mut Ctx<'_>) {
+    fn finish(&mut self, id: u64, result: RpcResult, finished: &mut Vec<FinishedAttempt>, ctx: &mut Ctx<'_>) {
         if let Some(server) = self.server_of(id) {
             self.cancel(id, ctx);
-            finished.push(Finished { id, server, result });
+            finished.push(FinishedAttempt { id, server, result });
         }
     }
 
     /// Closes a connection and fails all of its attempts.
-    fn close(&mut self, server: NodeId, error: RpcError, finished: &mut Vec<Finished>, ctx: &mut Ctx<'_>) {
+    fn close(&mut self, server: NodeId, error: RpcError, finished: &mut Vec<FinishedAttempt>, ctx: &mut Ctx<'_>) {
         self.connections.retain(|(peer, _)| *peer != server);
         ctx.cancel_timer(Timer::KeepAlive(server));
         ctx.close(server, dial_channel(ctx.me(), server));

@@ -8,7 +8,7 @@ pub struct ServerList(pub Vec<NodeId>);
 
 impl ServerList {
     /// The server for the next request (`FindServer`).
-    pub fn find(&self) -> Option<NodeId> {
+    pub fn find_server(&self) -> Option<NodeId> {
         self.0.first().copied()
     }
 
@@ -23,7 +23,7 @@ impl ServerList {
 
     /// Moves a server to the end if it is the first (`NotifyFailedServer`).
     pub fn notify_failed(&mut self, server: NodeId) {
-        if self.find() == Some(server) {
+        if self.find_server() == Some(server) {
             self.0.remove(0);
             self.0.push(server);
         }
@@ -32,7 +32,7 @@ impl ServerList {
     /// Rotates the list until it starts with `server`. Returns false if the server is not listed.
     pub fn prefer(&mut self, server: NodeId) -> bool {
         let is_listed = self.0.contains(&server);
-        while let Some(first) = self.find().filter(|first| is_listed && *first != server) {
+        while let Some(first) = self.find_server().filter(|first| is_listed && *first != server) {
             self.notify_failed(first);
         }
         is_listed

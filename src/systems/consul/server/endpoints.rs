@@ -7,7 +7,7 @@ use raft::{Reply, RequestError};
 use super::Server;
 use super::forwarding::CallState;
 use crate::rpc::{self, Consistency, Method, Response, Rpc, RpcError};
-use crate::store::{Answer, Body, Request, Store};
+use crate::store::{ReplyBody, Request, Store, StoreReply};
 use crate::{Ctx, Timer};
 
 impl Server {
@@ -17,26 +17,26 @@ impl Server {
             Method::Store(ref request) if Store::is_read(request) => return self.start_query(id, &rpc, ctx),
             Method::Store(Request::Acquire { key, .. }) if self.is_lock_delayed(&key, ctx.monotonic()) => {
                 ctx.note("{0} rejects a lock on \"{1}\" because of the lock-delay", [ctx.me().into(), key.into()]);
-                Body::Unchanged
+                ReplyBody::Unchanged
             }
-            Method::Store(request) => return self.ask_raft(id, raft::Call::Execute(request), ctx),
-            Method::RenewSession(session) => Body::Renewed { exists: self.reset_session_timer(session, ctx) },
+            Method::Store(request) => return self.submit_to_raft(id, raft::Call::Execute(request), ctx),
+            Method::RenewSession(session) => ReplyBody::Renewed { exists: self.reset_session_timer(session, ctx) },
             Method::ListPeers => {
                 let members = &self.raft.members;
-                Body::Peers { voters: members.voters.clone(), non_voters: members.learners.clone() }
+                ReplyBody::Peers { voters: members.voters.clone(), non_voters: members.learners.clone() }
             }
             Method::RemovePeer(peer) if self.raft.members.contains(peer) => {
-                return self.ask_raft(id, raft::Call::Change(Change(vec![ChangeStep::Remove(peer)])), ctx);
+                return self.submit_to_raft(id, raft::Call::Change(Change(vec![ChangeStep::Remove(peer)])), ctx);
             }
             Method::RemovePeer(_) => {
                 return self.respond(id, Err(RpcError::Rejected("id was not found in the Raft configuration")), ctx);
             }
         };
-        self.respond(id, Ok(Answer { index: self.raft.machine.index, body }.into()), ctx);
+        self.respond(id, Ok(StoreReply { index: self.raft.machine.index, body }.into()), ctx);
     }
 
-    /// Has Raft commit a write or verify the leadership for a read.
-    fn ask_raft(&mut self, id: u64, call: raft::Call<Store>, ctx: &mut Ctx<'_>) {
+    /// Submits a call to Raft, which commits a write or verifies the leadership for a read.
+    fn submit_to_raft(&mut self, id: u64, call: raft::Call<Store>, ctx: &mut Ctx<'_>) {
         if !self.raft.is_leader() {
             return self.respond(id, Err(RpcError::NotLeader), ctx);
         }
@@ -46,7 +46,9 @@ impl Server {
 
     pub(super) fn on_raft_reply(&mut self, id: u64, reply: Reply<Store>, ctx: &mut Ctx<'_>) {
         let error = match reply {
-            Reply::Done { response: Answer { body: Body::Rejected(reason), .. }, .. } => RpcError::Rejected(reason),
+            Reply::Done { response: StoreReply { body: ReplyBody::Rejected(reason), .. }, .. } => {
+                RpcError::Rejected(reason)
+            }
             Reply::Done { response: answer, at } => {
                 return self.respond_or_block(id, Response { answer, entry: Some(at) }, ctx);
             }
@@ -81,7 +83,7 @@ impl Server {
             return;
         };
         if consistency == Consistency::Consistent {
-            self.ask_raft(id, raft::Call::Execute(request), ctx);
+            self.submit_to_raft(id, raft::Call::Execute(request), ctx);
         } else {
             self.respond_or_block(id, self.raft.machine.read(&request).into(), ctx);
         }
@@ -106,9 +108,9 @@ impl Server {
             let (CallState::Blocked(last), Method::Store(request)) = (&call.state, &call.rpc.method) else {
                 return false;
             };
-            let answer = store.read(request);
-            let is_still_missing = answer.body == Body::Found(None) && answer.body == last.answer.body;
-            call.restores != store.restores || (answer != last.answer && !is_still_missing)
+            let reply = store.read(request);
+            let is_still_missing = reply.body == ReplyBody::Found(None) && reply.body == last.answer.body;
+            call.restores != store.restores || (reply != last.answer && !is_still_missing)
         });
         for id in woken {
             self.run_query(id, ctx);

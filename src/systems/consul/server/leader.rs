@@ -16,7 +16,7 @@ const RECONCILE_INTERVAL: Span = Span::seconds(60);
 
 /// The state that a server keeps for one term as the leader.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Leader {
+pub struct LeaderState {
     term: u32,
     /// Members are reconciled only after the log has been applied up to this index, so that the catalog is current.
     barrier: u64,
@@ -43,7 +43,7 @@ impl Server {
         }
         let Some(term) = term else { return };
         let barrier = self.raft.log.last().index;
-        let leader = self.leader.get_or_insert_with(|| Leader { term, barrier, ..Leader::default() });
+        let leader = self.leader.get_or_insert_with(|| LeaderState { term, barrier, ..LeaderState::default() });
         if self.raft.applied >= leader.barrier {
             if std::mem::replace(&mut leader.is_established, true) {
                 self.reconcile_members(ctx);
@@ -94,7 +94,7 @@ impl Server {
                     MemberStatus::Failed => {}
                 }
             }
-            let name = self.config.name(id);
+            let name = self.config.node_name(id);
             match (self.raft.machine.catalog.nodes.get(&name).map(|node| node.is_alive), status) {
                 (None, MemberStatus::Left)
                 | (Some(true), MemberStatus::Alive)
@@ -148,18 +148,18 @@ impl Server {
         self.with_raft(&mut |raft, ctx| is_started = raft.propose_own_change(Change(vec![step]), ctx), ctx);
         let Some(leader) = self.leader.as_mut().filter(|_| is_started) else { return };
         leader.changes.remove(0);
-        let (both, server) = ([ctx.me().into(), step.server().into()], [step.server().into()]);
+        let (note_args, server) = ([ctx.me().into(), step.server().into()], [step.server().into()]);
         match step {
             ChangeStep::AddLearner(_) => {
-                ctx.note("{0} adds {1} as a non-voter", both);
+                ctx.note("{0} adds {1} as a non-voter", note_args);
                 ctx.mark_as(config::NON_VOTER_ADDED, "{0} added as a non-voter", server);
             }
             ChangeStep::AddVoter(_) => {
-                ctx.note("{0} promotes {1} to voter after the stabilization time", both);
+                ctx.note("{0} promotes {1} to voter after the stabilization time", note_args);
                 ctx.mark_as(config::PROMOTED, "{0} promoted to voter", server);
             }
             ChangeStep::Remove(_) => {
-                ctx.note("{0} removes {1} from the Raft configuration", both);
+                ctx.note("{0} removes {1} from the Raft configuration", note_args);
                 ctx.mark_as(config::SERVER_REMOVED, "server {0} removed", server);
             }
         }

@@ -15,7 +15,7 @@ const RAFT_REMOVE_GRACE_PERIOD: Span = Span::seconds(5);
 
 /// The phases of a leave, in order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Leave {
+pub enum LeavePhase {
     TransferringLeadership,
     LeavingWan,
     LeavingLan,
@@ -30,34 +30,34 @@ impl Server {
 
     /// Whether the server has left gossip and fails RPCs with `No cluster leader`, which agents retry elsewhere.
     pub(super) fn is_draining(&self) -> bool {
-        self.leave >= Some(Leave::Draining)
+        self.leave >= Some(LeavePhase::Draining)
     }
 
     pub(super) fn start_leave(&mut self, ctx: &mut Ctx<'_>) {
         if self.leave.is_none() {
-            self.leave = Some(Leave::TransferringLeadership);
+            self.leave = Some(LeavePhase::TransferringLeadership);
             self.with_raft(&mut |raft, ctx| _ = raft.transfer_leadership(ctx), ctx);
         }
     }
 
-    /// Passes every phase that has finished.
+    /// Advances past every phase that has finished.
     pub(super) fn advance_leave(&mut self, ctx: &mut Ctx<'_>) {
-        if self.leave == Some(Leave::TransferringLeadership) && !self.raft.is_transferring() {
+        if self.leave == Some(LeavePhase::TransferringLeadership) && !self.raft.is_transferring() {
             // If the transfer failed, the leader removes itself.
             self.queue_change(ChangeStep::Remove(ctx.me()));
-            self.leave = Some(Leave::LeavingWan);
+            self.leave = Some(LeavePhase::LeavingWan);
             self.step_gossip(Pool::Wan, Event::Input(swim::Input::Leave), ctx);
         }
         let has_left_wan = self.wan.as_ref().is_none_or(|wan| wan.lifecycle == Lifecycle::Shutdown);
-        if self.leave == Some(Leave::LeavingWan) && has_left_wan {
-            self.leave = Some(Leave::LeavingLan);
+        if self.leave == Some(LeavePhase::LeavingWan) && has_left_wan {
+            self.leave = Some(LeavePhase::LeavingLan);
             self.step_gossip(Pool::Lan, Event::Input(swim::Input::Leave), ctx);
         }
-        if self.leave == Some(Leave::LeavingLan) && self.lan.lifecycle == Lifecycle::Shutdown {
-            self.leave = Some(Leave::Draining);
+        if self.leave == Some(LeavePhase::LeavingLan) && self.lan.lifecycle == Lifecycle::Shutdown {
+            self.leave = Some(LeavePhase::Draining);
             ctx.set_timer(Timer::Shutdown, LEAVE_DRAIN_TIME);
         }
-        if self.leave == Some(Leave::AwaitingRemoval)
+        if self.leave == Some(LeavePhase::AwaitingRemoval)
             && (self.raft.is_leader() || !self.raft.members.contains(ctx.me()))
         {
             gossip::exit(ctx);
@@ -65,8 +65,8 @@ impl Server {
     }
 
     pub(super) fn on_leave_timer(&mut self, ctx: &mut Ctx<'_>) {
-        if self.leave == Some(Leave::Draining) {
-            self.leave = Some(Leave::AwaitingRemoval);
+        if self.leave == Some(LeavePhase::Draining) {
+            self.leave = Some(LeavePhase::AwaitingRemoval);
             ctx.set_timer(Timer::Shutdown, RAFT_REMOVE_GRACE_PERIOD);
         } else {
             gossip::exit(ctx);

@@ -15,19 +15,21 @@ use swim::{Status, Swim};
 use text::Text;
 
 use self::forwarding::Call;
-pub use self::leader::Leader;
-use self::leave::Leave;
+pub use self::leader::LeaderState;
+use self::leave::LeavePhase;
 pub use self::sessions::LockDelays;
-use crate::client::carrier::SERVICE;
+use crate::client::registry::SERVICE;
 use crate::gossip::{self, Pool};
 use crate::message::{Frame, Message};
 use crate::rpc::{ConnPool, Datacenter, ServerList, dial_channel};
-use crate::store::{Body, Request, Store};
-use crate::{Config, Consul, Ctx, Input, Log, Output, Timer};
+use crate::store::{ReplyBody, Request, Store};
+use crate::{Config, Consul, Ctx, Input, Output, StoreRaft, Timer};
 
+/// A Raft server with the state store as its state machine.
 pub type Replica = raft::server::Server<Store>;
 type RaftCtx<'a> = raft::server::Ctx<'a, Store>;
 
+/// A running server agent.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Server {
     config: Config,
@@ -47,33 +49,34 @@ pub struct Server {
     /// Whether the server has known a leader since it started.
     has_known_leader: bool,
     /// Present while this server is the leader.
-    pub leader: Option<Leader>,
+    pub leader: Option<LeaderState>,
     pub lock_delays: LockDelays,
-    leave: Option<Leave>,
+    leave: Option<LeavePhase>,
     /// The store's index when blocking queries and session timers were last updated.
-    seen_index: u64,
+    processed_index: u64,
     /// The healthy instances of the demo service, as last reported to the ghost.
     healthy_instances: Vec<Word>,
 }
 
 /// Runs Raft code. The properties cover dc1 only, so the outputs of dc2's servers are dropped.
 fn embed_raft(config: &Config, step: &mut dyn FnMut(&mut RaftCtx<'_>), ctx: &mut Ctx<'_>) {
-    ctx.embed::<Log>(step, |output, ctx| config.report(Output::Raft(output), ctx));
+    ctx.embed::<StoreRaft>(step, |output, ctx| config.report_to_ghost(Output::Raft(output), ctx));
 }
 
 /// Converts an event for Raft; returns `None` for any other event.
-fn raft_event(event: Event<Consul>) -> Option<Event<Log>> {
+fn raft_event(event: Event<Consul>) -> Option<Event<StoreRaft>> {
     Some(match event {
         Event::Message { from, body: Message::Raft(body) } => Event::Message { from, body },
         Event::Timer(Timer::Raft(timer)) => Event::Timer(timer),
         Event::Durable { file, upto } => Event::Durable { file, upto },
         Event::Connected { peer, channel } => Event::Connected { peer, channel },
-        Event::Disconnected { peer, channel, reason: why } => Event::Disconnected { peer, channel, reason: why },
+        Event::Disconnected { peer, channel, reason } => Event::Disconnected { peer, channel, reason },
         _ => return None,
     })
 }
 
 impl Server {
+    /// Starts a server from Raft's files and joins the gossip pools. A spare exits again at its first start.
     pub fn boot(config: Config, stable: &raft::Stable<Store>, ctx: &mut Ctx<'_>) -> Server {
         let mut raft = None;
         embed_raft(&config, &mut |ctx| raft = Some(Replica::boot(config.raft, stable, ctx)), ctx);
@@ -82,7 +85,7 @@ impl Server {
             ctx.note("{0} is a spare and stays powered off", [ctx.me().into()]);
             ctx.exit();
         }
-        config.report(Output::KnownLeader(None), ctx);
+        config.report_to_ghost(Output::KnownLeader(None), ctx);
         let mut server = Server {
             config,
             raft,
@@ -97,7 +100,7 @@ impl Server {
             leader: None,
             lock_delays: LockDelays::default(),
             leave: None,
-            seen_index: 0,
+            processed_index: 0,
             healthy_instances: Vec::new(),
         };
         config.raft.server_ids().for_each(|id| server.update_route(id));
@@ -108,6 +111,7 @@ impl Server {
         self.config.datacenter(self.raft.me)
     }
 
+    /// Handles one event, then does the leader's pending work and delivers Raft's results.
     pub fn step(&mut self, event: Event<Consul>, ctx: &mut Ctx<'_>) {
         let mut finished = Vec::new();
         match gossip::classify(event, &self.config) {
@@ -125,7 +129,7 @@ impl Server {
         self.advance_leave(ctx);
         self.track_leader(ctx);
         self.run_leader_loop(ctx);
-        self.react_to_raft(ctx);
+        self.process_raft_results(ctx);
     }
 
     fn on_event(&mut self, event: Event<Consul>, ctx: &mut Ctx<'_>) {
@@ -204,21 +208,21 @@ impl Server {
         let (now, leader_term) = (ctx.monotonic(), self.raft.is_leader().then_some(self.raft.term));
         for change in std::mem::take(&mut self.raft.machine.lock_changes) {
             self.lock_delays.record(&change, now);
-            self.config.report(Output::LockChanged { change, at: now, leader_term }, ctx);
+            self.config.report_to_ghost(Output::LockChanged { change, at: now, leader_term }, ctx);
         }
     }
 
     /// Delivers Raft's replies, and updates everything that depends on the store.
-    fn react_to_raft(&mut self, ctx: &mut Ctx<'_>) {
+    fn process_raft_results(&mut self, ctx: &mut Ctx<'_>) {
         loop {
             let replies = self.raft.take_replies();
-            if replies.is_empty() && self.seen_index == self.raft.machine.index {
+            if replies.is_empty() && self.processed_index == self.raft.machine.index {
                 return;
             }
             for (id, reply) in replies {
                 self.on_raft_reply(id, reply, ctx);
             }
-            if std::mem::replace(&mut self.seen_index, self.raft.machine.index) != self.seen_index {
+            if std::mem::replace(&mut self.processed_index, self.raft.machine.index) != self.processed_index {
                 self.update_session_timers(ctx);
                 self.wake_queries(ctx);
                 self.report_dropped_instances(ctx);
@@ -226,10 +230,10 @@ impl Server {
         }
     }
 
-    /// Tells the ghost which instances this server no longer lists as healthy.
+    /// Reports to the ghost the instances that this server no longer lists as healthy.
     fn report_dropped_instances(&mut self, ctx: &mut Ctx<'_>) {
         let request = Request::Instances { service: SERVICE.into(), passing_only: true };
-        let Body::Instances(instances) = self.raft.machine.read(&request).body else { return };
+        let ReplyBody::Instances(instances) = self.raft.machine.read(&request).body else { return };
         let healthy = instances.into_iter().map(|instance| instance.address).collect();
         let mut dropped = std::mem::replace(&mut self.healthy_instances, healthy);
         dropped.retain(|address| !self.healthy_instances.contains(address));

@@ -18,6 +18,7 @@ const SESSION_TTL_MULTIPLIER: u64 = 2;
 pub struct LockDelays(LiteMap<Word, Time>);
 
 impl LockDelays {
+    /// Starts the lock-delay of a change, if it has one, and drops those that have ended.
     pub fn record(&mut self, change: &LockChange, now: Time) {
         self.0.retain(|_, until| *until > now);
         if change.lock_delay > 0 {
@@ -66,7 +67,7 @@ impl Server {
         if self.reset_session_timer(session, ctx) {
             ctx.note("{1} invalidates session {0}: its TTL expired", [session.into(), ctx.me().into()]);
             ctx.mark_as(config::SESSION_EXPIRED, "session {0} expired", [session.into()]);
-            self.config.report(Output::Session { session, event: SessionEvent::Expired }, ctx);
+            self.config.report_to_ghost(Output::Session { session, event: SessionEvent::Expired }, ctx);
             self.submit(&Request::DestroySession(session), ctx);
         }
     }
@@ -83,7 +84,7 @@ impl Server {
                 _ => {}
             }
         }
-        may_be_delayed && !self.config.flaws.no_lock_delay
+        may_be_delayed && !self.config.bugs.no_lock_delay
     }
 }
 

@@ -3,8 +3,8 @@
 use litemap::LiteMap;
 use machines::key_value::Word;
 
-use super::request::{Body, MemberStatus};
-use super::{Answer, Store};
+use super::request::{MemberStatus, ReplyBody};
+use super::{Store, StoreReply};
 
 /// A service on a node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
@@ -16,6 +16,7 @@ pub struct Registration {
     pub is_passing: bool,
 }
 
+/// A node's entry in the catalog.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct CatalogNode {
     /// Whether the node's `serfHealth` check is passing.
@@ -37,6 +38,7 @@ pub struct Instance {
     pub is_healthy: bool,
 }
 
+/// The nodes by name, with the indexes that blocking queries wait on.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Catalog {
     pub nodes: LiteMap<Word, CatalogNode>,
@@ -86,7 +88,7 @@ impl Store {
     }
 
     /// Lists a service's instances. The index is the service's, so it also changes for instances that are filtered out.
-    pub(super) fn instances(&self, service: &Word, passing_only: bool) -> Answer {
+    pub(super) fn instances(&self, service: &Word, passing_only: bool) -> StoreReply {
         let mut instances = Vec::new();
         for node in self.catalog.nodes.values() {
             let Some(registration) = node.registrations.get(service) else { continue };
@@ -96,11 +98,11 @@ impl Store {
             }
         }
         let index = self.catalog.services.get(service).copied().unwrap_or(1);
-        Answer { index, body: Body::Instances(instances) }
+        StoreReply { index, body: ReplyBody::Instances(instances) }
     }
 
-    pub(super) fn node_services(&self, node: &Word) -> Answer {
+    pub(super) fn node_services(&self, node: &Word) -> StoreReply {
         let registrations = self.catalog.nodes.get(node).map(|node| node.registrations.values().cloned().collect());
-        Answer { index: self.catalog.index, body: Body::NodeServices(registrations.unwrap_or_default()) }
+        StoreReply { index: self.catalog.index, body: ReplyBody::NodeServices(registrations.unwrap_or_default()) }
     }
 }

@@ -2,7 +2,7 @@
 //! nothing leaves it alone.
 
 pub mod catalog;
-mod coding;
+mod snapshot;
 mod request;
 mod sessions;
 #[cfg(test)]
@@ -17,12 +17,13 @@ use machines::key_value::Word;
 use sim::fingerprint::StableHasher;
 
 pub use self::catalog::{Catalog, CatalogNode, Instance, Registration};
-pub use self::request::{Answer, Body, MemberStatus, Request};
+pub use self::request::{MemberStatus, ReplyBody, Request, StoreReply};
 pub use self::sessions::{Behavior, LOCK_FLAG_VALUE, LockChange, Session};
 
 /// A KV entry.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
-pub struct Entry {
+#[inspect(name = "Entry")]
+pub struct KvEntry {
     pub value: Word,
     /// An opaque number for clients.
     pub flags: u64,
@@ -33,10 +34,11 @@ pub struct Entry {
     pub session: Option<u64>,
 }
 
+/// Raft's state machine (`state.Store`).
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Store {
     pub index: u64,
-    pub keys: LiteMap<Word, Entry>,
+    pub keys: LiteMap<Word, KvEntry>,
     /// The index of the last change of any key.
     kvs_index: u64,
     pub catalog: Catalog,
@@ -86,7 +88,7 @@ impl Store {
         }
         let modify_index = self.next_kvs_index();
         let (create_index, session) = old.as_ref().map_or((modify_index, None), |old| (old.create_index, old.session));
-        let entry = Entry { value: value.clone(), flags, create_index, modify_index, lock_index: 0, session };
+        let entry = KvEntry { value: value.clone(), flags, create_index, modify_index, lock_index: 0, session };
         self.keys.insert(key.clone(), entry);
         if old.is_some_and(|old| old.lock_index > 0) {
             self.record_lock_change(key, 0, true);
@@ -94,8 +96,8 @@ impl Store {
     }
 
     /// Restores the saved snapshot. Its entries keep their old indexes, while the store's index keeps growing.
-    fn restore(&mut self) -> Body {
-        let Some(saved) = self.saved.take() else { return Body::Unchanged };
+    fn restore(&mut self) -> ReplyBody {
+        let Some(saved) = self.saved.take() else { return ReplyBody::Unchanged };
         let (index, last_session_id, restores) = (self.index + 1, self.last_session_id, self.restores + 1);
         let lock_changes = std::mem::take(&mut self.lock_changes);
         *self = Store {
@@ -106,28 +108,28 @@ impl Store {
             lock_changes,
             ..(*saved).clone()
         };
-        Body::Done
+        ReplyBody::Done
     }
 
     /// Reads a key. The index of a missing key is that of the whole KV store.
-    fn get(&self, key: &Word) -> Answer {
+    fn get(&self, key: &Word) -> StoreReply {
         let entry = self.keys.get(key);
         let index = entry.map_or(self.kvs_index, |entry| entry.modify_index);
-        Answer { index, body: Body::Found(entry.cloned()) }
+        StoreReply { index, body: ReplyBody::Found(entry.cloned()) }
     }
 }
 
 impl Machine for Store {
     type Op = Request;
-    type Response = Answer;
+    type Response = StoreReply;
 
-    fn apply(&mut self, request: &Request) -> Answer {
-        let mut body = Body::Done;
+    fn apply(&mut self, request: &Request) -> StoreReply {
+        let mut body = ReplyBody::Done;
         match request {
             // Deleting a missing key succeeds, whatever the CAS index (`kvsDeleteCASTxn`).
             Request::Delete { key, .. } if !self.keys.contains_key(key) => {}
             Request::Put { key, cas, .. } | Request::Delete { key, cas } if !self.matches_cas(key, *cas) => {
-                body = Body::Unchanged;
+                body = ReplyBody::Unchanged;
             }
             Request::Put { key, value, flags, .. } => self.put(key, value, *flags),
             Request::Delete { key, .. } => {
@@ -151,19 +153,19 @@ impl Machine for Store {
             Request::Get(_) | Request::Instances { .. } | Request::NodeServices(_) => return self.read(request),
         }
         self.invalidate_unhealthy_sessions();
-        Answer { index: self.index, body }
+        StoreReply { index: self.index, body }
     }
 
     fn is_read(request: &Request) -> bool {
         matches!(request, Request::Get(_) | Request::Instances { .. } | Request::NodeServices(_))
     }
 
-    fn read(&self, request: &Request) -> Answer {
+    fn read(&self, request: &Request) -> StoreReply {
         match request {
             Request::Get(key) => self.get(key),
             Request::Instances { service, passing_only } => self.instances(service, *passing_only),
             Request::NodeServices(node) => self.node_services(node),
-            _ => Answer::default(),
+            _ => StoreReply::default(),
         }
     }
 
@@ -176,10 +178,10 @@ impl Machine for Store {
     }
 
     fn encode(&self) -> Vec<u8> {
-        coding::encode(self)
+        snapshot::encode(self)
     }
 
     fn decode(bytes: &[u8]) -> Store {
-        coding::decode(bytes)
+        snapshot::decode(bytes)
     }
 }

@@ -1,4 +1,4 @@
-//! Requests to the state store, and their answers.
+//! Requests to the state store, and their replies.
 
 use std::fmt;
 
@@ -7,10 +7,11 @@ use machines::key_value::Word;
 use sim::NodeId;
 use text::{Text, text};
 
-use super::Entry;
+use super::KvEntry;
 use super::catalog::{Instance, Registration};
 use super::sessions::{Behavior, Session};
 
+/// A request to the state store. With `cas`, a write applies only if the key has that `ModifyIndex`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Request {
     Put {
@@ -69,20 +70,23 @@ pub enum MemberStatus {
     Left,
 }
 
+/// The reply to a [`Request`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, text::Inspect)]
-pub struct Answer {
+#[inspect(name = "Answer")]
+pub struct StoreReply {
     /// The index from which a blocking query waits for the next change (`X-Consul-Index`).
     pub index: u64,
-    pub body: Body,
+    pub body: ReplyBody,
 }
 
+/// The part of a reply that depends on the request's type.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, text::Inspect)]
-pub enum Body {
+pub enum ReplyBody {
     #[default]
     Done,
     /// A check-and-set, acquire or release returned false.
     Unchanged,
-    Found(Option<Entry>),
+    Found(Option<KvEntry>),
     Session(u64),
     /// The key was locked, and has this `LockIndex`.
     Acquired(u64),
@@ -102,7 +106,7 @@ pub enum Body {
 }
 
 impl MemberStatus {
-    fn word(self) -> &'static str {
+    fn name(self) -> &'static str {
         match self {
             MemberStatus::Alive => "alive",
             MemberStatus::Failed => "failed",
@@ -111,7 +115,7 @@ impl MemberStatus {
     }
 }
 
-fn with_cas(f: &mut fmt::Formatter<'_>, cas: Option<u64>) -> fmt::Result {
+fn write_cas(f: &mut fmt::Formatter<'_>, cas: Option<u64>) -> fmt::Result {
     cas.map_or(Ok(()), |index| write!(f, " --cas={index}"))
 }
 
@@ -123,11 +127,11 @@ impl fmt::Display for Request {
                 if *flags > 0 {
                     write!(f, " --flags={flags}")?;
                 }
-                with_cas(f, *cas)
+                write_cas(f, *cas)
             }
             Request::Delete { key, cas } => {
                 write!(f, "del {key}")?;
-                with_cas(f, *cas)
+                write_cas(f, *cas)
             }
             Request::Get(key) => write!(f, "get {key}"),
             Request::Register { node, registration } => {
@@ -148,8 +152,8 @@ impl fmt::Display for Request {
             Request::Save => f.write_str("snapshot save"),
             Request::Restore => f.write_str("snapshot restore"),
             Request::Reconcile(members) => {
-                let words = members.iter().map(|(node, status)| format!("{node} {}", status.word()));
-                f.write_str(&words.collect::<Vec<_>>().join(", "))
+                let statuses = members.iter().map(|(node, status)| format!("{node} {}", status.name()));
+                f.write_str(&statuses.collect::<Vec<_>>().join(", "))
             }
             Request::Instances { service, passing_only: true } => write!(f, "health {service}"),
             Request::Instances { service, .. } => write!(f, "catalog {service}"),
@@ -158,30 +162,32 @@ impl fmt::Display for Request {
     }
 }
 
-impl Answer {
-    /// The answer as it is shown to the user.
+impl StoreReply {
+    /// The reply as it is shown to the user.
     pub fn text(&self) -> Text {
         let names = |ids: &[NodeId]| Text::data(ids.iter().map(|id| format!("n{}", id.0 + 1)).join(" "));
         match &self.body {
-            Body::Done | Body::Renewed { exists: true } => text!("ok"),
-            Body::Rejected(reason) => Text::from(*reason),
-            Body::Peers { voters, non_voters } if non_voters.is_empty() => names(voters),
-            Body::Peers { voters, non_voters } => {
+            ReplyBody::Done | ReplyBody::Renewed { exists: true } => text!("ok"),
+            ReplyBody::Rejected(reason) => Text::from(*reason),
+            ReplyBody::Peers { voters, non_voters } if non_voters.is_empty() => names(voters),
+            ReplyBody::Peers { voters, non_voters } => {
                 text!("{voters}, non-voters {non_voters}", voters = names(voters), non_voters = names(non_voters))
             }
-            Body::Unchanged => Text::verbatim("false"),
-            Body::Session(session) => text!("session {session}"),
-            Body::Acquired(lock_index) => text!("acquired, LockIndex {locked}", locked = lock_index),
-            Body::Found(None) | Body::Renewed { exists: false } => text!("not found"),
-            Body::Found(Some(entry)) => Text::data(&entry.value),
-            Body::Instances(instances) if instances.is_empty() => text!("no instances"),
-            Body::Instances(instances) => Text::data(instances.iter().map(|one| &one.address).join(" ")),
-            Body::NodeServices(registrations) => Text::verbatim(registrations.iter().map(|one| &one.service).join(" ")),
+            ReplyBody::Unchanged => Text::verbatim("false"),
+            ReplyBody::Session(session) => text!("session {session}"),
+            ReplyBody::Acquired(lock_index) => text!("acquired, LockIndex {locked}", locked = lock_index),
+            ReplyBody::Found(None) | ReplyBody::Renewed { exists: false } => text!("not found"),
+            ReplyBody::Found(Some(entry)) => Text::data(&entry.value),
+            ReplyBody::Instances(instances) if instances.is_empty() => text!("no instances"),
+            ReplyBody::Instances(instances) => Text::data(instances.iter().map(|item| &item.address).join(" ")),
+            ReplyBody::NodeServices(registrations) => {
+                Text::verbatim(registrations.iter().map(|item| &item.service).join(" "))
+            }
         }
     }
 }
 
-impl fmt::Display for Answer {
+impl fmt::Display for StoreReply {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.text())
     }

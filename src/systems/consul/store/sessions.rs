@@ -4,13 +4,13 @@ use litemap::LiteMap;
 use machines::key_value::Word;
 
 use super::catalog::CatalogNode;
-use super::request::Body;
-use super::{Entry, Store};
+use super::request::ReplyBody;
+use super::{KvEntry, Store};
 
 /// The flags with which the `api` library marks a key as a lock (`LockFlagValue`).
 pub const LOCK_FLAG_VALUE: u64 = 0x2ddc_cbc0_58a5_0c18;
 
-/// What happens to a session's keys when it is invalidated.
+/// The treatment of a session's keys when it is invalidated (`Behavior`).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Behavior {
     #[default]
@@ -18,6 +18,7 @@ pub enum Behavior {
     Delete,
 }
 
+/// A session's replicated settings. Its expiry time is not replicated.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Session {
     pub node: Word,
@@ -48,7 +49,8 @@ pub struct LockChange {
 }
 
 impl Session {
-    /// Why the session cannot exist, if its node or one of its checks is missing or critical (`validateSessionChecksTxn`).
+    /// Returns an error if the session's node or one of its checks is missing or critical
+    /// (`validateSessionChecksTxn`).
     fn check_error(&self, nodes: &LiteMap<Word, CatalogNode>) -> Option<&'static str> {
         let Some(node) = nodes.get(&self.node) else { return Some("Missing node registration") };
         if self.checks_serf_health && !node.is_alive {
@@ -68,14 +70,14 @@ impl Store {
         self.lock_changes.push(LockChange { index, restores, key, state, lock_delay, is_put });
     }
 
-    pub(super) fn create_session(&mut self, session: &Session) -> Body {
+    pub(super) fn create_session(&mut self, session: &Session) -> ReplyBody {
         if let Some(error) = session.check_error(&self.catalog.nodes) {
-            return Body::Rejected(error);
+            return ReplyBody::Rejected(error);
         }
         self.index += 1;
         self.last_session_id += 1;
         self.sessions.insert(self.last_session_id, session.clone());
-        Body::Session(self.last_session_id)
+        ReplyBody::Session(self.last_session_id)
     }
 
     /// Invalidates the sessions whose node or checks are missing or critical.
@@ -110,26 +112,26 @@ impl Store {
     }
 
     /// Locks a key (`kvsLockTxn`). A session that already holds it keeps its `LockIndex`.
-    pub(super) fn acquire(&mut self, key: &Word, value: &Word, session: u64) -> Body {
+    pub(super) fn acquire(&mut self, key: &Word, value: &Word, session: u64) -> ReplyBody {
         if !self.sessions.contains_key(&session) {
-            return Body::Rejected("invalid session");
+            return ReplyBody::Rejected("invalid session");
         }
         let (lock_index, holder) = self.keys.get(key).map_or((0, None), |entry| (entry.lock_index, entry.session));
         if holder.is_some_and(|holder| holder != session) {
-            return Body::Unchanged;
+            return ReplyBody::Unchanged;
         }
         let lock_index = lock_index + u64::from(holder.is_none());
         self.set_lock_entry(key, value, lock_index, Some(session));
-        Body::Acquired(lock_index)
+        ReplyBody::Acquired(lock_index)
     }
 
     /// Unlocks a key without a lock-delay (`kvsUnlockTxn`).
-    pub(super) fn release(&mut self, key: &Word, value: &Word, session: u64) -> Body {
+    pub(super) fn release(&mut self, key: &Word, value: &Word, session: u64) -> ReplyBody {
         let Some(entry) = self.keys.get(key).filter(|entry| entry.session == Some(session)) else {
-            return Body::Unchanged;
+            return ReplyBody::Unchanged;
         };
         self.set_lock_entry(key, value, entry.lock_index, None);
-        Body::Done
+        ReplyBody::Done
     }
 
     /// Acquire and release also overwrite the key's value and flags.
@@ -137,7 +139,7 @@ impl Store {
         let modify_index = self.next_kvs_index();
         let create_index = self.keys.get(key).map_or(modify_index, |entry| entry.create_index);
         let (value, flags) = (value.clone(), LOCK_FLAG_VALUE);
-        self.keys.insert(key.clone(), Entry { value, flags, create_index, modify_index, lock_index, session });
+        self.keys.insert(key.clone(), KvEntry { value, flags, create_index, modify_index, lock_index, session });
         self.record_lock_change(key, 0, false);
     }
 }

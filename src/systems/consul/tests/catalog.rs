@@ -3,7 +3,7 @@
 use sim::{CrashKind, NodeId, Span};
 
 use super::*;
-use crate::store::Body;
+use crate::store::ReplyBody;
 
 fn is_registered(run: &Run) -> bool {
     let nodes = &server(run, leader(run).expect("a leader")).raft.machine.catalog.nodes;
@@ -17,7 +17,7 @@ fn anti_entropy_runs_every_one_to_two_minutes_and_when_a_server_joins() {
     call(&mut run, C1, "register web");
     let periods = [(); 5].map(|()| {
         call(&mut run, C2, "catalog deregister web c1");
-        wait(&mut run, is_registered)
+        run_until(&mut run, is_registered)
     });
     periods[1..].iter().for_each(|millis| assert_within(*millis, 59_900..=120_000));
     assert!(periods[1..].iter().any(|millis| *millis > 70_000), "{periods:?}");
@@ -26,7 +26,7 @@ fn anti_entropy_runs_every_one_to_two_minutes_and_when_a_server_joins() {
     run.run_for(Span::seconds(12));
     call(&mut run, C2, "catalog deregister web c1");
     run.restart(follower);
-    assert_within(wait(&mut run, is_registered), 0..=3_500);
+    assert_within(run_until(&mut run, is_registered), 0..=3_500);
 }
 
 #[test]
@@ -48,9 +48,10 @@ fn watch_backs_off_after_an_error_and_then_delivers_the_current_result() {
     run.input(C1, "watch x");
     run.run_for(Span::seconds(1));
     run.crash(leader(&run).expect("a leader"), CrashKind::Process);
-    let elected = wait(&mut run, |run| leader(run).is_some());
+    let elected = run_until(&mut run, |run| leader(run).is_some());
     while call(&mut run, C2, "put x 1").0 != ok("ok") {}
-    let delivered = wait(&mut run, |run| matches!(client(run, C1).watches[0].result, Some(Body::Found(Some(_)))));
+    let delivered =
+        run_until(&mut run, |run| matches!(client(run, C1).watches[0].result, Some(ReplyBody::Found(Some(_)))));
     assert_within(elected + delivered, 4_000..=6_000);
 }
 
@@ -59,5 +60,5 @@ fn watch_backs_off_after_an_error_and_then_delivers_the_current_result() {
 fn client_agent_lingers_after_leaving() {
     let mut run = cluster(1, &[FAST]);
     run.fault(sim::Fault::Stop { node: NodeId(C1) });
-    assert_within(wait(&mut run, |run| run.world.node(NodeId(C1)).is_none()), 3_200..=3_900);
+    assert_within(run_until(&mut run, |run| run.world.node(NodeId(C1)).is_none()), 3_200..=3_900);
 }

@@ -5,7 +5,7 @@ mod locks;
 mod requests;
 mod seeds;
 mod servers;
-mod services;
+mod registry;
 
 use sim::testing::HistoryEvent;
 use sim::{Completion, NodeId, Span};
@@ -26,7 +26,7 @@ const C3: u16 = 5;
 /// A cluster that has had a leader for 5 s.
 fn cluster(seed: u64, options: &[(&str, &str)]) -> Run {
     let mut run = Run::new(seed, options, &[]);
-    wait(&mut run, |run| leader(run).is_some());
+    run_until(&mut run, |run| leader(run).is_some());
     run.run_for(Span::seconds(5));
     run
 }
@@ -51,7 +51,7 @@ fn client(run: &Run, id: u16) -> &Client {
 
 /// Runs until a condition holds. Returns the time that this took, in milliseconds, to the next 10.
 #[track_caller]
-fn wait(run: &mut Run, condition: impl Fn(&Run) -> bool) -> u64 {
+fn run_until(run: &mut Run, condition: impl Fn(&Run) -> bool) -> u64 {
     let mut millis = 0;
     while !condition(run) {
         assert!(millis < 400_000, "the condition never held\n{run}");
@@ -62,7 +62,7 @@ fn wait(run: &mut Run, condition: impl Fn(&Run) -> bool) -> u64 {
 }
 
 /// The completion of a client's last operation.
-fn completion(run: &Run, client: u16) -> Option<&Completion<Outcome>> {
+fn last_completion(run: &Run, client: u16) -> Option<&Completion<Outcome>> {
     let own = || run.trace.history.iter().filter(|(operation, _)| operation.client == NodeId(client));
     let last = own().map(|(operation, _)| operation.number).max()?;
     own().find_map(|(operation, event)| match event {
@@ -71,12 +71,12 @@ fn completion(run: &Run, client: u16) -> Option<&Completion<Outcome>> {
     })
 }
 
-/// Sends a command. Returns its answer or its completion, and its duration in milliseconds.
+/// Runs a command to its end. Returns its completion, with the result as text, and its duration in milliseconds.
 #[track_caller]
 fn call(run: &mut Run, client: u16, command: &str) -> (Completion<String>, u64) {
     run.input(client, command);
-    let millis = wait(run, |run| completion(run, client).is_some());
-    let result = match completion(run, client).expect("it has completed") {
+    let millis = run_until(run, |run| last_completion(run, client).is_some());
+    let result = match last_completion(run, client).expect("it has completed") {
         Completion::Ok(outcome) => Completion::Ok(outcome.to_string()),
         Completion::Failed(error) => Completion::Failed(error),
         Completion::Indeterminate(error) => Completion::Indeterminate(error),
@@ -84,8 +84,8 @@ fn call(run: &mut Run, client: u16, command: &str) -> (Completion<String>, u64) 
     (result, millis)
 }
 
-fn ok(answer: &str) -> Completion<String> {
-    Completion::Ok(answer.to_owned())
+fn ok(text: &str) -> Completion<String> {
+    Completion::Ok(text.to_owned())
 }
 
 #[track_caller]

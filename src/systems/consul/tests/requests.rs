@@ -74,9 +74,9 @@ fn blocking_query_on_a_missing_key_ignores_other_keys() {
     run.run_for(Span::seconds(1));
     call(&mut run, C2, "put y 1");
     run.run_for(Span::seconds(1));
-    assert_eq!(completion(&run, C1), None);
+    assert_eq!(last_completion(&run, C1), None);
     call(&mut run, C2, "put x 1");
-    assert_within(wait(&mut run, |run| completion(run, C1).is_some()), 0..=10);
+    assert_within(run_until(&mut run, |run| last_completion(run, C1).is_some()), 0..=10);
     assert_within(call(&mut run, C1, "get x --index=99 --wait=16s").1, 16_000..=17_010);
 }
 

@@ -46,7 +46,7 @@ fn properties_hold_under_random_faults() {
         let run = play(seed);
         run.assert_invariants();
         for claim in
-            super::super::invariants::CLAIMS.iter().filter(|one| one.expectation == sim::Expectation::Eventually)
+            super::super::properties::PROPERTIES.iter().filter(|one| one.expectation == sim::Expectation::Eventually)
         {
             let verdict = run.check_property(claim.name);
             assert!(!matches!(verdict, PropertyResult::Violated { .. }), "{}: {verdict:?}\n{run}", claim.name);

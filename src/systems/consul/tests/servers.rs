@@ -18,8 +18,8 @@ fn election_and_cleanup_after_the_leader_is_killed() {
             let mut run = cluster(seed, &[("pre_vote", pre_vote)]);
             let old = leader(&run).expect("a leader");
             run.crash(old, CrashKind::Process);
-            times.push(wait(&mut run, |run| leader(run).is_some()));
-            assert_within(wait(&mut run, |run| !is_voter(run, old)), 9_990..=10_020);
+            times.push(run_until(&mut run, |run| leader(run).is_some()));
+            assert_within(run_until(&mut run, |run| !is_voter(run, old)), 9_990..=10_020);
         }
         times.sort_unstable();
         assert_within(times[7], range);
@@ -32,9 +32,9 @@ fn returned_server_is_promoted_at_an_autopilot_interval() {
     let mut run = cluster(1, &[]);
     let follower = followers(&run)[0];
     run.crash(follower, CrashKind::Process);
-    wait(&mut run, |run| !is_voter(run, follower));
+    run_until(&mut run, |run| !is_voter(run, follower));
     run.restart(follower);
-    assert_within(wait(&mut run, |run| is_voter(run, follower)), 19_900..=20_100);
+    assert_within(run_until(&mut run, |run| is_voter(run, follower)), 19_900..=20_100);
 }
 
 #[test]
@@ -55,7 +55,7 @@ fn removed_peer_that_is_alive_returns_at_the_next_reconciliation() {
     let unknown = Failed("id was not found in the Raft configuration");
     assert_eq!(call(&mut run, C1, "operator raft remove-peer n7").0, unknown);
     assert_eq!(call(&mut run, C1, &format!("operator raft remove-peer n{}", follower + 1)).0, ok("ok"));
-    assert_within(wait(&mut run, |run| is_voter(run, follower)), 55_000..=80_000);
+    assert_within(run_until(&mut run, |run| is_voter(run, follower)), 55_000..=80_000);
     run.assert_invariants();
 }
 
@@ -65,12 +65,12 @@ fn only_a_leaving_leader_transfers_its_leadership() {
         let mut run = cluster(1, &[("leave_on_terminate", leaves)]);
         let old = leader(&run).expect("a leader");
         run.fault(Fault::Stop { node: NodeId(old) });
-        assert_within(wait(&mut run, |run| leader(run).is_some_and(|new| new != old)), range);
+        assert_within(run_until(&mut run, |run| leader(run).is_some_and(|new| new != old)), range);
     }
 }
 
 #[test]
-fn values_that_consul_refuses_are_refused() {
+fn invalid_settings_and_start_flags_are_rejected() {
     let refused = [("raft_multiplier", "0"), ("raft_multiplier", "11"), ("sync_interval", "0s"), ("session_ttl", "9s")];
     for (name, value) in refused {
         let spec = Consul::options().iter().find(|spec| spec.name == name).expect(name);

@@ -1,10 +1,12 @@
 //! The store's snapshot format: one line of text per record.
+//!
+//! The bytes are sent in Raft's snapshot chunks, so the format determines simulated sizes and trace hashes.
 
 use std::sync::Arc;
 
 use machines::key_value::Word;
 
-use super::{Behavior, CatalogNode, Entry, Registration, Session, Store};
+use super::{Behavior, CatalogNode, KvEntry, Registration, Session, Store};
 
 /// Marks the lines of the saved snapshot.
 const SNAPSHOT_PREFIX: &str = "> ";
@@ -12,7 +14,7 @@ const SNAPSHOT_PREFIX: &str = "> ";
 pub fn encode(store: &Store) -> Vec<u8> {
     let Store { index, kvs_index, last_session_id, restores, catalog, .. } = store;
     let mut text = format!("store {index} {kvs_index} {} {last_session_id} {restores}\n", catalog.index);
-    for (key, Entry { value, flags, create_index, modify_index, lock_index, session }) in &store.keys {
+    for (key, KvEntry { value, flags, create_index, modify_index, lock_index, session }) in &store.keys {
         let session = session.unwrap_or_default();
         text += &format!("key {key} {flags} {create_index} {modify_index} {lock_index} {session} {value}\n");
     }
@@ -45,14 +47,14 @@ pub fn decode(bytes: &[u8]) -> Store {
     for line in text.split_inclusive('\n').filter_map(|line| line.strip_suffix('\n')) {
         match line.strip_prefix(SNAPSHOT_PREFIX) {
             Some(line) => saved += &format!("{line}\n"),
-            None => _ = read(line, &mut store),
+            None => _ = decode_line(line, &mut store),
         }
     }
     store.saved = Some(saved).filter(|saved| !saved.is_empty()).map(|saved| Arc::new(decode(saved.as_bytes())));
     store
 }
 
-fn read(line: &str, store: &mut Store) -> Option<()> {
+fn decode_line(line: &str, store: &mut Store) -> Option<()> {
     let words: Vec<&str> = line.split(' ').collect();
     let word = |position: usize| Some(Word::from(*words.get(position)?));
     let number = |position: usize| words.get(position)?.parse::<u64>().ok();
@@ -62,7 +64,7 @@ fn read(line: &str, store: &mut Store) -> Option<()> {
             (store.last_session_id, store.restores) = (number(4)?, number(5)?);
         }
         "key" => {
-            let entry = Entry {
+            let entry = KvEntry {
                 flags: number(2)?,
                 create_index: number(3)?,
                 modify_index: number(4)?,

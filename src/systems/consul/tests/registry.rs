@@ -13,10 +13,10 @@ fn dead_instance_is_listed_until_gossip_detects_it() {
     assert_eq!(testing::total_outcomes(&run).to_dead_instance, 0, "{run}");
     run.crash(4, CrashKind::PowerLoss);
     run.run_for(Span::seconds(40));
-    let death = run.world.ghost().services.crashes.first().expect("one died");
-    let [registration, servers, lists, balancers] = death.stage_durations(run.world.now());
-    assert!(registration > Span::seconds(4) && registration < Span::seconds(26), "{death:?}");
-    assert!(servers + lists + balancers < Span::seconds(1), "{death:?}");
+    let crash = run.world.ghost().services.crashes.first().expect("one died");
+    let [registration, servers, lists, balancers] = crash.stage_durations(run.world.now());
+    assert!(registration > Span::seconds(4) && registration < Span::seconds(26), "{crash:?}");
+    assert!(servers + lists + balancers < Span::seconds(1), "{crash:?}");
     run.assert_invariants();
 }
 

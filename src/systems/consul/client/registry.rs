@@ -13,7 +13,7 @@ impl ServiceHost for Client {
     type System = Consul;
 
     fn application(&mut self) -> &mut Option<Box<Application>> {
-        &mut self.part
+        &mut self.application
     }
 
     fn register_instance(&mut self, address: Address, ctx: &mut Ctx<'_>) {
@@ -34,7 +34,8 @@ impl ServiceHost for Client {
 }
 
 impl Client {
-    pub fn start_part(&mut self, role: Role, ctx: &mut Ctx<'_>) {
+    /// Runs an instance, a caller or a scaler on this node. A caller starts its watch on the healthy instances.
+    pub fn start_application(&mut self, role: Role, ctx: &mut Ctx<'_>) {
         self.boot_application(role, self.config.services, ctx);
         if role == Role::Caller {
             self.watch(Request::Instances { service: SERVICE.into(), passing_only: true }, ctx);

@@ -10,7 +10,7 @@ use super::client::Client;
 use super::client::watch::Watch;
 use super::ghost::Invariant;
 use super::rpc::Datacenter;
-use super::store::{Answer, Store};
+use super::store::{Store, StoreReply};
 use super::{Consul, Node};
 
 fn clients(world: &World<Consul>) -> impl Iterator<Item = (NodeId, &Client)> {
@@ -20,8 +20,8 @@ fn clients(world: &World<Consul>) -> impl Iterator<Item = (NodeId, &Client)> {
     })
 }
 
-fn violated(says: Text, node: NodeId) -> PropertyResult {
-    PropertyResult::Violated { message: says, nodes: vec![node] }
+fn violated(message: Text, node: NodeId) -> PropertyResult {
+    PropertyResult::Violated { message, nodes: vec![node] }
 }
 
 fn gossip_reaches_the_catalog(world: &World<Consul>) -> PropertyResult {
@@ -39,26 +39,26 @@ fn gossip_reaches_the_catalog(world: &World<Consul>) -> PropertyResult {
         }
         let listed = leader.machine.catalog.nodes.get(name).is_some_and(|node| node.is_alive);
         if listed != world.host(id).is_up() {
-            let says = match listed {
+            let message = match listed {
                 true => text!("the catalog lists {name} as alive, but it is down"),
                 false => text!("the catalog does not list {name} as alive, but it is running"),
             };
-            return violated(says, id);
+            return violated(message, id);
         }
     }
     PropertyResult::Holds
 }
 
-fn agents_are_right(world: &World<Consul>) -> PropertyResult {
+fn catalog_matches_local_services(world: &World<Consul>) -> PropertyResult {
     let Some(leader) = leader(world) else { return PropertyResult::Vacuous };
-    let mut verdict = PropertyResult::Vacuous;
+    let mut result = PropertyResult::Vacuous;
     for (id, client) in clients(world) {
         let name = world.roster().name(id);
         let listed = leader.machine.catalog.nodes.get(name).map(|node| &node.registrations);
         let registered = client.local.registered(name);
         let missing = registered
             .clone()
-            .find(|registration| listed.is_none_or(|listed| !listed.values().any(|one| one == *registration)));
+            .find(|registration| listed.is_none_or(|listed| !listed.values().any(|other| other == *registration)));
         if let Some(missing) = missing {
             return violated(
                 text!(
@@ -68,21 +68,21 @@ fn agents_are_right(world: &World<Consul>) -> PropertyResult {
                 id,
             );
         }
-        let all = listed.map_or(0, |listed| listed.len());
-        if all > registered.count() {
+        let listed_count = listed.map_or(0, |listed| listed.len());
+        if listed_count > registered.count() {
             return violated(text!("the catalog lists a service on {name} that its agent does not have"), id);
         }
-        if all > 0 {
-            verdict = PropertyResult::Holds;
+        if listed_count > 0 {
+            result = PropertyResult::Holds;
         }
     }
-    verdict
+    result
 }
 
 /// Compares each watch for which `is_due` holds with the leader's store.
-fn check_watches(world: &World<Consul>, is_due: fn(&Watch, &Answer, &Store) -> bool) -> PropertyResult {
+fn check_watches(world: &World<Consul>, is_due: fn(&Watch, &StoreReply, &Store) -> bool) -> PropertyResult {
     let Some(leader) = leader(world) else { return PropertyResult::Vacuous };
-    let mut verdict = PropertyResult::Vacuous;
+    let mut result = PropertyResult::Vacuous;
     for (id, client) in clients(world) {
         for watch in &client.watches {
             let current = leader.machine.read(&watch.request);
@@ -93,14 +93,14 @@ fn check_watches(world: &World<Consul>, is_due: fn(&Watch, &Answer, &Store) -> b
                 let (name, query) = (world.roster().name(id), Text::verbatim(watch.request.to_string()));
                 return violated(text!("{name} has an outdated result for its watch on `{query}`"), id);
             }
-            verdict = PropertyResult::Holds;
+            result = PropertyResult::Holds;
         }
     }
-    verdict
+    result
 }
 
 /// A restore can move an index back. A watch that blocks from a higher one notices only when its wait time ends.
-fn watches_come_right(world: &World<Consul>) -> PropertyResult {
+fn watches_converge(world: &World<Consul>) -> PropertyResult {
     check_watches(world, |watch, current, store| store.restores == 0 || watch.index <= current.index)
 }
 
@@ -113,85 +113,89 @@ fn watches_miss_no_result(world: &World<Consul>) -> PropertyResult {
 
 /// Vacuous if the options make the network too slow or too lossy for renewals.
 fn healthy_clients_keep_sessions(world: &World<Consul>) -> PropertyResult {
-    let physics = world.network_config();
-    let is_timely = physics.latency.median() <= Span::millis(50)
-        && physics.loss_percent <= 10
-        && physics.bandwidth >= 10_000
-        && physics.connect_timeout.min(world.config().request_timeout) >= Span::seconds(1);
-    if is_timely && !physics.always_lowest { verdict(world, Invariant::SessionKept) } else { PropertyResult::Vacuous }
+    let network_config = world.network_config();
+    let is_timely = network_config.latency.median() <= Span::millis(50)
+        && network_config.loss_percent <= 10
+        && network_config.bandwidth >= 10_000
+        && network_config.connect_timeout.min(world.config().request_timeout) >= Span::seconds(1);
+    if is_timely && !network_config.always_lowest {
+        result(world, Invariant::SessionKept)
+    } else {
+        PropertyResult::Vacuous
+    }
 }
 
 const fn eventually(
     name: &'static str,
-    says: &'static str,
+    description: &'static str,
     check: fn(&World<Consul>) -> PropertyResult,
 ) -> Property<Consul> {
-    Property { name, description: says, expectation: Expectation::Eventually, check }
+    Property { name, description, expectation: Expectation::Eventually, check }
 }
 
 const fn always(
     name: &'static str,
-    says: &'static str,
+    description: &'static str,
     check: fn(&World<Consul>) -> PropertyResult,
 ) -> Property<Consul> {
-    Property { name, description: says, expectation: Expectation::Always, check }
+    Property { name, description, expectation: Expectation::Always, check }
 }
 
-fn verdict(world: &World<Consul>, invariant: Invariant) -> PropertyResult {
-    world.ghost().judgements.result(invariant as u8, world.roster())
+fn result(world: &World<Consul>, invariant: Invariant) -> PropertyResult {
+    world.ghost().checks.result(invariant as u8, world.roster())
 }
 
 fn holders_have_sessions(world: &World<Consul>) -> PropertyResult {
-    let mut verdict = PropertyResult::Vacuous;
+    let mut result = PropertyResult::Vacuous;
     for server in servers(world) {
         let store = &server.machine;
         for (key, session) in store.keys.iter().filter_map(|(key, entry)| Some((key, entry.session?))) {
             if !store.sessions.contains_key(&session) {
                 return violated(text!("key {key} is held by invalidated session {session}"), server.me);
             }
-            verdict = PropertyResult::Holds;
+            result = PropertyResult::Holds;
         }
     }
-    verdict
+    result
 }
 
 /// A session is orphaned when its agent has restarted or has given up the lock.
-fn no_lock_is_forgotten(world: &World<Consul>) -> PropertyResult {
+fn no_lock_is_orphaned(world: &World<Consul>) -> PropertyResult {
     let Some(leader) = leader(world) else { return PropertyResult::Vacuous };
-    let mut verdict = PropertyResult::Vacuous;
+    let mut result = PropertyResult::Vacuous;
     for (key, session) in leader.machine.keys.iter().filter_map(|(key, entry)| Some((key, entry.session?))) {
-        verdict = PropertyResult::Holds;
+        result = PropertyResult::Holds;
         if !clients(world).any(|(_, client)| client.locks.iter().any(|lock| lock.session_id() == Some(session))) {
             return violated(text!("key {key} is held by session {session}, which no agent owns"), leader.me);
         }
     }
-    verdict
+    result
 }
 
-const OWN: [Property<Consul>; 13] = [
+const OWN_PROPERTIES: [Property<Consul>; 13] = [
     always("one_session_has_a_key", "A key is held by at most one session at a time", |world| {
-        verdict(world, Invariant::OneHolder)
+        result(world, Invariant::OneHolder)
     }),
     always("holders_have_sessions", "Every locked key is held by a valid session", holders_have_sessions),
     always(
         "lock_indexes_only_grow",
         "A key's LockIndex never decreases, unless the key is deleted or overwritten by a plain put",
-        |world| verdict(world, Invariant::LockIndex),
+        |world| result(world, Invariant::LockIndex),
     ),
     always(
         "freed_keys_are_left_alone",
         "Under one leader, a key is not acquired during the lock-delay after its session is invalidated",
-        |world| verdict(world, Invariant::LockDelay),
+        |world| result(world, Invariant::LockDelay),
     ),
     always(
         "earlier_holders_are_refused",
         "The resource never accepts a write from an earlier lock holder after one from a later holder",
-        |world| verdict(world, Invariant::WriteAccepted),
+        |world| result(world, Invariant::WriteAccepted),
     ),
     always(
         "later_holders_are_taken",
         "The resource rejects a write only if a later lock holder has already written",
-        |world| verdict(world, Invariant::WriteRejected),
+        |world| result(world, Invariant::WriteRejected),
     ),
     always(
         "healthy_clients_keep_sessions",
@@ -206,12 +210,12 @@ const OWN: [Property<Consul>; 13] = [
     always(
         "stale_reads_need_leader_contact",
         "A server serves stale reads only after it has heard from a leader since it started",
-        |world| verdict(world, Invariant::StaleRead),
+        |world| result(world, Invariant::StaleRead),
     ),
     eventually(
         "no_lock_is_forgotten",
         "After faults heal, no key stays locked by an orphaned session",
-        no_lock_is_forgotten,
+        no_lock_is_orphaned,
     ),
     eventually(
         "gossip_reaches_the_catalog",
@@ -221,19 +225,16 @@ const OWN: [Property<Consul>; 13] = [
     eventually(
         "agents_are_right",
         "After faults heal, the catalog matches each agent's local services",
-        agents_are_right,
+        catalog_matches_local_services,
     ),
-    eventually(
-        "watches_come_right",
-        "After faults heal, every watch has the store's current result",
-        watches_come_right,
-    ),
+    eventually("watches_come_right", "After faults heal, every watch has the store's current result", watches_converge),
 ];
 
-pub const CLAIMS: [Property<Consul>;
-    raft::properties::PROPERTY_COUNT + OWN.len() + services::properties::PROPERTY_COUNT] = {
+/// All properties: Raft's, then Consul's own, then those of the services.
+pub const PROPERTIES: [Property<Consul>;
+    raft::properties::PROPERTY_COUNT + OWN_PROPERTIES.len() + services::properties::PROPERTY_COUNT] = {
     let [a, b, c, d, e, f, g, h, i, j, k, l, m] = raft::properties::properties();
-    let [n, o, p, q, r, s, t, u, v, w, x, y, z] = OWN;
+    let [n, o, p, q, r, s, t, u, v, w, x, y, z] = OWN_PROPERTIES;
     let [s1, s2, s3, s4, s5] = services::properties::properties();
     [a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s, t, u, v, w, x, y, z, s1, s2, s3, s4, s5]
 };
