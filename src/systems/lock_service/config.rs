@@ -1,4 +1,4 @@
-//! What can be chosen before a run: the lock queue's options without its broker, and a few of Zab's.
+//! Options, seeded bugs and milestones: those of `lock_queue` without the broker, and some of Zab's.
 
 use lock_queue::config::LOCK_OPTIONS;
 use sim::concat;
@@ -7,7 +7,7 @@ use zab::{self, Zab};
 
 const HOUR: Span = Span::seconds(3_600);
 
-const OWN: [OptionSpec; 5] = [
+const SERVER_OPTIONS: [OptionSpec; 5] = [
     OptionSpec {
         name: "servers",
         title: "Number of servers that replicate the lock table",
@@ -40,10 +40,10 @@ const OWN: [OptionSpec; 5] = [
     },
 ];
 
-/// The lock queue's own options, then those of the servers.
-pub const OPTIONS: [OptionSpec; LOCK_OPTIONS.len() + OWN.len()] = concat(LOCK_OPTIONS, &OWN);
+/// The lock options, then the server options.
+pub const OPTIONS: [OptionSpec; LOCK_OPTIONS.len() + SERVER_OPTIONS.len()] = concat(LOCK_OPTIONS, &SERVER_OPTIONS);
 
-pub const FLAWS: &[SeededBug] = &[
+pub const SEEDED_BUGS: &[SeededBug] = &[
     SeededBug {
         name: "no_fencing",
         title: "No fencing: the resource accepts writes without checking the token",
@@ -64,8 +64,8 @@ pub const FLAWS: &[SeededBug] = &[
     },
 ];
 
-pub const LEASES_ANEW: &str = "leases restarted";
-pub const MOVED: &str = "switched server";
+pub const LEASES_RESTARTED: &str = "leases restarted";
+pub const SWITCHED_SERVER: &str = "switched server";
 
 pub const MILESTONES: &[Milestone] = &[
     Milestone {
@@ -85,8 +85,11 @@ pub const MILESTONES: &[Milestone] = &[
         title: "The leader told a follower to truncate uncommitted operations (TRUNC)",
     },
     Milestone { name: zab::config::SNAP_SENT, title: "The leader sent a follower a snapshot of the lock table (SNAP)" },
-    Milestone { name: LEASES_ANEW, title: "A new leader took over and restarted all lease, offer and wait timers" },
-    Milestone { name: MOVED, title: "A client switched to another server" },
+    Milestone {
+        name: LEASES_RESTARTED,
+        title: "A new leader took over and restarted all lease, offer and wait timers",
+    },
+    Milestone { name: SWITCHED_SERVER, title: "A client switched to another server" },
     Milestone { name: lock_queue::config::QUEUED, title: "A request joins the wait queue" },
     Milestone { name: lock_queue::config::OFFERED, title: "The leader offers a lock to a client" },
     Milestone { name: lock_queue::config::HELD, title: "The client acknowledges the offer, and its lease starts" },
@@ -123,11 +126,12 @@ pub const MILESTONES: &[Milestone] = &[
     },
 ];
 
+/// The parsed options of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Config {
     pub locks: lock_queue::Config,
     pub zab: zab::Config,
-    pub answers_early: bool,
+    pub responds_before_commit: bool,
 }
 
 impl Config {
@@ -147,11 +151,11 @@ impl Config {
         let mut zab = zab::Config::new(&inner);
         zab.first_server = locks.clients;
         locks.first_resource = locks.clients + zab.server_count();
-        Config { locks, zab, answers_early: settings.has_bug("answered_before_commit") }
+        Config { locks, zab, responds_before_commit: settings.has_bug("answered_before_commit") }
     }
 
-    /// The server to which a client turns first, and the one after another.
-    pub fn server(&self, place: u16) -> NodeId {
-        NodeId(self.zab.first_server + place % self.zab.server_count())
+    /// Returns the server at `index`, wrapping around.
+    pub fn server(&self, index: u16) -> NodeId {
+        NodeId(self.zab.first_server + index % self.zab.server_count())
     }
 }

@@ -1,4 +1,4 @@
-//! How the system shows itself.
+//! Views, scenarios and the consistency guarantee, composed from those of `lock_queue` and `zab`.
 
 mod nodes;
 
@@ -11,8 +11,8 @@ use sim::{NodeId, World};
 use text::Text;
 use zab::describe::{cluster, epoch, messages as zab_tags, requirements};
 
-use super::invariants::leader;
-use super::{Answer, LockService, Message, Node, Operation, Timer};
+use super::properties::leader;
+use super::{LockService, Message, Node, Operation, Response, Timer};
 
 impl Describe for LockService {
     const TTL_OPTION: &'static str = "lease";
@@ -62,10 +62,10 @@ impl Describe for LockService {
         ("deduplication", "The lock table remembers each request until its client confirms the final response"),
     ];
 
-    fn response_text(answer: &Answer) -> Text {
-        match answer {
-            Answer::Lock(answer) => answer.text(),
-            Answer::Zab(outcomes) => Text::verbatim(outcomes.to_string()),
+    fn response_text(response: &Response) -> Text {
+        match response {
+            Response::Lock(response) => response.text(),
+            Response::Zab(outcomes) => Text::verbatim(outcomes.to_string()),
         }
     }
 
@@ -78,9 +78,9 @@ impl Describe for LockService {
             Message::Zab(body) => zab_tags::message_view(body, world.config().zab.first_server),
             Message::Lock(body) => lock_tags::message_view(body),
             Message::Redirect { leader } => {
-                let whom = leader.map_or("?", |leader| world.roster().name(leader));
+                let target = leader.map_or("?", |leader| world.roster().name(leader));
                 MessageView {
-                    label: format!("REDIRECT {whom}"),
+                    label: format!("REDIRECT {target}"),
                     shape: Shape::Decision,
                     fill: Fill::Reply { positive: false },
                     epoch: None,
@@ -91,7 +91,7 @@ impl Describe for LockService {
     }
 
     fn legend() -> Vec<LegendLine> {
-        let line = |shape, fill, words: &'static str| LegendLine { shape, fill, label: words.into() };
+        let line = |shape, fill, label: &'static str| LegendLine { shape, fill, label: label.into() };
         let (yes, no) = (Fill::Reply { positive: true }, Fill::Reply { positive: false });
         vec![
             line(Shape::Election, Fill::Request, "vote, new epoch"),
@@ -113,7 +113,7 @@ impl Describe for LockService {
     }
 
     fn node_groups(world: &World<Self>) -> Vec<NodeGroup> {
-        cluster::node_groups(world, &|client| home(world, client))
+        cluster::node_groups(world, &|client| home_server(world, client))
     }
 
     fn requirements(world: &World<Self>) -> Vec<Requirement> {
@@ -130,7 +130,7 @@ impl Describe for LockService {
     fn waits(world: &World<Self>) -> Vec<WaitsFor> {
         let servers = world.roster().ids().filter_map(|id| world.node(id)?.zab());
         let mut waits = common::waits(world);
-        waits.extend(cluster::server_waits(world, &|client| home(world, client), servers));
+        waits.extend(cluster::server_waits(world, &|client| home_server(world, client), servers));
         waits
     }
 
@@ -146,13 +146,13 @@ impl Describe for LockService {
         Some(locks::guarantee())
     }
 
-    fn checker_op(operation: &Operation, answer: Option<&Answer>) -> Option<CheckerOp> {
+    fn checker_op(operation: &Operation, response: Option<&Response>) -> Option<CheckerOp> {
         let Operation::Lock(operation) = operation else { return None };
-        let answer = match answer {
-            Some(Answer::Lock(answer)) => Some(answer),
+        let response = match response {
+            Some(Response::Lock(response)) => Some(response),
             _ => None,
         };
-        locks::checker_op(operation, answer)
+        locks::checker_op(operation, response)
     }
 
     fn failpoints(world: &World<Self>, id: NodeId) -> &'static [FailpointPreset] {
@@ -164,10 +164,10 @@ impl Describe for LockService {
     }
 }
 
-/// With whom a client stands.
-fn home(world: &World<LockService>, client: NodeId) -> Option<NodeId> {
+/// Returns the server whose side of a partition the client is drawn on.
+fn home_server(world: &World<LockService>, client: NodeId) -> Option<NodeId> {
     match world.node(client) {
-        Some(Node::Client(of)) => cluster::reachable_server(world, client, of.inner.endpoint),
+        Some(Node::Client(state)) => cluster::reachable_server(world, client, state.inner.endpoint),
         _ => None,
     }
 }

@@ -1,4 +1,4 @@
-//! What one state cannot tell: the lock queue's own memory, fed in the order of the log, and the state of each copy.
+//! Ghost state: that of `lock_queue`, fed in log order, and the digests of the table's replicas.
 
 use std::collections::BTreeMap;
 
@@ -8,66 +8,66 @@ use zab::Zxid;
 
 use super::LockService;
 
-/// What nodes tell the ghost.
+/// Events that nodes report to the ghost state.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Output {
-    /// A leader keeps the table from here on, with all up to here performed.
+    /// A leader took over the table, with the log applied up to `upto`.
     BecameLeader { epoch: u32, upto: Zxid },
-    /// A copy of the table has performed this.
+    /// A replica has this digest after applying `zxid`.
     Applied { zxid: Zxid, digest: u64 },
-    /// What the lock queue tells; with the operation of the log that it came of, if it came of one.
+    /// An event for the `lock_queue` ghost state, with the log entry that caused it, if any.
     Lock { at: Option<Zxid>, output: lock_queue::Output },
 }
 
-/// How many states are compared.
-const REMEMBERED: usize = 256;
+const MAX_TRACKED_DIGESTS: usize = 256;
 
+/// The ghost state of a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Ghost {
     pub locks: lock_queue::Ghost,
-    /// The newest leader, by its epoch.
+    /// The highest epoch that has had a leader, and that leader.
     leader: Option<(u32, NodeId)>,
-    /// What the newest leader began with. A former leader that learns late what was committed tells nothing new.
-    floor: Zxid,
+    /// The zxid at which the newest leader took over. Lock events up to it are late reports from a former leader.
+    leader_start_zxid: Zxid,
     digests: BTreeMap<Zxid, u64>,
     pub diverged: Option<Text>,
 }
 
 impl Ghost {
-    /// Whether some copy has performed this because it was committed, as far as that is remembered.
-    pub fn is_agreed(&self, zxid: Zxid) -> bool {
+    /// Whether a replica has applied `zxid` as committed. Only recent zxids are tracked.
+    pub fn is_committed(&self, zxid: Zxid) -> bool {
         zxid == Zxid::ZERO || self.digests.contains_key(&zxid)
     }
 
-    pub fn witness(&mut self, witness: &Observation<'_, LockService>) {
-        let TraceEvent::Output { output } = witness.event else { return };
+    pub fn observe(&mut self, observation: &Observation<'_, LockService>) {
+        let TraceEvent::Output { output } = observation.event else { return };
         match output {
             Output::BecameLeader { epoch, upto } => {
-                // One that learns late that it was elected finds the past, and changes nothing.
+                // Ignore a deposed leader that learns of its election late.
                 if self.leader.is_none_or(|(newest, _)| *epoch > newest) {
-                    self.leader = Some((*epoch, witness.node));
-                    self.floor = *upto;
+                    self.leader = Some((*epoch, observation.node));
+                    self.leader_start_zxid = *upto;
                 }
             }
-            Output::Applied { zxid, digest } => self.compare(*zxid, *digest),
-            Output::Lock { at: Some(zxid), .. } if *zxid <= self.floor => {}
+            Output::Applied { zxid, digest } => self.compare_digest(*zxid, *digest),
+            Output::Lock { at: Some(zxid), .. } if *zxid <= self.leader_start_zxid => {}
             Output::Lock { output: lock_queue::Output::Recovered { .. }, .. }
-                if self.leader.is_none_or(|(_, newest)| newest != witness.node) => {}
-            Output::Lock { output, .. } => self.locks.on_output(witness.node, output),
+                if self.leader.is_none_or(|(_, newest)| newest != observation.node) => {}
+            Output::Lock { output, .. } => self.locks.on_output(observation.node, output),
         }
     }
 
-    fn compare(&mut self, zxid: Zxid, digest: u64) {
+    fn compare_digest(&mut self, zxid: Zxid, digest: u64) {
         let known = *self.digests.entry(zxid).or_insert(digest);
         if known != digest && self.diverged.is_none() {
             self.diverged = Some(text!("two replicas of the lock table differ after zxid {zxid}"));
         }
-        if self.digests.len() > REMEMBERED {
+        if self.digests.len() > MAX_TRACKED_DIGESTS {
             self.digests.pop_first();
         }
     }
 
-    pub fn has_performed(&self) -> bool {
+    pub fn has_applied(&self) -> bool {
         !self.digests.is_empty()
     }
 }

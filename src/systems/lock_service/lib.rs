@@ -1,22 +1,32 @@
-//! A lock service that survives its servers: the lock queue's table, replicated by Zab.
+//! A fault-tolerant lock service: the lock table of `lock_queue`, replicated with Zab.
 //!
-//! `lock_queue` has one server. While it is down nobody is granted anything, and with its disk the table is gone. Here the
-//! table is a machine that several servers replicate: whatever changes it is an operation of Zab's log, and is done once a
-//! quorum has it on disk. The clients are the lock queue's own, and so are the resources, and what is promised.
+//! `lock_queue` has a single server, so it grants nothing while that server is down, and loses the table with its disk.
+//! Here the table is a replicated state machine: every change is an entry in Zab's log and takes effect once a quorum
+//! has persisted it. Clients and resources are those of `lock_queue`.
 //!
-//! # What is in the log, and what is not
-//! *In it*: requests, acknowledgements, releases, cancellations, and that a wait, an offer or a lease is **over**. The table
-//! reads no clock; if each copy ended leases by its own, copies would differ. One clock proposes, the leader's, and the log
-//! decides. *Not in it*: how long a lease has left. Renewals are the leader's memory alone; so a new leader gives every
-//! lease its full term anew, which lengthens it and never shortens it. Tokens are the table's, and never go back.
+//! [`LockService`] implements the protocol. A [`Node`] is a client, a server or a resource, and [`Message`], [`Timer`]
+//! and [`Record`] wrap the types of the two embedded protocols.
 //!
-//! # Who is answered, and when
-//! A client sends its orders to the server that it takes for the leader; any other tells it who leads, and silence makes it
-//! turn to the next. What changes the table is answered once it is committed: a leader without a quorum answers nothing of
-//! that kind. If the answer is lost with its leader, the client asks again, and the table remembers its request: the same
-//! token, not another one.
+//! # Invariants
+//! All of [`lock_queue::shared_properties`] hold across leader changes; in particular, fencing tokens never decrease. Replicas
+//! that have applied the same zxid have the same table.
 //!
-//! `docs/systems/lock_service.md` lists what replication does not protect against, and how the model is validated.
+//! # Replicated and volatile state
+//! The log contains requests, acceptances, releases and cancellations, and also the *expiry* of waits, offers and
+//! leases. The table reads no clock, because replicas that expired leases independently would diverge. Only the leader's
+//! clock proposes an expiry. The remaining time of a lease is not replicated: renewals exist only in the leader's
+//! memory, so a new leader restarts every lease at its full duration, which extends it and never shortens it.
+//!
+//! # Requests
+//! A client sends its commands to the presumed leader. Any other server redirects it, and if there is no response it
+//! tries the next server. A command that changes the table gets its response only after the commit, so a leader without
+//! a quorum cannot grant a lock. If the response is lost with the leader, the client retries, and the table's
+//! deduplication returns the same token.
+//!
+//! # Sources
+//! The design resembles Chubby (Burrows, OSDI 2006), whose new master also extends all leases after a failover. See the
+//! `zab` and `lock_queue` crates for their sources. `docs/systems/lock_service.md` lists the failures that replication
+//! does not protect against, and how the model is validated.
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
@@ -24,7 +34,7 @@ mod client;
 mod config;
 mod describe;
 mod ghost;
-pub mod invariants;
+pub mod properties;
 mod node;
 mod server;
 #[cfg(test)]
@@ -46,13 +56,14 @@ pub use config::Config;
 pub use ghost::{Ghost, Output};
 pub use node::Node;
 
-/// The replicated table.
-type Log = Zab<LockTable>;
+/// Zab with the lock table as its state machine.
+type LockZab = Zab<LockTable>;
 
-/// The system, as a type.
+/// The replicated lock service.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct LockService;
 
+/// A node's role in the roster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Role {
     Client,
@@ -60,11 +71,12 @@ pub enum Role {
     Resource,
 }
 
+/// A message of either embedded protocol, or a redirect.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Message {
     Zab(zab::Message<LockTable>),
     Lock(lock_queue::Message),
-    /// Server to client: I do not lead; this one does, as far as I know.
+    /// Server to client: the sender is not the leader. `leader` is the one that it knows of, if any.
     Redirect {
         leader: Option<NodeId>,
     },
@@ -82,22 +94,22 @@ pub enum Record {
     Lock(lock_queue::Record),
 }
 
-/// A server's four files, and the one of a client or a resource.
+/// The state that survives a crash: Zab's four files on a server, one file on a client or a resource.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     pub zab: zab::Stable<LockTable>,
-    pub own: lock_queue::Stable,
+    pub locks: lock_queue::Stable,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Operation {
     Lock(lock_queue::Operation),
-    /// Zab's own clients are not part of this system.
+    /// Never invoked: Zab's own clients are not part of this system.
     Zab(zab::Call<LockTable>),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Answer {
+pub enum Response {
     Lock(lock_queue::Response),
     Zab(machines::lock_table::Outcomes),
 }
@@ -111,25 +123,26 @@ impl fmt::Display for Operation {
     }
 }
 
-impl fmt::Display for Answer {
+impl fmt::Display for Response {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Answer::Lock(answer) => answer.fmt(f),
-            Answer::Zab(outcomes) => outcomes.fmt(f),
+            Response::Lock(response) => response.fmt(f),
+            Response::Zab(outcomes) => outcomes.fmt(f),
         }
     }
 }
 
 pub type Ctx<'a> = Context<'a, LockService>;
 
-const ZAB_FILES: u8 = <Log as ProtocolTypes>::FILES.len() as u8;
-const ZAB_MESSAGES: usize = <Log as ProtocolTypes>::MESSAGES.len();
+const ZAB_FILES: u8 = <LockZab as ProtocolTypes>::FILES.len() as u8;
+const ZAB_MESSAGES: usize = <LockZab as ProtocolTypes>::MESSAGES.len();
 const LOCK_MESSAGES: usize = <LockQueue as ProtocolTypes>::MESSAGES.len();
-const COUNT: usize = ZAB_MESSAGES + LOCK_MESSAGES + 1;
+const MESSAGE_COUNT: usize = ZAB_MESSAGES + LOCK_MESSAGES + 1;
 
-/// Zab's names, then the lock queue's, then this system's own.
-const MESSAGES: [&str; COUNT] = {
-    let parts: [&str; COUNT - 1] = concat(<Log as ProtocolTypes>::MESSAGES, <LockQueue as ProtocolTypes>::MESSAGES);
+/// The message names of Zab, then those of `lock_queue`, then the redirect.
+const MESSAGES: [&str; MESSAGE_COUNT] = {
+    let parts: [&str; MESSAGE_COUNT - 1] =
+        concat(<LockZab as ProtocolTypes>::MESSAGES, <LockQueue as ProtocolTypes>::MESSAGES);
     concat(&parts, &["REDIRECT"])
 };
 
@@ -140,30 +153,30 @@ impl ProtocolTypes for LockService {
     type Input = lock_queue::Input;
     type Output = Output;
     type Operation = Operation;
-    type Response = Answer;
+    type Response = Response;
 
     const MESSAGES: &'static [&'static str] = &MESSAGES;
     const FILES: &'static [&'static str] = &["log", "acceptedEpoch", "currentEpoch", "snapshot", "own"];
 
     fn message_kind(message: &Message) -> u8 {
         match message {
-            Message::Zab(message) => <Log as ProtocolTypes>::message_kind(message),
+            Message::Zab(message) => <LockZab as ProtocolTypes>::message_kind(message),
             Message::Lock(message) => ZAB_MESSAGES as u8 + <LockQueue as ProtocolTypes>::message_kind(message),
-            Message::Redirect { .. } => COUNT as u8 - 1,
+            Message::Redirect { .. } => MESSAGE_COUNT as u8 - 1,
         }
     }
 
-    /// Servers speak over connections, as Zab needs it; clients and resources by datagrams.
+    /// Zab requires connections between servers. Clients and resources use datagrams.
     fn route(message: &Message) -> Route {
         match message {
-            Message::Zab(message) => <Log as ProtocolTypes>::route(message),
+            Message::Zab(message) => <LockZab as ProtocolTypes>::route(message),
             Message::Lock(_) | Message::Redirect { .. } => Route::Datagram,
         }
     }
 
     fn size(message: &Message) -> u32 {
         match message {
-            Message::Zab(message) => <Log as ProtocolTypes>::size(message),
+            Message::Zab(message) => <LockZab as ProtocolTypes>::size(message),
             Message::Lock(message) => <LockQueue as ProtocolTypes>::size(message),
             Message::Redirect { .. } => 64,
         }
@@ -171,7 +184,7 @@ impl ProtocolTypes for LockService {
 
     fn is_routine(message: &Message) -> bool {
         match message {
-            Message::Zab(message) => <Log as ProtocolTypes>::is_routine(message),
+            Message::Zab(message) => <LockZab as ProtocolTypes>::is_routine(message),
             Message::Lock(message) => <LockQueue as ProtocolTypes>::is_routine(message),
             Message::Redirect { .. } => false,
         }
@@ -179,20 +192,20 @@ impl ProtocolTypes for LockService {
 
     fn file(record: &Record) -> u8 {
         match record {
-            Record::Zab(record) => <Log as ProtocolTypes>::file(record),
+            Record::Zab(record) => <LockZab as ProtocolTypes>::file(record),
             Record::Lock(record) => ZAB_FILES + <LockQueue as ProtocolTypes>::file(record),
         }
     }
 
     fn timer_name(timer: &Timer) -> String {
         match timer {
-            Timer::Zab(timer) => <Log as ProtocolTypes>::timer_name(timer),
+            Timer::Zab(timer) => <LockZab as ProtocolTypes>::timer_name(timer),
             Timer::Lock(timer) => <LockQueue as ProtocolTypes>::timer_name(timer),
         }
     }
 }
 
-impl Embeds<Log> for LockService {
+impl Embeds<LockZab> for LockService {
     fn wrap_message(child: zab::Message<LockTable>) -> Message {
         Message::Zab(child)
     }
@@ -209,8 +222,8 @@ impl Embeds<Log> for LockService {
         Operation::Zab(child)
     }
 
-    fn wrap_response(child: machines::lock_table::Outcomes) -> Answer {
-        Answer::Zab(child)
+    fn wrap_response(child: machines::lock_table::Outcomes) -> Response {
+        Response::Zab(child)
     }
 }
 
@@ -233,8 +246,8 @@ impl Embeds<LockQueue> for LockService {
         Operation::Lock(child)
     }
 
-    fn wrap_response(child: lock_queue::Response) -> Answer {
-        Answer::Lock(child)
+    fn wrap_response(child: lock_queue::Response) -> Response {
+        Response::Lock(child)
     }
 }
 
@@ -250,19 +263,19 @@ impl zab::ZabSystem for LockService {
     }
 }
 
-/// An event as a server's replica perceives it; none if it is for others.
-fn zab_event(event: Event<LockService>) -> Option<Event<Log>> {
+/// Converts an event for a server's Zab replica; `None` if it is for another component.
+fn zab_event(event: Event<LockService>) -> Option<Event<LockZab>> {
     Some(match event {
         Event::Message { from, body: Message::Zab(body) } => Event::Message { from, body },
         Event::Timer(Timer::Zab(timer)) => Event::Timer(timer),
         Event::Durable { file, upto } if file < ZAB_FILES => Event::Durable { file, upto },
         Event::Connected { peer, channel } => Event::Connected { peer, channel },
-        Event::Disconnected { peer, channel, reason: why } => Event::Disconnected { peer, channel, reason: why },
+        Event::Disconnected { peer, channel, reason } => Event::Disconnected { peer, channel, reason },
         _ => return None,
     })
 }
 
-/// An event as a client or a resource of the lock queue perceives it; none if it is for others.
+/// Converts an event for a `lock_queue` client or resource; `None` if it is for another component.
 fn lock_event(event: Event<LockService>) -> Option<Event<LockQueue>> {
     Some(match event {
         Event::Message { from, body: Message::Lock(body) } => Event::Message { from, body },
@@ -290,7 +303,7 @@ impl Protocol for LockService {
     }
 
     fn seeded_bugs() -> &'static [SeededBug] {
-        config::FLAWS
+        config::SEEDED_BUGS
     }
 
     fn milestones() -> &'static [Milestone] {
@@ -298,7 +311,7 @@ impl Protocol for LockService {
     }
 
     fn properties() -> &'static [Property<Self>] {
-        invariants::CLAIMS
+        properties::PROPERTIES
     }
 
     fn configure(settings: &Settings) -> Config {
@@ -334,12 +347,12 @@ impl Protocol for LockService {
     fn replay(stable: &mut Stable, record: &Record) {
         match record {
             Record::Zab(record) => stable.zab.replay(record),
-            Record::Lock(record) => stable.own.replay(record),
+            Record::Lock(record) => stable.locks.replay(record),
         }
     }
 
     fn erase(stable: &mut Stable, file: u8) {
-        if file < ZAB_FILES { stable.zab.erase(file) } else { stable.own = lock_queue::Stable::default() }
+        if file < ZAB_FILES { stable.zab.erase(file) } else { stable.locks = lock_queue::Stable::default() }
     }
 
     fn parse_input(text: &str) -> Result<lock_queue::Input, Text> {
@@ -352,7 +365,7 @@ impl Protocol for LockService {
 
     const WORKLOADS: &'static [(&'static str, &'static str)] = LockQueue::WORKLOADS;
 
-    fn observe(ghost: &mut Ghost, seen: Observation<'_, Self>) {
-        ghost.witness(&seen);
+    fn observe(ghost: &mut Ghost, observation: Observation<'_, Self>) {
+        ghost.observe(&observation);
     }
 }

@@ -1,4 +1,4 @@
-//! A node in its role.
+//! Dispatch to the three roles.
 
 use lock_queue::leased::LeasedLocks;
 use lock_queue::resource::Resource;
@@ -7,10 +7,11 @@ use machines::lock_table::LockTable;
 use sim::{Event, NodeId, NodeKind, World};
 
 use super::client::Client;
-use super::invariants::leader;
+use super::properties::leader;
 use super::server::{Replica, Server};
 use super::{Config, Ctx, Ghost, LockService, Output, Role, Stable, Timer};
 
+/// A running node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Node {
     Client(Box<Client>),
@@ -21,9 +22,9 @@ pub enum Node {
 impl Node {
     pub fn boot(role: Role, config: Config, stable: &Stable, ctx: &mut Ctx<'_>) -> Node {
         match role {
-            Role::Client => Node::Client(Box::new(Client::boot(config, stable.own.incarnation, ctx))),
+            Role::Client => Node::Client(Box::new(Client::boot(config, stable.locks.incarnation, ctx))),
             Role::Server => Node::Server(Box::new(Server::boot(config, &stable.zab, ctx))),
-            Role::Resource => Node::Resource(Box::new(Resource::boot(config.locks, &stable.own))),
+            Role::Resource => Node::Resource(Box::new(Resource::boot(config.locks, &stable.locks))),
         }
     }
 
@@ -44,7 +45,7 @@ impl Node {
 }
 
 impl Node {
-    /// Of a server what replicates the table.
+    /// Returns the Zab replica if this node is a server.
     pub fn zab(&self) -> Option<&Replica> {
         match self {
             Node::Server(server) => Some(&server.zab),
@@ -77,14 +78,15 @@ impl LeasedLocks for LockService {
         leader(world).map(|(id, _)| id)
     }
 
-    /// While nobody leads, the newest copy that has performed only what was agreed: who comes back performs its whole log.
+    /// Without a leader, returns the newest replica that has applied only committed entries. A restarted server applies
+    /// its whole log, including uncommitted entries.
     fn table(world: &World<LockService>) -> Option<&LockTable> {
         let server = |id| world.node(id)?.zab();
-        let keeper = Self::lessor_node(world).and_then(server);
+        let lessor = Self::lessor_node(world).and_then(server);
         let newest = || {
-            let copies = world.roster().of_kind(NodeKind::Server).filter_map(server);
-            copies.filter(|zab| world.ghost().is_agreed(zab.applied.zxid)).max_by_key(|zab| zab.applied.zxid)
+            let replicas = world.roster().of_kind(NodeKind::Server).filter_map(server);
+            replicas.filter(|zab| world.ghost().is_committed(zab.applied.zxid)).max_by_key(|zab| zab.applied.zxid)
         };
-        keeper.or_else(newest).map(|zab| &zab.machine)
+        lessor.or_else(newest).map(|zab| &zab.machine)
     }
 }

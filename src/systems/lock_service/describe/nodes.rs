@@ -1,4 +1,4 @@
-//! One node: what stands at it and in the inspector.
+//! Node views for the stage and the inspector.
 
 use describe::{NodeView, Row};
 use lock_queue::describe::common::{client_view, lessor_gauges, resource_view, table_rows};
@@ -10,7 +10,7 @@ use zab::describe::cluster::role_summary;
 use zab::describe::log::log_view;
 use zab::describe::{committed_label, epoch};
 
-use crate::invariants::leader;
+use crate::properties::leader;
 use crate::server::Server;
 use crate::{LockService, Node, Role};
 
@@ -19,7 +19,7 @@ pub fn view(world: &World<LockService>, id: NodeId) -> NodeView {
         Some(Node::Client(client)) => client_view(world, id, &client.inner),
         Some(Node::Server(server)) => server_view(world, id, server),
         Some(Node::Resource(resource)) => resource_view(world, id, resource),
-        None => down_view(world, id),
+        None => disk_view(world, id),
     }
 }
 
@@ -27,19 +27,19 @@ fn server_view(world: &World<LockService>, id: NodeId, server: &Server) -> NodeV
     let name = |id: NodeId| world.roster().name(id);
     let newest = leader(world).map_or(0, |(_, number)| number);
     let number = server.zab.epoch();
-    let behind = number < newest;
-    let (label, role, standing) = role_summary(&server.zab, number, behind, &name);
-    let is_keeper = <LockService as LeasedLocks>::lessor_node(world) == Some(id);
+    let has_stale_epoch = number < newest;
+    let (label, role, role_style) = role_summary(&server.zab, number, has_stale_epoch, &name);
+    let is_lessor = <LockService as LeasedLocks>::lessor_node(world) == Some(id);
     let mut rows = table_rows(world, &server.zab.machine);
     rows.push(Row::new("last applied zxid", Text::data(server.zab.applied.zxid)));
     NodeView {
         label,
         role: role.to_owned(),
-        role_style: standing,
+        role_style,
         epoch: Some(epoch(number)),
-        has_stale_epoch: behind,
+        has_stale_epoch,
         gauges: lessor_gauges(world, id),
-        queues: if is_keeper { queues(world) } else { Vec::new() },
+        queues: if is_lessor { queues(world) } else { Vec::new() },
         last: Some(server.zab.journal.log().last().zxid.to_string()),
         committed: committed_label(&server.zab),
         log: Some(log_view(&server.zab)),
@@ -48,14 +48,14 @@ fn server_view(world: &World<LockService>, id: NodeId, server: &Server) -> NodeV
     }
 }
 
-/// While a node is down: what its disk would tell.
-fn down_view(world: &World<LockService>, id: NodeId) -> NodeView {
+/// Returns the view of a crashed node, from its disk.
+fn disk_view(world: &World<LockService>, id: NodeId) -> NodeView {
     let stable = world.host(id).disk.stable();
     let (role, label, row) = match world.roster().get(id).role {
-        Role::Client => ("client", text!("client"), Row::new("incarnation", stable.own.incarnation)),
+        Role::Client => ("client", text!("client"), Row::new("incarnation", stable.locks.incarnation)),
         Role::Server => ("server", text!("server"), Row::new("last logged zxid", Text::data(stable.zab.last().zxid))),
         Role::Resource => {
-            let row = Row::new("highest token on disk", format!("#{}", stable.own.highest_token));
+            let row = Row::new("highest token on disk", format!("#{}", stable.locks.highest_token));
             ("resource", Text::verbatim(world.config().locks.resource_name(id)), row)
         }
     };

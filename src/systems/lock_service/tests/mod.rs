@@ -1,4 +1,4 @@
-//! Runs through the world itself.
+//! Tests that run the system in the simulator.
 
 mod seeds;
 

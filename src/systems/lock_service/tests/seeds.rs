@@ -6,43 +6,43 @@ use sim::{CrashKind, Fault, Interrupt, NodeId, Span};
 
 use super::Run;
 
-fn options(dice: &mut Rng) -> Vec<(&'static str, &'static str)> {
-    let loss = *dice.choose(&["0", "0", "5", "20"]);
+fn options(rng: &mut Rng) -> Vec<(&'static str, &'static str)> {
+    let loss = *rng.choose(&["0", "0", "5", "20"]);
     // A lost packet of a connection comes 200 ms later, and holds up those behind it: limits must bear several of these.
-    let tick = if loss == "0" { *dice.choose(&["100ms", "500ms"]) } else { "500ms" };
+    let tick = if loss == "0" { *rng.choose(&["100ms", "500ms"]) } else { "500ms" };
     vec![
-        ("clients", *dice.choose(&["2", "3"])),
-        ("servers", *dice.choose(&["3", "3", "4", "5"])),
+        ("clients", *rng.choose(&["2", "3"])),
+        ("servers", *rng.choose(&["3", "3", "4", "5"])),
         ("resources", "2"),
         ("jitter", "on"),
-        ("lease", *dice.choose(&["1s", "3s", "10s"])),
-        ("wait", *dice.choose(&["2s", "30s"])),
-        ("margin", *dice.choose(&["0s", "500ms"])),
-        ("renewal", *dice.choose(&["on", "on", "off"])),
-        ("grant_timeout", *dice.choose(&["500ms", "3s"])),
-        ("notify", *dice.choose(&["next", "next", "all"])),
+        ("lease", *rng.choose(&["1s", "3s", "10s"])),
+        ("wait", *rng.choose(&["2s", "30s"])),
+        ("margin", *rng.choose(&["0s", "500ms"])),
+        ("renewal", *rng.choose(&["on", "on", "off"])),
+        ("grant_timeout", *rng.choose(&["500ms", "3s"])),
+        ("notify", *rng.choose(&["next", "next", "all"])),
         ("tick_time", tick),
-        ("commit_log", *dice.choose(&["2", "500"])),
+        ("commit_log", *rng.choose(&["2", "500"])),
         ("loss", loss),
-        ("transport_timeout", *dice.choose(&["2s", "20s"])),
+        ("transport_timeout", *rng.choose(&["2s", "20s"])),
     ]
 }
 
-fn disturb(run: &mut Run, dice: &mut Rng) {
+fn disturb(run: &mut Run, rng: &mut Rng) {
     let all = run.world.roster().len() as u64;
     let (first, servers) = (run.world.config().zab.first_server, u64::from(run.world.config().zab.server_count()));
-    let node = NodeId(dice.below(all) as u16);
-    let server = NodeId(first + dice.below(servers) as u16);
-    let (from, to) = (NodeId(dice.below(all) as u16), NodeId(dice.below(all) as u16));
-    match dice.below(24) {
+    let node = NodeId(rng.below(all) as u16);
+    let server = NodeId(first + rng.below(servers) as u16);
+    let (from, to) = (NodeId(rng.below(all) as u16), NodeId(rng.below(all) as u16));
+    match rng.below(24) {
         0 => run.crash(node.0, CrashKind::Process),
         1 => run.crash(node.0, CrashKind::PowerLoss),
         2 => run.crash(node.0, CrashKind::TornWrite),
         3 => run.crash(server.0, CrashKind::Process),
         4 => run.crash(server.0, CrashKind::PowerLoss),
-        5..=9 => run.restart(dice.below(all) as u16),
+        5..=9 => run.restart(rng.below(all) as u16),
         10 => {
-            let client = NodeId(dice.below(u64::from(first)) as u16);
+            let client = NodeId(rng.below(u64::from(first)) as u16);
             run.fault(Fault::SetFailpoint { node: client, before: "WRITE", nth: 1, interrupt: Interrupt::Pause });
         }
         11 => run.fault(Fault::Pause { node }),
@@ -56,27 +56,27 @@ fn disturb(run: &mut Run, dice: &mut Rng) {
             let everyone: Vec<u16> = (0..all as u16).collect();
             run.set_partitioned(&everyone, &everyone, false);
         }
-        19 => run.fault(Fault::SlowDisk { node: server, by: Span::millis(dice.below(300)) }),
-        20 if from != to => run.fault(Fault::Delay { from, to, by: Span::millis(dice.below(1_000)) }),
+        19 => run.fault(Fault::SlowDisk { node: server, by: Span::millis(rng.below(300)) }),
+        20 if from != to => run.fault(Fault::Delay { from, to, by: Span::millis(rng.below(1_000)) }),
         21 if from != to => run.fault(Fault::Duplication { from, to, percent: 50 }),
-        22 => run.fault(Fault::StepClock { node, by_micros: dice.below(120_000_000) as i64 - 60_000_000 }),
-        _ => run.fault(Fault::SkewClock { node, ppm: dice.below(400_000) as i32 - 200_000 }),
+        22 => run.fault(Fault::StepClock { node, by_micros: rng.below(120_000_000) as i64 - 60_000_000 }),
+        _ => run.fault(Fault::SkewClock { node, ppm: rng.below(400_000) as i32 - 200_000 }),
     }
 }
 
 fn play(seed: u64) -> Run {
-    let mut dice = Rng::new(seed);
-    let chosen = options(&mut dice);
+    let mut rng = Rng::new(seed);
+    let chosen = options(&mut rng);
     let mut run = Run::new(seed, &chosen, &[]);
     run.run_for(Span::seconds(2));
     let clients = run.world.config().locks.clients;
     for _ in 0..80 {
-        if dice.below(3) == 0 {
-            disturb(&mut run, &mut dice);
+        if rng.below(3) == 0 {
+            disturb(&mut run, &mut rng);
         } else {
-            ask(&mut run, clients, &mut dice);
+            ask(&mut run, clients, &mut rng);
         }
-        run.run_for(Span::millis(dice.below(500)));
+        run.run_for(Span::millis(rng.below(500)));
     }
     run.heal_all();
     run
