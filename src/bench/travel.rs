@@ -43,7 +43,7 @@ pub fn long_run(things: u64) -> Timeline {
     let mut timeline = Timeline::new(start, schedule);
     while timeline.things() < things {
         let next = Time(timeline.position().time.0 + 100_000);
-        timeline.seek(Position { time: next, k: u32::MAX }, u64::MAX);
+        timeline.seek(Position { time: next, seq: u32::MAX }, u64::MAX);
     }
     timeline
 }
@@ -72,14 +72,14 @@ fn seeks(clock: Clock<'_>, [run, worst, back]: [&'static str; 3], things: u64) -
 fn frame(nodes: usize, flights: usize) -> Frame {
     let mut timeline = long_run(1_000);
     for _ in 0..10_000 {
-        if !timeline.engine().frame().flights.is_empty() {
+        if !timeline.engine().frame().in_flight.is_empty() {
             break;
         }
         timeline.seek_thing(timeline.things() + 1);
     }
     let mut frame = timeline.engine().frame();
     frame.nodes = frame.nodes.iter().cycle().take(nodes).cloned().collect();
-    frame.flights = frame.flights.iter().cycle().take(flights).cloned().collect();
+    frame.in_flight = frame.in_flight.iter().cycle().take(flights).cloned().collect();
     frame
 }
 

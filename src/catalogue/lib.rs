@@ -6,7 +6,7 @@ use engine::play::{self, Played};
 use engine::script::Script;
 use engine::system::{self, Entry, Keep, Settings, System, Systems};
 use sim::Protocol;
-use worker_api::Problem;
+use worker_api::Diagnostic;
 
 macro_rules! systems {
     ($($system:path),* $(,)?) => {
@@ -54,23 +54,23 @@ pub const PAIRS: [[&str; 2]; 9] = [
 
 /// # Errors
 /// The nearest name as a hint.
-pub fn find(name: &str) -> Result<&'static dyn System, Problem> {
+pub fn find(name: &str) -> Result<&'static dyn System, Diagnostic> {
     system::find(SYSTEMS, name)
 }
 
 /// # Errors
 /// The nearest name as a hint.
 #[cfg(not(target_family = "wasm"))]
-pub fn searched(name: &str) -> Result<&'static dyn system::Search, Problem> {
+pub fn searched(name: &str) -> Result<&'static dyn system::Search, Diagnostic> {
     let found = SEARCHES.iter().copied().find(|search| search.name() == name);
-    found.ok_or_else(|| worker_api::naming::no_system(name, SEARCHES.iter().map(|search| search.name())))
+    found.ok_or_else(|| worker_api::system_name::unknown_system(name, SEARCHES.iter().map(|search| search.name())))
 }
 
 /// The system that a script runs, and the settings it asks for.
 ///
 /// # Errors
 /// The place of the first option, flaw or system that does not exist.
-pub fn settings(script: &Script) -> Result<(&'static dyn System, Settings), Problem> {
+pub fn settings(script: &Script) -> Result<(&'static dyn System, Settings), Diagnostic> {
     system::settings(SYSTEMS, script)
 }
 
@@ -81,6 +81,6 @@ pub fn chinese() -> impl Iterator<Item = (&'static str, String)> {
 
 /// # Errors
 /// The first mistake in the script, with its place.
-pub fn play(script: &Script, keep: Keep) -> Result<Played, Problem> {
+pub fn play(script: &Script, keep: Keep) -> Result<Played, Diagnostic> {
     play::play(SYSTEMS, script, keep)
 }

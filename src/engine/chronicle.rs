@@ -16,7 +16,7 @@ use sim::{Completion, Fault, NodeId, NodeKind, OperationId, PacketId, Roster, Sp
 use text::Text;
 use worker_api::TraceLine;
 use worker_api::frame::{OperationFrame, Outcome, Position, Violation};
-use worker_api::{Arrival, LeaderBar, Mark, MarkKind};
+use worker_api::{LeaderBar, Mark, MarkKind, ResourceArrival};
 
 use crate::entry::{Body, Names, Plain, PlainEntry};
 use crate::faults::{Faults, Order};
@@ -43,7 +43,7 @@ pub struct Chronicle {
     pub leading: Option<LeaderBar>,
     pub tenures: Tenures,
     /// What came to resources.
-    pub arrivals: ChunkedLog<Arrival>,
+    pub arrivals: ChunkedLog<ResourceArrival>,
     pub stretches: Stretches,
     /// Who leads by belief alone.
     pub believing: Vec<LeaderBar>,
@@ -220,17 +220,15 @@ impl Chronicle {
     /// Records a fault, a violation or a caption.
     pub fn mark(&mut self, time: Time, words: Text, kind: MarkKind) {
         self.story.news(time);
-        self.marks.push(StoredMark::Other(Box::new(Mark { at: Position { time, k: self.k }, words, kind })));
+        self.marks.push(StoredMark::Other(Box::new(Mark { at: Position { time, seq: self.k }, text: words, kind })));
     }
 
     /// Puts a stored mark into words.
     pub fn worded(&self, mark: &StoredMark) -> Mark {
         match mark {
-            StoredMark::Milestone { at, node, template, args } => Mark {
-                at: *at,
-                words: self.attributed(*node, self.sentence(template, args)),
-                kind: MarkKind::Milestone,
-            },
+            StoredMark::Milestone { at, node, template, args } => {
+                Mark { at: *at, text: self.attributed(*node, self.sentence(template, args)), kind: MarkKind::Milestone }
+            }
             StoredMark::Other(mark) => Mark::clone(mark),
         }
     }
@@ -254,7 +252,8 @@ impl Chronicle {
             self.leaders.push(bar);
             self.led_until = now;
         }
-        self.leading = leader.map(|(node, epoch)| LeaderBar { node, epoch, from: now, to: None, believed: false });
+        self.leading =
+            leader.map(|(node, epoch)| LeaderBar { node, epoch, from: now, to: None, is_unconfirmed: false });
         self.story.news(now);
     }
 
@@ -268,7 +267,7 @@ impl Chronicle {
         }
         for (node, epoch) in believers {
             if !self.believing.iter().any(|bar| (bar.node, bar.epoch) == (node, epoch)) {
-                self.believing.push(LeaderBar { node, epoch, from: now, to: None, believed: true });
+                self.believing.push(LeaderBar { node, epoch, from: now, to: None, is_unconfirmed: true });
             }
         }
     }
@@ -311,38 +310,39 @@ impl Chronicle {
         let (outcome, answer) = match completion {
             Completion::Ok(answer) => {
                 self.testimony.answered(when, which, answer.clone(), said.cloned());
-                (Outcome::Done, answer.clone())
+                (Outcome::Ok, answer.clone())
             }
             Completion::Failed(why) => {
                 self.testimony.refused(when, which, why);
-                (Outcome::Refused, Text::from(*why))
+                (Outcome::Failed, Text::from(*why))
             }
             Completion::Indeterminate(why) => {
                 self.testimony.given_up(when, which, why);
-                (Outcome::Unknown, Text::from(*why))
+                (Outcome::Indeterminate, Text::from(*why))
             }
         };
         ended.outcome = outcome;
-        ended.answer = Some(answer);
-        ended.ended = Some(time);
+        ended.result = Some(answer);
+        ended.completed_at = Some(time);
         self.say(time, |this| requote(operation_line(this.name(operation.client), &ended).to_string()));
         match outcome {
-            Outcome::Done => {
+            Outcome::Ok => {
                 self.writes.push(time);
                 // What took time, and of which nobody told meanwhile, is told by its answer.
-                let told = self.tells_operations && self.notes.newest().is_some_and(|newest| newest >= ended.invoked);
-                if ended.invoked < time && !told {
-                    let (words, answer) = (ended.words.clone(), ended.answer.clone().unwrap_or_default());
+                let told =
+                    self.tells_operations && self.notes.newest().is_some_and(|newest| newest >= ended.invoked_at);
+                if ended.invoked_at < time && !told {
+                    let (words, answer) = (ended.request.clone(), ended.result.clone().unwrap_or_default());
                     let args = vec![NoteArg::Node(operation.client), Text::verbatim(words).into(), answer.into()];
                     self.notes.put_routine(time, "{0}: `{1}` returned {2}", args, &self.marks);
                 }
             }
-            Outcome::Refused => self.story.news(time),
-            Outcome::Unknown if !self.tells_operations => {
-                let args = vec![NoteArg::Node(operation.client), Text::verbatim(&ended.words).into()];
+            Outcome::Failed => self.story.news(time),
+            Outcome::Indeterminate if !self.tells_operations => {
+                let args = vec![NoteArg::Node(operation.client), Text::verbatim(&ended.request).into()];
                 self.note(time, "{0}: `{1}` may or may not have been applied", args);
             }
-            Outcome::Unknown | Outcome::Pending => {}
+            Outcome::Indeterminate | Outcome::Pending => {}
         }
         self.operations.remember(operation.client, ended);
     }
@@ -415,31 +415,31 @@ impl Chronicle {
             }
             Plain::Invoked { operation, process, words, said } => {
                 let cause = if entry.cause > 0 { entry.cause } else { entry.number };
-                let when = When { at: Position { time, k: self.k }, entry: cause };
+                let when = When { at: Position { time, seq: self.k }, entry: cause };
                 let which = Which { operation: *operation, process: process.clone() };
                 self.testimony.called(when, which, words.clone(), said.clone());
                 let frame = OperationFrame {
                     id: *operation,
                     process: process.clone(),
-                    words: asked(process.as_deref(), words),
+                    request: asked(process.as_deref(), words),
                     outcome: Outcome::Pending,
-                    answer: None,
-                    invoked: time,
-                    ended: None,
+                    result: None,
+                    invoked_at: time,
+                    completed_at: None,
                 };
                 self.operations.open.push(frame);
             }
             Plain::Completed { operation, completion, said } => {
-                let when = When { at: Position { time, k: self.k }, entry: entry.number };
+                let when = When { at: Position { time, seq: self.k }, entry: entry.number };
                 self.completed(when, *operation, completion, said.as_ref());
             }
             Plain::Marked { milestone, sentence } => {
                 *self.reached.entry(*milestone).or_default() += 1;
                 self.unsettled = true;
                 let (template, args) = sentence.unwrap_or((milestone, &[]));
-                let at = Position { time, k: self.k };
+                let at = Position { time, seq: self.k };
                 let mark = StoredMark::Milestone { at, node: entry.node, template, args: args.into() };
-                self.say(time, |this| this.worded(&mark).words.to_string());
+                self.say(time, |this| this.worded(&mark).text.to_string());
                 self.marks.push(mark);
             }
             Plain::Noted { template, args, is_report } => {
@@ -452,8 +452,8 @@ impl Chronicle {
                 let says = self.attributed(entry.node, Text::from(*why));
                 self.say(time, |_| format!("violated: {says}"));
                 self.mark(time, says.clone(), MarkKind::Violation);
-                let at = Position { time, k: self.k };
-                self.broken.get_or_insert(Violation { at, says, nodes: vec![entry.node] });
+                let at = Position { time, seq: self.k };
+                self.broken.get_or_insert(Violation { at, message: says, nodes: vec![entry.node] });
                 self.violated.get_or_insert(OWN_CODE);
             }
             Plain::Synced { file } | Plain::Durable { file, .. } if self.is_shown => {
@@ -491,11 +491,11 @@ impl Chronicle {
         if self.trace.is_none() && self.hash.is_none() {
             return;
         }
-        let line = trace_line(entry, Position { time: entry.time, k: self.k }, &self.names);
+        let line = trace_line(entry, Position { time: entry.time, seq: self.k }, &self.names);
         if let Some(hash) = &mut self.hash {
             let mut hasher = StableHasher::default();
-            let TraceLine { number, cause, at, node, code, words, .. } = &line;
-            (*hash, number, cause, at.time, node, code.word(), words).hash(&mut hasher);
+            let TraceLine { number, cause, at, node, kind: code, text: words, .. } = &line;
+            (*hash, number, cause, at.time, node, code.name(), words).hash(&mut hasher);
             *hash = hasher.finish();
         }
         self.trace.iter_mut().for_each(|trace| trace.push(line.clone()));
@@ -512,9 +512,9 @@ impl Operations {
         let asked = self.sent_to.get(&client).copied().unwrap_or(client);
         for counts in [self.counts.entry(asked).or_default(), &mut self.ended] {
             match ended.outcome {
-                Outcome::Done => counts.answered += 1,
-                Outcome::Refused => counts.refused += 1,
-                Outcome::Unknown => counts.unknown += 1,
+                Outcome::Ok => counts.answered += 1,
+                Outcome::Failed => counts.refused += 1,
+                Outcome::Indeterminate => counts.unknown += 1,
                 Outcome::Pending => {}
             }
         }
@@ -530,7 +530,7 @@ impl Operations {
         let open = self.open.iter().rev().find(|frame| frame.id.client == client);
         let ended = self.recent.get(&client).and_then(VecDeque::back);
         let is_newer = |ended: &&OperationFrame| {
-            open.is_none_or(|open| ended.process != open.process && ended.ended >= Some(open.invoked))
+            open.is_none_or(|open| ended.process != open.process && ended.completed_at >= Some(open.invoked_at))
         };
         ended.filter(is_newer).or(open)
     }

@@ -90,7 +90,7 @@ impl Faults {
             Some(lasting) => lasting.add(part),
             None => {
                 let (remedy, struck) = (remedy.to_owned(), part.nodes.clone());
-                let bar = FaultBar { line, entry: u32::MAX, from: now, remedy, ..FaultBar::default() };
+                let bar = FaultBar { line, entry: u32::MAX, from: now, heal_command: remedy, ..FaultBar::default() };
                 let mut lasting = Lasting { bar, sentence: sentence(), parts: Vec::new(), struck };
                 lasting.add(part);
                 self.lasting.push(lasting);
@@ -121,7 +121,7 @@ impl Lasting {
         let is_said = |name: &&String| line.split_whitespace().any(|word| word == *name);
         let unsaid: Vec<&String> = self.struck.iter().filter(|name| !is_said(name)).collect();
         // Of both ends of a way either may have been meant.
-        (self.bar.words, self.bar.says) = match unsaid[..] {
+        (self.bar.label, self.bar.description) = match unsaid[..] {
             [who] => (format!("{line}: {who}"), labelled(self.sentence.clone(), who.into())),
             _ => (line.clone(), self.sentence.clone()),
         };

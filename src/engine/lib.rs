@@ -38,7 +38,7 @@ use text::Text;
 use worker_api::TraceLine;
 use worker_api::frame::{Frame, Position, Violation};
 use worker_api::why::Outage;
-use worker_api::{Arrival, FaultBar, LeaderBar, Mark, Sentence, TenureBar};
+use worker_api::{FaultBar, LeaderBar, Mark, ResourceArrival, Sentence, TrackInterval};
 
 use crate::chronicle::Counts;
 use crate::command::Command;
@@ -161,8 +161,8 @@ pub struct Record {
     pub marks: Vec<Mark>,
     pub faults: Vec<FaultBar>,
     pub leaders: Vec<LeaderBar>,
-    pub tenures: Vec<TenureBar>,
-    pub arrivals: Vec<Arrival>,
+    pub tenures: Vec<TrackInterval>,
+    pub arrivals: Vec<ResourceArrival>,
     pub writes: Vec<Time>,
     pub story: Story,
     /// Claims that are broken, by name.

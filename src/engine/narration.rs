@@ -74,13 +74,13 @@ impl Notes {
         for (place, mark) in marks.iter_from(marks.next_index().saturating_sub(MARKS)) {
             let StoredMark::Other(mark) = mark else { continue };
             let kind = match mark.kind {
-                MarkKind::Say => SentenceKind::Said,
-                MarkKind::Fault => SentenceKind::Done,
-                MarkKind::Violation => SentenceKind::Violated,
+                MarkKind::Caption => SentenceKind::Caption,
+                MarkKind::Fault => SentenceKind::Command,
+                MarkKind::Violation => SentenceKind::Violation,
                 MarkKind::Milestone => continue,
             };
-            let words = if kind == SentenceKind::Done { deed(&mark.words) } else { mark.words.clone() };
-            all.push(((place, 1), Topic::Marked(Sentence { at: mark.at.time, words, kind })));
+            let words = if kind == SentenceKind::Command { deed(&mark.text) } else { mark.text.clone() };
+            all.push(((place, 1), Topic::Marked(Sentence { at: mark.at.time, text: words, kind })));
         }
         for note in &self.0 {
             // What follows from a line stands behind it.
@@ -124,7 +124,7 @@ impl Topic<'_> {
             let node = |note: &&Note| differing(first, note).map(|place| say("{0}", &note.args[place..=place]));
             words = text!("{words} (same for {nodes})", nodes = Text::list(notes[1..].iter().filter_map(node)));
         }
-        Sentence { at: first.at, words, kind: SentenceKind::Noted }
+        Sentence { at: first.at, text: words, kind: SentenceKind::Note }
     }
 }
 
@@ -172,7 +172,7 @@ mod tests {
         put(follows(103, 3, 5), &marks);
         put(follows(104, 3, 4), &marks);
         let at = Position::at(Time(105));
-        marks.push(StoredMark::Other(Box::new(Mark { at, words: "look".into(), kind: MarkKind::Say })));
+        marks.push(StoredMark::Other(Box::new(Mark { at, text: "look".into(), kind: MarkKind::Caption })));
         put(follows(106, 1, 4), &marks);
         put(follows(107, 2, 4), &marks);
         put(follows(108, 3, 4), &marks);
@@ -184,7 +184,7 @@ mod tests {
                 _ => words,
             }))
         };
-        let told: Vec<Text> = notes.narration(&marks, 9, &say).into_iter().map(|sentence| sentence.words).collect();
+        let told: Vec<Text> = notes.narration(&marks, 9, &say).into_iter().map(|sentence| sentence.text).collect();
         assert_eq!(
             told,
             [

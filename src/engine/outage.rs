@@ -29,9 +29,11 @@ pub fn outages<P: Describe>(world: &World<P>, waits: &[WaitsFor]) -> Vec<Outage>
 
 /// Whether somebody still misses it.
 pub fn lacks<P: Describe>(world: &World<P>, outage: &Outage) -> bool {
-    match outage.who {
-        Some(_) => P::waits(world).iter().any(|wait| wait.waiter.node == outage.who && wait.description == outage.what),
-        None => P::requirements(world).iter().any(|need| need.description == outage.what && !need.is_met),
+    match outage.waiter {
+        Some(_) => {
+            P::waits(world).iter().any(|wait| wait.waiter.node == outage.waiter && wait.description == outage.missing)
+        }
+        None => P::requirements(world).iter().any(|need| need.description == outage.missing && !need.is_met),
     }
 }
 
@@ -51,7 +53,7 @@ impl<P: Describe> Net<'_, P> {
             Some(who) => text!("{who} is waiting for {what}: {reason}", who = self.name(who)),
             None => text!("No {what}: {reason}"),
         };
-        Some(Outage { what, who: need.reachable_from, reason, says })
+        Some(Outage { missing: what, waiter: need.reachable_from, reason, description: says })
     }
 
     /// Why somebody reaches too few of those who could help.

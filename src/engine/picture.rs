@@ -6,7 +6,8 @@ use litemap::LiteMap;
 use sim::{ConnectionState, Expectation, Health as WorldHealth, LinkFaults, NodeId, NodeKind, World};
 use text::{Text, text};
 use worker_api::frame::{
-    ClaimFrame, ClaimKind, Flight, Frame, Health, Lane, LinkFrame, LinkState, NodeFrame, Position, Readout, Side, Verb,
+    Frame, Health, InFlightMessage, LinkDirection, LinkFrame, LinkState, NodeAction, NodeFrame, PartitionSide,
+    Position, PropertyFrame, PropertyKind, RunStats,
 };
 
 use crate::chronicle::Counts;
@@ -23,21 +24,21 @@ pub(super) fn frame<P: Describe>(run: &Run<P>) -> Frame {
     let waits = P::waits(world);
     let opinions = P::membership(world);
     Frame {
-        at: Position { time: world.now(), k: run.chronicle.k },
+        at: Position { time: world.now(), seq: run.chronicle.k },
         outages: outages(world, &waits),
         deadlines: deadlines(world, &nodes, &waits),
         nodes,
         links: links(world, &ids, !opinions.is_empty()),
-        flights: flights(world, &ids),
+        in_flight: flights(world, &ids),
         operations: run.chronicle.operations.frames(),
-        territories: P::node_groups(world),
+        node_groups: P::node_groups(world),
         waits,
         legend: P::legend(),
-        readout,
-        claims: run.claims().into_iter().map(claim_frame).collect(),
-        courses: P::time_series(world),
+        stats: readout,
+        properties: run.claims().into_iter().map(claim_frame).collect(),
+        time_series: P::time_series(world),
         tables: P::tables(world),
-        opinions,
+        membership: opinions,
     }
 }
 
@@ -73,18 +74,18 @@ fn deadlines<P: Describe>(world: &World<P>, nodes: &[NodeFrame], waits: &[WaitsF
     deadlines
 }
 
-fn claim_frame(claim: Claim) -> ClaimFrame {
-    ClaimFrame {
+fn claim_frame(claim: Claim) -> PropertyFrame {
+    PropertyFrame {
         name: claim.name.to_owned(),
-        says: claim.says.into(),
+        description: claim.says.into(),
         kind: match claim.expectation {
-            Expectation::Always => ClaimKind::Always,
-            Expectation::Sometimes => ClaimKind::Sometimes,
-            Expectation::Eventually => ClaimKind::Eventually,
+            Expectation::Always => PropertyKind::Always,
+            Expectation::Sometimes => PropertyKind::Sometimes,
+            Expectation::Eventually => PropertyKind::Eventually,
         },
-        premises: claim.premises,
+        times_exercised: claim.premises,
         violation: claim.violation,
-        over: claim.over,
+        unchecked_reason: claim.over,
     }
 }
 
@@ -111,18 +112,18 @@ fn node<P: Describe>(world: &World<P>, id: NodeId, leads: Option<NodeId>) -> Nod
         },
         view,
         clock_offset: slot.clock.wall_error_micros(world.now()),
-        clock_ppm: slot.clock.ppm,
-        inbox: slot.inbox_len(),
-        unsynced: slot.disk.unsynced_count(),
-        verbs: node_verbs(world, id),
+        clock_drift_ppm: slot.clock.ppm,
+        inbox_len: slot.inbox_len(),
+        unsynced_records: slot.disk.unsynced_count(),
+        actions: node_verbs(world, id),
     }
 }
 
-fn verb(word: &'static str, line: String, refused: Option<Text>, primary: bool) -> Verb {
-    Verb { word: word.into(), line, refused, primary }
+fn verb(word: &'static str, line: String, refused: Option<Text>, primary: bool) -> NodeAction {
+    NodeAction { label: word.into(), command: line, disabled_reason: refused, is_primary: primary }
 }
 
-fn node_verbs<P: Describe>(world: &World<P>, id: NodeId) -> Vec<Verb> {
+fn node_verbs<P: Describe>(world: &World<P>, id: NodeId) -> Vec<NodeAction> {
     let name = world.roster().name(id);
     let health = world.host(id).health;
     let down = matches!(health, WorldHealth::Crashed | WorldHealth::PowerLost);
@@ -161,7 +162,12 @@ fn node_verbs<P: Describe>(world: &World<P>, id: NodeId) -> Vec<Verb> {
     if down {
         for flags in P::START_FLAGS.iter().filter_map(|(example, _)| start_flags(world, id, example)) {
             let word = text!("Restart with {flags}", flags = Text::verbatim(&flags));
-            verbs.push(Verb { word, line: format!("restart {name} {flags}"), refused: None, primary: false });
+            verbs.push(NodeAction {
+                label: word,
+                command: format!("restart {name} {flags}"),
+                disabled_reason: None,
+                is_primary: false,
+            });
         }
     } else {
         let is_stopping = world.host(id).is_stopping().then(|| text!("{node} is already shutting down", node = name));
@@ -263,20 +269,20 @@ fn link_state<P: Describe>(world: &World<P>, a: NodeId, b: NodeId) -> LinkState 
     best
 }
 
-fn lane<P: Describe>(world: &World<P>, from: NodeId, to: NodeId) -> Lane {
+fn lane<P: Describe>(world: &World<P>, from: NodeId, to: NodeId) -> LinkDirection {
     let faults = world.network().faults(from, to);
-    Lane {
-        cut: faults.cut,
+    LinkDirection {
+        is_cut: faults.cut,
         stalled: world.network().in_flight(from, to).filter(|flight| flight.arrives_at.is_none()).count() as u32,
         extra_delay: faults.extra_delay,
-        loss: faults.loss_percent,
-        doubled: faults.duplicate_percent,
+        loss_percent: faults.loss_percent,
+        duplicate_percent: faults.duplicate_percent,
         bandwidth: faults.bandwidth,
-        held: faults.held,
+        is_held: faults.held,
     }
 }
 
-fn flights<P: Describe>(world: &World<P>, ids: &[NodeId]) -> Vec<Flight> {
+fn flights<P: Describe>(world: &World<P>, ids: &[NodeId]) -> Vec<InFlightMessage> {
     let mut flights = Vec::new();
     for &from in ids {
         for &to in ids {
@@ -290,17 +296,17 @@ fn flights<P: Describe>(world: &World<P>, ids: &[NodeId]) -> Vec<Flight> {
                     stalled += 1;
                     stalled - 1
                 });
-                flights.push(Flight {
-                    number: flying.id.packed(),
+                flights.push(InFlightMessage {
+                    id: flying.id.packed(),
                     from,
                     to,
-                    sent: flying.sent_at,
-                    arrives: if world.is_held() { None } else { flying.arrives_at },
-                    stalled: place,
+                    sent_at: flying.sent_at,
+                    arrives_at: if world.is_held() { None } else { flying.arrives_at },
+                    stalled_index: place,
                     bytes: flying.bytes,
-                    tag: P::message_view(world, from, flying.body),
-                    called: if *nth > 1 { format!("{name} #{nth}") } else { name.to_owned() },
-                    held: flying.held || world.is_held(),
+                    view: P::message_view(world, from, flying.body),
+                    script_name: if *nth > 1 { format!("{name} #{nth}") } else { name.to_owned() },
+                    is_held: flying.held || world.is_held(),
                 });
             }
         }
@@ -308,41 +314,41 @@ fn flights<P: Describe>(world: &World<P>, ids: &[NodeId]) -> Vec<Flight> {
     flights
 }
 
-fn readout<P: Describe>(run: &Run<P>, ids: &[NodeId]) -> Readout {
+fn readout<P: Describe>(run: &Run<P>, ids: &[NodeId]) -> RunStats {
     let world = &run.world;
     let ledger = P::acked_writes(world);
     let operations = &run.chronicle.operations;
-    Readout {
+    RunStats {
         leaderless: P::HAS_LEADER.then(|| run.chronicle.leaderless_until(world.now())),
-        outage: run.chronicle.last_outage(world.now()),
+        last_leaderless: run.chronicle.last_outage(world.now()),
         leader: P::leader(world).map(|(id, _)| id),
         sides: sides(world, ids, &operations.counts),
-        since: operations.since.clone(),
-        ledger: ledger.entries,
-        kept: ledger.kept,
-        lost: ledger.lost,
+        counted_since: operations.since.clone(),
+        acked_writes: ledger.entries,
+        kept_writes: ledger.kept,
+        lost_writes: ledger.lost,
         voters: ledger.voters,
-        figures: run.chronicle.stretches.frames(world.now(), P::metrics(world), &run.chronicle.reached),
+        metrics: run.chronicle.stretches.frames(world.now(), P::metrics(world), &run.chronicle.reached),
     }
 }
 
 /// The servers by who can still reach whom, with what came of the operations that clients asked of them.
-fn sides<P: Describe>(world: &World<P>, ids: &[NodeId], counts: &LiteMap<NodeId, Counts>) -> Vec<Side> {
+fn sides<P: Describe>(world: &World<P>, ids: &[NodeId], counts: &LiteMap<NodeId, Counts>) -> Vec<PartitionSide> {
     let kind = |id: &NodeId| world.roster().get(*id).kind;
     let servers: Vec<NodeId> = ids.iter().copied().filter(|id| is_server(kind(id))).collect();
     let whole = |a, b| world.network().is_connected(a, b);
     let sides = connected_components(&servers, &whole);
-    let mut result: Vec<Side> =
-        sides.into_iter().map(|members| Side { members, answered: 0, refused: 0, unknown: 0 }).collect();
+    let mut result: Vec<PartitionSide> =
+        sides.into_iter().map(|members| PartitionSide { members, ok: 0, failed: 0, indeterminate: 0 }).collect();
     for (&asked, count) in counts {
         let stands_for =
             |server: &NodeId| *server == asked || kind(&asked) == NodeKind::Client && whole(asked, *server);
         let home = servers.iter().find(|server| stands_for(server));
         let side = result.iter_mut().find(|side| home.is_some_and(|home| side.members.contains(home)));
         if let Some(side) = side {
-            side.answered += count.answered;
-            side.refused += count.refused;
-            side.unknown += count.unknown;
+            side.ok += count.answered;
+            side.failed += count.refused;
+            side.indeterminate += count.unknown;
         }
     }
     result

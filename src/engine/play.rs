@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use sim::{Expectation, Settings, Span, Time};
 use text::{Text, text};
-use worker_api::Problem;
+use worker_api::Diagnostic;
 use worker_api::frame::{Position, Violation};
 
 use crate::schedule::{Entry, Schedule};
@@ -45,7 +45,7 @@ impl Played {
 
 /// # Errors
 /// The first mistake in the script, with its place.
-pub fn play(systems: Systems, script: &Script, keep: Keep) -> Result<Played, Problem> {
+pub fn play(systems: Systems, script: &Script, keep: Keep) -> Result<Played, Diagnostic> {
     let (system, settings) = system::settings(systems, script)?;
     play_with(script, system, settings, keep)
 }
@@ -59,7 +59,7 @@ pub fn play_with(
     system: &'static dyn System,
     settings: Settings,
     keep: Keep,
-) -> Result<Played, Problem> {
+) -> Result<Played, Diagnostic> {
     play_within(script, system, settings, keep, MOST_EVENTS)
 }
 
@@ -73,7 +73,7 @@ pub fn play_within(
     settings: Settings,
     keep: Keep,
     most: u64,
-) -> Result<Played, Problem> {
+) -> Result<Played, Diagnostic> {
     system::validate_script(system, &settings, script)?;
     let mut player = Player {
         most,
@@ -135,7 +135,7 @@ struct Player {
 }
 
 impl Player {
-    fn check(&self, script: &Script) -> Result<(), Problem> {
+    fn check(&self, script: &Script) -> Result<(), Diagnostic> {
         for (line, item) in &script.items {
             let checked = match item {
                 Item::Do(command) => self.engine.check(command),
@@ -153,11 +153,11 @@ impl Player {
     }
 
     /// Nobody can wait for an instant that is over, nor for what can never be.
-    fn can_come(&self, script: &Script, line: u32, item: &Item) -> Result<(), Problem> {
+    fn can_come(&self, script: &Script, line: u32, item: &Item) -> Result<(), Diagnostic> {
         let now = self.engine.position().time;
         let (message, hint) = match item {
             Item::At(position) if position.time < now => (
-                text!("{time} is in the past: the run is already at {now} s", time = position.words()),
+                text!("{time} is in the past: the run is already at {now} s", time = position.to_script()),
                 "move this line up, or use a later time",
             ),
             Item::Until { condition, .. } if !self.engine.satisfies(condition, &self.since) => {
@@ -166,7 +166,7 @@ impl Player {
             }
             _ => return Ok(()),
         };
-        Err(Problem { line, column: column(script, line), message, hint: hint.into() })
+        Err(Diagnostic { line, column: column(script, line), message, hint: hint.into() })
     }
 
     fn carry_out(&mut self, line: u32, item: &Item) {
@@ -220,8 +220,8 @@ impl Player {
         self.step_while(|engine| {
             let here = engine.position();
             engine.next().is_some_and(|next| {
-                let k = if next > here.time { 0 } else { here.k };
-                Position { time: next, k: k + 1 } <= position
+                let k = if next > here.time { 0 } else { here.seq };
+                Position { time: next, seq: k + 1 } <= position
             })
         });
         self.engine.advance(position.time);
@@ -304,7 +304,7 @@ impl Player {
             self.write(time, &format!("  {says}"));
             let eventual = |claim: &Claim| claim.name == name && claim.expectation == Expectation::Eventually;
             if self.engine.claims().iter().any(eventual) {
-                let violation = Violation { at: self.engine.position(), says, nodes: Vec::new() };
+                let violation = Violation { at: self.engine.position(), message: says, nodes: Vec::new() };
                 self.unfulfilled.push((name.clone(), violation));
             }
         }
@@ -327,7 +327,7 @@ impl Player {
                         "{name} is violated at {time} s: {why}",
                         name = Text::verbatim(name),
                         time = violation.at.time,
-                        why = violation.says
+                        why = violation.message
                     ),
                 );
             }

@@ -5,7 +5,7 @@
 use sim::{Span, Time};
 use text::text;
 use worker_api::frame::Position;
-use worker_api::{LONGEST_SCRIPT, Problem};
+use worker_api::{Diagnostic, MAX_SCRIPT_BYTES};
 
 use crate::command::{Command, Pick};
 use crate::words::{Line, Word, Wrong, example};
@@ -49,8 +49,8 @@ impl Placed {
     }
 
     /// What is wrong is wrong here.
-    pub fn blame(&self, problem: Problem) -> Problem {
-        Problem { line: self.line, column: self.column, ..problem }
+    pub fn blame(&self, problem: Diagnostic) -> Diagnostic {
+        Diagnostic { line: self.line, column: self.column, ..problem }
     }
 }
 
@@ -143,12 +143,12 @@ pub const DIGESTS: usize = 16;
 impl Script {
     /// # Errors
     /// The first mistake, with line, column and a hint.
-    pub fn parse(text: &str) -> Result<Script, Problem> {
-        if text.len() > LONGEST_SCRIPT {
-            return Err(Problem {
+    pub fn parse(text: &str) -> Result<Script, Diagnostic> {
+        if text.len() > MAX_SCRIPT_BYTES {
+            return Err(Diagnostic {
                 message: text!("the script is larger than 1 MiB"),
                 hint: text!("split it into several scripts"),
-                ..Problem::default()
+                ..Diagnostic::default()
             });
         }
         let mut script = Script::default();
@@ -177,7 +177,7 @@ impl Script {
             }
         }
         if script.system.text.is_empty() {
-            return Err(Problem {
+            return Err(Diagnostic {
                 line: 1,
                 column: 1,
                 message: text!("the script has no `system` line"),
@@ -265,7 +265,7 @@ fn position(line: &mut Line<'_>) -> Result<Position, Wrong> {
         }
         _ => 0,
     };
-    Ok(Position { time, k })
+    Ok(Position { time, seq: k })
 }
 
 fn within(line: &mut Line<'_>) -> Result<Span, Wrong> {

@@ -3,8 +3,8 @@
 
 use sim::ChunkedLog;
 use sim::{Span, Time};
-use worker_api::pace::{crossing_ms, flight_ms, flowing_ms};
-use worker_api::{Pace, Stretch};
+use worker_api::pace::{bulk_traffic_ms, flight_ms, idle_ms};
+use worker_api::{Pace, PaceSegment};
 
 /// A maximal run of overlapping flights and disk writes of interest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -169,7 +169,7 @@ impl Story {
     }
 
     /// The whole as stretches of one speed each, without gaps, up to a time.
-    pub fn stretches(&self, until: Time) -> Vec<Stretch> {
+    pub fn stretches(&self, until: Time) -> Vec<PaceSegment> {
         let mut stretches = Vec::new();
         let mut before: Option<Beat> = None;
         for beat in self.beats() {
@@ -185,16 +185,16 @@ impl Story {
     }
 
     /// From the last beat to the next; never slower than the beat before it.
-    fn silence(&self, before: Option<Beat>, until: Time, stretches: &mut Vec<Stretch>) {
+    fn silence(&self, before: Option<Beat>, until: Time, stretches: &mut Vec<PaceSegment>) {
         let mut from = before.map_or(Time::ZERO, |beat| beat.to);
         while from < until {
             let (flows, changes) = self.flow_at(from);
             let to = until.min(from + PIECE).min(changes);
             let gap = to.since(from);
-            let crossing = if flows { flowing_ms(gap) } else { crossing_ms(gap) };
+            let crossing = if flows { bulk_traffic_ms(gap) } else { idle_ms(gap) };
             let screen = before.map_or(u64::MAX, |beat| at_speed_of(beat, gap)).min(crossing);
             let silence = !flows && gap >= AUDIBLE;
-            stretches.push(Stretch { until: to, screen_ms: screen as u32, silence, beat: false });
+            stretches.push(PaceSegment { until: to, screen_ms: screen as u32, is_idle: silence, is_burst: false });
             from = to;
         }
     }
@@ -214,7 +214,7 @@ impl Story {
         if let Some(beat) = open.or(closed).filter(|beat| now < beat.to) {
             let over = open.is_none() || beat.to <= known;
             let fresh = pace(beat.from, stretch(Beat { worn: 0, ..beat })).rate;
-            return over.then(|| Pace { fresh, ..pace(beat.from, stretch(beat)) });
+            return over.then(|| Pace { initial_rate: fresh, ..pace(beat.from, stretch(beat)) });
         }
         let before = open.or(closed);
         let next = match self.beats.get(first + low) {
@@ -226,8 +226,8 @@ impl Story {
         if let (true, ends) = self.flow_at(now) {
             let until = next.unwrap_or(known).min(ends);
             return (next.is_some() || known >= now + DRAUGHT).then(|| {
-                let rate = 1_000_000 * 1_000 / flowing_ms(Span::seconds(1));
-                Pace { rate, fresh: rate, until, silence: false, beat: false, rests: false }
+                let rate = 1_000_000 * 1_000 / bulk_traffic_ms(Span::seconds(1));
+                Pace { rate, initial_rate: rate, until, is_idle: false, is_burst: false, is_finished: false }
             });
         }
         // Without a next beat, what is known must be silent for as long as a piece of silence lasts.
@@ -245,14 +245,21 @@ impl Story {
     }
 }
 
-fn pace(from: Time, stretch: Stretch) -> Pace {
+fn pace(from: Time, stretch: PaceSegment) -> Pace {
     let rate = (stretch.until.since(from).0 * 1_000 / u64::from(stretch.screen_ms.max(1))).max(1);
-    Pace { rate, fresh: rate, until: stretch.until, silence: stretch.silence, beat: stretch.beat, rests: false }
+    Pace {
+        rate,
+        initial_rate: rate,
+        until: stretch.until,
+        is_idle: stretch.is_idle,
+        is_burst: stretch.is_burst,
+        is_finished: false,
+    }
 }
 
-fn stretch(beat: Beat) -> Stretch {
+fn stretch(beat: Beat) -> PaceSegment {
     let screen = at_speed_of(beat, beat.to.since(beat.from));
-    Stretch { until: beat.to, screen_ms: screen as u32, silence: false, beat: true }
+    PaceSegment { until: beat.to, screen_ms: screen as u32, is_idle: false, is_burst: true }
 }
 
 fn at_speed_of(beat: Beat, length: Span) -> u64 {
@@ -299,9 +306,9 @@ mod tests {
             story.sent(at(second * 1_000), 1, FLIGHT);
         }
         let pace = story.pace_at(at(3_000), at(4_000)).expect("the beat is over");
-        assert_eq!((pace.fresh, pace.rate), (FLIGHT.0 * 1_000 / 700, FLIGHT.0 * 1_000 / 247));
+        assert_eq!((pace.initial_rate, pace.rate), (FLIGHT.0 * 1_000 / 700, FLIGHT.0 * 1_000 / 247));
         let silence = story.pace_at(at(1_500), at(4_000)).expect("its end is known");
-        assert_eq!(silence.fresh, silence.rate);
+        assert_eq!(silence.initial_rate, silence.rate);
     }
 
     #[test]
@@ -320,7 +327,7 @@ mod tests {
     fn nothing_is_said_about_what_is_not_known() {
         let mut story = Story::default();
         story.sent(at(1_000), 1, FLIGHT);
-        assert!(story.pace_at(at(0), at(1_000)).is_some_and(|pace| pace.silence && pace.until == at(1_000)));
+        assert!(story.pace_at(at(0), at(1_000)).is_some_and(|pace| pace.is_idle && pace.until == at(1_000)));
         assert_eq!(story.pace_at(at(1_000), at(1_000)), None, "the beat may go on");
         let beat = story.pace_at(at(1_000), at(1_001)).expect("the beat is over");
         assert_eq!((beat.rate, beat.until), (500_000 / 700, Time(1_000_500)));
@@ -337,14 +344,14 @@ mod tests {
             story.flowed(at(3_000 + call * 10));
         }
         story.sent(at(12_000), 1, FLIGHT);
-        let flowing = |now, known| story.pace_at(at(now), at(known)).map(|pace| (pace.rate, pace.until, pace.silence));
+        let flowing = |now, known| story.pace_at(at(now), at(known)).map(|pace| (pace.rate, pace.until, pace.is_idle));
         assert_eq!(flowing(5_000, 12_000), Some((2_000_000, at(12_000), false)));
         assert_eq!(flowing(13_000, 13_100), None, "too little is known");
         assert_eq!(flowing(13_000, 13_400), Some((2_000_000, at(13_400), false)));
         let silences: Vec<u64> = story
             .stretches(at(40_000))
             .iter()
-            .filter(|piece| piece.silence)
+            .filter(|piece| piece.is_idle)
             .map(|piece| piece.until.0 / 1_000)
             .collect();
         assert_eq!(silences, [1_000, 3_000, 40_000], "before it and after it");
@@ -359,7 +366,7 @@ mod tests {
         let stretches = story.stretches(at(300_000));
         assert!(stretches.windows(2).all(|two| two[0].until < two[1].until));
         assert_eq!(stretches.last().map(|last| last.until), Some(at(300_000)));
-        let longest = stretches.iter().filter(|stretch| stretch.silence).map(|stretch| stretch.screen_ms).max();
+        let longest = stretches.iter().filter(|stretch| stretch.is_idle).map(|stretch| stretch.screen_ms).max();
         assert!(longest.is_some_and(|longest| longest <= 1_800), "{longest:?}");
     }
 }

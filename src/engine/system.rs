@@ -7,8 +7,8 @@ use describe::{Describe, ModelKind, NodeAction, StoreMode};
 pub use sim::Settings;
 use sim::{InvalidSetting, NETWORK_OPTIONS, NodeId, OptionRange, OptionSpec, SeededBug, World};
 use text::{Text, text};
-use worker_api::naming::no_system;
-use worker_api::{Problem, ScenarioCard, SystemCard, Vocabulary, nearest};
+use worker_api::system_name::unknown_system;
+use worker_api::{Diagnostic, ScenarioInfo, SystemInfo, Vocabulary, did_you_mean};
 
 use crate::Engine;
 use crate::chronicle::Chronicle;
@@ -69,7 +69,7 @@ pub trait Search: System {
     ///
     /// # Errors
     /// The system has none of this name.
-    fn projection(&self, name: &str) -> Result<&'static str, Problem>;
+    fn projection(&self, name: &str) -> Result<&'static str, Diagnostic>;
 }
 
 /// What a run should keep for whoever looks at it: each takes time.
@@ -207,10 +207,10 @@ impl<P: Describe> System for Entry<P> {
         let claims = P::properties().iter().map(|claim| (claim.name, claim.description)).chain(guarantee);
         let options = P::options().iter().chain(NETWORK_OPTIONS);
         Vocabulary {
-            asks,
+            actions: asks,
             commands: self.commands().into_iter().map(|(line, description)| pair(line, description)).collect(),
             milestones: P::milestones().iter().map(|it| pair(it.name, it.title)).collect(),
-            claims: claims.map(|(name, says)| pair(name, says)).collect(),
+            properties: claims.map(|(name, says)| pair(name, says)).collect(),
             options: options.map(|spec| pair(&format!("{} {}", spec.name, spec.default), spec.title)).collect(),
         }
     }
@@ -233,32 +233,32 @@ impl<P: Describe> Search for Entry<P> {
         explore::explore::<P>(settings, limits, jobs, progress)
     }
 
-    fn projection(&self, name: &str) -> Result<&'static str, Problem> {
-        P::PROJECTIONS.iter().copied().find(|known| *known == name).ok_or_else(|| Problem {
+    fn projection(&self, name: &str) -> Result<&'static str, Diagnostic> {
+        P::PROJECTIONS.iter().copied().find(|known| *known == name).ok_or_else(|| Diagnostic {
             message: text!("{system} has no projection `{name}`", system = P::NAME),
-            hint: nearest(name, P::PROJECTIONS.iter().copied()),
-            ..Problem::default()
+            hint: did_you_mean(name, P::PROJECTIONS.iter().copied()),
+            ..Diagnostic::default()
         })
     }
 }
 
 /// # Errors
 /// The nearest name as a hint.
-pub fn find(systems: Systems, name: &str) -> Result<&'static dyn System, Problem> {
+pub fn find(systems: Systems, name: &str) -> Result<&'static dyn System, Diagnostic> {
     let found = systems.iter().copied().find(|system| system.name() == name);
-    found.ok_or_else(|| no_system(name, systems.iter().map(|system| system.name())))
+    found.ok_or_else(|| unknown_system(name, systems.iter().map(|system| system.name())))
 }
 
 /// The text of one of a system's scenarios.
 ///
 /// # Errors
 /// The nearest name as a hint.
-pub fn scenario(system: &dyn System, name: &str) -> Result<&'static str, Problem> {
+pub fn scenario(system: &dyn System, name: &str) -> Result<&'static str, Diagnostic> {
     let found = system.scenarios().iter().find(|(known, _)| *known == name);
-    found.map(|(_, text)| *text).ok_or_else(|| Problem {
+    found.map(|(_, text)| *text).ok_or_else(|| Diagnostic {
         message: text!("{system} has no scenario `{name}`", system = system.name()),
-        hint: nearest(name, system.scenarios().iter().map(|(known, _)| *known)),
-        ..Problem::default()
+        hint: did_you_mean(name, system.scenarios().iter().map(|(known, _)| *known)),
+        ..Diagnostic::default()
     })
 }
 
@@ -266,7 +266,7 @@ pub fn scenario(system: &dyn System, name: &str) -> Result<&'static str, Problem
 ///
 /// # Errors
 /// The place of the first option, flaw or system that does not exist, or of an option that the product refuses.
-pub fn settings(systems: Systems, script: &Script) -> Result<(&'static dyn System, Settings), Problem> {
+pub fn settings(systems: Systems, script: &Script) -> Result<(&'static dyn System, Settings), Diagnostic> {
     let system = find(systems, &script.system.text).map_err(|problem| script.system.blame(problem))?;
     let mut settings = Settings::defaults(system.options());
     if let Some(seed) = script.seed {
@@ -287,20 +287,20 @@ pub fn settings(systems: Systems, script: &Script) -> Result<(&'static dyn Syste
 ///
 /// # Errors
 /// The product refuses to start with these settings.
-pub fn validate(system: &dyn System, settings: &Settings) -> Result<(), Problem> {
+pub fn validate(system: &dyn System, settings: &Settings) -> Result<(), Diagnostic> {
     system.validate(settings).map_err(|invalid| refusal(system, invalid))
 }
 
 /// Like [`validate`]. The error points at the line that sets the option, or else at the last option of the script.
-pub(crate) fn validate_script(system: &dyn System, settings: &Settings, script: &Script) -> Result<(), Problem> {
+pub(crate) fn validate_script(system: &dyn System, settings: &Settings, script: &Script) -> Result<(), Diagnostic> {
     system.validate(settings).map_err(|invalid| {
         let line = script.options.iter().rfind(|(name, _)| name.text == invalid.option).or(script.options.last());
         line.map_or(&script.system, |(_, value)| value).blame(refusal(system, invalid))
     })
 }
 
-fn refusal(system: &dyn System, InvalidSetting { option, reason }: InvalidSetting) -> Problem {
-    Problem::new(
+fn refusal(system: &dyn System, InvalidSetting { option, reason }: InvalidSetting) -> Diagnostic {
+    Diagnostic::new(
         text!("invalid option `{name}`: {reason}", name = Text::verbatim(option)),
         text!("{system} refuses to start with this configuration", system = system.name()),
     )
@@ -308,27 +308,27 @@ fn refusal(system: &dyn System, InvalidSetting { option, reason }: InvalidSettin
 
 /// # Errors
 /// What the option must be, or which one may have been meant.
-pub fn set_option(system: &dyn System, settings: &mut Settings, name: &str, value: &str) -> Result<(), Problem> {
+pub fn set_option(system: &dyn System, settings: &mut Settings, name: &str, value: &str) -> Result<(), Diagnostic> {
     set(settings, option(system, name)?, value)
 }
 
-fn option(system: &dyn System, name: &str) -> Result<&'static OptionSpec, Problem> {
+fn option(system: &dyn System, name: &str) -> Result<&'static OptionSpec, Diagnostic> {
     let mut known = system.options().iter().chain(NETWORK_OPTIONS);
     known.clone().find(|spec| spec.name == name).ok_or_else(|| {
-        let hint = nearest(name, known.by_ref().map(|spec| spec.name));
-        Problem::new(text!("{system} has no option `{name}`", system = system.name()), hint)
+        let hint = did_you_mean(name, known.by_ref().map(|spec| spec.name));
+        Diagnostic::new(text!("{system} has no option `{name}`", system = system.name()), hint)
     })
 }
 
-fn set(settings: &mut Settings, spec: &OptionSpec, value: &str) -> Result<(), Problem> {
-    settings.set(spec, value).map_err(|message| Problem::new(message, spec.title))
+fn set(settings: &mut Settings, spec: &OptionSpec, value: &str) -> Result<(), Diagnostic> {
+    settings.set(spec, value).map_err(|message| Diagnostic::new(message, spec.title))
 }
 
 /// What a search goes by: what every search sets, what this system's set, and then these options.
 ///
 /// # Errors
 /// As those of [`set_option`].
-pub fn searching(system: &dyn Search, options: &[(&str, &str)]) -> Result<Settings, Problem> {
+pub fn searching(system: &dyn Search, options: &[(&str, &str)]) -> Result<Settings, Diagnostic> {
     const EVERY: [(&str, &str); 3] = [("chance", "lowest"), ("connections", "given"), ("jitter", "off")];
     let mut settings = Settings::defaults(system.options());
     for (name, value) in EVERY.iter().chain(system.exploring()).chain(options) {
@@ -339,12 +339,12 @@ pub fn searching(system: &dyn Search, options: &[(&str, &str)]) -> Result<Settin
 
 /// # Errors
 /// Which flaw may have been meant.
-pub fn set_flaw(system: &dyn System, settings: &mut Settings, name: &str, on: bool) -> Result<(), Problem> {
+pub fn set_flaw(system: &dyn System, settings: &mut Settings, name: &str, on: bool) -> Result<(), Diagnostic> {
     let Some(flaw) = system.flaws().iter().find(|flaw| flaw.name == name) else {
-        return Err(Problem {
+        return Err(Diagnostic {
             message: text!("{system} has no seeded bug `{name}`", system = system.name()),
-            hint: nearest(name, system.flaws().iter().map(|flaw| flaw.name)),
-            ..Problem::default()
+            hint: did_you_mean(name, system.flaws().iter().map(|flaw| flaw.name)),
+            ..Diagnostic::default()
         });
     };
     settings.set_bug(flaw, on);
@@ -355,7 +355,7 @@ pub fn set_flaw(system: &dyn System, settings: &mut Settings, name: &str, on: bo
 ///
 /// # Errors
 /// What is no setting, and what may have been meant.
-pub fn change(system: &dyn System, settings: &mut Settings, line: &str) -> Result<(), Problem> {
+pub fn change(system: &dyn System, settings: &mut Settings, line: &str) -> Result<(), Diagnostic> {
     let mut words = Line::new(line);
     let wrong = |wrong: Wrong| wrong.at_line(0);
     let what = words.word("`option`, `flaw` or `seed`").map_err(wrong)?;
@@ -382,15 +382,15 @@ pub fn sizes(system: &dyn System) -> usize {
 }
 
 /// What a menu shows of a system.
-pub fn card(system: &dyn System) -> SystemCard {
-    SystemCard {
+pub fn card(system: &dyn System) -> SystemInfo {
+    SystemInfo {
         name: system.name().to_owned(),
         title: system.title().into(),
         summary: system.summary().into(),
         scenarios: system
             .scenarios()
             .iter()
-            .map(|(name, text)| ScenarioCard {
+            .map(|(name, text)| ScenarioInfo {
                 name: (*name).to_owned(),
                 title: title(text, name),
                 caption: caption(text),
@@ -400,8 +400,8 @@ pub fn card(system: &dyn System) -> SystemCard {
                 search_terms: Vec::new(),
             })
             .collect(),
-        flaws: system.flaws().iter().map(|flaw| (flaw.name.to_owned(), flaw.title.into())).collect(),
-        names: system.names().iter().map(|(term, says)| ((*term).into(), (*says).into())).collect(),
+        bugs: system.flaws().iter().map(|flaw| (flaw.name.to_owned(), flaw.title.into())).collect(),
+        glossary: system.names().iter().map(|(term, says)| ((*term).into(), (*says).into())).collect(),
         vocabulary: system.vocabulary(),
     }
 }

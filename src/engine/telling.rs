@@ -18,13 +18,13 @@ pub fn asked(process: Option<&str>, words: &str) -> String {
 
 /// `c1 put x 1 -> ok`, and for what did not succeed the outcome before the reason.
 pub fn operation_line(client: &str, frame: &OperationFrame) -> Text {
-    let operation = Text::verbatim(format!("{client} {}", frame.words));
-    let answer = frame.answer.clone().unwrap_or_default();
+    let operation = Text::verbatim(format!("{client} {}", frame.request));
+    let answer = frame.result.clone().unwrap_or_default();
     match frame.outcome {
         Outcome::Pending => text!("{operation} pending"),
-        Outcome::Done => text!("{operation} -> {answer}"),
-        Outcome::Refused => text!("{operation} failed: {answer}"),
-        Outcome::Unknown => text!("{operation} indeterminate: {answer}"),
+        Outcome::Ok => text!("{operation} -> {answer}"),
+        Outcome::Failed => text!("{operation} failed: {answer}"),
+        Outcome::Indeterminate => text!("{operation} indeterminate: {answer}"),
     }
 }
 
@@ -38,7 +38,7 @@ pub fn trace_line(entry: &PlainEntry, at: Position, names: &Names) -> TraceLine 
     };
     let PlainEntry { number, cause, node, .. } = *entry;
     let words = entry_words(entry, names);
-    TraceLine { number, cause, at, node, code, kind, detail, bytes, routine, words }
+    TraceLine { number, cause, at, node, kind: code, subtype: kind, detail, bytes, is_routine: routine, text: words }
 }
 
 /// An entry's content in words.

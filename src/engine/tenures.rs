@@ -5,14 +5,14 @@ use describe::{Metric, MetricSource, TrackValue};
 use litemap::LiteMap;
 use sim::ChunkedLog;
 use sim::{Span, Time};
-use worker_api::TenureBar;
-use worker_api::frame::{FigureFrame, FigureValue};
+use worker_api::TrackInterval;
+use worker_api::frame::{MetricFrame, MetricValue};
 
 /// The bars of all rows, as they end, and those that last.
 #[derive(Clone, Debug, Default)]
 pub struct Tenures {
-    pub ended: ChunkedLog<TenureBar>,
-    pub lasting: Vec<TenureBar>,
+    pub ended: ChunkedLog<TrackInterval>,
+    pub lasting: Vec<TrackInterval>,
 }
 
 impl Tenures {
@@ -20,12 +20,12 @@ impl Tenures {
     pub fn update(&mut self, now: Time, rows: Vec<TrackValue>) {
         let mut before = std::mem::take(&mut self.lasting);
         for tenure in rows {
-            let same = before.iter().position(|bar| bar.tenure == tenure);
+            let same = before.iter().position(|bar| bar.value == tenure);
             let bar = same.map(|place| before.remove(place));
-            self.lasting.push(bar.unwrap_or(TenureBar { tenure, from: now, to: None }));
+            self.lasting.push(bar.unwrap_or(TrackInterval { value: tenure, from: now, to: None }));
         }
         for bar in before.into_iter().filter(|bar| bar.from < now) {
-            self.ended.push(TenureBar { to: Some(now), ..bar });
+            self.ended.push(TrackInterval { to: Some(now), ..bar });
         }
     }
 }
@@ -65,15 +65,15 @@ impl Stretch {
         }
     }
 
-    fn total(&self, now: Time) -> FigureValue {
+    fn total(&self, now: Time) -> MetricValue {
         let lasts = self.began.map_or(Span::ZERO, |began| now.since(began));
-        FigureValue::Time { passed: self.total + lasts, is_running: self.began.is_some() }
+        MetricValue::Duration { elapsed: self.total + lasts, is_running: self.began.is_some() }
     }
 
-    fn longest(&self, now: Time) -> FigureValue {
+    fn longest(&self, now: Time) -> MetricValue {
         let lasts = self.lasting.iter().map(|(_, since)| now.since(*since)).max().unwrap_or_default();
         let is_running = !self.lasting.is_empty() && lasts >= self.longest;
-        FigureValue::Time { passed: self.longest.max(lasts), is_running }
+        MetricValue::Duration { elapsed: self.longest.max(lasts), is_running }
     }
 }
 
@@ -87,20 +87,20 @@ impl Stretches {
     }
 
     /// The readout's lines at this instant.
-    pub fn frames(&self, now: Time, figures: Vec<Metric>, reached: &LiteMap<&'static str, u32>) -> Vec<FigureFrame> {
+    pub fn frames(&self, now: Time, figures: Vec<Metric>, reached: &LiteMap<&'static str, u32>) -> Vec<MetricFrame> {
         let frame = |(place, figure): (usize, Metric)| {
             let stretch = self.0.get(&place);
-            let never = FigureValue::Time { passed: Span::ZERO, is_running: false };
+            let never = MetricValue::Duration { elapsed: Span::ZERO, is_running: false };
             let value = match figure.source {
-                MetricSource::Count(count) => FigureValue::Count(count),
-                MetricSource::Text(words) => FigureValue::Words(words),
+                MetricSource::Count(count) => MetricValue::Count(count),
+                MetricSource::Text(words) => MetricValue::Text(words),
                 MetricSource::MilestoneCount(name) => {
-                    FigureValue::Count(reached.get(name).copied().unwrap_or_default().into())
+                    MetricValue::Count(reached.get(name).copied().unwrap_or_default().into())
                 }
                 MetricSource::TotalDuration(_) => stretch.map_or(never, |stretch| stretch.total(now)),
                 MetricSource::LongestDuration(_) => stretch.map_or(never, |stretch| stretch.longest(now)),
             };
-            FigureFrame { label: figure.label.into(), value, is_main: figure.is_main, is_bad: figure.must_be_zero }
+            MetricFrame { label: figure.label.into(), value, is_main: figure.is_main, is_bad: figure.must_be_zero }
         };
         figures.into_iter().enumerate().map(frame).collect()
     }
@@ -131,7 +131,7 @@ mod tests {
         tenures.update(Time(40), vec![tenure("", "c2 #2")]);
         tenures.update(Time(40), vec![tenure("", "c3 #3")]);
         let bars = tenures.ended.iter().map(|(_, bar)| bar).chain(&tenures.lasting);
-        let bars: Vec<_> = bars.map(|bar| (bar.tenure.label.as_str(), bar.from.0, bar.to.map(|to| to.0))).collect();
+        let bars: Vec<_> = bars.map(|bar| (bar.value.label.as_str(), bar.from.0, bar.to.map(|to| to.0))).collect();
         assert_eq!(bars, [("c1 #1", 10, Some(30)), ("#1", 10, Some(40)), ("c3 #3", 40, None)]);
     }
 
@@ -150,13 +150,13 @@ mod tests {
         {
             stretches.update(Time(now), &figures(&holding));
         }
-        let values = |now| -> Vec<FigureValue> {
+        let values = |now| -> Vec<MetricValue> {
             let reached = LiteMap::from_iter([("lock held", 3)]);
             let frames = stretches.frames(Time(now), figures(&[9]), &reached);
             frames.into_iter().map(|frame| frame.value).collect()
         };
-        let time = |passed, is_running| FigureValue::Time { passed: Span(passed), is_running };
-        assert_eq!(values(60), [time(40, true), time(25, false), FigureValue::Count(3)]);
-        assert_eq!(values(90), [time(70, true), time(40, true), FigureValue::Count(3)]);
+        let time = |passed, is_running| MetricValue::Duration { elapsed: Span(passed), is_running };
+        assert_eq!(values(60), [time(40, true), time(25, false), MetricValue::Count(3)]);
+        assert_eq!(values(90), [time(70, true), time(40, true), MetricValue::Count(3)]);
     }
 }

@@ -13,7 +13,7 @@ use sim::ChunkedLog;
 use sim::{NodeId, OperationId};
 use text::{Text, text};
 use worker_api::frame::{Outcome, Position};
-use worker_api::hearing::{Hearing, Judgement, Row, Told};
+use worker_api::history::{CheckView, HistoryRow, HistoryView, OperationView};
 
 /// Calls and returns in their order.
 #[derive(Clone, Debug, Default)]
@@ -296,8 +296,8 @@ impl Testimony {
     }
 
     /// All of it, judged by what clients are promised.
-    pub fn hearing(&self, guarantee: Option<(&Guarantee, Checker)>, name: impl Fn(NodeId) -> String) -> Hearing {
-        let mut hearing = Hearing { heard: self.length(), ..Hearing::default() };
+    pub fn hearing(&self, guarantee: Option<(&Guarantee, Checker)>, name: impl Fn(NodeId) -> String) -> HistoryView {
+        let mut hearing = HistoryView { event_count: self.length(), ..HistoryView::default() };
         let mut open: BTreeMap<OperationId, (usize, u32)> = BTreeMap::new();
         let mut rows: Vec<(NodeId, Option<&str>)> = self.heard.iter().map(|(_, heard)| heard.who()).collect();
         rows.sort();
@@ -307,45 +307,47 @@ impl Testimony {
                 What::Call(_) => {
                     open.insert(heard.operation, (hearing.operations.len(), heard.life));
                     let row = rows.partition_point(|&who| who < heard.who());
-                    hearing.operations.push(Told {
+                    hearing.operations.push(OperationView {
                         row: row as u32,
-                        asked: heard.words.to_string(),
-                        answered: Text::default(),
+                        request: heard.words.to_string(),
+                        response: Text::default(),
                         outcome: Outcome::Pending,
-                        called: heard.at,
-                        ended: None,
+                        invoked_at: heard.at,
+                        completed_at: None,
                         entry: heard.entry,
                     });
                     continue;
                 }
-                What::Return(_) => Outcome::Done,
-                What::Refusal => Outcome::Refused,
-                What::GivingUp => Outcome::Unknown,
+                What::Return(_) => Outcome::Ok,
+                What::Refusal => Outcome::Failed,
+                What::GivingUp => Outcome::Indeterminate,
             };
             if let Some((index, _)) = open.remove(&heard.operation) {
                 let told = &mut hearing.operations[index];
-                (told.outcome, told.ended) = (outcome, Some(heard.at));
-                told.answered.clone_from(&heard.words);
+                (told.outcome, told.completed_at) = (outcome, Some(heard.at));
+                told.response.clone_from(&heard.words);
                 told.entry = heard.entry;
             }
         }
         for (operation, (index, life)) in open {
             if self.lives.get(&operation.client).is_some_and(|&now| now > life) {
                 // Whoever asked is gone.
-                hearing.operations[index].outcome = Outcome::Unknown;
+                hearing.operations[index].outcome = Outcome::Indeterminate;
             }
         }
-        let row = |(client, process)| Row { name: row_name(&name(client), process), node: Some(client) };
+        let row = |(client, process)| HistoryRow { name: row_name(&name(client), process), node: Some(client) };
         hearing.rows = rows.into_iter().map(row).collect();
-        hearing.judgement = guarantee.and_then(|(guarantee, checker)| self.judgement(guarantee, checker));
+        hearing.check = guarantee.and_then(|(guarantee, checker)| self.judgement(guarantee, checker));
         hearing
     }
 
-    fn judgement(&self, guarantee: &Guarantee, checker: Checker) -> Option<Judgement> {
+    fn judgement(&self, guarantee: &Guarantee, checker: Checker) -> Option<CheckView> {
         let Account { history, calls, .. } = self.account();
         let verdict = Testimony::verdict(&history, guarantee, checker)?;
         let end = |prefix| Some(self.end_of(prefix)?.at);
-        Some(Judgement::of(verdict, guarantee.model, guarantee.consistency, end, |operation| calls[operation as usize]))
+        Some(CheckView::from_report(verdict, guarantee.model, guarantee.consistency, end, |operation| {
+            calls[operation as usize]
+        }))
     }
 }
 

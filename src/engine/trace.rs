@@ -3,7 +3,7 @@
 
 use sim::ChunkedLog;
 use sim::{Completion, NodeId, Time};
-use worker_api::Code;
+use worker_api::TraceKind;
 
 use crate::entry::{Plain, PlainEntry};
 
@@ -16,7 +16,7 @@ pub struct Short {
     /// 0 for a person, or the beginning.
     pub cause: u32,
     pub node: NodeId,
-    pub code: Code,
+    pub code: TraceKind,
     /// A message's kind, where there is one, or how an operation ended: 0 done, 1 refused, 2 unknown.
     pub kind: u8,
 }
@@ -51,29 +51,29 @@ impl Short {
 }
 
 /// The kind of an entry.
-pub fn code(what: &Plain) -> Code {
+pub fn code(what: &Plain) -> TraceKind {
     match what {
-        Plain::Booted => Code::Boot,
-        Plain::Sent { .. } => Code::Send,
-        Plain::Unsent { .. } => Code::Unsent,
-        Plain::Delivered { .. } => Code::Deliver,
-        Plain::Dropped { .. } => Code::Drop,
-        Plain::Fired { .. } => Code::Fire,
-        Plain::Wrote { .. } => Code::Write,
-        Plain::Synced { .. } => Code::Sync,
-        Plain::Durable { .. } => Code::Durable,
-        Plain::Connected { .. } => Code::Connect,
-        Plain::Lost { .. } => Code::Lose,
-        Plain::Offered { .. } => Code::Offer,
-        Plain::Invoked { .. } => Code::Invoke,
-        Plain::Completed { .. } => Code::Complete,
-        Plain::Output { .. } => Code::Output,
-        Plain::Marked { .. } => Code::Mark,
-        Plain::Noted { .. } => Code::Note,
-        Plain::Crashed { .. } => Code::Crash,
-        Plain::Paused => Code::Pause,
-        Plain::Resumed => Code::Resume,
-        Plain::Faulted { .. } => Code::Fault,
-        Plain::Broken { .. } => Code::Broken,
+        Plain::Booted => TraceKind::Boot,
+        Plain::Sent { .. } => TraceKind::Send,
+        Plain::Unsent { .. } => TraceKind::Unsent,
+        Plain::Delivered { .. } => TraceKind::Deliver,
+        Plain::Dropped { .. } => TraceKind::Drop,
+        Plain::Fired { .. } => TraceKind::Fire,
+        Plain::Wrote { .. } => TraceKind::Write,
+        Plain::Synced { .. } => TraceKind::Sync,
+        Plain::Durable { .. } => TraceKind::Durable,
+        Plain::Connected { .. } => TraceKind::Connect,
+        Plain::Lost { .. } => TraceKind::Disconnect,
+        Plain::Offered { .. } => TraceKind::Offer,
+        Plain::Invoked { .. } => TraceKind::Invoke,
+        Plain::Completed { .. } => TraceKind::Complete,
+        Plain::Output { .. } => TraceKind::Output,
+        Plain::Marked { .. } => TraceKind::Mark,
+        Plain::Noted { .. } => TraceKind::Note,
+        Plain::Crashed { .. } => TraceKind::Crash,
+        Plain::Paused => TraceKind::Pause,
+        Plain::Resumed => TraceKind::Resume,
+        Plain::Faulted { .. } => TraceKind::Fault,
+        Plain::Broken { .. } => TraceKind::AssertionFailed,
     }
 }

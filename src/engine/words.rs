@@ -3,7 +3,7 @@
 
 use sim::Span;
 use text::{Text, text};
-use worker_api::{Problem, nearest};
+use worker_api::{Diagnostic, did_you_mean};
 
 /// A mistake in one line; the line's number is added by whoever knows it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -14,8 +14,8 @@ pub struct Wrong {
 }
 
 impl Wrong {
-    pub fn at_line(self, line: u32) -> Problem {
-        Problem { line, column: self.column, message: self.message, hint: self.hint }
+    pub fn at_line(self, line: u32) -> Diagnostic {
+        Diagnostic { line, column: self.column, message: self.message, hint: self.hint }
     }
 }
 
@@ -172,7 +172,7 @@ impl<'a> Line<'a> {
 
     /// An unknown word, with the nearest known one as the hint.
     pub fn unknown<'b>(&self, word: Word<'_>, what: &'static str, known: impl Iterator<Item = &'b str>) -> Wrong {
-        self.wrong(word, unknown(what, word.text), nearest(word.text, known))
+        self.wrong(word, unknown(what, word.text), did_you_mean(word.text, known))
     }
 }
 

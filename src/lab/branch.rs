@@ -104,7 +104,7 @@ impl Branch {
     pub fn tell(&mut self, record: Record, to: Position) {
         (self.record, self.told) = (record, to);
         for (name, violation) in self.unfulfilled.iter().filter(|(_, violation)| violation.at <= to) {
-            let mark = Mark { at: violation.at, words: violation.says.clone(), kind: MarkKind::Violation };
+            let mark = Mark { at: violation.at, text: violation.message.clone(), kind: MarkKind::Violation };
             let place = self.record.marks.partition_point(|other| other.at <= mark.at);
             self.record.marks.insert(place, mark);
             self.record.violations.push((name.clone(), violation.clone()));
@@ -186,7 +186,7 @@ impl Branch {
     fn write_acts(&self, text: &mut String, entries: &[Entry], mut last: Option<Position>) {
         for entry in entries {
             if last != Some(entry.at) {
-                let _infallible = writeln!(text, "at {}", entry.at.words());
+                let _infallible = writeln!(text, "at {}", entry.at.to_script());
                 last = Some(entry.at);
             }
             let _infallible = writeln!(text, "{}", entry.command);
@@ -195,7 +195,7 @@ impl Branch {
         let judged = self.unfulfilled.iter().map(|(_, violation)| violation.at);
         let end = judged.filter(|at| at.time == end.time).fold(end, Position::max);
         if last.is_none_or(|last| last < end) {
-            let _infallible = writeln!(text, "at {}", end.words());
+            let _infallible = writeln!(text, "at {}", end.to_script());
         }
         // What it is known to violate is no surprise to whoever opens it.
         let lasts = |broken: &(String, Violation)| broken.1.at == end || !self.unfulfilled.contains(broken);

@@ -2,7 +2,7 @@
 
 use sim::Time;
 use worker_api::TraceLine;
-use worker_api::{Balance, Comparison};
+use worker_api::{BranchComparison, BranchSummary};
 
 use crate::timeline::Ahead;
 
@@ -10,7 +10,7 @@ use crate::timeline::Ahead;
 const MOST_THINGS: u32 = 100_000;
 
 /// Two runs compared up to a time; `begin` gives either from its beginning, with its trace in words or without.
-pub fn compare(begin: &dyn Fn(usize, bool) -> Ahead, until: Time) -> Comparison {
+pub fn compare(begin: &dyn Fn(usize, bool) -> Ahead, until: Time) -> BranchComparison {
     let [mut left, mut right] = [begin(0, false), begin(1, false)];
     let mut parted = None;
     let (mut read, mut things) = (1, 0);
@@ -33,11 +33,11 @@ pub fn compare(begin: &dyn Fn(usize, bool) -> Ahead, until: Time) -> Comparison 
     let parted = parted.or_else(|| (a != b).then_some(read));
     let parted = parted.map(|number| [0, 1].map(|side| told(&|trace| begin(side, trace), number, until)));
     let whole = things < MOST_THINGS * 2;
-    Comparison {
+    BranchComparison {
         until,
-        whole,
-        parted,
-        balances: [balance(&left, until), balance(&right, until)],
+        is_complete: whole,
+        first_divergence: parted,
+        summaries: [balance(&left, until), balance(&right, until)],
         scripts: Default::default(),
     }
 }
@@ -61,22 +61,22 @@ fn told(begin: &dyn Fn(bool) -> Ahead, number: u64, until: Time) -> Option<Trace
     run.engine_mut().take_trace().into_iter().find(|line| u64::from(line.number) == number)
 }
 
-fn balance(run: &Ahead, until: Time) -> Balance {
+fn balance(run: &Ahead, until: Time) -> BranchSummary {
     let mut engine = run.engine().fork();
     engine.advance(until);
     let frame = engine.frame();
     let counts = engine.completed();
-    Balance {
-        leader: frame.readout.leader.map(|id| engine.node_name(id)),
-        leaderless: frame.readout.leaderless,
-        done: counts.answered,
-        refused: counts.refused,
-        unknown: counts.unknown,
-        kept: frame.readout.kept,
-        lost: frame.readout.lost,
-        figures: frame.readout.figures,
+    BranchSummary {
+        leader: frame.stats.leader.map(|id| engine.node_name(id)),
+        leaderless: frame.stats.leaderless,
+        ok: counts.answered,
+        failed: counts.refused,
+        indeterminate: counts.unknown,
+        kept_writes: frame.stats.kept_writes,
+        lost_writes: frame.stats.lost_writes,
+        metrics: frame.stats.metrics,
         violated: frame
-            .claims
+            .properties
             .iter()
             .filter(|claim| claim.violation.is_some())
             .map(|claim| claim.name.clone())

@@ -6,9 +6,9 @@ use engine::play;
 use engine::script::Script;
 use engine::system::{Keep, Systems};
 use worker_api::frame::Position;
-use worker_api::hunting::{Find, Quarry, Tried};
-use worker_api::tally::Tally;
-use worker_api::{Problem, Reply};
+use worker_api::fuzz::{BatchResult, Counterexample, FuzzTarget};
+use worker_api::fuzz_stats::FuzzStats;
+use worker_api::{Diagnostic, Reply};
 
 use crate::hunt::{Found, Hunt};
 use crate::shrink;
@@ -19,28 +19,28 @@ type Clock<'a> = &'a dyn Fn() -> u64;
 const SLICE: u64 = 100_000;
 const TELL_EVERY: u64 = 200_000;
 
-pub fn attempt(systems: Systems, quarry: &Quarry, seeds: Range<u64>, clock: Clock) -> Result<Reply, Problem> {
+pub fn attempt(systems: Systems, quarry: &FuzzTarget, seeds: Range<u64>, clock: Clock) -> Result<Reply, Diagnostic> {
     let hunt = Hunt::of(systems, quarry)?;
     let (began, from) = (clock(), seeds.start);
-    let mut tally = Tally::default();
+    let mut tally = FuzzStats::default();
     for seed in seeds {
         let (tried, one) = hunt.count(seed);
         tally.add(&one);
         let violates = tried.violation.is_some();
         if violates || clock() - began >= SLICE {
-            return Ok(Reply::Tried(Tried { seeds: from..seed + 1, tally, violates }));
+            return Ok(Reply::FuzzBatch(BatchResult { seeds: from..seed + 1, stats: tally, has_violation: violates }));
         }
     }
-    Ok(Reply::Tried(Tried { seeds: from..from + tally.runs, tally, violates: false }))
+    Ok(Reply::FuzzBatch(BatchResult { seeds: from..from + tally.runs, stats: tally, has_violation: false }))
 }
 
 pub fn shrink(
     systems: Systems,
-    quarry: &Quarry,
+    quarry: &FuzzTarget,
     seed: u64,
     clock: Clock,
     tell: &mut dyn FnMut(Reply),
-) -> Result<Reply, Problem> {
+) -> Result<Reply, Diagnostic> {
     let hunt = Hunt::of(systems, quarry)?;
     let plan = hunt.plan(seed);
     let tried = plan.run(hunt.system);
@@ -48,7 +48,7 @@ pub fn shrink(
     let found = shrink::shrink(hunt.system, seed, plan, tried, &mut |progress| {
         if told.is_none_or(|told| clock() - told >= TELL_EVERY) {
             let found = Found { seed, violated: progress.violated.clone(), plan: progress.plan.clone() };
-            tell(Reply::Shrinking { attempts: progress.attempts, find: Box::new(find(&hunt, &found)) });
+            tell(Reply::ShrinkProgress { attempts: progress.attempts, counterexample: Box::new(find(&hunt, &found)) });
             told = Some(clock());
         }
         true
@@ -56,18 +56,18 @@ pub fn shrink(
     Ok(Reply::Shrunk(found.map(|found| Box::new(find(&hunt, &found)))))
 }
 
-fn find(hunt: &Hunt, found: &Found) -> Find {
+fn find(hunt: &Hunt, found: &Found) -> Counterexample {
     let property = found.violated.property;
     let mut script = found.script(hunt);
     if let Some(before) = shortly_before(hunt, found, &script) {
-        script.push_str(&format!("playhead {}\n", before.words()));
+        script.push_str(&format!("playhead {}\n", before.to_script()));
     }
-    Find {
+    Counterexample {
         seed: found.seed,
         property: property.to_owned(),
-        claim: hunt.system.says(property).unwrap_or(property).into(),
-        says: found.violated.says.clone(),
-        entries: found.entries() as u32,
+        description: hunt.system.says(property).unwrap_or(property).into(),
+        message: found.violated.says.clone(),
+        command_count: found.entries() as u32,
         script,
     }
 }

@@ -16,7 +16,7 @@ const MOST_THINGS: u32 = 20_000;
 
 /// The pace at the timeline's cursor; `told` is known to tell everything up to `known`.
 pub fn pace(timeline: &Timeline, told: &Story, known: Time) -> Pace {
-    Pace { rests: timeline.upcoming().is_none(), ..moving_pace(timeline, told, known) }
+    Pace { is_finished: timeline.upcoming().is_none(), ..moving_pace(timeline, told, known) }
 }
 
 fn moving_pace(timeline: &Timeline, told: &Story, known: Time) -> Pace {
@@ -41,5 +41,12 @@ fn moving_pace(timeline: &Timeline, told: &Story, known: Time) -> Pace {
     // More happens at once than one look can take in: a little at a time, as the beat stands.
     let rate = |screen_ms: u64| (timeline.engine().flight_time().0 * 1_000 / screen_ms).max(1);
     let (rate, fresh) = (rate(flight_ms(u8::MAX)), rate(flight_ms(0)));
-    Pace { rate, fresh, until: now + Span((rate / 10).max(1)), silence: false, beat: true, rests: false }
+    Pace {
+        rate,
+        initial_rate: fresh,
+        until: now + Span((rate / 10).max(1)),
+        is_idle: false,
+        is_burst: true,
+        is_finished: false,
+    }
 }

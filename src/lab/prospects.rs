@@ -7,7 +7,7 @@ use engine::words::Line;
 use sim::Span;
 use text::{Text, text};
 use worker_api::FaultBar;
-use worker_api::why::{Brings, Outage, Prospect};
+use worker_api::why::{HealOutcome, Outage, WhatIf};
 
 /// How far ahead it is looked, and what one copy may carry out.
 const AHEAD: Span = Span::seconds(60);
@@ -16,10 +16,12 @@ const MOST_EVENTS: u32 = 20_000;
 const MOST_FAULTS: usize = 6;
 
 /// What the end of each fault would bring. Where no single one brings anything, all of them are tried together.
-pub fn prospects(engine: &dyn Engine) -> Vec<Prospect> {
+pub fn prospects(engine: &dyn Engine) -> Vec<WhatIf> {
     let Some(outage) = engine.outages().into_iter().next() else { return Vec::new() };
     let mut lasting: Vec<(Text, String)> = Vec::new();
-    for FaultBar { line, remedy, .. } in engine.record().faults.into_iter().filter(|fault| fault.to.is_none()) {
+    for FaultBar { line, heal_command: remedy, .. } in
+        engine.record().faults.into_iter().filter(|fault| fault.to.is_none())
+    {
         let remedy = if remedy.is_empty() { restart(&line) } else { Some(remedy) };
         lasting.extend(remedy.map(|remedy| (deed(&line), remedy)));
     }
@@ -28,10 +30,10 @@ pub fn prospects(engine: &dyn Engine) -> Vec<Prospect> {
     let all = (text!("All of these faults"), all.join("\n"));
     let prospect = |(fault, line): (Text, String)| {
         let brings = after(engine, &line, &outage);
-        Prospect { fault, line, brings }
+        WhatIf { fault, heal_command: line, outcome: brings }
     };
-    let mut prospects: Vec<Prospect> = lasting.into_iter().map(prospect).collect();
-    let helps = |prospect: &Prospect| matches!(prospect.brings, Brings::This { .. });
+    let mut prospects: Vec<WhatIf> = lasting.into_iter().map(prospect).collect();
+    let helps = |prospect: &WhatIf| matches!(prospect.outcome, HealOutcome::Recovers { .. });
     if prospects.len() > 1 && !prospects.iter().any(helps) {
         prospects.push(prospect(all));
     }
@@ -48,7 +50,7 @@ fn restart(part: &str) -> Option<String> {
 }
 
 /// What comes of it if these lines are carried out now.
-fn after(engine: &dyn Engine, lines: &str, outage: &Outage) -> Brings {
+fn after(engine: &dyn Engine, lines: &str, outage: &Outage) -> HealOutcome {
     let mut ahead = engine.fork();
     for line in lines.lines() {
         if let Ok(command) = Command::parse(&mut Line::new(line)) {
@@ -58,19 +60,22 @@ fn after(engine: &dyn Engine, lines: &str, outage: &Outage) -> Brings {
     let begun = ahead.position().time;
     let still = |ahead: &dyn Engine| {
         let mut outages = ahead.outages().into_iter();
-        outages.find(|other| (&other.what, other.who) == (&outage.what, outage.who))
+        outages.find(|other| (&other.missing, other.waiter) == (&outage.missing, outage.waiter))
     };
     // What stands in the way stays there until somebody takes it away.
     if let Some(outage) = still(ahead.as_ref()) {
-        return Brings::Nothing { reason: outage.reason };
+        return HealOutcome::StillUnavailable { reason: outage.reason };
     }
     for _ in 0..MOST_EVENTS {
         if !ahead.lacks(outage) {
-            return Brings::This { what: outage.what.clone(), after: ahead.position().time.since(begun) };
+            return HealOutcome::Recovers {
+                restored: outage.missing.clone(),
+                after: ahead.position().time.since(begun),
+            };
         }
         if ahead.next().is_none_or(|next| next > begun + AHEAD) || !ahead.step() {
             break;
         }
     }
-    Brings::Nothing { reason: text!("no recovery within {AHEAD} of simulated time") }
+    HealOutcome::StillUnavailable { reason: text!("no recovery within {AHEAD} of simulated time") }
 }

@@ -39,7 +39,7 @@ impl Reader {
         loop {
             while let Some(line) = self.waiting.pop_front() {
                 self.told = line.number;
-                bytes += size_of::<TraceLine>() + line.words.len();
+                bytes += size_of::<TraceLine>() + line.text.len();
                 lines.push(line);
                 if lines.len() >= MOST_LINES || bytes >= MOST_BYTES {
                     return (lines, true);

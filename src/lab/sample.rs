@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use engine::schedule::Schedule;
 use engine::system::{self, Keep, System};
 use sim::{Settings, Span, Time};
-use worker_api::{Outcomes, SampledOutcome};
+use worker_api::{SampledOutcome, SeedOutcomes};
 
 use crate::timeline::{Ahead, Timeline};
 
@@ -50,7 +50,7 @@ impl Sample {
     }
 
     /// Carries on with a slice of work.
-    pub fn go_on(&mut self) -> Outcomes {
+    pub fn go_on(&mut self) -> SeedOutcomes {
         for _ in 0..MOST_THINGS {
             if self.done == self.seeds {
                 break;
@@ -76,38 +76,38 @@ impl Sample {
         let frame = run.engine().frame();
         let outcome = Outcome {
             violated: frame
-                .claims
+                .properties
                 .iter()
                 .filter(|claim| claim.violation.is_some())
                 .map(|claim| claim.name.clone())
                 .collect(),
-            lost: frame.readout.lost > 0,
+            lost: frame.stats.lost_writes > 0,
             waiting: !frame.waits.is_empty(),
-            leader: frame.readout.leader.map(|id| run.engine().node_name(id)),
+            leader: frame.stats.leader.map(|id| run.engine().node_name(id)),
         };
         self.outcomes.entry(outcome).or_insert((0, self.settings.seed)).0 += 1;
-        if let Some(leaderless) = frame.readout.leaderless {
+        if let Some(leaderless) = frame.stats.leaderless {
             let place = self.leaderless.partition_point(|other| *other < leaderless);
             self.leaderless.insert(place, leaderless);
         }
         self.done += 1;
     }
 
-    fn outcomes(&self) -> Outcomes {
+    fn outcomes(&self) -> SeedOutcomes {
         let mut outcomes: Vec<SampledOutcome> = self
             .outcomes
             .iter()
             .map(|(outcome, (times, seed))| SampledOutcome {
                 violated: outcome.violated.clone(),
-                lost: outcome.lost,
-                waiting: outcome.waiting,
+                has_lost_write: outcome.lost,
+                has_waiter: outcome.waiting,
                 leader: outcome.leader.clone(),
-                times: *times,
+                count: *times,
                 seed: *seed,
             })
             .collect();
-        outcomes.sort_by_key(|outcome| std::cmp::Reverse(outcome.times));
+        outcomes.sort_by_key(|outcome| std::cmp::Reverse(outcome.count));
         let leaderless = self.leaderless.clone();
-        Outcomes { until: self.until, done: self.done, seeds: self.seeds, outcomes, leaderless }
+        SeedOutcomes { until: self.until, completed: self.done, total: self.seeds, outcomes, leaderless }
     }
 }

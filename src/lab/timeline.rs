@@ -246,12 +246,12 @@ impl Moment {
     fn next(&self, schedule: &Schedule) -> Next {
         let here = self.engine.position();
         let event = self.engine.next().map(|time| {
-            let k = if time > here.time { 0 } else { here.k };
-            Position { time: time.max(here.time), k }
+            let k = if time > here.time { 0 } else { here.seq };
+            Position { time: time.max(here.time), seq: k }
         });
         match (schedule.get(self.next_entry), event) {
             (Some(entry), event) if event.is_none_or(|event| entry.at <= event) => Next::Entry(entry.at.max(here)),
-            (_, Some(event)) => Next::Event(Position { time: event.time, k: event.k + 1 }),
+            (_, Some(event)) => Next::Event(Position { time: event.time, seq: event.seq + 1 }),
             (_, None) => Next::Nothing,
         }
     }

@@ -4,21 +4,21 @@
 use engine::play;
 use engine::script::Script;
 use engine::system::{Keep, Systems};
-use worker_api::why::Inquiry;
-use worker_api::{Problem, Reply, Request};
+use worker_api::why::WhyRequest;
+use worker_api::{Diagnostic, Reply, Request};
 
 use crate::hunting;
 use crate::session::Session;
 use crate::why::inquire;
 
 /// Tells what is known so far about a cause, and then all.
-fn why(systems: Systems, inquiry: &Inquiry, tell: &mut dyn FnMut(Reply)) -> Result<Reply, Problem> {
+fn why(systems: Systems, inquiry: &WhyRequest, tell: &mut dyn FnMut(Reply)) -> Result<Reply, Diagnostic> {
     let played = play::play(systems, &Script::parse(&inquiry.script)?, Keep::default())?;
     let answer = inquire(played, inquiry.at, &inquiry.question, &mut |answer| {
-        tell(Reply::Inquiring(Box::new(answer.clone())));
+        tell(Reply::WhyProgress(Box::new(answer.clone())));
         true
     });
-    answer.map(|answer| Reply::Because(Box::new(answer)))
+    answer.map(|answer| Reply::Explanation(Box::new(answer)))
 }
 
 pub struct Worker {
@@ -36,11 +36,13 @@ impl Worker {
     /// The last of the replies to a request; what is told before it says how far the work has come.
     pub fn answer(&mut self, request: Request, tell: &mut dyn FnMut(Reply)) -> Reply {
         let answer = match request {
-            Request::Try { quarry, seeds } => hunting::attempt(self.systems, &quarry, seeds, &*self.clock),
-            Request::Shrink { quarry, seed } => hunting::shrink(self.systems, &quarry, seed, &*self.clock, tell),
-            Request::Why { inquiry } => why(self.systems, &inquiry, tell),
+            Request::Fuzz { target: quarry, seeds } => hunting::attempt(self.systems, &quarry, seeds, &*self.clock),
+            Request::Shrink { target: quarry, seed } => {
+                hunting::shrink(self.systems, &quarry, seed, &*self.clock, tell)
+            }
+            Request::Why { request: inquiry } => why(self.systems, &inquiry, tell),
             request => return self.session.answer(request),
         };
-        answer.unwrap_or_else(Reply::Refused)
+        answer.unwrap_or_else(Reply::Error)
     }
 }

@@ -7,7 +7,7 @@ use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::KeyboardEvent;
-use worker_api::hearing::Terms;
+use worker_api::history::CheckOptions;
 use yew::{
     AttrValue, Callback, ContextProvider, Html, Properties, component, html, use_effect_with, use_memo, use_mut_ref,
     use_reducer,
@@ -187,7 +187,7 @@ pub fn App(props: &AppProps) -> Html {
     };
     use_keys((*on_key).clone(), on_leave);
 
-    use_file_drop(on.reform(|file| Intent::Judge { file, terms: Terms::default() }));
+    use_file_drop(on.reform(|file| Intent::Judge { file, terms: CheckOptions::default() }));
     let names = {
         let state = state.clone();
         let system = state.seen.as_ref().map(|seen| seen.run.system.clone());

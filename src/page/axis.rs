@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use describe::{Span, Time};
 use worker_api::TimelineView;
-use worker_api::pace::crossing_ms;
+use worker_api::pace::idle_ms;
 
 use crate::words::digits;
 
@@ -64,9 +64,9 @@ impl Axis {
             }
             Scale::Story => {
                 let (mut from, mut along) = (Time::ZERO, 0);
-                for stretch in &timeline.story {
+                for stretch in &timeline.pacing {
                     along += u64::from(stretch.screen_ms);
-                    if stretch.silence {
+                    if stretch.is_idle {
                         silences.push((from, stretch.until));
                     }
                     from = stretch.until;
@@ -74,7 +74,7 @@ impl Axis {
                 }
                 // What nobody knows yet is drawn as one silence.
                 if end > from {
-                    along += crossing_ms(end.since(from));
+                    along += idle_ms(end.since(from));
                     knots.push(Knot { time: end.0 as f64, along: along as f64 });
                 }
                 // While a run grows at its end, the scale stands still for a while at a time.
@@ -177,15 +177,20 @@ fn text_width(words: &str) -> f64 {
 
 #[cfg(test)]
 mod tests {
-    use worker_api::Stretch;
+    use worker_api::PaceSegment;
 
     use super::*;
 
     fn timeline() -> TimelineView {
-        let stretch = |until, screen_ms, silence| Stretch { until: Time(until), screen_ms, silence, beat: !silence };
+        let stretch = |until, screen_ms, silence| PaceSegment {
+            until: Time(until),
+            screen_ms,
+            is_idle: silence,
+            is_burst: !silence,
+        };
         TimelineView {
             end: Time(20_000_000),
-            story: vec![
+            pacing: vec![
                 stretch(1_000_000, 1_000, true),
                 stretch(1_001_000, 2_000, false),
                 stretch(19_000_000, 1_500, true),

@@ -1,7 +1,7 @@
 //! A run as a page of its own, to be read and kept by whoever was not there: what was noted at which instant, with pictures,
 //! what was set, the script, and links to each instant. One file, without programs, that opens anywhere.
 
-use worker_api::RunCard;
+use worker_api::RunInfo;
 use worker_api::frame::Position;
 
 use crate::words::{Words, digits, fill};
@@ -17,7 +17,7 @@ pub struct Plate {
 /// What is written about a run.
 pub struct Incident<'a> {
     pub title: &'a str,
-    pub run: &'a RunCard,
+    pub run: &'a RunInfo,
     /// What was noted, each with its picture; the instant on the screen comes last and may have no note.
     pub notes: Vec<(String, Plate)>,
     pub script: &'a str,
@@ -50,7 +50,8 @@ impl Incident<'_> {
         });
         let set = run.options.iter().filter(|option| option.value != option.default);
         let set = set.map(|option| (option.name.clone(), format!("{} ({})", option.value, option.title)));
-        let flaws = run.flaws.iter().filter(|flaw| flaw.on).map(|flaw| (flaw.name.clone(), flaw.title.to_string()));
+        let flaws =
+            run.bugs.iter().filter(|flaw| flaw.is_enabled).map(|flaw| (flaw.name.clone(), flaw.title.to_string()));
         let seed = (words.seed.to_owned(), run.seed.to_string());
         let settings = set.chain(flaws).chain([seed]);
         let settings = settings.map(|(name, value)| format!("<dt>{}</dt><dd>{}</dd>", escaped(&name), escaped(&value)));
@@ -86,7 +87,7 @@ mod tests {
         let plate = Plate { at: Position::at(Time(2_500_000)), picture: "data:,x".into(), fragment: "v1.abc".into() };
         let incident = Incident {
             title: "<script>alert(1)</script> & more",
-            run: &RunCard::default(),
+            run: &RunInfo::default(),
             notes: vec![("\"><img onerror=x>".to_owned(), plate)],
             script: "say \"</pre><b>\"\n",
             address: "https://example.org/",

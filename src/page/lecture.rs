@@ -7,7 +7,7 @@ use std::fmt::Write as _;
 
 use describe::Time;
 use worker_api::frame::Position;
-use worker_api::{Source, share};
+use worker_api::{RunSource, share};
 
 /// What a link begins with that carries one.
 const LINK: &str = "lecture.";
@@ -49,10 +49,10 @@ pub struct Place {
 }
 
 impl Run {
-    pub fn source(&self) -> Source {
+    pub fn source(&self) -> RunSource {
         match self {
-            Run::Scenario { system, name } => Source::Scenario { system: system.clone(), name: name.clone() },
-            Run::Script(text) => Source::Resume { text: text.clone(), at: Position::default() },
+            Run::Scenario { system, name } => RunSource::Scenario { system: system.clone(), name: name.clone() },
+            Run::Script(text) => RunSource::Resume { text: text.clone(), at: Position::default() },
         }
     }
 }
@@ -110,7 +110,7 @@ impl Lecture {
                 }
             }
             for Stop { at, note } in stops {
-                let _infallible = writeln!(text, "stop {} {} {}", at.time.0, at.k, one_line(note));
+                let _infallible = writeln!(text, "stop {} {} {}", at.time.0, at.seq, one_line(note));
             }
         }
         text
@@ -142,7 +142,7 @@ impl Lecture {
                     let mut words = rest.splitn(3, ' ');
                     let (time, k) = (words.next()?.parse().ok()?, words.next()?.parse().ok()?);
                     let note = words.next().unwrap_or_default().to_owned();
-                    lecture.scenes.last_mut()?.stops.push(Stop { at: Position { time: Time(time), k }, note });
+                    lecture.scenes.last_mut()?.stops.push(Stop { at: Position { time: Time(time), seq: k }, note });
                 }
                 "" => {}
                 _ => return None,
@@ -170,7 +170,7 @@ mod tests {
     use super::*;
 
     fn stop(time: u64, note: &str) -> Stop {
-        Stop { at: Position { time: Time(time), k: 3 }, note: note.to_owned() }
+        Stop { at: Position { time: Time(time), seq: 3 }, note: note.to_owned() }
     }
 
     fn lecture() -> Lecture {

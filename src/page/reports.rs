@@ -3,8 +3,8 @@
 use std::rc::Rc;
 
 use wasm_bindgen_futures::spawn_local;
-use worker_api::hearing::Terms;
-use worker_api::{Problem, Request, Source};
+use worker_api::history::CheckOptions;
+use worker_api::{Diagnostic, Request, RunSource};
 use yew::{Callback, UseReducerDispatcher};
 
 use crate::browser::entries;
@@ -67,9 +67,11 @@ pub fn receive(driver: &Driver, dispatch: &UseReducerDispatcher<State>, words: &
         Report::Pointed(entry) => dispatch.dispatch(Change::Event(Some(entry))),
         Report::Playing(playing) => dispatch.dispatch(Change::Playing(playing)),
         Report::Refused { request, problem } => match *request {
-            Request::Open { source: Source::Script { .. } } => dispatch.dispatch(Change::ScriptProblem(Some(problem))),
+            Request::Open { source: RunSource::Script { .. } } => {
+                dispatch.dispatch(Change::ScriptProblem(Some(problem)))
+            }
             Request::Open { source } => {
-                let broken = matches!(source, Source::Link { .. });
+                let broken = matches!(source, RunSource::Link { .. });
                 let head = if broken { words.broken_link } else { words.refused };
                 let notice = Notice {
                     hint: problem.hint.to_string(),
@@ -83,8 +85,8 @@ pub fn receive(driver: &Driver, dispatch: &UseReducerDispatcher<State>, words: &
                 }
             }
             // A field has no lines.
-            Request::Set { .. } => {
-                dispatch.dispatch(Change::LineProblem(Problem { line: 0, column: 0, ..problem }));
+            Request::Configure { .. } => {
+                dispatch.dispatch(Change::LineProblem(Diagnostic { line: 0, column: 0, ..problem }));
             }
             // What was asked while the page still loads had nothing to be done to.
             _ if driver.view().is_none() => {}
@@ -102,7 +104,7 @@ pub fn begin(driver: Rc<Driver>, on: Callback<Intent>) {
         if !is_script(&file).await {
             driver.open(site::opening());
         }
-        on.emit(Intent::Judge { file, terms: Terms::default() });
+        on.emit(Intent::Judge { file, terms: CheckOptions::default() });
     });
 }
 
@@ -111,7 +113,7 @@ pub fn open_first(driver: &Driver) {
     let (place, was_here) = entries::arrive();
     driver.stand_at(place);
     match memory::kept_run(place).filter(|_| was_here) {
-        Some((text, at)) => driver.open(Source::Resume { text, at }),
+        Some((text, at)) => driver.open(RunSource::Resume { text, at }),
         None => driver.open_address(),
     }
 }

@@ -5,7 +5,7 @@ use std::io::Read;
 
 use flate2::read::MultiGzDecoder;
 use text::{Text, text};
-use worker_api::Problem;
+use worker_api::Diagnostic;
 use worker_api::decode_utf16;
 
 /// The parsed history takes many times as much memory, and wasm has less of it.
@@ -15,7 +15,7 @@ const MAX_DECOMPRESSED_BYTES: u64 = if usize::BITS < 64 { 1 << 27 } else { 1 << 
 ///
 /// # Errors
 /// The first line that is not UTF-8, or why the file cannot be decompressed.
-pub fn decoded(bytes: Vec<u8>) -> Result<String, Problem> {
+pub fn decoded(bytes: Vec<u8>) -> Result<String, Diagnostic> {
     let bytes = if bytes.starts_with(&[0x1f, 0x8b]) { decompress(&bytes)? } else { bytes };
     if let Some(text) = decode_utf16(&bytes) {
         return Ok(replace_lone_cr(text.into()).into_owned());
@@ -24,7 +24,7 @@ pub fn decoded(bytes: Vec<u8>) -> Result<String, Problem> {
         let valid = String::from_utf8_lossy(&error.as_bytes()[..error.utf8_error().valid_up_to()]);
         let line = 1 + replace_lone_cr(valid).matches('\n').count() as u32;
         let hint = text!("the file must be UTF-8 or UTF-16 text, optionally compressed with gzip");
-        Problem { line, column: 1, message: text!("invalid UTF-8"), hint }
+        Diagnostic { line, column: 1, message: text!("invalid UTF-8"), hint }
     })
 }
 
@@ -34,17 +34,17 @@ pub(crate) fn replace_lone_cr(text: Cow<'_, str>) -> Cow<'_, str> {
     if has_lone_cr { text.replace("\r\n", "\n").replace('\r', "\n").into() } else { text }
 }
 
-fn decompress(bytes: &[u8]) -> Result<Vec<u8>, Problem> {
+fn decompress(bytes: &[u8]) -> Result<Vec<u8>, Diagnostic> {
     let mut output = Vec::new();
     let read = MultiGzDecoder::new(bytes).take(MAX_DECOMPRESSED_BYTES + 1).read_to_end(&mut output);
     read.map_err(|error| {
-        Problem::new(
+        Diagnostic::new(
             text!("cannot decompress the file: {error}", error = Text::verbatim(error.to_string())),
             "is the file truncated?",
         )
     })?;
     if output.len() as u64 > MAX_DECOMPRESSED_BYTES {
-        return Err(Problem::new(
+        return Err(Diagnostic::new(
             "the decompressed history is too large to check",
             "check a part of it, such as a prefix or a single key",
         ));

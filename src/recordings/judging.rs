@@ -7,8 +7,10 @@ use checkers::report::{CheckReport, Conflict};
 use sim::Time;
 use text::{Text, text};
 use worker_api::frame::{Outcome, Position};
-use worker_api::hearing::{Hearing, Judged, Judgement, Recording, Row, Terms, Told};
-use worker_api::{FaultBar, Problem, Reply};
+use worker_api::history::{
+    CheckOptions, CheckView, CheckedRecording, HistoryRow, HistoryView, OperationView, Recording,
+};
+use worker_api::{Diagnostic, FaultBar, Reply};
 
 use crate::initial::{self, Overrides};
 use crate::notes::notes;
@@ -38,9 +40,9 @@ pub struct CheckReport {
 /// The first error in the text or in `terms`.
 pub fn examine(
     text: &str,
-    terms: &Terms,
+    terms: &CheckOptions,
     keep_going: &mut dyn FnMut(u32, u64) -> bool,
-) -> Result<CheckReport, Problem> {
+) -> Result<CheckReport, Diagnostic> {
     check(text, terms, None, keep_going)
 }
 
@@ -50,23 +52,23 @@ pub fn examine(
 /// As [`examine`], or `nil_reads` is given for a model other than a register.
 pub fn check(
     text: &str,
-    terms: &Terms,
+    terms: &CheckOptions,
     nil_reads: Option<NilReads>,
     keep_going: &mut dyn FnMut(u32, u64) -> bool,
-) -> Result<CheckReport, Problem> {
+) -> Result<CheckReport, Diagnostic> {
     let (kind, format) = crate::resolve_names(terms)?;
     let parsed = crate::read(text, format)?;
     let ParsedHistory { history, format, .. } = &parsed;
     let kind = kind.or_else(|| crate::guess_model(history)).ok_or_else(|| no_model_error(history))?;
     if nil_reads.is_some() && !initial::is_register(kind) {
-        return Err(Problem::new(
+        return Err(Diagnostic::new(
             text!("--nil-reads does not apply to the model {model}", model = Text::verbatim(kind.name())),
             "it is only for register, cas-register and multi-register",
         ));
     }
     let initial =
         terms.initial.as_deref().map(|text| crate::parse_initial(text, kind)).transpose().map_err(|problem| {
-            Problem { message: text!("invalid initial value: {message}", message = problem.message), ..problem }
+            Diagnostic { message: text!("invalid initial value: {message}", message = problem.message), ..problem }
         })?;
     let overrides = Overrides { initial, nil_reads };
     let premises = initial::premises(*format, kind, &overrides, history);
@@ -81,39 +83,39 @@ pub fn check(
     Ok(CheckReport { parsed, kind, verdict, conflict, assumption, notes })
 }
 
-fn no_model_error(history: &History) -> Problem {
+fn no_model_error(history: &History) -> Diagnostic {
     let function = history.operations.first().map(|operation| operation.function.to_string()).unwrap_or_default();
-    Problem::new(text!("no model supports the function `{function}`"), crate::model_hint())
+    Diagnostic::new(text!("no model supports the function `{function}`"), crate::model_hint())
 }
 
 /// Answers the page's request to check a file. `clock` returns microseconds; `send` gets progress reports.
 ///
 /// # Errors
 /// The file cannot be decoded, or as [`examine`].
-pub fn judge(recording: Recording, clock: &dyn Fn() -> u64, send: &mut dyn FnMut(Reply)) -> Result<Reply, Problem> {
+pub fn judge(recording: Recording, clock: &dyn Fn() -> u64, send: &mut dyn FnMut(Reply)) -> Result<Reply, Diagnostic> {
     let start = clock();
     let text = crate::decoded(recording.bytes)?;
     let mut last_progress = start;
-    let report = examine(&text, &recording.terms, &mut |operations, explored| {
+    let report = examine(&text, &recording.options, &mut |operations, explored| {
         let now = clock();
         if now - last_progress >= PROGRESS_INTERVAL_MICROS {
             last_progress = now;
-            send(Reply::Judging { operations, explored, micros: now - start });
+            send(Reply::CheckProgress { operations, explored, micros: now - start });
         }
         now - start < TIME_LIMIT_MICROS
     })?;
     let CheckReport { parsed: ParsedHistory { history, faults, format }, kind, verdict, conflict, notes, .. } = report;
     // A history need not have timestamps, so its time axis counts events.
     let end = |prefix: u32| Some(event_position(prefix.saturating_sub(1)));
-    let judgement = Judgement {
+    let judgement = CheckView {
         conflict,
-        ..Judgement::of(verdict, kind, ConsistencyModel::Linearizable, end, |operation| operation)
+        ..CheckView::from_report(verdict, kind, ConsistencyModel::Linearizable, end, |operation| operation)
     };
     let faults = faults.into_iter().map(fault_bar).collect();
-    let hearing = Hearing { judgement: Some(judgement), faults, ..history_view(&history) };
+    let hearing = HistoryView { check: Some(judgement), faults, ..history_view(&history) };
     let initial = crate::default_initial(format, kind, &history).map(|value| value.to_string()).unwrap_or_default();
     let (format, micros) = (format.name().to_owned(), clock() - start);
-    Ok(Reply::Judged(Box::new(Judged { hearing, format, initial, notes, micros })))
+    Ok(Reply::CheckedRecording(Box::new(CheckedRecording { history: hearing, format, initial, notes, micros })))
 }
 
 fn event_position(event: u32) -> Position {
@@ -125,8 +127,8 @@ fn fault_bar(fault: Fault) -> FaultBar {
     let from = Time(u64::from(fault.from));
     FaultBar {
         line: fault.description.clone(),
-        says: Text::verbatim(&fault.description),
-        words: fault.description,
+        description: Text::verbatim(&fault.description),
+        label: fault.description,
         entry: u32::MAX,
         from,
         to: fault.to.map(|to| Time(u64::from(to.saturating_sub(1))).max(from)),
@@ -134,7 +136,7 @@ fn fault_bar(fault: Fault) -> FaultBar {
     }
 }
 
-fn history_view(history: &History) -> Hearing {
+fn history_view(history: &History) -> HistoryView {
     let mut processes: BTreeMap<&Value, u32> =
         history.operations.iter().map(|operation| (&operation.process, 0)).collect();
     for (row, index) in (0..).zip(processes.values_mut()) {
@@ -143,32 +145,32 @@ fn history_view(history: &History) -> Hearing {
     let are_numbered = history.operations.first().is_some_and(|operation| operation.position.entry > 0);
     let operation_view = |operation: &crate::Operation| {
         let (outcome, ended, answered) = match &operation.outcome {
-            Recorded::Ok { at, value } if *value == operation.input => (Outcome::Done, Some(*at), String::new()),
-            Recorded::Ok { at, value } => (Outcome::Done, Some(*at), value.to_string()),
-            Recorded::Failed { at } => (Outcome::Refused, Some(*at), String::new()),
-            Recorded::Indeterminate => (Outcome::Unknown, None, String::new()),
+            Recorded::Ok { at, value } if *value == operation.input => (Outcome::Ok, Some(*at), String::new()),
+            Recorded::Ok { at, value } => (Outcome::Ok, Some(*at), value.to_string()),
+            Recorded::Failed { at } => (Outcome::Failed, Some(*at), String::new()),
+            Recorded::Indeterminate => (Outcome::Indeterminate, None, String::new()),
         };
         let asked = match &operation.input {
             Value::Nil => operation.function.to_string(),
             value => format!("{} {value}", operation.function),
         };
         let (called, ended) = (event_position(operation.called_at), ended.map(event_position));
-        Told {
+        OperationView {
             row: processes[&operation.process],
-            asked,
-            answered: Text::verbatim(answered),
+            request: asked,
+            response: Text::verbatim(answered),
             outcome,
-            called,
-            ended,
+            invoked_at: called,
+            completed_at: ended,
             entry: if are_numbered { operation.position.entry } else { operation.position.line },
         }
     };
-    Hearing {
+    HistoryView {
         operations: history.operations.iter().map(operation_view).collect(),
-        rows: processes.keys().map(|process| Row { name: process.to_string(), node: None }).collect(),
-        are_numbered,
-        heard: u64::from(history.events),
-        ..Hearing::default()
+        rows: processes.keys().map(|process| HistoryRow { name: process.to_string(), node: None }).collect(),
+        uses_entry_numbers: are_numbered,
+        event_count: u64::from(history.events),
+        ..HistoryView::default()
     }
 }
 
@@ -195,7 +197,7 @@ mod tests {
     }
 
     fn conflict(model: &str, initial: Option<&str>, lines: &[&str]) -> String {
-        let terms = Terms { model: Some(model.to_owned()), format: None, initial: initial.map(str::to_owned) };
+        let terms = CheckOptions { model: Some(model.to_owned()), format: None, initial: initial.map(str::to_owned) };
         let text = history(lines);
         let report = examine(&text, &terms, &mut |_, _| true).unwrap_or_else(|problem| panic!("{problem:?}\n{text}"));
         assert!(report.verdict.violation.is_some(), "{text}");

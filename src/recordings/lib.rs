@@ -52,9 +52,9 @@ pub use checkers::models::ModelKind as Kind;
 use checkers::models::{self, ConsistencyModel};
 pub use checkers::report::{CheckReport, Conflict, HistoryViolation, Verdict};
 pub use checkers::value::Value;
-use worker_api::Problem;
-pub use worker_api::hearing::Format;
-use worker_api::hearing::Terms;
+use worker_api::Diagnostic;
+use worker_api::history::CheckOptions;
+pub use worker_api::history::Format;
 
 pub use self::assumption::Assumption;
 pub use self::encoding::decoded;
@@ -110,7 +110,7 @@ pub struct ParsedHistory {
 ///
 /// # Errors
 /// The first error in the text, or that it has neither an operation nor a fault.
-pub fn read(text: &str, format: Option<Format>) -> Result<ParsedHistory, Problem> {
+pub fn read(text: &str, format: Option<Format>) -> Result<ParsedHistory, Diagnostic> {
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     let text = &*encoding::replace_lone_cr(text.into());
     // An error about the whole file points at its first non-blank line.
@@ -118,7 +118,7 @@ pub fn read(text: &str, format: Option<Format>) -> Result<ParsedHistory, Problem
         let blank = text.lines().take_while(|line| line.trim().is_empty()).count() as u32;
         let line = if text.trim().is_empty() { 1 } else { 1 + blank };
         let hint = format_hint();
-        Problem { line, column: 1, message, hint }
+        Diagnostic { line, column: 1, message, hint }
     };
     // The end of a Markdown code block. Its start is skipped as a title.
     let text = text.trim_end().strip_suffix("\n```").unwrap_or(text);
@@ -165,7 +165,7 @@ pub fn judge(
     kind: ModelKind,
     premises: &Assumptions,
     keep_going: &mut dyn FnMut(u64) -> bool,
-) -> Result<CheckReport, Problem> {
+) -> Result<CheckReport, Diagnostic> {
     models::check(history, kind, premises, ConsistencyModel::Linearizable, keep_going).map_err(problem)
 }
 
@@ -173,13 +173,13 @@ pub fn judge(
 ///
 /// # Errors
 /// There is no such model or format.
-pub fn resolve_names(terms: &Terms) -> Result<(Option<ModelKind>, Option<Format>), Problem> {
+pub fn resolve_names(terms: &CheckOptions) -> Result<(Option<ModelKind>, Option<Format>), Diagnostic> {
     let kind = terms.model.as_deref().map(|name| {
-        ModelKind::from_name(name).ok_or_else(|| Problem::new(text!("unknown model `{name}`"), model_hint()))
+        ModelKind::from_name(name).ok_or_else(|| Diagnostic::new(text!("unknown model `{name}`"), model_hint()))
     });
     let format = terms.format.as_deref().map(|name| {
         let format = Format::ALL.into_iter().find(|format| format.name() == name);
-        format.ok_or_else(|| Problem::new(text!("unknown format `{name}`"), format_hint()))
+        format.ok_or_else(|| Diagnostic::new(text!("unknown format `{name}`"), format_hint()))
     });
     Ok((kind.transpose()?, format.transpose()?))
 }
@@ -199,9 +199,9 @@ fn format_hint() -> Text {
 ///
 /// # Errors
 /// The text is not one EDN value, or the model cannot start with that value.
-pub fn parse_initial(text: &str, kind: ModelKind) -> Result<Value, Problem> {
+pub fn parse_initial(text: &str, kind: ModelKind) -> Result<Value, Diagnostic> {
     let value = edn::only_value(text).map_err(problem)?;
-    let invalid = |message: Text, hint: Text| Problem { line: 1, column: 1, message, hint };
+    let invalid = |message: Text, hint: Text| Diagnostic { line: 1, column: 1, message, hint };
     match kind {
         ModelKind::KeyValue if !value.is_nil() && value.as_map().is_none() => {
             return Err(invalid(text!("expected a map of keys to values, found {value}"), example("{\"x\" 1}")));
@@ -226,7 +226,7 @@ pub fn parse_initial(text: &str, kind: ModelKind) -> Result<Value, Problem> {
     // Checking an empty history lets the model validate the value.
     let premises = Assumptions { initial: Some(value.clone()), ..Assumptions::default() };
     let empty = judge(&History::default(), kind, &premises, &mut |_| true);
-    empty.map_err(|Problem { message, hint, .. }| invalid(message, hint))?;
+    empty.map_err(|Diagnostic { message, hint, .. }| invalid(message, hint))?;
     Ok(value)
 }
 
@@ -246,7 +246,7 @@ pub fn default_initial(format: Format, kind: ModelKind, history: &History) -> Op
 }
 
 /// Converts a checker's diagnostic to the type that the page and the command line display.
-pub fn problem(complaint: Complaint) -> Problem {
+pub fn problem(complaint: Complaint) -> Diagnostic {
     let Complaint { position: place, message, hint } = complaint;
-    Problem { line: place.line, column: place.column, message, hint }
+    Diagnostic { line: place.line, column: place.column, message, hint }
 }

@@ -3,7 +3,7 @@
 use proptest::prelude::*;
 use proptest::sample::select;
 use proptest::test_runner::RngSeed;
-use worker_api::hearing::Terms;
+use worker_api::history::CheckOptions;
 
 use crate::judging::{CheckReport, check};
 use crate::{
@@ -36,7 +36,7 @@ fn sequential(operations: &str, format: Format) -> String {
 }
 
 fn report(text: &str, model: Option<&str>, initial: Option<&str>, nil_reads: Option<NilReads>) -> CheckReport {
-    let terms = Terms { model: model.map(str::to_owned), format: None, initial: initial.map(str::to_owned) };
+    let terms = CheckOptions { model: model.map(str::to_owned), format: None, initial: initial.map(str::to_owned) };
     check(text, &terms, nil_reads, &mut |_, _| true).unwrap_or_else(|problem| panic!("{text}\n{problem:?}"))
 }
 
@@ -172,7 +172,7 @@ fn a_markdown_code_fence_is_ignored() {
 
 #[test]
 fn an_unknown_model_or_format_lists_the_known_ones() {
-    let terms = |model: &str, format: &str| Terms {
+    let terms = |model: &str, format: &str| CheckOptions {
         model: Some(model.to_owned()),
         format: Some(format.to_owned()),
         initial: None,
@@ -180,7 +180,7 @@ fn an_unknown_model_or_format_lists_the_known_ones() {
     assert_eq!(resolve_names(&terms("kv", "jsonl")), Ok((Some(ModelKind::KeyValue), Some(Format::JsonLines))));
     assert!(resolve_names(&terms("kv", "xml")).is_err_and(|problem| problem.hint.contains("jepsen-log")));
     assert!(resolve_names(&terms("tree", "jsonl")).is_err_and(|problem| problem.hint.contains("mutex")));
-    assert_eq!(resolve_names(&Terms::default()), Ok((None, None)));
+    assert_eq!(resolve_names(&CheckOptions::default()), Ok((None, None)));
 }
 
 /// A well-formed history of up to three concurrent processes. It need not be linearizable.
@@ -252,7 +252,7 @@ proptest! {
             chars.splice(at..chars.len().min(at + removed), inserted.chars());
         }
         let text: String = chars.into_iter().collect();
-        if let Err(problem) = check(&text, &Terms::default(), None, &mut |_, explored| explored < 10_000) {
+        if let Err(problem) = check(&text, &CheckOptions::default(), None, &mut |_, explored| explored < 10_000) {
             prop_assert!(!problem.hint.is_empty(), "{:?}", problem);
             prop_assert!(problem.line as usize <= text.split(['\n', '\r']).count(), "{:?}", problem);
         }

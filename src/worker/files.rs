@@ -7,7 +7,7 @@ use std::rc::Rc;
 use catalogue::{SYSTEMS, chinese};
 use engine::system;
 use text::Catalog;
-use worker_api::{ScenarioCard, SystemCard, encode, translated};
+use worker_api::{ScenarioInfo, SystemInfo, encode, translated};
 
 /// The pages of `docs` as HTML fragments, by their path without extension.
 const MANUAL: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/manual.rs"));
@@ -50,7 +50,7 @@ pub fn read(path: &str) -> Option<Vec<u8>> {
 }
 
 /// The English and the Chinese menu. Each can also be searched with the words of the other.
-fn menus() -> (Vec<SystemCard>, Vec<SystemCard>) {
+fn menus() -> (Vec<SystemInfo>, Vec<SystemInfo>) {
     let common = COMMON_CHINESE.join("\n");
     let both = SYSTEMS.iter().zip(chinese()).map(|(system, (_, table))| {
         let card = system::card(*system);
@@ -66,6 +66,6 @@ fn menus() -> (Vec<SystemCard>, Vec<SystemCard>) {
     both.unzip()
 }
 
-fn search_terms(scenario: &ScenarioCard) -> Vec<String> {
+fn search_terms(scenario: &ScenarioInfo) -> Vec<String> {
     [&scenario.title].into_iter().chain(&scenario.topics).chain(&scenario.symptoms).map(ToString::to_string).collect()
 }

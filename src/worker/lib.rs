@@ -14,8 +14,8 @@ use lab::session::Session;
 use lab::worker::Worker;
 use recordings::judging::judge;
 use text::Text;
-use worker_api::beside::Finding;
-use worker_api::{Problem, Reply, Request, decode, encode};
+use worker_api::comparison::ComparisonReply;
+use worker_api::{Diagnostic, Reply, Request, decode, encode};
 
 use scope::{clock, listen};
 
@@ -23,10 +23,10 @@ use scope::{clock, listen};
 pub fn serve_all() {
     let (mut lab, clock) = (Worker::new(SYSTEMS, clock()), clock());
     listen(move |request, progress| match request {
-        Request::Beside { question } => Reply::Beside { finding: encode(&compare_runs(&question)) },
-        Request::Judge { recording } => judge(recording, &clock, progress).unwrap_or_else(Reply::Refused),
+        Request::CompareRuns { request: question } => Reply::RunComparison { reply: encode(&compare_runs(&question)) },
+        Request::CheckRecording { recording } => judge(recording, &clock, progress).unwrap_or_else(Reply::Error),
         Request::File { path } => {
-            files::read(&path).map_or_else(|| Reply::Refused(unsupported()), |bytes| Reply::File { bytes })
+            files::read(&path).map_or_else(|| Reply::Error(unsupported()), |bytes| Reply::File { bytes })
         }
         request => lab.answer(request, progress),
     });
@@ -43,17 +43,17 @@ pub fn serve_system<P: Describe>() {
 pub fn serve_recordings() {
     let clock = clock();
     listen(move |request, progress| match request {
-        Request::Judge { recording } => judge(recording, &clock, progress).unwrap_or_else(Reply::Refused),
-        _ => Reply::Refused(unsupported()),
+        Request::CheckRecording { recording } => judge(recording, &clock, progress).unwrap_or_else(Reply::Error),
+        _ => Reply::Error(unsupported()),
     });
 }
 
-fn compare_runs(question: &[u8]) -> Finding {
+fn compare_runs(question: &[u8]) -> ComparisonReply {
     decode(question)
-        .map_or_else(|| Finding::Nothing(unsupported()), |question| lab::comparison::answer(SYSTEMS, &question))
+        .map_or_else(|| ComparisonReply::Error(unsupported()), |question| lab::comparison::answer(SYSTEMS, &question))
 }
 
-fn unsupported() -> Problem {
+fn unsupported() -> Diagnostic {
     // The page never sends such a request, so this stays untranslated.
-    Problem::new(Text::verbatim("unsupported request"), Text::verbatim("reload the page"))
+    Diagnostic::new(Text::verbatim("unsupported request"), Text::verbatim("reload the page"))
 }

@@ -3,7 +3,7 @@
 use js_sys::{Array, Uint8Array};
 use wasm_bindgen::{JsCast, closure::Closure};
 use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
-use worker_api::{Numbered, Reply, Request, decode, encode};
+use worker_api::{Envelope, Reply, Request, decode, encode};
 
 /// Microseconds since the worker began.
 pub fn clock() -> impl Fn() -> u64 {
@@ -22,9 +22,9 @@ pub fn listen(mut answer: impl FnMut(Request, &mut dyn FnMut(Reply)) -> Reply + 
     let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
         let bytes = event.data().unchecked_into::<Uint8Array>().to_vec();
         // What cannot be read is answered by silence, for which the page gives this worker up.
-        let Some(Numbered { number, body }) = decode::<Numbered<Request>>(&bytes) else { return };
+        let Some(Envelope { id: number, body }) = decode::<Envelope<Request>>(&bytes) else { return };
         let say = |body: Reply| {
-            let bytes = Uint8Array::from(encode(&Numbered { number, body }).as_slice());
+            let bytes = Uint8Array::from(encode(&Envelope { id: number, body }).as_slice());
             sender.post_message_with_transfer(&bytes, &Array::of1(&bytes.buffer())).expect("bytes can be sent");
         };
         say(answer(body, &mut |progress| say(progress)));

@@ -1,4 +1,4 @@
-//! What is seen: one instant of a run as plain data, whole each time.
+//! A frame: the complete visible state of a run at one position, as plain data.
 
 use describe::{
     AckedWrite, Deadline, LegendLine, MembershipMatrix, MessageView, NodeGroup, NodeView, Table, TimeSeries, WaitsFor,
@@ -15,39 +15,39 @@ pub struct Frame {
     pub at: Position,
     pub nodes: Vec<NodeFrame>,
     pub links: Vec<LinkFrame>,
-    pub flights: Vec<Flight>,
+    pub in_flight: Vec<InFlightMessage>,
     pub operations: Vec<OperationFrame>,
-    pub territories: Vec<NodeGroup>,
+    pub node_groups: Vec<NodeGroup>,
     pub waits: Vec<WaitsFor>,
-    /// What cannot be had, however long somebody waits.
+    /// Conditions that waiting alone cannot resolve, such as a missing quorum.
     pub outages: Vec<Outage>,
-    /// What ends by itself for those who wait.
+    /// Timeouts and expiries that will end a wait.
     pub deadlines: Vec<Deadline>,
     pub legend: Vec<LegendLine>,
-    pub readout: Readout,
-    pub claims: Vec<ClaimFrame>,
-    pub courses: Vec<TimeSeries>,
+    pub stats: RunStats,
+    pub properties: Vec<PropertyFrame>,
+    pub time_series: Vec<TimeSeries>,
     pub tables: Vec<Table>,
-    pub opinions: MembershipMatrix,
+    pub membership: MembershipMatrix,
 }
 
-/// An instant: the virtual time, and how many events of that microsecond have happened.
+/// A point in a run: the simulated time, and the number of events that have already happened in that microsecond.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Position {
     pub time: Time,
-    pub k: u32,
+    pub seq: u32,
 }
 
 impl Position {
-    /// Before anything of that microsecond has happened.
+    /// The position before the first event at `time`.
     pub fn at(time: Time) -> Position {
-        Position { time, k: 0 }
+        Position { time, seq: 0 }
     }
 
-    /// As a script writes it: `2.5s #3`.
-    pub fn words(self) -> String {
+    /// Formats the position in script syntax: `2.5s #3`.
+    pub fn to_script(self) -> String {
         let span = Span(self.time.0);
-        if self.k > 0 { format!("{span} #{}", self.k) } else { span.to_string() }
+        if self.seq > 0 { format!("{span} #{}", self.seq) } else { span.to_string() }
     }
 }
 
@@ -57,198 +57,200 @@ pub struct NodeFrame {
     pub name: String,
     pub kind: NodeKind,
     pub health: Health,
-    /// As the protocol describes it; while the node is down, only what its disk would tell.
+    /// The protocol's description of the node. While the node is down, it reflects only the disk.
     pub view: NodeView,
-    /// Wall clock minus world clock, in microseconds, and the rate's deviation in parts per million.
+    /// The node's wall clock minus simulated time, in microseconds.
     pub clock_offset: i64,
-    pub clock_ppm: i32,
-    /// Arrivals that pile up at a paused node.
-    pub inbox: u32,
+    pub clock_drift_ppm: i32,
+    /// Events buffered while the node is paused.
+    pub inbox_len: u32,
     /// Records written and not yet synced.
-    pub unsynced: u32,
-    pub verbs: Vec<Verb>,
+    pub unsynced_records: u32,
+    pub actions: Vec<NodeAction>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Health {
     Up,
     Paused,
-    /// The process died; its peers were told.
+    /// The process crashed, and its host closed the connections.
     Crashed,
-    /// The power went; nobody was told.
+    /// The host lost power, so peers were not notified.
     PowerLost,
 }
 
 impl Health {
-    /// There is no process: only its disk is left.
+    /// Whether the process is gone and only its disk is left.
     pub fn is_down(self) -> bool {
         matches!(self, Health::Crashed | Health::PowerLost)
     }
 }
 
-/// Something a person can do here: a line of script behind a short word.
+/// An entry of a node's action menu.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Verb {
-    /// What stands on the button: `Crash`.
-    pub word: Text,
-    /// The command, as in a script: `crash n2`.
-    pub line: String,
-    /// Why it cannot be done now; the button is disabled and says so.
-    pub refused: Option<Text>,
-    /// Among the first four, or under "more".
-    pub primary: bool,
+pub struct NodeAction {
+    /// The button's label: `Crash`.
+    pub label: Text,
+    /// The script line that performs the action: `crash n2`.
+    pub command: String,
+    /// Why the action is unavailable now, if it is.
+    pub disabled_reason: Option<Text>,
+    /// Whether it is shown at once rather than under "more".
+    pub is_primary: bool,
 }
 
-/// A pair of nodes, `a` before `b` in the roster. Pairs without connection, fault or traffic between clients are left out.
+/// The link between two nodes, `a` before `b` in the roster. Links to clients are omitted if they have neither a
+/// connection nor a fault.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LinkFrame {
     pub a: NodeId,
     pub b: NodeId,
     pub state: LinkState,
-    pub a_to_b: Lane,
-    pub b_to_a: Lane,
+    pub a_to_b: LinkDirection,
+    pub b_to_a: LinkDirection,
 }
 
-/// What the ends believe of their connection.
+/// The state of a connection as its two ends see it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum LinkState {
-    /// No connection and none sought; datagrams may still pass.
+    /// No connection is open or being opened. Datagrams may still pass.
     Idle,
     Opening,
     Open,
-    /// One end believes that it is open.
+    /// Only one end considers it open, or a firewall has dropped it silently.
     HalfOpen,
-    /// It was lost, on a link that may be alive.
+    /// The connection broke. The link itself may be healthy.
     Lost,
 }
 
 /// One direction of a link.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Lane {
-    pub cut: bool,
-    /// Messages that wait for the cut to mend or the window to open.
+pub struct LinkDirection {
+    pub is_cut: bool,
+    /// Messages that wait for the link to heal or the send window to open.
     pub stalled: u32,
     pub extra_delay: Span,
-    /// Hundredths of datagrams lost, and doubled.
-    pub loss: u8,
-    pub doubled: u8,
-    /// Bytes a second; none means not limited.
+    /// The shares of datagrams that are dropped and duplicated.
+    pub loss_percent: u8,
+    pub duplicate_percent: u8,
+    /// Bytes per second; `None` means unlimited.
     pub bandwidth: Option<u64>,
-    /// Delivery is held for a person to perform.
-    pub held: bool,
+    /// Whether messages wait for a `deliver` command.
+    pub is_held: bool,
 }
 
-/// A message on its way.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Flight {
-    /// Stable while it flies, and the same in every replay: the link's direction and its number there.
-    pub number: u64,
+pub struct InFlightMessage {
+    /// The packed packet id. It is the same in every frame and every replay.
+    pub id: u64,
     pub from: NodeId,
     pub to: NodeId,
-    pub sent: Time,
-    /// When it arrives; none while it is stalled or held.
-    pub arrives: Option<Time>,
-    /// Its place in the line behind a cut, 0 being the first.
-    pub stalled: Option<u32>,
+    pub sent_at: Time,
+    /// `None` while the message is stalled or held.
+    pub arrives_at: Option<Time>,
+    /// The position in the queue of stalled messages, from 0.
+    pub stalled_index: Option<u32>,
     pub bytes: u32,
-    pub tag: MessageView,
-    /// What a line of script calls it among those on its way: `ACK`, or `ACK #2` for the second.
-    pub called: String,
-    /// It waits for a person to deliver it.
-    pub held: bool,
+    pub view: MessageView,
+    /// How a script selects it among the messages in flight on its link: `ACK`, or `ACK #2` for the second.
+    pub script_name: String,
+    /// Whether it waits for a `deliver` command.
+    pub is_held: bool,
 }
 
-/// A client's operation: a bubble beside it.
+/// A pending or recent client operation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OperationFrame {
     /// The same in every replay.
     pub id: OperationId,
-    /// Which of its client's processes asked for it, where there are several.
+    /// The client's process that invoked it, if the client has several.
     pub process: Option<String>,
-    pub words: String,
+    pub request: String,
     pub outcome: Outcome,
-    /// The answer in words, once there is one.
-    pub answer: Option<Text>,
-    pub invoked: Time,
-    pub ended: Option<Time>,
+    /// The response or the failure reason, once the operation has completed.
+    pub result: Option<Text>,
+    pub invoked_at: Time,
+    pub completed_at: Option<Time>,
 }
 
+/// The state of a client operation. A failed one was certainly not applied; an indeterminate one may have been.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Outcome {
     Pending,
-    Done,
-    Refused,
-    Unknown,
+    Ok,
+    Failed,
+    Indeterminate,
 }
 
-/// What the experiment measures.
+/// The measurements of a run so far.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Readout {
-    /// Time without a node that leads, so far; none where the system has no leader.
+pub struct RunStats {
+    /// Total time without a leader; `None` if the system has no leader role.
     pub leaderless: Option<Span>,
-    /// The last time alone, which may go on.
-    pub outage: Span,
-    /// Who leads now, as a quorum or the operator sees it.
+    /// The length of the latest period without a leader, which may be ongoing.
+    pub last_leaderless: Span,
+    /// The current leader, as recognized by a quorum or by the operator.
     pub leader: Option<NodeId>,
-    /// One line per side of the present partition, or one for all.
-    pub sides: Vec<Side>,
-    /// Since when the sides are counted, and the fault that began it.
-    pub since: Option<(Time, Text)>,
-    /// Every acknowledged write, newest last; only the newest 400 travel.
-    pub ledger: Vec<AckedWrite>,
-    pub kept: u32,
-    pub lost: u32,
+    /// One entry per side of the current partition, or a single entry without one.
+    pub sides: Vec<PartitionSide>,
+    /// The time from which `sides` counts operations, and the network change at that time.
+    pub counted_since: Option<(Time, Text)>,
+    /// The newest acknowledged writes (at most 400), oldest first.
+    pub acked_writes: Vec<AckedWrite>,
+    pub kept_writes: u32,
+    pub lost_writes: u32,
     pub voters: u32,
-    /// What the protocol itself measures.
-    pub figures: Vec<FigureFrame>,
+    /// The protocol's own metrics.
+    pub metrics: Vec<MetricFrame>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct FigureFrame {
+pub struct MetricFrame {
     pub label: Text,
-    pub value: FigureValue,
-    /// Drawn large.
+    pub value: MetricValue,
+    /// Whether it is displayed prominently.
     pub is_main: bool,
-    /// Anything but nothing is a violation.
+    /// Whether any value other than zero indicates a problem.
     pub is_bad: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum FigureValue {
+pub enum MetricValue {
     Count(u64),
-    Words(Text),
-    /// As of the frame's instant; while it runs it grows with the clock.
-    Time {
-        passed: Span,
+    Text(Text),
+    /// A duration as of the frame's position. While it is running, it grows with the clock.
+    Duration {
+        elapsed: Span,
         is_running: bool,
     },
 }
 
+/// Servers that can reach each other, and the outcomes of the operations sent to them.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Side {
+pub struct PartitionSide {
     pub members: Vec<NodeId>,
-    pub answered: u32,
-    pub refused: u32,
-    pub unknown: u32,
+    pub ok: u32,
+    pub failed: u32,
+    pub indeterminate: u32,
 }
 
-/// A claim and how it stands at this instant.
+/// A property and its status at the frame's position.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ClaimFrame {
+pub struct PropertyFrame {
     /// The property's name: `acknowledged_writes_survive`.
     pub name: String,
-    /// The claim as a sentence.
-    pub says: Text,
-    pub kind: ClaimKind,
-    /// How often its premise held so far.
-    pub premises: u64,
+    /// The property as a sentence.
+    pub description: Text,
+    pub kind: PropertyKind,
+    /// How many checks so far were not vacuous.
+    pub times_exercised: u64,
     pub violation: Option<Violation>,
-    /// It promises nothing any more: since when, and why.
-    pub over: Option<Text>,
+    /// Since when and why the property is no longer checked.
+    pub unchecked_reason: Option<Text>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum ClaimKind {
+pub enum PropertyKind {
     Always,
     Sometimes,
     Eventually,
@@ -257,18 +259,17 @@ pub enum ClaimKind {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Violation {
     pub at: Position,
-    pub says: Text,
+    pub message: Text,
     pub nodes: Vec<NodeId>,
 }
 
 impl Frame {
-    /// What all miss, and not only who waits for it: a leader, a quorum.
-    pub fn missed_by_all(&self) -> Option<&Outage> {
-        self.outages.iter().find(|outage| outage.who.is_none())
+    /// Returns the first outage that affects the whole cluster, such as a missing leader or quorum.
+    pub fn cluster_outage(&self) -> Option<&Outage> {
+        self.outages.iter().find(|outage| outage.waiter.is_none())
     }
 
-    /// For tests: so many servers, n1 first, each linked to each, and clients, each linked to the first server. Nothing is known
-    /// of them.
+    /// Returns a frame for tests: fully connected servers from n1 on, and clients connected to n1. All views are empty.
     pub fn cluster(servers: u16, clients: u16) -> Frame {
         let node = |id: u16| NodeFrame {
             id: NodeId(id),
@@ -277,20 +278,20 @@ impl Frame {
             health: Health::Up,
             view: Default::default(),
             clock_offset: 0,
-            clock_ppm: 0,
-            inbox: 0,
-            unsynced: 0,
-            verbs: Vec::new(),
+            clock_drift_ppm: 0,
+            inbox_len: 0,
+            unsynced_records: 0,
+            actions: Vec::new(),
         };
         let link = |(a, b)| LinkFrame {
             a: NodeId(a),
             b: NodeId(b),
             state: LinkState::Open,
-            a_to_b: Lane::default(),
-            b_to_a: Lane::default(),
+            a_to_b: LinkDirection::default(),
+            b_to_a: LinkDirection::default(),
         };
-        let among = (0..servers).flat_map(|a| (a + 1..servers).map(move |b| (a, b)));
-        let links = among.chain((0..clients).map(|client| (0, servers + client))).map(link).collect();
+        let server_pairs = (0..servers).flat_map(|a| (a + 1..servers).map(move |b| (a, b)));
+        let links = server_pairs.chain((0..clients).map(|client| (0, servers + client))).map(link).collect();
         Frame { nodes: (0..servers + clients).map(node).collect(), links, ..Frame::default() }
     }
 }

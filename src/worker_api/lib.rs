@@ -1,27 +1,29 @@
-//! What the page and its engines say to each other: plain enums, every request answered by one last reply; before it may
-//! come others, which say how far the work has come.
+//! The protocol between the page and its workers.
 //!
-//! The page has at most one request out and one waiting (the newest wins). Lines of script are the only way to act, so a
-//! click, a typed line and a scenario file mean the same.
+//! The page sends a [`Request`] and receives exactly one final [`Reply`], possibly after progress replies
+//! ([`Reply::is_final`]). It has at most one request outstanding and one queued; a newer request replaces the queued one.
+//! Most replies are a complete [`View`], so there are no deltas and no shared state. Script lines are the only way to act
+//! on a run, so a click, a typed command and a scenario file mean the same.
 //!
-//! In reading order: `frame` is an instant and `trace` what happened, `hearing` what clients saw and what a judge makes of
-//! it, `hunting` what is looked for, with `tally` and `seeds`, `beside` what is asked about two runs; `search` finds scenarios;
-//! `share` packs a run into a link and `recorded` a recording, `naming` tells whose it is; `news` and `pace` are laws that both
-//! sides keep.
+//! Messages are encoded with postcard, which depends on the order of fields and variants.
+//!
+//! - Payloads: [`frame`], [`history`], [`fuzz`], [`fuzz_stats`], [`why`] and [`comparison`].
+//! - Link formats: [`share`] for runs and [`recording_link`] for recorded histories.
+//! - Logic that both sides need: [`seed_queue`], [`search`], [`system_name`], [`mark_dedup`] and [`pace`].
 
-pub mod beside;
+pub mod comparison;
 pub mod frame;
-pub mod hearing;
-pub mod hunting;
-pub mod naming;
-mod nearest;
-pub mod news;
+pub mod history;
+pub mod fuzz;
+pub mod system_name;
+mod suggest;
+pub mod mark_dedup;
 pub mod pace;
-pub mod recorded;
+pub mod recording_link;
 pub mod search;
-pub mod seeds;
+pub mod seed_queue;
 pub mod share;
-pub mod tally;
+pub mod fuzz_stats;
 mod trace;
 mod utf16;
 pub mod why;
@@ -35,90 +37,89 @@ use serde::{Deserialize, Serialize};
 use sim::{NodeId, Span, Time};
 use text::{Catalog, Text};
 
-use crate::frame::{FigureFrame, Frame, Position, Violation};
-use crate::hearing::{Hearing, Judged, Recording};
-use crate::hunting::{Find, Quarry, Tried};
-use crate::why::{Answer, Inquiry, Prospect};
-pub use nearest::{closest, nearest};
-pub use trace::{Code, TraceLine};
+use crate::frame::{Frame, MetricFrame, Position, Violation};
+use crate::fuzz::{BatchResult, Counterexample, FuzzTarget};
+use crate::history::{CheckedRecording, HistoryView, Recording};
+use crate::why::{Explanation, WhatIf, WhyRequest};
+pub use suggest::{closest, did_you_mean};
+pub use trace::{TraceKind, TraceLine};
 pub use utf16::decode_utf16;
 
-/// The longest script that is read at all.
-pub const LONGEST_SCRIPT: usize = 1 << 20;
-/// How many characters a branch's name has at most.
-pub const LONGEST_NAME: usize = 60;
+/// Larger scripts are rejected before parsing.
+pub const MAX_SCRIPT_BYTES: usize = 1 << 20;
+pub const MAX_BRANCH_NAME_CHARS: usize = 60;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Request {
-    /// Opens a run and answers [`Reply::View`] at its start, or at the playhead that a link names.
-    Open { source: Source },
-    /// Runs on to a time, at most as far as one slice of work allows, and shows where it got.
+    /// Opens a run. Replies with [`Reply::View`] at its start, or at the playhead of a link.
+    Open { source: RunSource },
+    /// Runs forward to a time, or as far as one slice of work allows.
     Advance { to: Time },
-    /// Goes to an instant, ahead or back.
+    /// Moves forward or backward to a position.
     Seek { to: Position },
-    /// Goes by whole events, ahead or back.
+    /// Moves forward or backward by a number of events.
     Step { events: i64 },
-    /// Goes to the next or previous mark (a milestone, a fault, a violation).
-    StepMark { ahead: bool },
-    /// Goes to where the next or previous beat begins.
-    StepBeat { ahead: bool },
-    /// A line of script, or several, at the instant that the person saw. Later entries are kept; a past instant makes a
-    /// branch.
-    Act { at: Position, line: String },
-    /// Changes the schedule: a branch, run again as far as the old one was known.
-    Edit { changes: Vec<Change> },
-    /// Changes options, the seed or flaws (`flaw NAME on`), one a line: a branch that runs the same schedule. Asked `again`
-    /// in one visit to the options, it changes that branch.
-    Set { line: String, again: bool },
-    /// Goes to another branch at the same time, or as near as it has.
-    Switch { branch: u32 },
-    /// Calls a branch by a name of the person's own; without one, by what made it.
-    Name { branch: u32, name: String },
-    /// Back to the branch and the instant before the last edit.
+    /// Moves to the next or previous mark (a milestone, a fault or a violation).
+    StepMark { forward: bool },
+    /// Moves to the start of the next or previous burst of activity.
+    StepBurst { forward: bool },
+    /// Executes one or more script lines at the position that the user saw. Later schedule entries are kept. A position in
+    /// the past creates a branch.
+    Execute { at: Position, line: String },
+    /// Edits the schedule on a new branch, which is re-run as far as the old one had been computed.
+    Edit { changes: Vec<ScheduleEdit> },
+    /// Changes options, the seed or seeded bugs (`flaw NAME on`), one per line, on a new branch with the same schedule. With
+    /// `amend`, changes the branch that the previous such request created.
+    Configure { line: String, amend: bool },
+    /// Switches to another branch, at the same position or the nearest one.
+    SwitchBranch { branch: u32 },
+    /// Names a branch. An empty name restores its automatic label.
+    RenameBranch { branch: u32, name: String },
+    /// Returns to the branch and position before the last edit.
     Undo,
-    /// Runs on, a slice at a time, until a condition holds (as in a script's `until`); [`View::looking`] says whether to
-    /// ask again.
-    Until { condition: String },
-    /// Entries of the trace behind this one, as far as the branch is known, answered by [`Reply::Trace`].
+    /// Runs one slice of work towards a condition, like a script's `until`. Repeat the request while
+    /// [`View::is_seeking_condition`] is set.
+    RunUntil { condition: String },
+    /// Reads the trace entries after this one, as far as the branch has been computed. Replies with [`Reply::Trace`].
     Trace { after: u32 },
-    /// The branch's schedule under a hundred seeds up to a time, a slice at a time, answered by [`Reply::Outcomes`].
-    Sample { until: Time },
-    /// What differs between two branches, answered by [`Reply::Comparison`].
-    Compare { left: u32, right: u32 },
-    /// What the end of each fault would bring to whoever misses something now, answered by [`Reply::Prospects`].
-    Prospects,
-    /// What clients saw as far as the branch is known, and what a judge makes of it, answered by [`Reply::Hearing`].
-    Hear,
-    /// The branch as a script, answered by [`Reply::Script`].
+    /// Runs one slice of the branch's schedule under 100 seeds. Replies with [`Reply::SeedOutcomes`].
+    SampleSeeds { until: Time },
+    /// Replies with [`Reply::BranchComparison`].
+    CompareBranches { left: u32, right: u32 },
+    /// Simulates healing each active fault during an outage. Replies with [`Reply::WhatIfs`].
+    WhatIfs,
+    /// Checks the client history as far as the branch has been computed. Replies with [`Reply::History`].
+    History,
+    /// Exports the branch. Replies with [`Reply::Script`].
     Script,
-    /// What the branch's script says as it runs, answered by [`Reply::Transcript`].
+    /// Plays the branch's script. Replies with [`Reply::Transcript`].
     Transcript,
-    /// What a link holds for the instant on screen, answered by [`Reply::Link`].
+    /// Exports the branch with a playhead and a selection. Replies with [`Reply::Link`].
     Link { at: Position, selection: Option<String> },
-    /// Runs seeds in their order for a slice of time, up to one that violates something; answered by [`Reply::Tried`].
-    Try { quarry: Quarry, seeds: Range<u64> },
-    /// Makes the run of a seed small; answered by [`Reply::Shrunk`].
-    Shrink { quarry: Quarry, seed: u64 },
-    /// Finds a cause and proves it; answered by [`Reply::Because`].
-    Why { inquiry: Inquiry },
-    /// Holds a recorded history to a model; answered by [`Reply::Judged`].
-    Judge { recording: Recording },
-    /// For a program beside the engines, which alone knows what is in it: a packed [`beside::Question`].
-    Beside { question: Vec<u8> },
-    /// A generated file of the site, such as the menu or a page of the manual; answered by [`Reply::File`].
+    /// Runs seeds in order for one time slice, or up to the first violation. Replies with [`Reply::FuzzBatch`].
+    Fuzz { target: FuzzTarget, seeds: Range<u64> },
+    /// Shrinks the run of a failing seed. Replies with [`Reply::Shrunk`].
+    Shrink { target: FuzzTarget, seed: u64 },
+    /// Finds the causes of a fact by re-running without each candidate. Replies with [`Reply::Explanation`].
+    Why { request: WhyRequest },
+    /// Checks a recorded history against a model. Replies with [`Reply::CheckedRecording`].
+    CheckRecording { recording: Recording },
+    /// An encoded [`comparison::ComparisonRequest`]. It is opaque so that the small workers need no decoder for it.
+    CompareRuns { request: Vec<u8> },
+    /// Reads a generated file of the site, such as the menu or a page of the manual. Replies with [`Reply::File`].
     File { path: String },
 }
 
-/// A change of the schedule, by the places that its entries had before all the changes of one request.
+/// One edit of a schedule. `entry` is an index into the schedule as it was before all edits of the request.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Change {
+pub enum ScheduleEdit {
     Remove { entry: u32 },
     Move { entry: u32, to: Time },
     Insert { at: Time, line: String },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Source {
+pub enum RunSource {
     Scenario {
         system: String,
         name: String,
@@ -130,13 +131,12 @@ pub enum Source {
     Link {
         fragment: String,
     },
-    /// The script of a run that somebody found, and words for it: a branch of the present run, where the system is the
-    /// same.
-    Found {
+    /// A counterexample's script and its branch label. It becomes a branch of the open run if the system is the same.
+    Counterexample {
         text: String,
-        words: Text,
+        label: Text,
     },
-    /// The script of a run, reopened after the worker was started again; like a script, and the playhead is kept.
+    /// A script and the position to return to, after a worker was restarted.
     Resume {
         text: String,
         at: Position,
@@ -149,158 +149,157 @@ pub enum Reply {
     Script {
         text: String,
     },
-    /// The page packs it, which spares every engine the code for that.
+    /// The page compresses the script, so that the workers need no compressor.
     Link {
         script: String,
     },
     Transcript {
         text: String,
     },
-    Trace(TracePart),
-    Outcomes(Outcomes),
-    Comparison(Box<Comparison>),
-    Prospects(Vec<Prospect>),
-    /// Of the past with this number, as in [`TimelineView::revision`].
-    Hearing {
+    Trace(TraceChunk),
+    SeedOutcomes(SeedOutcomes),
+    BranchComparison(Box<BranchComparison>),
+    WhatIfs(Vec<WhatIf>),
+    /// `revision` is the [`TimelineView::revision`] that the history belongs to.
+    History {
         revision: u32,
-        hearing: Box<Hearing>,
+        history: Box<HistoryView>,
     },
-    Tried(Tried),
-    /// What there is after so many attempts; more will follow.
-    Shrinking {
+    FuzzBatch(BatchResult),
+    /// The smallest counterexample after this many attempts.
+    ShrinkProgress {
         attempts: u32,
-        find: Box<Find>,
+        counterexample: Box<Counterexample>,
     },
-    /// None if the run violates nothing.
-    Shrunk(Option<Box<Find>>),
-    /// What is known so far of a cause; more will follow.
-    Inquiring(Box<Answer>),
-    Because(Box<Answer>),
-    /// How many configurations were tried in so many microseconds; more will follow.
-    Judging {
+    /// `None` if the seed violates no property.
+    Shrunk(Option<Box<Counterexample>>),
+    /// The explanation so far.
+    WhyProgress(Box<Explanation>),
+    Explanation(Box<Explanation>),
+    /// The number of configurations explored after this many microseconds.
+    CheckProgress {
         operations: u32,
         explored: u64,
         micros: u64,
     },
-    Judged(Box<Judged>),
-    /// The packed answer to that.
-    Beside {
-        finding: Vec<u8>,
+    CheckedRecording(Box<CheckedRecording>),
+    /// An encoded [`comparison::ComparisonReply`].
+    RunComparison {
+        reply: Vec<u8>,
     },
     File {
         bytes: Vec<u8>,
     },
-    /// Nothing changed; the run at hand is kept.
-    Refused(Problem),
+    /// The request was rejected, and the open run is unchanged.
+    Error(Diagnostic),
 }
 
 impl Reply {
-    pub fn is_last(&self) -> bool {
-        !matches!(self, Reply::Shrinking { .. } | Reply::Inquiring(_) | Reply::Judging { .. })
+    /// Whether this reply ends its request, as opposed to reporting progress.
+    pub fn is_final(&self) -> bool {
+        !matches!(self, Reply::ShrinkProgress { .. } | Reply::WhyProgress(_) | Reply::CheckProgress { .. })
     }
 }
 
-/// A part of the trace.
+/// Consecutive trace entries.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct TracePart {
-    /// The past that it belongs to, as in [`TimelineView::revision`].
+pub struct TraceChunk {
+    /// The [`TimelineView::revision`] that the entries belong to.
     pub revision: u32,
     pub entries: Vec<TraceLine>,
-    /// There is more.
-    pub more: bool,
-    /// The short names of messages, by kind.
-    pub messages: Vec<String>,
+    pub has_more: bool,
+    /// The short names of messages, indexed by message kind.
+    pub message_names: Vec<String>,
 }
 
-/// How runs under many seeds had ended.
+/// The distribution of outcomes of one schedule under many seeds.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Outcomes {
+pub struct SeedOutcomes {
     pub until: Time,
-    pub done: u32,
-    pub seeds: u32,
+    pub completed: u32,
+    pub total: u32,
     /// The most frequent first.
     pub outcomes: Vec<SampledOutcome>,
-    /// How long each run was without a leader, shortest first.
+    /// Each run's total time without a leader, shortest first.
     pub leaderless: Vec<Span>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SampledOutcome {
     pub violated: Vec<String>,
-    pub lost: bool,
-    /// Somebody waited for something.
-    pub waiting: bool,
+    pub has_lost_write: bool,
+    /// Whether some node was still waiting at the end.
+    pub has_waiter: bool,
     pub leader: Option<String>,
-    pub times: u32,
-    /// The first seed that ended so.
+    pub count: u32,
+    /// The first seed with this outcome.
     pub seed: u64,
 }
 
-/// Two branches beside each other.
+/// Two branches of one run, compared up to `until`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Comparison {
+pub struct BranchComparison {
     pub until: Time,
-    /// Both were carried out to that time.
-    pub whole: bool,
-    /// The first entry of each that is not the same, where there is one; none on a side that ends before.
-    pub parted: Option<[Option<TraceLine>; 2]>,
-    pub balances: [Balance; 2],
-    /// Their scripts, by which they can be seen side by side.
+    /// Whether both branches reached `until` within the work limit.
+    pub is_complete: bool,
+    /// The first trace entry that differs, if any. A side is `None` if its trace ends before that entry.
+    pub first_divergence: Option<[Option<TraceLine>; 2]>,
+    pub summaries: [BranchSummary; 2],
+    /// The branches' scripts, for the side-by-side view.
     pub scripts: [String; 2],
 }
 
-/// What a run had come to by an instant.
+/// The totals of a branch up to some time.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Balance {
+pub struct BranchSummary {
     pub leader: Option<String>,
     pub leaderless: Option<Span>,
-    pub done: u32,
-    pub refused: u32,
-    pub unknown: u32,
-    pub kept: u32,
-    pub lost: u32,
-    /// What the protocol itself measures.
-    pub figures: Vec<FigureFrame>,
+    pub ok: u32,
+    pub failed: u32,
+    pub indeterminate: u32,
+    pub kept_writes: u32,
+    pub lost_writes: u32,
+    /// The protocol's own metrics.
+    pub metrics: Vec<MetricFrame>,
     pub violated: Vec<String>,
 }
 
-/// Everything the page needs to show one instant.
+/// Everything the page needs to show one position of a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct View {
     pub frame: Frame,
-    pub run: RunCard,
+    pub run: RunInfo,
     pub timeline: TimelineView,
     pub pace: Pace,
-    /// What the last request made of the person's act: "New branch; the old one is kept", or why it had no effect.
+    /// Feedback on the last request, such as "Created a new branch" or the reason why a command had no effect.
     pub notice: Option<Text>,
-    /// The newest sentences of the narration at this instant, oldest first; eight at most.
+    /// The newest sentences of the narration (at most eight), oldest first.
     pub narration: Vec<Sentence>,
-    /// The whole schedule as lines, with which of them had no effect.
-    pub schedule: Vec<EntryView>,
-    /// [`Request::Until`] has not found what it looks for; it goes on when asked again.
-    pub looking: bool,
-    /// What [`Request::Undo`] would take back.
+    pub schedule: Vec<ScheduleEntryView>,
+    /// Whether a [`Request::RunUntil`] is unfinished. Repeating the request continues it.
+    pub is_seeking_condition: bool,
+    /// The label of the edit that [`Request::Undo`] would revert.
     pub undo: Option<Text>,
 }
 
-/// What is being run. Changes only when another run is opened or an option set.
+/// The system and settings of the open run. They change only when a run is opened or a setting changes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RunCard {
+pub struct RunInfo {
     pub system: String,
     pub title: Text,
     pub scenario: String,
-    /// The scenario's own title, its first line of prose.
+    /// The scenario's title, from its first comment line.
     pub caption: Text,
     pub seed: u64,
     pub options: Vec<OptionView>,
-    pub flaws: Vec<FlawView>,
-    /// What clients can be told to ask for by themselves: the kind, and what it does.
+    pub bugs: Vec<SeededBugView>,
+    /// The available workloads, as (name, description).
     pub workloads: Vec<(String, Text)>,
-    /// An input every client takes, as a template for the Write tool: `put x 1`.
+    /// An input that every client accepts, as a template for the Write tool: `put x 1`.
     pub sample_input: String,
-    /// What can be waited for: by which name, and in which words.
+    /// The milestones that `until` can wait for, as (name, label).
     pub milestones: Vec<(String, Text)>,
-    /// What a selection was when the link was made.
+    /// The selection stored in the link that opened the run.
     pub selection: Option<String>,
 }
 
@@ -310,64 +309,64 @@ pub struct OptionView {
     pub title: Text,
     pub value: String,
     pub default: String,
-    /// The values it can take with a word for each, where they are few; otherwise the range in words.
+    /// The allowed values with their labels, if the option is a choice. Otherwise see `range`.
     pub choices: Vec<(String, Text)>,
     pub range: Text,
-    /// It says how many there are of something: the cluster's size.
+    /// Whether the option sets a number of nodes.
     pub is_size: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct FlawView {
+pub struct SeededBugView {
     pub name: String,
     pub title: Text,
     pub violates: String,
-    pub on: bool,
+    pub is_enabled: bool,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TimelineView {
-    /// Where the run has been computed to on this branch, and at least to where its script ends.
+    /// The later of the script's end and the furthest position visited on this branch.
     pub end: Time,
     pub marks: Vec<Mark>,
     pub faults: Vec<FaultBar>,
-    /// Who led when, in order.
     pub leaders: Vec<LeaderBar>,
-    /// What rows of ownership and of progress were when; by beginning.
-    pub tenures: Vec<TenureBar>,
-    /// What came to resources, in order.
-    pub arrivals: Vec<Arrival>,
-    /// Acknowledged writes, as times.
+    /// The intervals of the ownership and progress tracks, by start time.
+    pub intervals: Vec<TrackInterval>,
+    /// The writes that reached resources, in order.
+    pub arrivals: Vec<ResourceArrival>,
+    /// The completion times of successful operations.
     pub writes: Vec<Time>,
     pub branches: Vec<BranchView>,
     pub branch: u32,
-    /// The claims that the run breaks as far as it is known, by name, and where.
+    /// The properties violated in the computed part of the run, by name.
     pub violations: Vec<(String, Violation)>,
-    /// How many calls and returns of clients are known.
-    pub heard: u64,
-    /// The run as beats and silences, end to end as far as it is known; thinned where it is long.
-    pub story: Vec<Stretch>,
-    /// Another number is another past: what was asked of the old one is worth nothing after `kept`.
+    /// The number of calls and returns in the client history.
+    pub history_len: u64,
+    /// Contiguous segments that cover the computed part of the run. In a long run, short segments are merged.
+    pub pacing: Vec<PaceSegment>,
+    /// Changes whenever the run is rewritten. Data fetched for the previous revision is valid up to `unchanged_until`.
     pub revision: u32,
-    pub kept: Position,
+    pub unchanged_until: Position,
 }
 
-/// A part of the run that is shown at one speed, from where the one before it ended.
+/// A part of the run that plays at one speed. It starts where the previous segment ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Stretch {
+pub struct PaceSegment {
     pub until: Time,
-    /// How long it lasts on the screen in auto pace.
+    /// Its duration on screen at automatic speed.
     pub screen_ms: u32,
-    /// Nothing of interest for long enough to say so ("▸▸ 8.2 s").
-    pub silence: bool,
-    /// Something of interest flies or is being written.
-    pub beat: bool,
+    /// Whether it is an idle gap that is long enough to label ("▸▸ 8.2 s").
+    pub is_idle: bool,
+    /// Whether non-routine messages or disk syncs are in progress.
+    pub is_burst: bool,
 }
 
+/// A marker on the timeline.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Mark {
     pub at: Position,
-    pub words: Text,
+    pub text: Text,
     pub kind: MarkKind,
 }
 
@@ -376,44 +375,46 @@ pub enum MarkKind {
     Milestone,
     Fault,
     Violation,
-    Say,
+    Caption,
 }
 
+/// A fault with a duration, as a bar on the timeline.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FaultBar {
-    /// The line that began it, with whom it struck where it does not say: `crash leader: n3`. Where no line did, what failed.
-    pub words: String,
-    /// The same as a sentence.
-    pub says: Text,
-    /// That line alone, as the schedule has it; what failed, where no line did.
+    /// `line`, followed by the affected node if `line` does not name it: `crash leader: n3`.
+    pub label: String,
+    /// `label` as a sentence.
+    pub description: Text,
+    /// The script line that injected the fault, or the name of the failure if no line did.
     pub line: String,
-    /// The line's place in the schedule; `u32::MAX` where no entry began it.
+    /// The line's index in the schedule; `u32::MAX` if no entry injected the fault.
     pub entry: u32,
     pub from: Time,
-    /// None while it lasts.
+    /// `None` while the fault is active.
     pub to: Option<Time>,
-    /// The line that ended it and that line's place; it may have ended others as well.
+    /// The line that ended the fault, and its index in the schedule. It may have ended other faults too.
     pub ended_by: Option<(String, u32)>,
-    /// The line that would end it.
-    pub remedy: String,
+    /// The script line that would heal the fault; empty if there is none.
+    pub heal_command: String,
 }
 
+/// The interval during which a node was leader in one epoch.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LeaderBar {
     pub node: NodeId,
     pub epoch: Option<describe::Epoch>,
     pub from: Time,
     pub to: Option<Time>,
-    /// It led by its own belief alone.
-    pub believed: bool,
+    /// Whether the node only considered itself leader, without the backing of a quorum.
+    pub is_unconfirmed: bool,
 }
 
-/// What a row was for a while.
+/// An interval during which a timeline track had one value.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct TenureBar {
-    pub tenure: TrackValue,
+pub struct TrackInterval {
+    pub value: TrackValue,
     pub from: Time,
-    /// None while it lasts.
+    /// `None` while the track still has the value.
     pub to: Option<Time>,
 }
 
@@ -421,99 +422,100 @@ pub struct TenureBar {
 pub struct BranchView {
     pub id: u32,
     pub parent: Option<u32>,
-    /// What made it: `crash n2 at 2.500`.
-    pub words: Text,
-    /// What the person calls it, if anything.
+    /// The edit that created the branch.
+    pub label: Text,
+    /// The name that the user gave it; empty if none.
     pub name: String,
     pub at: Time,
     pub end: Time,
 }
 
-/// What came to a resource, and when.
+/// A write that reached a resource.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Arrival {
+pub struct ResourceArrival {
     pub at: Time,
     pub node: NodeId,
-    pub stamp: ResourceWrite,
+    pub write: ResourceWrite,
 }
 
-/// How fast the clock should go from here in auto pace: `rate` virtual microseconds for a second of screen, as far as `until`.
+/// The automatic playback speed from the current position to `until`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Pace {
+    /// Simulated microseconds per second on screen.
     pub rate: u64,
-    /// What the rate would be if nothing had been told before.
-    pub fresh: u64,
+    /// The rate without the speed-up for repeated activity.
+    pub initial_rate: u64,
     pub until: Time,
-    /// It crosses a silence, which is worth saying ("▸▸ 8.2 s").
-    pub silence: bool,
-    /// Something of interest flies or is being written: the person's flight time applies.
-    pub beat: bool,
-    /// Nothing more happens by itself, ever.
-    pub rests: bool,
+    /// Whether this is an idle gap that is long enough to label ("▸▸ 8.2 s").
+    pub is_idle: bool,
+    /// Whether non-routine messages or disk syncs are in progress. The user's speed setting then applies.
+    pub is_burst: bool,
+    /// Whether no event or command is left.
+    pub is_finished: bool,
 }
 
+/// One sentence of the narration.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Sentence {
     pub at: Time,
-    pub words: Text,
+    pub text: Text,
     pub kind: SentenceKind,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum SentenceKind {
-    /// A protocol says what it does.
-    Noted,
-    /// A scenario's own caption.
-    Said,
-    /// What was done to the cluster, as a script says it.
-    Done,
-    /// A claim is broken.
-    Violated,
+    /// A note by the protocol.
+    Note,
+    /// The text of a `say` command.
+    Caption,
+    /// A command that was executed.
+    Command,
+    Violation,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct EntryView {
+pub struct ScheduleEntryView {
     pub at: Position,
     pub line: String,
-    /// Why it changed nothing: "n2 is already down".
+    /// Why the command had no effect: "n2 is already down".
     pub no_effect: Option<Text>,
 }
 
-/// A system, its options, flaws and scenarios, for the menu.
+/// A system's entry in the menu.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct SystemCard {
+pub struct SystemInfo {
     pub name: String,
     pub title: Text,
     pub summary: Text,
-    pub scenarios: Vec<ScenarioCard>,
-    /// By name, with what each is.
-    pub flaws: Vec<(String, Text)>,
-    /// Terms of art with a sentence each.
-    pub names: Vec<(Text, Text)>,
+    pub scenarios: Vec<ScenarioInfo>,
+    /// The seeded bugs, as (name, title).
+    pub bugs: Vec<(String, Text)>,
+    /// Terms with a one-sentence definition each.
+    pub glossary: Vec<(Text, Text)>,
     pub vocabulary: Vocabulary,
 }
 
-/// What a script can say of one system beside commands: each word with what it means.
+/// The system-specific words that a script can use, each with a description.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Vocabulary {
-    /// What nodes can be asked, as a script says it: `c1 put x 1`.
-    pub asks: Vec<(String, Text)>,
+    /// The inputs of the nodes' action menus, as script lines: `c1 put x 1`.
+    pub actions: Vec<(String, Text)>,
     /// Every client and operator command: an example line and a description.
     pub commands: Vec<(String, Text)>,
-    /// What can be waited for.
+    /// The milestones that `until` can wait for.
     pub milestones: Vec<(String, Text)>,
-    pub claims: Vec<(String, Text)>,
-    /// With their defaults; first the system's own, then those that every system has.
+    pub properties: Vec<(String, Text)>,
+    /// Each as `NAME DEFAULT`: first the system's own options, then the network options.
     pub options: Vec<(String, Text)>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ScenarioCard {
+pub struct ScenarioInfo {
     pub name: String,
     pub title: Text,
-    /// What happens in it, in a sentence or two; empty where its file says no more.
+    /// A description in a sentence or two; empty if the file has none.
     pub caption: Text,
-    /// What people complain of who have this.
+    /// How the problem appears to an operator.
     pub symptoms: Vec<Text>,
     /// Standard terms under which it is found.
     pub topics: Vec<Text>,
@@ -523,27 +525,27 @@ pub struct ScenarioCard {
     pub search_terms: Vec<String>,
 }
 
-/// A mistake in text from outside, with its place and a hint.
+/// An error in user input, with its location and a hint.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Problem {
-    /// Counted from 1; 0 where the text has no lines.
+pub struct Diagnostic {
+    /// Counted from 1; 0 if the input has no lines.
     pub line: u32,
     pub column: u32,
     pub message: Text,
     pub hint: Text,
 }
 
-impl Problem {
-    /// One that has no place.
-    pub fn new(message: impl Into<Text>, hint: impl Into<Text>) -> Problem {
-        Problem { message: message.into(), hint: hint.into(), ..Problem::default() }
+impl Diagnostic {
+    /// Returns a diagnostic without a location.
+    pub fn new(message: impl Into<Text>, hint: impl Into<Text>) -> Diagnostic {
+        Diagnostic { message: message.into(), hint: hint.into(), ..Diagnostic::default() }
     }
 }
 
-/// A request and its answers travel with the same number.
+/// A message with its request id. Replies carry the id of their request.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Numbered<T> {
-    pub number: u64,
+pub struct Envelope<T> {
+    pub id: u64,
     pub body: T,
 }
 
@@ -551,6 +553,7 @@ pub fn encode<T: Serialize>(value: &T) -> Vec<u8> {
     postcard::to_allocvec(value).unwrap_or_default()
 }
 
+/// Returns `None` if `bytes` is not a valid encoding.
 pub fn decode<'a, T: Deserialize<'a>>(bytes: &'a [u8]) -> Option<T> {
     postcard::from_bytes(bytes).ok()
 }

@@ -1,38 +1,38 @@
-//! How long a person watches what: a beat's median flight, and a silence that is crossed.
+//! Converts simulated time to screen time for automatic playback speed.
 
 use sim::Span;
 
-/// Screen time of a median flight, in milliseconds, by how many beats of its kinds came since the last news: news wears
-/// off by a factor of √2 a beat, down to a sixteenth.
+/// The screen time of a message with median latency, by the number of earlier bursts of the same kind. Each repeat is
+/// faster by a factor of √2, down to a sixteenth.
 const FLIGHT_MS: [u64; 9] = [700, 495, 350, 247, 175, 124, 87, 62, 44];
 
-/// A silence is crossed in 0.4 to 1.8 seconds of screen time.
-const SHORTEST_MS: u64 = 400;
-const LONGEST_MS: u64 = 1_800;
-const A_DECADE_MS: u64 = 350;
+/// An idle gap takes 0.4 to 1.8 seconds on screen.
+const MIN_IDLE_MS: u64 = 400;
+const MAX_IDLE_MS: u64 = 1_800;
+const IDLE_MS_PER_DECADE: u64 = 350;
 
-/// Where traffic flows nobody waits for the next thing: time goes evenly, at twice its own speed.
-pub fn flowing_ms(length: Span) -> u64 {
+/// The screen time of a period of bulk traffic, which plays at twice real time.
+pub fn bulk_traffic_ms(length: Span) -> u64 {
     length.0 / 2_000
 }
 
-/// Screen time of a median flight in the beat that is told for the `worn`-th time since the last news, counted from 0.
-pub fn flight_ms(worn: u8) -> u64 {
-    FLIGHT_MS[usize::from(worn).min(FLIGHT_MS.len() - 1)]
+/// The screen time of a message with median latency, in a burst that has occurred `repeats` times before.
+pub fn flight_ms(repeats: u8) -> u64 {
+    FLIGHT_MS[usize::from(repeats).min(FLIGHT_MS.len() - 1)]
 }
 
-/// 0.4 s for 10 ms of silence and 0.35 s more for each decade, straight between decades.
-pub fn crossing_ms(gap: Span) -> u64 {
+/// The screen time of an idle gap: 0.4 s for 10 ms plus 0.35 s per factor of ten, interpolated linearly.
+pub fn idle_ms(gap: Span) -> u64 {
     let mut decade = 10_000;
-    let mut crossing = SHORTEST_MS;
-    while gap.0 >= decade * 10 && crossing < LONGEST_MS {
+    let mut screen_ms = MIN_IDLE_MS;
+    while gap.0 >= decade * 10 && screen_ms < MAX_IDLE_MS {
         decade *= 10;
-        crossing += A_DECADE_MS;
+        screen_ms += IDLE_MS_PER_DECADE;
     }
     if gap.0 > decade {
-        crossing += A_DECADE_MS * (gap.0 - decade) / (decade * 9);
+        screen_ms += IDLE_MS_PER_DECADE * (gap.0 - decade) / (decade * 9);
     }
-    crossing.min(LONGEST_MS)
+    screen_ms.min(MAX_IDLE_MS)
 }
 
 #[cfg(test)]
@@ -40,11 +40,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn silences_are_crossed_as_the_law_says() {
+    fn screen_time_of_an_idle_gap_grows_logarithmically() {
         let table =
             [(5, 400), (10, 400), (100, 750), (1_000, 1_100), (10_000, 1_450), (100_000, 1_800), (1_000_000, 1_800)];
-        for (millis, crossing) in table {
-            assert_eq!(crossing_ms(Span::millis(millis)), crossing, "{millis} ms");
+        for (millis, screen_ms) in table {
+            assert_eq!(idle_ms(Span::millis(millis)), screen_ms, "{millis} ms");
         }
     }
 }

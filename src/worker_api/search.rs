@@ -1,15 +1,15 @@
 //! Full-text search over the scenario menu.
 
-use crate::{ScenarioCard, SystemCard};
+use crate::{ScenarioInfo, SystemInfo};
 
 /// A Latin word of at most this many letters must match a whole word, so that "CAP" does not find "capacity".
-const SHORT_WORD: usize = 3;
+const MAX_WHOLE_WORD_LETTERS: usize = 3;
 
 /// Returns the scenarios that contain every word of `query`, best match first and otherwise in menu order.
 ///
 /// Case and punctuation are ignored. A Latin word matches the start of a word, and Chinese matches anywhere. An empty query
 /// returns all scenarios.
-pub fn search<'c>(systems: &'c [SystemCard], query: &str) -> Vec<(&'c SystemCard, &'c ScenarioCard)> {
+pub fn search<'c>(systems: &'c [SystemInfo], query: &str) -> Vec<(&'c SystemInfo, &'c ScenarioInfo)> {
     let all = systems.iter().flat_map(|system| system.scenarios.iter().map(move |scenario| (system, scenario)));
     let query = normalize(query);
     if query.trim().is_empty() {
@@ -30,7 +30,7 @@ enum Rank {
     WordsAnywhere,
 }
 
-fn rank(system: &SystemCard, scenario: &ScenarioCard, query: &str) -> Option<Rank> {
+fn rank(system: &SystemInfo, scenario: &ScenarioInfo, query: &str) -> Option<Rank> {
     let (title, id) = (normalize(&scenario.title), normalize(&scenario.name));
     let headline = title.clone() + &normalize_all(&scenario.topics);
     let secondary = normalize_all(&scenario.symptoms) + &normalize_all(&scenario.search_terms);
@@ -59,7 +59,7 @@ fn rank(system: &SystemCard, scenario: &ScenarioCard, query: &str) -> Option<Ran
 /// Whether normalized `text` contains a normalized word or phrase.
 fn contains(text: &str, phrase: &str) -> bool {
     let needs_start = !phrase.starts_with(is_chinese);
-    let needs_end = phrase.is_ascii() && phrase.len() <= SHORT_WORD;
+    let needs_end = phrase.is_ascii() && phrase.len() <= MAX_WHOLE_WORD_LETTERS;
     text.match_indices(phrase).any(|(at, _)| {
         (!needs_start || text[..at].ends_with(' ')) && (!needs_end || text[at + phrase.len()..].starts_with(' '))
     })
@@ -95,7 +95,7 @@ mod tests {
     use super::*;
 
     fn found(query: &str) -> Vec<String> {
-        let card = |name: &str, title: &'static str, caption: &'static str| ScenarioCard {
+        let card = |name: &str, title: &'static str, caption: &'static str| ScenarioInfo {
             name: name.into(),
             title: title.into(),
             caption: caption.into(),
@@ -106,14 +106,14 @@ mod tests {
         };
         let scenarios = vec![
             card("skew", "Clock skew", "A split brain at full capacity."),
-            ScenarioCard {
+            ScenarioInfo {
                 topics: vec!["CAP".into(), "split-brain".into()],
                 settings: vec!["pre_vote".into()],
                 search_terms: vec!["基于 Raft 的分布式锁".into()],
                 ..card("paused_holder", "Paused lock holder", "")
             },
         ];
-        let systems = [SystemCard { name: "etcd".into(), scenarios, ..SystemCard::default() }];
+        let systems = [SystemInfo { name: "etcd".into(), scenarios, ..SystemInfo::default() }];
         search(&systems, query).into_iter().map(|(_, scenario)| scenario.name.clone()).collect()
     }
 

@@ -1,4 +1,4 @@
-//! Entries of the trace in words.
+//! Trace entries, formatted for display.
 
 use serde::{Deserialize, Serialize};
 use sim::NodeId;
@@ -6,10 +6,10 @@ use text::Text;
 
 use crate::frame::{Outcome, Position};
 
-/// What kind of thing an entry tells.
+/// The kind of a trace entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[repr(u8)]
-pub enum Code {
+pub enum TraceKind {
     Boot,
     Send,
     Unsent,
@@ -20,7 +20,7 @@ pub enum Code {
     Sync,
     Durable,
     Connect,
-    Lose,
+    Disconnect,
     Offer,
     Invoke,
     Complete,
@@ -31,68 +31,69 @@ pub enum Code {
     Pause,
     Resume,
     Fault,
-    Broken,
+    AssertionFailed,
 }
 
-impl Code {
-    /// The entry is about a message, whose kind it names.
+impl TraceKind {
+    /// Whether the entry is about a message, in which case its subtype is the message kind.
     pub fn is_message(self) -> bool {
-        matches!(self, Code::Send | Code::Unsent | Code::Deliver | Code::Drop)
+        matches!(self, TraceKind::Send | TraceKind::Unsent | TraceKind::Deliver | TraceKind::Drop)
     }
 
-    pub fn word(self) -> &'static str {
+    /// The name in traces and filters. It is part of the trace hash.
+    pub fn name(self) -> &'static str {
         match self {
-            Code::Boot => "boot",
-            Code::Send => "send",
-            Code::Unsent => "unsent",
-            Code::Deliver => "deliver",
-            Code::Drop => "drop",
-            Code::Fire => "fire",
-            Code::Write => "write",
-            Code::Sync => "sync",
-            Code::Durable => "durable",
-            Code::Connect => "connect",
-            Code::Lose => "lose",
-            Code::Offer => "offer",
-            Code::Invoke => "invoke",
-            Code::Complete => "complete",
-            Code::Output => "output",
-            Code::Mark => "mark",
-            Code::Note => "note",
-            Code::Crash => "crash",
-            Code::Pause => "pause",
-            Code::Resume => "resume",
-            Code::Fault => "fault",
-            Code::Broken => "broken",
+            TraceKind::Boot => "boot",
+            TraceKind::Send => "send",
+            TraceKind::Unsent => "unsent",
+            TraceKind::Deliver => "deliver",
+            TraceKind::Drop => "drop",
+            TraceKind::Fire => "fire",
+            TraceKind::Write => "write",
+            TraceKind::Sync => "sync",
+            TraceKind::Durable => "durable",
+            TraceKind::Connect => "connect",
+            TraceKind::Disconnect => "lose",
+            TraceKind::Offer => "offer",
+            TraceKind::Invoke => "invoke",
+            TraceKind::Complete => "complete",
+            TraceKind::Output => "output",
+            TraceKind::Mark => "mark",
+            TraceKind::Note => "note",
+            TraceKind::Crash => "crash",
+            TraceKind::Pause => "pause",
+            TraceKind::Resume => "resume",
+            TraceKind::Fault => "fault",
+            TraceKind::AssertionFailed => "broken",
         }
     }
 }
 
-/// An entry of the trace in words.
+/// A formatted trace entry. `number` counts from 1, and a `cause` of 0 means a command or the start of the run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TraceLine {
     pub number: u32,
     pub cause: u32,
     pub at: Position,
     pub node: NodeId,
-    pub code: Code,
-    /// A message's kind, or how an operation ended.
-    pub kind: u8,
-    /// A flight, an operation's number, a peer or a file, by the code.
+    pub kind: TraceKind,
+    /// The message kind, or the outcome of a completed operation.
+    pub subtype: u8,
+    /// A packed packet id, an operation number, a peer or a file, depending on `kind`.
     pub detail: u64,
-    /// The size of a message that was sent.
+    /// The size of a sent message; 0 for other entries.
     pub bytes: u32,
-    pub routine: bool,
-    pub words: Text,
+    pub is_routine: bool,
+    pub text: Text,
 }
 
 impl TraceLine {
-    /// How an operation ended, of the entry that says so.
+    /// The operation's outcome. Meaningful only for [`TraceKind::Complete`].
     pub fn outcome(&self) -> Outcome {
-        match self.kind {
-            0 => Outcome::Done,
-            1 => Outcome::Refused,
-            _ => Outcome::Unknown,
+        match self.subtype {
+            0 => Outcome::Ok,
+            1 => Outcome::Failed,
+            _ => Outcome::Indeterminate,
         }
     }
 }

@@ -1,6 +1,6 @@
-//! Text in UTF-16, as some shells and editors write it.
+//! UTF-16 input, as written by some Windows shells and editors.
 
-/// None unless the bytes begin by saying that they are such a text.
+/// Decodes text that starts with a UTF-16 byte order mark. Returns `None` for any other input.
 pub fn decode_utf16(bytes: &[u8]) -> Option<String> {
     let read: fn([u8; 2]) -> u16 = match bytes {
         [0xff, 0xfe, ..] => u16::from_le_bytes,

@@ -1,4 +1,4 @@
-//! Why something is as it is: what stands in the way now, and what each mend would bring.
+//! Outages, the effect of healing each fault, and the queries and explanations of "Why?".
 
 use serde::{Deserialize, Serialize};
 use sim::{NodeId, OperationId, Span, Time};
@@ -7,99 +7,98 @@ use text::Text;
 use crate::Sentence;
 use crate::frame::Position;
 
-/// Something that cannot be had, whatever time passes.
+/// Something that stays unavailable until a fault is healed, however much time passes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Outage {
-    /// `leader`, `an answer to put x 1`
-    pub what: Text,
-    /// Who misses it; all, if nobody is named.
-    pub who: Option<NodeId>,
-    /// `n1 and n2 are enough, but cannot talk; n3 is down`
+    /// The unavailable thing, such as `leader`.
+    pub missing: Text,
+    /// The node that waits for it; `None` if the whole cluster is affected.
+    pub waiter: Option<NodeId>,
+    /// For example `n1 and n2 would be a quorum but cannot reach each other; n3 is down`.
     pub reason: Text,
-    /// Both in a sentence.
-    pub says: Text,
+    /// `missing` and `reason` as one sentence.
+    pub description: Text,
 }
 
-/// A fault that lasts, and what its end would bring.
+/// An active fault, and the simulated effect of healing it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Prospect {
-    /// `The link of n1 and n2 is cut`
+pub struct WhatIf {
+    /// For example `The link between n1 and n2 is cut`.
     pub fault: Text,
-    /// The line that ends it: `mend n1 n2`.
-    pub line: String,
-    pub brings: Brings,
+    /// The script line that heals it: `heal n1 n2`.
+    pub heal_command: String,
+    pub outcome: HealOutcome,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Brings {
-    /// What was missing is there after so long.
-    This { what: Text, after: Span },
-    /// It is still missing, for this reason.
-    Nothing { reason: Text },
+pub enum HealOutcome {
+    /// The outage ends after this time.
+    Recovers { restored: Text, after: Span },
+    /// The outage continues, for this reason.
+    StillUnavailable { reason: Text },
 }
 
-/// What somebody wants to know the cause of, in a run up to an instant.
+/// A request to explain a fact about a script's run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Inquiry {
+pub struct WhyRequest {
     pub script: String,
-    /// Where it is asked; without an instant, at the script's end.
+    /// The position that the question is about; `None` means the end of the script.
     pub at: Option<Position>,
     pub question: Question,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Question {
-    /// Whatever strikes most.
-    Anything,
-    /// Who leads, or why nobody does.
+    /// The most notable fact: a violation, else a lost write, an outage or an unsuccessful operation.
+    MostNotable,
+    /// Why this node is the leader, or why there is none.
     Service,
-    /// Why a node stands as it does.
+    /// Why a node is in its current state.
     Node(NodeId),
-    /// What became of an operation, or did not.
+    /// Why an operation had its result, or has none.
     Operation(OperationId),
-    /// The same of a client's last one by then.
-    Last(NodeId),
-    /// Why a promise is broken, by its name.
-    Claim(String),
-    /// An entry of the trace.
+    /// The same for a client's latest operation.
+    LastOperation(NodeId),
+    /// Why the property with this name is violated.
+    Property(String),
+    /// Why the trace entry with this number occurred.
     Event(u32),
 }
 
-/// A cause, proven by runs without it.
+/// The causes of a fact, as tested by re-running the same seed without each candidate.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Answer {
-    /// Of whom the fact is said, where it does not say so itself: `n2`.
-    pub about: String,
-    /// What is so: `n4 leads`.
+pub struct Explanation {
+    /// The node that `fact` is about, if `fact` does not name it; otherwise empty.
+    pub subject: String,
+    /// For example `n4 is the leader`.
     pub fact: Text,
-    /// What a person would name as its cause: a known mistake alone, or what was done last.
-    pub because: Vec<Cause>,
-    /// Back to what somebody did, set or switched on; five sentences at most.
-    pub story: Vec<Sentence>,
-    /// What is missing, and since when.
-    pub lacks: Vec<Lack>,
-    /// What decides comes first.
-    pub proofs: Vec<Proof>,
-    /// Runs that were made, of so many.
+    /// The main causes: the decisive ones of the highest-ranked [`CauseKind`], and of those the latest.
+    pub causes: Vec<Cause>,
+    /// The events that led from the causes to the fact, in at most five sentences.
+    pub narrative: Vec<Sentence>,
+    pub blockers: Vec<Blocker>,
+    /// One per re-run, the decisive ones first.
+    pub counterfactuals: Vec<Counterfactual>,
+    /// The number of re-runs so far. `total_runs` is the planned number.
     pub runs: u32,
-    pub of: u32,
-    /// A scenario that tells the same story at leisure: its name and its title.
-    pub told_by: Option<(String, Text)>,
+    pub total_runs: u32,
+    /// A scenario that shows the same effect, as (name, title).
+    pub related_scenario: Option<(String, Text)>,
 }
 
-impl Answer {
-    /// What is so, as a sentence begins; the colon is the language's.
+impl Explanation {
+    /// The fact as a capitalized sentence, or prefixed with its subject. `colon` depends on the language.
     pub fn headline(&self, colon: &str) -> String {
-        if self.about.is_empty() { capital(&self.fact) } else { format!("{}{colon}{}", self.about, self.fact) }
+        if self.subject.is_empty() { capitalize(&self.fact) } else { format!("{}{colon}{}", self.subject, self.fact) }
     }
 
-    /// Fact and cause in a sentence.
-    pub fn cause(&self) -> String {
+    /// The fact and its main causes in one English sentence.
+    pub fn summary(&self) -> String {
         let fact = self.headline(": ");
-        let causes: Vec<String> = self.because.iter().map(|cause| clause(&cause.words)).collect();
-        match self.because.first() {
-            Some(first) if first.kind == Kind::Mistake => {
-                format!("{fact}, because of a seeded bug: {}.", first.words)
+        let causes: Vec<String> = self.causes.iter().map(|cause| to_clause(&cause.description)).collect();
+        match self.causes.first() {
+            Some(first) if first.kind == CauseKind::SeededBug => {
+                format!("{fact}, because of a seeded bug: {}.", first.description)
             }
             Some(_) => format!("{fact}, because {}.", causes.join(", and ")),
             None => format!("{}.", fact.trim_end_matches('.')),
@@ -107,20 +106,20 @@ impl Answer {
     }
 }
 
-/// As a sentence begins; names of nodes stay as they are.
-pub fn capital(words: &str) -> String {
-    let first = words.split(|letter: char| !letter.is_alphanumeric()).next().unwrap_or_default();
-    let mut letters = words.chars();
+/// Capitalizes a sentence, unless it starts with a node name or a single letter.
+pub fn capitalize(sentence: &str) -> String {
+    let first = sentence.split(|letter: char| !letter.is_alphanumeric()).next().unwrap_or_default();
+    let mut letters = sentence.chars();
     match letters.next() {
         Some(letter) if first.len() > 1 && !first.ends_with(|last: char| last.is_ascii_digit()) => {
             format!("{}{}", letter.to_uppercase(), letters.as_str())
         }
-        _ => words.to_owned(),
+        _ => sentence.to_owned(),
     }
 }
 
-/// A sentence that goes on behind another: `the link of n1 and n2 is cut`.
-pub fn clause(sentence: &str) -> String {
+/// Turns a sentence into a subordinate clause: `the link between n1 and n2 is cut`.
+pub fn to_clause(sentence: &str) -> String {
     for opening in ["The ", "All ", "Everything "] {
         if let Some(rest) = sentence.strip_prefix(opening) {
             return format!("{}{rest}", opening.to_lowercase());
@@ -129,56 +128,58 @@ pub fn clause(sentence: &str) -> String {
     sentence.to_owned()
 }
 
+/// An outage or a wait that is relevant to the fact, and since when it has lasted without interruption.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Lack {
-    pub says: Text,
+pub struct Blocker {
+    pub description: Text,
     pub since: Time,
 }
 
-/// The same run without something.
+/// The result of a re-run without some causes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Proof {
-    /// One thing, or several that decide only together.
+pub struct Counterfactual {
+    /// One cause, or several that are decisive only together.
     pub without: Vec<Cause>,
     /// The whole counterfactual, without a full stop: `If n3 had not been isolated at 4s, n1 would still be the leader`.
-    pub says: Text,
-    /// `n1 would still be the leader`
-    pub comes_to: Text,
-    pub decides: bool,
+    pub description: Text,
+    /// The main clause alone: `n1 would still be the leader`.
+    pub outcome: Text,
+    /// Whether the fact is different in the re-run.
+    pub is_decisive: bool,
 }
 
-/// Something that was done, set or switched on.
+/// A candidate cause: a command, a non-default option or a seeded bug.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Cause {
-    /// `the link of n1 and n2 is cut`
-    pub words: Text,
-    /// As a script has it: `cut n1 n2`, `flaw vote_by_id`.
+    /// For example `The link between n1 and n2 is cut`.
+    pub description: Text,
+    /// The script line: `cut n1 n2`, `flaw vote_by_id`.
     pub line: String,
-    pub kind: Kind,
+    pub kind: CauseKind,
     pub at: Option<Time>,
-    pub undo: Undo,
+    pub undo: Removal,
 }
 
-/// By which a person would rather name it, the first before the last.
+/// Ordered by rank: an explanation prefers causes of an earlier kind.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum Kind {
-    /// A flaw that was switched on.
-    Mistake,
-    /// Something was broken, or an operator said what to do.
-    Deed,
-    /// An option is not as usual.
+pub enum CauseKind {
+    SeededBug,
+    /// A fault or an operator command.
+    Action,
+    /// An option with a non-default value.
     Setting,
     Request,
-    /// A fault was ended.
-    Relief,
-    /// A script let something happen that would have happened anyhow.
-    Staging,
+    /// A command that healed a fault.
+    Recovery,
+    /// A command that triggered an event that would have happened anyway, such as `fire`.
+    Scheduling,
 }
 
+/// How to remove a cause from a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Undo {
-    /// An entry of the schedule, by its place, is left out.
+pub enum Removal {
+    /// Omit the schedule entry with this index.
     Entry(u32),
-    /// This is set instead: `flaw vote_by_id off`.
+    /// Apply this setting line: `flaw vote_by_id off`.
     Setting(String),
 }

@@ -64,7 +64,7 @@ fn made_up(nodes: u16, flights: u64) -> Frame {
             ..NodeView::default()
         },
         clock_offset: 0,
-        clock_ppm: 0,
+        clock_drift_ppm: 0,
         inbox: 0,
         unsynced: 0,
         verbs: Vec::new(),

@@ -27,7 +27,7 @@ fn figure(page: &Page, name: &str) -> String {
 fn flying(script: &str) -> usize {
     let script = Script::parse(script).expect("a script");
     let played = catalogue::play(&script, Keep::default()).expect("a run");
-    played.engine.frame().flights.len()
+    played.engine.frame().in_flight.len()
 }
 
 fn print(page: &Page, what: &str) {

@@ -102,7 +102,7 @@ impl Page {
     pub fn open_script(view: View, text: &str) -> Page {
         let script = Script::parse(text).unwrap_or_else(|problem| panic!("{text}: {problem:?}"));
         let end = catalogue::play(&script, Keep::default()).unwrap_or_else(|problem| panic!("{text}: {problem:?}")).end;
-        Page::open_at(view, &format!("#{}", share::pack(&format!("{text}\nplayhead {}us #{}\n", end.time.0, end.k))))
+        Page::open_at(view, &format!("#{}", share::pack(&format!("{text}\nplayhead {}us #{}\n", end.time.0, end.seq))))
     }
 
     /// `address` is what follows the site's own: `?a=b`, `#run`, `index.html`.

@@ -20,9 +20,9 @@ use serde::Serialize;
 use text::template::{literals, placeholders};
 use text::{Catalog, Text, TextPart};
 use worker_api::frame::Position;
-use worker_api::hearing::Terms;
+use worker_api::history::CheckOptions;
 use worker_api::why::Question;
-use worker_api::{Reply, Request, Source};
+use worker_api::{Reply, Request, RunSource};
 
 use crate::sources::sources;
 
@@ -123,13 +123,13 @@ fn played(place: &str, text: &str) -> Played {
 /// Checks the replies that a user gets by stepping through a run and opening its views.
 ///
 /// Forecasts and "Why?" re-run the simulation, so they are requested once per kind of outage and node state in `explained`.
-fn audit_run(audit: &mut Audit, explained: &mut BTreeSet<String>, place: &str, script: &str, source: Source) {
+fn audit_run(audit: &mut Audit, explained: &mut BTreeSet<String>, place: &str, script: &str, source: RunSource) {
     let mut is_new = |situation: &Text| explained.insert(without_digits(situation));
     let commands =
         script.lines().filter(|line| !["#", "say ", "expect ", "until "].iter().any(|it| line.starts_with(it)));
     let script_words = commands.flat_map(|line| line.split(|char: char| !char.is_alphanumeric())).collect();
     let mut check = |reply: &Reply| {
-        assert!(!matches!(reply, Reply::Refused(_)), "{place}: {reply:?}");
+        assert!(!matches!(reply, Reply::Error(_)), "{place}: {reply:?}");
         audit.check(reply, place, &script_words);
     };
     let run = played(place, script).engine;
@@ -139,31 +139,31 @@ fn audit_run(audit: &mut Audit, explained: &mut BTreeSet<String>, place: &str, s
     let mut timeline = view.timeline;
     if is_long {
         let mut known = BTreeSet::new();
-        timeline.marks.retain(|mark| known.insert(without_digits(&mark.words)));
+        timeline.marks.retain(|mark| known.insert(without_digits(&mark.text)));
     }
-    let end = Position { time: timeline.end, k: u32::MAX };
+    let end = Position { time: timeline.end, seq: u32::MAX };
     let mut last = Position::default();
     for at in [Position::default()].into_iter().chain(timeline.marks.iter().map(|mark| mark.at)).chain([end]) {
         // Just before and just after each mark.
-        for to in [Position { k: at.k.saturating_sub(1), ..at }, at] {
+        for to in [Position { seq: at.seq.saturating_sub(1), ..at }, at] {
             if last != to {
                 let reply = session.answer(Request::Seek { to });
                 check(&reply);
                 if let Reply::View(view) = reply
-                    && view.frame.outages.first().is_some_and(|outage| is_new(&outage.says))
+                    && view.frame.outages.first().is_some_and(|outage| is_new(&outage.description))
                 {
-                    check(&session.answer(Request::Prospects));
+                    check(&session.answer(Request::WhatIfs));
                 }
             }
             last = to;
         }
     }
-    check(&session.answer(Request::Hear));
+    check(&session.answer(Request::History));
     if !is_long && script != EVERY_FAULT {
         let nodes = run.frame().nodes.into_iter().filter(|node| is_new(&node.view.label));
-        for question in [Question::Anything].into_iter().chain(nodes.map(|node| Question::Node(node.id))) {
+        for question in [Question::MostNotable].into_iter().chain(nodes.map(|node| Question::Node(node.id))) {
             let answer = why::inquire(played(place, script), None, &question, &mut |_| true);
-            check(&Reply::Because(Box::new(answer.unwrap_or_else(|problem| panic!("{place}: {problem:?}")))));
+            check(&Reply::Explanation(Box::new(answer.unwrap_or_else(|problem| panic!("{place}: {problem:?}")))));
         }
     }
     let mut after = 0;
@@ -172,7 +172,7 @@ fn audit_run(audit: &mut Audit, explained: &mut BTreeSet<String>, place: &str, s
         check(&part);
         let Reply::Trace(part) = part else { panic!("{place}") };
         match part.entries.last() {
-            Some(last) if part.more && !is_long => after = last.number,
+            Some(last) if part.has_more && !is_long => after = last.number,
             _ => break,
         }
     }
@@ -183,7 +183,7 @@ fn audit_system(system: &'static dyn System) -> Vec<String> {
     audit.check(&system::card(system), system.name(), &BTreeSet::new());
     let mut explained = BTreeSet::new();
     for (name, script) in system.scenarios() {
-        let source = Source::Scenario { system: system.name().to_owned(), name: (*name).to_owned() };
+        let source = RunSource::Scenario { system: system.name().to_owned(), name: (*name).to_owned() };
         audit_run(&mut audit, &mut explained, &format!("{}/{name}", system.name()), script, source);
     }
     if system.name() == "replication" {
@@ -192,7 +192,7 @@ fn audit_system(system: &'static dyn System) -> Vec<String> {
             &mut explained,
             "every fault",
             EVERY_FAULT,
-            Source::Script { text: EVERY_FAULT.to_owned() },
+            RunSource::Script { text: EVERY_FAULT.to_owned() },
         );
     }
     audit.findings()
@@ -397,7 +397,7 @@ fn errors_in_recorded_histories_are_translated() {
     let mut audit = Audit::new(&[]);
     let some = |text: &str| Some(text.to_owned()).filter(|text| !text.is_empty());
     for (bytes, model, initial) in wrong {
-        let terms = Terms { model: some(model), format: None, initial: some(initial) };
+        let terms = CheckOptions { model: some(model), format: None, initial: some(initial) };
         let input = format!("{} {model} {initial}", String::from_utf8_lossy(&bytes));
         let Err(problem) = decoded(bytes).and_then(|text| examine(&text, &terms, &mut |_, _| true)) else {
             panic!("no error for {input:?}");

@@ -6,7 +6,7 @@ use engine::system::Keep;
 use lab::session::Session;
 use sim::{Span, Time};
 use worker_api::frame::Position;
-use worker_api::{Change, FaultBar, Reply, Request, Source, View};
+use worker_api::{FaultBar, Reply, Request, RunSource, ScheduleEdit, View};
 
 use crate::command_line::{netsplit, script};
 
@@ -19,7 +19,7 @@ fn view(session: &mut Session, request: Request) -> View {
 
 fn opened(text: &str) -> (Session, View) {
     let mut session = Session::new(SYSTEMS);
-    let view = view(&mut session, Request::Open { source: Source::Script { text: text.to_owned() } });
+    let view = view(&mut session, Request::Open { source: RunSource::Script { text: text.to_owned() } });
     (session, view)
 }
 
@@ -42,10 +42,10 @@ fn a_remedy_names_the_nodes_that_were_meant() {
     ] {
         let (mut session, begun) = opened(&format!("system zab\nuntil established\nrun 1s\n{line}\nrun 30s\n"));
         let fault = bar(&begun, line);
-        assert_eq!((fault.to, fault.remedy.as_str()), (None, remedy));
-        assert_eq!(fault.words, format!("{line}: n5"), "a bar says whom its line meant");
+        assert_eq!((fault.to, fault.heal_command.as_str()), (None, remedy));
+        assert_eq!(fault.label, format!("{line}: n5"), "a bar says whom its line meant");
         let at = Time(begun.timeline.end.0 - 1_000_000);
-        let changes = vec![Change::Insert { at, line: fault.remedy.clone() }];
+        let changes = vec![ScheduleEdit::Insert { at, line: fault.heal_command.clone() }];
         let ended = view(&mut session, Request::Edit { changes });
         assert_eq!(bar(&ended, line).to, Some(at), "{line}");
         assert!(ended.notice.is_some_and(|notice| !notice.contains("No effect")), "{line}");
@@ -57,7 +57,7 @@ fn an_edit_without_effect_says_so() {
     let (mut session, opened) = opened("system zab\nuntil established\nrun 1s\ncrash n1\nrun 5s\n");
     let at = Time(opened.timeline.end.0 - 1_000_000);
     let edited =
-        view(&mut session, Request::Edit { changes: vec![Change::Insert { at, line: "restart n2".to_owned() }] });
+        view(&mut session, Request::Edit { changes: vec![ScheduleEdit::Insert { at, line: "restart n2".to_owned() }] });
     let notice = edited.notice.expect("it says what changed");
     assert!(notice.contains("No effect: n2 is not down") && notice.contains("new branch"), "{notice}");
     assert_eq!(edited.frame.at, Position::default());
@@ -68,19 +68,23 @@ fn an_edit_without_effect_says_so() {
 #[test]
 fn each_of_several_faults_has_a_remedy_of_its_own() {
     let mut session = Session::new(SYSTEMS);
-    let source = Source::Scenario { system: "two_phase_commit".to_owned(), name: "blocked".to_owned() };
+    let source = RunSource::Scenario { system: "two_phase_commit".to_owned(), name: "blocked".to_owned() };
     let begun = view(&mut session, Request::Open { source });
     let healed = |bar: &&FaultBar| bar.ended_by.as_ref().is_some_and(|(line, _)| line == "heal");
     let bars: Vec<FaultBar> = begun.timeline.faults.iter().filter(healed).cloned().collect();
-    let remedies: Vec<&str> = bars.iter().map(|bar| bar.remedy.as_str()).collect();
+    let remedies: Vec<&str> = bars.iter().map(|bar| bar.heal_command.as_str()).collect();
     assert_eq!(remedies, ["heal t1 n1", "heal t1 n2", "heal n1 n2 | n3"]);
     let (was, heal) = (bars[2].to.expect("it ends"), bars[2].ended_by.clone().expect("it ends").1);
-    let insert = |at: Time, bar: &FaultBar| Change::Insert { at, line: bar.remedy.clone() };
+    let insert = |at: Time, bar: &FaultBar| ScheduleEdit::Insert { at, line: bar.heal_command.clone() };
     let later = was + Span::millis(500);
     let sooner = was - Span::millis(500);
     let alone = vec![insert(sooner, &bars[2])];
-    let after =
-        vec![Change::Remove { entry: heal }, insert(was, &bars[0]), insert(was, &bars[1]), insert(later, &bars[2])];
+    let after = vec![
+        ScheduleEdit::Remove { entry: heal },
+        insert(was, &bars[0]),
+        insert(was, &bars[1]),
+        insert(later, &bars[2]),
+    ];
     for (changes, to) in [(alone, sooner), (after, later)] {
         let edited = view(&mut session, Request::Edit { changes });
         let ends = bars.iter().map(|fault| bar(&edited, &fault.line).to).collect::<Vec<_>>();
@@ -112,7 +116,7 @@ fn a_workload_goes_on_after_a_hold() {
         let script = Script::parse(text).expect("reads");
         let played = catalogue::play(&script, Keep { trace: true, ..Keep::default() }).expect("plays");
         assert!(played.ok(), "{:?}", played.failures);
-        let invoked = played.engine.trace().iter().filter(|line| line.code == worker_api::Code::Invoke);
+        let invoked = played.engine.trace().iter().filter(|line| line.kind == worker_api::TraceKind::Invoke);
         assert_eq!(invoked.map(|line| line.at.time.0 / 1_000_000).collect::<Vec<_>>(), asked, "{text}");
     }
 }

@@ -9,43 +9,43 @@ use catalogue::SYSTEMS;
 use lab::session::Session;
 use recordings::judging;
 use worker_api::frame::Outcome;
-use worker_api::hearing::{Hearing, Judged, Judgement, Recording, Terms, Verdict};
-use worker_api::{Problem, Reply, Request, Source};
+use worker_api::history::{CheckOptions, CheckView, CheckedRecording, HistoryView, Recording, Verdict};
+use worker_api::{Diagnostic, Reply, Request, RunSource};
 
 /// A scenario, known to its end.
 fn open(system: &str, name: &str) -> Session {
     let mut session = Session::new(SYSTEMS);
-    let source = Source::Scenario { system: system.to_owned(), name: name.to_owned() };
+    let source = RunSource::Scenario { system: system.to_owned(), name: name.to_owned() };
     assert!(matches!(session.answer(Request::Open { source }), Reply::View(_)));
     session
 }
 
-fn hear(session: &mut Session) -> Hearing {
-    match session.answer(Request::Hear) {
-        Reply::Hearing { hearing, .. } => *hearing,
+fn hear(session: &mut Session) -> HistoryView {
+    match session.answer(Request::History) {
+        Reply::History { history: hearing, .. } => *hearing,
         other => panic!("{other:?}"),
     }
 }
 
-fn words(hearing: &Hearing) -> Vec<String> {
+fn words(hearing: &HistoryView) -> Vec<String> {
     let row = |row: u32| &hearing.rows[row as usize].name;
-    let told = |told: &worker_api::hearing::Told| {
-        let (row, asked, answered) = (row(told.row), &told.asked, &told.answered);
+    let told = |told: &worker_api::history::OperationView| {
+        let (row, asked, answered) = (row(told.row), &told.request, &told.response);
         format!("{row} {asked} {:?} {answered}", told.outcome)
     };
     hearing.operations.iter().map(told).collect()
 }
 
 /// Every order names each operation once at most, and none that was refused.
-fn is_sound(hearing: &Hearing, judgement: &Judgement) {
+fn is_sound(hearing: &HistoryView, judgement: &CheckView) {
     for order in &judgement.orders {
         let mut once = order.clone();
         once.sort_unstable();
         once.dedup();
         assert_eq!(once.len(), order.len());
-        assert!(order.iter().all(|one| hearing.operations[*one as usize].outcome != Outcome::Refused));
+        assert!(order.iter().all(|one| hearing.operations[*one as usize].outcome != Outcome::Failed));
     }
-    assert!(judgement.nearest as usize <= judgement.orders.len());
+    assert!(judgement.partial_orders as usize <= judgement.orders.len());
 }
 
 #[test]
@@ -53,11 +53,11 @@ fn a_lost_write_makes_a_read_that_cannot_be_placed() {
     let mut session = open("replication", "ack_before_sync");
     let hearing = hear(&mut session);
     assert_eq!(words(&hearing), ["c1 put x 1 Done ok", "c2 get x Done not found"]);
-    let judgement = hearing.judgement.as_ref().expect("clients are promised something");
+    let judgement = hearing.check.as_ref().expect("clients are promised something");
     is_sound(&hearing, judgement);
-    assert_eq!((judgement.ruling, &*judgement.model), (Verdict::Violated, "key-value"));
-    let broken = judgement.broken.expect("it is broken");
-    assert_eq!((broken.operation, Some(broken.at)), (1, hearing.operations[1].ended));
+    assert_eq!((judgement.verdict, &*judgement.model), (Verdict::Violated, "key-value"));
+    let broken = judgement.failure.expect("it is broken");
+    assert_eq!((broken.operation, Some(broken.at)), (1, hearing.operations[1].completed_at));
     assert_eq!(judgement.orders, [[0]]);
     // Its messages are found in the trace: the entry is the client's own, and at the end of the operation.
     let entry = hearing.operations[1].entry;
@@ -70,21 +70,23 @@ fn a_lost_write_makes_a_read_that_cannot_be_placed() {
 fn what_holds_has_an_order_of_all_that_was_answered() {
     let mut session = open("zab", "two_partitions_in_turn");
     let hearing = hear(&mut session);
-    let judgement = hearing.judgement.as_ref().expect("clients are promised something");
+    let judgement = hearing.check.as_ref().expect("clients are promised something");
     is_sound(&hearing, judgement);
-    assert_eq!((judgement.ruling, judgement.broken, judgement.nearest), (Verdict::Holds, None, 0));
+    assert_eq!((judgement.verdict, judgement.failure, judgement.partial_orders), (Verdict::Holds, None, 0));
     // A sync tells nothing of what is stored.
-    let tells = |told: &worker_api::hearing::Told| told.outcome == Outcome::Done && told.asked != "sync";
+    let tells = |told: &worker_api::history::OperationView| told.outcome == Outcome::Ok && told.request != "sync";
     for (told, operation) in hearing.operations.iter().zip(0..).filter(|(told, _)| tells(told)) {
         assert!(judgement.orders.iter().any(|order| order.contains(&operation)), "{told:?}");
     }
-    assert!(hearing.operations.iter().any(|told| told.outcome == Outcome::Unknown && told.ended.is_some()));
+    assert!(
+        hearing.operations.iter().any(|told| told.outcome == Outcome::Indeterminate && told.completed_at.is_some())
+    );
 }
 
 #[test]
 fn where_nothing_is_promised_there_is_a_history_all_the_same() {
     let hearing = hear(&mut open("replication", "stale_read"));
-    assert_eq!(hearing.judgement, None);
+    assert_eq!(hearing.check, None);
     assert_eq!(words(&hearing).len(), 4);
     assert!(!hear(&mut open("lock_queue", "all_are_woken")).operations.is_empty());
 }
@@ -99,18 +101,21 @@ fn the_threads_of_a_machine_have_rows_of_their_own() {
         ["n1 t1 lock a Done locked", "n1 t2 unlock a Done released", "n1 t3 lock a Done locked"]
     );
     assert!(hearing.rows.iter().all(|row| row.node == hearing.rows[0].node));
-    let judgement = hearing.judgement.as_ref().expect("threads are promised something");
+    let judgement = hearing.check.as_ref().expect("threads are promised something");
     is_sound(&hearing, judgement);
-    assert_eq!((judgement.ruling, &*judgement.model), (Verdict::Violated, "mutex"));
-    assert_eq!(judgement.broken.expect("it is broken").operation, 1);
+    assert_eq!((judgement.verdict, &*judgement.model), (Verdict::Violated, "mutex"));
+    assert_eq!(judgement.failure.expect("it is broken").operation, 1);
 
     let hearing = hear(&mut open("mutex", "first_come"));
-    let judgement = hearing.judgement.as_ref().expect("threads are promised something");
-    assert_eq!(judgement.ruling, Verdict::Holds);
-    let waits = hearing.operations.iter().filter(|told| told.ended.is_some_and(|ended| ended.time > told.called.time));
+    let judgement = hearing.check.as_ref().expect("threads are promised something");
+    assert_eq!(judgement.verdict, Verdict::Holds);
+    let waits = hearing
+        .operations
+        .iter()
+        .filter(|told| told.completed_at.is_some_and(|ended| ended.time > told.invoked_at.time));
     assert!(waits.count() > 1);
-    let overlap = |one: &worker_api::hearing::Told, other: &worker_api::hearing::Told| {
-        one.row != other.row && one.called < other.called && one.ended > Some(other.called)
+    let overlap = |one: &worker_api::history::OperationView, other: &worker_api::history::OperationView| {
+        one.row != other.row && one.invoked_at < other.invoked_at && one.completed_at > Some(other.invoked_at)
     };
     assert!(hearing.operations.iter().any(|one| hearing.operations.iter().any(|other| overlap(one, other))));
 }
@@ -124,7 +129,7 @@ fn what_threads_are_promised_outlives_their_death_and_not_the_memory() {
         "system mutex\noption processes each\nn1 t1 lock a; work 1s\nn1 t2 lock a\nrun 5ms\nn1 t2 kill\nrun 1ms\n";
     let mut session = Session::new(SYSTEMS);
     assert!(matches!(
-        session.answer(Request::Open { source: Source::Script { text: text.to_owned() } }),
+        session.answer(Request::Open { source: RunSource::Script { text: text.to_owned() } }),
         Reply::View(_)
     ));
     assert_eq!(words(&hear(&mut session))[1], "n1 t2 lock a Unknown the process died");
@@ -132,8 +137,8 @@ fn what_threads_are_promised_outlives_their_death_and_not_the_memory() {
 
 #[test]
 fn what_another_machine_answers_for_is_not_promised() {
-    assert_eq!(hear(&mut open("mutex", "asked_over_the_network")).judgement, None);
-    assert!(hear(&mut open("mutex", "another_machine")).judgement.is_some());
+    assert_eq!(hear(&mut open("mutex", "asked_over_the_network")).check, None);
+    assert!(hear(&mut open("mutex", "another_machine")).check.is_some());
 }
 
 /// What a page says of more that was heard is what it is then told.
@@ -142,8 +147,8 @@ fn the_timeline_tells_how_much_there_is_to_hear() {
     let mut session = open("replication", "two_primaries");
     let Reply::View(view) = session.answer(Request::Step { events: 1 }) else { panic!("a view") };
     let hearing = hear(&mut session);
-    assert!(view.timeline.heard > 0);
-    assert_eq!(hearing.heard, view.timeline.heard);
+    assert!(view.timeline.history_len > 0);
+    assert_eq!(hearing.event_count, view.timeline.history_len);
 }
 
 fn sample(name: &str) -> String {
@@ -152,17 +157,21 @@ fn sample(name: &str) -> String {
 }
 
 /// Judged by a clock that moves on by so much whenever it is read, with what it told on the way.
-fn judge(text: String, model: Option<&str>, microseconds: u64) -> (Result<Judged, Problem>, Vec<Reply>) {
-    judge_by(text, Terms { model: model.map(str::to_owned), ..Terms::default() }, microseconds)
+fn judge(text: String, model: Option<&str>, microseconds: u64) -> (Result<CheckedRecording, Diagnostic>, Vec<Reply>) {
+    judge_by(text, CheckOptions { model: model.map(str::to_owned), ..CheckOptions::default() }, microseconds)
 }
 
-fn judge_by(text: String, terms: Terms, microseconds: u64) -> (Result<Judged, Problem>, Vec<Reply>) {
+fn judge_by(
+    text: String,
+    terms: CheckOptions,
+    microseconds: u64,
+) -> (Result<CheckedRecording, Diagnostic>, Vec<Reply>) {
     let now = Cell::new(0);
     let clock = || now.replace(now.get() + microseconds);
     let mut told = Vec::new();
-    let recording = Recording { bytes: text.into_bytes(), terms };
+    let recording = Recording { bytes: text.into_bytes(), options: terms };
     let answer = match judging::judge(recording, &clock, &mut |reply| told.push(reply)) {
-        Ok(Reply::Judged(judged)) => Ok(*judged),
+        Ok(Reply::CheckedRecording(judged)) => Ok(*judged),
         Err(problem) => Err(problem),
         other => panic!("{other:?}"),
     };
@@ -180,16 +189,18 @@ fn recordings_are_judged_as_their_functions_say() {
         ("porcupine/etcd_000.log", "jepsen-log", "cas-register", Verdict::Violated),
     ] {
         let judged = judge(sample(name), None, 0).0.unwrap_or_else(|problem| panic!("{name}: {problem:?}"));
-        let hearing = &judged.hearing;
-        let judgement = hearing.judgement.as_ref().expect("it was judged");
-        assert_eq!((&*judged.format, &*judgement.model, judgement.ruling), (format, model, ruling), "{name}");
+        let hearing = &judged.history;
+        let judgement = hearing.check.as_ref().expect("it was judged");
+        assert_eq!((&*judged.format, &*judgement.model, judgement.verdict), (format, model, ruling), "{name}");
         is_sound(hearing, judgement);
-        assert!(hearing.operations.is_sorted_by_key(|told| told.called), "{name}");
-        if let Some(broken) = judgement.broken {
+        assert!(hearing.operations.is_sorted_by_key(|told| told.invoked_at), "{name}");
+        if let Some(broken) = judgement.failure {
             let told = &hearing.operations[broken.operation as usize];
-            assert_eq!(Some(broken.at), told.ended, "{name}");
+            assert_eq!(Some(broken.at), told.completed_at, "{name}");
             assert!(
-                judgement.orders[..judgement.nearest as usize].iter().all(|order| !order.contains(&broken.operation))
+                judgement.orders[..judgement.partial_orders as usize]
+                    .iter()
+                    .all(|order| !order.contains(&broken.operation))
             );
         }
     }
@@ -199,10 +210,11 @@ fn recordings_are_judged_as_their_functions_say() {
 fn format_and_initial_value_can_be_said() {
     let text = "{:process 0 :type :invoke :f :read}\n{:process 0 :type :ok :f :read :value 3}\n";
     let judge = |format: Option<&str>, initial: Option<&str>| {
-        let terms = Terms { model: None, format: format.map(str::to_owned), initial: initial.map(str::to_owned) };
+        let terms =
+            CheckOptions { model: None, format: format.map(str::to_owned), initial: initial.map(str::to_owned) };
         judge_by(text.to_owned(), terms, 0).0
     };
-    let ruling = |judged: Judged| judged.hearing.judgement.map(|judgement| judgement.ruling);
+    let ruling = |judged: CheckedRecording| judged.history.check.map(|judgement| judgement.verdict);
     let usual = judge(None, None).expect("it is a history");
     assert_eq!((usual.format.as_str(), usual.initial.as_str()), ("jepsen-edn", "nil"));
     assert_eq!(judge(Some("jepsen-edn"), None), Ok(usual.clone()));
@@ -251,12 +263,12 @@ fn hard() -> String {
 fn what_takes_long_says_how_far_it_is_and_gives_up() {
     // Whenever the judge asks the clock, a quarter of a second has passed.
     let (answer, told) = judge(hard(), None, 250_000);
-    let judgement = answer.expect("it can be read").hearing.judgement.expect("it was judged");
-    assert_eq!((judgement.ruling, judgement.broken), (Verdict::Unknown, None));
+    let judgement = answer.expect("it can be read").history.check.expect("it was judged");
+    assert_eq!((judgement.verdict, judgement.failure), (Verdict::Unknown, None));
     let explored: Vec<u64> = told
         .iter()
         .map(|reply| match reply {
-            Reply::Judging { operations: 13, explored, .. } => *explored,
+            Reply::CheckProgress { operations: 13, explored, .. } => *explored,
             other => panic!("{other:?}"),
         })
         .collect();

@@ -27,7 +27,7 @@ fn everybody_who_votes_has_words_and_none_lie_over_others() {
         system::set_option(zab, &mut settings, "voters", &voters.to_string()).expect("an option");
         let mut run = Timeline::new(zab.start(&settings, Keep::default()), Schedule::default());
         for step in 1..=120 {
-            run.seek(Position { time: Time(step * 2_000), k: u32::MAX }, u64::MAX);
+            run.seek(Position { time: Time(step * 2_000), seq: u32::MAX }, u64::MAX);
             let frame = run.engine().frame();
             for (screen, size) in STAGES {
                 let words = words(&frame, screen, size);

@@ -5,7 +5,7 @@ use engine::command::VERBS;
 use engine::script::{ITEM_WORDS, Script};
 use engine::system::Keep;
 use lab::session::Session;
-use worker_api::{Reply, Request, Source};
+use worker_api::{Reply, Request, RunSource};
 
 const SCRIPTS: &str = include_str!("../../docs/scripts.md");
 
@@ -43,7 +43,8 @@ fn its_scripts_play() {
 #[test]
 fn an_old_link_opens() {
     let fragment = "v1.LcrBDcIwDAXQu6f4Egs0ldiEBUxiCUPiWHGittvDgevTu-FxdPjQxkMliOKKKQ1DvGrmqd1o2dSKJ-fPcry7mhScO-UEXxMn0n_8oHQTGsuQgrzy9RIuuG9bC_oC";
-    let answer = Session::new(SYSTEMS).answer(Request::Open { source: Source::Link { fragment: fragment.to_owned() } });
+    let answer =
+        Session::new(SYSTEMS).answer(Request::Open { source: RunSource::Link { fragment: fragment.to_owned() } });
     let Reply::View(view) = answer else { panic!("{answer:?}") };
     assert_eq!((view.run.system.as_str(), view.run.caption.as_str()), ("replication", "Two primaries"));
     assert_eq!((view.frame.at.time.0, view.notice), (500_000, None));

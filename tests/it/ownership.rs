@@ -4,15 +4,15 @@ use catalogue::SYSTEMS;
 use describe::{Admission, Certainty, Time, TrackKind};
 use lab::session::Session;
 use text::Text;
-use worker_api::frame::{FigureValue, NodeFrame, Position};
-use worker_api::{Reply, Request, Source, View};
+use worker_api::frame::{MetricValue, NodeFrame, Position};
+use worker_api::{Reply, Request, RunSource, View};
 
 /// A scenario's run, gone to its end, so that all of its timeline is known.
 fn played(system: &str, name: &str) -> (Session, View) {
     let mut session = Session::new(SYSTEMS);
-    let source = Source::Scenario { system: system.into(), name: name.into() };
+    let source = RunSource::Scenario { system: system.into(), name: name.into() };
     let view = ask(&mut session, Request::Open { source });
-    let to = Position { time: view.timeline.end, k: u32::MAX };
+    let to = Position { time: view.timeline.end, seq: u32::MAX };
     let view = ask(&mut session, Request::Seek { to });
     (session, view)
 }
@@ -28,21 +28,21 @@ fn node<'a>(view: &'a View, name: &str) -> &'a NodeFrame {
     view.frame.nodes.iter().find(|node| node.name == name).unwrap_or_else(|| panic!("{name}"))
 }
 
-fn figure<'a>(view: &'a View, label: &str) -> &'a FigureValue {
-    let figures = &view.frame.readout.figures;
+fn figure<'a>(view: &'a View, label: &str) -> &'a MetricValue {
+    let figures = &view.frame.stats.metrics;
     &figures.iter().find(|figure| figure.label == label).unwrap_or_else(|| panic!("{label}")).value
 }
 
 /// When a mark with these words was made.
 fn marked(view: &View, words: &str) -> Position {
-    view.timeline.marks.iter().find(|mark| mark.words == words).unwrap_or_else(|| panic!("{words}")).at
+    view.timeline.marks.iter().find(|mark| mark.text == words).unwrap_or_else(|| panic!("{words}")).at
 }
 
 #[test]
 fn a_paused_holder_believes_while_the_next_one_holds() {
     let (mut session, view) = played("lock_queue", "paused_holder");
     let bars = |view: TrackKind, row: &str, tenures: &View| -> Vec<(Text, Certainty)> {
-        let bars = tenures.timeline.tenures.iter().map(|bar| &bar.tenure);
+        let bars = tenures.timeline.intervals.iter().map(|bar| &bar.value);
         let wanted = bars.filter(|tenure| tenure.kind == view && tenure.track == row);
         wanted.map(|tenure| (tenure.label.clone(), tenure.certainty)).collect()
     };
@@ -53,12 +53,13 @@ fn a_paused_holder_believes_while_the_next_one_holds() {
     let wanted = [Certainty::Waiting, Certainty::Settled, Certainty::Uncertain];
     assert_eq!(believed, wanted.map(|certainty| ("#1".into(), certainty)));
     let trapped =
-        view.timeline.faults.iter().find(|bar| bar.words == "c1 paused").expect("a trap that went off is a fault");
+        view.timeline.faults.iter().find(|bar| bar.label == "c1 paused").expect("a trap that went off is a fault");
     assert!(trapped.to.is_some(), "it went on");
-    assert_eq!(*figure(&view, "Stale writes rejected"), FigureValue::Count(1));
-    assert_eq!(*figure(&view, "Stale writes accepted"), FigureValue::Count(0));
-    assert_eq!(*figure(&view, "Acquisitions"), FigureValue::Count(2));
-    let FigureValue::Time { passed, is_running: false } = figure(&view, "Two clients claim the lock") else {
+    assert_eq!(*figure(&view, "Stale writes rejected"), MetricValue::Count(1));
+    assert_eq!(*figure(&view, "Stale writes accepted"), MetricValue::Count(0));
+    assert_eq!(*figure(&view, "Acquisitions"), MetricValue::Count(2));
+    let MetricValue::Duration { elapsed: passed, is_running: false } = figure(&view, "Two clients claim the lock")
+    else {
         panic!("it has ended")
     };
     assert!(passed.0 > 0);
@@ -82,23 +83,23 @@ fn without_fencing_the_stale_write_is_marked_where_it_got_in() {
     let strip = node(&view, "r1").view.resource_log.as_ref().expect("a strip");
     let bad = strip.writes.iter().find(|stamp| stamp.admission == Admission::Violation).expect("it got in");
     assert_eq!(bad.reason.as_deref(), Some("stale #1 < #2: accepted anyway"));
-    assert_eq!(*figure(&view, "Stale writes accepted"), FigureValue::Count(1));
+    assert_eq!(*figure(&view, "Stale writes accepted"), MetricValue::Count(1));
 }
 
 #[test]
 fn what_came_to_a_resource_and_how_many_wait_is_known_over_time() {
     let (_, view) = played("lock_queue", "paused_holder_no_fencing");
     let arrivals = view.timeline.arrivals.iter();
-    let arrivals: Vec<_> = arrivals.map(|arrival| (arrival.stamp.label.as_str(), arrival.stamp.admission)).collect();
+    let arrivals: Vec<_> = arrivals.map(|arrival| (arrival.write.label.as_str(), arrival.write.admission)).collect();
     assert_eq!(arrivals, [("#2", Admission::Accepted), ("#1", Admission::Violation)]);
     let (_, view) = played("lock_queue", "contention");
-    let levels = view.timeline.tenures.iter().filter(|bar| bar.tenure.kind == TrackKind::Level);
-    let mut levels: Vec<_> = levels.map(|bar| (bar.from, bar.tenure.label.as_str())).collect();
+    let levels = view.timeline.intervals.iter().filter(|bar| bar.value.kind == TrackKind::Level);
+    let mut levels: Vec<_> = levels.map(|bar| (bar.from, bar.value.label.as_str())).collect();
     levels.sort();
     let levels: Vec<&str> = levels.into_iter().map(|(_, words)| words).collect();
     assert_eq!(levels, ["1", "2", "3", "4", "3", "2", "1"]);
     assert!(
-        view.timeline.tenures.iter().all(|bar| bar.tenure.kind != TrackKind::Level || bar.to.is_some()),
+        view.timeline.intervals.iter().all(|bar| bar.value.kind != TrackKind::Level || bar.to.is_some()),
         "all were served"
     );
 }
@@ -107,8 +108,8 @@ fn what_came_to_a_resource_and_how_many_wait_is_known_over_time() {
 #[test]
 fn a_table_that_nobody_agreed_on_holds_nothing() {
     let (_, view) = played("lock_service", "leader_cut_off");
-    let held = view.timeline.tenures.iter().filter(|bar| bar.tenure.kind == TrackKind::Authoritative);
-    let mut held: Vec<_> = held.map(|bar| (bar.from, bar.tenure.label.as_str())).collect();
+    let held = view.timeline.intervals.iter().filter(|bar| bar.value.kind == TrackKind::Authoritative);
+    let mut held: Vec<_> = held.map(|bar| (bar.from, bar.value.label.as_str())).collect();
     held.sort();
     let held: Vec<&str> = held.into_iter().map(|(_, words)| words).collect();
     assert_eq!(held, ["c1 #1", "c1 #1", "c3 #2"], "offered, held, offered");
@@ -136,9 +137,9 @@ fn clients_in_a_circle_are_blocked_and_nobody_else_is() {
 fn servers_without_a_quorum_are_blocked_whether_cut_off_or_alone() {
     let mut session = Session::new(SYSTEMS);
     let text = "system zab\nuntil established\nrun 1s\ncrash n1\ncrash n2\nrun 1s\ncrash n3\nrun 20s\n";
-    let _opened = ask(&mut session, Request::Open { source: Source::Script { text: text.into() } });
+    let _opened = ask(&mut session, Request::Open { source: RunSource::Script { text: text.into() } });
     let mut reasons_after = |seconds: u64| -> Vec<Text> {
-        let to = Position { time: Time(seconds * 1_000_000), k: u32::MAX };
+        let to = Position { time: Time(seconds * 1_000_000), seq: u32::MAX };
         let waits = ask(&mut session, Request::Seek { to }).frame.waits;
         waits.into_iter().filter_map(|wait| wait.blocked_reason).collect()
     };
@@ -158,11 +159,11 @@ fn a_blocked_transaction_shows_who_could_free_it() {
         .timeline
         .marks
         .iter()
-        .find(|mark| mark.words.starts_with("All network and disk faults"))
+        .find(|mark| mark.text.starts_with("All network and disk faults"))
         .expect("it heals")
         .at;
     let end = view;
-    let before = Position { time: Time(healed.time.0 - 1), k: u32::MAX };
+    let before = Position { time: Time(healed.time.0 - 1), seq: u32::MAX };
     let view = ask(&mut session, Request::Seek { to: before });
     let emblem = node(&view, "n1").view.badge.as_ref().expect("in doubt");
     assert_eq!((emblem.certainty, emblem.label.as_str()), (Certainty::Uncertain, "tx1 in doubt"));
@@ -178,9 +179,9 @@ fn a_blocked_transaction_shows_who_could_free_it() {
     let stuck = waits.iter().find(|wait| wait.waiter.name == "tx1 at n1").expect("as that one does");
     let from: Vec<&str> = stuck.from.iter().map(|party| party.status.as_str()).collect();
     assert_eq!(from, ["down", "unreachable"]);
-    assert_eq!(*figure(&view, "Locks held in doubt"), FigureValue::Count(2));
+    assert_eq!(*figure(&view, "Locks held in doubt"), MetricValue::Count(2));
     let row: Vec<(&str, Certainty)> =
-        end.timeline.tenures.iter().map(|bar| (bar.tenure.label.as_str(), bar.tenure.certainty)).collect();
+        end.timeline.intervals.iter().map(|bar| (bar.value.label.as_str(), bar.value.certainty)).collect();
     assert!(row.contains(&("n1, n2 in doubt", Certainty::Uncertain)), "{row:?}");
     assert!(row.contains(&("waiting for a, locked by tx1 on n1", Certainty::Waiting)), "{row:?}");
     assert_eq!(row.last(), Some(&("committed", Certainty::Settled)));
@@ -190,15 +191,15 @@ fn a_blocked_transaction_shows_who_could_free_it() {
 fn rows_are_bounded_however_long_a_run() {
     let mut session = Session::new(SYSTEMS);
     let text = "system two_phase_commit\nworkload c1 mixed every 50ms\nworkload c2 mixed every 50ms\nrun 60s\n";
-    let _opened = ask(&mut session, Request::Open { source: Source::Script { text: text.into() } });
-    let to = Position { time: Time(60_000_000), k: u32::MAX };
+    let _opened = ask(&mut session, Request::Open { source: RunSource::Script { text: text.into() } });
+    let to = Position { time: Time(60_000_000), seq: u32::MAX };
     let mut view = ask(&mut session, Request::Seek { to });
     while view.frame.at.time < to.time {
         view = ask(&mut session, Request::Seek { to });
     }
-    let lasting = view.timeline.tenures.iter().filter(|bar| bar.to.is_none()).count();
-    assert!(view.timeline.tenures.len() <= 400 && lasting <= 8, "{lasting} last");
-    assert!(matches!(figure(&view, "Commit decisions"), FigureValue::Count(count) if *count > 100));
+    let lasting = view.timeline.intervals.iter().filter(|bar| bar.to.is_none()).count();
+    assert!(view.timeline.intervals.len() <= 400 && lasting <= 8, "{lasting} last");
+    assert!(matches!(figure(&view, "Commit decisions"), MetricValue::Count(count) if *count > 100));
 }
 
 #[test]
@@ -206,18 +207,18 @@ fn belief_outlives_a_change_of_leader() {
     let (_, view) = played("lock_service", "two_believe");
     assert_eq!(node(&view, "n2").view.queues[0].holders[0].name, "c2");
     assert!(node(&view, "n1").view.queues.is_empty(), "only who leads gives anything away");
-    let bars = view.timeline.tenures.iter().map(|bar| &bar.tenure);
+    let bars = view.timeline.intervals.iter().map(|bar| &bar.value);
     let uncertain: Vec<_> = bars.filter(|bar| bar.certainty == Certainty::Uncertain).map(|bar| &*bar.track).collect();
     assert!(uncertain.contains(&"c1"), "{uncertain:?}");
-    assert_eq!(*figure(&view, "Stale writes rejected"), FigureValue::Count(1));
+    assert_eq!(*figure(&view, "Stale writes rejected"), MetricValue::Count(1));
 }
 
 #[test]
 fn a_thread_that_was_taken_for_dead_believes_on() {
     let (_, view) = played("mutex", "slow_is_not_dead");
-    let bars = view.timeline.tenures.iter().map(|bar| &bar.tenure);
+    let bars = view.timeline.intervals.iter().map(|bar| &bar.value);
     let believed: Vec<_> = bars.filter(|bar| bar.kind == TrackKind::Belief).collect();
     let uncertain = |row: &str| believed.iter().any(|bar| bar.track == row && bar.certainty == Certainty::Uncertain);
     assert!(uncertain("n2's t1") && !uncertain("t1"), "{believed:?}");
-    assert_eq!(*figure(&view, "Lost updates"), FigureValue::Count(1));
+    assert_eq!(*figure(&view, "Lost updates"), MetricValue::Count(1));
 }

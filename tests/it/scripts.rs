@@ -9,7 +9,7 @@ use lab::session::Session;
 use sim::{NodeId, Span, Time};
 use text::Text;
 use worker_api::frame::Position;
-use worker_api::{Reply, Request, Source, share};
+use worker_api::{Reply, Request, RunSource, share};
 
 fn failures(text: &str, most: u64) -> Vec<(u32, Text)> {
     let script = Script::parse(text).expect("reads");
@@ -160,7 +160,7 @@ fn a_quoted_value_may_contain_spaces() {
 fn a_quoted_value_survives_a_link() {
     let text = format!("{READY}c1 put x \"a  b\"\nrun 1s\n");
     let mut session = Session::new(catalogue::SYSTEMS);
-    session.answer(Request::Open { source: Source::Script { text } });
+    session.answer(Request::Open { source: RunSource::Script { text } });
     let reply = session.answer(Request::Link { at: Position::at(Time(1_000_000)), selection: None });
     let Reply::Link { script } = reply else { panic!("{reply:?}") };
     let shared = share::unpack(&share::pack(&script)).expect("unpacks");

@@ -1,7 +1,7 @@
 //! The scenario menu finds scenarios by the field's standard words, in both languages.
 
 use worker_api::search::search;
-use worker_api::{SystemCard, decode};
+use worker_api::{SystemInfo, decode};
 
 /// A query, and a scenario that it must find.
 const QUERIES: &[(&str, &str)] = &[
@@ -62,11 +62,11 @@ const QUERIES: &[(&str, &str)] = &[
     ("Raft选举", "raft/opening"),
 ];
 
-fn menu(language: &str) -> Vec<SystemCard> {
+fn menu(language: &str) -> Vec<SystemInfo> {
     decode(&worker::files::read(&format!("menu/{language}.bin")).expect("the menu exists")).expect("the menu decodes")
 }
 
-fn found(menu: &[SystemCard], query: &str) -> Vec<String> {
+fn found(menu: &[SystemInfo], query: &str) -> Vec<String> {
     search(menu, query).into_iter().map(|(system, scenario)| format!("{}/{}", system.name, scenario.name)).collect()
 }
 

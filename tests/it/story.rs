@@ -8,7 +8,7 @@ use expect_test::expect_file;
 use lab::pace::pace;
 use lab::timeline::Timeline;
 use sim::{Span, Time};
-use worker_api::Stretch;
+use worker_api::PaceSegment;
 use worker_api::frame::Position;
 
 const TOLD: [(&str, &str); 5] = [
@@ -25,7 +25,7 @@ fn played(system: &str, name: &str) -> Played {
     catalogue::play(&Script::parse(text).expect("reads"), Keep::default()).expect("plays")
 }
 
-fn stretches(played: &Played) -> Vec<Stretch> {
+fn stretches(played: &Played) -> Vec<PaceSegment> {
     played.engine.record().story.stretches(played.end.time)
 }
 
@@ -41,7 +41,7 @@ fn table(played: &Played) -> String {
         screen += u64::from(stretch.screen_ms);
         let lasts = stretch.until.since(from).to_string();
         let here = format!("{:.2} s", f64::from(stretch.screen_ms) / 1e3);
-        let what = match (stretch.beat, stretch.silence) {
+        let what = match (stretch.is_burst, stretch.is_idle) {
             (true, _) => "beat",
             (_, true) => "silence",
             _ => "",
@@ -81,12 +81,16 @@ fn seeking_recording_and_playing_go_at_one_pace() {
                 whole.iter().rev().find(|other| other.until < stretch.until).map_or(Time::ZERO, |other| other.until);
             for part in [0, 1, 2] {
                 from = Time(began.0 + stretch.until.since(began).0 * part / 3);
-                run.seek(Position { time: from, k: u32::MAX }, u64::MAX);
+                run.seek(Position { time: from, seq: u32::MAX }, u64::MAX);
                 let alone = pace(&run, &Story::default(), Time::ZERO);
                 let known = pace(&run, &played.engine.record().story, Time(played.end.time.0 - 1));
                 assert_eq!(alone, known, "{system}/{name} at {from}");
                 assert_eq!(alone.until, stretch.until, "{system}/{name} at {from}");
-                assert_eq!((alone.beat, alone.silence), (stretch.beat, stretch.silence), "{system}/{name} at {from}");
+                assert_eq!(
+                    (alone.is_burst, alone.is_idle),
+                    (stretch.is_burst, stretch.is_idle),
+                    "{system}/{name} at {from}"
+                );
             }
         }
         assert!(from > Time::ZERO || whole.len() < 2);
@@ -101,8 +105,8 @@ fn no_scenario_stands_still() {
             for stretch in stretches(&played(system.name(), name)).iter().take(2_000) {
                 let lasts = stretch.until.since(from);
                 // Where calls flow something moves all the time, at twice the speed of life.
-                let flows = !stretch.beat && !stretch.silence && lasts >= Span::millis(100);
-                let longest = match (stretch.beat, flows) {
+                let flows = !stretch.is_burst && !stretch.is_idle && lasts >= Span::millis(100);
+                let longest = match (stretch.is_burst, flows) {
                     (true, _) => 14_000,
                     (_, true) => lasts.0 / 2_000,
                     _ => 1_800,
@@ -120,7 +124,7 @@ fn nothing_takes_too_long_to_watch() {
     for (system, name) in TOLD {
         let played = played(system, name);
         for stretch in stretches(&played) {
-            let longest = if stretch.beat { 14_000 } else { 1_800 };
+            let longest = if stretch.is_burst { 14_000 } else { 1_800 };
             assert!(stretch.screen_ms <= longest, "{system}/{name}: {stretch:?}");
         }
     }
@@ -129,7 +133,7 @@ fn nothing_takes_too_long_to_watch() {
     let followed = record
         .marks
         .iter()
-        .find(|mark| mark.words == "n5: epoch 1 accepted by a quorum")
+        .find(|mark| mark.text == "n5: epoch 1 accepted by a quorum")
         .expect("a quorum promises")
         .at
         .time;

@@ -6,7 +6,7 @@ use engine::script::Script;
 use engine::system::Keep;
 use lab::timeline::Timeline;
 use sim::Time;
-use worker_api::Code;
+use worker_api::TraceKind;
 use worker_api::frame::Position;
 
 fn recorded(text: &str) -> (Timeline, Position) {
@@ -54,7 +54,7 @@ fn a_seek_is_the_run() {
             assert_eq!(seen(&timeline), seen(&fresh), "{name} at {part} of {all}");
         }
         // By time: there and back again.
-        let half = Position { time: Time(end.time.0 / 2), k: u32::MAX };
+        let half = Position { time: Time(end.time.0 / 2), seq: u32::MAX };
         timeline.seek(half, u64::MAX);
         let there = seen(&timeline);
         timeline.seek(end, u64::MAX);
@@ -67,7 +67,7 @@ fn a_seek_is_the_run() {
 fn a_step_back_undoes_a_step() {
     let (_, text) = SYSTEMS[0].scenarios()[0];
     let (mut timeline, end) = recorded(text);
-    timeline.seek(Position { time: Time(end.time.0 / 2), k: 0 }, u64::MAX);
+    timeline.seek(Position { time: Time(end.time.0 / 2), seq: 0 }, u64::MAX);
     for _ in 0..50 {
         let before = seen(&timeline);
         let things = timeline.things();
@@ -88,7 +88,7 @@ fn a_branch_never_changes_its_parent() {
     let (mut parent, end) = recorded(text);
     parent.seek(end, u64::MAX);
     let before = seen(&parent);
-    let at = Position { time: Time(end.time.0 / 2), k: 0 };
+    let at = Position { time: Time(end.time.0 / 2), seq: 0 };
     let mut schedule: Schedule = parent.schedule().clone();
     let crash = Script::parse(&format!("system {}\ncrash n1\n", SYSTEMS[0].name())).expect("reads");
     let engine::script::Item::Do(command) = crash.items[0].1.clone() else { panic!("a command") };
@@ -109,7 +109,7 @@ fn a_long_run_keeps_few_checkpoints_and_seeks_by_re_executing_little() {
     let (mut timeline, _) = recorded(&text);
     while timeline.things() < 200_000 {
         let more = timeline.position().time.0 + 1_000_000;
-        timeline.seek(Position { time: Time(more), k: u32::MAX }, u64::MAX);
+        timeline.seek(Position { time: Time(more), seq: u32::MAX }, u64::MAX);
     }
     assert!(timeline.checkpoint_count() <= 65, "{}", timeline.checkpoint_count());
     // A seek starts at most one spacing before where it goes: 200,000 things over at least 32 checkpoints.
@@ -153,11 +153,11 @@ fn why_is_walked_across_checkpoints_to_what_a_person_did() {
     let (mut timeline, end) = recorded(&text);
     timeline.seek(end, u64::MAX);
     let lost =
-        timeline.engine().segment().iter().find(|(_, entry)| entry.code == Code::Crash).map(|(number, _)| number);
+        timeline.engine().segment().iter().find(|(_, entry)| entry.code == TraceKind::Crash).map(|(number, _)| number);
     let crash = lost.expect("the crash is in the trace") as u32;
     while timeline.things() < 30_000 {
         let more = timeline.position().time.0 + 1_000_000;
-        timeline.seek(Position { time: Time(more), k: u32::MAX }, u64::MAX);
+        timeline.seek(Position { time: Time(more), seq: u32::MAX }, u64::MAX);
     }
     assert!(timeline.checkpoint_count() > 3, "{}", timeline.checkpoint_count());
     let chain = timeline.why(crash + 1, 50);

@@ -9,7 +9,7 @@ use clap::{Args, ValueEnum};
 use recordings::judging::CheckReport;
 use recordings::{Conflict, Fault, History, HistoryViolation, NilReads, ParsedHistory, Verdict};
 use serde_json::{Value as Json, json};
-use worker_api::hearing::Terms;
+use worker_api::history::CheckOptions;
 
 use crate::error::BadInput;
 use crate::terminal::{BAD, GOOD, UNDECIDED, print, styled, time_limit_bar};
@@ -53,7 +53,7 @@ enum NilReadsArg {
 
 pub fn check(args: &CheckArgs) -> Result<ExitCode, BadInput> {
     let bad = |problem| BadInput::of(args.file.clone(), problem);
-    let terms = Terms { model: args.model.clone(), format: args.format.clone(), initial: args.initial.clone() };
+    let terms = CheckOptions { model: args.model.clone(), format: args.format.clone(), initial: args.initial.clone() };
     if let (Some(kind), Some(text)) = (recordings::resolve_names(&terms).map_err(bad)?.0, &terms.initial) {
         // Report an error in the flag as such, not as a position in the file.
         recordings::parse_initial(text, kind).map_err(|problem| BadInput::of(format!("--initial {text}"), problem))?;

@@ -8,9 +8,11 @@ use catalogue::SYSTEMS;
 use clap::Args;
 use serde_json::{Value, json};
 use sim::Time;
-use worker_api::beside::{self, Account, CallsParted, Difference, End, Happened, Measured, Reads, SideAccount};
+use worker_api::comparison::{
+    self, CallDivergence, MilestoneEvent, OperationResult, ReadStaleness, RunDiff, RunSummary, SideSummary, StoreReport,
+};
 use worker_api::frame::Outcome;
-use worker_api::hearing::Verdict;
+use worker_api::history::Verdict;
 
 use crate::error::BadInput;
 use crate::millis;
@@ -48,7 +50,7 @@ pub fn compare(args: &CompareArgs) -> Result<ExitCode, BadInput> {
             let text = read_text(both)?;
             let hint = "separate the two runs by a line `beside`, or give two files";
             let one = || BadInput::new(both, "the file contains only one run", hint);
-            let scripts = beside::two(&text).ok_or_else(one)?.map(str::to_owned);
+            let scripts = comparison::split_scripts(&text).ok_or_else(one)?.map(str::to_owned);
             compare_runs([&"left".to_owned(), &"right".to_owned()], &scripts, args)
         }
         systems => compare_stores(systems, args.json),
@@ -64,17 +66,17 @@ fn compare_runs(runs: [&String; 2], scripts: &[String; 2], args: &CompareArgs) -
     Ok(ExitCode::SUCCESS)
 }
 
-fn as_text(difference: &Difference, runs: [&String; 2]) -> String {
+fn as_text(difference: &RunDiff, runs: [&String; 2]) -> String {
     let mut lines = vec![("".to_owned(), runs.map(Clone::clone))];
-    let mut row = |label: String, cell: &dyn Fn(&Account) -> String| {
-        lines.push((label, [cell(&difference.accounts[0]), cell(&difference.accounts[1])]));
+    let mut row = |label: String, cell: &dyn Fn(&RunSummary) -> String| {
+        lines.push((label, [cell(&difference.summaries[0]), cell(&difference.summaries[1])]));
     };
     row("time without a leader".into(), &|summary| {
         summary.leaderless.map_or_else(|| "no leader role".to_owned(), |span| span.to_string())
     });
     let counts = |operations: [u32; 3]| operations.map(|count| count.to_string()).join(", ");
     row("ok, failed, indeterminate".into(), &|summary| counts(summary.operations));
-    let sides = difference.accounts.iter().map(|summary| summary.sides.len()).max().unwrap_or_default();
+    let sides = difference.summaries.iter().map(|summary| summary.sides.len()).max().unwrap_or_default();
     for side in 0..sides {
         row("  during the partition".into(), &|summary| {
             let side = summary.sides.get(side);
@@ -82,10 +84,10 @@ fn as_text(difference: &Difference, runs: [&String; 2]) -> String {
         });
     }
     row("writes lost".into(), &|summary| {
-        summary.lost.map_or_else(String::new, |(lost, all)| format!("{lost} of {all}"))
+        summary.lost_writes.map_or_else(String::new, |(lost, all)| format!("{lost} of {all}"))
     });
     row("stale reads".into(), &|summary| stale_reads_cell(summary.reads));
-    for (index, (part, _)) in difference.accounts[0].calls.iter().enumerate() {
+    for (index, (part, _)) in difference.summaries[0].calls.iter().enumerate() {
         row(format!("calls {part}"), &|summary| {
             summary.calls.get(index).map_or_else(String::new, |(_, count)| count.to_string())
         });
@@ -93,28 +95,28 @@ fn as_text(difference: &Difference, runs: [&String; 2]) -> String {
     row("violated invariants".into(), &|summary| {
         summary.violated.iter().map(ToString::to_string).collect::<Vec<_>>().join("; ")
     });
-    let mut text = match &difference.parted {
+    let mut text = match &difference.first_divergence {
         Some(parted) => {
-            let end = |end: &Option<End>| {
+            let end = |end: &Option<OperationResult>| {
                 end.as_ref().map_or_else(
                     || "never sent".to_owned(),
-                    |end| format!("{}, after {} ({} s)", outcome_text(end), end.took, end.at),
+                    |end| format!("{}, after {} ({} s)", outcome_text(end), end.duration, end.at),
                 )
             };
-            let [left, right] = [end(&parted.ends[0]), end(&parted.ends[1])];
-            format!("First operation that differs: {} {}\n  {left}\n  {right}\n\n", parted.client, parted.asked)
+            let [left, right] = [end(&parted.results[0]), end(&parted.results[1])];
+            format!("First operation that differs: {} {}\n  {left}\n  {right}\n\n", parted.client, parted.request)
         }
-        None if difference.calls.is_some() => String::new(),
+        None if difference.call_divergence.is_some() => String::new(),
         None => format!("Clients saw the same results up to {} s\n\n", difference.until),
     };
-    if let Some(CallsParted { at, answered: [left, right] }) = difference.calls {
+    if let Some(CallDivergence { at, success_percent: [left, right] }) = difference.call_divergence {
         text.push_str(&format!("Calls differ from {at} s:\n  {left} % ok\n  {right} % ok\n\n"));
     }
-    if let Some(happened) = &difference.happened {
-        let describe = |happened: &Option<Happened>| {
+    if let Some(happened) = &difference.milestone_divergence {
+        let describe = |happened: &Option<MilestoneEvent>| {
             happened
                 .as_ref()
-                .map_or_else(|| "no further event".to_owned(), |one| format!("{} ({} s)", one.words, one.at))
+                .map_or_else(|| "no further event".to_owned(), |one| format!("{} ({} s)", one.text, one.at))
         };
         let [left, right] = happened.each_ref().map(describe);
         text.push_str(&format!("First event that differs:\n  {left}\n  {right}\n\n"));
@@ -123,60 +125,60 @@ fn as_text(difference: &Difference, runs: [&String; 2]) -> String {
     text + &columns("", &rows.map(|(label, [left, right])| vec![label, left, right]).collect::<Vec<_>>())
 }
 
-fn outcome_text(end: &End) -> String {
+fn outcome_text(end: &OperationResult) -> String {
     match end.outcome {
         Outcome::Pending => "pending".to_owned(),
-        Outcome::Done => end.answered.to_string(),
-        Outcome::Refused => format!("failed: {}", end.answered),
-        Outcome::Unknown => format!("indeterminate: {}", end.answered),
+        Outcome::Ok => end.response.to_string(),
+        Outcome::Failed => format!("failed: {}", end.response),
+        Outcome::Indeterminate => format!("indeterminate: {}", end.response),
     }
 }
 
-fn stale_reads_cell(reads: Reads) -> String {
+fn stale_reads_cell(reads: ReadStaleness) -> String {
     match reads {
-        Reads { all: 0, .. } => String::new(),
-        Reads { old: 0, all, .. } => format!("0 of {all}"),
-        Reads { old, all, oldest } => format!("{old} of {all}, up to {oldest}"),
+        ReadStaleness { total: 0, .. } => String::new(),
+        ReadStaleness { stale: 0, total: all, .. } => format!("0 of {all}"),
+        ReadStaleness { stale: old, total: all, max_staleness: oldest } => format!("{old} of {all}, up to {oldest}"),
     }
 }
 
-fn reads_json(reads: Reads) -> Value {
-    json!({"all": reads.all, "old": reads.old, "oldest_ms": millis(reads.oldest.0)})
+fn reads_json(reads: ReadStaleness) -> Value {
+    json!({"all": reads.total, "old": reads.stale, "oldest_ms": millis(reads.max_staleness.0)})
 }
 
-fn as_json(difference: &Difference) -> Value {
+fn as_json(difference: &RunDiff) -> Value {
     let operations =
         |[answered, refused, unknown]: [u32; 3]| json!({"answered": answered, "refused": refused, "unknown": unknown});
-    let side = |side: &SideAccount| json!({"members": side.members, "operations": operations(side.operations)});
-    let summary = |summary: &Account| {
+    let side = |side: &SideSummary| json!({"members": side.members, "operations": operations(side.operations)});
+    let summary = |summary: &RunSummary| {
         json!({
             "system": summary.system,
             "leaderless_ms": summary.leaderless.map(|span| millis(span.0)),
             "operations": operations(summary.operations),
             "sides": summary.sides.iter().map(side).collect::<Vec<_>>(),
-            "lost": summary.lost.map(|(lost, _)| lost),
-            "acknowledged": summary.lost.map(|(_, all)| all),
+            "lost": summary.lost_writes.map(|(lost, _)| lost),
+            "acknowledged": summary.lost_writes.map(|(_, all)| all),
             "reads": reads_json(summary.reads),
             "calls": CALL_KEYS.iter().zip(summary.calls.iter().map(|(_, count)| count)).collect::<BTreeMap<_, _>>(),
             "violated": summary.violated,
         })
     };
-    let parted = difference.parted.as_ref().map(|parted| {
-        let end = |end: &Option<End>| {
+    let parted = difference.first_divergence.as_ref().map(|parted| {
+        let end = |end: &Option<OperationResult>| {
             end.as_ref()
-                .map(|end| json!({"at_ms": millis(end.at.0), "took_ms": millis(end.took.0), "says": outcome_text(end)}))
+                .map(|end| json!({"at_ms": millis(end.at.0), "took_ms": millis(end.duration.0), "says": outcome_text(end)}))
         };
-        json!({"client": parted.client, "asked": parted.asked, "ends": [end(&parted.ends[0]), end(&parted.ends[1])]})
+        json!({"client": parted.client, "asked": parted.request, "ends": [end(&parted.results[0]), end(&parted.results[1])]})
     });
-    let happened = difference.happened.as_ref().map(|happened| {
-        happened.each_ref().map(|one| one.as_ref().map(|one| json!({"at_ms": millis(one.at.0), "says": one.words})))
+    let happened = difference.milestone_divergence.as_ref().map(|happened| {
+        happened.each_ref().map(|one| one.as_ref().map(|one| json!({"at_ms": millis(one.at.0), "says": one.text})))
     });
     json!({
         "until_ms": millis(difference.until.0),
         "parted": parted,
-        "calls_parted": difference.calls.map(|calls| json!({"at_ms": millis(calls.at.0), "answered_percent": calls.answered})),
+        "calls_parted": difference.call_divergence.map(|calls| json!({"at_ms": millis(calls.at.0), "answered_percent": calls.success_percent})),
         "happened": happened,
-        "runs": difference.accounts.iter().map(summary).collect::<Vec<_>>(),
+        "runs": difference.summaries.iter().map(summary).collect::<Vec<_>>(),
     })
 }
 
@@ -209,10 +211,10 @@ fn percent((answered, all): (u32, u32)) -> String {
     (answered * 100).checked_div(all).map_or_else(|| "-".to_owned(), |share| format!("{share} %"))
 }
 
-fn stores_table(results: &[Measured]) -> String {
-    let name = |measured: &Measured| match measured.manner.is_empty() {
+fn stores_table(results: &[StoreReport]) -> String {
+    let name = |measured: &StoreReport| match measured.mode.is_empty() {
         true => measured.title.to_string(),
-        false => format!("{}, {}", measured.title, measured.manner),
+        false => format!("{}, {}", measured.title, measured.mode),
     };
     let header = |cells: [&str; 8]| cells.map(str::to_owned).to_vec();
     let mut rows = vec![
@@ -220,16 +222,23 @@ fn stores_table(results: &[Measured]) -> String {
         header(["", "major/minor", "major/minor", "lost", "reads", "converge", "write, read", "linearizable"]),
     ];
     for measured in results {
-        let Measured { sides: [majority, minority], lost, reads, agreed, latency, .. } = measured;
+        let StoreReport {
+            sides: [majority, minority],
+            lost_writes: lost,
+            reads,
+            convergence_time: agreed,
+            latency,
+            ..
+        } = measured;
         rows.push(vec![
             name(measured),
             format!("{} / {}", percent(majority.writes), percent(minority.writes)),
             format!("{} / {}", percent(majority.reads), percent(minority.reads)),
             format!("{} of {}", lost.0, lost.1),
-            format!("{} of {}", reads.old, reads.all),
+            format!("{} of {}", reads.stale, reads.total),
             agreed.map_or_else(|| "not yet".to_owned(), |span| span.to_string()),
             latency.map(|took| took.map_or_else(|| "-".to_owned(), |took| took.to_string())).join(", "),
-            match measured.judged.ruling {
+            match measured.linearizability.verdict {
                 Verdict::Holds => styled(GOOD, "yes"),
                 Verdict::Violated => styled(BAD, "no"),
                 Verdict::Unknown => styled(UNDECIDED, "unknown"),
@@ -240,15 +249,25 @@ fn stores_table(results: &[Measured]) -> String {
         "Five servers, partitioned into a majority of three and a minority of two, with two clients on each side";
     let mut text = format!("{setup}\n\n{}", columns("", &rows));
     for measured in results {
-        if let Some(against) = &measured.judged.against {
+        if let Some(against) = &measured.linearizability.failing_operation {
             text.push_str(&format!("\n{}: cannot linearize {against}", name(measured)));
         }
     }
     text + CAP_FOOTER
 }
 
-fn store_json(measured: &Measured) -> Value {
-    let Measured { system, manner, sides, judged, lost, copies, agreed, script, .. } = measured;
+fn store_json(measured: &StoreReport) -> Value {
+    let StoreReport {
+        system,
+        mode: manner,
+        sides,
+        linearizability: judged,
+        lost_writes: lost,
+        distinct_replicas: copies,
+        convergence_time: agreed,
+        script,
+        ..
+    } = measured;
     let [larger, smaller] = sides.map(|side| {
         let part = |(answered, asked): (u32, u32)| json!({"answered": answered, "asked": asked});
         json!({"writes": part(side.writes), "reads": part(side.reads)})
@@ -259,8 +278,8 @@ fn store_json(measured: &Measured) -> Value {
         "manner": manner,
         "larger_side": larger,
         "smaller_side": smaller,
-        "linearizable": match judged.ruling { Verdict::Holds => Some(true), Verdict::Violated => Some(false), Verdict::Unknown => None },
-        "against": judged.against,
+        "linearizable": match judged.verdict { Verdict::Holds => Some(true), Verdict::Violated => Some(false), Verdict::Unknown => None },
+        "against": judged.failing_operation,
         "lost": lost.0,
         "acknowledged": lost.1,
         "reads": reads_json(measured.reads),

@@ -6,29 +6,29 @@ use std::process::ExitCode;
 
 use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
 use text::Text;
-use worker_api::Problem;
+use worker_api::Diagnostic;
 
 const EXIT_BAD_INPUT: u8 = 2;
 
 pub struct BadInput {
     /// The file or argument that has the error.
     pub source: String,
-    problem: Box<Problem>,
+    problem: Box<Diagnostic>,
     /// The source line to display.
     line: Option<String>,
 }
 
 impl BadInput {
     pub fn new(source: impl Into<String>, message: impl Into<Text>, hint: impl Into<Text>) -> BadInput {
-        BadInput::of(source, Problem::new(message, hint))
+        BadInput::of(source, Diagnostic::new(message, hint))
     }
 
-    pub fn of(source: impl Into<String>, problem: Problem) -> BadInput {
+    pub fn of(source: impl Into<String>, problem: Diagnostic) -> BadInput {
         BadInput { source: source.into(), problem: Box::new(problem), line: None }
     }
 
     /// A problem whose line and column refer to `content`.
-    pub fn in_file(source: impl Into<String>, content: &str, problem: Problem) -> BadInput {
+    pub fn in_file(source: impl Into<String>, content: &str, problem: Diagnostic) -> BadInput {
         let lines = || content.trim_start_matches('\u{feff}').lines();
         let line = problem.line.checked_sub(1).and_then(|index| lines().nth(index as usize));
         BadInput { line: line.map(str::to_owned), ..BadInput::of(source, problem) }
@@ -41,7 +41,7 @@ impl BadInput {
 
     /// Prints the error to standard error. Its first line is `FILE:LINE:COLUMN: error: …`, as editors expect.
     pub fn report(&self) -> ExitCode {
-        let Problem { line, column, message, hint } = &*self.problem;
+        let Diagnostic { line, column, message, hint } = &*self.problem;
         let place = if *line > 0 { format!("{}:{line}:{column}", self.source) } else { self.source.clone() };
         let level = Level::ERROR.with_name(format!("{place}: error"));
         let mut group = Group::with_title(level.primary_title(message.as_str()));

@@ -10,8 +10,8 @@ use engine::system::Settings;
 use lab::hunt::{Found, Hunt};
 use lab::shrink;
 use serde_json::json;
-use worker_api::seeds::{Seeds, Sound};
-use worker_api::tally::Tally;
+use worker_api::fuzz_stats::FuzzStats;
+use worker_api::seed_queue::{FuzzCheckpoint, SeedQueue};
 
 use crate::error::BadInput;
 use crate::jobs;
@@ -64,13 +64,18 @@ pub fn fuzz(args: &FuzzArgs) -> Result<ExitCode, BadInput> {
     args.resume.as_deref().map_or(Ok(()), |path| save(path, from, earlier.runs, earlier.counted))?;
     let mut saved = Ok(());
     let progress = progress_bar(to.saturating_sub(from), "seeds");
-    let outcome = run_seeds(&hunt, from, to, jobs(args.jobs), &mut |Sound { runs, counted, next }| {
-        progress.set_position(runs);
-        let (runs, counted) = (earlier.runs + runs, earlier.counted + counted);
-        saved = args.resume.as_deref().map_or(Ok(()), |path| save(path, next, runs, counted));
-    });
+    let outcome =
+        run_seeds(&hunt, from, to, jobs(args.jobs), &mut |FuzzCheckpoint {
+                                                              runs,
+                                                              meaningful_runs: counted,
+                                                              next_seed: next,
+                                                          }| {
+            progress.set_position(runs);
+            let (runs, counted) = (earlier.runs + runs, earlier.counted + counted);
+            saved = args.resume.as_deref().map_or(Ok(()), |path| save(path, next, runs, counted));
+        });
     drop(progress);
-    let (runs, counted) = (earlier.runs + outcome.tally.runs, earlier.counted + outcome.tally.counted);
+    let (runs, counted) = (earlier.runs + outcome.tally.runs, earlier.counted + outcome.tally.meaningful_runs);
     let seconds = seconds();
     let found = outcome.seed.and_then(|seed| shrink_seed(&hunt, seed));
     if args.json {
@@ -102,21 +107,21 @@ pub fn fuzz(args: &FuzzArgs) -> Result<ExitCode, BadInput> {
 }
 
 pub struct FuzzOutcome {
-    pub tally: Tally,
+    pub tally: FuzzStats,
     /// The smallest seed that violates a property.
     pub seed: Option<u64>,
 }
 
 /// Runs the seeds on `jobs` threads until one violates a property. All smaller seeds are run too, so the result is deterministic.
-pub fn run_seeds(hunt: &Hunt, from: u64, to: u64, jobs: u64, progress: &mut dyn FnMut(Sound)) -> FuzzOutcome {
-    let shared = Mutex::new(Seeds::new(from..to));
+pub fn run_seeds(hunt: &Hunt, from: u64, to: u64, jobs: u64, progress: &mut dyn FnMut(FuzzCheckpoint)) -> FuzzOutcome {
+    let shared = Mutex::new(SeedQueue::new(from..to));
     let locked = || shared.lock().unwrap_or_else(PoisonError::into_inner);
     std::thread::scope(|scope| {
         let work = || {
             loop {
                 let Some(seeds) = locked().take(1) else { break };
                 let (tried, tally) = hunt.count(seeds.start);
-                locked().tried(seeds, tally, tried.violation.is_some());
+                locked().record_batch(seeds, tally, tried.violation.is_some());
             }
         };
         let workers: Vec<_> = (0..jobs).map(|_| scope.spawn(work)).collect();
@@ -125,14 +130,14 @@ pub fn run_seeds(hunt: &Hunt, from: u64, to: u64, jobs: u64, progress: &mut dyn 
             std::thread::sleep(Duration::from_millis(2));
             if last_progress.elapsed() > Duration::from_millis(500) {
                 last_progress = Instant::now();
-                let checkpoint = locked().sound();
+                let checkpoint = locked().checkpoint();
                 progress(checkpoint);
             }
         }
     });
     let seeds = locked();
-    progress(seeds.sound());
-    FuzzOutcome { tally: seeds.tally().clone(), seed: seeds.answer() }
+    progress(seeds.checkpoint());
+    FuzzOutcome { tally: seeds.stats().clone(), seed: seeds.failing_seed() }
 }
 
 /// Shrinks the run of a seed to a minimal counterexample.

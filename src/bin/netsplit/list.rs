@@ -44,7 +44,7 @@ fn overview() -> String {
 }
 
 fn details(system: &dyn System) -> String {
-    let Vocabulary { commands, milestones, claims, .. } = system.vocabulary();
+    let Vocabulary { commands, milestones, properties: claims, .. } = system.vocabulary();
     let pairs =
         |pairs: Vec<(String, Text)>| pairs.into_iter().map(|(name, about)| vec![name, about.to_string()]).collect();
     let options = |options: &[OptionSpec]| {
@@ -82,7 +82,7 @@ fn as_json(systems: &[&dyn System]) -> String {
     let systems: Vec<_> = systems
         .iter()
         .map(|system| {
-            let Vocabulary { asks, milestones, claims, commands, .. } = system.vocabulary();
+            let Vocabulary { actions: asks, milestones, properties: claims, commands, .. } = system.vocabulary();
             json!({
                 "system": system.name(),
                 "title": system.title(),

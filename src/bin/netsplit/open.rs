@@ -8,7 +8,7 @@ use clap::Args;
 use engine::system;
 use netsplit::site_server::Site;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
-use worker_api::{LONGEST_SCRIPT, recorded, share};
+use worker_api::{MAX_SCRIPT_BYTES, recording_link, share};
 
 use crate::error::BadInput;
 use crate::run::{import_zoo_cfg, read_text};
@@ -78,7 +78,7 @@ fn url_suffix(target: &str, site: &mut Site) -> Result<String, BadInput> {
     if Path::new(target).is_file() {
         let mut bytes = std::fs::read(target).map_err(|error| BadInput::io("read", target, &error))?;
         // The page cannot read the dynamic file of a zoo.cfg, so it gets the generated script.
-        if bytes.len() <= LONGEST_SCRIPT
+        if bytes.len() <= MAX_SCRIPT_BYTES
             && let Ok(text) = read_text(target)
             && let Some(imported) = import_zoo_cfg(target, &text)?
         {
@@ -93,8 +93,8 @@ fn url_suffix(target: &str, site: &mut Site) -> Result<String, BadInput> {
         system::scenario(catalogue::find(name).map_err(bad)?, scenario).map_err(bad)?;
     } else if fragment.starts_with("v1.") {
         share::unpack(fragment).map_err(bad)?;
-    } else if recorded::is_recorded(fragment) {
-        recorded::unpack(fragment).map_err(bad)?;
+    } else if recording_link::is_recording_link(fragment) {
+        recording_link::unpack(fragment).map_err(bad)?;
     } else {
         let hint = "give a script, a recorded history, a link, or SYSTEM/SCENARIO as shown by `netsplit list SYSTEM`";
         return Err(BadInput::new(target, "no such file", hint));

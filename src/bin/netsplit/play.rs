@@ -33,7 +33,7 @@ pub fn play(PlayArgs { run, json }: &PlayArgs) -> Result<ExitCode, BadInput> {
             .into_iter()
             .filter_map(|claim| {
                 claim.violation.map(|violation| {
-                    json!({"property": claim.name, "at_ms": millis(violation.at.time.0), "says": violation.says})
+                    json!({"property": claim.name, "at_ms": millis(violation.at.time.0), "says": violation.message})
                 })
             })
             .collect();

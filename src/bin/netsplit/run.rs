@@ -8,7 +8,7 @@ use engine::play::{self, Played};
 use engine::script::Script;
 use engine::system::{self, Keep, Settings, System};
 use sim::Span;
-use worker_api::Problem;
+use worker_api::Diagnostic;
 
 use crate::error::BadInput;
 
@@ -104,7 +104,8 @@ pub fn read_input(argument: &str) -> Result<Input, BadInput> {
     let text = imported.as_ref().map_or(&text, |imported| &imported.cluster.script);
     let script = Script::parse(text).map_err(|problem| {
         let extension = Path::new(argument).extension().and_then(|extension| extension.to_str()).unwrap_or_default();
-        if UNSUPPORTED_CONFIGURATIONS.contains(&extension) && worker_api::naming::system_of(text).is_none() {
+        if UNSUPPORTED_CONFIGURATIONS.contains(&extension) && worker_api::system_name::find_system_line(text).is_none()
+        {
             let hint =
                 "of configuration files, only zoo.cfg can be played; `netsplit list SYSTEM` shows a script's options";
             return BadInput::new(argument, "this is neither a script nor a zoo.cfg", hint);
@@ -143,7 +144,7 @@ pub fn import_zoo_cfg(path: &str, text: &str) -> Result<Option<Imported>, BadInp
 
 /// Looks next to `zoo.cfg` first, because the path in it is usually that of another machine. ZooKeeper itself tries only the
 /// last candidate.
-fn find_dynamic_file(zoo_cfg: &Path, file: DynamicFile<'_>) -> Result<String, Problem> {
+fn find_dynamic_file(zoo_cfg: &Path, file: DynamicFile<'_>) -> Result<String, Diagnostic> {
     let written = PathBuf::from(file.path);
     let relative = written.is_relative().then(|| zoo_cfg.with_file_name(&written));
     let mut candidates = relative.into_iter().chain([zoo_cfg.with_file_name(file.name()), written]);

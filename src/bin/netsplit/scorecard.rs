@@ -84,7 +84,7 @@ pub fn scorecard(args: &ScorecardArgs) -> Result<ExitCode, BadInput> {
         let tally = outcome.tally;
         let line = format!(
             "\nWithout a seeded bug: {} runs ({} non-trivial) in {seconds:.0} s; {clean}.\n",
-            tally.runs, tally.counted
+            tally.runs, tally.meaningful_runs
         );
         text += &line;
         eprintln!("{}: {}", system.name(), line.trim());

@@ -6,7 +6,7 @@ use std::process::ExitCode;
 use clap::ValueEnum;
 use engine::system::Keep;
 use serde_json::{Map, Value, json};
-use worker_api::{Code, TraceLine};
+use worker_api::{TraceKind, TraceLine};
 
 use crate::error::BadInput;
 use crate::millis;
@@ -45,28 +45,28 @@ pub fn trace(run: &RunArgs, format: Format) -> Result<ExitCode, BadInput> {
     let mut clocks = VectorClocks::default();
     let mut write_event = |line: &TraceLine| match format {
         Format::Text => {
-            let TraceLine { number, cause, at, code, words, .. } = line;
-            let (time, word) = (at.time.to_string(), code.word());
+            let TraceLine { number, cause, at, kind: code, text: words, .. } = line;
+            let (time, word) = (at.time.to_string(), code.name());
             writeln!(out, "{number:>7} {cause:>7}  {time:<12}  {:<4} {word:<9} {words}", name(line))
         }
         Format::Json => {
             let event = json!({
                 "number": line.number, "cause": line.cause, "at_ms": millis(line.at.time.0), "node": name(line),
-                "event": line.code.word(), "says": line.words,
+                "event": line.kind.name(), "says": line.text,
             });
             writeln!(out, "{event}")
         }
         Format::Shiviz => {
             let clock = clocks.tick(line, &name(line));
-            writeln!(out, "{} {} {} {}", name(line), Value::Object(clock), line.code.word(), line.words)
+            writeln!(out, "{} {} {} {}", name(line), Value::Object(clock), line.kind.name(), line.text)
         }
-        Format::EtcdRaft if line.code == Code::Output && line.words.starts_with("{\"name\"") => {
+        Format::EtcdRaft if line.kind == TraceKind::Output && line.text.starts_with("{\"name\"") => {
             // Its validation script sorts lines as text, from the second colon on.
             let order = TIMESTAMP_BASE + u64::from(line.number);
             writeln!(
                 out,
                 "{{\"level\":\"debug\",\"ts\":{order},\"msg\":\"trace\",\"tag\":\"trace\",\"event\":{}}}",
-                line.words
+                line.text
             )
         }
         Format::EtcdRaft => Ok(()),

@@ -7,9 +7,9 @@ use engine::system::Keep;
 use lab::why;
 use serde_json::json;
 use sim::{OperationId, Span, Time};
+use worker_api::did_you_mean;
 use worker_api::frame::{Frame, Position};
-use worker_api::nearest;
-use worker_api::why::{Answer, Cause, Question};
+use worker_api::why::{Cause, Explanation, Question};
 
 use crate::error::BadInput;
 use crate::millis;
@@ -43,13 +43,13 @@ pub struct WhyArgs {
 pub fn why(args: &WhyArgs) -> Result<ExitCode, BadInput> {
     let (played, input) = args.run.play(Keep::default())?;
     let at = match &args.at {
-        Some(text) => Some(Position { time: Time::ZERO + duration("at", text)?, k: u32::MAX }),
+        Some(text) => Some(Position { time: Time::ZERO + duration("at", text)?, seq: u32::MAX }),
         None => input.script.playhead,
     };
     let question = question(args, &played.engine.frame())?;
     let progress = progress_bar(0, "re-runs");
     let answer = why::inquire(played, at, &question, &mut |answer| {
-        progress.set_length(answer.of.into());
+        progress.set_length(answer.total_runs.into());
         progress.set_position(answer.runs.into());
         true
     });
@@ -62,7 +62,7 @@ pub fn why(args: &WhyArgs) -> Result<ExitCode, BadInput> {
 fn question(args: &WhyArgs, frame: &Frame) -> Result<Question, BadInput> {
     let find = |flag: &str, name: &str| {
         let node = frame.nodes.iter().find(|node| node.name == name);
-        let hint = || nearest(name, frame.nodes.iter().map(|node| node.name.as_str()));
+        let hint = || did_you_mean(name, frame.nodes.iter().map(|node| node.name.as_str()));
         node.map(|node| node.id).ok_or_else(|| BadInput::new(format!("--{flag} {name}"), "unknown node", hint()))
     };
     if let Some(name) = &args.node {
@@ -72,7 +72,7 @@ fn question(args: &WhyArgs, frame: &Frame) -> Result<Question, BadInput> {
         let (name, number) = text.split_once('@').unwrap_or((text, ""));
         let client = find("operation", name)?;
         if number.is_empty() {
-            return Ok(Question::Last(client));
+            return Ok(Question::LastOperation(client));
         }
         let hint = "write c1 for its last operation, or c1@3 for its third";
         let number =
@@ -80,9 +80,9 @@ fn question(args: &WhyArgs, frame: &Frame) -> Result<Question, BadInput> {
         return Ok(Question::Operation(OperationId { client, number }));
     }
     Ok(match (&args.invariant, args.event) {
-        (Some(name), _) => Question::Claim(name.clone()),
+        (Some(name), _) => Question::Property(name.clone()),
         (None, Some(number)) => Question::Event(number),
-        (None, None) => Question::Anything,
+        (None, None) => Question::MostNotable,
     })
 }
 
@@ -91,9 +91,10 @@ fn cause_label(cause: &Cause) -> String {
     cause.at.map_or_else(|| cause.line.clone(), |at| format!("{} at {}", cause.line, Span(at.0)))
 }
 
-fn as_text(answer: &Answer) -> String {
-    let Answer { story, lacks, proofs, told_by, .. } = answer;
-    let mut text = format!("{}\n", answer.cause());
+fn as_text(answer: &Explanation) -> String {
+    let Explanation { narrative: story, blockers: lacks, counterfactuals: proofs, related_scenario: told_by, .. } =
+        answer;
+    let mut text = format!("{}\n", answer.summary());
     let mut section = |title: &str, lines: Vec<String>| {
         if !lines.is_empty() {
             text.push_str(&format!("\n{}\n", styled(HEADING, title)));
@@ -102,29 +103,31 @@ fn as_text(answer: &Answer) -> String {
     };
     section(
         "Unmet requirements",
-        lacks.iter().map(|lack| format!("{}, since {}", lack.says, Span(lack.since.0))).collect(),
+        lacks.iter().map(|lack| format!("{}, since {}", lack.description, Span(lack.since.0))).collect(),
     );
-    section("Timeline", story.iter().map(|event| format!("{:<10} {}", event.at.to_string(), event.words)).collect());
+    section("Timeline", story.iter().map(|event| format!("{:<10} {}", event.at.to_string(), event.text)).collect());
     let names = |causes: &[Cause]| causes.iter().map(cause_label).collect::<Vec<_>>().join(" and ");
-    let decisive = proofs.iter().filter(|proof| proof.decides);
-    section("Changed the outcome when removed (same seed)", decisive.map(|proof| proof.says.to_string()).collect());
-    let others = proofs.iter().filter(|proof| !proof.decides);
+    let decisive = proofs.iter().filter(|proof| proof.is_decisive);
+    section(
+        "Changed the outcome when removed (same seed)",
+        decisive.map(|proof| proof.description.to_string()).collect(),
+    );
+    let others = proofs.iter().filter(|proof| !proof.is_decisive);
     section("Did not change the outcome when removed", others.map(|proof| names(&proof.without)).collect());
     section("Related scenario", told_by.iter().map(|(name, title)| format!("{name}: {title}")).collect());
     text
 }
 
-fn as_json(answer: &Answer) -> String {
-    let cause =
-        |cause: &Cause| json!({"says": cause.words, "line": cause.line, "at_ms": cause.at.map(|at| millis(at.0))});
+fn as_json(answer: &Explanation) -> String {
+    let cause = |cause: &Cause| json!({"says": cause.description, "line": cause.line, "at_ms": cause.at.map(|at| millis(at.0))});
     let report = json!({
-        "cause": answer.cause(),
-        "missing": answer.lacks.iter().map(|lack| json!({"says": lack.says, "since_ms": millis(lack.since.0)})).collect::<Vec<_>>(),
-        "story": answer.story.iter().map(|event| json!({"at_ms": millis(event.at.0), "says": event.words})).collect::<Vec<_>>(),
-        "proofs": answer.proofs.iter().map(|proof| json!({
-            "without": proof.without.iter().map(cause).collect::<Vec<_>>(), "comes_to": proof.comes_to, "says": proof.says, "decides": proof.decides,
+        "cause": answer.summary(),
+        "missing": answer.blockers.iter().map(|lack| json!({"says": lack.description, "since_ms": millis(lack.since.0)})).collect::<Vec<_>>(),
+        "story": answer.narrative.iter().map(|event| json!({"at_ms": millis(event.at.0), "says": event.text})).collect::<Vec<_>>(),
+        "proofs": answer.counterfactuals.iter().map(|proof| json!({
+            "without": proof.without.iter().map(cause).collect::<Vec<_>>(), "comes_to": proof.outcome, "says": proof.description, "decides": proof.is_decisive,
         })).collect::<Vec<_>>(),
-        "scenario": answer.told_by.as_ref().map(|(name, _)| name),
+        "scenario": answer.related_scenario.as_ref().map(|(name, _)| name),
     });
     format!("{report}\n")
 }

@@ -52,7 +52,7 @@ impl<P: Describe> Run<P> {
                     if claim.expectation == Expectation::Always {
                         let at = self.position();
                         self.chronicle.verdicts[index].premises += 1;
-                        self.chronicle.verdicts[index].violation = Some(Violation { at, says: says.clone(), nodes });
+                        self.chronicle.verdicts[index].violation = Some(Violation { at, message: says.clone(), nodes });
                         self.chronicle.violated.get_or_insert(claim.name);
                         self.chronicle.mark(now, says, MarkKind::Violation);
                     }
@@ -120,7 +120,7 @@ impl<P: Describe> Run<P> {
     /// A claim by its name, as it is in this very state.
     pub(super) fn judge_now(&self, name: &str) -> Option<Promise> {
         let unless =
-            |broken: Option<Violation>| broken.map_or(Promise::Kept, |violation| Promise::Broken(violation.says));
+            |broken: Option<Violation>| broken.map_or(Promise::Kept, |violation| Promise::Broken(violation.message));
         if name == OWN_CODE {
             return Some(unless(self.chronicle.broken.clone()));
         }
@@ -134,7 +134,7 @@ impl<P: Describe> Run<P> {
         let index = P::properties().iter().position(|claim| claim.name == name)?;
         let claim = &P::properties()[index];
         if let Some(violation) = &self.chronicle.verdicts[index].violation {
-            return Some(Promise::Broken(violation.says.clone()));
+            return Some(Promise::Broken(violation.message.clone()));
         }
         if let Some(says) = self.own_over(claim.expectation) {
             return Some(Promise::Over(says));
@@ -161,7 +161,7 @@ impl<P: Describe> Run<P> {
         let found = self.watch.borrow_mut().contradiction(&self.chronicle.testimony, guarantee, checker);
         let Contradiction { at, says, client, process } = found?;
         let says = labelled(row_name(self.world.roster().name(client), process.as_deref()).into(), says);
-        Some(Violation { at, says, nodes: vec![client] })
+        Some(Violation { at, message: says, nodes: vec![client] })
     }
 
     /// The milestone that a condition names, and how often it must be reached. `leader elected` parses like `leader n1`.
@@ -228,15 +228,15 @@ impl<P: Describe> Run<P> {
                 let Ok(id) = self.find(client) else { return false };
                 let Some(last) = self.chronicle.operations.last(id) else { return *outcome == LastOutcome::Idle };
                 let fits = match outcome {
-                    LastOutcome::Done => last.outcome == Outcome::Done,
-                    LastOutcome::Refused => last.outcome == Outcome::Refused,
-                    LastOutcome::Unknown => last.outcome == Outcome::Unknown,
+                    LastOutcome::Done => last.outcome == Outcome::Ok,
+                    LastOutcome::Refused => last.outcome == Outcome::Failed,
+                    LastOutcome::Unknown => last.outcome == Outcome::Indeterminate,
                     LastOutcome::Pending => last.outcome == Outcome::Pending,
                     LastOutcome::Idle => last.outcome != Outcome::Pending,
                 };
                 let has_answer = |expected: &String| {
                     let is_expected = |answer: &str| is_same_answer(answer, expected);
-                    last.answer.as_ref().is_some_and(|answer| self.released.matches(answer, is_expected))
+                    last.result.as_ref().is_some_and(|answer| self.released.matches(answer, is_expected))
                 };
                 fits && answer.as_ref().is_none_or(has_answer)
             }

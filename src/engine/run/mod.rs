@@ -14,7 +14,7 @@ use text::Text;
 use worker_api::TraceLine;
 use worker_api::frame::{Frame, Position, Violation};
 use worker_api::why::Outage;
-use worker_api::{Arrival, Sentence};
+use worker_api::{ResourceArrival, Sentence};
 
 use crate::chronicle::{Chronicle, Counts, Tap};
 use crate::command::Command;
@@ -116,7 +116,7 @@ impl<P: Describe> Run<P> {
         }
         for node in std::mem::take(&mut self.chronicle.visited) {
             if let Some(stamp) = P::node_view(&self.world, node).resource_log.and_then(|mut strip| strip.writes.pop()) {
-                self.chronicle.arrivals.push(Arrival { at: now, node, stamp });
+                self.chronicle.arrivals.push(ResourceArrival { at: now, node, write: stamp });
             }
         }
         self.tell(now);
@@ -192,7 +192,7 @@ fn newest<T>(log: &ChunkedLog<T>) -> impl Iterator<Item = &T> {
 
 impl<P: Describe> Engine for Run<P> {
     fn position(&self) -> Position {
-        Position { time: self.world.now(), k: self.chronicle.k }
+        Position { time: self.world.now(), seq: self.chronicle.k }
     }
 
     fn events(&self) -> u64 {

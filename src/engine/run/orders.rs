@@ -5,7 +5,7 @@ use std::sync::Arc;
 use describe::Describe;
 use sim::{Action, CONTROL_PACKETS, Fault, Interrupt, LinkFaults, NoEffect, NodeId, PacketId, QueuedEvent, Span};
 use text::{Text, text};
-use worker_api::{MarkKind, closest, nearest};
+use worker_api::{MarkKind, closest, did_you_mean};
 
 use super::{Run, Workload};
 use crate::command::{Command, LinkPick, MessagePick, Pick};
@@ -312,7 +312,7 @@ impl<P: Describe> Run<P> {
             }
             Command::Say(text) => {
                 let now = self.world.now();
-                self.chronicle.mark(now, Text::key(text), MarkKind::Say);
+                self.chronicle.mark(now, Text::key(text), MarkKind::Caption);
                 Ok(())
             }
         }
@@ -473,6 +473,6 @@ pub(super) fn known<'a>(
     if names.iter().any(|known| known.eq_ignore_ascii_case(name)) {
         Ok(())
     } else {
-        Err((unknown(kind, name), nearest(name, names.into_iter())))
+        Err((unknown(kind, name), did_you_mean(name, names.into_iter())))
     }
 }

@@ -4,7 +4,7 @@ use describe::TimeSeries;
 use engine::Engine;
 use sim::Time;
 use text::Text;
-use worker_api::beside::{Account, SideAccount};
+use worker_api::comparison::{RunSummary, SideSummary};
 use worker_api::frame::Frame;
 
 use crate::comparison::ages::ages;
@@ -17,17 +17,17 @@ fn totals(course: &TimeSeries) -> Vec<(Text, u32)> {
 }
 
 /// None unless servers are split.
-fn sides(engine: &dyn Engine, frame: &Frame) -> Option<Vec<SideAccount>> {
-    let sides = &frame.readout.sides;
-    let told = sides.iter().map(|side| SideAccount {
+fn sides(engine: &dyn Engine, frame: &Frame) -> Option<Vec<SideSummary>> {
+    let sides = &frame.stats.sides;
+    let told = sides.iter().map(|side| SideSummary {
         members: side.members.iter().map(|id| engine.node_name(*id)).collect(),
-        operations: [side.answered, side.refused, side.unknown],
+        operations: [side.ok, side.failed, side.indeterminate],
     });
     (sides.len() > 1).then(|| told.collect())
 }
 
 /// A run counts anew when its network changes, so it is looked at just before each fault ended.
-fn healed_sides(run: &Run, engine: &dyn Engine) -> Option<Vec<SideAccount>> {
+fn healed_sides(run: &Run, engine: &dyn Engine) -> Option<Vec<SideSummary>> {
     let mut ends: Vec<Time> = engine.record().faults.iter().filter_map(|fault| fault.to).collect();
     ends.sort_unstable();
     let mut again = run.begin();
@@ -37,19 +37,19 @@ fn healed_sides(run: &Run, engine: &dyn Engine) -> Option<Vec<SideAccount>> {
     })
 }
 
-pub fn account(run: &Run, engine: &dyn Engine, frame: &Frame) -> Account {
+pub fn account(run: &Run, engine: &dyn Engine, frame: &Frame) -> RunSummary {
     let (system, ended) = (run.system, engine.completed());
-    let readout = &frame.readout;
-    let broken = frame.claims.iter().filter(|claim| claim.violation.is_some());
-    Account {
+    let readout = &frame.stats;
+    let broken = frame.properties.iter().filter(|claim| claim.violation.is_some());
+    RunSummary {
         system: system.name().to_owned(),
         title: system.title().into(),
         leaderless: readout.leaderless,
         operations: [ended.answered, ended.refused, ended.unknown],
         sides: sides(engine, frame).or_else(|| healed_sides(run, engine)).unwrap_or_default(),
-        lost: (readout.voters > 0).then_some((readout.lost, readout.kept + readout.lost)),
+        lost_writes: (readout.voters > 0).then_some((readout.lost_writes, readout.kept_writes + readout.lost_writes)),
         reads: ages(&engine.record().testimony.statement()),
-        calls: frame.courses.iter().flat_map(totals).collect(),
-        violated: broken.map(|claim| claim.says.clone()).collect(),
+        calls: frame.time_series.iter().flat_map(totals).collect(),
+        violated: broken.map(|claim| claim.description.clone()).collect(),
     }
 }

@@ -3,7 +3,7 @@
 use checkers::history::{EventNumber, Operation, Outcome};
 use checkers::value::Value;
 use engine::testimony::Statement;
-use worker_api::beside::Reads;
+use worker_api::comparison::ReadStaleness;
 
 /// The key and what was put or read there.
 fn under(value: &Value) -> Option<(&Value, &Value)> {
@@ -31,17 +31,17 @@ fn overtaken(read: &Operation, writes: &[&Operation]) -> Option<EventNumber> {
     later.filter(|at| *at <= read.called_at).min()
 }
 
-pub fn ages(statement: &Statement) -> Reads {
+pub fn ages(statement: &Statement) -> ReadStaleness {
     let Statement { history, times, .. } = statement;
     let named = |name: &'static str| history.operations.iter().filter(move |operation| *operation.function == *name);
     let writes: Vec<&Operation> = named("put").chain(named("delete")).collect();
-    let mut reads = Reads::default();
+    let mut reads = ReadStaleness::default();
     for read in named("get").filter(|read| answered(read).is_some()) {
-        reads.all += 1;
+        reads.total += 1;
         if let Some(since) = overtaken(read, &writes) {
             let age = times[read.called_at as usize].time.since(times[since as usize].time);
-            reads.old += 1;
-            reads.oldest = reads.oldest.max(age);
+            reads.stale += 1;
+            reads.max_staleness = reads.max_staleness.max(age);
         }
     }
     reads
@@ -76,9 +76,9 @@ mod tests {
     #[test]
     fn a_read_is_as_old_as_the_answer_to_what_took_its_place() {
         let old = [("put", "1", 0, Some(1)), ("put", "2", 2, Some(3)), ("get", "1", 8, Some(9))];
-        assert_eq!(ages(&statement(&old)), Reads { all: 1, old: 1, oldest: Span::seconds(5) });
+        assert_eq!(ages(&statement(&old)), ReadStaleness { total: 1, stale: 1, max_staleness: Span::seconds(5) });
         let nothing = [("put", "1", 0, Some(1)), ("get", "", 4, Some(5))];
-        assert_eq!(ages(&statement(&nothing)), Reads { all: 1, old: 1, oldest: Span::seconds(3) });
+        assert_eq!(ages(&statement(&nothing)), ReadStaleness { total: 1, stale: 1, max_staleness: Span::seconds(3) });
     }
 
     #[test]
@@ -88,7 +88,7 @@ mod tests {
         let newest = [("put", "1", 0, Some(1)), ("put", "2", 2, Some(3)), ("get", "2", 8, Some(9))];
         let again = [("put", "1", 0, Some(1)), ("put", "1", 2, Some(3)), ("get", "1", 8, Some(9))];
         for operations in [at_once, unanswered, newest, again] {
-            assert_eq!(ages(&statement(&operations)).old, 0, "{operations:?}");
+            assert_eq!(ages(&statement(&operations)).stale, 0, "{operations:?}");
         }
     }
 }

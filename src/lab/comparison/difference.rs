@@ -8,10 +8,10 @@ use describe::TimeSeries;
 use engine::Engine;
 use engine::system::Systems;
 use sim::{Span, Time};
-use worker_api::beside::{CallsParted, Difference, End, Happened, Parted};
+use worker_api::comparison::{CallDivergence, FirstDivergence, MilestoneEvent, OperationResult, RunDiff};
 use worker_api::frame::{Frame, Outcome};
-use worker_api::hearing::Told;
-use worker_api::{MarkKind, Problem};
+use worker_api::history::OperationView;
+use worker_api::{Diagnostic, MarkKind};
 
 use crate::comparison::account::account;
 use crate::comparison::run::Run;
@@ -23,24 +23,24 @@ const NOTICED_CALLS: u32 = 10;
 
 /// # Errors
 /// The first mistake in either script, with its place.
-pub fn differ(systems: Systems, scripts: &[String; 2], until: Time) -> Result<Difference, Problem> {
+pub fn differ(systems: Systems, scripts: &[String; 2], until: Time) -> Result<RunDiff, Diagnostic> {
     let runs = [Run::of(systems, &scripts[0])?, Run::of(systems, &scripts[1])?];
     let until = if until == Time::MAX { runs[0].end.max(runs[1].end) } else { until };
     let engines = [runs[0].at(until), runs[1].at(until)];
     let is_one_system = runs[0].system.name() == runs[1].system.name();
     let frames = engines.each_ref().map(|engine| engine.frame());
     let asked = [0, 1].map(|side| asked(engines[side].as_ref(), &frames[side], until));
-    Ok(Difference {
+    Ok(RunDiff {
         until,
-        parted: parted(&asked, is_one_system),
-        calls: calls(&frames, until),
-        happened: if is_one_system { happened(&engines) } else { None },
-        accounts: [0, 1].map(|side| account(&runs[side], engines[side].as_ref(), &frames[side])),
+        first_divergence: parted(&asked, is_one_system),
+        call_divergence: calls(&frames, until),
+        milestone_divergence: if is_one_system { happened(&engines) } else { None },
+        summaries: [0, 1].map(|side| account(&runs[side], engines[side].as_ref(), &frames[side])),
     })
 }
 
 struct Asked {
-    told: Told,
+    told: OperationView,
     took: Span,
     /// What came back as all systems say it, where they do.
     value: Option<String>,
@@ -49,15 +49,20 @@ struct Asked {
 }
 
 impl Asked {
-    fn end(&self) -> End {
-        let Told { outcome, answered, ended, called, .. } = &self.told;
-        End { at: ended.unwrap_or(*called).time, took: self.took, outcome: *outcome, answered: answered.clone() }
+    fn end(&self) -> OperationResult {
+        let OperationView { outcome, response: answered, completed_at: ended, invoked_at: called, .. } = &self.told;
+        OperationResult {
+            at: ended.unwrap_or(*called).time,
+            duration: self.took,
+            outcome: *outcome,
+            response: answered.clone(),
+        }
     }
 
     fn is_like(&self, other: &Asked, is_one_system: bool) -> bool {
         let is_same_answer = match (&self.value, &other.value) {
             (Some(one), Some(other)) => one == other,
-            _ if is_one_system => self.told.answered == other.told.answered,
+            _ if is_one_system => self.told.response == other.told.response,
             _ => self.named == other.named,
         };
         let is_open = [self, other].iter().any(|asked| asked.told.outcome == Outcome::Pending);
@@ -84,8 +89,8 @@ fn asked(engine: &dyn Engine, frame: &Frame, until: Time) -> Questions {
     let asked = hearing.operations.into_iter().zip(values).map(|(told, value)| {
         let row = told.row as usize;
         counts[row] += 1;
-        let took = told.ended.map_or(until, |ended| ended.time).since(told.called.time);
-        let words = told.answered.split(|letter: char| !letter.is_alphanumeric());
+        let took = told.completed_at.map_or(until, |ended| ended.time).since(told.invoked_at.time);
+        let words = told.response.split(|letter: char| !letter.is_alphanumeric());
         let named = words.filter_map(|word| names.get(word)).cloned().collect();
         ((hearing.rows[row].name.clone(), counts[row]), Asked { told, took, value, named })
     });
@@ -93,20 +98,20 @@ fn asked(engine: &dyn Engine, frame: &Frame, until: Time) -> Questions {
 }
 
 /// Of the questions that did not end alike, the one that ended first in either run.
-fn parted([left, right]: &[Questions; 2], is_one_system: bool) -> Option<Parted> {
+fn parted([left, right]: &[Questions; 2], is_one_system: bool) -> Option<FirstDivergence> {
     let twins =
         left.keys().chain(right.keys()).map(|question| (&question.0, [left.get(question), right.get(question)]));
     let differing =
         twins.filter(|(_, twins)| !matches!(twins, [Some(one), Some(other)] if one.is_like(other, is_one_system)));
-    let over = |asked: &&Asked| asked.told.called.time + asked.took;
+    let over = |asked: &&Asked| asked.told.invoked_at.time + asked.took;
     let (client, twins) = differing.min_by_key(|(_, twins)| twins.iter().flatten().map(over).min())?;
-    let asked = twins[0].or(twins[1])?.told.asked.clone();
-    Some(Parted { client: client.clone(), asked, ends: twins.map(|twin| twin.map(Asked::end)) })
+    let asked = twins[0].or(twins[1])?.told.request.clone();
+    Some(FirstDivergence { client: client.clone(), request: asked, results: twins.map(|twin| twin.map(Asked::end)) })
 }
 
 /// The first whole stretch in which both had calls, and one answered clearly fewer, or only one answered all.
-fn calls([left, right]: &[Frame; 2], until: Time) -> Option<CallsParted> {
-    let (left, right) = (left.courses.first()?, right.courses.first()?);
+fn calls([left, right]: &[Frame; 2], until: Time) -> Option<CallDivergence> {
+    let (left, right) = (left.time_series.first()?, right.time_series.first()?);
     let share = |course: &TimeSeries, at: Time| {
         let bar = course.buckets.get((at.0 / course.bucket_width.0) as usize)?;
         (bar.first()? * 100).checked_div(bar.iter().sum())
@@ -115,18 +120,18 @@ fn calls([left, right]: &[Frame; 2], until: Time) -> Option<CallsParted> {
     (0..until.0 / width).map(|place| Time(place * width)).find_map(|at| {
         let answered = [share(left, at)?, share(right, at)?];
         let noticed = if answered.contains(&100) { 1 } else { NOTICED_CALLS };
-        (answered[0].abs_diff(answered[1]) >= noticed).then_some(CallsParted { at, answered })
+        (answered[0].abs_diff(answered[1]) >= noticed).then_some(CallDivergence { at, success_percent: answered })
     })
 }
 
 /// What happened in one run and not in the other, or not in this order.
-fn happened(engines: &[Box<dyn Engine>; 2]) -> Option<[Option<Happened>; 2]> {
+fn happened(engines: &[Box<dyn Engine>; 2]) -> Option<[Option<MilestoneEvent>; 2]> {
     let milestones = engines.each_ref().map(|engine| {
         let marks = engine.record().marks.into_iter().filter(|mark| mark.kind == MarkKind::Milestone);
-        marks.map(|mark| Happened { at: mark.at.time, words: mark.words }).collect::<Vec<_>>()
+        marks.map(|mark| MilestoneEvent { at: mark.at.time, text: mark.text }).collect::<Vec<_>>()
     });
     let [left, right] = &milestones;
-    let words = |story: &[Happened], place: usize| story.get(place).map(|happened| happened.words.clone());
+    let words = |story: &[MilestoneEvent], place: usize| story.get(place).map(|happened| happened.text.clone());
     let place = (0..left.len().max(right.len())).find(|place| words(left, *place) != words(right, *place))?;
     Some([left.get(place).cloned(), right.get(place).cloned()])
 }

@@ -10,8 +10,8 @@ use engine::Engine;
 use engine::script::Script;
 use engine::system::System;
 use engine::testimony::Statement;
-use worker_api::Problem;
-use worker_api::beside::{Judged, Measured, Moments, Served};
+use worker_api::Diagnostic;
+use worker_api::comparison::{Availability, KeyPositions, LinearizabilityResult, StoreReport};
 use worker_api::frame::Position;
 
 use crate::comparison::ages::ages;
@@ -27,7 +27,7 @@ const EFFORT: u64 = 2_000_000;
 
 /// # Errors
 /// The store's options or words do not exist.
-pub fn measure(system: &'static dyn System, store: &StoreMode) -> Result<Measured, Problem> {
+pub fn measure(system: &'static dyn System, store: &StoreMode) -> Result<StoreReport, Diagnostic> {
     let partition = partition(system, store)?;
     let run = Run::with(system, partition.settings, &Script::parse(&partition.script)?)?;
     let mut ahead = run.begin();
@@ -46,24 +46,24 @@ pub fn measure(system: &'static dyn System, store: &StoreMode) -> Result<Measure
     let (lost, missed) = lost(&statement);
     let [larger, smaller] =
         [false, true].map(|is_smaller| served(&statement, |client| partition.smaller.contains(&client) == is_smaller));
-    Ok(Measured {
+    Ok(StoreReport {
         system: system.name().to_owned(),
         title: system.title().into(),
-        manner: store.description.into(),
+        mode: store.description.into(),
         sides: [larger.0, smaller.0],
-        judged,
-        lost,
+        linearizability: judged,
+        lost_writes: lost,
         reads: ages(&statement),
-        copies,
-        agreed,
+        distinct_replicas: copies,
+        convergence_time: agreed,
         latency: ["put", "get"].map(|function| latency(&statement, function)),
         script: partition.script,
-        moments: Moments {
+        positions: KeyPositions {
             sides: [larger.1, smaller.1],
-            judged: at,
-            lost: missed,
+            linearizability: at,
+            lost_write: missed,
             latency: Position::at(Time(TIMED * 1_000)),
-            agreed: Position::at(HEALED + agreed.unwrap_or_default()),
+            converged: Position::at(HEALED + agreed.unwrap_or_default()),
         },
     })
 }
@@ -74,9 +74,9 @@ fn copies(engine: &dyn Engine) -> usize {
 }
 
 /// While the partition lasted, by those on one side; and of writes and of reads the first that was not answered, or else the first.
-fn served(statement: &Statement, is_here: impl Fn(NodeId) -> bool) -> (Served, [Position; 2]) {
+fn served(statement: &Statement, is_here: impl Fn(NodeId) -> bool) -> (Availability, [Position; 2]) {
     let during = Time(ASKED_FROM * 1_000)..HEALED;
-    let mut served = Served::default();
+    let mut served = Availability::default();
     let mut moments = [[None; 2]; 2];
     for operation in &statement.history.operations {
         let called = statement.times[operation.called_at as usize];
@@ -115,7 +115,7 @@ fn client(operation: &Operation) -> Option<NodeId> {
 }
 
 /// Whether one order of all operations explains what clients saw, and from when on none does.
-fn judged(statement: &Statement, name: impl Fn(NodeId) -> String) -> (Judged, Position) {
+fn judged(statement: &Statement, name: impl Fn(NodeId) -> String) -> (LinearizabilityResult, Position) {
     let Statement { history, times, .. } = statement;
     let goes_on = &mut |tried| tried < EFFORT;
     let verdict =
@@ -124,7 +124,7 @@ fn judged(statement: &Statement, name: impl Fn(NodeId) -> String) -> (Judged, Po
     let illegal = verdict.violation.as_ref();
     let at = illegal.and_then(|illegal| times.get(illegal.prefix.saturating_sub(1) as usize)).copied();
     let against = illegal.map(|illegal| told(&history.operations[illegal.operation as usize], &name));
-    (Judged { ruling: verdict.verdict, against }, at.unwrap_or(Position::at(HEALED)))
+    (LinearizabilityResult { verdict: verdict.verdict, failing_operation: against }, at.unwrap_or(Position::at(HEALED)))
 }
 
 /// `c3: get x, 1`

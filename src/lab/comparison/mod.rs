@@ -13,22 +13,22 @@ mod run;
 pub use difference::differ;
 use engine::system::{System, Systems};
 pub use measure::measure;
-use worker_api::beside::{Finding, Question};
+use worker_api::comparison::{ComparisonReply, ComparisonRequest};
 
 /// All ways of all systems to keep data, in the order of the menu.
 pub fn stores(systems: Systems) -> impl Iterator<Item = (&'static dyn System, &'static describe::StoreMode)> {
     systems.iter().flat_map(|system| system.stores().iter().map(|store| (*system, store)))
 }
 
-pub fn answer(systems: Systems, question: &Question) -> Finding {
+pub fn answer(systems: Systems, question: &ComparisonRequest) -> ComparisonReply {
     let found = match question {
-        Question::Differ { scripts, until } => {
-            differ(systems, scripts, *until).map(|found| Finding::Difference(Box::new(found)))
+        ComparisonRequest::Diff { scripts, until } => {
+            differ(systems, scripts, *until).map(|found| ComparisonReply::Diff(Box::new(found)))
         }
-        Question::Measure { store } => {
+        ComparisonRequest::MeasureStore { store } => {
             let measured = stores(systems).nth(*store as usize).map(|(system, store)| measure(system, store));
-            measured.transpose().map(|found| Finding::Measured(found.map(Box::new)))
+            measured.transpose().map(|found| ComparisonReply::StoreReport(found.map(Box::new)))
         }
     };
-    found.unwrap_or_else(Finding::Nothing)
+    found.unwrap_or_else(ComparisonReply::Error)
 }

@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 use describe::{NodeId, NodeKind, StoreMode, Time};
 use engine::Engine;
 use engine::system::{self, Keep, Settings, System};
-use worker_api::Problem;
+use worker_api::Diagnostic;
 
 /// Even servers that bear ten seconds of silence have a leader by then. A client connects, and is then timed.
 const CONNECTS: u64 = 11_000;
@@ -36,7 +36,7 @@ pub struct Partition {
 
 /// # Errors
 /// An option that the store names does not exist.
-pub fn partition(system: &'static dyn System, store: &StoreMode) -> Result<Partition, Problem> {
+pub fn partition(system: &'static dyn System, store: &StoreMode) -> Result<Partition, Diagnostic> {
     let mut settings = Settings::defaults(system.options());
     for (name, value) in store.options {
         system::set_option(system, &mut settings, name, value)?;
@@ -107,7 +107,7 @@ fn sides(engine: &dyn Engine) -> (Vec<NodeId>, Vec<NodeId>) {
     let frame = engine.frame();
     let servers: Vec<NodeId> =
         frame.nodes.iter().filter(|node| node.kind == NodeKind::Server).map(|node| node.id).collect();
-    let leader = frame.readout.leader.unwrap_or(servers[0]);
+    let leader = frame.stats.leader.unwrap_or(servers[0]);
     let mut apart = vec![leader];
     apart.extend(servers.iter().cycle().skip_while(|id| **id != leader).skip(1).take(servers.len().div_ceil(2) - 2));
     let clients: Vec<NodeId> = clients(engine).collect();

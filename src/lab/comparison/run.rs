@@ -7,7 +7,7 @@ use engine::schedule::Schedule;
 use engine::script::Script;
 use engine::system::{self, Keep, Settings, System, Systems};
 use sim::Time;
-use worker_api::Problem;
+use worker_api::Diagnostic;
 
 /// What a script comes to, ready to be run.
 pub struct Run {
@@ -21,7 +21,7 @@ pub struct Run {
 impl Run {
     /// # Errors
     /// The script's first mistake, with its place.
-    pub fn of(systems: Systems, text: &str) -> Result<Run, Problem> {
+    pub fn of(systems: Systems, text: &str) -> Result<Run, Diagnostic> {
         let script = Script::parse(text)?;
         let (system, settings) = system::settings(systems, &script)?;
         Run::with(system, settings, &script)
@@ -29,7 +29,7 @@ impl Run {
 
     /// # Errors
     /// What the system does not understand, with its place.
-    pub fn with(system: &'static dyn System, settings: Settings, script: &Script) -> Result<Run, Problem> {
+    pub fn with(system: &'static dyn System, settings: Settings, script: &Script) -> Result<Run, Diagnostic> {
         let played = play::play_with(script, system, settings.clone(), Keep { nothing: true, ..Keep::default() })?;
         Ok(Run { system, settings, schedule: played.schedule, end: played.end.time })
     }

@@ -19,9 +19,9 @@ use engine::command::{Command, Pick};
 use engine::system::{self, Settings, System, Systems};
 use sim::rng::Rng;
 use sim::{Span, Time};
-use worker_api::Problem;
-use worker_api::hunting::Quarry;
-use worker_api::tally::{Runs, Tally};
+use worker_api::Diagnostic;
+use worker_api::fuzz::FuzzTarget;
+use worker_api::fuzz_stats::{CountsByName, FuzzStats};
 
 pub use plan::{Cue, Part, Plan, Tried, Violated};
 use stage::Stage;
@@ -42,13 +42,13 @@ const CALM: Span = Span::seconds(300);
 impl Hunt {
     /// # Errors
     /// A system, an option or a flaw that does not exist, or options that the product refuses.
-    pub fn of(systems: Systems, quarry: &Quarry) -> Result<Hunt, Problem> {
+    pub fn of(systems: Systems, quarry: &FuzzTarget) -> Result<Hunt, Diagnostic> {
         let system = system::find(systems, &quarry.system)?;
         let mut settings = Settings::defaults(system.options());
         for (name, value) in &quarry.options {
             system::set_option(system, &mut settings, name, value)?;
         }
-        for flaw in &quarry.flaws {
+        for flaw in &quarry.bugs {
             system::set_flaw(system, &mut settings, flaw, true)?;
         }
         system::validate(system, &settings)?;
@@ -81,20 +81,20 @@ impl Hunt {
     }
 
     /// Runs a seed and counts it.
-    pub fn count(&self, seed: u64) -> (Tried, Tally) {
+    pub fn count(&self, seed: u64) -> (Tried, FuzzStats) {
         let plan = self.plan(seed);
         let tried = plan.run(self.system);
         let harm = plan.cues.iter().zip(&tried.effective).filter(|(cue, done)| **done && cue.part == Part::Harm);
-        let mut faults = Runs::new();
+        let mut faults = CountsByName::new();
         for (cue, _) in harm {
             *faults.entry(cue.command.fault_name().to_owned()).or_default() += 1;
         }
         let named = |name: &&'static str, so: bool| ((*name).to_owned(), u64::from(so));
         let milestones = self.system.milestones();
         let messages = self.system.messages().iter().zip(0..);
-        let tally = Tally {
+        let tally = FuzzStats {
             runs: 1,
-            counted: u64::from(tried.counts),
+            meaningful_runs: u64::from(tried.counts),
             events: tried.events,
             faults,
             milestones: milestones.iter().map(|name| named(name, tried.reached.count(name) > 0)).collect(),

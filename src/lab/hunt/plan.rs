@@ -7,7 +7,7 @@ use engine::system::{Keep, System};
 use engine::{Claim, Engine, Reached};
 use sim::{Expectation, Settings, Span, Time};
 use text::Text;
-use worker_api::Code;
+use worker_api::TraceKind;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Plan {
@@ -126,7 +126,7 @@ impl Plan {
             });
             let cues = before.count();
             tried.violation =
-                Some(Violated { property, says: violation.says, expectation: Expectation::Always, at, cues });
+                Some(Violated { property, says: violation.message, expectation: Expectation::Always, at, cues });
             return tried.with_events(engine.as_ref());
         }
         tried.counts = harmed && self.heals && engine.answered() > answered;
@@ -148,7 +148,7 @@ impl Tried {
         self.events = engine.events();
         self.reached = engine.reached();
         let entries = engine.segment().iter().map(|(_, entry)| entry);
-        self.handled = entries.filter(|entry| entry.code == Code::Deliver).map(|entry| entry.kind).collect();
+        self.handled = entries.filter(|entry| entry.code == TraceKind::Deliver).map(|entry| entry.kind).collect();
         self
     }
 
@@ -156,7 +156,7 @@ impl Tried {
         let found = engine.claims().into_iter().find(|claim| Some(claim.name) == engine.violated());
         self.violation = found.and_then(|Claim { name: property, expectation, violation, .. }| {
             let violation = violation?;
-            Some(Violated { property, says: violation.says, expectation, at: violation.at.time, cues })
+            Some(Violated { property, says: violation.message, expectation, at: violation.at.time, cues })
         });
         self.with_events(engine)
     }

@@ -24,7 +24,7 @@ impl Stage {
         let (clients, servers): (Vec<_>, Vec<_>) = frame.nodes.iter().partition(|node| node.kind == NodeKind::Client);
         let orders = servers.iter().flat_map(|node| {
             let own = |line: &String| line.strip_prefix(&format!("{} ", node.name)).map(str::to_owned);
-            node.verbs.iter().filter_map(move |verb| Some((pick(&node.name), own(&verb.line)?)))
+            node.actions.iter().filter_map(move |verb| Some((pick(&node.name), own(&verb.command)?)))
         });
         let named = |nodes: &[&NodeFrame]| nodes.iter().map(|node| (node.id, pick(&node.name))).collect();
         Stage {

@@ -12,7 +12,7 @@ impl OpenRun {
     pub(super) fn script_text(&mut self, playhead: Option<Position>, selection: Option<&str>) -> String {
         let mut text = self.branch().script(self.system);
         if let Some(at) = playhead {
-            text.push_str(&format!("playhead {}\n", at.words()));
+            text.push_str(&format!("playhead {}\n", at.to_script()));
             if let Some(selection) = selection.filter(|selection| !selection.trim().is_empty()) {
                 text.push_str(&format!("select {}\n", selection.replace('\n', " ")));
             }
@@ -56,7 +56,7 @@ fn digests(timeline: &mut Timeline, playhead: Position, count: usize) -> Vec<(u1
     let step = playhead.time.0 / count as u64;
     (0..count as u64)
         .map(|index| {
-            timeline.seek(Position { time: Time(step * index), k: u32::MAX }, SEEK_BUDGET);
+            timeline.seek(Position { time: Time(step * index), seq: u32::MAX }, SEEK_BUDGET);
             (timeline.engine().fingerprint() as u16, timeline.engine().violated().is_some())
         })
         .collect()

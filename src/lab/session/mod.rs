@@ -17,8 +17,11 @@ use engine::{Engine, Reached};
 use sim::{Span, Time};
 use text::{Text, text};
 use worker_api::frame::Position;
-use worker_api::news::news;
-use worker_api::{Change, Comparison, LONGEST_NAME, Pace, Problem, Reply, Request, Source, TracePart, share};
+use worker_api::mark_dedup::is_first_occurrence;
+use worker_api::{
+    BranchComparison, Diagnostic, MAX_BRANCH_NAME_CHARS, Pace, Reply, Request, RunSource, ScheduleEdit, TraceChunk,
+    share,
+};
 
 use crate::branch::{Branch, Written};
 use crate::compare::compare;
@@ -104,33 +107,33 @@ impl Session {
     pub fn answer(&mut self, request: Request) -> Reply {
         match self.try_answer(request) {
             Ok(reply) => reply,
-            Err(problem) => Reply::Refused(problem),
+            Err(problem) => Reply::Error(problem),
         }
     }
 
-    fn try_answer(&mut self, request: Request) -> Result<Reply, Problem> {
+    fn try_answer(&mut self, request: Request) -> Result<Reply, Diagnostic> {
         match request {
-            Request::Open { source: Source::Found { text, words } } => {
+            Request::Open { source: RunSource::Counterexample { text, label: words } } => {
                 let script = Script::parse(&text)?;
                 match &mut self.open {
                     Some(open) if open.system.name() == script.system.text => {
                         open.take_in(self.systems, script, words, Position::default(), BEFORE_IT_BREAKS)?;
                     }
                     _ => {
-                        let opened = OpenRun::new(self.systems, Source::Script { text }, self.revision + 1)?;
+                        let opened = OpenRun::new(self.systems, RunSource::Script { text }, self.revision + 1)?;
                         self.open.insert(opened).notice.get_or_insert_with(|| BEFORE_IT_BREAKS.into());
                     }
                 }
             }
             // Nothing is thrown away for a script that was changed.
-            Request::Open { source: Source::Script { text } } => {
+            Request::Open { source: RunSource::Script { text } } => {
                 let script = Script::parse(&text)?;
                 match &mut self.open {
                     Some(open) if open.system.name() == script.system.text => {
                         let here = open.timeline.position();
                         open.take_in(self.systems, script, text!("edited script"), here, BESIDE_THE_OLD)?;
                     }
-                    _ => self.open = Some(OpenRun::new(self.systems, Source::Script { text }, self.revision + 1)?),
+                    _ => self.open = Some(OpenRun::new(self.systems, RunSource::Script { text }, self.revision + 1)?),
                 }
             }
             Request::Open { source } => {
@@ -138,13 +141,13 @@ impl Session {
                 self.open = Some(opened);
             }
             other => {
-                let open = self.open.as_mut().ok_or_else(|| Problem::new("no run is open", "choose a scenario"))?;
+                let open = self.open.as_mut().ok_or_else(|| Diagnostic::new("no run is open", "choose a scenario"))?;
                 if let Some(reply) = open.answer(other)? {
                     return Ok(reply);
                 }
             }
         }
-        let open = self.open.as_mut().ok_or_else(|| Problem::new("no run is open", "choose a scenario"))?;
+        let open = self.open.as_mut().ok_or_else(|| Diagnostic::new("no run is open", "choose a scenario"))?;
         self.revision = open.revision;
         Ok(Reply::View(Box::new(open.view())))
     }
@@ -176,14 +179,14 @@ fn on_new_branch(done: &Text) -> Text {
 }
 
 impl OpenRun {
-    fn new(systems: Systems, source: Source, revision: u32) -> Result<OpenRun, Problem> {
+    fn new(systems: Systems, source: RunSource, revision: u32) -> Result<OpenRun, Diagnostic> {
         let (text, scenario, resume) = match source {
-            Source::Scenario { system, name } => {
+            RunSource::Scenario { system, name } => {
                 (system::scenario(system::find(systems, &system)?, &name)?.to_owned(), name, None)
             }
-            Source::Script { text } | Source::Found { text, .. } => (text, String::new(), None),
-            Source::Link { fragment } => (share::unpack(&fragment)?, String::new(), None),
-            Source::Resume { text, at } => (text, String::new(), Some(at)),
+            RunSource::Script { text } | RunSource::Counterexample { text, .. } => (text, String::new(), None),
+            RunSource::Link { fragment } => (share::unpack(&fragment)?, String::new(), None),
+            RunSource::Resume { text, at } => (text, String::new(), Some(at)),
         };
         let script = Script::parse(&text)?;
         let played = play::play(systems, &script, Keep::default())?;
@@ -218,7 +221,7 @@ impl OpenRun {
     }
 
     /// Answers what is not a view, and otherwise changes what the view shows.
-    fn answer(&mut self, request: Request) -> Result<Option<Reply>, Problem> {
+    fn answer(&mut self, request: Request) -> Result<Option<Reply>, Diagnostic> {
         match request {
             Request::Script => return Ok(Some(Reply::Script { text: self.branch().as_written(self.system) })),
             Request::Transcript => {
@@ -232,13 +235,13 @@ impl OpenRun {
                 return Ok(Some(Reply::Link { script: text }));
             }
             Request::Trace { after } => return Ok(Some(Reply::Trace(self.read(after)))),
-            Request::Sample { until } => return Ok(Some(self.sample(until)?)),
-            Request::Prospects => return Ok(Some(self.prospects())),
-            Request::Hear => return Ok(Some(self.hear())),
-            Request::Compare { left, right } => return Ok(Some(self.compare(left, right)?)),
-            Request::Until { condition } => return self.look_for(condition).map(|()| None),
+            Request::SampleSeeds { until } => return Ok(Some(self.sample(until)?)),
+            Request::WhatIfs => return Ok(Some(self.prospects())),
+            Request::History => return Ok(Some(self.hear())),
+            Request::CompareBranches { left, right } => return Ok(Some(self.compare(left, right)?)),
+            Request::RunUntil { condition } => return self.look_for(condition).map(|()| None),
             Request::Advance { to } => {
-                let to = Position { time: to, k: u32::MAX };
+                let to = Position { time: to, seq: u32::MAX };
                 if to > self.timeline.position() {
                     self.timeline.seek(to, ADVANCE_BUDGET);
                 }
@@ -257,21 +260,21 @@ impl OpenRun {
                 self.timeline.seek_thing(target);
                 self.moved();
             }
-            Request::StepMark { ahead } => self.step_mark(ahead),
-            Request::StepBeat { ahead } => self.step_beat(ahead),
-            Request::Act { at, line } => self.act(at, &line)?,
+            Request::StepMark { forward: ahead } => self.step_mark(ahead),
+            Request::StepBurst { forward: ahead } => self.step_beat(ahead),
+            Request::Execute { at, line } => self.act(at, &line)?,
             Request::Edit { changes } => self.edit(&changes)?,
-            Request::Set { line, again } => self.set(&line, again)?,
-            Request::Switch { branch } => self.switch(branch)?,
-            Request::Name { branch, name } => self.name(branch, &name)?,
+            Request::Configure { line, amend: again } => self.set(&line, again)?,
+            Request::SwitchBranch { branch } => self.switch(branch)?,
+            Request::RenameBranch { branch, name } => self.name(branch, &name)?,
             Request::Undo => self.undo()?,
             // Not asked of a run.
             Request::Open { .. }
-            | Request::Try { .. }
+            | Request::Fuzz { .. }
             | Request::Shrink { .. }
             | Request::Why { .. }
-            | Request::Judge { .. }
-            | Request::Beside { .. }
+            | Request::CheckRecording { .. }
+            | Request::CompareRuns { .. }
             | Request::File { .. } => {}
         }
         Ok(None)
@@ -285,8 +288,8 @@ impl OpenRun {
         &self.branches[self.current as usize]
     }
 
-    fn find(&self, branch: u32) -> Result<&Branch, Problem> {
-        let none = || Problem::new("unknown branch", "choose a branch from the list");
+    fn find(&self, branch: u32) -> Result<&Branch, Diagnostic> {
+        let none = || Diagnostic::new("unknown branch", "choose a branch from the list");
         self.branches.get(branch as usize).ok_or_else(none)
     }
 
@@ -300,7 +303,7 @@ impl OpenRun {
     fn step_mark(&mut self, ahead: bool) {
         let here = self.timeline.position();
         let marks = &self.branch().record.marks;
-        let mut new = marks.iter().zip(news(marks)).filter(|(_, new)| *new).map(|(mark, _)| mark.at);
+        let mut new = marks.iter().zip(is_first_occurrence(marks)).filter(|(_, new)| *new).map(|(mark, _)| mark.at);
         let target = if ahead {
             new.find(|at| *at > here)
         } else {
@@ -326,7 +329,7 @@ impl OpenRun {
             for _ in 0..STRETCHES_OF_A_STEP {
                 let pace = self.pace_here();
                 self.timeline.seek(Position::at(pace.until), SEEK_BUDGET);
-                if self.timeline.upcoming().is_none() || self.pace_here().beat {
+                if self.timeline.upcoming().is_none() || self.pace_here().is_burst {
                     break;
                 }
             }
@@ -362,13 +365,13 @@ impl OpenRun {
     }
 
     /// Runs on until a condition holds, or `violation`: until another claim is broken.
-    fn look_for(&mut self, condition: String) -> Result<(), Problem> {
+    fn look_for(&mut self, condition: String) -> Result<(), Diagnostic> {
         let wanted = match condition.as_str() {
             "violation" => None,
             text => {
                 let wanted = Condition::read(text).map_err(|wrong| wrong.at_line(0))?;
                 let checked = self.timeline.engine().check_condition(&wanted);
-                checked.map_err(|(message, hint)| Problem { line: 0, column: 1, message, hint })?;
+                checked.map_err(|(message, hint)| Diagnostic { line: 0, column: 1, message, hint })?;
                 Some(wanted)
             }
         };
@@ -413,7 +416,7 @@ impl OpenRun {
     }
 
     /// The trace behind an entry.
-    fn read(&mut self, after: u32) -> TracePart {
+    fn read(&mut self, after: u32) -> TraceChunk {
         let until = self.branch().told.time;
         let begun = self.reader.take().filter(|(of, reader)| *of == self.revision && reader.told() == after);
         let mut reader = match begun {
@@ -423,21 +426,21 @@ impl OpenRun {
         let (entries, more) = reader.read(until);
         self.reader = Some((self.revision, reader));
         let messages = self.timeline.engine().messages().iter().map(|name| (*name).to_owned()).collect();
-        TracePart { revision: self.revision, entries, more, messages }
+        TraceChunk { revision: self.revision, entries, has_more: more, message_names: messages }
     }
 
     fn prospects(&self) -> Reply {
-        Reply::Prospects(prospects(self.timeline.engine()))
+        Reply::WhatIfs(prospects(self.timeline.engine()))
     }
 
     fn hear(&self) -> Reply {
         let record = &self.branch().record;
         let name = |client| self.timeline.engine().node_name(client);
         let hearing = Box::new(record.testimony.hearing(record.guarantee.as_ref().zip(record.checker), name));
-        Reply::Hearing { revision: self.revision, hearing }
+        Reply::History { revision: self.revision, history: hearing }
     }
 
-    fn sample(&mut self, until: Time) -> Result<Reply, Problem> {
+    fn sample(&mut self, until: Time) -> Result<Reply, Diagnostic> {
         let begun = self.sample.take().filter(|(of, to, _)| (*of, *to) == (self.revision, until));
         let mut sample = match begun {
             Some((_, _, sample)) => sample,
@@ -446,11 +449,11 @@ impl OpenRun {
             }
         };
         let outcomes = sample.go_on();
-        self.sample = (outcomes.done < outcomes.seeds).then_some((self.revision, until, sample));
-        Ok(Reply::Outcomes(outcomes))
+        self.sample = (outcomes.completed < outcomes.total).then_some((self.revision, until, sample));
+        Ok(Reply::SeedOutcomes(outcomes))
     }
 
-    fn compare(&self, left: u32, right: u32) -> Result<Reply, Problem> {
+    fn compare(&self, left: u32, right: u32) -> Result<Reply, Diagnostic> {
         let (left, right) = (self.find(left)?, self.find(right)?);
         let until = left.told.time.max(left.end).min(right.told.time.max(right.end));
         let begin = |side: usize, trace: bool| {
@@ -458,7 +461,7 @@ impl OpenRun {
             Timeline::new(self.start(branch, trace), branch.schedule.clone()).look_ahead()
         };
         let scripts = [left, right].map(|branch| branch.as_written(self.system));
-        Ok(Reply::Comparison(Box::new(Comparison { scripts, ..compare(&begin, until) })))
+        Ok(Reply::BranchComparison(Box::new(BranchComparison { scripts, ..compare(&begin, until) })))
     }
 
     /// A branch's run at its very beginning.
@@ -466,16 +469,16 @@ impl OpenRun {
         self.system.start(&branch.settings, Keep { trace, ..Keep::default() })
     }
 
-    fn parse(&self, line: &str) -> Result<Command, Problem> {
+    fn parse(&self, line: &str) -> Result<Command, Diagnostic> {
         let mut words = Line::new(line);
         let command = Command::parse(&mut words).map_err(|wrong| wrong.at_line(0))?;
         let checked = self.timeline.engine().check(&command);
-        checked.map_err(|(message, hint)| Problem { line: 0, column: 1, message, hint })?;
+        checked.map_err(|(message, hint)| Diagnostic { line: 0, column: 1, message, hint })?;
         Ok(command)
     }
 
     /// A person acts at the instant that they saw; what one gesture says in several lines is one act.
-    fn act(&mut self, at: Position, lines: &str) -> Result<(), Problem> {
+    fn act(&mut self, at: Position, lines: &str) -> Result<(), Diagnostic> {
         let commands = lines.split('\n').map(|line| self.parse(line)).collect::<Result<Vec<_>, _>>()?;
         let mut schedule = self.timeline.schedule().clone();
         let is_note = commands.iter().all(|command| matches!(command, Command::Say(_)));
@@ -516,8 +519,8 @@ impl OpenRun {
     }
 
     /// Changes entries of the schedule; the run is told again as far as it was known.
-    fn edit(&mut self, changes: &[Change]) -> Result<(), Problem> {
-        let gone = || Problem::new("that script line no longer exists", "check the current script");
+    fn edit(&mut self, changes: &[ScheduleEdit]) -> Result<(), Diagnostic> {
+        let gone = || Diagnostic::new("that script line no longer exists", "check the current script");
         let mut entries: Vec<Option<Entry>> = self.timeline.schedule().iter().cloned().map(Some).collect();
         let mut take = |place: u32| entries.get_mut(place as usize).and_then(Option::take).ok_or_else(gone);
         let (mut added, mut words) = (Vec::new(), Vec::new());
@@ -528,18 +531,18 @@ impl OpenRun {
         let mut touched = |at: Position| from = Some(from.map_or(at, |from| from.min(at)));
         for change in changes {
             match change {
-                Change::Remove { entry } => {
+                ScheduleEdit::Remove { entry } => {
                     let Entry { at, command } = take(*entry)?;
                     touched(at);
                     words.push(text!("without `{line}`", line = Text::verbatim(command.to_string())));
                 }
-                Change::Move { entry, to } => {
+                ScheduleEdit::Move { entry, to } => {
                     let Entry { at, command } = take(*entry)?;
                     touched(at);
                     words.push(timed(&command, to));
                     added.push(Entry { at: Position::at(*to), command });
                 }
-                Change::Insert { at, line } => {
+                ScheduleEdit::Insert { at, line } => {
                     let command = self.parse(line)?;
                     words.push(timed(&command, at));
                     added.push(Entry { at: Position::at(*at), command });
@@ -549,7 +552,7 @@ impl OpenRun {
         for entry in &added {
             touched(entry.at);
         }
-        let from = from.ok_or_else(|| Problem::new("no changes given", "choose a script line"))?;
+        let from = from.ok_or_else(|| Diagnostic::new("no changes given", "choose a script line"))?;
         let mut schedule = Schedule::default();
         for entry in entries.into_iter().flatten().chain(added.iter().cloned()) {
             schedule.insert(entry);
@@ -605,7 +608,7 @@ impl OpenRun {
 
     /// Changes an option, a flaw or the seed: the same schedule under other conditions. What is set `again` changes the branch
     /// that was made for it, as long as nothing was done in it.
-    fn set(&mut self, lines: &str, again: bool) -> Result<(), Problem> {
+    fn set(&mut self, lines: &str, again: bool) -> Result<(), Diagnostic> {
         let mut settings = self.branch().settings.clone();
         for line in lines.lines() {
             system::change(self.system, &mut settings, line)?;
@@ -638,7 +641,7 @@ impl OpenRun {
         words: Text,
         otherwise: Position,
         notice: &'static str,
-    ) -> Result<(), Problem> {
+    ) -> Result<(), Diagnostic> {
         let played = play::play(systems, &script, Keep::default())?;
         let failure = failure(&played);
         let to = script.playhead.unwrap_or(otherwise.min(played.end));
@@ -660,7 +663,7 @@ impl OpenRun {
         Ok(())
     }
 
-    fn switch(&mut self, branch: u32) -> Result<(), Problem> {
+    fn switch(&mut self, branch: u32) -> Result<(), Diagnostic> {
         self.find(branch)?;
         let seen = self.timeline.position();
         self.reopen(branch, seen);
@@ -668,16 +671,16 @@ impl OpenRun {
     }
 
     /// One line, since it is the title of the branch's script.
-    fn name(&mut self, branch: u32, name: &str) -> Result<(), Problem> {
+    fn name(&mut self, branch: u32, name: &str) -> Result<(), Diagnostic> {
         self.find(branch)?;
         let line: Vec<&str> = name.split_whitespace().collect();
-        self.branches[branch as usize].name = line.join(" ").chars().take(LONGEST_NAME).collect();
+        self.branches[branch as usize].name = line.join(" ").chars().take(MAX_BRANCH_NAME_CHARS).collect();
         self.notice = None;
         Ok(())
     }
 
-    fn undo(&mut self) -> Result<(), Problem> {
-        let undo = self.undo.pop().ok_or_else(|| Problem::new("nothing to undo", "make a change first"))?;
+    fn undo(&mut self) -> Result<(), Diagnostic> {
+        let undo = self.undo.pop().ok_or_else(|| Diagnostic::new("nothing to undo", "make a change first"))?;
         let branch = &mut self.branches[undo.branch as usize];
         if branch.schedule != undo.schedule {
             branch.schedule = undo.schedule;

@@ -5,7 +5,8 @@ use engine::schedule::Entry;
 use sim::{NETWORK_OPTIONS, OptionRange, OptionSpec, Time};
 use text::{Text, text};
 use worker_api::{
-    BranchView, EntryView, FaultBar, FlawView, MarkKind, OptionView, RunCard, Stretch, TimelineView, View,
+    BranchView, FaultBar, MarkKind, OptionView, PaceSegment, RunInfo, ScheduleEntryView, SeededBugView, TimelineView,
+    View,
 };
 
 use super::OpenRun;
@@ -30,7 +31,7 @@ impl OpenRun {
         for (name, violation) in &self.branch().unfulfilled {
             // Beyond the script's end it may have come right.
             let lasts = || matches!(engine.judge(name), Some(engine::Promise::Broken(_)));
-            if let Some(claim) = frame.claims.iter_mut().find(|claim| claim.name == *name)
+            if let Some(claim) = frame.properties.iter_mut().find(|claim| claim.name == *name)
                 && violation.at.time <= here
                 && lasts()
             {
@@ -45,12 +46,12 @@ impl OpenRun {
             notice: self.notice.clone(),
             narration: self.timeline.engine().narration(SENTENCES),
             schedule: self.schedule_view(),
-            looking: self.looking.is_some(),
+            is_seeking_condition: self.looking.is_some(),
             undo: self.undo.last().map(|undo| undo.done.clone()),
         }
     }
 
-    fn run_card(&self) -> RunCard {
+    fn run_card(&self) -> RunInfo {
         let (system, settings) = (self.system, &self.branch().settings);
         let sizes = engine::system::sizes(system);
         let option = |(place, spec): (usize, &OptionSpec)| OptionView {
@@ -67,21 +68,21 @@ impl OpenRun {
             range: spec.range.description(),
             is_size: place < sizes,
         };
-        RunCard {
+        RunInfo {
             system: system.name().to_owned(),
             title: system.title().into(),
             scenario: self.scenario.clone(),
             caption: self.branch().caption(),
             seed: settings.seed,
             options: system.options().iter().chain(NETWORK_OPTIONS).enumerate().map(option).collect(),
-            flaws: system
+            bugs: system
                 .flaws()
                 .iter()
-                .map(|flaw| FlawView {
+                .map(|flaw| SeededBugView {
                     name: flaw.name.to_owned(),
                     title: flaw.title.into(),
                     violates: flaw.violates.to_owned(),
-                    on: settings.has_bug(flaw.name),
+                    is_enabled: settings.has_bug(flaw.name),
                 })
                 .collect(),
             workloads: system.workloads().iter().map(|(name, does)| ((*name).to_owned(), (*does).into())).collect(),
@@ -101,7 +102,7 @@ impl OpenRun {
         }
         faults.sort_by_key(|bar| bar.from);
         let mut marks = record.marks[newest(record.marks.len())..].to_vec();
-        marks.iter_mut().filter(|mark| mark.kind == MarkKind::Fault).for_each(|mark| mark.words = deed(&mark.words));
+        marks.iter_mut().filter(|mark| mark.kind == MarkKind::Fault).for_each(|mark| mark.text = deed(&mark.text));
         let mut tenures = record.tenures[newest(record.tenures.len())..].to_vec();
         tenures.sort_by_key(|bar| bar.from);
         TimelineView {
@@ -109,7 +110,7 @@ impl OpenRun {
             marks,
             faults,
             leaders: record.leaders[newest(record.leaders.len())..].to_vec(),
-            tenures,
+            intervals: tenures,
             arrivals: record.arrivals[newest(record.arrivals.len())..].to_vec(),
             writes: record.writes[newest(record.writes.len())..].to_vec(),
             branches: self
@@ -118,7 +119,7 @@ impl OpenRun {
                 .map(|branch| BranchView {
                     id: branch.id,
                     parent: branch.parent,
-                    words: branch.words.clone(),
+                    label: branch.words.clone(),
                     name: branch.name.clone(),
                     at: branch.at.time,
                     end: branch.end.max(branch.known.time),
@@ -126,10 +127,10 @@ impl OpenRun {
                 .collect(),
             branch: self.current,
             violations: record.violations.clone(),
-            heard: record.testimony.length(),
-            story: thinned(record.story.stretches(branch.told.time)),
+            history_len: record.testimony.length(),
+            pacing: thinned(record.story.stretches(branch.told.time)),
             revision: self.revision,
-            kept: self.kept,
+            unchanged_until: self.kept,
         }
     }
 
@@ -146,10 +147,10 @@ impl OpenRun {
         }
     }
 
-    fn schedule_view(&self) -> Vec<EntryView> {
+    fn schedule_view(&self) -> Vec<ScheduleEntryView> {
         let entries = self.timeline.schedule().iter().enumerate();
         entries
-            .map(|(place, entry)| EntryView {
+            .map(|(place, entry)| ScheduleEntryView {
                 at: entry.at,
                 line: entry.command.to_string(),
                 no_effect: self.timeline.ineffective(place as u32).cloned(),
@@ -168,15 +169,15 @@ fn choice_label(choice: &str) -> Text {
 }
 
 /// A long story, with what would be too small to see joined to its neighbours.
-fn thinned(stretches: Vec<Stretch>) -> Vec<Stretch> {
+fn thinned(stretches: Vec<PaceSegment>) -> Vec<PaceSegment> {
     let whole: u64 = stretches.iter().map(|stretch| u64::from(stretch.screen_ms)).sum();
     let least = whole / MOST_STRETCHES;
-    let mut thinned: Vec<Stretch> = Vec::new();
+    let mut thinned: Vec<PaceSegment> = Vec::new();
     for stretch in stretches {
         match thinned.last_mut() {
             Some(last) if u64::from(last.screen_ms.min(stretch.screen_ms)) < least => {
                 let screen_ms = last.screen_ms.saturating_add(stretch.screen_ms);
-                *last = Stretch { until: stretch.until, screen_ms, silence: false, beat: true };
+                *last = PaceSegment { until: stretch.until, screen_ms, is_idle: false, is_burst: true };
             }
             _ => thinned.push(stretch),
         }

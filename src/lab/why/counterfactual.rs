@@ -4,7 +4,7 @@ use engine::command::{Command, LinkPick, Pick};
 use engine::words::Line;
 use sim::{CrashKind, Span};
 use text::{Text, text};
-use worker_api::why::{Cause, Undo};
+use worker_api::why::{Cause, Removal};
 
 /// Combines the causes that a re-run left out with its outcome, a clause in the conditional.
 pub fn counterfactual(causes: &[&Cause], outcome: &Text) -> Text {
@@ -13,7 +13,7 @@ pub fn counterfactual(causes: &[&Cause], outcome: &Text) -> Text {
 }
 
 fn condition(cause: &Cause) -> Text {
-    if let Undo::Setting(line) = &cause.undo {
+    if let Removal::Setting(line) = &cause.undo {
         return setting(line);
     }
     let command = Command::parse(&mut Line::new(&cause.line)).ok();

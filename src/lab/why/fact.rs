@@ -3,8 +3,8 @@
 use engine::{Claim, Engine, Promise};
 use sim::{Expectation, NodeId, NodeKind, Span, Time};
 use text::{Text, text};
-use worker_api::hearing::Told;
-use worker_api::{Code, TraceLine};
+use worker_api::history::OperationView;
+use worker_api::{TraceKind, TraceLine};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Fact {
@@ -31,17 +31,17 @@ pub enum Fact {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Event {
     node: NodeId,
-    code: Code,
+    code: TraceKind,
     words: String,
 }
 
 impl Event {
     pub fn of(line: &TraceLine) -> Event {
-        Event { node: line.node, code: line.code, words: unnumbered(&line.words) }
+        Event { node: line.node, code: line.kind, words: unnumbered(&line.text) }
     }
 
     pub fn is(&self, line: &TraceLine) -> bool {
-        line.node == self.node && line.code == self.code && unnumbered(&line.words) == self.words
+        line.node == self.node && line.kind == self.code && unnumbered(&line.text) == self.words
     }
 
     pub fn find<'t>(&self, trace: &'t [TraceLine], nth: usize) -> Option<&'t TraceLine> {
@@ -101,7 +101,7 @@ impl Fact {
                 told(engine, *client, asked, *nth).as_ref().map_or_else(|| not_invoked(asked), operation)
             }
             Fact::Claim(name) => claim(engine, name),
-            Fact::Lost if engine.frame().readout.lost > 0 => Finding::new(
+            Fact::Lost if engine.frame().stats.lost_writes > 0 => Finding::new(
                 "lost",
                 text!("an acknowledged write is lost"),
                 text!("an acknowledged write would be lost"),
@@ -109,8 +109,8 @@ impl Fact {
             Fact::Lost => Finding::new("", text!("no write is lost"), text!("no write would be lost")),
             Fact::Event { event, nth } => match event.find(engine.trace(), *nth) {
                 Some(line) => {
-                    let (node, kind) = (engine.node_name(line.node), Text::from(line.code.word()));
-                    let says = text!("{node}: {kind} {event}", event = line.words);
+                    let (node, kind) = (engine.node_name(line.node), Text::from(line.kind.name()));
+                    let says = text!("{node}: {kind} {event}", event = line.text);
                     Finding::new("there", says, text!("the event would still occur"))
                 }
                 None => Finding::new("", text!("the event does not occur"), text!("the event would not occur")),
@@ -125,14 +125,14 @@ fn unnumbered(words: &str) -> String {
 }
 
 /// The so-manieth time that a client asked this.
-pub fn told(engine: &dyn Engine, client: NodeId, asked: &str, nth: usize) -> Option<Told> {
-    all_told(engine, client).into_iter().filter(|told| told.asked == asked).nth(nth)
+pub fn told(engine: &dyn Engine, client: NodeId, asked: &str, nth: usize) -> Option<OperationView> {
+    all_told(engine, client).into_iter().filter(|told| told.request == asked).nth(nth)
 }
 
 /// What a client asked, in its order.
-pub fn all_told(engine: &dyn Engine, client: NodeId) -> Vec<Told> {
+pub fn all_told(engine: &dyn Engine, client: NodeId) -> Vec<OperationView> {
     let hearing = engine.record().testimony.hearing(None, |id| engine.node_name(id));
-    let is_its = |told: &Told| hearing.rows.get(told.row as usize).and_then(|row| row.node) == Some(client);
+    let is_its = |told: &OperationView| hearing.rows.get(told.row as usize).and_then(|row| row.node) == Some(client);
     hearing.operations.iter().filter(|told| is_its(told)).cloned().collect()
 }
 
@@ -146,8 +146,8 @@ fn node(engine: &dyn Engine, id: NodeId) -> Finding {
     if node.health.is_down() {
         return Finding::new("down", text!("{name} is down"), text!("{name} would be down"));
     }
-    if let Some(outage) = frame.outages.iter().find(|outage| outage.who == Some(id)) {
-        return Finding::quoting(&*outage.what, outage.says.clone());
+    if let Some(outage) = frame.outages.iter().find(|outage| outage.waiter == Some(id)) {
+        return Finding::quoting(&*outage.missing, outage.description.clone());
     }
     let wait = frame.waits.iter().find(|wait| wait.waiter.node == Some(id)).filter(|_| node.kind == NodeKind::Client);
     if let Some(wait) = wait {
@@ -165,17 +165,17 @@ pub fn waiting_for(who: &str, what: &Text) -> Text {
 
 fn service(engine: &dyn Engine, since: Option<Time>) -> Finding {
     let frame = engine.frame();
-    match (frame.readout.leader, frame.outages.first(), frame.readout.leaderless) {
+    match (frame.stats.leader, frame.outages.first(), frame.stats.leaderless) {
         (Some(id), ..) => {
             let name = engine.node_name(id);
             let bars = engine.record().leaders;
-            let bar = bars.iter().rfind(|bar| bar.node == id && bar.to.is_none() && !bar.believed);
+            let bar = bars.iter().rfind(|bar| bar.node == id && bar.to.is_none() && !bar.is_unconfirmed);
             let stays = since.is_some_and(|since| bar.is_some_and(|bar| bar.from <= since));
             let would =
                 if stays { text!("{name} would still be the leader") } else { text!("{name} would be the leader") };
             Finding::new(&name, text!("{name} is the leader"), would)
         }
-        (None, Some(outage), _) => Finding::quoting(MISSING, outage.says.clone()),
+        (None, Some(outage), _) => Finding::quoting(MISSING, outage.description.clone()),
         (None, None, Some(_)) => Finding::new(MISSING, text!("there is no leader"), text!("there would be no leader")),
         (None, None, None) => Finding::new("", text!("no node is blocked"), text!("no node would be blocked")),
     }
@@ -186,22 +186,21 @@ fn not_invoked(asked: &str) -> Finding {
     Finding::new("", text!("`{asked}` was not invoked"), text!("`{asked}` would not have been invoked"))
 }
 
-fn operation(told: &Told) -> Finding {
+fn operation(told: &OperationView) -> Finding {
     use worker_api::frame::Outcome;
-    let Told { asked, answered, outcome, called, ended, .. } = told;
+    let OperationView { request: asked, response: answered, outcome, invoked_at: called, completed_at: ended, .. } =
+        told;
     let lasted = ended.map(|ended| ended.time.since(called.time));
     let asked = Text::verbatim(asked);
     let (says, would) = match (outcome, lasted.filter(|lasted| *lasted >= NOTICEABLE)) {
         (Outcome::Pending, _) => (text!("`{asked}` has no response yet"), text!("`{asked}` would get no response")),
-        (Outcome::Done, Some(lasted)) => (
+        (Outcome::Ok, Some(lasted)) => (
             text!("`{asked}` returned “{answered}” after {lasted}"),
             text!("`{asked}` would return “{answered}” after {lasted}"),
         ),
-        (Outcome::Done, None) => {
-            (text!("`{asked}` returned “{answered}”"), text!("`{asked}` would return “{answered}”"))
-        }
-        (Outcome::Refused, _) => (text!("`{asked}` failed ({answered})"), text!("`{asked}` would fail ({answered})")),
-        (Outcome::Unknown, _) => {
+        (Outcome::Ok, None) => (text!("`{asked}` returned “{answered}”"), text!("`{asked}` would return “{answered}”")),
+        (Outcome::Failed, _) => (text!("`{asked}` failed ({answered})"), text!("`{asked}` would fail ({answered})")),
+        (Outcome::Indeterminate, _) => {
             (text!("`{asked}` is indeterminate ({answered})"), text!("`{asked}` would be indeterminate ({answered})"))
         }
     };
@@ -237,7 +236,7 @@ fn claim(engine: &dyn Engine, name: &str) -> Finding {
 pub fn broken(engine: &dyn Engine, claims: &[Claim], name: &str) -> Option<Text> {
     let mut claims = claims.iter().filter(|claim| claim.name == name);
     if let Some(violation) = claims.clone().find_map(|claim| claim.violation.as_ref()) {
-        return Some(violation.says.clone());
+        return Some(violation.message.clone());
     }
     let claim = claims.next()?;
     match engine.judge(name).filter(|_| claim.expectation == Expectation::Eventually) {

@@ -14,8 +14,8 @@ use engine::schedule::Schedule;
 use sim::{NodeId, NodeKind, Span, Time};
 use text::{Text, text};
 use worker_api::frame::{OperationFrame, Outcome, Position};
-use worker_api::why::{Answer, Cause, Lack, Outage, Proof, Question, Undo};
-use worker_api::{Code, Problem, TraceLine};
+use worker_api::why::{Blocker, Cause, Counterfactual, Explanation, Outage, Question, Removal};
+use worker_api::{Diagnostic, TraceKind, TraceLine};
 
 use crate::timeline::Timeline;
 use counterfactual::counterfactual;
@@ -44,8 +44,8 @@ pub fn inquire(
     played: Played,
     at: Option<Position>,
     question: &Question,
-    tell: &mut dyn FnMut(&Answer) -> bool,
-) -> Result<Answer, Problem> {
+    tell: &mut dyn FnMut(&Explanation) -> bool,
+) -> Result<Explanation, Diagnostic> {
     let at = at.unwrap_or(played.end);
     let expected: Vec<String> = played.unfulfilled.into_iter().map(|(name, _)| name).collect();
     let mut schedule = Schedule::default();
@@ -55,9 +55,9 @@ pub fn inquire(
     }
     let inputs = Inputs { system: played.system, settings: played.settings, schedule };
     let mut case = Case::open(inputs, at, question, &expected)?;
-    case.answer.lacks = case.lacks();
+    case.answer.blockers = case.lacks();
     let suspects = case.suspects();
-    case.answer.of = suspects.len().min(MOST_SUSPECTS) as u32;
+    case.answer.total_runs = suspects.len().min(MOST_SUSPECTS) as u32;
     if tell(&case.answer) && case.try_each(&suspects, tell) {
         case.try_together(&suspects, tell);
     }
@@ -71,17 +71,17 @@ struct Case {
     timeline: Timeline,
     fact: Fact,
     finding: Finding,
-    answer: Answer,
+    answer: Explanation,
 }
 
 impl Case {
-    fn open(inputs: Inputs, at: Position, question: &Question, expected: &[String]) -> Result<Case, Problem> {
+    fn open(inputs: Inputs, at: Position, question: &Question, expected: &[String]) -> Result<Case, Diagnostic> {
         let mut timeline = Timeline::new(inputs.start(), inputs.schedule.clone());
         timeline.seek(at, MOST_THINGS);
         let fact = fact_of(&inputs, timeline.engine(), at, question, expected)?;
         let now = find(&inputs, &timeline, &fact, at, None);
         let finding = settled(&timeline, &fact, now.clone(), at, None);
-        let answer = Answer { about: now.about, fact: now.says, ..Answer::default() };
+        let answer = Explanation { subject: now.about, fact: now.says, ..Explanation::default() };
         Ok(Case { inputs, at, timeline, fact, finding, answer })
     }
 
@@ -97,7 +97,7 @@ impl Case {
             .collect();
         let mut suspects = self.inputs.suspects(&|name| clients.iter().any(|client| client == name));
         if let Fact::Operation { client, asked, nth } = &self.fact {
-            let called = told(engine, *client, asked, *nth).map(|told| told.called.time);
+            let called = told(engine, *client, asked, *nth).map(|told| told.invoked_at.time);
             let own = format!("{} ", engine.node_name(*client));
             suspects.retain(|cause| cause.at != called || !cause.line.starts_with(&own));
         }
@@ -108,7 +108,7 @@ impl Case {
     fn without(&self, causes: &[&Cause]) -> Finding {
         let inputs = self.inputs.without(causes);
         let first = causes.iter().filter_map(|cause| cause.at).min();
-        let is_same = causes.iter().all(|cause| matches!(cause.undo, Undo::Entry(_)));
+        let is_same = causes.iter().all(|cause| matches!(cause.undo, Removal::Entry(_)));
         let mut timeline = match first.filter(|_| is_same) {
             Some(first) => self.timeline.branch(inputs.schedule.clone(), Position::at(first)),
             None => Timeline::new(inputs.start(), inputs.schedule.clone()),
@@ -122,18 +122,18 @@ impl Case {
         let found = self.without(causes);
         let decides = !found.is_as(&self.finding);
         let without = causes.iter().copied().cloned().collect();
-        self.answer.proofs.push(Proof {
+        self.answer.counterfactuals.push(Counterfactual {
             without,
-            says: counterfactual(causes, &found.would),
-            comes_to: found.would,
-            decides,
+            description: counterfactual(causes, &found.would),
+            outcome: found.would,
+            is_decisive: decides,
         });
         self.answer.runs += 1;
         decides
     }
 
     /// One after the other is taken out. False if nobody wants to know any more.
-    fn try_each(&mut self, suspects: &[Cause], tell: &mut dyn FnMut(&Answer) -> bool) -> bool {
+    fn try_each(&mut self, suspects: &[Cause], tell: &mut dyn FnMut(&Explanation) -> bool) -> bool {
         for suspect in suspects.iter().take(MOST_SUSPECTS) {
             self.prove(&[suspect]);
             if !tell(&self.answer) {
@@ -144,13 +144,15 @@ impl Case {
     }
 
     /// Where no single one decides: the smallest set that does.
-    fn try_together(&mut self, suspects: &[Cause], tell: &mut dyn FnMut(&Answer) -> bool) {
+    fn try_together(&mut self, suspects: &[Cause], tell: &mut dyn FnMut(&Explanation) -> bool) {
         let differs =
             |case: &Case, set: &[&Cause]| case.inputs.starts_without(set) && !case.without(set).is_as(&case.finding);
         // Without requests nothing happens at all, and the end of a fault needs the fault.
-        let all: Vec<&Cause> = suspects.iter().filter(|cause| cause.kind < worker_api::why::Kind::Request).collect();
-        let is_known = |proof: &Proof| proof.decides && proof.without.iter().any(|cause| all.contains(&cause));
-        if self.answer.proofs.iter().any(is_known) || all.len() < 2 || !differs(self, &all) {
+        let all: Vec<&Cause> =
+            suspects.iter().filter(|cause| cause.kind < worker_api::why::CauseKind::Request).collect();
+        let is_known =
+            |proof: &Counterfactual| proof.is_decisive && proof.without.iter().any(|cause| all.contains(&cause));
+        if self.answer.counterfactuals.iter().any(is_known) || all.len() < 2 || !differs(self, &all) {
             return;
         }
         if all.len() <= FEW {
@@ -180,17 +182,17 @@ impl Case {
 
     /// Puts what decides first, and into words.
     fn conclude(&mut self) {
-        let proofs = &mut self.answer.proofs;
-        proofs.sort_by_key(|proof| (!proof.decides, proof.without.first().map(|cause| cause.kind)));
+        let proofs = &mut self.answer.counterfactuals;
+        proofs.sort_by_key(|proof| (!proof.is_decisive, proof.without.first().map(|cause| cause.kind)));
         // What is missing says by itself who and what is in the way.
-        let says_why = self.fact == Fact::Service && self.timeline.engine().frame().missed_by_all().is_some();
+        let says_why = self.fact == Fact::Service && self.timeline.engine().frame().cluster_outage().is_some();
         let decisive: Vec<&Cause> =
-            proofs.iter().filter(|proof| proof.decides).flat_map(|proof| &proof.without).collect();
-        self.answer.because = if says_why { Vec::new() } else { because(&decisive) };
-        self.answer.told_by = self.scenario();
+            proofs.iter().filter(|proof| proof.is_decisive).flat_map(|proof| &proof.without).collect();
+        self.answer.causes = if says_why { Vec::new() } else { because(&decisive) };
+        self.answer.related_scenario = self.scenario();
         let trace = self.inputs.traced(self.at).engine_mut().take_trace();
         let anchor = self.anchor(&trace);
-        self.answer.story = story::story(&trace, anchor, &self.answer.proofs);
+        self.answer.narrative = story::story(&trace, anchor, &self.answer.counterfactuals);
     }
 
     /// The entry from which the story is told, backwards.
@@ -207,20 +209,26 @@ impl Case {
                 last(&|line| line.at <= at)
             }
             Fact::Event { event, nth } => event.find(trace, *nth).map_or(0, |line| line.number),
-            Fact::Lost => last(&|line| line.code == Code::Note),
-            Fact::Node(id) => {
-                last(&|line| line.node == *id && matches!(line.code, Code::Note | Code::Mark | Code::Crash))
-            }
+            Fact::Lost => last(&|line| line.kind == TraceKind::Note),
+            Fact::Node(id) => last(&|line| {
+                line.node == *id && matches!(line.kind, TraceKind::Note | TraceKind::Mark | TraceKind::Crash)
+            }),
             Fact::Service => {
-                let leader =
-                    engine.record().leaders.iter().rfind(|bar| !bar.believed).map(|bar| bar.to.unwrap_or(bar.from));
-                last(&|line| matches!(line.code, Code::Note | Code::Mark) && leader.is_none_or(|at| line.at.time <= at))
+                let leader = engine
+                    .record()
+                    .leaders
+                    .iter()
+                    .rfind(|bar| !bar.is_unconfirmed)
+                    .map(|bar| bar.to.unwrap_or(bar.from));
+                last(&|line| {
+                    matches!(line.kind, TraceKind::Note | TraceKind::Mark) && leader.is_none_or(|at| line.at.time <= at)
+                })
             }
         }
     }
 
     /// What is missing here, and since when without a break.
-    fn lacks(&self) -> Vec<Lack> {
+    fn lacks(&self) -> Vec<Blocker> {
         let engine = self.timeline.engine();
         let frame = engine.frame();
         let node = match &self.fact {
@@ -228,7 +236,7 @@ impl Case {
             _ => None,
         };
         let mut missing = frame.outages;
-        missing.retain(|outage| outage.who.is_none() || outage.who == node);
+        missing.retain(|outage| outage.waiter.is_none() || outage.waiter == node);
         let waits = frame.waits.iter().filter(|wait| node.is_some() && wait.waiter.node == node);
         for wait in waits {
             let from: Vec<String> =
@@ -245,26 +253,32 @@ impl Case {
                 }
                 _ => continue,
             };
-            if !missing.iter().any(|outage| outage.what == wait.description && outage.who == node) {
-                missing.push(Outage { what: wait.description.clone(), who: node, reason: Text::default(), says });
+            if !missing.iter().any(|outage| outage.missing == wait.description && outage.waiter == node) {
+                missing.push(Outage {
+                    missing: wait.description.clone(),
+                    waiter: node,
+                    reason: Text::default(),
+                    description: says,
+                });
             }
         }
         let mut lacks = self.since(missing);
-        if let (Fact::Node(id), Some(leader)) = (&self.fact, frame.readout.leader)
+        if let (Fact::Node(id), Some(leader)) = (&self.fact, frame.stats.leader)
             && leader != *id
             && frame.nodes.get(usize::from(id.0)).is_some_and(|node| node.kind == NodeKind::Server)
         {
             let bars = engine.record().leaders;
-            let since = bars.iter().rfind(|bar| bar.node == leader && !bar.believed).map_or(Time::ZERO, |bar| bar.from);
+            let since =
+                bars.iter().rfind(|bar| bar.node == leader && !bar.is_unconfirmed).map_or(Time::ZERO, |bar| bar.from);
             let (name, rule) = (engine.node_name(leader), Text::from(self.inputs.system.leads_by()));
             let says =
                 if rule.is_empty() { text!("{name} is the leader") } else { text!("{name} is the leader: {rule}") };
-            lacks.push(Lack { says, since });
+            lacks.push(Blocker { description: says, since });
         }
         lacks
     }
 
-    fn since(&self, missing: Vec<Outage>) -> Vec<Lack> {
+    fn since(&self, missing: Vec<Outage>) -> Vec<Blocker> {
         let mut since: Vec<Option<Time>> = vec![None; missing.len()];
         if missing.is_empty() {
             return Vec::new();
@@ -275,14 +289,17 @@ impl Case {
                 *since = if again.engine().lacks(outage) { since.or(Some(now)) } else { None };
             }
         }
-        let lack =
-            |(since, outage): (Option<Time>, Outage)| Lack { says: outage.says, since: since.unwrap_or(self.at.time) };
+        let lack = |(since, outage): (Option<Time>, Outage)| Blocker {
+            description: outage.description,
+            since: since.unwrap_or(self.at.time),
+        };
         since.into_iter().zip(missing).map(lack).collect()
     }
 
     /// How many of the things that decide here are done there as well.
     fn likeness(&self, text: &str) -> usize {
-        let decisive = self.answer.proofs.iter().filter(|proof| proof.decides).flat_map(|proof| &proof.without);
+        let decisive =
+            self.answer.counterfactuals.iter().filter(|proof| proof.is_decisive).flat_map(|proof| &proof.without);
         let verbs = decisive.filter_map(|cause| cause.line.split(' ').next());
         verbs.filter(|verb| text.lines().any(|line| line.split(' ').next() == Some(verb))).count()
     }
@@ -293,8 +310,9 @@ impl Case {
         let scenarios = system.scenarios();
         let of_flaw = system.flaws().iter().find(|flaw| {
             let line = format!("flaw {}", flaw.name);
-            let decides = |proof: &Proof| proof.decides && proof.without.iter().any(|cause| cause.line == line);
-            self.answer.proofs.iter().any(decides)
+            let decides =
+                |proof: &Counterfactual| proof.is_decisive && proof.without.iter().any(|cause| cause.line == line);
+            self.answer.counterfactuals.iter().any(decides)
         });
         let line = match &self.fact {
             Fact::Claim(name) => format!("\nexpect {name} violated"),
@@ -337,17 +355,17 @@ fn fact_of(
     at: Position,
     question: &Question,
     expected: &[String],
-) -> Result<Fact, Problem> {
+) -> Result<Fact, Diagnostic> {
     Ok(match question {
-        Question::Anything => striking(engine, expected),
+        Question::MostNotable => striking(engine, expected),
         Question::Service => Fact::Service,
         Question::Node(id) => Fact::Node(*id),
         Question::Operation(id) => operation(engine, id.client, Some(id.number)).ok_or_else(not_asked)?,
-        Question::Last(client) => operation(engine, *client, None).ok_or_else(not_asked)?,
-        Question::Claim(name) => {
+        Question::LastOperation(client) => operation(engine, *client, None).ok_or_else(not_asked)?,
+        Question::Property(name) => {
             if !engine.claims().iter().any(|claim| claim.name == name) {
-                let hint = worker_api::nearest(name, inputs.system.claims().into_iter());
-                return Err(Problem::new(
+                let hint = worker_api::did_you_mean(name, inputs.system.claims().into_iter());
+                return Err(Diagnostic::new(
                     text!("{system} has no property `{name}`", system = Text::verbatim(inputs.system.name())),
                     hint,
                 ));
@@ -357,7 +375,7 @@ fn fact_of(
         Question::Event(number) => {
             let trace = inputs.traced(at).engine_mut().take_trace();
             let Some(line) = (*number as usize).checked_sub(1).and_then(|place| trace.get(place)) else {
-                return Err(Problem::new(
+                return Err(Diagnostic::new(
                     "no such event up to this time",
                     "choose an event number from `netsplit trace`",
                 ));
@@ -369,16 +387,16 @@ fn fact_of(
     })
 }
 
-fn not_asked() -> Problem {
-    Problem::new("no such operation up to this time", "choose an operation that has already been invoked")
+fn not_asked() -> Diagnostic {
+    Diagnostic::new("no such operation up to this time", "choose an operation that has already been invoked")
 }
 
 /// A client's operation of this number, or its last.
 fn operation(engine: &dyn Engine, client: NodeId, number: Option<u64>) -> Option<Fact> {
     let told = all_told(engine, client);
     let place = number.map_or(told.len(), |number| number as usize).checked_sub(1)?;
-    let asked = told.get(place)?.asked.clone();
-    let nth = told[..place].iter().filter(|told| told.asked == asked).count();
+    let asked = told.get(place)?.request.clone();
+    let nth = told[..place].iter().filter(|told| told.request == asked).count();
     Some(Fact::Operation { client, asked, nth })
 }
 
@@ -394,20 +412,20 @@ fn striking(engine: &dyn Engine, expected: &[String]) -> Fact {
         return Fact::Claim(name.clone());
     }
     let frame = engine.frame();
-    if frame.readout.lost > 0 {
+    if frame.stats.lost_writes > 0 {
         return Fact::Lost;
     }
-    let is_missing = frame.readout.leaderless.is_some() && frame.readout.leader.is_none();
-    if is_missing || frame.missed_by_all().is_some() {
+    let is_missing = frame.stats.leaderless.is_some() && frame.stats.leader.is_none();
+    if is_missing || frame.cluster_outage().is_some() {
         return Fact::Service;
     }
     // What was asked just now has no answer yet, and that is no news.
     let fails = |operation: &&OperationFrame| match operation.outcome {
-        Outcome::Done => false,
-        Outcome::Pending => frame.at.time.since(operation.invoked) > LASTING,
-        Outcome::Refused | Outcome::Unknown => true,
+        Outcome::Ok => false,
+        Outcome::Pending => frame.at.time.since(operation.invoked_at) > LASTING,
+        Outcome::Failed | Outcome::Indeterminate => true,
     };
-    let last = frame.operations.iter().filter(fails).max_by_key(|operation| operation.invoked);
+    let last = frame.operations.iter().filter(fails).max_by_key(|operation| operation.invoked_at);
     last.and_then(|last| operation(engine, last.id.client, Some(last.id.number))).unwrap_or(Fact::Service)
 }
 
@@ -416,7 +434,7 @@ fn because(decisive: &[&Cause]) -> Vec<Cause> {
     let Some(kind) = decisive.iter().map(|cause| cause.kind).min() else { return Vec::new() };
     let mut causes: Vec<Cause> = decisive.iter().filter(|cause| cause.kind == kind).copied().cloned().collect();
     causes.sort_by_key(|cause| cause.at);
-    causes.dedup_by(|next, last| next.words == last.words);
-    let named = if kind == worker_api::why::Kind::Deed { NAMED } else { 1 };
+    causes.dedup_by(|next, last| next.description == last.description);
+    let named = if kind == worker_api::why::CauseKind::Action { NAMED } else { 1 };
     causes.split_off(causes.len().saturating_sub(named))
 }

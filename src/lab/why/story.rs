@@ -3,19 +3,22 @@
 use std::collections::BTreeSet;
 
 use sim::Time;
-use worker_api::why::{Cause, Proof};
-use worker_api::{Code, Sentence, SentenceKind, TraceLine};
+use worker_api::why::{Cause, Counterfactual};
+use worker_api::{Sentence, SentenceKind, TraceKind, TraceLine};
 
 /// A story has so many sentences at most, and so many of them are about what was done.
 const SENTENCES: usize = 5;
 const DEEDS: usize = 3;
 
 /// What led to an entry of the trace, with what was done and decides.
-pub fn story(trace: &[TraceLine], anchor: u32, proofs: &[Proof]) -> Vec<Sentence> {
-    let decisive: Vec<&Cause> = proofs.iter().filter(|proof| proof.decides).flat_map(|proof| &proof.without).collect();
+pub fn story(trace: &[TraceLine], anchor: u32, proofs: &[Counterfactual]) -> Vec<Sentence> {
+    let decisive: Vec<&Cause> =
+        proofs.iter().filter(|proof| proof.is_decisive).flat_map(|proof| &proof.without).collect();
     let mut deeds: Vec<Sentence> = decisive
         .iter()
-        .filter_map(|cause| Some(Sentence { at: cause.at?, words: cause.words.clone(), kind: SentenceKind::Done }))
+        .filter_map(|cause| {
+            Some(Sentence { at: cause.at?, text: cause.description.clone(), kind: SentenceKind::Command })
+        })
         .collect();
     deeds.sort_by_key(|deed| deed.at);
     deeds.dedup();
@@ -23,15 +26,15 @@ pub fn story(trace: &[TraceLine], anchor: u32, proofs: &[Proof]) -> Vec<Sentence
     let begun = deeds.first().map_or(Time::ZERO, |deed| deed.at);
     let behind = cone(trace, anchor);
     let is_part = |line: &&TraceLine| {
-        line.code == Code::Note
+        line.kind == TraceKind::Note
             && line.number <= anchor.max(line.cause)
             && behind.contains(&line.cause)
             && line.at.time >= begun
     };
     let mut notes: Vec<Sentence> = Vec::new();
     for line in trace.iter().filter(is_part) {
-        if notes.last().is_none_or(|last| last.words != line.words) {
-            notes.push(Sentence { at: line.at.time, words: line.words.clone(), kind: SentenceKind::Noted });
+        if notes.last().is_none_or(|last| last.text != line.text) {
+            notes.push(Sentence { at: line.at.time, text: line.text.clone(), kind: SentenceKind::Note });
         }
     }
     let room = SENTENCES - deeds.len();

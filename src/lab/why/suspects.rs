@@ -8,7 +8,7 @@ use engine::system::{self, Keep, System};
 use sim::{NETWORK_OPTIONS, Settings, Span};
 use text::{Text, text};
 use worker_api::frame::Position;
-use worker_api::why::{Cause, Kind, Undo};
+use worker_api::why::{Cause, CauseKind, Removal};
 
 use crate::timeline::{Ahead, Timeline};
 
@@ -37,34 +37,34 @@ impl Inputs {
     /// What a person would name rather comes first, and of that the newest. `is_client` says who asks for itself.
     pub fn suspects(&self, is_client: &dyn Fn(&str) -> bool) -> Vec<Cause> {
         let flaws = self.system.flaws().iter().filter(|flaw| self.settings.has_bug(flaw.name)).map(|flaw| Cause {
-            words: flaw.title.into(),
+            description: flaw.title.into(),
             line: format!("flaw {}", flaw.name),
-            kind: Kind::Mistake,
+            kind: CauseKind::SeededBug,
             at: None,
-            undo: Undo::Setting(format!("flaw {} off", flaw.name)),
+            undo: Removal::Setting(format!("flaw {} off", flaw.name)),
         });
         // How many there are of each is the cluster, and no cause.
         let own = self.system.options().iter().skip(system::sizes(self.system));
         let options = own.chain(NETWORK_OPTIONS).filter(|spec| self.settings.text(spec.name) != spec.default);
         let options = options.map(|spec| Cause {
-            words: text!(
+            description: text!(
                 "`{name}` is set to {value}",
                 name = Text::verbatim(spec.name),
                 value = Text::verbatim(self.settings.text(spec.name))
             ),
             line: format!("option {} {}", spec.name, self.settings.text(spec.name)),
-            kind: Kind::Setting,
+            kind: CauseKind::Setting,
             at: None,
-            undo: Undo::Setting(format!("option {} {}", spec.name, spec.default)),
+            undo: Removal::Setting(format!("option {} {}", spec.name, spec.default)),
         });
         let acts = self.schedule.entries().iter().enumerate().rev();
         let acts = acts.filter_map(|(place, entry)| {
             let line = entry.command.to_string();
             let (kind, words) = named(&entry.command, &line, is_client)?;
-            Some(Cause { words, line, kind, at: Some(entry.at.time), undo: Undo::Entry(place as u32) })
+            Some(Cause { description: words, line, kind, at: Some(entry.at.time), undo: Removal::Entry(place as u32) })
         });
         let mut suspects: Vec<Cause> = flaws.chain(options).chain(acts).collect();
-        suspects.retain(|cause| cause.kind != Kind::Setting || self.starts_without(&[cause]));
+        suspects.retain(|cause| cause.kind != CauseKind::Setting || self.starts_without(&[cause]));
         suspects.sort_by_key(|cause| cause.kind);
         suspects
     }
@@ -80,9 +80,9 @@ impl Inputs {
         let mut places: Vec<u32> = Vec::new();
         for cause in causes {
             match &cause.undo {
-                Undo::Entry(place) => places.push(*place),
+                Removal::Entry(place) => places.push(*place),
                 // What was read from the settings themselves can be set there.
-                Undo::Setting(line) => drop(system::change(self.system, &mut inputs.settings, line)),
+                Removal::Setting(line) => drop(system::change(self.system, &mut inputs.settings, line)),
             }
         }
         places.sort_unstable();
@@ -94,25 +94,25 @@ impl Inputs {
 }
 
 /// What was done, as a cause; none for what only speaks.
-fn named(command: &Command, line: &str, is_client: &dyn Fn(&str) -> bool) -> Option<(Kind, Text)> {
+fn named(command: &Command, line: &str, is_client: &dyn Fn(&str) -> bool) -> Option<(CauseKind, Text)> {
     Some(match command {
         Command::Say(_) => return None,
         Command::Input { node, text } if is_client(&node.0) => {
-            (Kind::Request, text!("{node} sends `{request}`", node = node.0, request = Text::verbatim(text)))
+            (CauseKind::Request, text!("{node} sends `{request}`", node = node.0, request = Text::verbatim(text)))
         }
         Command::Input { node, text } => {
-            (Kind::Deed, text!("{node} runs `{command}`", node = node.0, command = Text::verbatim(text)))
+            (CauseKind::Action, text!("{node} runs `{command}`", node = node.0, command = Text::verbatim(text)))
         }
         Command::Workload { .. } | Command::Rest { .. } => {
-            (Kind::Request, text!("the script runs `{line}`", line = Text::verbatim(line)))
+            (CauseKind::Request, text!("the script runs `{line}`", line = Text::verbatim(line)))
         }
-        Command::Fire { .. } | Command::Persist { .. } => (Kind::Staging, deed(line)),
+        Command::Fire { .. } | Command::Persist { .. } => (CauseKind::Scheduling, deed(line)),
         // It is a cause only where it has gone off.
         Command::Arm { node, pause, before, nth, .. } => {
             let node = Text::verbatim(&node.0);
             let step = Text::verbatim(if *nth > 1 { format!("`{before}` #{nth}") } else { format!("`{before}`") });
             (
-                Kind::Deed,
+                CauseKind::Action,
                 if *pause { text!("{node} is paused before {step}") } else { text!("{node} crashes before {step}") },
             )
         }
@@ -123,14 +123,14 @@ fn named(command: &Command, line: &str, is_client: &dyn Fn(&str) -> bool) -> Opt
         | Command::Unite(_)
         | Command::Heal
         | Command::Release(_)
-        | Command::Deliver(_) => (Kind::Relief, deed(line)),
+        | Command::Deliver(_) => (CauseKind::Recovery, deed(line)),
         Command::Slow { by: Span::ZERO, .. }
         | Command::SlowDisk { by: Span::ZERO, .. }
         | Command::Lose { percent: 0, .. }
         | Command::Double { percent: 0, .. }
         | Command::SkewClock { ppm: 0, .. }
         | Command::Narrow { bandwidth: None, .. }
-        | Command::FailDisk { fails: false, .. } => (Kind::Relief, deed(line)),
-        _ => (Kind::Deed, deed(line)),
+        | Command::FailDisk { fails: false, .. } => (CauseKind::Recovery, deed(line)),
+        _ => (CauseKind::Action, deed(line)),
     })
 }

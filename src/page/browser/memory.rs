@@ -83,7 +83,7 @@ fn run_at(place: u32) -> String {
 
 /// The run of an entry, as this tab leaves it: the instant on a line, and its script.
 pub fn keep_run(place: u32, script: &str, at: Position) {
-    write(for_this_tab(), &run_at(place), &format!("{} {}\n{script}", at.time.0, at.k));
+    write(for_this_tab(), &run_at(place), &format!("{} {}\n{script}", at.time.0, at.seq));
 }
 
 pub fn forget_run(place: u32) {
@@ -96,5 +96,5 @@ pub fn kept_run(place: u32) -> Option<(String, Position)> {
     let text = read(for_this_tab(), &run_at(place))?;
     let (instant, script) = text.split_once('\n')?;
     let (time, k) = instant.split_once(' ')?;
-    Some((script.to_owned(), Position { time: Time(time.parse().ok()?), k: k.parse().ok()? }))
+    Some((script.to_owned(), Position { time: Time(time.parse().ok()?), seq: k.parse().ok()? }))
 }

@@ -1,10 +1,10 @@
 //! The menu of systems and scenarios, in each language.
 
-use worker_api::{SystemCard, decode};
+use worker_api::{SystemInfo, decode};
 
 use super::files;
 
 /// `None` if it cannot be loaded.
-pub async fn fetch(language: &str) -> Option<Vec<SystemCard>> {
+pub async fn fetch(language: &str) -> Option<Vec<SystemInfo>> {
     decode(&files::bytes(&format!("menu/{language}.bin")).await?)
 }

@@ -1,7 +1,7 @@
 //! Facts about the site, from the `#site` element of index.html: its systems, its first scenario and its workers.
 
-use worker_api::naming::{no_system, system_of};
-use worker_api::{Problem, Source, share};
+use worker_api::system_name::{find_system_line, unknown_system};
+use worker_api::{Diagnostic, RunSource, share};
 
 fn said(name: &str) -> Option<String> {
     gloo::utils::document().get_element_by_id("site")?.get_attribute(name)
@@ -24,10 +24,10 @@ pub fn worker(name: &str) -> String {
 }
 
 /// A scenario, playing.
-pub fn opening() -> Source {
+pub fn opening() -> RunSource {
     let opening = said("data-opening").unwrap_or_default();
     let (system, name) = opening.split_once('/').unwrap_or_default();
-    Source::Scenario { system: system.to_owned(), name: name.to_owned() }
+    RunSource::Scenario { system: system.to_owned(), name: name.to_owned() }
 }
 
 /// Runs that are worth seeing beside each other, `SYSTEM/SCENARIO~SYSTEM/SCENARIO` each.
@@ -39,17 +39,19 @@ pub fn pairs() -> String {
 ///
 /// # Errors
 /// There is no such system, or a link cannot be read.
-pub fn system_for(source: &Source) -> Result<Option<String>, Problem> {
+pub fn system_for(source: &RunSource) -> Result<Option<String>, Diagnostic> {
     let named = match source {
-        Source::Scenario { system, .. } => Some((system.clone(), Problem::default())),
-        Source::Link { fragment } => system_of(&share::unpack(fragment)?),
-        Source::Script { text } | Source::Found { text, .. } | Source::Resume { text, .. } => system_of(text),
+        RunSource::Scenario { system, .. } => Some((system.clone(), Diagnostic::default())),
+        RunSource::Link { fragment } => find_system_line(&share::unpack(fragment)?),
+        RunSource::Script { text } | RunSource::Counterexample { text, .. } | RunSource::Resume { text, .. } => {
+            find_system_line(text)
+        }
     };
     let Some((system, place)) = named else { return Ok(None) };
     let systems = said("data-systems").unwrap_or_default();
     if systems.split(' ').any(|known| known == system) {
         return Ok(Some(system));
     }
-    let Problem { message, hint, .. } = no_system(&system, systems.split(' '));
-    Err(Problem { message, hint, ..place })
+    let Diagnostic { message, hint, .. } = unknown_system(&system, systems.split(' '));
+    Err(Diagnostic { message, hint, ..place })
 }

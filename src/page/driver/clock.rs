@@ -55,7 +55,7 @@ impl Beat {
     /// What is left of this one, if it can be seen; `rate` is virtual microseconds for a second of screen.
     fn next(view: &View, rate: f64) -> Beat {
         let left = view.pace.until.since(view.frame.at.time).0 as f64;
-        match view.pace.beat {
+        match view.pace.is_burst {
             true if left > rate * VISIBLE => Beat::Within,
             true => Beat::Ahead { after: view.pace.until },
             false => Beat::Ahead { after: Time::ZERO },
@@ -68,13 +68,13 @@ const FOR_GOOD: Span = Span::seconds(45);
 
 /// Nothing of interest follows by itself, and nothing that the script says.
 fn is_over(view: &View) -> bool {
-    let Pace { silence, until, .. } = view.pace;
+    let Pace { is_idle: silence, until, .. } = view.pace;
     silence && until.since(view.frame.at.time) >= FOR_GOOD && until >= view.timeline.end
 }
 
 /// The clock stands at the end of all that is known, and nothing is to come.
 pub(super) fn rests(view: &View) -> bool {
-    view.pace.rests && view.frame.at.time >= view.timeline.end
+    view.pace.is_finished && view.frame.at.time >= view.timeline.end
 }
 
 /// A branch's past: which one it is, and how much was done in it.
@@ -102,14 +102,14 @@ impl Driver {
     pub fn run_until(&self, condition: String) {
         self.play(false);
         self.clock.looking.set(true);
-        self.ask(Request::Until { condition });
+        self.ask(Request::RunUntil { condition });
     }
 
     /// Runs the schedule under many seeds, up to the instant on screen; or no longer.
     pub fn sample(&self, on: bool) {
         self.reading.sampling.set(on);
         if on {
-            self.ask(Request::Sample { until: self.position().time });
+            self.ask(Request::SampleSeeds { until: self.position().time });
         } else {
             self.report(Report::Outcomes(None));
         }
@@ -148,7 +148,7 @@ impl Driver {
     pub fn play_beat(&self) {
         if self.clock.watched.get().is_some() {
             self.play(false);
-            return self.ask(Request::StepBeat { ahead: true });
+            return self.ask(Request::StepBurst { forward: true });
         }
         if self.view().is_some_and(|view| self.is_all_told(&view) || is_over(&view)) {
             return self.report(Report::StoryOver);
@@ -176,7 +176,7 @@ impl Driver {
 
     /// What playing comes to: the end of the beat that was asked for, or of the range that is looped.
     pub(super) fn arrived(&self, view: &View) {
-        let (within, now) = (view.pace.beat, view.frame.at.time);
+        let (within, now) = (view.pace.is_burst, view.frame.at.time);
         if let Some(watched) = self.clock.watched.get() {
             match watched.beat {
                 Beat::Ahead { after } if within && now >= after => {
@@ -194,7 +194,7 @@ impl Driver {
                     self.play(false);
                     let follows = view.timeline.marks.last().is_some_and(|mark| mark.at.time > now);
                     if follows || now < view.timeline.end {
-                        self.ask(Request::StepMark { ahead: true });
+                        self.ask(Request::StepMark { forward: true });
                     } else {
                         self.clock.all_told.set(Some((past(view), now)));
                         self.report(Report::StoryOver);

@@ -4,7 +4,7 @@
 use std::cell::{Cell, RefCell};
 
 use wasm_bindgen_futures::spawn_local;
-use worker_api::{Reply, Request, Source};
+use worker_api::{Reply, Request, RunSource};
 
 use super::{Driver, Report};
 use crate::browser::site;
@@ -47,7 +47,7 @@ impl Driver {
     }
 
     /// Opens a run, with the engine that it needs.
-    pub fn open(&self, source: Source) {
+    pub fn open(&self, source: RunSource) {
         let system = match site::system_for(&source) {
             Ok(Some(system)) => system,
             // What names no system is refused by any, with the place where a name should stand.
@@ -126,7 +126,7 @@ impl Driver {
         let revision = match reply {
             Reply::View(view) => &mut view.timeline.revision,
             Reply::Trace(part) => &mut part.revision,
-            Reply::Hearing { revision, .. } => revision,
+            Reply::History { revision, .. } => revision,
             _ => return,
         };
         *revision += self.conversation.pasts_before.get();
@@ -152,7 +152,7 @@ impl Driver {
         let text = conversation.script.borrow().clone();
         match self.view() {
             Some(view) if !text.is_empty() => {
-                self.open(Source::Resume { text, at: view.frame.at });
+                self.open(RunSource::Resume { text, at: view.frame.at });
                 self.report(Report::Restarted);
             }
             _ => self.report(Report::Vacant),

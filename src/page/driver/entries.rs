@@ -3,8 +3,8 @@
 use std::cell::{Cell, RefCell};
 
 use worker_api::frame::Position;
-use worker_api::recorded::is_recorded;
-use worker_api::{Source, View, beside};
+use worker_api::recording_link::is_recording_link;
+use worker_api::{RunSource, View, comparison};
 
 use super::{Driver, Report};
 use crate::browser::{entries, fragment, memory};
@@ -36,18 +36,19 @@ impl Driver {
 
     /// Two scripts, for the page that shows both.
     pub fn show_beside(&self, scripts: [&str; 2], at: Position) {
-        memory::keep_run(self.entry.place.get() + 1, &beside::joined(scripts), at);
+        memory::keep_run(self.entry.place.get() + 1, &comparison::join_scripts(scripts), at);
         fragment::go_to_both();
     }
 
     /// Opens a run in the place of the one on the screen. A script of the same system is a branch beside it.
-    pub fn open_instead(&self, source: Source) {
+    pub fn open_instead(&self, source: RunSource) {
         let address = match &source {
-            Source::Scenario { system, name } => Some(format!("#{system}/{name}")),
-            Source::Link { fragment } => Some(format!("#{fragment}")),
-            Source::Resume { .. } => Some(fragment::bare()),
-            Source::Script { text } | Source::Found { text, .. } => {
-                let other = worker_api::naming::system_of(text).is_some_and(|(system, _)| system != self.system());
+            RunSource::Scenario { system, name } => Some(format!("#{system}/{name}")),
+            RunSource::Link { fragment } => Some(format!("#{fragment}")),
+            RunSource::Resume { .. } => Some(fragment::bare()),
+            RunSource::Script { text } | RunSource::Counterexample { text, .. } => {
+                let other =
+                    worker_api::system_name::find_system_line(text).is_some_and(|(system, _)| system != self.system());
                 other.then(fragment::bare)
             }
         };
@@ -56,7 +57,7 @@ impl Driver {
     }
 
     /// The same, standing at an instant.
-    pub fn open_at(&self, source: Source, at: Position) {
+    pub fn open_at(&self, source: RunSource, at: Position) {
         self.entry.at.set(Some(at));
         self.open_instead(source);
     }
@@ -93,7 +94,7 @@ impl Driver {
         entries::number(place);
         self.play(false);
         match memory::kept_run(place).filter(|_| to.is_some()) {
-            Some((text, at)) => self.open(Source::Resume { text, at }),
+            Some((text, at)) => self.open(RunSource::Resume { text, at }),
             None => self.open_address(),
         }
     }
@@ -106,16 +107,16 @@ impl Driver {
         }
         match fragment::named(&fragment) {
             Some((system, name)) => {
-                self.open(Source::Scenario { system, name });
+                self.open(RunSource::Scenario { system, name });
                 self.play(true);
             }
             // A recording is shown beside a run.
-            None if is_recorded(&fragment) => {
+            None if is_recording_link(&fragment) => {
                 if self.view().is_none() {
                     self.open_default();
                 }
             }
-            None => self.open(Source::Link { fragment }),
+            None => self.open(RunSource::Link { fragment }),
         }
     }
 }

@@ -55,7 +55,7 @@ impl Instruments {
     }
 
     fn silence_words(&self, view: &View, crosses: bool) -> String {
-        if !view.pace.silence || !crosses {
+        if !view.pace.is_idle || !crosses {
             self.silence_span.set(None);
             return String::new();
         }

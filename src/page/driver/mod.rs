@@ -19,9 +19,9 @@ use std::rc::{Rc, Weak};
 
 use gloo::timers::callback::Timeout;
 use worker_api::frame::Position;
-use worker_api::hearing::Hearing;
-use worker_api::why::Prospect;
-use worker_api::{Outcomes, Problem, Request, View};
+use worker_api::history::HistoryView;
+use worker_api::why::WhatIf;
+use worker_api::{Diagnostic, Request, SeedOutcomes, View};
 
 use self::album::Album;
 use self::clock::Clock;
@@ -54,15 +54,15 @@ pub enum Report {
     /// A script that somebody wrote runs.
     Ran,
     Link(String),
-    Outcomes(Option<Outcomes>),
+    Outcomes(Option<SeedOutcomes>),
     Compared(Rc<Compared>),
-    Hearing(Box<Hearing>),
+    Hearing(Box<HistoryView>),
     /// What the end of each fault would bring.
-    Prospects(Vec<Prospect>),
+    Prospects(Vec<WhatIf>),
     Transcript(String),
     Refused {
         request: Box<Request>,
-        problem: Problem,
+        problem: Diagnostic,
     },
     Playing(bool),
     /// A step was asked for, and nothing follows by itself.
@@ -145,7 +145,7 @@ impl Driver {
 
     /// A line of script at the instant on the screen.
     pub fn act(&self, line: String) {
-        self.ask(Request::Act { at: self.position(), line });
+        self.ask(Request::Execute { at: self.position(), line });
     }
 
     pub fn view(&self) -> Option<Rc<View>> {

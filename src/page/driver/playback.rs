@@ -43,7 +43,7 @@ impl Tempo {
     /// Virtual microseconds for a second of screen.
     pub fn rate(&self, pace: &Pace) -> f64 {
         match self.mode {
-            Mode::Auto if pace.beat => {
+            Mode::Auto if pace.is_burst => {
                 pace.rate as f64 * f64::from(FLIGHTS[usize::from(USUAL)]) / f64::from(self.flight_ms())
             }
             Mode::Auto if pace.rate > 0 => pace.rate as f64,
@@ -110,7 +110,7 @@ mod tests {
     use super::*;
 
     fn pace(rate: u64, until: u64) -> Pace {
-        Pace { rate, fresh: rate, until: Time(until), silence: false, beat: true, rests: false }
+        Pace { rate, initial_rate: rate, until: Time(until), is_idle: false, is_burst: true, is_finished: false }
     }
 
     #[test]

@@ -151,7 +151,7 @@ impl Driver {
         *self.reading.foreseen.borrow_mut() = outage;
         self.report(Report::Prospects(Vec::new()));
         if is_out {
-            self.ask(Request::Prospects);
+            self.ask(Request::WhatIfs);
         }
     }
 
@@ -159,7 +159,7 @@ impl Driver {
     pub(super) fn listen(&self) {
         let Some(view) = self.view() else { return };
         if self.reading.listener.borrow_mut().asks(&view.timeline, performance_now()) {
-            self.ask(Request::Hear);
+            self.ask(Request::History);
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use worker_api::{Reply, Request, Source, View, share};
+use worker_api::{Reply, Request, RunSource, View, share};
 
 use super::{Driver, Report, Said};
 use crate::animation::performance_now;
@@ -41,46 +41,46 @@ impl Driver {
                 self.chrome.unpublished.set(true);
                 self.fetch();
             }
-            Reply::Hearing { revision, hearing } => {
-                self.reading.listener.borrow_mut().heard(revision, hearing.heard, performance_now());
+            Reply::History { revision, history: hearing } => {
+                self.reading.listener.borrow_mut().heard(revision, hearing.event_count, performance_now());
                 self.report(Report::Hearing(hearing));
             }
-            Reply::Prospects(prospects) => self.report(Report::Prospects(prospects)),
-            Reply::Outcomes(outcomes) => {
+            Reply::WhatIfs(prospects) => self.report(Report::Prospects(prospects)),
+            Reply::SeedOutcomes(outcomes) => {
                 if self.reading.sampling.get() {
                     let until = outcomes.until;
-                    let more = outcomes.done < outcomes.seeds;
+                    let more = outcomes.completed < outcomes.total;
                     self.reading.sampling.set(more);
                     self.report(Report::Outcomes(Some(outcomes)));
                     if more {
-                        self.ask(Request::Sample { until });
+                        self.ask(Request::SampleSeeds { until });
                     }
                 }
             }
-            Reply::Comparison(comparison) => {
-                if let Request::Compare { left, right } = request {
+            Reply::BranchComparison(comparison) => {
+                if let Request::CompareBranches { left, right } = request {
                     let compared = Compared { left: *left, right: *right, comparison: *comparison };
                     self.report(Report::Compared(Rc::new(compared)));
                 }
             }
             // Nothing of the kind is asked of who runs something.
-            Reply::Tried(_)
-            | Reply::Shrinking { .. }
+            Reply::FuzzBatch(_)
+            | Reply::ShrinkProgress { .. }
             | Reply::Shrunk(_)
-            | Reply::Inquiring(_)
-            | Reply::Because(_)
-            | Reply::Judging { .. }
-            | Reply::Judged(_)
-            | Reply::Beside { .. }
+            | Reply::WhyProgress(_)
+            | Reply::Explanation(_)
+            | Reply::CheckProgress { .. }
+            | Reply::CheckedRecording(_)
+            | Reply::RunComparison { .. }
             | Reply::File { .. } => {}
-            Reply::Refused(problem) => {
+            Reply::Error(problem) => {
                 match request {
                     Request::Open { .. } => self.enter(None),
                     Request::Advance { .. } => self.play(false),
-                    Request::Until { .. } => self.clock.looking.set(false),
-                    Request::Sample { .. } => self.sample(false),
+                    Request::RunUntil { .. } => self.clock.looking.set(false),
+                    Request::SampleSeeds { .. } => self.sample(false),
                     Request::Trace { .. } => self.reading.fetching.set(false),
-                    Request::Hear => self.reading.listener.borrow_mut().forget(),
+                    Request::History => self.reading.listener.borrow_mut().forget(),
                     _ => {}
                 }
                 self.report(Report::Refused { request: Box::new(request.clone()), problem });
@@ -106,20 +106,20 @@ impl Driver {
         self.tell();
         self.picture.dirty.set(true);
         self.chrome.unpublished.set(true);
-        if view.looking && self.clock.looking.get() {
+        if view.is_seeking_condition && self.clock.looking.get() {
             self.ask(request.clone());
         }
         self.fetch();
         self.foresee();
         let of_edit = match request {
-            Request::Open { source } => matches!(source, Source::Found { .. }),
-            request => matches!(request, Request::Act { .. } | Request::Edit { .. } | Request::Set { .. }),
+            Request::Open { source } => matches!(source, RunSource::Counterexample { .. }),
+            request => matches!(request, Request::Execute { .. } | Request::Edit { .. } | Request::Configure { .. }),
         };
         let said = view.notice.as_ref().map(|notice| Said { words: notice.to_string(), of_edit });
-        if matches!(request, Request::Open { source: Source::Script { .. } }) {
+        if matches!(request, Request::Open { source: RunSource::Script { .. } }) {
             self.report(Report::Ran);
         }
-        if matches!(request, Request::Set { .. }) {
+        if matches!(request, Request::Configure { .. }) {
             self.report(Report::Conditions);
         }
         let routine = matches!(request, Request::Advance { .. });
@@ -132,8 +132,8 @@ impl Driver {
                 Request::Seek { .. }
                     | Request::Step { .. }
                     | Request::StepMark { .. }
-                    | Request::StepBeat { .. }
-                    | Request::Until { .. }
+                    | Request::StepBurst { .. }
+                    | Request::RunUntil { .. }
             );
             if changed {
                 self.clock.metronome.borrow_mut().rest();
@@ -153,5 +153,5 @@ impl Driver {
 }
 
 fn violations(view: &View) -> usize {
-    view.frame.claims.iter().filter(|claim| claim.violation.is_some()).count()
+    view.frame.properties.iter().filter(|claim| claim.violation.is_some()).count()
 }

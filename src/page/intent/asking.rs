@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use worker_api::why::{Cause, Inquiry, Question, Undo};
-use worker_api::{Change, Request};
+use worker_api::why::{Cause, Question, Removal, WhyRequest};
+use worker_api::{Request, ScheduleEdit};
 use yew::UseReducerDispatcher;
 
 use crate::driver::Driver;
@@ -23,7 +23,7 @@ pub fn ask(driver: &Rc<Driver>, dispatch: &UseReducerDispatcher<State>, state: &
         Some(Selection::Flight(number)) => driver.trail().flight(number).0.map(|entry| Question::Event(entry.number)),
         Some(Selection::Link(..) | Selection::Group(_)) | None => None,
     };
-    let question = question.or(event).or(selected).unwrap_or(Question::Anything);
+    let question = question.or(event).or(selected).unwrap_or(Question::MostNotable);
     let at = driver.position();
     let asked = Asked {
         question: question.clone(),
@@ -34,7 +34,7 @@ pub fn ask(driver: &Rc<Driver>, dispatch: &UseReducerDispatcher<State>, state: &
         problem: None,
     };
     dispatch.dispatch(state::Change::Asked(Some(Rc::new(asked.clone()))));
-    let inquiry = Inquiry { script: state.script.to_string(), at: Some(at), question };
+    let inquiry = WhyRequest { script: state.script.to_string(), at: Some(at), question };
     let (speaker, dispatch) = (driver.clone(), dispatch.clone());
     driver.desk.inquirer.begin(inquiry, move |found| {
         let mut asked = asked.clone();
@@ -64,20 +64,20 @@ pub fn stop(driver: &Driver, dispatch: &UseReducerDispatcher<State>, state: &Sta
 pub fn without(driver: &Driver, state: &State, causes: &[Cause]) {
     let (Some(asked), Some(seen)) = (&state.asked, &state.seen) else { return };
     if seen.timeline.branch != asked.branch {
-        driver.ask(Request::Switch { branch: asked.branch });
+        driver.ask(Request::SwitchBranch { branch: asked.branch });
     }
     driver.seek(asked.at);
     let (mut changes, mut lines) = (Vec::new(), Vec::new());
     for cause in causes {
         match &cause.undo {
-            Undo::Entry(entry) => changes.push(Change::Remove { entry: *entry }),
-            Undo::Setting(line) => lines.push(line.as_str()),
+            Removal::Entry(entry) => changes.push(ScheduleEdit::Remove { entry: *entry }),
+            Removal::Setting(line) => lines.push(line.as_str()),
         }
     }
     if !changes.is_empty() {
         driver.ask(Request::Edit { changes });
     }
     if !lines.is_empty() {
-        driver.ask(Request::Set { line: lines.join("\n"), again: false });
+        driver.ask(Request::Configure { line: lines.join("\n"), amend: false });
     }
 }

@@ -2,7 +2,7 @@
 
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent};
-use worker_api::Change;
+use worker_api::ScheduleEdit;
 
 use super::reshape::removal;
 use super::telling::Telling;
@@ -148,8 +148,8 @@ fn verb(key: &str, hover: Option<Hit>, state: &State) -> Option<Intent> {
     let hovered = hovered.filter(|_| !matches!(state.selection, Some(Selection::Group(_))));
     [state.selection, hovered].into_iter().flatten().find_map(|selection| {
         let verbs = verbs::of(&seen.frame, selection, state.words);
-        let verb = verbs::by_key(&verbs, key).filter(|verb| verb.refused.is_none())?;
-        Some(Intent::Act(verb.line.clone()))
+        let verb = verbs::by_key(&verbs, key).filter(|verb| verb.disabled_reason.is_none())?;
+        Some(Intent::Act(verb.command.clone()))
     })
 }
 
@@ -160,7 +160,7 @@ fn measured(state: &State) -> Option<Cursors> {
 }
 
 /// The changes that take the fault whose bar is picked out of the schedule.
-fn without_fault(state: &State) -> Option<Vec<Change>> {
+fn without_fault(state: &State) -> Option<Vec<ScheduleEdit>> {
     let faults = &state.seen.as_ref()?.timeline.faults;
     let bar = faults.iter().find(|bar| Some(bar.entry) == state.fault)?;
     Some(removal(bar, faults))

@@ -12,10 +12,10 @@ use describe::NodeId;
 use wasm_bindgen::JsCast;
 use web_sys::{File, HtmlElement, MouseEvent};
 use worker_api::frame::Position;
-use worker_api::hearing::Terms;
-use worker_api::hunting::{Find, Quarry};
+use worker_api::fuzz::{Counterexample, FuzzTarget};
+use worker_api::history::CheckOptions;
 use worker_api::why::{Cause, Question};
-use worker_api::{Change, Request, Source, beside};
+use worker_api::{Request, RunSource, ScheduleEdit, comparison};
 use yew::{Callback, UseReducerDispatcher};
 
 use self::telling::Telling;
@@ -70,7 +70,7 @@ pub enum Intent {
     /// Calls a branch by a name of the person's own.
     Name(u32, String),
     /// Changes of the schedule: a branch.
-    Edit(Vec<Change>),
+    Edit(Vec<ScheduleEdit>),
     /// From beat to beat.
     StepBeat {
         ahead: bool,
@@ -88,12 +88,12 @@ pub enum Intent {
     Beside,
     /// Looks for a run that violates a claim, from a seed on.
     Hunt {
-        quarry: Quarry,
+        quarry: FuzzTarget,
         from: u64,
     },
     StopHunt,
     /// Opens what was found, shortly before the violation.
-    Watch(Rc<Find>),
+    Watch(Rc<Counterexample>),
     /// An entry of the trace picked out.
     Event(Option<u32>),
     /// A fault's bar on the timeline picked out, by its line's place in the schedule.
@@ -101,7 +101,7 @@ pub enum Intent {
     /// A recorded history is judged.
     Judge {
         file: File,
-        terms: Terms,
+        terms: CheckOptions,
     },
     /// The recorded history stays, and nobody judges it any more.
     StopJudging,
@@ -195,7 +195,7 @@ pub fn perform(driver: &Rc<Driver>, dispatch: &UseReducerDispatcher<State>, stat
             dispatch.dispatch(state::Change::Select(selection));
         }
         Intent::Act(line) => driver.act(line),
-        Intent::Set(line) => driver.ask(Request::Set { line, again: state.has_set }),
+        Intent::Set(line) => driver.ask(Request::Configure { line, amend: state.has_set }),
         Intent::PlayPause if state.tempo.mode == Mode::Step => driver.ask(Request::Step { events: 1 }),
         Intent::PlayPause => driver.play(!state.playing),
         Intent::Events(events) => {
@@ -204,7 +204,7 @@ pub fn perform(driver: &Rc<Driver>, dispatch: &UseReducerDispatcher<State>, stat
         }
         Intent::Mark { ahead } => {
             driver.play(false);
-            driver.ask(Request::StepMark { ahead });
+            driver.ask(Request::StepMark { forward: ahead });
         }
         Intent::Start => {
             driver.play(false);
@@ -212,7 +212,7 @@ pub fn perform(driver: &Rc<Driver>, dispatch: &UseReducerDispatcher<State>, stat
         }
         Intent::Live => {
             if let Some(seen) = &state.seen {
-                driver.seek(Position { time: seen.timeline.end, k: u32::MAX });
+                driver.seek(Position { time: seen.timeline.end, seq: u32::MAX });
             }
             if state.tempo.mode != Mode::Step {
                 driver.play(true);
@@ -230,12 +230,12 @@ pub fn perform(driver: &Rc<Driver>, dispatch: &UseReducerDispatcher<State>, stat
             dispatch.dispatch(state::Change::Opening(Opening::Done));
             dispatch.dispatch(state::Change::Panel(None));
             dispatch.dispatch(state::Change::Select(None));
-            driver.open_instead(Source::Scenario { system, name });
+            driver.open_instead(RunSource::Scenario { system, name });
             driver.play(state.tempo.mode != Mode::Step);
         }
         Intent::RunScript(text) => {
             driver.play(false);
-            driver.open_instead(Source::Script { text });
+            driver.open_instead(RunSource::Script { text });
         }
         Intent::Draft(draft) => dispatch.dispatch(state::Change::Draft(draft)),
         Intent::LeaveField => {
@@ -244,12 +244,12 @@ pub fn perform(driver: &Rc<Driver>, dispatch: &UseReducerDispatcher<State>, stat
                 let _ = drawer.focus();
             }
         }
-        Intent::Switch(branch) => driver.ask(Request::Switch { branch }),
-        Intent::Name(branch, name) => driver.ask(Request::Name { branch, name }),
+        Intent::Switch(branch) => driver.ask(Request::SwitchBranch { branch }),
+        Intent::Name(branch, name) => driver.ask(Request::RenameBranch { branch, name }),
         Intent::Edit(changes) => driver.ask(Request::Edit { changes }),
         Intent::StepBeat { ahead } => {
             driver.play(false);
-            driver.ask(Request::StepBeat { ahead });
+            driver.ask(Request::StepBurst { forward: ahead });
         }
         Intent::Scale(scale) => dispatch.dispatch(state::Change::Scale(scale)),
         Intent::Measure(cursors) => dispatch.dispatch(state::Change::Measure(cursors)),
@@ -264,9 +264,9 @@ pub fn perform(driver: &Rc<Driver>, dispatch: &UseReducerDispatcher<State>, stat
             dispatch.dispatch(state::Change::Drawer(None));
             driver.play(false);
             let words = fill(state.words.hunt_branch, &[&find.seed]);
-            driver.open_instead(Source::Found { text: find.script.clone(), words: words.into() });
+            driver.open_instead(RunSource::Counterexample { text: find.script.clone(), label: words.into() });
         }
-        Intent::Compare(left, right) => driver.ask(Request::Compare { left, right }),
+        Intent::Compare(left, right) => driver.ask(Request::CompareBranches { left, right }),
         Intent::Beside => {
             if let Some(compared) = &state.comparison {
                 driver.show_beside(compared.comparison.scripts.each_ref().map(String::as_str), driver.position());
@@ -346,7 +346,7 @@ pub fn perform(driver: &Rc<Driver>, dispatch: &UseReducerDispatcher<State>, stat
             match &state.seen {
                 Some(seen) if !seen.run.scenario.is_empty() => {
                     let (system, name) = (seen.run.system.clone(), seen.run.scenario.clone());
-                    let source = Source::Scenario { system, name };
+                    let source = RunSource::Scenario { system, name };
                     // What was done in it is kept.
                     if seen.undo.is_some() { driver.open_instead(source) } else { driver.open(source) }
                 }
@@ -403,7 +403,7 @@ pub fn perform(driver: &Rc<Driver>, dispatch: &UseReducerDispatcher<State>, stat
     }
 }
 
-fn judge(driver: &Rc<Driver>, dispatch: UseReducerDispatcher<State>, state: &State, file: File, terms: Terms) {
+fn judge(driver: &Rc<Driver>, dispatch: UseReducerDispatcher<State>, state: &State, file: File, terms: CheckOptions) {
     dispatch.dispatch(state::Change::Panel(None));
     dispatch.dispatch(state::Change::Drawer(Some(DrawerView::History)));
     let speaker = driver.clone();
@@ -415,13 +415,13 @@ fn judge(driver: &Rc<Driver>, dispatch: UseReducerDispatcher<State>, state: &Sta
         let (driver, dispatch) = (driver.clone(), dispatch.clone());
         move |text: String| {
             dispatch.dispatch(state::Change::Exhibit(None));
-            if let Some(scripts) = beside::two(&text) {
+            if let Some(scripts) = comparison::split_scripts(&text) {
                 return driver.show_beside(scripts, Position::default());
             }
             dispatch.dispatch(state::Change::Drawer(Some(DrawerView::Script)));
             dispatch.dispatch(state::Change::Draft(Some(text.as_str().into())));
             driver.play(false);
-            driver.open_instead(Source::Script { text });
+            driver.open_instead(RunSource::Script { text });
         }
     };
     driver.desk.judge.begin(file.clone(), terms.clone(), run, move |mut step| {

@@ -1,7 +1,7 @@
 //! A fault's bar taken by its middle or an end: what it becomes, and which changes of the schedule that means.
 
 use describe::Time;
-use worker_api::{Change, FaultBar};
+use worker_api::{FaultBar, ScheduleEdit};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Grip {
@@ -50,13 +50,13 @@ impl Shape {
 
     /// The changes that give a bar this shape and leave all others theirs; none if it has it, or no entry of the schedule
     /// made it.
-    pub fn changes(self, bar: &FaultBar, all: &[FaultBar]) -> Vec<Change> {
+    pub fn changes(self, bar: &FaultBar, all: &[FaultBar]) -> Vec<ScheduleEdit> {
         let mut changes = Vec::new();
         if bar.entry == u32::MAX {
             return changes;
         }
         if self.from != bar.from {
-            changes.push(Change::Move { entry: bar.entry, to: self.from });
+            changes.push(ScheduleEdit::Move { entry: bar.entry, to: self.from });
         }
         if let Some(to) = self.to.filter(|to| bar.to != Some(*to)) {
             changes.extend(self.ending(to, bar, all));
@@ -64,10 +64,10 @@ impl Shape {
         changes
     }
 
-    fn ending(self, to: Time, bar: &FaultBar, all: &[FaultBar]) -> Vec<Change> {
+    fn ending(self, to: Time, bar: &FaultBar, all: &[FaultBar]) -> Vec<ScheduleEdit> {
         let entry = end(bar);
         if let Some(entry) = entry.filter(|entry| does_nothing_else(*entry, bar, all)) {
-            return vec![Change::Move { entry, to }];
+            return vec![ScheduleEdit::Move { entry, to }];
         }
         let mut changes = Vec::new();
         // What ended it would do so again; the others are ended by remedies of their own.
@@ -75,20 +75,20 @@ impl Shape {
             let Some(entry) = entry.filter(|entry| all.iter().all(|other| other.entry != *entry)) else {
                 return changes;
             };
-            changes.push(Change::Remove { entry });
+            changes.push(ScheduleEdit::Remove { entry });
             let others = all.iter().filter(|other| end(other) == Some(entry) && other.entry != bar.entry);
-            changes.extend(others.map(|other| Change::Insert { at: was, line: other.remedy.clone() }));
+            changes.extend(others.map(|other| ScheduleEdit::Insert { at: was, line: other.heal_command.clone() }));
         }
-        changes.push(Change::Insert { at: to, line: bar.remedy.clone() });
-        let is_said = |change: &Change| !matches!(change, Change::Insert { line, .. } if line.is_empty());
+        changes.push(ScheduleEdit::Insert { at: to, line: bar.heal_command.clone() });
+        let is_said = |change: &ScheduleEdit| !matches!(change, ScheduleEdit::Insert { line, .. } if line.is_empty());
         if changes.iter().all(is_said) { changes } else { Vec::new() }
     }
 }
 
 /// Takes a fault out of the schedule, and what ended it if that did nothing else.
-pub fn removal(bar: &FaultBar, all: &[FaultBar]) -> Vec<Change> {
+pub fn removal(bar: &FaultBar, all: &[FaultBar]) -> Vec<ScheduleEdit> {
     let end = end(bar).filter(|entry| does_nothing_else(*entry, bar, all));
-    [bar.entry].into_iter().chain(end).map(|entry| Change::Remove { entry }).collect()
+    [bar.entry].into_iter().chain(end).map(|entry| ScheduleEdit::Remove { entry }).collect()
 }
 
 /// The entry that ended a fault, where that is not what began it.
@@ -107,14 +107,14 @@ mod tests {
 
     fn bar(to: Option<u64>) -> FaultBar {
         FaultBar {
-            says: "n1 crashes".into(),
-            words: "crash n1".into(),
+            description: "n1 crashes".into(),
+            label: "crash n1".into(),
             line: "crash n1".into(),
             entry: 3,
             from: Time(10_000),
             to: to.map(Time),
             ended_by: to.map(|_| ("restart n1".into(), 5)),
-            remedy: "restart n1".into(),
+            heal_command: "restart n1".into(),
         }
     }
 
@@ -123,7 +123,8 @@ mod tests {
         let bar = bar(Some(20_000));
         let shape = Shape::of(&bar).carried(Grip::Whole, 5_000, Time(90_000));
         assert_eq!(shape, Shape { from: Time(15_000), to: Some(Time(25_000)) });
-        let moves = [Change::Move { entry: 3, to: Time(15_000) }, Change::Move { entry: 5, to: Time(25_000) }];
+        let moves =
+            [ScheduleEdit::Move { entry: 3, to: Time(15_000) }, ScheduleEdit::Move { entry: 5, to: Time(25_000) }];
         assert_eq!(shape.changes(&bar, &[]), moves);
         assert_eq!(Shape::of(&bar).carried(Grip::Whole, -99_000, Time(90_000)).to, Some(Time(10_000)), "not before 0");
         assert_eq!(Shape::of(&bar).changes(&bar, &[]), []);
@@ -140,20 +141,21 @@ mod tests {
     fn a_bar_that_lasts_gets_an_end_by_its_remedy() {
         let bar = bar(None);
         let shape = Shape::of(&bar).carried(Grip::End, -40_000, Time(90_000));
-        assert_eq!(shape.changes(&bar, &[]), [Change::Insert { at: Time(50_000), line: "restart n1".into() }]);
+        assert_eq!(shape.changes(&bar, &[]), [ScheduleEdit::Insert { at: Time(50_000), line: "restart n1".into() }]);
     }
 
     #[test]
     fn what_ended_others_as_well_ends_them_when_it_did() {
-        let (one, other) = (bar(Some(20_000)), FaultBar { entry: 4, remedy: "heal n1 n2".into(), ..bar(Some(20_000)) });
+        let (one, other) =
+            (bar(Some(20_000)), FaultBar { entry: 4, heal_command: "heal n1 n2".into(), ..bar(Some(20_000)) });
         let all = [one.clone(), other.clone()];
         let carried = |by: i64| Shape::of(&one).carried(Grip::End, by, Time(90_000)).changes(&one, &all);
-        let own = |at: u64| Change::Insert { at: Time(at), line: "restart n1".into() };
+        let own = |at: u64| ScheduleEdit::Insert { at: Time(at), line: "restart n1".into() };
         assert_eq!(carried(-5_000), [own(15_000)], "before it, what ended both stays");
-        let others = Change::Insert { at: Time(20_000), line: "heal n1 n2".into() };
-        assert_eq!(carried(5_000), [Change::Remove { entry: 5 }, others, own(25_000)]);
+        let others = ScheduleEdit::Insert { at: Time(20_000), line: "heal n1 n2".into() };
+        assert_eq!(carried(5_000), [ScheduleEdit::Remove { entry: 5 }, others, own(25_000)]);
         let beyond = Shape::of(&one).carried(Grip::Whole, 30_000, Time(90_000)).changes(&one, &all);
-        assert_eq!(beyond, [Change::Move { entry: 3, to: Time(40_000) }, own(50_000)], "there it is long over");
+        assert_eq!(beyond, [ScheduleEdit::Move { entry: 3, to: Time(40_000) }, own(50_000)], "there it is long over");
     }
 
     #[test]
@@ -161,15 +163,15 @@ mod tests {
         let (one, next) = (bar(Some(20_000)), FaultBar { entry: 5, from: Time(20_000), ..bar(None) });
         let all = [one.clone(), next];
         let carried = |by: i64| Shape::of(&one).carried(Grip::End, by, Time(90_000)).changes(&one, &all);
-        assert_eq!(carried(-5_000), [Change::Insert { at: Time(15_000), line: "restart n1".into() }]);
+        assert_eq!(carried(-5_000), [ScheduleEdit::Insert { at: Time(15_000), line: "restart n1".into() }]);
         assert_eq!(carried(5_000), []);
-        assert_eq!(removal(&one, &all), [Change::Remove { entry: 3 }]);
+        assert_eq!(removal(&one, &all), [ScheduleEdit::Remove { entry: 3 }]);
     }
 
     #[test]
     fn what_ended_others_as_well_stays_when_one_is_removed() {
         let (one, other) = (bar(Some(20_000)), FaultBar { entry: 4, ..bar(Some(20_000)) });
         assert_eq!(removal(&one, std::slice::from_ref(&one)).len(), 2);
-        assert_eq!(removal(&one, &[one.clone(), other]), [Change::Remove { entry: 3 }]);
+        assert_eq!(removal(&one, &[one.clone(), other]), [ScheduleEdit::Remove { entry: 3 }]);
     }
 }

@@ -136,7 +136,7 @@ fn say(driver: &Driver, state: &State, lecture: &Lecture, place: Place) {
 
 /// The instants that a page about the run shows: what was noted, and the one on the screen.
 pub fn photograph(driver: &Driver, seen: &Seen) {
-    let said = seen.timeline.marks.iter().filter(|mark| mark.kind == MarkKind::Say).map(|mark| mark.at);
+    let said = seen.timeline.marks.iter().filter(|mark| mark.kind == MarkKind::Caption).map(|mark| mark.at);
     let mut instants: Vec<Position> = said.chain([driver.position()]).collect();
     instants.sort();
     instants.dedup();
@@ -147,8 +147,8 @@ pub fn photograph(driver: &Driver, seen: &Seen) {
 pub fn publish(state: &State, paper: &str, plates: &[Plate]) {
     let Some(seen) = &state.seen else { return };
     let noted = |plate: &Plate| {
-        let marks = seen.timeline.marks.iter().filter(|mark| mark.kind == MarkKind::Say && mark.at == plate.at);
-        marks.map(|mark| mark.words.as_str()).collect::<Vec<_>>().join(" ")
+        let marks = seen.timeline.marks.iter().filter(|mark| mark.kind == MarkKind::Caption && mark.at == plate.at);
+        marks.map(|mark| mark.text.as_str()).collect::<Vec<_>>().join(" ")
     };
     let title = if state.incident.is_empty() { seen.run.caption.as_str() } else { &state.incident };
     let incident = Incident {

@@ -2,7 +2,7 @@
 
 use itertools::Itertools;
 use text::Text;
-use worker_api::frame::{Flight, Frame, Health, LinkFrame, Verb};
+use worker_api::frame::{Frame, Health, InFlightMessage, LinkFrame, NodeAction};
 
 use crate::stage::hand::severance;
 use crate::state::group::Group;
@@ -10,14 +10,14 @@ use crate::state::selection::{Selection, name};
 use crate::words::{Words, fill};
 
 /// What can be done with a selection now.
-pub fn of(frame: &Frame, selection: Selection, words: &Words) -> Vec<Verb> {
+pub fn of(frame: &Frame, selection: Selection, words: &Words) -> Vec<NodeAction> {
     let found = match selection {
-        Selection::Node(id) => frame.nodes.get(usize::from(id.0)).map(|node| node.verbs.clone()),
+        Selection::Node(id) => frame.nodes.get(usize::from(id.0)).map(|node| node.actions.clone()),
         Selection::Link(a, b) => {
             frame.links.iter().find(|link| (link.a, link.b) == (a, b)).map(|link| of_link(frame, link, words))
         }
         Selection::Flight(number) => {
-            frame.flights.iter().find(|flight| flight.number == number).map(|flight| of_flight(frame, flight, words))
+            frame.in_flight.iter().find(|flight| flight.id == number).map(|flight| of_flight(frame, flight, words))
         }
         Selection::Operation(_) => None,
         Selection::Group(group) => Some(of_group(frame, group, words)),
@@ -25,28 +25,28 @@ pub fn of(frame: &Frame, selection: Selection, words: &Words) -> Vec<Verb> {
     found.unwrap_or_default()
 }
 
-fn verb(word: &str, line: String, primary: bool) -> Verb {
-    Verb { word: Text::verbatim(word), line, refused: None, primary }
+fn verb(word: &str, line: String, primary: bool) -> NodeAction {
+    NodeAction { label: Text::verbatim(word), command: line, disabled_reason: None, is_primary: primary }
 }
 
-pub fn of_link(frame: &Frame, link: &LinkFrame, words: &Words) -> Vec<Verb> {
+pub fn of_link(frame: &Frame, link: &LinkFrame, words: &Words) -> Vec<NodeAction> {
     let (a, b) = (name(frame, link.a), name(frame, link.b));
     let (out, back) = (link.a_to_b, link.b_to_a);
     let both =
         |(word, command): (&str, &str), rest: &str, primary| verb(word, format!("{command} {a} {b}{rest}"), primary);
     vec![
-        both(if out.cut && back.cut { (words.mend, "heal") } else { (words.cut, "cut") }, "", true),
-        of_way(a, b, out.cut, words),
-        of_way(b, a, back.cut, words),
+        both(if out.is_cut && back.is_cut { (words.mend, "heal") } else { (words.cut, "cut") }, "", true),
+        of_way(a, b, out.is_cut, words),
+        of_way(b, a, back.is_cut, words),
         if out.extra_delay.0 > 0 {
             both((words.no_longer_slow, "slow"), " 0s", true)
         } else {
             both((words.slow, "slow"), " 20ms", true)
         },
-        both(if out.held { (words.release, "release") } else { (words.hold, "hold") }, "", false),
+        both(if out.is_held { (words.release, "release") } else { (words.hold, "hold") }, "", false),
         both((words.reset_connection, "reset"), "", false),
         both((words.forget_connections, "forget"), "", false),
-        if out.loss > 0 {
+        if out.loss_percent > 0 {
             both((words.lose_nothing, "lose"), " 0%", false)
         } else {
             both((words.lose, "lose"), " 30%", false)
@@ -55,16 +55,16 @@ pub fn of_link(frame: &Frame, link: &LinkFrame, words: &Words) -> Vec<Verb> {
 }
 
 /// Cuts one direction of a link, or mends it.
-pub fn of_way(from: &str, to: &str, cut: bool, words: &Words) -> Verb {
+pub fn of_way(from: &str, to: &str, cut: bool, words: &Words) -> NodeAction {
     let (template, command) = if cut { (words.mend_way, "heal") } else { (words.cut_way, "cut") };
     verb(&fill(template, &[&from, &to]), format!("{command} {from} -> {to}"), true)
 }
 
-fn of_flight(frame: &Frame, flight: &Flight, words: &Words) -> Vec<Verb> {
+fn of_flight(frame: &Frame, flight: &InFlightMessage, words: &Words) -> Vec<NodeAction> {
     let way = format!("{} -> {}", name(frame, flight.from), name(frame, flight.to));
-    let it = |word, command| verb(word, format!("{command} {way} {}", flight.called), true);
+    let it = |word, command| verb(word, format!("{command} {way} {}", flight.script_name), true);
     let link = |word, command| verb(word, format!("{command} {way}"), true);
-    let first = if flight.held {
+    let first = if flight.is_held {
         vec![it(words.deliver, "deliver"), link(words.release_link, "release")]
     } else {
         vec![link(words.hold, "hold")]
@@ -72,7 +72,7 @@ fn of_flight(frame: &Frame, flight: &Flight, words: &Words) -> Vec<Verb> {
     [first, vec![it(words.drop, "drop"), it(words.duplicate, "duplicate")]].concat()
 }
 
-fn of_group(frame: &Frame, group: Group, words: &Words) -> Vec<Verb> {
+fn of_group(frame: &Frame, group: Group, words: &Words) -> Vec<NodeAction> {
     let each = |command: &str, fits: fn(Health) -> bool| {
         let fitting =
             group.iter().filter(|id| frame.nodes.get(usize::from(id.0)).is_some_and(|node| fits(node.health)));
@@ -80,7 +80,7 @@ fn of_group(frame: &Frame, group: Group, words: &Words) -> Vec<Verb> {
     };
     let verb = |word: &str, line: String, why: &str| {
         let refused = line.is_empty().then(|| Text::verbatim(why));
-        Verb { refused, ..verb(word, line, true) }
+        NodeAction { disabled_reason: refused, ..verb(word, line, true) }
     };
     let is_down = |health: Health| health.is_down();
     let all = |fits: fn(Health) -> bool| {
@@ -102,13 +102,13 @@ fn of_group(frame: &Frame, group: Group, words: &Words) -> Vec<Verb> {
 }
 
 /// The command's first word: `crash` of `crash n2`.
-pub fn command(verb: &Verb) -> &str {
-    verb.line.split(' ').next().unwrap_or_default()
+pub fn command(verb: &NodeAction) -> &str {
+    verb.command.split(' ').next().unwrap_or_default()
 }
 
 /// The keys that perform it while its object is selected, the one that it shows first.
-fn keys(verb: &Verb) -> &'static [&'static str] {
-    let words = verb.line.lines().next().unwrap_or_default().split(' ').count();
+fn keys(verb: &NodeAction) -> &'static [&'static str] {
+    let words = verb.command.lines().next().unwrap_or_default().split(' ').count();
     match command(verb) {
         // The plain form alone: `crash n2 power` and `cut n1 -> n3` have no key of their own.
         "crash" | "restart" if words == 2 => &["K"],
@@ -121,11 +121,11 @@ fn keys(verb: &Verb) -> &'static [&'static str] {
     }
 }
 
-pub fn key(verb: &Verb) -> Option<&'static str> {
+pub fn key(verb: &NodeAction) -> Option<&'static str> {
     keys(verb).first().copied()
 }
 
-pub fn icon(verb: &Verb) -> &'static str {
+pub fn icon(verb: &NodeAction) -> &'static str {
     match command(verb) {
         "crash" => "cross",
         "stop" => "power",
@@ -142,17 +142,18 @@ pub fn icon(verb: &Verb) -> &'static str {
 }
 
 /// The verb that a key performs, allowed or not.
-pub fn by_key<'a>(verbs: &'a [Verb], pressed: &str) -> Option<&'a Verb> {
+pub fn by_key<'a>(verbs: &'a [NodeAction], pressed: &str) -> Option<&'a NodeAction> {
     let fitting = || verbs.iter().filter(|verb| keys(verb).iter().any(|key| key.eq_ignore_ascii_case(pressed)));
-    fitting().find(|verb| verb.refused.is_none()).or_else(|| fitting().next())
+    fitting().find(|verb| verb.disabled_reason.is_none()).or_else(|| fitting().next())
 }
 
 /// The first four, and the rest under "more".
-pub fn split(verbs: &[Verb]) -> (Vec<Verb>, Vec<Verb>) {
-    let (mut first, mut rest): (Vec<Verb>, Vec<Verb>) = verbs.iter().cloned().partition(|verb| verb.primary);
+pub fn split(verbs: &[NodeAction]) -> (Vec<NodeAction>, Vec<NodeAction>) {
+    let (mut first, mut rest): (Vec<NodeAction>, Vec<NodeAction>) =
+        verbs.iter().cloned().partition(|verb| verb.is_primary);
     if first.len() > 4 {
         // What cannot be done now gives way.
-        first = first.into_iter().sorted_by_key(|verb| verb.refused.is_some()).collect_vec();
+        first = first.into_iter().sorted_by_key(|verb| verb.disabled_reason.is_some()).collect_vec();
         rest.splice(0..0, first.split_off(4));
     }
     (first, rest)
@@ -162,16 +163,16 @@ pub fn split(verbs: &[Verb]) -> (Vec<Verb>, Vec<Verb>) {
 mod tests {
     use super::*;
 
-    fn verb(line: &str, refused: bool) -> Verb {
+    fn verb(line: &str, refused: bool) -> NodeAction {
         let refused = refused.then(|| "not now".into());
-        Verb { word: Text::verbatim(line), line: line.into(), refused, primary: true }
+        NodeAction { label: Text::verbatim(line), command: line.into(), disabled_reason: refused, is_primary: true }
     }
 
     #[test]
     fn a_key_prefers_what_can_be_done() {
         let verbs = [verb("crash n1", true), verb("restart n1", false)];
-        assert_eq!(by_key(&verbs, "k").unwrap().line, "restart n1");
-        assert_eq!(by_key(&verbs[..1], "k").unwrap().line, "crash n1");
+        assert_eq!(by_key(&verbs, "k").unwrap().command, "restart n1");
+        assert_eq!(by_key(&verbs[..1], "k").unwrap().command, "crash n1");
         assert!(by_key(&verbs, "q").is_none());
     }
 
@@ -184,9 +185,9 @@ mod tests {
 
     #[test]
     fn at_most_four_come_first() {
-        let verbs: Vec<Verb> = (0..6).map(|i| verb(&format!("v{i}"), false)).collect();
+        let verbs: Vec<NodeAction> = (0..6).map(|i| verb(&format!("v{i}"), false)).collect();
         let (first, rest) = split(&verbs);
         assert_eq!((first.len(), rest.len()), (4, 2));
-        assert_eq!(rest[0].line, "v4");
+        assert_eq!(rest[0].command, "v4");
     }
 }

@@ -1,22 +1,22 @@
 //! Two runs in an address, `#both=LEFT~RIGHT`: each by the name of its scenario, or packed with the instant at which it stands.
 
 use worker_api::frame::Position;
-use worker_api::{Source, beside, share};
+use worker_api::{RunSource, comparison, share};
 
 use crate::browser::{entries, fragment, memory, site};
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum Shown {
-    Runs([Source; 2]),
+    Runs([RunSource; 2]),
     Partition,
 }
 
 const PARTITION: &str = "partition";
 
-fn source(text: &str) -> Source {
+fn source(text: &str) -> RunSource {
     match fragment::named(text) {
-        Some((system, name)) => Source::Scenario { system, name },
-        None => Source::Link { fragment: text.to_owned() },
+        Some((system, name)) => RunSource::Scenario { system, name },
+        None => RunSource::Link { fragment: text.to_owned() },
     }
 }
 
@@ -40,9 +40,9 @@ pub fn shown() -> Shown {
     if let Some(shown) = fragment::both().and_then(|text| read(&text)) {
         return shown;
     }
-    let resumed = |text: &str, at| Source::Resume { text: text.to_owned(), at };
+    let resumed = |text: &str, at| RunSource::Resume { text: text.to_owned(), at };
     if let Some((text, at)) = memory::kept_run(place)
-        && let Some(scripts) = beside::two(&text)
+        && let Some(scripts) = comparison::split_scripts(&text)
     {
         return Shown::Runs(scripts.map(|text| resumed(text, at)));
     }
@@ -61,7 +61,7 @@ pub fn packed(script: &str, at: Position) -> String {
 }
 
 fn standing(script: &str, at: Position) -> String {
-    format!("{}\nplayhead {}\n", script.trim_end(), at.words())
+    format!("{}\nplayhead {}\n", script.trim_end(), at.to_script())
 }
 
 pub fn put(scripts: [&str; 2], at: [Position; 2]) {
@@ -75,7 +75,7 @@ pub fn put_partition() {
 
 pub fn save(scripts: [&str; 2], at: [Position; 2]) {
     let [left, right] = [standing(scripts[0], at[0]), standing(scripts[1], at[1])];
-    fragment::download("two-runs.txt", &beside::joined([&left, &right]));
+    fragment::download("two-runs.txt", &comparison::join_scripts([&left, &right]));
 }
 
 /// The browser went to another address, which another program may have to show: the page is loaded for it.
@@ -94,8 +94,8 @@ mod tests {
 
     #[test]
     fn runs_are_named_or_packed() {
-        let scenario = Source::Scenario { system: "a".into(), name: "b".into() };
-        let link = Source::Link { fragment: "v1.xyz-_".into() };
+        let scenario = RunSource::Scenario { system: "a".into(), name: "b".into() };
+        let link = RunSource::Link { fragment: "v1.xyz-_".into() };
         assert_eq!(read("a/b~v1.xyz-_"), Some(Shown::Runs([scenario, link])));
         assert_eq!(read("partition"), Some(Shown::Partition));
         assert_eq!(read("v1.xyz"), None);
@@ -103,7 +103,7 @@ mod tests {
 
     #[test]
     fn what_is_packed_stands_where_it_stood() {
-        let packed = packed("system a\n\n", Position { time: describe::Time(2_500_000), k: 3 });
+        let packed = packed("system a\n\n", Position { time: describe::Time(2_500_000), seq: 3 });
         assert_eq!(share::unpack(&packed).as_deref(), Ok("system a\nplayhead 2.5s #3\n"));
     }
 }

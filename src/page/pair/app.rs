@@ -6,7 +6,7 @@ use gloo::events::EventListener;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::{File, KeyboardEvent};
 use worker_api::frame::Position;
-use worker_api::{Source, beside};
+use worker_api::{RunSource, comparison};
 use yew::{Callback, ContextProvider, Html, component, html, use_effect_with, use_memo, use_mut_ref, use_state_eq};
 
 use super::address::{self, Shown};
@@ -73,7 +73,7 @@ pub fn Pair() -> Html {
             theme::set_language(common);
             if let Shown::Runs(sources) = &*shown {
                 hand.open(sources);
-                if sources.iter().all(|source| matches!(source, Source::Scenario { .. })) {
+                if sources.iter().all(|source| matches!(source, RunSource::Scenario { .. })) {
                     conductor.play(true);
                 }
             }
@@ -131,10 +131,10 @@ pub fn Pair() -> Html {
                         return state.dispatch(Change::Notice(Some(notice)));
                     }
                 };
-                let script = |text: &str| Source::Script { text: text.to_owned() };
+                let script = |text: &str| RunSource::Script { text: text.to_owned() };
                 conductor.seek(Position::default());
                 conductor.forget();
-                match beside::two(&text) {
+                match comparison::split_scripts(&text) {
                     Some(scripts) => hand.open(&scripts.map(script)),
                     None => hand.halves[1].driver.open(script(&text)),
                 }

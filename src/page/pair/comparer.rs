@@ -4,7 +4,7 @@ use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::Rc;
 
 use gloo::timers::callback::Interval;
-use worker_api::beside::{Difference, Finding, Question};
+use worker_api::comparison::{ComparisonReply, ComparisonRequest, RunDiff};
 use worker_api::encode;
 use yew::{UseStateSetter, hook, use_effect_with, use_state};
 
@@ -26,9 +26,9 @@ enum Work {
 struct Comparer {
     runs: [Rc<Driver>; 2],
     program: OnceCell<Asked>,
-    last: RefCell<Option<Question>>,
+    last: RefCell<Option<ComparisonRequest>>,
     work: Rc<Cell<Work>>,
-    found: UseStateSetter<Option<Difference>>,
+    found: UseStateSetter<Option<RunDiff>>,
 }
 
 impl Comparer {
@@ -39,7 +39,7 @@ impl Comparer {
         if !is_free || scripts.iter().any(String::is_empty) {
             return;
         }
-        let question = Question::Differ { scripts, until: self.runs[0].position().time };
+        let question = ComparisonRequest::Diff { scripts, until: self.runs[0].position().time };
         if self.last.replace(Some(question.clone())).as_ref() != Some(&question) {
             self.work.set(Work::Since(now));
             self.ask(&encode(&question));
@@ -56,7 +56,7 @@ impl Comparer {
                 let now = performance_now();
                 work.set(Work::RestsUntil(now + REST * (now - began)));
             }
-            found.set(if let Finding::Difference(difference) = finding { Some(*difference) } else { None });
+            found.set(if let ComparisonReply::Diff(difference) = finding { Some(*difference) } else { None });
         };
         self.program.get_or_init(|| beside::ask(question, hear));
     }
@@ -64,7 +64,7 @@ impl Comparer {
 
 /// The last answer, in the engines' own words; it says up to when it is.
 #[hook]
-pub fn use_difference(halves: &[Half; 2]) -> Option<Difference> {
+pub fn use_difference(halves: &[Half; 2]) -> Option<RunDiff> {
     let found = use_state(|| None);
     let (runs, setter) = (halves.each_ref().map(|half| half.driver.clone()), found.setter());
     use_effect_with((), move |()| {

@@ -29,7 +29,7 @@ pub struct Conductor {
 
 /// An instant with all that happens in it.
 fn whole(time: Time) -> Position {
-    Position { time, k: u32::MAX }
+    Position { time, seq: u32::MAX }
 }
 
 /// The slower of two paces, up to where the first of them ends.
@@ -42,11 +42,11 @@ pub fn common(one: &Pace, other: &Pace, now: Time) -> Pace {
     let ends = [one.until, other.until].into_iter().filter(|until| *until > now);
     Pace {
         rate: rate(one.rate, other.rate),
-        fresh: rate(one.fresh, other.fresh),
+        initial_rate: rate(one.initial_rate, other.initial_rate),
         until: ends.min().unwrap_or(now),
-        silence: one.silence && other.silence,
-        beat: one.beat || other.beat,
-        rests: one.rests && other.rests,
+        is_idle: one.is_idle && other.is_idle,
+        is_burst: one.is_burst || other.is_burst,
+        is_finished: one.is_finished && other.is_finished,
     }
 }
 
@@ -100,7 +100,7 @@ impl Conductor {
         let tempo = self.tempo.get();
         let mut metronome = self.metronome.borrow_mut();
         metronome.tick(passed);
-        if tempo.mode == Mode::Auto && pace.rests && views.iter().all(|view| shown >= view.timeline.end) {
+        if tempo.mode == Mode::Auto && pace.is_finished && views.iter().all(|view| shown >= view.timeline.end) {
             return metronome.rest();
         }
         let due = if self.calm.get() && tempo.mode == Mode::Auto {
@@ -151,7 +151,7 @@ impl Conductor {
         let now = views[0].frame.at.time;
         let instants = views.iter().flat_map(|view| {
             let marks = view.timeline.marks.iter().filter(|_| by_marks).map(|mark| mark.at.time);
-            let stretches = view.timeline.story.iter().filter(|_| !by_marks).map(|stretch| stretch.until);
+            let stretches = view.timeline.pacing.iter().filter(|_| !by_marks).map(|stretch| stretch.until);
             marks.chain(stretches)
         });
         let to = if ahead { instants.filter(|at| *at > now).min() } else { instants.filter(|at| *at < now).max() };
@@ -184,7 +184,7 @@ impl Conductor {
 
     /// What is set belongs to one run alone.
     pub fn set(&self, run: usize, line: String, again: bool) {
-        self.runs[run].ask(Request::Set { line, again });
+        self.runs[run].ask(Request::Configure { line, amend: again });
         if !again {
             self.changed.borrow_mut().push([run == 0, run == 1]);
         }
@@ -212,15 +212,18 @@ mod tests {
     fn the_slower_one_sets_the_pace() {
         let pace = |rate, until, beat: bool| Pace {
             rate,
-            fresh: rate,
+            initial_rate: rate,
             until: Time(until),
-            silence: !beat,
-            beat,
-            rests: !beat,
+            is_idle: !beat,
+            is_burst: beat,
+            is_finished: !beat,
         };
         let (quick, slow) = (pace(1_000_000, 900, false), pace(500, 700, true));
         let both = common(&quick, &slow, Time(100));
-        assert_eq!((both.rate, both.until, both.beat, both.silence, both.rests), (500, Time(700), true, false, false));
+        assert_eq!(
+            (both.rate, both.until, both.is_burst, both.is_idle, both.is_finished),
+            (500, Time(700), true, false, false)
+        );
         assert_eq!(common(&quick, &slow, Time(800)).until, Time(900), "what is over ends nothing");
     }
 }

@@ -2,7 +2,7 @@
 
 use describe::NodeKind;
 use itertools::Itertools;
-use worker_api::frame::{Frame, Health, Lane};
+use worker_api::frame::{Frame, Health, LinkDirection};
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Counterparts {
@@ -15,14 +15,14 @@ pub struct Counterparts {
 /// Nobody is down and no link is harmed: who is what can be told anew.
 pub fn is_calm(frame: &Frame) -> bool {
     let mut lanes = frame.links.iter().flat_map(|link| [link.a_to_b, link.b_to_a]);
-    let is_healthy = |lane: Lane| Lane { stalled: 0, ..lane } == Lane::default();
+    let is_healthy = |lane: LinkDirection| LinkDirection { stalled: 0, ..lane } == LinkDirection::default();
     frame.nodes.iter().all(|node| node.health == Health::Up) && lanes.all(is_healthy)
 }
 
 impl Counterparts {
     pub fn of(frames: [&Frame; 2]) -> Counterparts {
         let ordered = |frame: &Frame, kind: NodeKind| -> Vec<String> {
-            let leader = frame.readout.leader;
+            let leader = frame.stats.leader;
             let nodes = frame.nodes.iter().filter(|node| node.kind == kind);
             let nodes = nodes.sorted_by_key(|node| Some(node.id) != leader).collect_vec();
             nodes.into_iter().map(|node| node.name.clone()).collect()
@@ -69,7 +69,7 @@ mod tests {
 
     fn cluster(servers: u16, clients: u16, leader: u16) -> Frame {
         let mut frame = Frame::cluster(servers, clients);
-        frame.readout.leader = Some(NodeId(leader));
+        frame.stats.leader = Some(NodeId(leader));
         frame
     }
 

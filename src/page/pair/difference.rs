@@ -1,7 +1,7 @@
 //! Where two runs part and what each has come to: a row for each run, and a column for all that either has something to say of.
 
 use describe::Time;
-use worker_api::beside::{Account, Difference, End, Happened, Reads, SideAccount};
+use worker_api::comparison::{MilestoneEvent, OperationResult, ReadStaleness, RunDiff, RunSummary, SideSummary};
 use worker_api::frame::{Outcome, Position};
 use yew::{Callback, Html, html};
 
@@ -18,7 +18,7 @@ struct Column {
 pub fn difference(
     words: &'static Words,
     own: &'static Own,
-    found: Option<&Difference>,
+    found: Option<&RunDiff>,
     names: [&str; 2],
     on: &Callback<Intent>,
 ) -> Html {
@@ -37,7 +37,7 @@ pub fn difference(
             </table>
         }
     });
-    let is_alike = found.is_some_and(|found| found.parted.is_none() && found.calls.is_none());
+    let is_alike = found.is_some_and(|found| found.first_divergence.is_none() && found.call_divergence.is_none());
     html! {
         <section class="differs" tabindex="0" aria-label={words.what_differs}>
             { table.unwrap_or_else(|| html! { <p class="dim">{ own.comparing }</p> }) }
@@ -47,44 +47,44 @@ pub fn difference(
 }
 
 /// The first differences; each leads to its instant.
-fn partings(own: &Own, found: &Difference, on: &Callback<Intent>) -> Vec<Column> {
+fn partings(own: &Own, found: &RunDiff, on: &Callback<Intent>) -> Vec<Column> {
     let go = |time: Time, says: String| {
-        html! { <button class="when" onclick={Intent::Seek(Position { time, k: u32::MAX }).on_click(on)}>{ says }</button> }
+        html! { <button class="when" onclick={Intent::Seek(Position { time, seq: u32::MAX }).on_click(on)}>{ says }</button> }
     };
-    let end = |end: &Option<End>| {
+    let end = |end: &Option<OperationResult>| {
         let Some(end) = end else { return html! { <b>{ own.never_asked }</b> } };
-        let said = if end.outcome == Outcome::Pending { own.no_answer } else { &end.answered };
-        html! { <>{ outcome(end.outcome) }<b>{ said }</b>{ go(end.at, fill(own.after, &[&digits::span_text(end.took)])) }</> }
+        let said = if end.outcome == Outcome::Pending { own.no_answer } else { &end.response };
+        html! { <>{ outcome(end.outcome) }<b>{ said }</b>{ go(end.at, fill(own.after, &[&digits::span_text(end.duration)])) }</> }
     };
-    let happened = |one: &Option<Happened>| match one {
-        Some(one) => html! { <><b>{ one.words.as_str() }</b>{ go(one.at, format!("{} s", digits::stamp(one.at))) }</> },
+    let happened = |one: &Option<MilestoneEvent>| match one {
+        Some(one) => html! { <><b>{ one.text.as_str() }</b>{ go(one.at, format!("{} s", digits::stamp(one.at))) }</> },
         None => html! { <b>{ own.nothing_more }</b> },
     };
     let columns = [
-        found.parted.as_ref().map(|parted| Column {
-            head: fill(own.parted, &[&parted.client, &parted.asked]),
-            cells: parted.ends.each_ref().map(end),
+        found.first_divergence.as_ref().map(|parted| Column {
+            head: fill(own.parted, &[&parted.client, &parted.request]),
+            cells: parted.results.each_ref().map(end),
         }),
         found
-            .happened
+            .milestone_divergence
             .as_ref()
             .map(|both| Column { head: own.happened.to_owned(), cells: both.each_ref().map(happened) }),
-        found.calls.map(|calls| Column {
+        found.call_divergence.map(|calls| Column {
             head: fill(own.calls_parted, &[&(calls.at.0 / 1_000_000)]),
-            cells: calls.answered.map(|share| go(calls.at, format!("{share} %"))),
+            cells: calls.success_percent.map(|share| go(calls.at, format!("{share} %"))),
         }),
     ];
     columns.into_iter().flatten().collect()
 }
 
-fn figures(words: &Words, own: &Own, found: &Difference) -> Vec<Column> {
-    let column = |head: &str, cell: &dyn Fn(&Account) -> Option<Html>| {
-        let cells = found.accounts.each_ref().map(cell);
+fn figures(words: &Words, own: &Own, found: &RunDiff) -> Vec<Column> {
+    let column = |head: &str, cell: &dyn Fn(&RunSummary) -> Option<Html>| {
+        let cells = found.summaries.each_ref().map(cell);
         let is_said = cells.iter().any(Option::is_some);
         is_said.then(|| Column { head: head.to_owned(), cells: cells.map(|cell| cell.unwrap_or_else(|| "–".into())) })
     };
-    let is_asked = found.accounts.iter().any(|account| account.operations != [0; 3]);
-    let side = |side: &SideAccount| {
+    let is_asked = found.summaries.iter().any(|account| account.operations != [0; 3]);
+    let side = |side: &SideSummary| {
         let members = side.members.join(" ");
         html! { <><span class="who" title={members.clone()}>{ members }</span>{ counts(words, side.operations) }</> }
     };
@@ -99,10 +99,10 @@ fn figures(words: &Words, own: &Own, found: &Difference) -> Vec<Column> {
             (is_asked && !account.sides.is_empty()).then(|| account.sides.iter().map(side).collect())
         }),
         column(own.lost, &|account| {
-            let (lost, all) = account.lost.filter(|(_, all)| *all > 0)?;
+            let (lost, all) = account.lost_writes.filter(|(_, all)| *all > 0)?;
             Some(html! { <span class={(lost > 0).then_some("bad-text")}>{ format!("{lost} / {all}") }</span> })
         }),
-        column(own.old_reads, &|account| (account.reads.all > 0).then(|| old(own, account.reads).into())),
+        column(own.old_reads, &|account| (account.reads.total > 0).then(|| old(own, account.reads).into())),
         column(own.broken, &|account| {
             (!account.violated.is_empty())
                 .then(|| html! { <span class="bad-text">{ account.violated.join("; ") }</span> })
@@ -113,9 +113,9 @@ fn figures(words: &Words, own: &Own, found: &Difference) -> Vec<Column> {
 
 fn counts(words: &Words, operations: [u32; 3]) -> Html {
     let kinds = [
-        (Outcome::Done, words.answered),
-        (Outcome::Refused, words.refused_count),
-        (Outcome::Unknown, words.unknown_count),
+        (Outcome::Ok, words.answered),
+        (Outcome::Failed, words.refused_count),
+        (Outcome::Indeterminate, words.unknown_count),
     ];
     let count = |((kind, says), count): ((Outcome, &'static str), u32)| {
         html! { <span class="ended" title={says}><span class="unseen">{ says }</span>{ outcome(kind) }{ count }</span> }
@@ -127,6 +127,6 @@ pub fn share((answered, all): (u32, u32)) -> String {
     (answered * 100).checked_div(all).map_or_else(|| "–".to_owned(), |share| format!("{share} %"))
 }
 
-pub fn old(own: &Own, Reads { all, old, oldest }: Reads) -> String {
+pub fn old(own: &Own, ReadStaleness { total: all, stale: old, max_staleness: oldest }: ReadStaleness) -> String {
     if old == 0 { format!("0 / {all}") } else { fill(own.old, &[&old, &all, &digits::span_text(oldest)]) }
 }

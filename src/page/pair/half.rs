@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use worker_api::RunCard;
+use worker_api::RunInfo;
 use yew::{AttrValue, Callback, Html, UseReducerHandle, hook, html, use_memo, use_mut_ref, use_reducer};
 
 use super::address::packed;
@@ -45,12 +45,12 @@ pub fn use_half(desk: &Rc<Desk>) -> Half {
 }
 
 /// What is set here and not in the other run of the same system.
-fn own_settings(run: &RunCard, other: &RunCard) -> Vec<String> {
+fn own_settings(run: &RunInfo, other: &RunInfo) -> Vec<String> {
     if run.system != other.system {
         return Vec::new();
     }
     let options = run.options.iter().zip(&other.options).filter(|(one, other)| one.value != other.value);
-    let flaws = run.flaws.iter().zip(&other.flaws).filter(|(one, other)| one.on && !other.on);
+    let flaws = run.bugs.iter().zip(&other.bugs).filter(|(one, other)| one.is_enabled && !other.is_enabled);
     let options = options.map(|(option, _)| format!("{} {}", option.name, option.value));
     options.chain(flaws.map(|(flaw, _)| flaw.title.to_string())).collect()
 }
@@ -106,7 +106,7 @@ impl Half {
                     tempo={state.tempo} {words} {narrow} starting={state.engine == EngineState::Starting} first={None::<AttrValue>} tool={state.tool}
                     arrangement={state.arrangement.clone()} hint={None} has_own=false name={self.name(own, side, words.stage)} {projected} on={on.clone()} />
                 // What all systems count stands below both runs.
-                if let Some(seen) = seen.filter(|seen| !seen.frame.readout.figures.is_empty()) { <div class="half-foot">{ readout(words, seen, narrow) }</div> }
+                if let Some(seen) = seen.filter(|seen| !seen.frame.stats.metrics.is_empty()) { <div class="half-foot">{ readout(words, seen, narrow) }</div> }
                 { toast(words, state.notice.as_ref(), state.engine, on) }
                 <Overlay {words} panel={state.panel.clone()} lecture={state.lecture.clone()} incident={state.incident.clone()} catalog={state.catalog.clone()}
                     seen={state.seen.clone()} problem={state.line_problem.clone()} {timing} drawer={None} {narrow} paired=true on={on.clone()} />

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use wasm_bindgen_futures::spawn_local;
-use worker_api::Source;
+use worker_api::RunSource;
 use worker_api::frame::Position;
 
 use super::address;
@@ -55,7 +55,7 @@ impl Hand {
                 state.dispatch(Change::Select(None));
                 conductor.seek(Position::default());
                 conductor.forget();
-                driver.open(Source::Scenario { system, name });
+                driver.open(RunSource::Scenario { system, name });
                 conductor.play(true);
             }
             Intent::Language => {
@@ -109,7 +109,7 @@ impl Hand {
         address::save([&left, &right], self.halves.each_ref().map(|half| half.driver.position()));
     }
 
-    pub fn open(&self, sources: &[Source; 2]) {
+    pub fn open(&self, sources: &[RunSource; 2]) {
         for (half, source) in self.halves.iter().zip(sources) {
             half.driver.open(source.clone());
         }

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use wasm_bindgen_futures::spawn_local;
-use worker_api::beside::{Finding, Measured, Moments, Question};
+use worker_api::comparison::{ComparisonReply, ComparisonRequest, KeyPositions, StoreReport};
 use worker_api::encode;
 use worker_api::frame::Position;
 use yew::{Callback, Html, MouseEvent, hook, html, use_effect_with, use_force_update, use_mut_ref};
@@ -21,16 +21,22 @@ use crate::workers::beside::{self, Asked};
 
 #[derive(Clone)]
 struct Row {
-    measured: Measured,
+    measured: StoreReport,
     /// Its run at the instants that decide: writes and reads of each side; and the judgement, what was lost, when all were one
     /// again, and what was timed.
     links: Rc<[[String; 4]; 2]>,
 }
 
 impl Row {
-    fn new(measured: Measured) -> Row {
+    fn new(measured: StoreReport) -> Row {
         let link = |at: Position| format!("#{}", packed(&measured.script, at));
-        let Moments { sides: [larger, smaller], judged, lost, agreed, latency } = measured.moments;
+        let KeyPositions {
+            sides: [larger, smaller],
+            linearizability: judged,
+            lost_write: lost,
+            converged: agreed,
+            latency,
+        } = measured.positions;
         let moments = [[larger[0], larger[1], smaller[0], smaller[1]], [judged, lost, agreed, latency]];
         Row { links: Rc::new(moments.map(|moments| moments.map(link))), measured }
     }
@@ -55,11 +61,11 @@ pub fn use_partition(desk: &Rc<Desk>, words: &'static Words, wanted: bool) -> Rc
                 return;
             }
             let kept = table.clone();
-            let asked = beside::ask(&encode(&Question::Measure { store: 0 }), move |finding| {
+            let asked = beside::ask(&encode(&ComparisonRequest::MeasureStore { store: 0 }), move |finding| {
                 let (table, desk, update) = (kept.clone(), desk.clone(), update.clone());
                 // Whoever speaks is not let go while it does.
                 spawn_local(async move {
-                    let Finding::Measured(Some(measured)) = finding else {
+                    let ComparisonReply::StoreReport(Some(measured)) = finding else {
                         table.borrow_mut().is_over = true;
                         let _done = table.borrow_mut().asked.take();
                         return update.force_update();
@@ -70,7 +76,7 @@ pub fn use_partition(desk: &Rc<Desk>, words: &'static Words, wanted: bool) -> Rc
                     table.borrow_mut().rows.push(Row::new(*measured));
                     let store = table.borrow().rows.len() as u32;
                     if let Some(asked) = &table.borrow().asked {
-                        asked.ask(&encode(&Question::Measure { store }));
+                        asked.ask(&encode(&ComparisonRequest::MeasureStore { store }));
                     }
                     update.force_update();
                 });
@@ -101,24 +107,24 @@ pub fn partition(desk: &Desk, words: &'static Words, own: &'static Own, table: &
         desk.language.translate(&mut measured);
         measured
     };
-    let rows: Vec<Measured> = table.rows.iter().map(told).collect();
+    let rows: Vec<StoreReport> = table.rows.iter().map(told).collect();
     let cell = |link: &String, words: String, is_bad: bool| html! { <td class={is_bad.then_some("bad-text")}><a href={link.clone()}>{ words }</a></td> };
-    let row = |(measured, row): (&Measured, &Row)| {
+    let row = |(measured, row): (&StoreReport, &Row)| {
         let [larger, smaller] = measured.sides;
         let [at_sides, [at_judged, at_lost, at_agreed, at_latency]] = &*row.links;
         let served = [larger.writes, larger.reads, smaller.writes, smaller.reads];
         let latency = measured.latency.map(|took| took.map_or_else(|| "–".to_owned(), digits::span_text));
-        let (lost, all) = measured.lost;
-        let against = measured.judged.against.clone();
+        let (lost, all) = measured.lost_writes;
+        let against = measured.linearizability.failing_operation.clone();
         html! {
             <tr>
-                <th scope="row">{ &measured.title }<small>{ measured.manner.as_str() }</small></th>
+                <th scope="row">{ &measured.title }<small>{ measured.mode.as_str() }</small></th>
                 { for at_sides.iter().zip(served).map(|(link, served)| cell(link, share(served), false)) }
-                <td title={against.clone()}><a href={at_judged.clone()}>{ ruling(own, measured.judged.ruling) }if let Some(against) = against { <small>{ against }</small> }</a></td>
+                <td title={against.clone()}><a href={at_judged.clone()}>{ ruling(own, measured.linearizability.verdict) }if let Some(against) = against { <small>{ against }</small> }</a></td>
                 { cell(at_lost, format!("{lost} / {all}"), lost > 0) }
                 { cell(at_judged, old(own, measured.reads), false) }
-                <td><a href={at_agreed.clone()}>{ measured.agreed.map_or_else(|| own.not_yet.to_owned(), digits::span_text) }
-                    if measured.copies > 1 { <small>{ fill(own.copies, &[&measured.copies]) }</small> }</a></td>
+                <td><a href={at_agreed.clone()}>{ measured.convergence_time.map_or_else(|| own.not_yet.to_owned(), digits::span_text) }
+                    if measured.distinct_replicas > 1 { <small>{ fill(own.copies, &[&measured.distinct_replicas]) }</small> }</a></td>
                 { for latency.map(|took| cell(at_latency, took, false)) }
             </tr>
         }

@@ -3,8 +3,8 @@
 
 use std::fmt::Write as _;
 
-use worker_api::beside::Measured;
-use worker_api::hearing::Verdict;
+use worker_api::comparison::StoreReport;
+use worker_api::history::Verdict;
 
 use super::words::Words as Own;
 use crate::words::digits;
@@ -53,15 +53,15 @@ pub fn ruling(own: &Own, ruling: Verdict) -> &'static str {
     }]
 }
 
-pub fn name(measured: &Measured, between: &str) -> String {
-    if measured.manner.is_empty() {
+pub fn name(measured: &StoreReport, between: &str) -> String {
+    if measured.mode.is_empty() {
         measured.title.to_string()
     } else {
-        format!("{}{between}{}", measured.title, measured.manner)
+        format!("{}{between}{}", measured.title, measured.mode)
     }
 }
 
-pub fn slide(rows: &[Measured], own: &Own) -> String {
+pub fn slide(rows: &[StoreReport], own: &Own) -> String {
     let height = TOP + ROW * rows.len() as u32 + 40;
     let mut svg = format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {WIDTH} {height}\" font-family=\"Inter, system-ui, sans-serif\">"
@@ -84,15 +84,15 @@ pub fn slide(rows: &[Measured], own: &Own) -> String {
     }
     for (measured, y) in rows.iter().zip((TOP..).step_by(ROW as usize)) {
         text(&mut svg, 40, y + 24, NAME, &measured.title);
-        text(&mut svg, 40, y + 46, NOTE, &measured.manner);
+        text(&mut svg, 40, y + 46, NOTE, &measured.mode);
         for (x, side) in SIDES.into_iter().zip(measured.sides) {
             bar(&mut svg, (x, y + 6), WRITES, side.writes);
             bar(&mut svg, (x, y + 24), READS, side.reads);
         }
-        text(&mut svg, JUDGED, y + 30, PLAIN, ruling(own, measured.judged.ruling));
-        let (lost, all) = measured.lost;
+        text(&mut svg, JUDGED, y + 30, PLAIN, ruling(own, measured.linearizability.verdict));
+        let (lost, all) = measured.lost_writes;
         text(&mut svg, LOST, y + 30, if lost > 0 { BAD } else { PLAIN }, &format!("{lost} / {all}"));
-        let again = measured.agreed.map_or_else(|| own.not_yet.to_owned(), digits::span_text);
+        let again = measured.convergence_time.map_or_else(|| own.not_yet.to_owned(), digits::span_text);
         text(&mut svg, AGAIN, y + 30, PLAIN, &again);
     }
     svg.push_str("</svg>");
@@ -101,7 +101,7 @@ pub fn slide(rows: &[Measured], own: &Own) -> String {
 
 #[cfg(test)]
 mod tests {
-    use worker_api::beside::Served;
+    use worker_api::comparison::Availability;
 
     use super::*;
     use crate::pair::words::words;
@@ -109,8 +109,9 @@ mod tests {
 
     #[test]
     fn what_was_answered_is_as_long_as_its_share_and_text_stays_text() {
-        let side = Served { writes: (3, 6), reads: (0, 0) };
-        let row = Measured { title: "A <b>".into(), sides: [side; 2], lost: (2, 9), ..Measured::default() };
+        let side = Availability { writes: (3, 6), reads: (0, 0) };
+        let row =
+            StoreReport { title: "A <b>".into(), sides: [side; 2], lost_writes: (2, 9), ..StoreReport::default() };
         let svg = slide(&[row], words(&EN));
         assert!(svg.contains("A &lt;b&gt;") && !svg.contains("<b>"));
         assert!(svg.contains("width=\"115\" height=\"15\" fill=\"#15171a\""));

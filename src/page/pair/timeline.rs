@@ -5,7 +5,7 @@ use std::rc::Rc;
 use describe::Time;
 use web_sys::{Element, PointerEvent};
 use worker_api::frame::Position;
-use worker_api::{FaultBar, Stretch, TimelineView};
+use worker_api::{FaultBar, PaceSegment, TimelineView};
 use yew::{AttrValue, Callback, Html, Properties, component, html, use_mut_ref, use_node_ref};
 
 use crate::axis::{Axis, Scale};
@@ -86,7 +86,7 @@ pub fn Timeline(props: &TimelineProps) -> Html {
             high - 1.0
         );
         let class = if bar.to.is_some() { "fault" } else { "fault lasting" };
-        html! { <div {class} {style} title={bar.words.clone()}>if count == 1 { <span>{ told(bar, words) }</span> }</div> }
+        html! { <div {class} {style} title={bar.label.clone()}>if count == 1 { <span>{ told(bar, words) }</span> }</div> }
     };
     html! {
         <div class="tracks">
@@ -123,13 +123,13 @@ fn both(left: &TimelineView, right: &TimelineView) -> TimelineView {
         end: left.end.max(right.end),
         faults: left.faults.iter().chain(own).cloned().collect(),
         leaders: left.leaders.iter().chain(&right.leaders).cloned().collect(),
-        story: story(&left.story, &right.story),
+        pacing: story(&left.pacing, &right.pacing),
         ..TimelineView::default()
     }
 }
 
 /// Each moment takes as long as in the run where it takes longer.
-fn story(left: &[Stretch], right: &[Stretch]) -> Vec<Stretch> {
+fn story(left: &[PaceSegment], right: &[PaceSegment]) -> Vec<PaceSegment> {
     let mut ends: Vec<Time> = left.iter().chain(right).map(|stretch| stretch.until).collect();
     ends.sort_unstable();
     ends.dedup();
@@ -138,13 +138,13 @@ fn story(left: &[Stretch], right: &[Stretch]) -> Vec<Stretch> {
     let mut whole = Vec::new();
     for until in ends {
         let length = until.since(from).0 as f64;
-        let mut stretch = Stretch { until, screen_ms: 0, silence: true, beat: false };
+        let mut stretch = PaceSegment { until, screen_ms: 0, is_idle: true, is_burst: false };
         for (began, rest) in &mut runs {
             let Some((first, others)) = rest.split_first() else { continue };
             let share = length / first.until.since(*began).0.max(1) as f64;
             stretch.screen_ms = stretch.screen_ms.max((f64::from(first.screen_ms) * share).round() as u32);
-            stretch.silence &= first.silence;
-            stretch.beat |= first.beat;
+            stretch.is_idle &= first.is_idle;
+            stretch.is_burst |= first.is_burst;
             if first.until == until {
                 (*began, *rest) = (until, others);
             }
@@ -161,11 +161,16 @@ mod tests {
 
     #[test]
     fn the_longer_of_two_stretches_counts() {
-        let stretch = |until, screen_ms, beat: bool| Stretch { until: Time(until), screen_ms, silence: !beat, beat };
+        let stretch = |until, screen_ms, beat: bool| PaceSegment {
+            until: Time(until),
+            screen_ms,
+            is_idle: !beat,
+            is_burst: beat,
+        };
         let left = [stretch(1_000, 100, false), stretch(2_000, 700, true)];
         let right = [stretch(1_500, 300, false), stretch(4_000, 500, false)];
         let whole = story(&left, &right);
-        let told: Vec<_> = whole.iter().map(|one| (one.until.0, one.screen_ms, one.beat, one.silence)).collect();
+        let told: Vec<_> = whole.iter().map(|one| (one.until.0, one.screen_ms, one.is_burst, one.is_idle)).collect();
         assert_eq!(
             told,
             [

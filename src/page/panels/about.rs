@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use gloo::timers::callback::Timeout;
-use worker_api::SystemCard;
+use worker_api::SystemInfo;
 use yew::{AttrValue, Callback, Html, Properties, component, html, use_effect_with, use_state_eq};
 
 use super::icon;
@@ -14,13 +14,13 @@ use crate::words::Words;
 use crate::words::terms::Terms;
 
 /// The text of the scenario that a run is, or was made from.
-pub fn introduction(catalog: Option<&Rc<Vec<SystemCard>>>, seen: Option<&Seen>) -> Option<AttrValue> {
+pub fn introduction(catalog: Option<&Rc<Vec<SystemInfo>>>, seen: Option<&Seen>) -> Option<AttrValue> {
     let (_, scenario) = card_of(catalog?, seen?)?;
     scenario.map(|scenario| scenario.caption.to_string()).filter(|text| !text.is_empty()).map(AttrValue::from)
 }
 
 /// Behind the title.
-pub fn about(words: &'static Words, catalog: Option<&Rc<Vec<SystemCard>>>, seen: Option<&Seen>) -> Html {
+pub fn about(words: &'static Words, catalog: Option<&Rc<Vec<SystemInfo>>>, seen: Option<&Seen>) -> Html {
     let Some((system, scenario)) = catalog.zip(seen).and_then(|(catalog, seen)| card_of(catalog, seen)) else {
         return html! { <p class="dim">{ words.no_terms }</p> };
     };
@@ -35,7 +35,7 @@ pub fn about(words: &'static Words, catalog: Option<&Rc<Vec<SystemCard>>>, seen:
 }
 
 /// A link to the system's page of the manual.
-pub fn system_manual(words: &Words, system: &SystemCard) -> Html {
+pub fn system_manual(words: &Words, system: &SystemInfo) -> Html {
     html! { <a class="system-manual" href={manual::system_address(&system.name)} target="_blank">{ words.system_manual }</a> }
 }
 

@@ -98,7 +98,7 @@ fn cut_off(old: &LogView, new: &LogView) -> Vec<LogCell> {
 
 /// The acknowledged writes that are lost.
 pub fn lost(frame: &Frame) -> Vec<AckedWrite> {
-    frame.readout.ledger.iter().filter(|entry| entry.is_lost).cloned().collect()
+    frame.stats.acked_writes.iter().filter(|entry| entry.is_lost).cloned().collect()
 }
 
 /// One entry; if it was acknowledged and is lost, it is crossed wherever it still stands.

@@ -1,18 +1,18 @@
 //! The protocol's own readout: what the experiment is about, large, and below it what else is counted.
 
-use worker_api::frame::{FigureFrame, FigureValue};
+use worker_api::frame::{MetricFrame, MetricValue};
 use yew::{Html, html};
 
 use crate::state::seen::Seen;
 use crate::words::digits;
 
 /// A figure in two parts, the second of which is smaller: `2.86` and `s`.
-fn parts(value: &FigureValue) -> (String, String) {
+fn parts(value: &MetricValue) -> (String, String) {
     match value {
-        FigureValue::Count(count) => (count.to_string(), String::new()),
-        FigureValue::Words(words) => (words.to_string(), String::new()),
-        FigureValue::Time { passed, .. } if passed.0 == 0 => ("0".to_string(), "s".to_string()),
-        FigureValue::Time { passed, .. } => {
+        MetricValue::Count(count) => (count.to_string(), String::new()),
+        MetricValue::Text(words) => (words.to_string(), String::new()),
+        MetricValue::Duration { elapsed: passed, .. } if passed.0 == 0 => ("0".to_string(), "s".to_string()),
+        MetricValue::Duration { elapsed: passed, .. } => {
             let (number, unit) = digits::span(*passed);
             (number, unit.to_string())
         }
@@ -20,21 +20,21 @@ fn parts(value: &FigureValue) -> (String, String) {
 }
 
 /// A figure's value in one piece.
-pub fn figure_text(value: &FigureValue) -> String {
+pub fn figure_text(value: &MetricValue) -> String {
     let (number, unit) = parts(value);
     format!("{number} {unit}").trim_end().to_string()
 }
 
-fn is_violation(figure: &FigureFrame) -> bool {
-    figure.is_bad && !matches!(figure.value, FigureValue::Count(0) | FigureValue::Words(_))
+fn is_violation(figure: &MetricFrame) -> bool {
+    figure.is_bad && !matches!(figure.value, MetricValue::Count(0) | MetricValue::Text(_))
 }
 
 pub fn figures(seen: &Seen) -> Html {
-    let figures = &seen.frame.readout.figures;
+    let figures = &seen.frame.stats.metrics;
     let (main, rest): (Vec<_>, Vec<_>) = figures.iter().partition(|figure| figure.is_main);
-    let big = |figure: &&FigureFrame| {
+    let big = |figure: &&MetricFrame| {
         let (number, unit) = parts(&figure.value);
-        let class = if matches!(figure.value, FigureValue::Words(_)) { "figure said" } else { "figure" };
+        let class = if matches!(figure.value, MetricValue::Text(_)) { "figure said" } else { "figure" };
         html! {
             <div {class}>
                 <dt class="caption">{ figure.label.as_str() }</dt>
@@ -42,7 +42,7 @@ pub fn figures(seen: &Seen) -> Html {
             </div>
         }
     };
-    let small = |figure: &&FigureFrame| {
+    let small = |figure: &&MetricFrame| {
         let (number, unit) = parts(&figure.value);
         let class = if is_violation(figure) { "bad-text" } else { "" };
         html! { <div><dt>{ figure.label.as_str() }</dt><dd {class}>{ number }{ " " }{ unit }</dd></div> }
@@ -57,10 +57,10 @@ pub fn figures(seen: &Seen) -> Html {
 
 /// The large ones, a row each.
 pub fn figures_in_a_row(seen: &Seen, class: &'static str) -> Html {
-    let main = seen.frame.readout.figures.iter().filter(|figure| figure.is_main);
-    let row = |figure: &FigureFrame| {
+    let main = seen.frame.stats.metrics.iter().filter(|figure| figure.is_main);
+    let row = |figure: &MetricFrame| {
         let (number, unit) = parts(&figure.value);
-        let said = matches!(figure.value, FigureValue::Words(_)).then_some("said");
+        let said = matches!(figure.value, MetricValue::Text(_)).then_some("said");
         html! { <div {class}><span class="who">{ figure.label.as_str() }</span><b class={said}>{ number }{ " " }{ unit }</b></div> }
     };
     html! { <>{ for main.map(row) }</> }

@@ -109,11 +109,11 @@ pub fn sign(name: &str) -> Html {
 pub fn outcome(outcome: Outcome) -> Html {
     let body = match outcome {
         Outcome::Pending => html! { <circle class="paper" cx="10" cy="10" r="5.5" /> },
-        Outcome::Done => {
+        Outcome::Ok => {
             html! { <><circle class="solid" cx="10" cy="10" r="8" /><path class="mark on" d="M6.4 10.3l2.5 2.6 4.8-5.4" /></> }
         }
-        Outcome::Refused => html! { <path class="heavy" d="M5 5l10 10M15 5 5 15" /> },
-        Outcome::Unknown => {
+        Outcome::Failed => html! { <path class="heavy" d="M5 5l10 10M15 5 5 15" /> },
+        Outcome::Indeterminate => {
             html! { <><circle class="dashed" cx="10" cy="10" r="7.6" /><text x="10" y="14">{ "?" }</text></> }
         }
     };

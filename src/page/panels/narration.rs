@@ -2,7 +2,7 @@
 
 use describe::Time;
 use worker_api::frame::Position;
-use worker_api::{SentenceKind, Stretch};
+use worker_api::{PaceSegment, SentenceKind};
 use yew::{Callback, Html, html};
 
 use super::icon;
@@ -26,15 +26,15 @@ pub fn narration(words: &'static Words, seen: &Seen, narrow: bool, on: &Callback
                         // The same may be said twice at one instant.
                         let nth = seen.narration[..i].iter().filter(|other| *other == sentence).count();
                         let class = match sentence.kind {
-                            SentenceKind::Said => "said",
-                            SentenceKind::Violated => "violated",
+                            SentenceKind::Caption => "said",
+                            SentenceKind::Violation => "violated",
                             _ if i == last => "newest",
                             _ => "",
                         };
                         html! {
-                            <li {class} key={format!("{}-{}-{nth}", at.0, sentence.words)}>
+                            <li {class} key={format!("{}-{}-{nth}", at.0, sentence.text)}>
                                 <button onclick={Intent::Seek(Position::at(at)).on_click(on)}>{ format!("{} s", digits::stamp(at)) }</button>
-                                <span>{ (sentence.kind == SentenceKind::Violated).then(|| icon("warning")) }<Terms text={sentence.words.to_string()} stops={i == last} /></span>
+                                <span>{ (sentence.kind == SentenceKind::Violation).then(|| icon("warning")) }<Terms text={sentence.text.to_string()} stops={i == last} /></span>
                             </li>
                         }
                     }) }
@@ -54,15 +54,15 @@ fn in_order<T>(mut sentences: Vec<T>, narrow: bool) -> Vec<T> {
 
 /// The sentence of the moment: what the scenario says, until the beat in which it says so is over, or else the newest.
 pub fn caption(seen: &Seen) -> &str {
-    let said = seen.narration.iter().rev().find(|sentence| sentence.kind == SentenceKind::Said);
-    let said = said.filter(|sentence| sentence.at >= beat(&seen.timeline.story, seen.frame.at.time));
-    said.or(seen.narration.last()).map_or(&seen.run.caption, |sentence| &sentence.words)
+    let said = seen.narration.iter().rev().find(|sentence| sentence.kind == SentenceKind::Caption);
+    let said = said.filter(|sentence| sentence.at >= beat(&seen.timeline.pacing, seen.frame.at.time));
+    said.or(seen.narration.last()).map_or(&seen.run.caption, |sentence| &sentence.text)
 }
 
 /// Since when what happens now, or was the last to happen, goes on.
-fn beat(story: &[Stretch], now: Time) -> Time {
+fn beat(story: &[PaceSegment], now: Time) -> Time {
     let behind = story.iter().take_while(|stretch| stretch.until < now).count();
-    let last = story.iter().take(behind + 1).rposition(|stretch| !stretch.silence).unwrap_or(0);
+    let last = story.iter().take(behind + 1).rposition(|stretch| !stretch.is_idle).unwrap_or(0);
     last.checked_sub(1).map_or(Time::ZERO, |before| story[before].until)
 }
 
@@ -72,7 +72,8 @@ mod tests {
 
     #[test]
     fn a_silence_belongs_to_the_beat_before_it() {
-        let stretch = |until, silence| Stretch { until: Time(until), screen_ms: 100, silence, beat: !silence };
+        let stretch =
+            |until, silence| PaceSegment { until: Time(until), screen_ms: 100, is_idle: silence, is_burst: !silence };
         let story = [stretch(10, true), stretch(20, false), stretch(30, false), stretch(90, true), stretch(95, false)];
         let since = |now| beat(&story, Time(now)).0;
         assert_eq!([5, 15, 25, 30, 60, 90, 93, 200].map(since), [0, 10, 20, 20, 20, 20, 90, 90]);

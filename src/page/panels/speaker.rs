@@ -29,7 +29,7 @@ pub fn Speaker(props: &SpeakerProps) -> Html {
     let pending = use_mut_ref(|| None::<Timeout>);
     let newest = seen.as_ref().and_then(|seen| {
         if *playing {
-            seen.narration.last().map(|sentence| sentence.words.to_string())
+            seen.narration.last().map(|sentence| sentence.text.to_string())
         } else {
             Some(summary(words, seen))
         }
@@ -54,11 +54,11 @@ fn summary(words: &Words, seen: &Seen) -> String {
     let frame = &seen.frame;
     let up = |id: &NodeId| frame.nodes.get(usize::from(id.0)).is_some_and(|node| node.health == Health::Up);
     let leader = frame
-        .readout
+        .stats
         .leader
-        .filter(|id| frame.readout.leaderless.is_some() && up(id))
+        .filter(|id| frame.stats.leaderless.is_some() && up(id))
         .map(|id| fill(words.leads, &[&name(frame, id)]));
-    let newest = seen.narration.last().map(|sentence| sentence.words.to_string());
+    let newest = seen.narration.last().map(|sentence| sentence.text.to_string());
     let paused = fill(words.paused_at, &[&digits::stamp(frame.at.time)]);
     [Some(paused), leader, Some(claims(words, frame)), newest]
         .into_iter()

@@ -2,7 +2,7 @@
 
 use describe::{Certainty, Time, TrackKind};
 use itertools::Itertools;
-use worker_api::{TenureBar, TimelineView};
+use worker_api::{TimelineView, TrackInterval};
 use yew::{Html, classes, html};
 
 use crate::state::seen::Seen;
@@ -16,8 +16,8 @@ const JUST_BEGUN: f64 = 14.0;
 /// Rows that the dock has room for.
 const ROWS: usize = 4;
 
-fn class(bar: &TenureBar) -> &'static str {
-    match bar.tenure.certainty {
+fn class(bar: &TrackInterval) -> &'static str {
+    match bar.value.certainty {
         Certainty::Settled => "settled",
         Certainty::InProgress => "open",
         Certainty::Uncertain => "uncertain",
@@ -27,7 +27,7 @@ fn class(bar: &TenureBar) -> &'static str {
 }
 
 /// A row's name and its bars.
-pub type Row<'a> = (String, Vec<&'a TenureBar>);
+pub type Row<'a> = (String, Vec<&'a TrackInterval>);
 
 /// The rows of what is so that matter most at an instant, each with its bars, oldest row first: what goes on, then what was
 /// last, then what comes next.
@@ -54,8 +54,8 @@ pub fn levels(timeline: &TimelineView) -> Vec<Row<'_>> {
 
 fn rows_of(timeline: &TimelineView, view: TrackKind) -> Vec<Row<'_>> {
     let mut rows: Vec<Row> = Vec::new();
-    for bar in timeline.tenures.iter().filter(|bar| bar.tenure.kind == view) {
-        let name = if bar.tenure.track.is_empty() { bar.tenure.subject.as_str() } else { &bar.tenure.track };
+    for bar in timeline.intervals.iter().filter(|bar| bar.value.kind == view) {
+        let name = if bar.value.track.is_empty() { bar.value.subject.as_str() } else { &bar.value.track };
         match rows.iter_mut().find(|(known, _)| known == name) {
             Some((_, bars)) => bars.push(bar),
             None => rows.push((name.to_owned(), vec![bar])),
@@ -65,14 +65,14 @@ fn rows_of(timeline: &TimelineView, view: TrackKind) -> Vec<Row<'_>> {
 }
 
 /// One row's bars; `place` gives the left edge and the width of a stretch.
-pub fn row(bars: &[&TenureBar], end: Time, place: impl Fn(Time, Time) -> String) -> Html {
-    let bar = |bar: &&TenureBar| {
+pub fn row(bars: &[&TrackInterval], end: Time, place: impl Fn(Time, Time) -> String) -> Html {
+    let bar = |bar: &&TrackInterval| {
         let to = bar.to.unwrap_or(end);
         let title =
-            format!("{} · {} s, {}", bar.tenure.label, digits::stamp(bar.from), digits::span_text(to.since(bar.from)));
+            format!("{} · {} s, {}", bar.value.label, digits::stamp(bar.from), digits::span_text(to.since(bar.from)));
         html! {
             <div class={classes!("tenure", class(bar), bar.to.is_none().then_some("lasting"))} style={place(bar.from, to)} {title}>
-                <span>{ bar.tenure.label.as_str() }</span>
+                <span>{ bar.value.label.as_str() }</span>
             </div>
         }
     };
@@ -82,9 +82,9 @@ pub fn row(bars: &[&TenureBar], end: Time, place: impl Fn(Time, Time) -> String)
 /// Who has it and who believes so, a section for each subject about which somebody may believe something.
 pub fn ownership(seen: &Seen, words: &'static Words) -> Html {
     let mut subjects: Vec<&str> = Vec::new();
-    for bar in seen.timeline.tenures.iter().filter(|bar| bar.tenure.kind == TrackKind::Belief) {
-        if !subjects.contains(&bar.tenure.subject.as_str()) {
-            subjects.push(&bar.tenure.subject);
+    for bar in seen.timeline.intervals.iter().filter(|bar| bar.value.kind == TrackKind::Belief) {
+        if !subjects.contains(&bar.value.subject.as_str()) {
+            subjects.push(&bar.value.subject);
         }
     }
     html! { <>{ for subjects.into_iter().take(3).map(|subject| section(seen, subject, words)) }</> }
@@ -99,19 +99,20 @@ fn section(seen: &Seen, subject: &str, words: &'static Words) -> Html {
     let left = |a: Time, b: Time| if b == now { share(a).min(100.0 - JUST_BEGUN) } else { share(a) };
     let place = |a: Time, b: Time| format!("left:{:.2}%;width:{:.2}%", left(a, b), share(b) - left(a, b));
     // What lies ahead of the playhead is not shown, nor what is too long ago.
-    let shown = |bar: &&TenureBar| bar.tenure.subject == subject && bar.from < now && bar.to.is_none_or(|to| to > from);
-    let bars: Vec<&TenureBar> = seen.timeline.tenures.iter().filter(shown).collect();
-    let truth: Vec<&TenureBar> =
-        bars.iter().copied().filter(|bar| bar.tenure.kind == TrackKind::Authoritative).collect();
-    let believed = |row: &str| -> Vec<&TenureBar> {
-        let of_row = |bar: &&&TenureBar| bar.tenure.kind == TrackKind::Belief && bar.tenure.track == row;
+    let shown =
+        |bar: &&TrackInterval| bar.value.subject == subject && bar.from < now && bar.to.is_none_or(|to| to > from);
+    let bars: Vec<&TrackInterval> = seen.timeline.intervals.iter().filter(shown).collect();
+    let truth: Vec<&TrackInterval> =
+        bars.iter().copied().filter(|bar| bar.value.kind == TrackKind::Authoritative).collect();
+    let believed = |row: &str| -> Vec<&TrackInterval> {
+        let of_row = |bar: &&&TrackInterval| bar.value.kind == TrackKind::Belief && bar.value.track == row;
         bars.iter().filter(of_row).copied().collect()
     };
     let mut rows: Vec<&str> = Vec::new();
-    let everyone = seen.timeline.tenures.iter().filter(|bar| bar.tenure.subject == subject);
-    for bar in everyone.filter(|bar| bar.tenure.kind == TrackKind::Belief) {
-        if !rows.contains(&bar.tenure.track.as_str()) {
-            rows.push(&bar.tenure.track);
+    let everyone = seen.timeline.intervals.iter().filter(|bar| bar.value.subject == subject);
+    for bar in everyone.filter(|bar| bar.value.kind == TrackKind::Belief) {
+        if !rows.contains(&bar.value.track.as_str()) {
+            rows.push(&bar.value.track);
         }
     }
     rows.sort_by_key(|row| (row.len(), *row));
@@ -129,9 +130,9 @@ fn section(seen: &Seen, subject: &str, words: &'static Words) -> Html {
 }
 
 /// The stretches in which more than one believes at once.
-fn overlaps(bars: &[&TenureBar], now: Time) -> Vec<(Time, Time)> {
+fn overlaps(bars: &[&TrackInterval], now: Time) -> Vec<(Time, Time)> {
     let beliefs =
-        bars.iter().filter(|bar| bar.tenure.kind == TrackKind::Belief && bar.tenure.certainty != Certainty::InProgress);
+        bars.iter().filter(|bar| bar.value.kind == TrackKind::Belief && bar.value.certainty != Certainty::InProgress);
     let edges = beliefs.flat_map(|bar| [(bar.from, 1), (bar.to.unwrap_or(now).min(now), -1)]);
     // Whoever stops at an instant does so before another begins.
     let edges = edges.sorted_by_key(|(time, change)| time.0 * 2 + u64::from(*change > 0)).collect_vec();
@@ -158,7 +159,7 @@ mod tests {
 
     use super::*;
 
-    fn bar(row: &str, from: u64, to: Option<u64>) -> TenureBar {
+    fn bar(row: &str, from: u64, to: Option<u64>) -> TrackInterval {
         let tenure = TrackValue {
             subject: "printer".into(),
             track: row.to_owned().into(),
@@ -166,7 +167,7 @@ mod tests {
             certainty: Certainty::Settled,
             kind: if row.is_empty() { TrackKind::Authoritative } else { TrackKind::Belief },
         };
-        TenureBar { tenure, from: Time(from), to: to.map(Time) }
+        TrackInterval { value: tenure, from: Time(from), to: to.map(Time) }
     }
 
     #[test]
@@ -178,22 +179,22 @@ mod tests {
             bar("c1", 15, None),
             bar("c3", 30, None),
         ];
-        let all: Vec<&TenureBar> = bars.iter().collect();
+        let all: Vec<&TrackInterval> = bars.iter().collect();
         assert_eq!(overlaps(&all, Time(40)), [(Time(15), Time(20)), (Time(30), Time(40))]);
     }
 
     #[test]
     fn the_dock_has_the_rows_around_the_playhead() {
-        let tenures = (0..9).map(|i| TenureBar {
-            tenure: TrackValue {
+        let tenures = (0..9).map(|i| TrackInterval {
+            value: TrackValue {
                 track: format!("T{i}").into(),
                 kind: TrackKind::Authoritative,
-                ..bar("", 0, None).tenure
+                ..bar("", 0, None).value
             },
             ..bar("", i * 10, (i != 1).then_some(i * 10 + 15))
         });
         let timeline =
-            TimelineView { tenures: tenures.chain([bar("c1", 9, None)]).collect(), ..TimelineView::default() };
+            TimelineView { intervals: tenures.chain([bar("c1", 9, None)]).collect(), ..TimelineView::default() };
         let names = |now| truths(&timeline, Time(now)).into_iter().map(|(name, _)| name).collect::<Vec<_>>().join(" ");
         assert_eq!(names(52), "T1 T3 T4 T5", "T1 lasts");
         assert_eq!((names(0), names(500)), ("T0 T1 T2 T3".to_owned(), "T1 T6 T7 T8".to_owned()));

@@ -38,18 +38,18 @@ pub fn side(driver: &Rc<Driver>, state: &State, seen: &Seen, on: &Callback<Inten
 }
 
 fn readout(words: &'static Words, seen: &Seen) -> Html {
-    let readout = &seen.frame.readout;
+    let readout = &seen.frame.stats;
     let head = |kind: Outcome, label: &'static str| html! { <th scope="col"><span class="unseen">{ label }</span>{ outcome(kind) }</th> };
     html! {
         <section class="readout">
-            if readout.leaderless.is_some() && readout.figures.is_empty() {
-                <div class="present-row"><span>{ without_leader(seen, words) }</span><b>{ digits::span_text(readout.outage) }</b></div>
+            if readout.leaderless.is_some() && readout.metrics.is_empty() {
+                <div class="present-row"><span>{ without_leader(seen, words) }</span><b>{ digits::span_text(readout.last_leaderless) }</b></div>
                 <div class="present-row"><span>{ words.leader_now }</span><span>{ leader(seen, words) }</span></div>
             }
             { figures_in_a_row(seen, "present-row") }
             <table>
                 <thead><tr><th>{ operations_head(words, readout) }</th>
-                    { head(Outcome::Done, words.answered) }{ head(Outcome::Refused, words.refused_count) }{ head(Outcome::Unknown, words.unknown_count) }
+                    { head(Outcome::Ok, words.answered) }{ head(Outcome::Failed, words.refused_count) }{ head(Outcome::Indeterminate, words.unknown_count) }
                 </tr></thead>
                 <tbody>{ for readout.sides.iter().map(|side| side_row(seen, side, words)) }</tbody>
             </table>
@@ -59,7 +59,7 @@ fn readout(words: &'static Words, seen: &Seen) -> Html {
 
 /// The newest cells of each log, the sides of a partition apart; or who has what, where nobody keeps a log.
 fn logs(words: &'static Words, seen: &Seen, on: &Callback<Intent>) -> Html {
-    let readout = &seen.frame.readout;
+    let readout = &seen.frame.stats;
     let sides: Vec<Vec<&NodeFrame>> = readout
         .sides
         .iter()
@@ -85,7 +85,7 @@ fn logs(words: &'static Words, seen: &Seen, on: &Callback<Intent>) -> Html {
     }
     html! {
         <section class="present-logs" style={format!("--rows:{shown};--sides:{}", sides.len())}>
-            <div class="present-row"><span>{ words.view_logs }</span>if readout.voters > 0 { <span class={(readout.lost > 0).then_some("bad-text")}>{ fill(words.kept_lost, &[&readout.kept, &readout.lost]) }</span> }</div>
+            <div class="present-row"><span>{ words.view_logs }</span>if readout.voters > 0 { <span class={(readout.lost_writes > 0).then_some("bad-text")}>{ fill(words.kept_lost, &[&readout.kept_writes, &readout.lost_writes]) }</span> }</div>
             { for sides.into_iter().map(|side| html! { <ul>{ for side.into_iter().filter_map(row) }</ul> }) }
         </section>
     }

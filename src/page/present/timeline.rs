@@ -5,7 +5,7 @@ use std::rc::Rc;
 use describe::{Certainty, Time};
 use web_sys::PointerEvent;
 use worker_api::frame::Position;
-use worker_api::{FaultBar, TenureBar, TimelineView};
+use worker_api::{FaultBar, TimelineView, TrackInterval};
 use yew::{Callback, Html, Properties, classes, component, html, use_node_ref};
 
 use crate::axis::{Axis, Scale};
@@ -80,8 +80,8 @@ pub fn Timeline(props: &TimelineProps) -> Html {
 }
 
 /// The one row that there is room for: the oldest in which something still goes on, or else the newest.
-fn unsettled<'a, 'b>(rows: &'a [(String, Vec<&'b TenureBar>)], now: Time) -> Option<&'a [&'b TenureBar]> {
-    let goes_on = |bar: &&TenureBar| bar.to.is_none_or(|to| to > now) && bar.tenure.certainty != Certainty::Settled;
+fn unsettled<'a, 'b>(rows: &'a [(String, Vec<&'b TrackInterval>)], now: Time) -> Option<&'a [&'b TrackInterval]> {
+    let goes_on = |bar: &&TrackInterval| bar.to.is_none_or(|to| to > now) && bar.value.certainty != Certainty::Settled;
     rows.iter().find(|(_, bars)| bars.iter().any(goes_on)).or(rows.last()).map(|(_, bars)| &bars[..])
 }
 
@@ -128,7 +128,7 @@ fn faults(timeline: &TimelineView, now: Time, axis: &Axis, height: f64, words: &
     let bar = |(fault, place): (&FaultBar, usize)| {
         let class = classes!("fault", fault.to.is_none().then_some("lasting"));
         let style = format!("{};--row:{place};--high:{high:.1}", axis.bar(fault.from, fault.to.unwrap_or(now)));
-        html! { <div {class} {style} title={fault.words.clone()}><span>{ told(fault, words) }</span></div> }
+        html! { <div {class} {style} title={fault.label.clone()}><span>{ told(fault, words) }</span></div> }
     };
     html! {
         <>

@@ -8,8 +8,8 @@ use gloo::events::EventListener;
 use js_sys::{Array, Uint8Array};
 use wasm_bindgen_futures::spawn_local;
 use web_sys::File;
-use worker_api::hearing::Recording;
-use worker_api::recorded::{self, Named};
+use worker_api::history::Recording;
+use worker_api::recording_link::{self, NamedRecording};
 use yew::{Callback, UseReducerDispatcher, hook, use_effect_with};
 
 use crate::browser::fragment;
@@ -33,11 +33,11 @@ pub fn use_recording(driver: &Rc<Driver>, is_shown: bool, on: &Callback<Intent>)
     use_effect_with(is_shown, move |&is_shown| clock.hold(is_shown));
     let on = on.clone();
     use_effect_with((), move |()| {
-        let open = move || match fragment::current().filter(|fragment| recorded::is_recorded(fragment)) {
+        let open = move || match fragment::current().filter(|fragment| recording_link::is_recording_link(fragment)) {
             Some(fragment) => on.emit(Intent::OpenRecording(fragment)),
             None => on.emit(Intent::CloseHistory),
         };
-        if fragment::current().is_some_and(|fragment| recorded::is_recorded(&fragment)) {
+        if fragment::current().is_some_and(|fragment| recording_link::is_recording_link(&fragment)) {
             open();
         }
         let listener = EventListener::new(&gloo::utils::window(), "hashchange", move |_| open());
@@ -75,8 +75,8 @@ pub fn share(dispatch: UseReducerDispatcher<State>, state: &State) {
     let (words, file, terms) = (state.words, exhibit.file.clone(), exhibit.terms.clone());
     spawn_local(async move {
         let Some(bytes) = read(&file).await else { return };
-        let named = Named { name: file.name(), recording: Recording { bytes, terms } };
-        let Some(fragment) = recorded::pack(&named) else {
+        let named = NamedRecording { name: file.name(), recording: Recording { bytes, options: terms } };
+        let Some(fragment) = recording_link::pack(&named) else {
             let offers = Some((words.save_verdict, Intent::SaveVerdict));
             let hint = words.recording_save_instead.to_owned();
             let notice = Notice { hint, offers, lasting: true, ..Notice::brief(words.recording_too_long) };
@@ -96,8 +96,8 @@ pub fn share(dispatch: UseReducerDispatcher<State>, state: &State) {
 
 /// What to judge of a link; where it cannot be read it is said why.
 pub fn opened(dispatch: &UseReducerDispatcher<State>, words: &Words, fragment: &str) -> Option<Intent> {
-    match recorded::unpack(fragment) {
-        Ok(Named { name, recording: Recording { bytes, terms } }) => {
+    match recording_link::unpack(fragment) {
+        Ok(NamedRecording { name, recording: Recording { bytes, options: terms } }) => {
             let file = File::new_with_u8_array_sequence(&Array::of1(&Uint8Array::from(&bytes[..])), &name).ok()?;
             Some(Intent::Judge { file, terms })
         }
@@ -127,7 +127,7 @@ pub fn close(driver: &Driver, dispatch: &UseReducerDispatcher<State>, state: &St
         dispatch.dispatch(Change::Drawer(exhibit.before));
     }
     dispatch.dispatch(Change::Exhibit(None));
-    if fragment::current().is_some_and(|fragment| recorded::is_recorded(&fragment)) {
+    if fragment::current().is_some_and(|fragment| recording_link::is_recording_link(&fragment)) {
         fragment::clear();
     }
 }

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use worker_api::hearing::Hearing;
+use worker_api::history::HistoryView;
 
 use crate::panels::history::{Found, finding_says, held_to, in_recording, label};
 use crate::words::{Words, fill};
@@ -21,7 +21,7 @@ pub fn report(words: &'static Words, name: &str, verdict: &Verdict) -> String {
     }
     let _ = writeln!(text, "{}\n", fill(words.history_counts, &[&hearing.operations.len(), &hearing.rows.len()]));
     let _ = writeln!(text, "{}", finding_says(words, hearing, found, false));
-    let judgement = hearing.judgement.as_ref();
+    let judgement = hearing.check.as_ref();
     let conflict = judgement.and_then(|judgement| judgement.conflict.as_ref());
     for line in conflict.iter().flat_map(|conflict| &conflict.messages).chain(notes) {
         let _ = writeln!(text, "{line}");
@@ -34,7 +34,7 @@ pub fn report(words: &'static Words, name: &str, verdict: &Verdict) -> String {
 }
 
 /// Those that were called shortly before and behind an operation, and those that stand against it.
-fn around(words: &'static Words, hearing: &Hearing, operation: u32, named: &[u32]) -> String {
+fn around(words: &'static Words, hearing: &HistoryView, operation: u32, named: &[u32]) -> String {
     let here = operation as usize;
     let near = here.saturating_sub(BEFORE)..(here + BEHIND + 1).min(hearing.operations.len());
     let mut all: Vec<usize> = near.chain(named.iter().map(|one| *one as usize)).collect();

@@ -29,7 +29,7 @@ pub fn hint(seen: &Seen, layout: &Layout, hint: Hint, words: &'static Words, on:
 pub fn hint_pill(seen: &Seen, hint: Hint, words: &'static Words, on: &Callback<Intent>) -> Html {
     let frame = &seen.frame;
     let text = match hint {
-        Hint::Crash { node } if frame.readout.leader == Some(node) => {
+        Hint::Crash { node } if frame.stats.leader == Some(node) => {
             fill(words.hint_crash_leader, &[&name(frame, node)])
         }
         Hint::Crash { node } => fill(words.hint_crash, &[&name(frame, node)]),
@@ -94,11 +94,11 @@ fn px(value: f64) -> String {
 /// What the scenario last said, as long as it is among the newest sentences and nothing was done to the cluster since.
 pub fn last_said(seen: &Seen) -> Option<&Sentence> {
     let newest = || seen.narration.iter().rev();
-    let said = newest().find(|sentence| sentence.kind == SentenceKind::Said)?;
-    (!newest().any(|other| other.kind == SentenceKind::Done && other.at > said.at)).then_some(said)
+    let said = newest().find(|sentence| sentence.kind == SentenceKind::Caption)?;
+    (!newest().any(|other| other.kind == SentenceKind::Command && other.at > said.at)).then_some(said)
 }
 
 pub fn said(seen: &Seen) -> Html {
-    let pill = |sentence: &Sentence| html! { <p class="said-pill" key={sentence.at.0}>{ sentence.words.as_str() }</p> };
+    let pill = |sentence: &Sentence| html! { <p class="said-pill" key={sentence.at.0}>{ sentence.text.as_str() }</p> };
     last_said(seen).map(pill).unwrap_or_default()
 }

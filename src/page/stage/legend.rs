@@ -135,10 +135,10 @@ fn is_on_stage(frame: &Frame, line: Line) -> bool {
     match line {
         Line::Message(i) => {
             let line = &frame.legend[i];
-            frame.flights.iter().any(|flight| flight.tag.shape == line.shape && flight.tag.fill == line.fill)
+            frame.in_flight.iter().any(|flight| flight.view.shape == line.shape && flight.view.fill == line.fill)
         }
-        Line::Own("cut") => frame.links.iter().any(|link| link.a_to_b.cut || link.b_to_a.cut),
-        Line::Own("unknown") => frame.operations.iter().any(|operation| operation.outcome == Outcome::Unknown),
+        Line::Own("cut") => frame.links.iter().any(|link| link.a_to_b.is_cut || link.b_to_a.is_cut),
+        Line::Own("unknown") => frame.operations.iter().any(|operation| operation.outcome == Outcome::Indeterminate),
         Line::Own("needle") => frame.nodes.iter().any(|node| node.view.vote_for.is_some_and(|other| other != node.id)),
         Line::Own("inward") => frame.nodes.iter().any(|node| node.view.vote_for == Some(node.id)),
         Line::Own("given") => has_petal(frame, PeerStatus::Vote(Vote::Granted)),

@@ -205,5 +205,5 @@ fn meanings(driver: &Driver, names: &Names) -> Vec<Html> {
 fn layout_of(frame: &Frame, (width, height): (f64, f64), screen: Screen, arrangement: &Arrangement) -> Layout {
     let lens = lens(screen, width);
     let kinds: Vec<_> = frame.nodes.iter().map(|node| node.kind).collect();
-    Layout::of(screen, &kinds, frame.opinions.members, width / lens, height / lens).arranged(arrangement)
+    Layout::of(screen, &kinds, frame.membership.members, width / lens, height / lens).arranged(arrangement)
 }

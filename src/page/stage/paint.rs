@@ -5,7 +5,7 @@ use std::rc::Rc;
 use describe::{NodeGroup, NodeId, NodeKind, Shape};
 use itertools::Itertools;
 use web_sys::HtmlCanvasElement;
-use worker_api::frame::{Flight, Frame, Health, LinkFrame, NodeFrame};
+use worker_api::frame::{Frame, Health, InFlightMessage, LinkFrame, NodeFrame};
 
 use super::brush::{Align, Brush};
 use super::canvas::{self, Canvas};
@@ -193,7 +193,7 @@ impl Painter {
     /// Draws, and says whether something still settles and wants another frame.
     pub fn paint(&mut self, frame: &Frame, look: &Look, milliseconds: f64) -> bool {
         let kinds: Vec<NodeKind> = frame.nodes.iter().map(|node| node.kind).collect();
-        let members = frame.opinions.members;
+        let members = frame.membership.members;
         if kinds != self.kinds
             || members != self.members
             || look.arrangement != self.arrangement
@@ -209,7 +209,7 @@ impl Painter {
         }
         let mut settling = std::mem::take(&mut self.settling);
         settling.begin(if look.calm { f64::INFINITY } else { milliseconds });
-        settling.open(&frame.territories);
+        settling.open(&frame.node_groups);
         let layout = settling.layout(&self.layout);
         let scale = self.ratio * self.lens();
         let _ = self.context.set_transform(scale, 0.0, 0.0, scale, 0.0, 0.0);
@@ -278,9 +278,9 @@ impl Picture<'_> {
         let Picture { brush, layout, frame, look } = *self;
         let pair_number = |a: NodeId, b: NodeId| u64::from(a.min(b).0) << 16 | u64::from(a.max(b).0);
         let busy = frame
-            .flights
+            .in_flight
             .iter()
-            .filter(|flight| flight.tag.shape != Shape::Routine)
+            .filter(|flight| flight.view.shape != Shape::Routine)
             .map(|flight| pair_number(flight.from, flight.to));
         let busy = busy.sorted().collect_vec();
         let hovered = look.hover.and_then(|hit| match hit {
@@ -298,7 +298,7 @@ impl Picture<'_> {
         let mut later: Vec<(&LinkFrame, f64, bool)> = Vec::new();
         for link in &frame.links {
             let pair = (link.a, link.b);
-            let cut = link.a_to_b.cut || link.b_to_a.cut;
+            let cut = link.a_to_b.is_cut || link.b_to_a.is_cut;
             let is_busy = busy.binary_search(&pair_number(pair.0, pair.1)).is_ok();
             if let Some(&strength) = marks.get(&pair) {
                 later.push((link, strength, is_busy));
@@ -321,13 +321,13 @@ impl Picture<'_> {
     fn nodes(&self) {
         let Picture { brush, layout, frame, look } = *self;
         let now = frame.at.time;
-        let violations = frame.claims.iter().filter_map(|claim| claim.violation.as_ref());
+        let violations = frame.properties.iter().filter_map(|claim| claim.violation.as_ref());
         let accused: Vec<NodeId> = violations.flat_map(|violation| violation.nodes.iter().copied()).collect();
         let crowd = layout.is_crowd();
         for (node, place) in frame.nodes.iter().zip(&layout.places) {
             let selected = look.selection.is_some_and(|selection| selection.has_node(node.id));
             let node_look = NodeLook { selected, accused: accused.contains(&node.id) };
-            let is_agent = node.kind == NodeKind::Client && node.id.0 < frame.opinions.members;
+            let is_agent = node.kind == NodeKind::Client && node.id.0 < frame.membership.members;
             if crowd && (is_agent || node.kind != NodeKind::Client) {
                 draw_dot(brush, place, node, &node_look);
             } else {
@@ -438,7 +438,7 @@ impl Picture<'_> {
     fn wishes(&self, blocks: &[Option<Block>], split: f64) -> Vec<Option<Wish>> {
         let Picture { layout, frame, .. } = *self;
         let (near, far) = (16.0 * layout.scale().max(0.7), layout.territory() + 10.0);
-        let is_inside = |id: NodeId| frame.territories.iter().any(|side| side.members.contains(&id));
+        let is_inside = |id: NodeId| frame.node_groups.iter().any(|side| side.members.contains(&id));
         let wish = |((block, place), id): ((&Option<Block>, &Place), NodeId)| {
             // Words about a side's servers stand outside of its outline; a client's own keeps close to it.
             let out = if place.kind != NodeKind::Client && is_inside(id) { far } else { 0.0 };
@@ -458,7 +458,7 @@ impl Picture<'_> {
         let rim = 9.0 * layout.scale().max(0.7);
         for (node, place) in frame.nodes.iter().zip(&layout.places) {
             areas.push(match place.kind {
-                NodeKind::Client if frame.territories.len() > 1 && layout.pattern != Pattern::Columns => {
+                NodeKind::Client if frame.node_groups.len() > 1 && layout.pattern != Pattern::Columns => {
                     layout.client_area(place).joined(&territory::tag_area(place))
                 }
                 NodeKind::Client => layout.client_area(place),
@@ -477,7 +477,7 @@ impl Picture<'_> {
         let mut lines: Vec<Segment> = drawn.filter_map(|link| layout.lane(link.a, link.b)).collect();
         lines.extend(signs);
         lines.extend(traffic::ways(layout, frame).into_iter().map(|way| way.line));
-        for territory in &frame.territories {
+        for territory in &frame.node_groups {
             lines.extend(territory::sides(layout, territory));
         }
         let (furniture, sometimes) = match layout.note() {
@@ -490,18 +490,18 @@ impl Picture<'_> {
     fn flights(&self) {
         let Picture { brush, layout, frame, look } = *self;
         let now = frame.at.time;
-        draw_queue_counts(brush, layout, &frame.flights);
+        draw_queue_counts(brush, layout, &frame.in_flight);
         if !layout.is_crowd() {
             self.ways();
         }
-        let is_selected = |flight: &Flight| {
+        let is_selected = |flight: &InFlightMessage| {
             let is_caused = || look.course.as_ref().is_some_and(|course| course.has(flight));
-            look.selection == Some(Selection::Flight(flight.number)) || is_caused()
+            look.selection == Some(Selection::Flight(flight.id)) || is_caused()
         };
         let mut hidden = 0;
         if layout.is_crowd() {
             let (standing, flying): (Vec<_>, Vec<_>) =
-                frame.flights.iter().partition(|flight| flight.stalled.is_some());
+                frame.in_flight.iter().partition(|flight| flight.stalled_index.is_some());
             for flight in standing {
                 draw_flight(brush, layout, flight, now, is_selected(flight));
             }
@@ -516,7 +516,7 @@ impl Picture<'_> {
             // The routine lies below what is of interest.
             let mut room = MOST_GLYPHS;
             let chosen = [false, true].map(|routine| {
-                let of_kind = frame.flights.iter().filter(|flight| (flight.tag.shape == Shape::Routine) == routine);
+                let of_kind = frame.in_flight.iter().filter(|flight| (flight.view.shape == Shape::Routine) == routine);
                 let of_kind = of_kind.filter(|flight| !is_in_stream(frame, flight));
                 let all: Vec<_> = of_kind.collect();
                 let fits = all.len().min(room);
@@ -534,22 +534,23 @@ impl Picture<'_> {
             brush.text_over(&words, at, brush.palette.sans(400, 12.0), &brush.palette.ink2, Align::Middle);
         }
         if !look.moving && !layout.is_crowd() {
-            draw_bearings(brush, layout, &frame.flights, now);
+            draw_bearings(brush, layout, &frame.in_flight, now);
         }
         if !look.moving && !layout.compact && !layout.is_crowd() {
-            draw_names(brush, layout, &frame.flights, now);
+            draw_names(brush, layout, &frame.in_flight, now);
         }
     }
 
     /// The way of each message between two that no link joins.
     fn ways(&self) {
         let Picture { brush, layout, frame, .. } = *self;
-        let is_joined = |flight: &Flight| {
+        let is_joined = |flight: &InFlightMessage| {
             let pair = (flight.from.min(flight.to), flight.from.max(flight.to));
             frame.links.iter().any(|link| (link.a, link.b) == pair && is_drawn(frame, link))
         };
         brush.dash(&[1.5, 4.5]);
-        for flight in frame.flights.iter().filter(|flight| flight.tag.shape != Shape::Routine && !is_joined(flight)) {
+        for flight in frame.in_flight.iter().filter(|flight| flight.view.shape != Shape::Routine && !is_joined(flight))
+        {
             if let Some(way) = layout.lane(flight.from, flight.to) {
                 brush.line(way, &brush.palette.ink3, 1.2);
             }

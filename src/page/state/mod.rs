@@ -11,9 +11,9 @@ pub mod selection;
 use std::rc::Rc;
 
 use describe::Time;
-use worker_api::hearing::Hearing;
-use worker_api::why::Prospect;
-use worker_api::{Comparison, Outcomes, Problem, ScenarioCard, SystemCard};
+use worker_api::history::HistoryView;
+use worker_api::why::WhatIf;
+use worker_api::{BranchComparison, Diagnostic, ScenarioInfo, SeedOutcomes, SystemInfo};
 use yew::Reducible;
 
 use crate::axis::Scale;
@@ -36,7 +36,7 @@ use selection::Selection;
 #[derive(Clone, PartialEq)]
 pub struct State {
     pub words: &'static Words,
-    pub catalog: Option<Rc<Vec<SystemCard>>>,
+    pub catalog: Option<Rc<Vec<SystemInfo>>>,
     pub seen: Option<Seen>,
     pub playing: bool,
     pub tempo: Tempo,
@@ -57,17 +57,17 @@ pub struct State {
     pub event: Option<u32>,
     /// A fault's bar picked out, by its line's place in the schedule.
     pub fault: Option<u32>,
-    pub outcomes: Option<Rc<Outcomes>>,
+    pub outcomes: Option<Rc<SeedOutcomes>>,
     pub comparison: Option<Rc<Compared>>,
     /// What clients saw.
-    pub hearing: Option<Rc<Hearing>>,
+    pub hearing: Option<Rc<HistoryView>>,
     /// A recorded history that is looked at instead.
     pub exhibit: Option<Rc<Exhibit>>,
     pub hunted: Option<Rc<Hunted>>,
     /// Why something is so.
     pub asked: Option<Rc<Asked>>,
     /// What the end of each fault would bring.
-    pub prospects: Rc<Vec<Prospect>>,
+    pub prospects: Rc<Vec<WhatIf>>,
     pub panel: Option<Panel>,
     pub notice: Option<Notice>,
     /// The branch as the worker last wrote it.
@@ -75,9 +75,9 @@ pub struct State {
     /// What was typed over it.
     pub draft: Option<Rc<str>>,
     /// What was wrong with the script that was last run, if it was not taken.
-    pub script_problem: Option<Problem>,
+    pub script_problem: Option<Diagnostic>,
     /// What was wrong with the line last typed into a field.
-    pub line_problem: Option<Problem>,
+    pub line_problem: Option<Diagnostic>,
     pub engine: EngineState,
     /// The run that this one took the place of was a person's own.
     pub has_own: bool,
@@ -148,7 +148,7 @@ impl DrawerView {
 pub struct Compared {
     pub left: u32,
     pub right: u32,
-    pub comparison: Comparison,
+    pub comparison: BranchComparison,
 }
 
 /// What lies over the page for a while; one at a time.
@@ -187,7 +187,7 @@ impl Notice {
 }
 
 pub enum Change {
-    Catalog(Rc<Vec<SystemCard>>),
+    Catalog(Rc<Vec<SystemInfo>>),
     Engine(EngineState),
     Seen(Seen),
     Playing(bool),
@@ -208,20 +208,20 @@ pub enum Change {
     Measure(Option<Cursors>),
     Event(Option<u32>),
     Fault(Option<u32>),
-    Outcomes(Option<Rc<Outcomes>>),
+    Outcomes(Option<Rc<SeedOutcomes>>),
     Comparison(Rc<Compared>),
-    Hearing(Rc<Hearing>),
+    Hearing(Rc<HistoryView>),
     Exhibit(Option<Rc<Exhibit>>),
     Hunted(Rc<Hunted>),
     Asked(Option<Rc<Asked>>),
-    Prospects(Rc<Vec<Prospect>>),
+    Prospects(Rc<Vec<WhatIf>>),
     Panel(Option<Panel>),
     Notice(Option<Notice>),
     Script(Rc<str>),
     Draft(Option<Rc<str>>),
-    ScriptProblem(Option<Problem>),
+    ScriptProblem(Option<Diagnostic>),
     /// A typed line or a verb was refused: shown at its field, or else as a notice.
-    LineProblem(Problem),
+    LineProblem(Diagnostic),
     Words(&'static Words),
     /// Another run took this one's place.
     Left {
@@ -286,7 +286,7 @@ impl State {
 }
 
 /// What the menu says of a run: its system, and its scenario, whose title it keeps whatever became of it.
-pub fn card_of<'a>(catalog: &'a [SystemCard], seen: &Seen) -> Option<(&'a SystemCard, Option<&'a ScenarioCard>)> {
+pub fn card_of<'a>(catalog: &'a [SystemInfo], seen: &Seen) -> Option<(&'a SystemInfo, Option<&'a ScenarioInfo>)> {
     let run = &seen.run;
     let system = catalog.iter().find(|card| card.name == run.system)?;
     let named = system.scenarios.iter().find(|scenario| scenario.name == run.scenario);
@@ -367,7 +367,7 @@ impl Reducible for State {
             Change::Exhibit(exhibit) => next.exhibit = exhibit,
             Change::Hunted(hunted) => {
                 if let (Stand::Found(find), true) = (&hunted.stand, next.drawer != Some(DrawerView::Hunt)) {
-                    let words = fill(next.words.hunt_found, &[&find.claim]);
+                    let words = fill(next.words.hunt_found, &[&find.description]);
                     let offers = Some((next.words.hunt_watch, Intent::Watch(find.clone())));
                     next.notice = Some(Notice { lasting: true, offers, ..Notice::brief(words) });
                 }

@@ -52,9 +52,9 @@ impl Hint {
 
 /// One cut is enough to be without the leader that all others have.
 fn is_left_out(frame: &Frame, id: NodeId) -> bool {
-    let is_cut = |link: &LinkFrame| [link.a, link.b].contains(&id) && (link.a_to_b.cut || link.b_to_a.cut);
+    let is_cut = |link: &LinkFrame| [link.a, link.b].contains(&id) && (link.a_to_b.is_cut || link.b_to_a.is_cut);
     let looks = frame.nodes[usize::from(id.0)].view.role_style == RoleStyle::Looking;
-    frame.readout.leader.is_some() && looks && frame.links.iter().any(is_cut)
+    frame.stats.leader.is_some() && looks && frame.links.iter().any(is_cut)
 }
 
 /// What a client is asked to do: a line that begins with its name, as `c1 put x 1` does.
@@ -65,17 +65,17 @@ fn is_request(line: &str) -> bool {
 impl Opening {
     /// The hint to show at this instant, if its event has come.
     pub fn hint(self, frame: &Frame) -> Option<Hint> {
-        let leader = frame.readout.leader;
+        let leader = frame.stats.leader;
         match self {
             Opening::Done => None,
             Opening::Over => Some(Hint::Over),
             Opening::Crash => {
-                let written = frame.readout.sides.iter().any(|side| side.answered > 0);
+                let written = frame.stats.sides.iter().any(|side| side.ok > 0);
                 let node = leader.or_else(|| frame.nodes.first().map(|node| node.id))?;
                 written.then_some(Hint::Crash { node })
             }
             Opening::Cut => {
-                let again = leader.is_some() || frame.readout.leaderless.is_none();
+                let again = leader.is_some() || frame.stats.leaderless.is_none();
                 let somebody_fell = frame.nodes.iter().any(|node| node.health != Health::Up);
                 let link = frame.links.iter().find(|link| {
                     let ends = [link.a, link.b];
@@ -85,7 +85,7 @@ impl Opening {
                 (again && somebody_fell).then_some(Hint::Cut { a: link.a, b: link.b })
             }
             Opening::Heal => {
-                let parted = frame.territories.iter().find(|territory| !territory.can_progress);
+                let parted = frame.node_groups.iter().find(|territory| !territory.can_progress);
                 let blocked =
                     || frame.waits.iter().find(|wait| wait.blocked_reason.is_some()).and_then(|wait| wait.waiter.node);
                 let left_out = || frame.nodes.iter().map(|node| node.id).find(|id| is_left_out(frame, *id));
@@ -131,14 +131,14 @@ impl Opening {
 #[cfg(test)]
 mod tests {
     use describe::NodeGroup;
-    use worker_api::frame::Side;
+    use worker_api::frame::PartitionSide;
 
     use super::*;
     use crate::state::Panel;
 
     fn frame() -> Frame {
         let mut frame = Frame::cluster(3, 0);
-        frame.readout.leaderless = Some(Default::default());
+        frame.stats.leaderless = Some(Default::default());
         frame
     }
 
@@ -146,21 +146,21 @@ mod tests {
     fn each_hint_waits_for_its_event() {
         let mut frame = frame();
         assert_eq!(Opening::Crash.hint(&frame), None, "nothing was written");
-        frame.readout.leader = Some(NodeId(2));
-        frame.readout.sides = vec![Side { members: vec![NodeId(0)], answered: 1, refused: 0, unknown: 0 }];
+        frame.stats.leader = Some(NodeId(2));
+        frame.stats.sides = vec![PartitionSide { members: vec![NodeId(0)], ok: 1, failed: 0, indeterminate: 0 }];
         assert_eq!(Opening::Crash.hint(&frame), Some(Hint::Crash { node: NodeId(2) }));
         assert_eq!(Opening::Cut.hint(&frame), None, "nobody fell");
         frame.nodes[2].health = Health::Crashed;
-        frame.readout.leader = None;
+        frame.stats.leader = None;
         assert_eq!(Opening::Cut.hint(&frame), None, "nobody leads");
-        frame.readout.leader = Some(NodeId(1));
+        frame.stats.leader = Some(NodeId(1));
         assert_eq!(Opening::Cut.hint(&frame), Some(Hint::Cut { a: NodeId(0), b: NodeId(1) }));
         assert_eq!(Opening::Heal.hint(&frame), None);
         frame.nodes[0].view.role_style = RoleStyle::Looking;
         assert_eq!(Opening::Heal.hint(&frame), None, "it looks for the leader and will find it");
-        frame.links[0].a_to_b.cut = true;
+        frame.links[0].a_to_b.is_cut = true;
         assert_eq!(Opening::Heal.hint(&frame), Some(Hint::Heal { node: NodeId(0) }));
-        frame.territories =
+        frame.node_groups =
             vec![NodeGroup { members: vec![NodeId(0)], share: None, label: "no quorum".into(), can_progress: false }];
         let stuck = Hint::Heal { node: NodeId(0) };
         assert_eq!(Opening::Heal.hint(&frame), Some(stuck));

@@ -11,7 +11,7 @@ use std::ops::Range;
 use describe::{NodeId, Time};
 use rustc_hash::FxHashMap;
 use worker_api::frame::{Outcome, Position};
-use worker_api::{Code, TimelineView, TraceLine, TracePart};
+use worker_api::{TimelineView, TraceChunk, TraceKind, TraceLine};
 
 /// A page keeps no more; of a longer run the oldest entries go.
 const MOST: usize = 120_000;
@@ -79,7 +79,8 @@ impl Trail {
         }
         if timeline.revision != self.revision {
             self.entries.append(&mut self.ahead);
-            let kept = if timeline.revision == self.revision + 1 { timeline.kept } else { Position::default() };
+            let kept =
+                if timeline.revision == self.revision + 1 { timeline.unchanged_until } else { Position::default() };
             let length = self.entries.partition_point(|entry| entry.at < kept);
             self.entries.truncate(length);
             (self.flights, self.outages) = Default::default();
@@ -91,7 +92,7 @@ impl Trail {
             self.complete = false;
             self.version += 1;
         }
-        let known = timeline.story.last().map_or(Time::ZERO, |last| last.until);
+        let known = timeline.pacing.last().map_or(Time::ZERO, |last| last.until);
         if known != self.known {
             self.known = known;
             self.complete = false;
@@ -133,7 +134,7 @@ impl Trail {
         self.ahead.back().or(self.entries.back()).map_or(0, |entry| entry.number)
     }
 
-    pub fn take(&mut self, part: TracePart) {
+    pub fn take(&mut self, part: TraceChunk) {
         if part.revision != self.revision {
             return;
         }
@@ -142,8 +143,8 @@ impl Trail {
         if !fits {
             return;
         }
-        self.complete = !part.more;
-        self.messages = part.messages;
+        self.complete = !part.has_more;
+        self.messages = part.message_names;
         part.entries.iter().for_each(|entry| self.note(entry));
         self.ahead.extend(part.entries);
         self.tell_until(self.veil);
@@ -162,18 +163,18 @@ impl Trail {
     }
 
     fn note(&mut self, entry: &TraceLine) {
-        let paused = match entry.code {
-            Code::Send => {
+        let paused = match entry.kind {
+            TraceKind::Send => {
                 self.flights.entry(entry.detail).or_default().0 = entry.number;
                 return;
             }
-            Code::Deliver | Code::Drop => {
+            TraceKind::Deliver | TraceKind::Drop => {
                 self.flights.entry(entry.detail).or_default().1 = entry.number;
                 return;
             }
-            Code::Crash => false,
-            Code::Pause => true,
-            Code::Boot | Code::Resume => {
+            TraceKind::Crash => false,
+            TraceKind::Pause => true,
+            TraceKind::Boot | TraceKind::Resume => {
                 let lasts = |outage: &&mut Outage| outage.node == entry.node && outage.to.is_none();
                 self.outages.iter_mut().filter(lasts).for_each(|outage| outage.to = Some(entry.at.time));
                 return;
@@ -256,7 +257,7 @@ impl Trail {
 
     /// A message's short name.
     pub fn message(&self, entry: &TraceLine) -> Option<&str> {
-        self.messages.get(usize::from(entry.kind)).filter(|_| entry.code.is_message()).map(String::as_str)
+        self.messages.get(usize::from(entry.subtype)).filter(|_| entry.kind.is_message()).map(String::as_str)
     }
 
     /// The last entry at or before an instant: its index, counted from the oldest that is kept.
@@ -301,13 +302,13 @@ impl Trail {
     pub fn count(&self, from: Time, to: Time) -> Counts {
         let mut counts = Counts::default();
         for entry in self.between(from, to) {
-            match entry.code {
-                Code::Send => {
+            match entry.kind {
+                TraceKind::Send => {
                     counts.messages += 1;
                     counts.bytes += u64::from(entry.bytes);
                 }
-                Code::Complete if entry.outcome() == Outcome::Done => counts.answered += 1,
-                Code::Complete => counts.failed += 1,
+                TraceKind::Complete if entry.outcome() == Outcome::Ok => counts.answered += 1,
+                TraceKind::Complete => counts.failed += 1,
                 _ => {}
             }
         }
@@ -331,40 +332,40 @@ pub struct Counts {
 #[cfg(test)]
 mod tests {
     use describe::NodeId;
-    use worker_api::Stretch;
+    use worker_api::PaceSegment;
 
     use super::*;
 
-    fn line(number: u32, cause: u32, time: u64, code: Code) -> TraceLine {
+    fn line(number: u32, cause: u32, time: u64, code: TraceKind) -> TraceLine {
         TraceLine {
             number,
             cause,
-            at: Position { time: Time(time), k: 1 },
+            at: Position { time: Time(time), seq: 1 },
             node: NodeId(0),
-            code,
-            kind: 0,
+            kind: code,
+            subtype: 0,
             detail: 0,
             bytes: 10,
-            routine: false,
-            words: "".into(),
+            is_routine: false,
+            text: "".into(),
         }
     }
 
     fn timeline(revision: u32, known: u64, kept: u64) -> TimelineView {
-        let until = Stretch { until: Time(known), screen_ms: 1, silence: false, beat: true };
+        let until = PaceSegment { until: Time(known), screen_ms: 1, is_idle: false, is_burst: true };
         let kept = Position::at(Time(kept));
-        TimelineView { revision, kept, story: vec![until], ..TimelineView::default() }
+        TimelineView { revision, unchanged_until: kept, pacing: vec![until], ..TimelineView::default() }
     }
 
-    fn part(revision: u32, entries: Vec<TraceLine>, more: bool) -> TracePart {
-        TracePart { revision, entries, more, messages: Vec::new() }
+    fn part(revision: u32, entries: Vec<TraceLine>, more: bool) -> TraceChunk {
+        TraceChunk { revision, entries, has_more: more, message_names: Vec::new() }
     }
 
     fn trail() -> Trail {
         let mut trail = Trail::default();
         assert!(trail.follow(&timeline(1, 100, 0), Position::default()));
         let causes = [0, 1, 1, 2, 0, 4];
-        let lines = (1..=6).zip(causes).map(|(n, cause)| line(n, cause, u64::from(n) * 10, Code::Send)).collect();
+        let lines = (1..=6).zip(causes).map(|(n, cause)| line(n, cause, u64::from(n) * 10, TraceKind::Send)).collect();
         trail.take(part(1, lines, false));
         trail
     }
@@ -372,10 +373,10 @@ mod tests {
     #[test]
     fn what_is_ahead_is_not_told() {
         let mut trail = trail();
-        let at = |time: u64| Position { time: Time(time), k: 9 };
+        let at = |time: u64| Position { time: Time(time), seq: 9 };
         trail.tell_until(Some(at(35)));
         assert_eq!((trail.entries().len(), trail.last(), trail.get(4)), (3, 6, None));
-        trail.take(part(1, vec![line(7, 6, 70, Code::Send)], false));
+        trail.take(part(1, vec![line(7, 6, 70, TraceKind::Send)], false));
         trail.tell_until(Some(at(40)));
         assert_eq!((trail.entries().len(), trail.last()), (4, 7));
         trail.tell_until(None);
@@ -386,13 +387,13 @@ mod tests {
     #[test]
     fn a_long_run_is_fetched_around_the_playhead() {
         let known = timeline(1, 1_000_000, 0);
-        let at = |time: u64| Position { time: Time(time), k: 1 };
+        let at = |time: u64| Position { time: Time(time), seq: 1 };
         let mut trail = Trail::default();
         let mut fetch = |now: u64| {
             let mut parts = 0;
             while trail.follow(&known, at(now)) {
                 let from = trail.last() + 1;
-                let lines = (from..from + 10_000).map(|n| line(n, 0, u64::from(n), Code::Fire)).collect();
+                let lines = (from..from + 10_000).map(|n| line(n, 0, u64::from(n), TraceKind::Fire)).collect();
                 trail.take(part(1, lines, true));
                 parts += 1;
             }
@@ -420,7 +421,7 @@ mod tests {
         let mut trail = trail();
         assert!(trail.follow(&timeline(2, 100, 35), Position::default()));
         assert_eq!(trail.last(), 3);
-        trail.take(part(1, vec![line(4, 0, 40, Code::Send)], false));
+        trail.take(part(1, vec![line(4, 0, 40, TraceKind::Send)], false));
         assert_eq!(trail.last(), 3, "an answer about the old past is late");
         assert!(trail.follow(&timeline(4, 100, 35), Position::default()));
         assert_eq!(trail.last(), 0, "one was missed: nothing is sure");

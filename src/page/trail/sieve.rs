@@ -1,6 +1,6 @@
 //! Which entries of the trace one wants to see.
 
-use worker_api::{Code, TraceLine};
+use worker_api::{TraceKind, TraceLine};
 
 use super::Trail;
 use crate::words::Words;
@@ -41,22 +41,26 @@ impl Kind {
     fn has(self, entry: &TraceLine) -> bool {
         match self {
             Kind::All => true,
-            Kind::Interesting => !entry.routine && !matches!(entry.code, Code::Fire | Code::Write | Code::Sync),
-            Kind::Messages => entry.code.is_message(),
-            Kind::Timers => entry.code == Code::Fire,
-            Kind::Disk => matches!(entry.code, Code::Write | Code::Sync | Code::Durable),
-            Kind::Clients => matches!(entry.code, Code::Offer | Code::Invoke | Code::Complete),
-            Kind::Notes => matches!(entry.code, Code::Mark | Code::Note | Code::Output | Code::Broken),
+            Kind::Interesting => {
+                !entry.is_routine && !matches!(entry.kind, TraceKind::Fire | TraceKind::Write | TraceKind::Sync)
+            }
+            Kind::Messages => entry.kind.is_message(),
+            Kind::Timers => entry.kind == TraceKind::Fire,
+            Kind::Disk => matches!(entry.kind, TraceKind::Write | TraceKind::Sync | TraceKind::Durable),
+            Kind::Clients => matches!(entry.kind, TraceKind::Offer | TraceKind::Invoke | TraceKind::Complete),
+            Kind::Notes => {
+                matches!(entry.kind, TraceKind::Mark | TraceKind::Note | TraceKind::Output | TraceKind::AssertionFailed)
+            }
             Kind::Faults => matches!(
-                entry.code,
-                Code::Fault
-                    | Code::Crash
-                    | Code::Pause
-                    | Code::Resume
-                    | Code::Boot
-                    | Code::Lose
-                    | Code::Connect
-                    | Code::Drop
+                entry.kind,
+                TraceKind::Fault
+                    | TraceKind::Crash
+                    | TraceKind::Pause
+                    | TraceKind::Resume
+                    | TraceKind::Boot
+                    | TraceKind::Disconnect
+                    | TraceKind::Connect
+                    | TraceKind::Drop
             ),
         }
     }
@@ -78,7 +82,7 @@ impl Sieve {
 /// The whole line says each of the words, in whatever order; a node's name is a word of its own.
 fn says(trail: &Trail, entry: &TraceLine, names: &[String], words: &Words, text: &str) -> bool {
     let name = names.get(usize::from(entry.node.0));
-    let line = format!("{} {} {}", words.code(entry.code), trail.message(entry).unwrap_or_default(), entry.words);
+    let line = format!("{} {} {}", words.code(entry.kind), trail.message(entry).unwrap_or_default(), entry.text);
     let line = line.to_lowercase();
     text.split_whitespace().all(|word| line.contains(word) || name.is_some_and(|name| name == word))
 }
@@ -87,7 +91,7 @@ fn says(trail: &Trail, entry: &TraceLine, names: &[String], words: &Words, text:
 mod tests {
     use describe::{NodeId, Time};
     use worker_api::frame::Position;
-    use worker_api::{TimelineView, TracePart};
+    use worker_api::{TimelineView, TraceChunk};
 
     use super::*;
     use crate::words::EN;
@@ -96,28 +100,28 @@ mod tests {
         let line = |number: u32, node: u16, code, routine, words: &str| TraceLine {
             number,
             cause: 0,
-            at: Position { time: Time(u64::from(number)), k: 1 },
+            at: Position { time: Time(u64::from(number)), seq: 1 },
             node: NodeId(node),
-            code,
-            kind: 0,
+            kind: code,
+            subtype: 0,
             detail: 0,
             bytes: 0,
-            routine,
-            words: words.to_owned().into(),
+            is_routine: routine,
+            text: words.to_owned().into(),
         };
         let mut trail = Trail::default();
         trail.follow(&TimelineView { revision: 1, ..TimelineView::default() }, Position::default());
-        trail.take(TracePart {
+        trail.take(TraceChunk {
             revision: 1,
             entries: vec![
-                line(1, 0, Code::Send, false, "to n2 put x"),
-                line(2, 0, Code::Send, true, "to n2 are you there"),
-                line(3, 1, Code::Deliver, false, "from n1 put x"),
-                line(4, 1, Code::Fire, false, "tick"),
-                line(5, 1, Code::Crash, false, ""),
+                line(1, 0, TraceKind::Send, false, "to n2 put x"),
+                line(2, 0, TraceKind::Send, true, "to n2 are you there"),
+                line(3, 1, TraceKind::Deliver, false, "from n1 put x"),
+                line(4, 1, TraceKind::Fire, false, "tick"),
+                line(5, 1, TraceKind::Crash, false, ""),
             ],
-            more: false,
-            messages: vec!["APPEND".into()],
+            has_more: false,
+            message_names: vec!["APPEND".into()],
         });
         trail
     }

@@ -1,7 +1,7 @@
 //! A run in numbers: what happened in each of many short stretches of the axis.
 
 use describe::Time;
-use worker_api::Code;
+use worker_api::TraceKind;
 use worker_api::frame::Outcome;
 
 use super::Trail;
@@ -24,14 +24,14 @@ pub fn bars(trail: &Trail, axis: &Axis, count: usize) -> Vec<Bar> {
     for entry in trail.entries() {
         let index = ((axis.at(entry.at.time) * count as f64) as usize).min(count - 1);
         let bar = &mut bars[index];
-        match entry.code {
-            Code::Complete => match entry.outcome() {
-                Outcome::Done => bar.answered += 1,
-                Outcome::Refused => bar.refused += 1,
-                Outcome::Pending | Outcome::Unknown => bar.unknown += 1,
+        match entry.kind {
+            TraceKind::Complete => match entry.outcome() {
+                Outcome::Ok => bar.answered += 1,
+                Outcome::Failed => bar.refused += 1,
+                Outcome::Pending | Outcome::Indeterminate => bar.unknown += 1,
             },
-            Code::Send if entry.routine => bar.routine += 1,
-            Code::Send => bar.messages += 1,
+            TraceKind::Send if entry.is_routine => bar.routine += 1,
+            TraceKind::Send => bar.messages += 1,
             _ => {}
         }
     }
@@ -49,7 +49,7 @@ pub fn seconds(axis: &Axis, index: usize, count: usize) -> f64 {
 mod tests {
     use describe::NodeId;
     use worker_api::frame::Position;
-    use worker_api::{TimelineView, TraceLine, TracePart};
+    use worker_api::{TimelineView, TraceChunk, TraceLine};
 
     use super::*;
     use crate::axis::Scale;
@@ -59,24 +59,24 @@ mod tests {
         let line = |number: u32, time: u64, code, kind| TraceLine {
             number,
             cause: 0,
-            at: Position { time: Time(time), k: 1 },
+            at: Position { time: Time(time), seq: 1 },
             node: NodeId(0),
-            code,
-            kind,
+            kind: code,
+            subtype: kind,
             detail: u64::from(number),
             bytes: 0,
-            routine: number == 4,
-            words: "".into(),
+            is_routine: number == 4,
+            text: "".into(),
         };
         let mut trail = Trail::default();
         trail.follow(&TimelineView { revision: 1, ..TimelineView::default() }, Position::default());
         let entries = vec![
-            line(1, 100_000, Code::Send, 0),
-            line(2, 300_000, Code::Complete, 0),
-            line(3, 900_000, Code::Complete, 1),
-            line(4, 999_999, Code::Send, 0),
+            line(1, 100_000, TraceKind::Send, 0),
+            line(2, 300_000, TraceKind::Complete, 0),
+            line(3, 900_000, TraceKind::Complete, 1),
+            line(4, 999_999, TraceKind::Send, 0),
         ];
-        trail.take(TracePart { revision: 1, entries, more: false, messages: Vec::new() });
+        trail.take(TraceChunk { revision: 1, entries, has_more: false, message_names: Vec::new() });
         let timeline = TimelineView { end: Time(1_000_000), ..TimelineView::default() };
         let axis = Axis::new(Scale::Clock, &timeline, Time::ZERO);
         let bars = bars(&trail, &axis, 2);

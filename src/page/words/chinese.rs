@@ -1,4 +1,4 @@
-use worker_api::Code;
+use worker_api::TraceKind;
 
 use super::Words;
 
@@ -524,30 +524,30 @@ pub static ZH: Words = Words {
     recording_link: "该操作历史的链接",
 };
 
-pub fn code(code: Code) -> &'static str {
+pub fn code(code: TraceKind) -> &'static str {
     match code {
-        Code::Boot => "启动",
-        Code::Send => "发送",
-        Code::Unsent => "未发出",
-        Code::Deliver => "送达",
-        Code::Drop => "丢弃",
-        Code::Fire => "触发",
-        Code::Write => "写入",
-        Code::Sync => "刷盘",
-        Code::Durable => "已落盘",
-        Code::Connect => "连接",
-        Code::Lose => "断开",
-        Code::Offer => "输入",
-        Code::Invoke => "请求",
-        Code::Complete => "响应",
-        Code::Output => "输出",
-        Code::Mark => "标记",
-        Code::Note => "说明",
-        Code::Crash => "崩溃",
-        Code::Pause => "暂停",
-        Code::Resume => "恢复",
-        Code::Fault => "故障",
-        Code::Broken => "违反",
+        TraceKind::Boot => "启动",
+        TraceKind::Send => "发送",
+        TraceKind::Unsent => "未发出",
+        TraceKind::Deliver => "送达",
+        TraceKind::Drop => "丢弃",
+        TraceKind::Fire => "触发",
+        TraceKind::Write => "写入",
+        TraceKind::Sync => "刷盘",
+        TraceKind::Durable => "已落盘",
+        TraceKind::Connect => "连接",
+        TraceKind::Disconnect => "断开",
+        TraceKind::Offer => "输入",
+        TraceKind::Invoke => "请求",
+        TraceKind::Complete => "响应",
+        TraceKind::Output => "输出",
+        TraceKind::Mark => "标记",
+        TraceKind::Note => "说明",
+        TraceKind::Crash => "崩溃",
+        TraceKind::Pause => "暂停",
+        TraceKind::Resume => "恢复",
+        TraceKind::Fault => "故障",
+        TraceKind::AssertionFailed => "违反",
     }
 }
 

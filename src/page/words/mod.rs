@@ -6,7 +6,7 @@ mod english;
 pub mod state_text;
 pub mod terms;
 
-use worker_api::Code;
+use worker_api::TraceKind;
 
 pub use chinese::ZH;
 pub use english::EN;
@@ -556,8 +556,8 @@ impl Words {
     }
 
     /// What kind of thing an entry of the trace tells.
-    pub fn code(&self, code: Code) -> &'static str {
-        if self.is_translated() { chinese::code(code) } else { code.word() }
+    pub fn code(&self, code: TraceKind) -> &'static str {
+        if self.is_translated() { chinese::code(code) } else { code.name() }
     }
 
     /// The translation of a fault's script verb; `None` in English, where the verb is shown alone.

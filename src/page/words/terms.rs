@@ -24,7 +24,7 @@ impl Names {
         let system = state.seen.as_ref().map(|seen| seen.run.system.as_str());
         let card =
             state.catalog.iter().flat_map(|catalog| catalog.iter()).find(|card| Some(card.name.as_str()) == system);
-        Names(card.map(|card| Rc::new(card.names.clone())).unwrap_or_default())
+        Names(card.map(|card| Rc::new(card.glossary.clone())).unwrap_or_default())
     }
 
     /// All of them, each with its sentence.

@@ -3,8 +3,8 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use worker_api::beside::Finding;
-use worker_api::{Numbered, Reply, Request, decode};
+use worker_api::comparison::ComparisonReply;
+use worker_api::{Envelope, Reply, Request, decode};
 
 use super::thread::Thread;
 use crate::browser::site::FULL_WORKER;
@@ -25,7 +25,7 @@ impl Mailbox {
         if let (Some(thread), true) = (&*self.thread.borrow(), self.listens.get())
             && let Some(body) = self.pending.take()
         {
-            thread.send(&Numbered { number: 0, body });
+            thread.send(&Envelope { id: 0, body });
         }
     }
 }
@@ -33,15 +33,15 @@ impl Mailbox {
 impl Asked {
     /// Sends another comparison question. While the worker is starting, it replaces the previous one.
     pub fn ask(&self, question: &[u8]) {
-        self.0.pending.set(Some(Request::Beside { question: question.to_vec() }));
+        self.0.pending.set(Some(Request::CompareRuns { request: question.to_vec() }));
         self.0.flush();
     }
 }
 
 /// Starts a worker for a comparison question; `on_finding` gets the answer to it and to each later one.
-pub fn ask(question: &[u8], on_finding: impl Fn(Finding) + 'static) -> Asked {
-    request(Request::Beside { question: question.to_vec() }, move |reply| {
-        if let Reply::Beside { finding } = reply
+pub fn ask(question: &[u8], on_finding: impl Fn(ComparisonReply) + 'static) -> Asked {
+    request(Request::CompareRuns { request: question.to_vec() }, move |reply| {
+        if let Reply::RunComparison { reply: finding } = reply
             && let Some(finding) = decode(&finding)
         {
             on_finding(finding);
@@ -59,7 +59,7 @@ pub fn request(request: Request, on_reply: impl Fn(Reply) + 'static) -> Asked {
                 mailbox.listens.set(true);
                 mailbox.flush();
             }
-        } else if let Some(Numbered { body, .. }) = decode(&bytes) {
+        } else if let Some(Envelope { body, .. }) = decode(&bytes) {
             on_reply(body);
         }
     });

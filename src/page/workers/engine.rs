@@ -1,7 +1,7 @@
 //! An engine as the page sees it: a system's own program, away from the page's thread. Requests go in, replies come out, and
 //! it may die. It is ended by being let go, whatever it does.
 
-use worker_api::{Numbered, Reply, Request, decode};
+use worker_api::{Envelope, Reply, Request, decode};
 
 use super::queue::Queue;
 use super::thread::Thread;
@@ -52,11 +52,11 @@ impl Engine {
             self.send_next();
             return None;
         }
-        let Some(Numbered { number, body }) = decode::<Numbered<Reply>>(bytes) else {
+        let Some(Envelope { id: number, body }) = decode::<Envelope<Reply>>(bytes) else {
             self.thread.fail();
             return None;
         };
-        let request = self.queue.answered(number, body.is_last())?;
+        let request = self.queue.answered(number, body.is_final())?;
         self.send_next();
         Some((request, body))
     }
@@ -68,11 +68,11 @@ impl Engine {
             // These take as long as they take.
             None
             | Some(
-                Request::Try { .. }
+                Request::Fuzz { .. }
                 | Request::Shrink { .. }
                 | Request::Why { .. }
-                | Request::Judge { .. }
-                | Request::Beside { .. },
+                | Request::CheckRecording { .. }
+                | Request::CompareRuns { .. },
             ) => f64::INFINITY,
             Some(_) => PATIENCE,
         };
@@ -85,7 +85,7 @@ impl Engine {
             return;
         }
         if let Some((number, body)) = self.queue.next() {
-            self.thread.send(&Numbered { number, body });
+            self.thread.send(&Envelope { id: number, body });
             self.waited = 0.0;
         }
     }

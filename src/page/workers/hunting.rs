@@ -6,10 +6,10 @@ use std::ops::Range;
 use std::rc::{Rc, Weak};
 
 use text::Text;
-use worker_api::hunting::{Find, Quarry};
-use worker_api::seeds::Seeds;
-use worker_api::tally::Tally;
-use worker_api::{Problem, Reply, Request};
+use worker_api::fuzz::{Counterexample, FuzzTarget};
+use worker_api::fuzz_stats::FuzzStats;
+use worker_api::seed_queue::SeedQueue;
+use worker_api::{Diagnostic, Reply, Request};
 
 use super::engine::Engine;
 use crate::animation::performance_now;
@@ -27,13 +27,13 @@ const TELL_EVERY: f64 = 125.0;
 /// How far a hunt has come.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Hunted {
-    pub quarry: Quarry,
+    pub quarry: FuzzTarget,
     pub from: u64,
     /// All before this one were run.
     pub upto: u64,
     pub hunters: usize,
     pub seconds: f64,
-    pub tally: Tally,
+    pub tally: FuzzStats,
     pub stand: Stand,
 }
 
@@ -44,13 +44,13 @@ pub enum Stand {
     Shrinking {
         seed: u64,
         attempts: u32,
-        find: Option<Rc<Find>>,
+        find: Option<Rc<Counterexample>>,
     },
     /// It was made as small as it goes, or enough of it.
-    Found(Rc<Find>),
+    Found(Rc<Counterexample>),
     Nothing,
     Stopped,
-    Refused(Problem),
+    Refused(Diagnostic),
     Failed,
 }
 
@@ -83,9 +83,9 @@ pub struct Hunting {
 }
 
 struct Hunt {
-    quarry: Quarry,
+    quarry: FuzzTarget,
     from: u64,
-    seeds: Seeds,
+    seeds: SeedQueue,
     posts: Vec<Post>,
     hunters: usize,
     /// When it began; when its last seed was run.
@@ -107,7 +107,7 @@ impl Hunting {
         Rc::new_cyclic(|me| Hunting { me: me.clone(), hunt: RefCell::default(), report: Box::new(report) })
     }
 
-    pub fn start(&self, quarry: Quarry, from: u64) {
+    pub fn start(&self, quarry: FuzzTarget, from: u64) {
         let posts = (0..workers()).filter_map(|place| {
             let me = self.me.clone();
             let engine = Engine::start(FULL_WORKER, move |bytes| {
@@ -121,7 +121,7 @@ impl Hunting {
         let mut hunt = Hunt {
             quarry,
             from,
-            seeds: Seeds::new(from..from.saturating_add(SEEDS)),
+            seeds: SeedQueue::new(from..from.saturating_add(SEEDS)),
             hunters: posts.len(),
             stand: if posts.is_empty() { Stand::Failed } else { Stand::Seeking },
             posts,
@@ -207,10 +207,10 @@ impl Hunt {
         Hunted {
             quarry: self.quarry.clone(),
             from: self.from,
-            upto: self.seeds.upto(),
+            upto: self.seeds.merged_until(),
             hunters: self.hunters,
             seconds: (self.sought.unwrap_or(now) - self.began) / 1_000.0,
-            tally: self.seeds.tally().clone(),
+            tally: self.seeds.stats().clone(),
             stand: self.stand.clone(),
         }
     }
@@ -219,7 +219,7 @@ impl Hunt {
         let Some(post) = self.posts.get_mut(place) else { return };
         let Some((_, reply)) = post.engine.take(bytes) else {
             // Fetching the hunters is no hunting.
-            if self.seeds.upto() == self.from {
+            if self.seeds.merged_until() == self.from {
                 self.began = performance_now();
             }
             return;
@@ -229,25 +229,25 @@ impl Hunt {
         }
         self.untold = true;
         match reply {
-            Reply::Tried(tried) => {
+            Reply::FuzzBatch(tried) => {
                 let given = post.part.take().unwrap_or_default();
                 let upto = tried.seeds.end;
-                self.seeds.tried(tried.seeds, tried.tally, tried.violates);
-                post.part = self.seeds.rest(upto..given.end);
-                if self.stand == Stand::Seeking && self.seeds.is_over() {
+                self.seeds.record_batch(tried.seeds, tried.stats, tried.has_violation);
+                post.part = self.seeds.remainder(upto..given.end);
+                if self.stand == Stand::Seeking && self.seeds.is_finished() {
                     self.sought = Some(performance_now());
                     self.shrink(place);
                 } else {
                     self.send_out();
                 }
             }
-            Reply::Shrinking { attempts, find } => {
+            Reply::ShrinkProgress { attempts, counterexample: find } => {
                 self.stand = Stand::Shrinking { seed: find.seed, attempts, find: Some(Rc::from(find)) };
             }
             Reply::Shrunk(Some(find)) => self.stand = Stand::Found(Rc::from(find)),
             // A run that violates something does so again.
             Reply::Shrunk(None) => self.stand = Stand::Failed,
-            Reply::Refused(problem) => self.stand = Stand::Refused(problem),
+            Reply::Error(problem) => self.stand = Stand::Refused(problem),
             // Nothing else was asked.
             _ => {}
         }
@@ -261,17 +261,17 @@ impl Hunt {
         for post in self.posts.iter_mut().filter(|post| post.engine.is_free()) {
             post.part = post.part.take().or_else(|| self.seeds.take(PART));
             if let Some(seeds) = &post.part {
-                post.engine.ask(Request::Try { quarry: self.quarry.clone(), seeds: seeds.clone() });
+                post.engine.ask(Request::Fuzz { target: self.quarry.clone(), seeds: seeds.clone() });
             }
         }
     }
 
     /// All seeds that matter have been run: the smallest that violates something, if any, is made small.
     fn shrink(&mut self, place: usize) {
-        self.stand = match self.seeds.answer() {
+        self.stand = match self.seeds.failing_seed() {
             None => Stand::Nothing,
             Some(seed) => {
-                self.posts[place].engine.ask(Request::Shrink { quarry: self.quarry.clone(), seed });
+                self.posts[place].engine.ask(Request::Shrink { target: self.quarry.clone(), seed });
                 Stand::Shrinking { seed, attempts: 0, find: None }
             }
         };

@@ -3,8 +3,8 @@
 use std::cell::RefCell;
 use std::rc::{Rc, Weak};
 
-use worker_api::why::{Answer, Inquiry};
-use worker_api::{Problem, Reply, Request};
+use worker_api::why::{Explanation, WhyRequest};
+use worker_api::{Diagnostic, Reply, Request};
 
 use super::engine::Engine;
 use crate::browser::site::FULL_WORKER;
@@ -13,9 +13,9 @@ use crate::browser::site::FULL_WORKER;
 #[derive(Clone, Debug, PartialEq)]
 pub enum Found {
     /// More will follow.
-    So(Box<Answer>),
-    All(Box<Answer>),
-    Nothing(Problem),
+    So(Box<Explanation>),
+    All(Box<Explanation>),
+    Nothing(Diagnostic),
 }
 
 type Hear = Rc<dyn Fn(Found)>;
@@ -36,7 +36,7 @@ impl Inquirer {
         Rc::new_cyclic(|me| Inquirer { me: me.clone(), work: RefCell::default() })
     }
 
-    pub fn begin(&self, inquiry: Inquiry, hear: impl Fn(Found) + 'static) {
+    pub fn begin(&self, inquiry: WhyRequest, hear: impl Fn(Found) + 'static) {
         let hear: Hear = Rc::new(hear);
         let idle = self.work.take().filter(|work| work.engine.is_free());
         let engine = idle.map(|work| work.engine).or_else(|| {
@@ -44,9 +44,9 @@ impl Inquirer {
             Engine::start(FULL_WORKER, move |bytes| me.upgrade().into_iter().for_each(|inquirer| inquirer.take(&bytes)))
         });
         let Some(mut engine) = engine else {
-            return hear(Found::Nothing(Problem::new("the simulator did not start", "reload the page")));
+            return hear(Found::Nothing(Diagnostic::new("the simulator did not start", "reload the page")));
         };
-        engine.ask(Request::Why { inquiry });
+        engine.ask(Request::Why { request: inquiry });
         *self.work.borrow_mut() = Some(Work { engine, hear });
     }
 
@@ -59,7 +59,7 @@ impl Inquirer {
     pub fn look_after(&self, milliseconds: f64) {
         let is_dead = self.work.borrow_mut().as_mut().is_some_and(|work| work.engine.is_dead(milliseconds));
         if is_dead && let Some(work) = self.work.take().filter(|work| !work.engine.is_free()) {
-            (work.hear)(Found::Nothing(Problem::new("the simulator crashed", "ask about an earlier moment")));
+            (work.hear)(Found::Nothing(Diagnostic::new("the simulator crashed", "ask about an earlier moment")));
         }
     }
 
@@ -67,9 +67,9 @@ impl Inquirer {
         let heard =
             self.work.borrow_mut().as_mut().and_then(|work| Some((work.engine.take(bytes)?.1, work.hear.clone())));
         match heard {
-            Some((Reply::Inquiring(answer), hear)) => hear(Found::So(answer)),
-            Some((Reply::Because(answer), hear)) => hear(Found::All(answer)),
-            Some((Reply::Refused(problem), hear)) => hear(Found::Nothing(problem)),
+            Some((Reply::WhyProgress(answer), hear)) => hear(Found::So(answer)),
+            Some((Reply::Explanation(answer), hear)) => hear(Found::All(answer)),
+            Some((Reply::Error(problem), hear)) => hear(Found::Nothing(problem)),
             _ => {}
         }
     }

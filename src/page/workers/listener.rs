@@ -20,7 +20,7 @@ pub struct Listener {
 impl Listener {
     /// Whether to ask now; it counts as asked.
     pub fn asks(&mut self, timeline: &TimelineView, now: f64) -> bool {
-        let known = self.known == Some((timeline.revision, timeline.heard));
+        let known = self.known == Some((timeline.revision, timeline.history_len));
         let other_past = self.known.is_none_or(|(revision, _)| revision != timeline.revision);
         let asks = self.listens && !known && self.asked.is_none() && (other_past || now >= self.rests_until);
         if asks {
@@ -46,7 +46,7 @@ mod tests {
     use super::*;
 
     fn timeline(revision: u32, heard: u64) -> TimelineView {
-        TimelineView { revision, heard, ..TimelineView::default() }
+        TimelineView { revision, history_len: heard, ..TimelineView::default() }
     }
 
     #[test]

@@ -49,7 +49,7 @@ impl Queue {
 }
 
 fn moves_the_clock(request: &Request) -> bool {
-    matches!(request, Request::Advance { .. } | Request::Seek { .. } | Request::Until { .. })
+    matches!(request, Request::Advance { .. } | Request::Seek { .. } | Request::RunUntil { .. })
 }
 
 #[cfg(test)]
@@ -60,7 +60,7 @@ mod tests {
     use super::*;
 
     fn act(line: &str) -> Request {
-        Request::Act { at: Position::default(), line: line.into() }
+        Request::Execute { at: Position::default(), line: line.into() }
     }
 
     #[test]

@@ -10,8 +10,8 @@ use text::Text;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::File;
 use worker_api::decode_utf16;
-use worker_api::hearing::{Hearing, Judged, Recording, Terms};
-use worker_api::{LONGEST_SCRIPT, Problem, Reply, Request};
+use worker_api::history::{CheckOptions, CheckedRecording, HistoryView, Recording};
+use worker_api::{Diagnostic, MAX_SCRIPT_BYTES, Reply, Request};
 
 use super::engine::Engine;
 use crate::browser::translation::Language;
@@ -24,7 +24,7 @@ const BYTES_AT_MOST: f64 = 128.0 * 1_048_576.0;
 #[derive(Clone, Debug, PartialEq)]
 pub struct Exhibit {
     pub file: File,
-    pub terms: Terms,
+    pub terms: CheckOptions,
     pub step: Step,
     /// What there was to see of the same file before.
     pub last: Option<Verdict>,
@@ -43,7 +43,7 @@ impl Exhibit {
 
     /// The same, judged no further.
     pub fn stopped(&self) -> Exhibit {
-        let step = Step::Wrong(Problem::new(
+        let step = Step::Wrong(Diagnostic::new(
             "stopped before a verdict was reached",
             "choose a model to check it again, or check a part of it with `netsplit check`",
         ));
@@ -53,7 +53,7 @@ impl Exhibit {
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Verdict {
-    pub hearing: Rc<Hearing>,
+    pub hearing: Rc<HistoryView>,
     pub format: String,
     /// What there is at the start if nobody says so.
     pub initial: String,
@@ -67,7 +67,7 @@ pub enum Step {
     Reading,
     Judging { operations: u32, explored: u64, micros: u64 },
     Judged(Verdict),
-    Wrong(Problem),
+    Wrong(Diagnostic),
 }
 
 impl Step {
@@ -93,12 +93,12 @@ pub async fn is_script(file: &File) -> bool {
 }
 
 /// Like [`script`]; also `None` if the file cannot be read.
-pub async fn script_in(file: &File) -> Option<Result<String, Problem>> {
+pub async fn script_in(file: &File) -> Option<Result<String, Diagnostic>> {
     script(&read(file).await?)
 }
 
 /// The script that a file contains, or that is generated from it if it is a `zoo.cfg`. `None` for any other file.
-fn script(bytes: &[u8]) -> Option<Result<String, Problem>> {
+fn script(bytes: &[u8]) -> Option<Result<String, Diagnostic>> {
     let text = decode(bytes);
     match ZooCfg::parse(&text) {
         Some(config) => Some(config.cluster(None).map(|cluster| cluster.script).map_err(|error| error.problem)),
@@ -108,7 +108,7 @@ fn script(bytes: &[u8]) -> Option<Result<String, Problem>> {
 
 /// Decodes UTF-8 or UTF-16 and turns every line end into LF. Of a long file, it keeps enough to exceed a script's limit.
 fn decode(bytes: &[u8]) -> String {
-    let bytes = &bytes[..bytes.len().min(8 * LONGEST_SCRIPT)];
+    let bytes = &bytes[..bytes.len().min(8 * MAX_SCRIPT_BYTES)];
     let text = decode_utf16(bytes).unwrap_or_else(|| String::from_utf8_lossy(bytes).into_owned());
     text.replace("\r\n", "\n").replace('\r', "\n")
 }
@@ -118,7 +118,7 @@ fn decode(bytes: &[u8]) -> String {
 /// A `zoo.cfg` and its dynamic file become one script; if they have an error, the file with the error is chosen. In any other
 /// case it is the first file.
 pub async fn file_to_open(files: &[File]) -> Option<File> {
-    for file in files.iter().filter(|file| files.len() > 1 && file.size() <= LONGEST_SCRIPT as f64) {
+    for file in files.iter().filter(|file| files.len() > 1 && file.size() <= MAX_SCRIPT_BYTES as f64) {
         let Some(config) = read(file).await.and_then(|bytes| ZooCfg::parse(&decode(&bytes))) else { continue };
         let Some(name) = config.dynamic_file().map(|dynamic| dynamic.name()) else { continue };
         let Some(dynamic) = files.iter().find(|other| other.name() == name) else { return Some(file.clone()) };
@@ -161,7 +161,7 @@ impl Judge {
     pub fn look_after(&self, milliseconds: f64) {
         let is_dead = self.work.borrow_mut().as_mut().is_some_and(|(engine, _)| engine.is_dead(milliseconds));
         if is_dead && let Some((_, say)) = self.work.take() {
-            say(Step::Wrong(Problem::new("the checker crashed", "the history may be too large for a browser")));
+            say(Step::Wrong(Diagnostic::new("the checker crashed", "the history may be too large for a browser")));
         }
     }
 
@@ -169,14 +169,14 @@ impl Judge {
     pub fn begin(
         self: &Rc<Self>,
         file: File,
-        terms: Terms,
+        terms: CheckOptions,
         run: impl Fn(String) + 'static,
         say: impl Fn(Step) + 'static,
     ) {
         self.stop();
         let (me, turn, say) = (self.clone(), self.turn.get(), Rc::new(say));
         if file.size() > BYTES_AT_MOST {
-            say(Step::Wrong(Problem::new(
+            say(Step::Wrong(Diagnostic::new(
                 "the file is too large to check in a browser",
                 "check a part of it, or use `netsplit check`",
             )));
@@ -192,9 +192,11 @@ impl Judge {
                 Some(bytes) => match script(&bytes) {
                     Some(Ok(text)) => run(text),
                     Some(Err(problem)) => say(Step::Wrong(problem)),
-                    None => me.ask(Recording { bytes, terms }, say),
+                    None => me.ask(Recording { bytes, options: terms }, say),
                 },
-                None => say(Step::Wrong(Problem::new("the file cannot be read", "it may have been moved or deleted"))),
+                None => {
+                    say(Step::Wrong(Diagnostic::new("the file cannot be read", "it may have been moved or deleted")))
+                }
             }
         });
     }
@@ -205,14 +207,16 @@ impl Judge {
             let Some(judge) = me.upgrade().filter(|judge| judge.turn.get() == turn) else { return };
             let reply = judge.work.borrow_mut().as_mut().and_then(|(engine, _)| engine.take(&bytes));
             let Some((_, reply)) = reply else { return };
-            let is_last = reply.is_last();
+            let is_last = reply.is_final();
             match reply {
-                Reply::Judging { operations, explored, micros } => hear(Step::Judging { operations, explored, micros }),
-                Reply::Judged(judged) => {
-                    let Judged { hearing, format, initial, notes, micros } = *judged;
+                Reply::CheckProgress { operations, explored, micros } => {
+                    hear(Step::Judging { operations, explored, micros })
+                }
+                Reply::CheckedRecording(judged) => {
+                    let CheckedRecording { history: hearing, format, initial, notes, micros } = *judged;
                     hear(Step::Judged(Verdict { hearing: Rc::new(hearing), format, initial, notes, micros }));
                 }
-                Reply::Refused(problem) => hear(Step::Wrong(problem)),
+                Reply::Error(problem) => hear(Step::Wrong(problem)),
                 _ => {}
             }
             if is_last {
@@ -226,10 +230,10 @@ impl Judge {
         });
         match engine {
             Some(mut engine) => {
-                engine.ask(Request::Judge { recording });
+                engine.ask(Request::CheckRecording { recording });
                 *self.work.borrow_mut() = Some((engine, say));
             }
-            None => say(Step::Wrong(Problem::new("the checker did not start", "reload the page"))),
+            None => say(Step::Wrong(Diagnostic::new("the checker did not start", "reload the page"))),
         }
     }
 }

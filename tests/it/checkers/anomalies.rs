@@ -6,7 +6,7 @@ use checkers::models::{self, Assumptions, ConsistencyModel, ModelKind};
 use checkers::report::Verdict;
 use checkers::value::Value;
 use recordings::judging::examine;
-use worker_api::hearing::Terms;
+use worker_api::history::CheckOptions;
 
 /// A line is `process: parts`, called and answered at once; `process( parts` is called alone, `process) parts` answered, and
 /// `process! parts` fails. A part is `a key element` or `r key elements…`.
@@ -39,8 +39,8 @@ fn run(lines: &[&str]) -> String {
 
 /// The anomaly's name, and the operations that form it.
 fn anomaly(text: &str) -> Option<(String, Vec<u32>)> {
-    let examined =
-        examine(text, &Terms::default(), &mut |_, _| true).unwrap_or_else(|problem| panic!("{problem:?}\n{text}"));
+    let examined = examine(text, &CheckOptions::default(), &mut |_, _| true)
+        .unwrap_or_else(|problem| panic!("{problem:?}\n{text}"));
     let anomaly = examined.verdict.violation.and_then(|illegal| illegal.anomaly);
     assert_eq!(anomaly.is_some(), examined.verdict.verdict == Verdict::Violated, "{text}");
     let mut operations: Vec<u32> =

@@ -4,9 +4,9 @@ use checkers::generator::XorShift;
 use checkers::models::{self, ConsistencyModel, ModelKind};
 use checkers::report::Verdict;
 use recordings::{Format, ParsedHistory};
-use worker_api::Problem;
+use worker_api::Diagnostic;
 
-fn judge(text: &str, kind: ModelKind) -> Result<(Verdict, Format), Problem> {
+fn judge(text: &str, kind: ModelKind) -> Result<(Verdict, Format), Diagnostic> {
     let ParsedHistory { history, format, .. } = recordings::read(text, None)?;
     let premises = recordings::premises(format, kind, None, &history);
     let verdict = models::check(&history, kind, &premises, ConsistencyModel::Linearizable, &mut |_| true);

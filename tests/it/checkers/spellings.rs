@@ -3,15 +3,15 @@
 use checkers::generator::XorShift;
 use checkers::report::Verdict;
 use recordings::judging::{CheckReport, examine};
-use worker_api::Problem;
-use worker_api::hearing::Terms;
+use worker_api::Diagnostic;
+use worker_api::history::CheckOptions;
 
-fn judge(text: &str, model: &str) -> Result<CheckReport, Problem> {
+fn judge(text: &str, model: &str) -> Result<CheckReport, Diagnostic> {
     judge_from(text, model, None)
 }
 
-fn judge_from(text: &str, model: &str, initial: Option<&str>) -> Result<CheckReport, Problem> {
-    let terms = Terms { model: Some(model.to_owned()), format: None, initial: initial.map(str::to_owned) };
+fn judge_from(text: &str, model: &str, initial: Option<&str>) -> Result<CheckReport, Diagnostic> {
+    let terms = CheckOptions { model: Some(model.to_owned()), format: None, initial: initial.map(str::to_owned) };
     examine(text, &terms, &mut |_, _| true)
 }
 
@@ -244,7 +244,7 @@ fn what_is_no_history_is_called_by_its_name() {
         assert!(problem.message.contains("results.edn") && problem.hint.contains("history.edn"), "{problem:?}");
     }
     let dance = r#"{"process":0,"type":"invoke","f":"dance"}"#;
-    let problem = examine(dance, &Terms::default(), &mut |_, _| true).err().expect("no model");
+    let problem = examine(dance, &CheckOptions::default(), &mut |_, _| true).err().expect("no model");
     assert_eq!(problem.message, "no model supports the function `dance`");
     assert!(problem.hint.contains("list-append") && problem.hint.contains("set"), "{problem:?}");
 }

@@ -8,7 +8,7 @@ use lab::hunt::Hunt;
 use lab::session::Session;
 use sim::{DisconnectReason, Fault, Health, Time};
 use worker_api::why::Question;
-use worker_api::{Problem, Reply, Request, Source};
+use worker_api::{Diagnostic, Reply, Request, RunSource};
 
 use super::daemon::Daemon;
 use super::puppet::Perceived;
@@ -16,7 +16,7 @@ use super::stage::{Stage, ms, n};
 
 static SYSTEMS: Systems = &[&Entry::<Daemon>::new()];
 
-fn try_play(lines: &str) -> Result<Played, Problem> {
+fn try_play(lines: &str) -> Result<Played, Diagnostic> {
     play(SYSTEMS, &Script::parse(&format!("system daemon\n{lines}"))?, Keep::default())
 }
 
@@ -45,8 +45,8 @@ fn a_stopped_node_runs_until_it_exits_and_has_one_fault_bar() {
     assert!(played.transcript.contains("n1 is already shutting down"), "{}", played.transcript);
     let bars = played.engine.record().faults;
     let [bar] = &bars[..] else { panic!("{bars:?}") };
-    assert_eq!((bar.from, bar.to, bar.remedy.as_str()), (Time(1_000_000), Some(Time(3_000_000)), "restart n1"));
-    assert!(played.engine.narration(10).iter().any(|sentence| sentence.words.contains("n1 exits")));
+    assert_eq!((bar.from, bar.to, bar.heal_command.as_str()), (Time(1_000_000), Some(Time(3_000_000)), "restart n1"));
+    assert!(played.engine.narration(10).iter().any(|sentence| sentence.text.contains("n1 exits")));
 }
 
 #[test]
@@ -81,7 +81,7 @@ fn bad_start_flags_are_script_errors() {
 #[test]
 fn the_node_menu_offers_stop_while_running_and_start_flags_while_down() {
     let frame = played("crash n1\ncrash n2\n").engine.frame();
-    let offers = |node: usize, line: &str| frame.nodes[node].verbs.iter().any(|verb| verb.line == line);
+    let offers = |node: usize, line: &str| frame.nodes[node].actions.iter().any(|verb| verb.command == line);
     assert!(offers(1, "restart n2 --peers n2 n3") && !offers(1, "stop n2"));
     assert!(offers(2, "stop n3") && !offers(2, "restart n3 --peers n3"));
 }
@@ -99,15 +99,15 @@ fn options_are_validated_together_and_the_error_points_at_a_line() {
 fn a_session_keeps_its_run_when_a_setting_is_refused() {
     let mut session = Session::new(SYSTEMS);
     let text = "system daemon\nrun 1s\nforget n1 all\nstop n1\nrun 2s\nrestart n1 --peers n1\n".to_owned();
-    assert!(matches!(session.answer(Request::Open { source: Source::Script { text } }), Reply::View(_)));
+    assert!(matches!(session.answer(Request::Open { source: RunSource::Script { text } }), Reply::View(_)));
     let link = |session: &mut Session| match session.answer(Request::Link { at: Default::default(), selection: None }) {
         Reply::Link { script } => script,
         other => panic!("{other:?}"),
     };
     let before = link(&mut session);
     assert!(["forget n1 all\n", "stop n1\n", "restart n1 --peers n1\n"].iter().all(|line| before.contains(line)));
-    let reply = session.answer(Request::Set { line: "option timeout 50ms".to_owned(), again: false });
-    assert!(matches!(reply, Reply::Refused(_)), "{reply:?}");
+    let reply = session.answer(Request::Configure { line: "option timeout 50ms".to_owned(), amend: false });
+    assert!(matches!(reply, Reply::Error(_)), "{reply:?}");
     assert_eq!(link(&mut session), before);
 }
 
@@ -115,8 +115,16 @@ fn a_session_keeps_its_run_when_a_setting_is_refused() {
 fn why_names_the_shutdown_and_tries_no_invalid_configuration() {
     let played = played("option heartbeat 10ms\noption timeout 50ms\nrun 1s\nstop n1\nrun 2s\n");
     let answer = lab::why::inquire(played, None, &Question::Service, &mut |_| true).expect("an answer");
-    assert!(answer.proofs[0].says.starts_with("If n1 had not been shut down at 1s"), "{:?}", answer.proofs);
-    assert!(answer.proofs.iter().all(|proof| !proof.says.contains("`heartbeat`")), "{:?}", answer.proofs);
+    assert!(
+        answer.counterfactuals[0].description.starts_with("If n1 had not been shut down at 1s"),
+        "{:?}",
+        answer.counterfactuals
+    );
+    assert!(
+        answer.counterfactuals.iter().all(|proof| !proof.description.contains("`heartbeat`")),
+        "{:?}",
+        answer.counterfactuals
+    );
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use web_sys::{HtmlInputElement, KeyboardEvent, SubmitEvent};
 use worker_api::BranchView;
-use worker_api::LONGEST_NAME;
+use worker_api::MAX_BRANCH_NAME_CHARS;
 use yew::{Callback, Html, Properties, component, html, use_effect_with, use_node_ref, use_state_eq};
 
 use crate::hooks::use_focus_back;
@@ -67,7 +67,7 @@ pub fn BranchName(props: &BranchNameProps) -> Html {
             if *open {
                 <form class="line naming" onsubmit={submit} onkeydown={leave}>
                     <input ref={field} aria-label={words.branch_name} value={branch.name.clone()} placeholder={origin(branch, words)}
-                        maxlength={LONGEST_NAME.to_string()} autocomplete="off" spellcheck="false" />
+                        maxlength={MAX_BRANCH_NAME_CHARS.to_string()} autocomplete="off" spellcheck="false" />
                     <button class="outlined" aria-label={words.keep_name} title={words.keep_name}>{ icon("check") }</button>
                 </form>
             }

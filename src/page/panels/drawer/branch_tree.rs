@@ -1,6 +1,6 @@
 //! All branches as a tree, and what differs between the present one and another.
 
-use worker_api::{Balance, BranchView, TraceLine};
+use worker_api::{BranchSummary, BranchView, TraceLine};
 use yew::{Callback, Html, html};
 
 use super::branch_name::BranchName;
@@ -56,20 +56,20 @@ fn differences(words: &'static Words, seen: &Seen, compared: &Compared, on: &Cal
     let comparison = &compared.comparison;
     let brief = |side: &Option<TraceLine>| match side {
         Some(entry) => {
-            let what = format!("{} {}", words.code(entry.code), entry.words);
+            let what = format!("{} {}", words.code(entry.kind), entry.text);
             format!("{} s · {} {}", digits::thousandths(entry.at.time), name(&seen.frame, entry.node), what.trim_end())
         }
         None => words.nothing_more.to_owned(),
     };
-    let [left, right] = &comparison.balances;
-    type Value = fn(&Balance, &Words) -> String;
+    let [left, right] = &comparison.summaries;
+    type Value = fn(&BranchSummary, &Words) -> String;
     let common: [(&str, Value); 7] = [
         (words.leader_now, |of, words| of.leader.clone().unwrap_or_else(|| words.nobody_leads.to_owned())),
         (words.without_leader, |of, _| of.leaderless.map_or("–".into(), digits::span_text)),
-        (words.answered, |of, _| of.done.to_string()),
-        (words.refused_count, |of, _| of.refused.to_string()),
-        (words.unknown_count, |of, _| of.unknown.to_string()),
-        (words.ledger_short, |of, words| fill(words.kept_lost, &[&of.kept, &of.lost])),
+        (words.answered, |of, _| of.ok.to_string()),
+        (words.refused_count, |of, _| of.failed.to_string()),
+        (words.unknown_count, |of, _| of.indeterminate.to_string()),
+        (words.ledger_short, |of, words| fill(words.kept_lost, &[&of.kept_writes, &of.lost_writes])),
         (
             words.broken,
             |of, words| if of.violated.is_empty() { words.none.to_owned() } else { of.violated.join(words.listed) },
@@ -77,12 +77,12 @@ fn differences(words: &'static Words, seen: &Seen, compared: &Compared, on: &Cal
     ];
     let common = common.into_iter().map(|(label, value)| (label, [value(left, words), value(right, words)]));
     // Both branches are of one system, whose figures are always the same lines.
-    let own = left.figures.iter().zip(&right.figures);
+    let own = left.metrics.iter().zip(&right.metrics);
     let own = own.map(|(a, b)| (a.label.as_str(), [figure_text(&a.value), figure_text(&b.value)]));
     html! {
         <div class="differences">
             <h3>{ fill(words.differs_by, &[&letters[0], &letters[1], &digits::thousandths(comparison.until)]) }</h3>
-            if let Some(parted) = &comparison.parted {
+            if let Some(parted) = &comparison.first_divergence {
                 <p class="dim">{ words.first_difference }</p>
                 <dl class="rows">
                     { for letters.iter().zip(parted).map(|(letter, side)| html! { <><dt>{ letter }</dt><dd>{ brief(side) }</dd></> }) }
@@ -99,7 +99,7 @@ fn differences(words: &'static Words, seen: &Seen, compared: &Compared, on: &Cal
                 </tbody>
             </table>
             <button class="outlined" onclick={Intent::Beside.on_click(on)}>{ words.side_by_side }</button>
-            if !comparison.whole { <p class="dim">{ words.compared_partly }</p> }
+            if !comparison.is_complete { <p class="dim">{ words.compared_partly }</p> }
         </div>
     }
 }

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use describe::Time;
-use worker_api::{Outcomes, SampledOutcome};
+use worker_api::{SampledOutcome, SeedOutcomes};
 use yew::{Callback, Html, html};
 
 use super::courses::{course, tables};
@@ -30,7 +30,7 @@ pub fn charts(
     driver: &Rc<Driver>,
     seen: &Seen,
     scale: Scale,
-    outcomes: Option<&Outcomes>,
+    outcomes: Option<&SeedOutcomes>,
     on: &Callback<Intent>,
 ) -> Html {
     let now = seen.frame.at.time;
@@ -52,7 +52,7 @@ pub fn charts(
     let sent = fill(words.in_all, &[&sent]);
     html! {
         <div class="charts scroll">
-            { for seen.frame.courses.iter().map(|counted| course(counted, &axis, playhead)) }
+            { for seen.frame.time_series.iter().map(|counted| course(counted, &axis, playhead)) }
             <figure>
                 <figcaption class="line-head"><span>{ words.operations }</span><span class="right">{ counted.clone() }</span></figcaption>
                 { stacked(&bars, &operations, playhead, &counted) }
@@ -64,7 +64,7 @@ pub fn charts(
                     <p class="caption">{ words.logarithmic }</p>
                 </figure>
             }
-            if let Some(span) = seen.frame.readout.leaderless.filter(|_| has_leader(seen, &truths(&seen.timeline, seen.frame.at.time))) {
+            if let Some(span) = seen.frame.stats.leaderless.filter(|_| has_leader(seen, &truths(&seen.timeline, seen.frame.at.time))) {
                 <figure>
                     <figcaption class="line-head"><span>{ words.without_leader }</span><span class="right">{ digits::span_text(span) }</span></figcaption>
                     { leaderless(seen, &axis, playhead, words) }
@@ -143,9 +143,9 @@ fn rates(of_interest: &[f64], routine: &[f64], playhead: f64, label: &str) -> Ht
 
 fn leaderless(seen: &Seen, axis: &Axis, playhead: f64, words: &Words) -> Html {
     let place = |share: f64| share * BARS as f64 * PITCH;
-    let known = seen.timeline.story.last().map_or(seen.frame.at.time, |last| last.until);
+    let known = seen.timeline.pacing.last().map_or(seen.frame.at.time, |last| last.until);
     // From the end of one reign to the beginning of the next.
-    let reigns = seen.timeline.leaders.iter().filter(|bar| !bar.believed);
+    let reigns = seen.timeline.leaders.iter().filter(|bar| !bar.is_unconfirmed);
     let begins = reigns.clone().map(|bar| bar.from).chain([known]);
     let ends = std::iter::once(Time::ZERO).chain(reigns.map(|bar| bar.to.unwrap_or(known)));
     let without = ends.zip(begins).filter(|(from, to)| from < to).map(|(from, to)| {
@@ -161,17 +161,17 @@ fn leaderless(seen: &Seen, axis: &Axis, playhead: f64, words: &Words) -> Html {
 }
 
 /// The same schedule under a hundred seeds.
-fn always(words: &'static Words, seen: &Seen, outcomes: Option<&Outcomes>, on: &Callback<Intent>) -> Html {
+fn always(words: &'static Words, seen: &Seen, outcomes: Option<&SeedOutcomes>, on: &Callback<Intent>) -> Html {
     let until = digits::thousandths(seen.frame.at.time);
     html! {
         <section class="always">
             <h3>{ words.always_so }</h3>
             <p class="dim">{ fill(words.always_note, &[&until]) }</p>
             { match outcomes {
-                Some(outcomes) if outcomes.done < outcomes.seeds => html! {
+                Some(outcomes) if outcomes.completed < outcomes.total => html! {
                     <div class="drawer-row">
-                        <progress max={outcomes.seeds.to_string()} value={outcomes.done.to_string()} aria-label={words.always_so}></progress>
-                        <span class="mono">{ format!("{} / {}", outcomes.done, outcomes.seeds) }</span>
+                        <progress max={outcomes.total.to_string()} value={outcomes.completed.to_string()} aria-label={words.always_so}></progress>
+                        <span class="mono">{ format!("{} / {}", outcomes.completed, outcomes.total) }</span>
                         <button class="outlined" onclick={Intent::StopSample.on_click(on)}>{ words.stop }</button>
                     </div>
                 },
@@ -182,8 +182,8 @@ fn always(words: &'static Words, seen: &Seen, outcomes: Option<&Outcomes>, on: &
     }
 }
 
-fn distribution(words: &'static Words, outcomes: &Outcomes, on: &Callback<Intent>) -> Html {
-    let whole = f64::from(outcomes.done.max(1));
+fn distribution(words: &'static Words, outcomes: &SeedOutcomes, on: &Callback<Intent>) -> Html {
+    let whole = f64::from(outcomes.completed.max(1));
     let quantile =
         |share: usize| outcomes.leaderless.get((outcomes.leaderless.len().max(1) - 1) * share / 100).copied();
     html! {
@@ -191,11 +191,11 @@ fn distribution(words: &'static Words, outcomes: &Outcomes, on: &Callback<Intent
             <ul class="outcomes">
                 { for outcomes.outcomes.iter().map(|outcome| {
                     let seed = outcome.seed;
-                    let bad = !outcome.violated.is_empty() || outcome.lost;
+                    let bad = !outcome.violated.is_empty() || outcome.has_lost_write;
                     html! {
                         <li class={bad.then_some("bad")}>
-                            <span class="share" style={format!("width:{:.1}%", f64::from(outcome.times) / whole * 100.0)} aria-hidden="true"></span>
-                            <b>{ outcome.times }</b><span>{ says(words, outcome) }</span>
+                            <span class="share" style={format!("width:{:.1}%", f64::from(outcome.count) / whole * 100.0)} aria-hidden="true"></span>
+                            <b>{ outcome.count }</b><span>{ says(words, outcome) }</span>
                             <button class="plain" onclick={Intent::Set(format!("option jitter on\nseed {seed}")).on_click(on)}>{ fill(words.show_seed, &[&seed]) }</button>
                         </li>
                     }
@@ -216,13 +216,13 @@ fn says(words: &Words, outcome: &SampledOutcome) -> String {
     } else {
         parts.push(format!("{}{}{}", words.broken, words.colon, outcome.violated.join(words.listed)));
     }
-    if outcome.lost {
+    if outcome.has_lost_write {
         parts.push(words.writes_lost.to_owned());
     }
     if let Some(leader) = &outcome.leader {
         parts.push(fill(words.leads, &[leader]));
     }
-    if outcome.waiting {
+    if outcome.has_waiter {
         parts.push(words.somebody_waits.to_owned());
     }
     parts.join(words.comma)

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use describe::Time;
 use web_sys::{HtmlInputElement, HtmlSelectElement, KeyboardEvent};
 use worker_api::frame::Position;
-use worker_api::{Code, FaultBar, TraceLine};
+use worker_api::{FaultBar, TraceKind, TraceLine};
 use yew::{
     Callback, Event, Html, InputEvent, Properties, TargetCast, classes, component, html, use_memo, use_node_ref,
     use_state_eq,
@@ -99,16 +99,16 @@ pub fn Events(props: &EventsProps) -> Html {
                             (entry.number > present).then_some("ahead"),
                             (i == row && entry.number <= present).then_some("now"),
                             (*event == Some(entry.number)).then_some("chosen"),
-                            entry.routine.then_some("routine"),
-                            (entry.code == Code::Broken).then_some("bad-text"),
+                            entry.is_routine.then_some("routine"),
+                            (entry.kind == TraceKind::AssertionFailed).then_some("bad-text"),
                         );
                         let (go, line) = (go.clone(), entry.clone());
                         html! {
                             <div {class} key={entry.number} id={option_id(entry.number)} role="option" aria-selected={if *event == Some(entry.number) { "true" } else { "false" }}
                                 aria-setsize={kept.len().to_string()} aria-posinset={(i + 1).to_string()} style={format!("top:{}px", i as f64 * ROW)}
-                                title={entry.words.to_string()} onclick={Callback::from(move |_| go(&line))}>
+                                title={entry.text.to_string()} onclick={Callback::from(move |_| go(&line))}>
                                 <span class="when">{ digits::stamp(entry.at.time) }</span><b>{ name(&seen.frame, entry.node) }</b>
-                                <span class="what">{ what(words, &trail, entry) }</span><span class="dim">{ entry.words.as_str() }</span>
+                                <span class="what">{ what(words, &trail, entry) }</span><span class="dim">{ entry.text.as_str() }</span>
                             </div>
                         }
                     }) }
@@ -125,8 +125,8 @@ fn option_id(number: u32) -> String {
 
 fn what(words: &Words, trail: &Trail, entry: &TraceLine) -> String {
     match trail.message(entry) {
-        Some(message) => format!("{} {message}", words.code(entry.code)),
-        None => words.code(entry.code).to_owned(),
+        Some(message) => format!("{} {message}", words.code(entry.kind)),
+        None => words.code(entry.kind).to_owned(),
     }
 }
 
@@ -184,7 +184,7 @@ fn kind_name(kind: Kind, words: &Words) -> &'static str {
 pub fn why(words: &'static Words, trail: &Trail, seen: &Seen, number: u32, on: &Callback<Intent>) -> Html {
     let mut chain = trail.why(number);
     // A timer that was set again and again is one reason.
-    chain.dedup_by(|next, last| (next.node, next.code, &next.words) == (last.node, last.code, &last.words));
+    chain.dedup_by(|next, last| (next.node, next.kind, &next.text) == (last.node, last.kind, &last.text));
     let more = chain.len() > REASONS;
     let effect = trail.get(number).map(|entry| entry.at.time);
     let meanwhile = effect.map(|effect| meanwhile(seen, effect, chain.iter().take(REASONS).map(|entry| entry.at.time)));
@@ -202,7 +202,7 @@ pub fn why(words: &'static Words, trail: &Trail, seen: &Seen, number: u32, on: &
                     });
                     html! {
                         <li key={number}><button onclick={go}><span class="when">{ digits::stamp(to.time) }</span><b>{ name(&seen.frame, entry.node) }</b>
-                            <span class="what">{ what(words, trail, entry) }</span><span class="dim">{ entry.words.as_str() }</span></button></li>
+                            <span class="what">{ what(words, trail, entry) }</span><span class="dim">{ entry.text.as_str() }</span></button></li>
                     }
                 }) }
                 if more { <li class="dim">{ "…" }</li> }

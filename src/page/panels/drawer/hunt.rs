@@ -5,9 +5,9 @@ use std::rc::Rc;
 
 use itertools::Itertools;
 use web_sys::HtmlSelectElement;
-use worker_api::SystemCard;
-use worker_api::hunting::{Find, Quarry};
-use worker_api::tally::{Runs, Tally};
+use worker_api::SystemInfo;
+use worker_api::fuzz::{Counterexample, FuzzTarget};
+use worker_api::fuzz_stats::{CountsByName, FuzzStats};
 use yew::{Callback, Event, Html, Properties, TargetCast, component, html, use_state};
 
 use crate::intent::Intent;
@@ -20,7 +20,7 @@ use crate::workers::hunting::{Hunted, Stand};
 pub struct HuntProps {
     pub words: &'static Words,
     pub seen: Seen,
-    pub catalog: Option<Rc<Vec<SystemCard>>>,
+    pub catalog: Option<Rc<Vec<SystemInfo>>>,
     pub hunted: Option<Rc<Hunted>>,
     pub on: Callback<Intent>,
 }
@@ -30,23 +30,23 @@ pub fn Hunt(props: &HuntProps) -> Html {
     let HuntProps { words, seen, catalog, hunted, on } = props;
     let here = present(seen);
     let begun = hunted.as_ref().map(|hunted| hunted.quarry.clone()).unwrap_or_else(|| here.clone());
-    let chosen = use_state(|| Quarry { options: Vec::new(), ..begun });
+    let chosen = use_state(|| FuzzTarget { options: Vec::new(), ..begun });
     let keeps = use_state(|| true);
     let options = if chosen.system == here.system { here.options } else { Vec::new() };
     let kept: Vec<String> = options.iter().map(|(name, value)| setting(words, seen, name, value)).collect();
-    let quarry = Quarry { options: if *keeps { options } else { Vec::new() }, ..(*chosen).clone() };
+    let quarry = FuzzTarget { options: if *keeps { options } else { Vec::new() }, ..(*chosen).clone() };
     let systems = catalog.as_ref().map(|catalog| catalog.as_slice()).unwrap_or_default();
     let card = systems.iter().find(|card| card.name == quarry.system);
-    let flaws = card.map(|card| card.flaws.as_slice()).unwrap_or_default();
+    let flaws = card.map(|card| card.bugs.as_slice()).unwrap_or_default();
     let choose_system = {
         let chosen = chosen.clone();
-        move |event: Event| chosen.set(Quarry { system: value(&event), ..Quarry::default() })
+        move |event: Event| chosen.set(FuzzTarget { system: value(&event), ..FuzzTarget::default() })
     };
     let choose_flaw = {
         let chosen = chosen.clone();
         move |event: Event| {
             let flaw = Some(value(&event)).filter(|flaw| !flaw.is_empty());
-            chosen.set(Quarry { flaws: flaw.into_iter().collect(), ..(*chosen).clone() });
+            chosen.set(FuzzTarget { bugs: flaw.into_iter().collect(), ..(*chosen).clone() });
         }
     };
     let keep = {
@@ -71,9 +71,9 @@ pub fn Hunt(props: &HuntProps) -> Html {
                 </select></label>
             <label class="option"><span>{ words.hunt_flaw }</span>
                 <select onchange={choose_flaw} disabled={busy}>
-                    <option value="" selected={quarry.flaws.is_empty()}>{ words.hunt_no_flaw }</option>
+                    <option value="" selected={quarry.bugs.is_empty()}>{ words.hunt_no_flaw }</option>
                     { for flaws.iter().map(|(name, title)| html! {
-                        <option value={name.clone()} selected={quarry.flaws.contains(name)}>{ title.as_str() }</option>
+                        <option value={name.clone()} selected={quarry.bugs.contains(name)}>{ title.as_str() }</option>
                     }) }
                 </select></label>
             if !kept.is_empty() {
@@ -94,13 +94,13 @@ pub fn Hunt(props: &HuntProps) -> Html {
 const FIRST: u64 = 1;
 
 /// The run on the stage, with what was set in it by hand.
-fn present(seen: &Seen) -> Quarry {
+fn present(seen: &Seen) -> FuzzTarget {
     let run = &seen.run;
     let set = run.options.iter().filter(|option| option.value != option.default);
-    Quarry {
+    FuzzTarget {
         system: run.system.clone(),
         options: set.map(|option| (option.name.clone(), option.value.clone())).collect(),
-        flaws: run.flaws.iter().filter(|flaw| flaw.on).map(|flaw| flaw.name.clone()).collect(),
+        bugs: run.bugs.iter().filter(|flaw| flaw.is_enabled).map(|flaw| flaw.name.clone()).collect(),
     }
 }
 
@@ -144,7 +144,7 @@ fn progress(words: &'static Words, hunted: &Hunted, on: &Callback<Intent>) -> Ht
     let stand = match &hunted.stand {
         Stand::Seeking => fill(words.hunt_seeking, &[&hunted.hunters]),
         Stand::Shrinking { seed, .. } => fill(words.hunt_shrinking, &[seed]),
-        Stand::Found(find) => fill(words.hunt_found, &[&find.claim]),
+        Stand::Found(find) => fill(words.hunt_found, &[&find.description]),
         Stand::Nothing => words.hunt_nothing.to_owned(),
         Stand::Stopped => words.hunt_stopped.to_owned(),
         Stand::Failed => words.hunt_failed.to_owned(),
@@ -156,7 +156,7 @@ fn progress(words: &'static Words, hunted: &Hunted, on: &Callback<Intent>) -> Ht
             <p {class} role="status">{ stand }</p>
             { match &hunted.stand {
                 Stand::Shrinking { attempts, find: Some(find), .. } => html! {
-                    <><p>{ find.says.as_str() }</p><p class="dim mono">{ fill(words.hunt_size, &[&find.entries, attempts]) }</p></>
+                    <><p>{ find.message.as_str() }</p><p class="dim mono">{ fill(words.hunt_size, &[&find.command_count, attempts]) }</p></>
                 },
                 Stand::Found(find) => found(words, find, on),
                 Stand::Refused(problem) => trouble(words, problem),
@@ -167,22 +167,22 @@ fn progress(words: &'static Words, hunted: &Hunted, on: &Callback<Intent>) -> Ht
     }
 }
 
-fn found(words: &Words, find: &Rc<Find>, on: &Callback<Intent>) -> Html {
+fn found(words: &Words, find: &Rc<Counterexample>, on: &Callback<Intent>) -> Html {
     let watch = {
         let find = find.clone();
         Intent::Watch(find.clone()).on_click(on)
     };
     html! {
         <div class="find">
-            <p>{ &find.says }<code>{ &find.property }</code></p>
-            <p class="dim">{ fill(words.hunt_proof, &[&find.entries, &find.seed]) }</p>
+            <p>{ &find.message }<code>{ &find.property }</code></p>
+            <p class="dim">{ fill(words.hunt_proof, &[&find.command_count, &find.seed]) }</p>
             <button class="primary" onclick={watch}>{ words.hunt_watch }</button>
         </div>
     }
 }
 
 fn figures(words: &Words, hunted: &Hunted) -> Html {
-    let Tally { runs, counted, faults, milestones, messages, .. } = &hunted.tally;
+    let FuzzStats { runs, meaningful_runs: counted, faults, milestones, messages, .. } = &hunted.tally;
     let rate = *runs as f64 / hunted.seconds.max(0.001);
     let rate = if rate < 10.0 { format!("{rate:.1}") } else { format!("{rate:.0}") };
     let by_number = faults.iter().sorted_by_key(|(_, times)| Reverse(**times)).collect_vec();
@@ -206,7 +206,7 @@ fn figures(words: &Words, hunted: &Hunted) -> Html {
 }
 
 /// How many of all there are have occurred, and which have not.
-fn coverage(label: &'static str, all: &Runs, words: &Words) -> Html {
+fn coverage(label: &'static str, all: &CountsByName, words: &Words) -> Html {
     if all.is_empty() {
         return Html::default();
     }

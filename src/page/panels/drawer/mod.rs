@@ -17,7 +17,7 @@ use std::rc::Rc;
 
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
-use worker_api::hearing::Hearing;
+use worker_api::history::HistoryView;
 use yew::{Callback, Html, html};
 
 use super::icon;
@@ -101,7 +101,7 @@ fn history(driver: &Rc<Driver>, state: &State, seen: &Seen, on: &Callback<Intent
     }
 }
 
-fn heard(hearing: &Rc<Hearing>, state: &State, seen: &Seen) -> Rc<Hearing> {
+fn heard(hearing: &Rc<HistoryView>, state: &State, seen: &Seen) -> Rc<HistoryView> {
     if state.present { Rc::new(unanswered(hearing, seen.frame.at)) } else { hearing.clone() }
 }
 

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use text::Text;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlTextAreaElement};
-use worker_api::{Problem, SystemCard, Vocabulary};
+use worker_api::{Diagnostic, SystemInfo, Vocabulary};
 use yew::{Callback, Html, InputEvent, Properties, TargetCast, component, html, use_effect_with, use_node_ref};
 
 use crate::browser::fragment::text_address;
@@ -21,8 +21,8 @@ pub struct ScriptProps {
     pub words: &'static Words,
     pub script: Rc<str>,
     pub draft: Option<Rc<str>>,
-    pub problem: Option<Problem>,
-    pub catalog: Option<Rc<Vec<SystemCard>>>,
+    pub problem: Option<Diagnostic>,
+    pub catalog: Option<Rc<Vec<SystemInfo>>>,
     pub seen: Option<Seen>,
     pub on: Callback<Intent>,
 }
@@ -97,9 +97,9 @@ fn rows_of(text: Element) -> i32 {
 }
 
 /// The client commands, milestones, invariants and options of a system, each as an example line.
-fn vocabulary(words: &Words, system: &str, catalog: &[SystemCard]) -> Html {
+fn vocabulary(words: &Words, system: &str, catalog: &[SystemInfo]) -> Html {
     let Some(card) = catalog.iter().find(|card| card.name == system) else { return Html::default() };
-    let Vocabulary { commands, milestones, claims, options, .. } = &card.vocabulary;
+    let Vocabulary { commands, milestones, properties: claims, options, .. } = &card.vocabulary;
     let said =
         [("", commands, ""), ("until ", milestones, ""), ("expect ", claims, " holds"), ("option ", options, "")];
     let row = |before: &str, (word, means): &(String, Text), after: &str| {

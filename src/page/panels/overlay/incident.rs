@@ -42,7 +42,7 @@ pub fn Incidents(props: &IncidentsProps) -> Html {
     };
     let name = on.reform(Intent::NameIncident);
     let called = if title.is_empty() { seen.run.caption.to_string() } else { title.to_string() };
-    let noted = seen.timeline.marks.iter().filter(|mark| mark.kind == MarkKind::Say);
+    let noted = seen.timeline.marks.iter().filter(|mark| mark.kind == MarkKind::Caption);
     html! {
         <>
             <p class="dim">{ words.incident_note }</p>
@@ -52,7 +52,7 @@ pub fn Incidents(props: &IncidentsProps) -> Html {
                 <div class="line"><input id="incident-note" value={(*note).clone()} oninput={typed} autocomplete="off" /><button class="outlined">{ words.add_note }</button></div>
             </form>
             <ol class="stops">{ for noted.map(|mark| html! {
-                <li><button class="go" onclick={Intent::Seek(mark.at).on_click(on)}><code>{ format!("{} s", digits::stamp(mark.at.time)) }</code><span>{ mark.words.replace('`', "") }</span></button></li>
+                <li><button class="go" onclick={Intent::Seek(mark.at).on_click(on)}><code>{ format!("{} s", digits::stamp(mark.at.time)) }</code><span>{ mark.text.replace('`', "") }</span></button></li>
             }) }</ol>
             <div class="panel-actions"><button class="primary" onclick={Intent::SaveIncident.on_click(on)}>{ words.save_page }</button></div>
         </>

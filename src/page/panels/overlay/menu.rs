@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use worker_api::SystemCard;
+use worker_api::SystemInfo;
 use yew::{AttrValue, Callback, Html, html};
 
 use super::scenarios::Scenarios;
@@ -33,7 +33,7 @@ fn present(seen: &Seen) -> (AttrValue, AttrValue) {
 /// What one of two runs can be.
 pub fn paired_menu(
     words: &'static Words,
-    catalog: Option<&Rc<Vec<SystemCard>>>,
+    catalog: Option<&Rc<Vec<SystemInfo>>>,
     seen: Option<&Seen>,
     on: &Callback<Intent>,
 ) -> Html {
@@ -45,7 +45,7 @@ pub fn paired_menu(
 
 pub fn menu(
     words: &'static Words,
-    catalog: Option<&Rc<Vec<SystemCard>>>,
+    catalog: Option<&Rc<Vec<SystemInfo>>>,
     seen: Option<&Seen>,
     Timing { tempo, scale, cursors }: Timing,
     drawer: Option<DrawerView>,

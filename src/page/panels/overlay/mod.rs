@@ -13,8 +13,8 @@ use std::rc::Rc;
 
 use wasm_bindgen::JsCast;
 use web_sys::{Event, HtmlDialogElement, HtmlElement, MouseEvent};
-use worker_api::recorded::is_recorded;
-use worker_api::{Problem, SystemCard};
+use worker_api::recording_link::is_recording_link;
+use worker_api::{Diagnostic, SystemInfo};
 use yew::{Callback, Html, Properties, component, html, use_effect_with, use_node_ref};
 
 use super::about::about;
@@ -38,9 +38,9 @@ use write::Write;
 pub struct OverlayProps {
     pub words: &'static Words,
     pub panel: Option<Panel>,
-    pub catalog: Option<Rc<Vec<SystemCard>>>,
+    pub catalog: Option<Rc<Vec<SystemInfo>>>,
     pub seen: Option<Seen>,
-    pub problem: Option<Problem>,
+    pub problem: Option<Diagnostic>,
     pub lecture: Rc<Lecture>,
     /// What the page about an incident is called.
     pub incident: Rc<str>,
@@ -160,6 +160,6 @@ pub fn Overlay(props: &OverlayProps) -> Html {
 
 /// What a link opens.
 fn link_title(words: &'static Words, address: &str) -> &'static str {
-    let is_recording = address.split_once('#').is_some_and(|(_, fragment)| is_recorded(fragment));
+    let is_recording = address.split_once('#').is_some_and(|(_, fragment)| is_recording_link(fragment));
     if is_recording { words.recording_link } else { words.share_title }
 }

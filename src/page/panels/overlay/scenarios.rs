@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use web_sys::{HtmlInputElement, KeyboardEvent};
 use worker_api::search::search;
-use worker_api::{ScenarioCard, SystemCard};
+use worker_api::{ScenarioInfo, SystemInfo};
 use yew::{AttrValue, Callback, Html, InputEvent, Properties, TargetCast, component, html, use_state_eq};
 
 use crate::intent::Intent;
@@ -14,7 +14,7 @@ use crate::words::Words;
 #[derive(Properties, PartialEq)]
 pub struct ScenariosProps {
     pub words: &'static Words,
-    pub catalog: Rc<Vec<SystemCard>>,
+    pub catalog: Rc<Vec<SystemInfo>>,
     /// The system and the scenario that are open.
     pub present: Option<(AttrValue, AttrValue)>,
     /// What stands below them is to be in sight.
@@ -78,13 +78,13 @@ pub fn Scenarios(props: &ScenariosProps) -> Html {
     }
 }
 
-fn opens(system: &SystemCard, scenario: &ScenarioCard) -> Intent {
+fn opens(system: &SystemInfo, scenario: &ScenarioInfo) -> Intent {
     Intent::Scenario { system: system.name.clone(), name: scenario.name.clone() }
 }
 
 /// Groups ranked scenarios by system. The systems are in the order of their best match.
-fn by_system<'c>(ranked: Vec<(&'c SystemCard, &'c ScenarioCard)>) -> Vec<(&'c SystemCard, Vec<&'c ScenarioCard>)> {
-    let mut groups: Vec<(&SystemCard, Vec<&ScenarioCard>)> = Vec::new();
+fn by_system<'c>(ranked: Vec<(&'c SystemInfo, &'c ScenarioInfo)>) -> Vec<(&'c SystemInfo, Vec<&'c ScenarioInfo>)> {
+    let mut groups: Vec<(&SystemInfo, Vec<&ScenarioInfo>)> = Vec::new();
     for (system, scenario) in ranked {
         match groups.iter_mut().find(|(known, _)| known.name == system.name) {
             Some((_, scenarios)) => scenarios.push(scenario),

@@ -1,7 +1,7 @@
 //! How many there are of each, the seed, flaws and options: each change is a line of script.
 
 use web_sys::HtmlSelectElement;
-use worker_api::{FlawView, OptionView, Problem};
+use worker_api::{Diagnostic, OptionView, SeededBugView};
 use yew::{Callback, Event, Html, Properties, TargetCast, component, html, use_effect_with, use_node_ref};
 
 use super::workload::Workload;
@@ -11,7 +11,7 @@ use crate::panels::trouble::trouble;
 use crate::state::seen::Seen;
 use crate::words::{Words, fill};
 
-pub fn setup(words: &'static Words, seen: Option<&Seen>, problem: Option<&Problem>, on: &Callback<Intent>) -> Html {
+pub fn setup(words: &'static Words, seen: Option<&Seen>, problem: Option<&Diagnostic>, on: &Callback<Intent>) -> Html {
     let Some(seen) = seen else { return Html::default() };
     let run = &seen.run;
     let seed = on.reform(|value: String| Intent::Set(format!("seed {value}")));
@@ -25,8 +25,8 @@ pub fn setup(words: &'static Words, seen: Option<&Seen>, problem: Option<&Proble
             { latencies(run.options.as_slice(), words, on) }
             <Workload {words} seen={seen.clone()} on={on.clone()} />
             // Few and looked for; options are many.
-            if !run.flaws.is_empty() { <h3>{ words.flaws }</h3> }
-            { for run.flaws.iter().map(|flaw| flaw_row(flaw, words, on)) }
+            if !run.bugs.is_empty() { <h3>{ words.flaws }</h3> }
+            { for run.bugs.iter().map(|flaw| flaw_row(flaw, words, on)) }
             <h3>{ words.other_options }</h3>
             <label class="option"><span>{ words.seed }</span><Field value={run.seed.to_string()} is_number=true has_error={problem.is_some()} on={seed} /></label>
             { for others.into_iter().map(|option| option_row(option, problem.is_some(), words, on)) }
@@ -108,13 +108,13 @@ fn choice_words(choice: &str, word: &str) -> String {
     if choice == word { choice.to_owned() } else { format!("{word}（{choice}）") }
 }
 
-fn flaw_row(flaw: &FlawView, words: &Words, on: &Callback<Intent>) -> Html {
-    let (name, state) = (flaw.name.clone(), if flaw.on { "off" } else { "on" });
+fn flaw_row(flaw: &SeededBugView, words: &Words, on: &Callback<Intent>) -> Html {
+    let (name, state) = (flaw.name.clone(), if flaw.is_enabled { "off" } else { "on" });
     let toggle = on.reform(move |_: Event| Intent::Set(format!("flaw {name} {state}")));
     let breaks = (!flaw.violates.is_empty()).then(|| fill(words.flaw_breaks, &[&flaw.violates]));
     html! {
         <label class="flaw" key={flaw.name.clone()}>
-            <input type="checkbox" checked={flaw.on} onchange={toggle} /><span>{ &flaw.title }<small>{ breaks }</small></span>
+            <input type="checkbox" checked={flaw.is_enabled} onchange={toggle} /><span>{ &flaw.title }<small>{ breaks }</small></span>
         </label>
     }
 }

@@ -2,7 +2,7 @@
 
 use describe::NodeKind;
 use web_sys::HtmlSelectElement;
-use worker_api::EntryView;
+use worker_api::ScheduleEntryView;
 use worker_api::frame::Position;
 use yew::{Callback, Event, Html, Properties, TargetCast, component, html, use_state_eq};
 
@@ -66,7 +66,7 @@ pub fn Workload(props: &WorkloadProps) -> Html {
 }
 
 /// The kind and the rate that a client follows at an instant, as the schedule says.
-fn present(schedule: &[EntryView], now: Position) -> Option<(String, String)> {
+fn present(schedule: &[ScheduleEntryView], now: Position) -> Option<(String, String)> {
     let mut present = None;
     for entry in schedule.iter().filter(|entry| entry.at <= now) {
         let words: Vec<&str> = entry.line.split(' ').collect();
@@ -97,7 +97,7 @@ mod tests {
     #[test]
     fn the_schedule_says_what_clients_do() {
         let at = |time: u64| Position::at(Time(time));
-        let entry = |time: u64, line: &str| EntryView { at: at(time), line: line.into(), no_effect: None };
+        let entry = |time: u64, line: &str| ScheduleEntryView { at: at(time), line: line.into(), no_effect: None };
         let schedule = [entry(1, "workload c1 writes every 2s"), entry(5, "crash n1"), entry(9, "workload c1 off")];
         assert_eq!(present(&schedule, at(0)), None);
         assert_eq!(present(&schedule, at(5)), Some(("writes".into(), "2s".into())));

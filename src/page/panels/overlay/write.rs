@@ -2,7 +2,7 @@
 
 use describe::NodeKind;
 use web_sys::{HtmlInputElement, HtmlSelectElement, SubmitEvent};
-use worker_api::Problem;
+use worker_api::Diagnostic;
 use yew::{Callback, Event, Html, InputEvent, Properties, TargetCast, component, html, use_state_eq};
 
 use crate::intent::Intent;
@@ -14,7 +14,7 @@ use crate::words::Words;
 pub struct WriteProps {
     pub words: &'static Words,
     pub seen: Option<Seen>,
-    pub problem: Option<Problem>,
+    pub problem: Option<Diagnostic>,
     pub on: Callback<Intent>,
 }
 

@@ -1,8 +1,8 @@
 //! The answer to "Why?": the cause in a sentence, what is missing, how it came about, and what decides.
 
-use worker_api::RunCard;
+use worker_api::RunInfo;
 use worker_api::frame::Position;
-use worker_api::why::{Answer, Cause, Kind, Proof, clause};
+use worker_api::why::{Cause, CauseKind, Counterfactual, Explanation, to_clause};
 use yew::{Callback, Html, html};
 
 use crate::intent::Intent;
@@ -12,11 +12,11 @@ use crate::words::digits::stamp;
 use crate::words::terms::{Terms, with_code};
 use crate::words::{Words, fill};
 
-pub fn because(words: &'static Words, asked: &Asked, run: &RunCard, on: &Callback<Intent>) -> Html {
+pub fn because(words: &'static Words, asked: &Asked, run: &RunInfo, on: &Callback<Intent>) -> Html {
     let head = match (&asked.answer, asked.is_over) {
         (_, true) => Html::default(),
         (answer, false) => {
-            let (runs, of) = answer.as_ref().map_or((0, 0), |answer| (answer.runs, answer.of));
+            let (runs, of) = answer.as_ref().map_or((0, 0), |answer| (answer.runs, answer.total_runs));
             html! {
                 <>
                     <span class="caption" role="status">{ fill(words.so_many_runs, &[&runs, &of]) }</span>
@@ -37,23 +37,25 @@ pub fn because(words: &'static Words, asked: &Asked, run: &RunCard, on: &Callbac
     }
 }
 
-fn body(words: &'static Words, answer: &Answer, is_over: bool, run: &RunCard, on: &Callback<Intent>) -> Html {
-    let (decisive, others): (Vec<&Proof>, Vec<&Proof>) = answer.proofs.iter().partition(|proof| proof.decides);
-    let names =
-        |proof: &Proof| proof.without.iter().map(|cause| named(cause, words)).collect::<Vec<_>>().join(words.and);
-    let proof = |proof: &&Proof| {
+fn body(words: &'static Words, answer: &Explanation, is_over: bool, run: &RunInfo, on: &Callback<Intent>) -> Html {
+    let (decisive, others): (Vec<&Counterfactual>, Vec<&Counterfactual>) =
+        answer.counterfactuals.iter().partition(|proof| proof.is_decisive);
+    let names = |proof: &Counterfactual| {
+        proof.without.iter().map(|cause| named(cause, words)).collect::<Vec<_>>().join(words.and)
+    };
+    let proof = |proof: &&Counterfactual| {
         html! {
             <li><button onclick={Intent::Without(proof.without.clone()).on_click(on)} title={words.opens_a_branch}>
-                { icon("branch") }<span>{ with_code(&proof.says) }</span>
+                { icon("branch") }<span>{ with_code(&proof.description) }</span>
             </button></li>
         }
     };
     html! {
         <>
             <p class="cause"><Terms text={cause(words, answer)} /></p>
-            if !answer.lacks.is_empty() {
-                <ul class="lacks">{ for answer.lacks.iter().map(|lack| html! {
-                    <li>if lack.says != answer.fact { { &lack.says } }<span class="when">{ fill(words.since_then, &[&stamp(lack.since)]) }</span></li>
+            if !answer.blockers.is_empty() {
+                <ul class="lacks">{ for answer.blockers.iter().map(|lack| html! {
+                    <li>if lack.description != answer.fact { { &lack.description } }<span class="when">{ fill(words.since_then, &[&stamp(lack.since)]) }</span></li>
                 }) }</ul>
             }
             if !decisive.is_empty() { <h3 class="caption">{ words.what_decides }</h3><ul class="proofs">{ for decisive.iter().map(proof) }</ul> }
@@ -63,17 +65,17 @@ fn body(words: &'static Words, answer: &Answer, is_over: bool, run: &RunCard, on
                     <ul class="proofs">{ for others.iter().map(|proof| html! { <li>{ names(proof) }</li> }) }</ul>
                 </details>
             }
-            if !answer.story.is_empty() {
+            if !answer.narrative.is_empty() {
                 <h3 class="caption">{ words.what_happened }</h3>
-                <ol class="story">{ for answer.story.iter().map(|told| html! {
-                    <li><button onclick={Intent::Seek(Position::at(told.at)).on_click(on)}>{ stamp(told.at) }</button><span><Terms text={told.words.to_string()} /></span></li>
+                <ol class="story">{ for answer.narrative.iter().map(|told| html! {
+                    <li><button onclick={Intent::Seek(Position::at(told.at)).on_click(on)}>{ stamp(told.at) }</button><span><Terms text={told.text.to_string()} /></span></li>
                 }) }</ol>
             }
             <p class="drawer-row">
-                if let Some(last) = answer.story.last() {
+                if let Some(last) = answer.narrative.last() {
                     <button class="outlined" onclick={Intent::Cause(Position::at(last.at)).on_click(on)}>{ words.view_diagram }</button>
                 }
-                if let Some((name, title)) = answer.told_by.as_ref().filter(|(name, _)| *name != run.scenario) {
+                if let Some((name, title)) = answer.related_scenario.as_ref().filter(|(name, _)| *name != run.scenario) {
                     <button class="outlined" onclick={Intent::Scenario { system: run.system.clone(), name: name.clone() }.on_click(on)}>{ fill(words.told_at_leisure, &[title]) }</button>
                 }
             </p>
@@ -81,9 +83,9 @@ fn body(words: &'static Words, answer: &Answer, is_over: bool, run: &RunCard, on
     }
 }
 
-fn cause(words: &Words, answer: &Answer) -> String {
-    let is_mistake = answer.because.first().is_some_and(|cause| cause.kind == Kind::Mistake);
-    let causes: Vec<String> = answer.because.iter().map(|cause| clause(&cause.words)).collect();
+fn cause(words: &Words, answer: &Explanation) -> String {
+    let is_mistake = answer.causes.first().is_some_and(|cause| cause.kind == CauseKind::SeededBug);
+    let causes: Vec<String> = answer.causes.iter().map(|cause| to_clause(&cause.description)).collect();
     let fact = answer.headline(words.colon);
     match causes.as_slice() {
         [] => format!("{fact}{}", words.full_stop.trim_end()),
@@ -95,7 +97,7 @@ fn cause(words: &Words, answer: &Answer) -> String {
 /// `“The link between n1 and n2 is cut” at 6.000 s`
 fn named(cause: &Cause, words: &Words) -> String {
     match cause.at {
-        Some(at) => fill(words.quoted_at, &[&cause.words, &stamp(at)]),
-        None => format!("“{}”", cause.words),
+        Some(at) => fill(words.quoted_at, &[&cause.description, &stamp(at)]),
+        None => format!("“{}”", cause.description),
     }
 }

@@ -3,7 +3,9 @@
 use describe::{BelievedLock, Certainty, Gauge, LockQueueView, RoleStyle, Row, Tally, Vote};
 use describe::{Span, Time};
 use itertools::Itertools;
-use worker_api::frame::{Flight, Frame, Health, Lane, LinkFrame, LinkState, NodeFrame, OperationFrame};
+use worker_api::frame::{
+    Frame, Health, InFlightMessage, LinkDirection, LinkFrame, LinkState, NodeFrame, OperationFrame,
+};
 use yew::{Callback, Html, html};
 
 use super::operation::{operation_body, operation_row, operation_title, told};
@@ -43,7 +45,7 @@ pub fn inspector(
             |operation| operation_body(frame, &operation, course, words, on),
         )),
         Selection::Flight(number) => {
-            let flight = frame.flights.iter().find(|flight| flight.number == number);
+            let flight = frame.in_flight.iter().find(|flight| flight.id == number);
             Some(flight.map_or_else(
                 || html! { <p class="dim">{ words.landed }</p> },
                 |flight| message_body(flight, words, on),
@@ -76,11 +78,9 @@ pub fn headline(
             <><strong>{ fill(words.nodes_together, &[&group.len()]) }</strong><span class="dim">{ names(frame, &group.iter().collect::<Vec<_>>()) }</span></>
         }),
         Selection::Operation(id) => told(frame, course, id).map(|operation| operation_title(frame, &operation, words)),
-        Selection::Flight(number) => frame
-            .flights
-            .iter()
-            .find(|flight| flight.number == number)
-            .map(|flight| message_title(frame, flight, words)),
+        Selection::Flight(number) => {
+            frame.in_flight.iter().find(|flight| flight.id == number).map(|flight| message_title(frame, flight, words))
+        }
     };
     let positions = match selection {
         Selection::Node(id) => frame.nodes.get(usize::from(id.0)).map(positions),
@@ -214,11 +214,11 @@ fn belief_row(belief: &BelievedLock, now: Time, words: &Words) -> Html {
 fn world_rows(node: &NodeFrame, words: &Words) -> Vec<Row> {
     let mut rows = Vec::new();
     rows.extend(clock_words(node).map(|off| Row::new(words.clock_row, off)));
-    if node.unsynced > 0 {
-        rows.push(Row::new(words.disk_row, fill(words.unsynced, &[&node.unsynced])));
+    if node.unsynced_records > 0 {
+        rows.push(Row::new(words.disk_row, fill(words.unsynced, &[&node.unsynced_records])));
     }
-    if node.inbox > 0 {
-        rows.push(Row::new(words.inbox_row, fill(words.inbox_waiting, &[&node.inbox])));
+    if node.inbox_len > 0 {
+        rows.push(Row::new(words.inbox_row, fill(words.inbox_waiting, &[&node.inbox_len])));
     }
     rows
 }
@@ -277,9 +277,9 @@ fn link_body(frame: &Frame, link: &LinkFrame, words: &'static Words) -> Html {
     rows(std::iter::once(Row::new(words.connection, state)).chain(lanes))
 }
 
-fn lane_words(lane: &Lane, words: &Words) -> String {
+fn lane_words(lane: &LinkDirection, words: &Words) -> String {
     let mut parts = Vec::new();
-    if lane.cut {
+    if lane.is_cut {
         parts.push(words.cut_both.to_string());
     }
     if lane.stalled > 0 {
@@ -288,44 +288,44 @@ fn lane_words(lane: &Lane, words: &Words) -> String {
     if lane.extra_delay > Span::ZERO {
         parts.push(format!("+{}", span_text(lane.extra_delay)));
     }
-    if lane.loss > 0 {
-        parts.push(format!("−{} %", lane.loss));
+    if lane.loss_percent > 0 {
+        parts.push(format!("−{} %", lane.loss_percent));
     }
-    if lane.doubled > 0 {
-        parts.push(format!("×2 {} %", lane.doubled));
+    if lane.duplicate_percent > 0 {
+        parts.push(format!("×2 {} %", lane.duplicate_percent));
     }
     if let Some(bytes) = lane.bandwidth {
         parts.push(format!("{} kB/s", bytes.div_ceil(1000)));
     }
-    if lane.held {
+    if lane.is_held {
         parts.push(words.held.into());
     }
     if parts.is_empty() { words.lane_open.into() } else { parts.join(words.comma) }
 }
 
-fn message_title(frame: &Frame, flight: &Flight, words: &Words) -> Html {
+fn message_title(frame: &Frame, flight: &InFlightMessage, words: &Words) -> Html {
     let ends = fill(words.from_to, &[&name(frame, flight.from), &name(frame, flight.to)]);
     html! {
-        <><span class={format!("glyph-of x{}", tint(flight.tag.epoch))}>{ glyph(flight.tag.shape, flight.tag.fill) }</span>
-        <strong class="mono">{ &flight.tag.label }</strong><span class="dim">{ ends }</span></>
+        <><span class={format!("glyph-of x{}", tint(flight.view.epoch))}>{ glyph(flight.view.shape, flight.view.fill) }</span>
+        <strong class="mono">{ &flight.view.label }</strong><span class="dim">{ ends }</span></>
     }
 }
 
-fn message_body(flight: &Flight, words: &'static Words, on: &Callback<Intent>) -> Html {
-    let arrives = match (flight.arrives, flight.stalled) {
+fn message_body(flight: &InFlightMessage, words: &'static Words, on: &Callback<Intent>) -> Html {
+    let arrives = match (flight.arrives_at, flight.stalled_index) {
         (Some(at), _) => format!("{} s", stamp(at)),
         (None, Some(_)) => words.behind_cut.into(),
         (None, None) => words.held.into(),
     };
     let own = [
-        Row::new(words.sent, format!("{} s", stamp(flight.sent))),
+        Row::new(words.sent, format!("{} s", stamp(flight.sent_at))),
         Row::new(words.arrives, arrives),
         Row::new(words.bytes, format!("{} B", flight.bytes)),
     ];
     html! {
         <>
-            { rows(flight.tag.rows.iter().cloned().chain(own)) }
-            <p class="drawer-row"><button class="outlined" onclick={Intent::Why(flight.number).on_click(on)}>{ words.why }</button></p>
+            { rows(flight.view.rows.iter().cloned().chain(own)) }
+            <p class="drawer-row"><button class="outlined" onclick={Intent::Why(flight.id).on_click(on)}>{ words.why }</button></p>
         </>
     }
 }

@@ -13,7 +13,7 @@ mod waiting;
 use std::rc::Rc;
 
 use worker_api::frame::Frame;
-use worker_api::why::{Prospect, Question};
+use worker_api::why::{Question, WhatIf};
 use yew::{AttrValue, Callback, Html, Properties, component, html, use_mut_ref, use_state_eq};
 
 use super::about::Intro;
@@ -50,7 +50,7 @@ pub struct SideProps {
     pub selection: Option<Selection>,
     pub course: Option<Rc<Course>>,
     pub asked: Option<Rc<Asked>>,
-    pub prospects: Rc<Vec<Prospect>>,
+    pub prospects: Rc<Vec<WhatIf>>,
     pub playing: bool,
     pub hint: Option<Hint>,
     /// What the run is about.
@@ -67,7 +67,7 @@ pub fn Side(props: &SideProps) -> Html {
     let since = use_mut_ref(WaitingSince::new);
     let sheet = use_state_eq(Sheet::default);
     let Some(seen) = seen else { return html! { <aside class="side"></aside> } };
-    let missed = seen.frame.missed_by_all();
+    let missed = seen.frame.cluster_outage();
     let mut lasting = lasting_waits(&seen.frame, *playing, &mut since.borrow_mut());
     // The picture of who waits for whom says it better.
     let stuck = Stuck::of(&seen.frame);
@@ -95,7 +95,7 @@ pub fn Side(props: &SideProps) -> Html {
         };
         return html! {
             <aside class={sheet.class()}>
-                if let Some(outage) = missed { <p class="verdict out">{ outage.says.as_str() }</p> } else { { verdict(words, seen, on) } }
+                if let Some(outage) = missed { <p class="verdict out">{ outage.description.as_str() }</p> } else { { verdict(words, seen, on) } }
                 if let Some(hint) = hint { { hint_pill(seen, *hint, words, on) } } else { { newest(seen) } }
                 if selection.is_none() { { intro } }
                 <div class="sheet">
@@ -141,18 +141,19 @@ fn newest(seen: &Seen) -> Html {
 
 /// The verdict as a sentence: how many invariants are violated, or else how many were checked.
 pub fn claims(words: &Words, frame: &Frame) -> String {
-    match frame.claims.iter().filter(|claim| claim.violation.is_some()).count() {
-        _ if frame.claims.is_empty() => words.no_claims.into(),
+    match frame.properties.iter().filter(|claim| claim.violation.is_some()).count() {
+        _ if frame.properties.is_empty() => words.no_claims.into(),
         0 => format!("{}{}", words.claims_hold, coverage(words, frame)),
-        broken => fill(words.claims_broken, &[&broken, &frame.claims.len()]),
+        broken => fill(words.claims_broken, &[&broken, &frame.properties.len()]),
     }
 }
 
 /// ` (1 checked, 21 not yet exercised)`. An invariant whose premise never held has not been tested by this run.
 fn coverage(words: &Words, frame: &Frame) -> String {
-    let over = frame.claims.iter().filter(|claim| claim.over.is_some()).count();
-    let checked = frame.claims.iter().filter(|claim| claim.over.is_none() && claim.premises > 0).count();
-    let others = [(words.claims_unexercised, frame.claims.len() - over - checked), (words.claims_over, over)];
+    let over = frame.properties.iter().filter(|claim| claim.unchecked_reason.is_some()).count();
+    let checked =
+        frame.properties.iter().filter(|claim| claim.unchecked_reason.is_none() && claim.times_exercised > 0).count();
+    let others = [(words.claims_unexercised, frame.properties.len() - over - checked), (words.claims_over, over)];
     let counts =
         [(words.claims_checked, checked)].into_iter().chain(others.into_iter().filter(|(_, count)| *count > 0));
     let parts: Vec<String> = counts.map(|(template, count)| fill(template, &[&count])).collect();
@@ -162,31 +163,34 @@ fn coverage(words: &Words, frame: &Frame) -> String {
 /// One line: all claims hold, or which broke first. A click goes there.
 pub fn verdict(words: &'static Words, seen: &Seen, on: &Callback<Intent>) -> Html {
     let frame = &seen.frame;
-    let broken = frame.claims.iter().filter_map(|claim| Some((&claim.name, claim.violation.as_ref()?)));
+    let broken = frame.properties.iter().filter_map(|claim| Some((&claim.name, claim.violation.as_ref()?)));
     if let Some((name, first)) = broken.min_by_key(|(_, violation)| violation.at) {
         let to = first.at;
         return html! {
             <div class="verdict bad">
                 { icon("warning") }
-                <button onclick={Intent::Seek(to).on_click(on)} title={first.says.to_string()}><span class="says">{ first.says.as_str() }</span></button>
+                <button onclick={Intent::Seek(to).on_click(on)} title={first.message.to_string()}><span class="says">{ first.message.as_str() }</span></button>
                 <span class="when">{ claims(words, frame) }</span>
-                <button class="outlined" onclick={Intent::Ask(Some(Question::Claim(name.clone()))).on_click(on)}>{ words.why }</button>
+                <button class="outlined" onclick={Intent::Ask(Some(Question::Property(name.clone()))).on_click(on)}>{ words.why }</button>
             </div>
         };
     }
     // That nothing wrong happens is half of it: where all stand still, nothing does.
-    let sign =
-        if frame.claims.iter().any(|claim| claim.over.is_some()) { "M5 9h8" } else { "M5.2 9.4l2.6 2.7 5.1-5.8" };
+    let sign = if frame.properties.iter().any(|claim| claim.unchecked_reason.is_some()) {
+        "M5 9h8"
+    } else {
+        "M5.2 9.4l2.6 2.7 5.1-5.8"
+    };
     let blocked = frame.waits.iter().filter(|wait| wait.blocked_reason.is_some()).count();
     html! {
         <button class="verdict" onclick={Intent::ToggleDrawer(DrawerView::Promises).on_click(on)}>
             <svg width="18" height="18" viewBox="0 0 18 18" aria-hidden="true"><circle cx="9" cy="9" r="8.4" /><path d={sign} /></svg>
-            if frame.claims.is_empty() { <span class="says">{ words.no_claims }</span> }
+            if frame.properties.is_empty() { <span class="says">{ words.no_claims }</span> }
             else { <span class="says">{ words.claims_hold }<span class="coverage">{ coverage(words, frame) }</span></span> }
             if blocked > 0 { <span class="when stands">{ fill(words.blocked_count, &[&blocked]) }</span> }
             else { <span class="when">{ fill(words.at, &[&digits::stamp(frame.at.time)]) }</span> }
-            if frame.readout.leaderless.is_some() && frame.readout.figures.is_empty() {
-                <span class="when on-phone">{ if frame.readout.leader.is_some() { words.last_no_leader } else { words.no_leader } }{ " " }<b>{ digits::span_text(frame.readout.outage) }</b></span>
+            if frame.stats.leaderless.is_some() && frame.stats.metrics.is_empty() {
+                <span class="when on-phone">{ if frame.stats.leader.is_some() { words.last_no_leader } else { words.no_leader } }{ " " }<b>{ digits::span_text(frame.stats.last_leaderless) }</b></span>
             }
         </button>
     }

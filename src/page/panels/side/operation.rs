@@ -27,7 +27,7 @@ pub fn told(frame: &Frame, course: Option<&Course>, id: OperationId) -> Option<O
 pub fn operation_title(frame: &Frame, operation: &OperationFrame, words: &Words) -> Html {
     let OperationFrame { id, outcome: how, .. } = operation;
     let stands = format!("{}, {}", name(frame, id.client), outcome_words(*how, words));
-    html! { <>{ outcome(*how) }<strong class="mono">{ &operation.words }</strong><span class="dim">{ stands }</span></> }
+    html! { <>{ outcome(*how) }<strong class="mono">{ &operation.request }</strong><span class="dim">{ stands }</span></> }
 }
 
 pub fn operation_body(
@@ -37,7 +37,8 @@ pub fn operation_body(
     words: &'static Words,
     on: &Callback<Intent>,
 ) -> Html {
-    let OperationFrame { id, process, invoked, ended, answer, outcome, .. } = operation;
+    let OperationFrame { id, process, invoked_at: invoked, completed_at: ended, result: answer, outcome, .. } =
+        operation;
     let at = |label, time| Row::new(label, format!("{} s", stamp(time)));
     let took = ended.unwrap_or(frame.at.time).since(*invoked);
     let own = [
@@ -59,11 +60,11 @@ pub fn operation_body(
 /// What became of a write of which its client was not told, as far as logs are seen: `1:4 on n4 n5, not committed`.
 fn standing_in_logs(frame: &Frame, operation: &OperationFrame, words: &Words) -> Option<String> {
     let lanes = || frame.nodes.iter().filter_map(|node| Some((node, node.view.log.as_ref()?)));
-    if operation.outcome != Outcome::Unknown || lanes().next().is_none() {
+    if operation.outcome != Outcome::Indeterminate || lanes().next().is_none() {
         return None;
     }
     let is_it = |cell: &&LogCell| {
-        cell.title.strip_suffix(&operation.words).is_some_and(|before| before.is_empty() || before.ends_with(' '))
+        cell.title.strip_suffix(&operation.request).is_some_and(|before| before.is_empty() || before.ends_with(' '))
     };
     let found: Vec<(&str, &LogCell)> =
         lanes().filter_map(|(node, lane)| Some((node.name.as_str(), lane.cells.iter().rev().find(is_it)?))).collect();
@@ -113,8 +114,8 @@ fn caused(frame: &Frame, course: &Course, words: &'static Words, on: &Callback<I
 pub fn operation_row(operation: &OperationFrame, on: &Callback<Intent>) -> Html {
     let here = Selection::Operation(operation.id);
     html! {
-        <li><button onclick={Intent::Select(Some(here)).on_click(on)}>{ outcome(operation.outcome) }<code>{ &operation.words }</code>
-            <span class="dim">{ operation.answer.as_deref() }</span><span class="value">{ format!("{} s", stamp(operation.invoked)) }</span></button></li>
+        <li><button onclick={Intent::Select(Some(here)).on_click(on)}>{ outcome(operation.outcome) }<code>{ &operation.request }</code>
+            <span class="dim">{ operation.result.as_deref() }</span><span class="value">{ format!("{} s", stamp(operation.invoked_at)) }</span></button></li>
     }
 }
 
@@ -130,11 +131,11 @@ mod tests {
         let operation = OperationFrame {
             id: OperationId { client: NodeId(2), number: 1 },
             process: None,
-            words: "put z 9".into(),
-            outcome: Outcome::Unknown,
-            answer: None,
-            invoked: Time(0),
-            ended: None,
+            request: "put z 9".into(),
+            outcome: Outcome::Indeterminate,
+            result: None,
+            invoked_at: Time(0),
+            completed_at: None,
         };
         let mut frame = Frame::cluster(2, 1);
         let says = |frame: &Frame| standing_in_logs(frame, &operation, &EN);

@@ -2,7 +2,7 @@
 
 use describe::Span;
 use worker_api::frame::Frame;
-use worker_api::why::{Brings, Outage, Prospect, Question};
+use worker_api::why::{HealOutcome, Outage, Question, WhatIf};
 use yew::{Callback, Html, html};
 
 use crate::intent::Intent;
@@ -14,17 +14,18 @@ use crate::words::{Words, fill};
 /// So many have room.
 const MOST: usize = 2;
 
-pub fn outages(words: &'static Words, frame: &Frame, prospects: &[Prospect], on: &Callback<Intent>) -> Html {
+pub fn outages(words: &'static Words, frame: &Frame, prospects: &[WhatIf], on: &Callback<Intent>) -> Html {
     if frame.outages.is_empty() {
         return Html::default();
     }
     // Where nobody is served, who waits for what follows from that.
-    let is_out = frame.missed_by_all().is_some();
-    let told: Vec<&Outage> = frame.outages.iter().filter(|outage| !is_out || outage.who.is_none()).take(MOST).collect();
+    let is_out = frame.cluster_outage().is_some();
+    let told: Vec<&Outage> =
+        frame.outages.iter().filter(|outage| !is_out || outage.waiter.is_none()).take(MOST).collect();
     html! {
         <section class="blocked" role="status">
             { for told.iter().enumerate().map(|(place, outage)| html! {
-                <p class={if place == 0 { "first" } else { "" }}>{ outage.says.as_str() }</p>
+                <p class={if place == 0 { "first" } else { "" }}>{ outage.description.as_str() }</p>
             }) }
             if !prospects.is_empty() { <ul class="mends">{ for prospects.iter().map(|prospect| mend(words, frame, prospect, on)) }</ul> }
             <button class="outlined" onclick={Intent::Ask(Some(Question::Service)).on_click(on)}>{ icon("why") }{ words.why }</button>
@@ -32,18 +33,18 @@ pub fn outages(words: &'static Words, frame: &Frame, prospects: &[Prospect], on:
     }
 }
 
-fn mend(words: &'static Words, frame: &Frame, prospect: &Prospect, on: &Callback<Intent>) -> Html {
-    let verbs = frame.nodes.iter().flat_map(|node| &node.verbs);
-    let own = verbs.clone().find(|verb| verb.line == prospect.line).map(|verb| verb.word.as_str());
-    let (is_good, brings) = match &prospect.brings {
-        Brings::This { what, after: Span::ZERO } => (true, fill(words.brings_at_once, &[what])),
-        Brings::This { what, after } => (true, fill(words.brings, &[what, &span_text(*after)])),
-        Brings::Nothing { reason } => (false, fill(words.brings_nothing, &[reason])),
+fn mend(words: &'static Words, frame: &Frame, prospect: &WhatIf, on: &Callback<Intent>) -> Html {
+    let verbs = frame.nodes.iter().flat_map(|node| &node.actions);
+    let own = verbs.clone().find(|verb| verb.command == prospect.heal_command).map(|verb| verb.label.as_str());
+    let (is_good, brings) = match &prospect.outcome {
+        HealOutcome::Recovers { restored: what, after: Span::ZERO } => (true, fill(words.brings_at_once, &[what])),
+        HealOutcome::Recovers { restored: what, after } => (true, fill(words.brings, &[what, &span_text(*after)])),
+        HealOutcome::StillUnavailable { reason } => (false, fill(words.brings_nothing, &[reason])),
     };
     html! {
         <li class={if is_good { "good" } else { "" }}>
             <span class="broken">{ prospect.fault.as_str() }</span>
-            <button class="outlined" title={prospect.line.clone()} onclick={Intent::Act(prospect.line.clone()).on_click(on)}>{ own.unwrap_or(words.mend) }</button>
+            <button class="outlined" title={prospect.heal_command.clone()} onclick={Intent::Act(prospect.heal_command.clone()).on_click(on)}>{ own.unwrap_or(words.mend) }</button>
             <span class="brings">{ brings }</span>
         </li>
     }

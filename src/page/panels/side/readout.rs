@@ -2,7 +2,7 @@
 
 use describe::{AckedWrite, WaitsFor};
 use describe::{Span, Time};
-use worker_api::frame::{Frame, Outcome, Readout, Side};
+use worker_api::frame::{Frame, Outcome, PartitionSide, RunStats};
 use yew::{Html, html};
 
 use super::outage::deadlines;
@@ -18,11 +18,11 @@ use crate::words::terms::with_code;
 use crate::words::{Words, fill};
 
 pub fn readout(words: &'static Words, seen: &Seen, narrow: bool) -> Html {
-    let readout = &seen.frame.readout;
+    let readout = &seen.frame.stats;
     if narrow {
         return html! {
             <section class="readout">
-                if readout.figures.is_empty() {
+                if readout.metrics.is_empty() {
                     { for readout.sides.iter().map(|side| phone_row(seen, side, words)) }
                     { ledger(words, seen) }
                 } else {
@@ -31,17 +31,17 @@ pub fn readout(words: &'static Words, seen: &Seen, narrow: bool) -> Html {
             </section>
         };
     }
-    let line = readout.since.as_ref().map(|(_, line)| line.to_string());
+    let line = readout.counted_since.as_ref().map(|(_, line)| line.to_string());
     html! {
         <section class="readout">
-            if !readout.figures.is_empty() {
+            if !readout.metrics.is_empty() {
                 { figures(seen) }
             } else if let Some(leaderless) = readout.leaderless {
                 <div class="leader-row">
                     <div>
                         <div class="caption">{ without_leader(seen, words) }</div>
-                        <div class="big">{ digits::span(readout.outage).0 }<small>{ format!(" {}", digits::span(readout.outage).1) }</small></div>
-                        if leaderless > readout.outage { <div class="caption">{ fill(words.in_all, &[&digits::span_text(leaderless)]) }</div> }
+                        <div class="big">{ digits::span(readout.last_leaderless).0 }<small>{ format!(" {}", digits::span(readout.last_leaderless).1) }</small></div>
+                        if leaderless > readout.last_leaderless { <div class="caption">{ fill(words.in_all, &[&digits::span_text(leaderless)]) }</div> }
                     </div>
                     <div class="leader-now">
                         <div class="caption">{ words.leader_now }</div>
@@ -60,11 +60,11 @@ pub fn readout(words: &'static Words, seen: &Seen, narrow: bool) -> Html {
 
 /// What the time without a leader is that stands beside it: that which lasts, or the last.
 pub fn without_leader(seen: &Seen, words: &Words) -> &'static str {
-    if seen.frame.readout.leader.is_some() { words.last_without_leader } else { words.without_leader }
+    if seen.frame.stats.leader.is_some() { words.last_without_leader } else { words.without_leader }
 }
 
 pub fn leader(seen: &Seen, words: &Words) -> Html {
-    let Some(id) = seen.frame.readout.leader else { return html! { words.nobody_leads } };
+    let Some(id) = seen.frame.stats.leader else { return html! { words.nobody_leads } };
     let epoch = seen.frame.nodes.get(usize::from(id.0)).and_then(|node| node.view.epoch);
     html! {
         <>
@@ -75,38 +75,38 @@ pub fn leader(seen: &Seen, words: &Words) -> Html {
 }
 
 /// A side by its members, or "all nodes" where there is only one.
-fn side_name(seen: &Seen, side: &Side, words: &Words) -> String {
-    if seen.frame.readout.sides.len() == 1 { words.everyone.into() } else { names(&seen.frame, &side.members) }
+fn side_name(seen: &Seen, side: &PartitionSide, words: &Words) -> String {
+    if seen.frame.stats.sides.len() == 1 { words.everyone.into() } else { names(&seen.frame, &side.members) }
 }
 
 /// How many of those that count a side has: `3 of 5`.
-fn standing(seen: &Seen, side: &Side, words: &Words) -> Option<String> {
+fn standing(seen: &Seen, side: &PartitionSide, words: &Words) -> Option<String> {
     let territory =
-        seen.frame.territories.iter().find(|territory| territory.members.iter().all(|id| side.members.contains(id)));
+        seen.frame.node_groups.iter().find(|territory| territory.members.iter().all(|id| side.members.contains(id)));
     territory.and_then(|territory| share(territory, words))
 }
 
 /// A side's name and standing, and what came of its operations.
-pub fn row(seen: &Seen, side: &Side, words: &Words) -> Html {
+pub fn row(seen: &Seen, side: &PartitionSide, words: &Words) -> Html {
     let cell = |count: u32| html! { <td class={(count == 0).then_some("zero")}>{ count }</td> };
     html! {
         <tr>
             <td>{ side_name(seen, side, words) }<span class="note">{ standing(seen, side, words) }</span></td>
-            { cell(side.answered) }{ cell(side.refused) }{ cell(side.unknown) }
+            { cell(side.ok) }{ cell(side.failed) }{ cell(side.indeterminate) }
         </tr>
     }
 }
 
-fn phone_row(seen: &Seen, side: &Side, words: &'static Words) -> Html {
+fn phone_row(seen: &Seen, side: &PartitionSide, words: &'static Words) -> Html {
     let count = |kind: Outcome, count: u32, label: &'static str| {
         html! { <span class={if count == 0 { "count zero" } else { "count" }}><span class="unseen">{ label }</span>{ outcome(kind) }<b>{ count }</b></span> }
     };
     html! {
         <div class="phone-row">
             <span class="who">{ side_name(seen, side, words) }</span>
-            { count(Outcome::Done, side.answered, words.answered) }
-            { count(Outcome::Refused, side.refused, words.refused_count) }
-            { count(Outcome::Unknown, side.unknown, words.unknown_count) }
+            { count(Outcome::Ok, side.ok, words.answered) }
+            { count(Outcome::Failed, side.failed, words.refused_count) }
+            { count(Outcome::Indeterminate, side.indeterminate, words.unknown_count) }
         </div>
     }
 }
@@ -115,9 +115,9 @@ fn phone_row(seen: &Seen, side: &Side, words: &'static Words) -> Html {
 const SQUARES: usize = 20;
 
 fn ledger(words: &'static Words, seen: &Seen) -> Html {
-    let readout = &seen.frame.readout;
-    let count = fill(words.kept_lost, &[&readout.kept, &readout.lost]);
-    let ledger = &readout.ledger;
+    let readout = &seen.frame.stats;
+    let count = fill(words.kept_lost, &[&readout.kept_writes, &readout.lost_writes]);
+    let ledger = &readout.acked_writes;
     let note = if ledger.is_empty() { words.no_writes.to_string() } else { count };
     let shown = &ledger[ledger.len().saturating_sub(SQUARES)..];
     // A loss is never out of sight, however old.
@@ -126,7 +126,7 @@ fn ledger(words: &'static Words, seen: &Seen) -> Html {
     let newest = &shown[oldest.len().min(shown.len())..];
     html! {
         <div class="ledger">
-            <div class="line-head"><span>{ words.ledger }</span><span class={if readout.lost > 0 { "right bad-text" } else { "right" }}>{ note }</span></div>
+            <div class="line-head"><span>{ words.ledger }</span><span class={if readout.lost_writes > 0 { "right bad-text" } else { "right" }}>{ note }</span></div>
             <div class="squares">{ for oldest.into_iter().chain(newest).map(square) }</div>
         </div>
     }
@@ -146,8 +146,8 @@ const LASTING: Span = Span(200_000);
 pub type WaitingSince = Vec<(WaitsFor, Time)>;
 
 /// What heads the operations: since when they are counted.
-pub fn operations_head(words: &Words, readout: &Readout) -> String {
-    readout.since.as_ref().map_or_else(
+pub fn operations_head(words: &Words, readout: &RunStats) -> String {
+    readout.counted_since.as_ref().map_or_else(
         || words.operations.to_string(),
         |(at, _)| fill(words.operations_since, &[&format!("{} s", digits::stamp(*at))]),
     )

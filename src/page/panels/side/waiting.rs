@@ -16,7 +16,7 @@ pub fn party_name(frame: &Frame, party: &Party) -> String {
 /// "Blocked: …", each reason once.
 pub fn blocked(frame: &Frame, words: &'static Words) -> Html {
     // That there are too few is said already.
-    if frame.missed_by_all().is_some() {
+    if frame.cluster_outage().is_some() {
         return Html::default();
     }
     let mut reasons: Vec<&str> = Vec::new();

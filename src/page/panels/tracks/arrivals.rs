@@ -20,7 +20,7 @@ pub fn arrivals(seen: &Seen, axis: &Axis, width: f64) -> Html {
     for (i, arrival) in arrivals.iter().enumerate() {
         let x = axis.at(arrival.at) * width;
         let next = arrivals.get(i + 1).map_or(f64::MAX, |next| axis.at(next.at) * width);
-        let stamp = &arrival.stamp;
+        let stamp = &arrival.write;
         let class = match stamp.admission {
             Admission::Accepted => "taken",
             Admission::Rejected => "refused",

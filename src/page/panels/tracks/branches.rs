@@ -151,7 +151,7 @@ pub fn name(branch: &BranchView, words: &Words) -> String {
 
 /// What made a branch; the first is the one that was recorded.
 pub fn origin(branch: &BranchView, words: &Words) -> String {
-    if branch.parent.is_none() { words.first_branch.to_owned() } else { branch.words.to_string() }
+    if branch.parent.is_none() { words.first_branch.to_owned() } else { branch.label.to_string() }
 }
 
 /// Its name, and what made it where that is another.
@@ -169,7 +169,7 @@ mod tests {
         let branches = branches.iter().zip(0..).map(|(&(parent, at), id)| BranchView {
             id,
             parent,
-            words: "".into(),
+            label: "".into(),
             name: String::new(),
             at: Time(at),
             end: Time(90),

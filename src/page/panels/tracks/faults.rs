@@ -86,7 +86,7 @@ pub fn Faults(props: &FaultsProps) -> Html {
         });
     }
     let timeline = &seen.timeline;
-    let end = timeline.story.last().map_or(timeline.end, |last| last.until).max(seen.frame.at.time);
+    let end = timeline.pacing.last().map_or(timeline.end, |last| last.until).max(seen.frame.at.time);
     let (places, count) = rows(&timeline.faults);
     let each = ((height - MARGIN) / count as f64).min(ROW);
     let above = (height - each * count as f64) / 2.0;
@@ -290,16 +290,17 @@ fn verbs_place(axis: &Axis, shape: Shape, end: Time, top: f64) -> String {
 /// `crash n5`; where the page speaks another language than scripts do, the sentence, and the line beside it.
 pub fn told(bar: &FaultBar, words: &Words) -> Html {
     if words.is_translated() {
-        html! { <>{ &bar.says }<small>{ &bar.words }</small></> }
+        html! { <>{ &bar.description }<small>{ &bar.label }</small></> }
     } else {
-        html! { { &bar.words } }
+        html! { { &bar.label } }
     }
 }
 
 /// `n5 crashes (crash n5), 2.500 to 3.100 s`
 fn says(bar: &FaultBar, shape: Shape, words: &Words) -> String {
     let from = digits::stamp(shape.from);
-    let what = if words.is_translated() { format!("{}（{}）", bar.says, bar.words) } else { bar.words.clone() };
+    let what =
+        if words.is_translated() { format!("{}（{}）", bar.description, bar.label) } else { bar.label.clone() };
     match shape.to {
         Some(to) => format!("{what}, {from} – {} s", digits::stamp(to)),
         None => format!("{what}, {from} s – {}", words.lasts),

@@ -16,10 +16,11 @@ pub fn leaders(seen: &Seen, axis: &Axis, width: f64, words: &Words) -> Html {
     let timeline = &seen.timeline;
     let now = seen.frame.at.time;
     // What is known may go farther than what is on screen.
-    let known = timeline.story.last().map_or(now, |last| last.until).max(now);
+    let known = timeline.pacing.last().map_or(now, |last| last.until).max(now);
     let mut parts = Vec::new();
     let mut free_from = Time::ZERO;
-    let (believed, led): (Vec<&LeaderBar>, Vec<&LeaderBar>) = timeline.leaders.iter().partition(|bar| bar.believed);
+    let (believed, led): (Vec<&LeaderBar>, Vec<&LeaderBar>) =
+        timeline.leaders.iter().partition(|bar| bar.is_unconfirmed);
     for bar in led {
         let to = bar.to.unwrap_or(known);
         if bar.from > free_from {
@@ -38,7 +39,7 @@ pub fn leaders(seen: &Seen, axis: &Axis, width: f64, words: &Words) -> Html {
             </div>
         });
     }
-    if known > free_from && seen.frame.readout.leaderless.is_some() {
+    if known > free_from && seen.frame.stats.leaderless.is_some() {
         parts.push(gap(axis, free_from, known, width, words));
     }
     for bar in believed {

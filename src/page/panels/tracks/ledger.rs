@@ -11,7 +11,7 @@ const WIDE: f64 = 13.0;
 const THIN: f64 = 4.0;
 
 pub fn ledger(seen: &Seen, axis: &Axis, width: f64) -> Html {
-    let entries = &seen.frame.readout.ledger;
+    let entries = &seen.frame.stats.acked_writes;
     let place = |time: Time| axis.at(time) * width;
     // Many ticks are one path a tint: an element each would be slow.
     let mut paths: [String; 6] = Default::default();

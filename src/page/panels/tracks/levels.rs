@@ -1,7 +1,7 @@
 //! How much there was of something over time, as steps with their numbers where there is room.
 
 use describe::Time;
-use worker_api::TenureBar;
+use worker_api::TrackInterval;
 use yew::{Html, html};
 
 use super::marks::text_width;
@@ -12,8 +12,8 @@ const BOTTOM: f64 = 21.0;
 const TOP: f64 = 6.0;
 
 /// The steps of one level up to `end`; between its stretches there is nothing.
-pub fn steps(bars: &[&TenureBar], end: Time, axis: &Axis, width: f64) -> Html {
-    let amount = |bar: &TenureBar| f64::from(bar.tenure.label.parse::<u32>().unwrap_or_default());
+pub fn steps(bars: &[&TrackInterval], end: Time, axis: &Axis, width: f64) -> Html {
+    let amount = |bar: &TrackInterval| f64::from(bar.value.label.parse::<u32>().unwrap_or_default());
     let most = bars.iter().map(|bar| amount(bar)).fold(1.0, f64::max);
     let mut path = format!("M0 {BOTTOM}");
     let mut numbers = Vec::new();
@@ -26,8 +26,8 @@ pub fn steps(bars: &[&TenureBar], end: Time, axis: &Axis, width: f64) -> Html {
             path.push_str(&format!("V{BOTTOM}"));
         }
         path.push_str(&format!("H{left:.1}V{y:.1}H{right:.1}"));
-        if right - left > text_width(&bar.tenure.label) + 4.0 {
-            numbers.push(html! { <text x={format!("{:.1}", left + 3.0)} y={format!("{:.1}", y + 9.5)}>{ bar.tenure.label.as_str() }</text> });
+        if right - left > text_width(&bar.value.label) + 4.0 {
+            numbers.push(html! { <text x={format!("{:.1}", left + 3.0)} y={format!("{:.1}", y + 9.5)}>{ bar.value.label.as_str() }</text> });
         }
         before = to;
     }

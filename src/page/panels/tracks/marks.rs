@@ -1,7 +1,7 @@
 //! What is worth going back to, as flags whose names keep out of each other's way.
 
 use worker_api::frame::Position;
-use worker_api::news::news;
+use worker_api::mark_dedup::is_first_occurrence;
 use worker_api::{Mark, MarkKind, TimelineView};
 use yew::{Callback, Classes, Html, classes, html};
 
@@ -19,7 +19,7 @@ const SHORTEST: f64 = 40.0;
 pub fn marks(timeline: &TimelineView, axis: &Axis, width: f64, now: Position, on: &Callback<Intent>) -> Vec<Html> {
     let place = |mark: &Mark| axis.at(mark.at.time) * width;
     let (mut apart, mut again): (Vec<&Mark>, Vec<&Mark>) = Default::default();
-    for (mark, new) in timeline.marks.iter().zip(news(&timeline.marks)) {
+    for (mark, new) in timeline.marks.iter().zip(is_first_occurrence(&timeline.marks)) {
         let kept = if new { &mut apart } else { &mut again };
         let crowded = kept.last().is_some_and(|last| place(mark) - place(last) < 4.0);
         if !crowded || mark.kind == MarkKind::Violation {
@@ -42,7 +42,7 @@ pub fn marks(timeline: &TimelineView, axis: &Axis, width: f64, now: Position, on
         let next = apart.get(i + 1).map_or(width + 8.0, |next| place(next));
         let room = next - place(mark) - FLAG;
         // What was violated is named in the room that there is.
-        let least = if mark.kind == MarkKind::Violation { SHORTEST } else { text_width(&mark.words) };
+        let least = if mark.kind == MarkKind::Violation { SHORTEST } else { text_width(&mark.text) };
         let name = (least.min(LONGEST) <= room).then_some(room.min(LONGEST));
         let flag = Flag { mark, axis, name, ahead: mark.at > now };
         if targets.binary_search(&i).is_ok() { flag.button(on) } else { flag.plain() }
@@ -63,7 +63,7 @@ fn kind(mark: &Mark) -> &'static str {
         MarkKind::Milestone => "milestone",
         MarkKind::Fault => "of-fault",
         MarkKind::Violation => "violation",
-        MarkKind::Say => "say",
+        MarkKind::Caption => "say",
     }
 }
 
@@ -78,7 +78,7 @@ struct Flag<'a> {
 impl Flag<'_> {
     /// Without the signs of what is typed.
     fn words(&self) -> String {
-        self.mark.words.replace('`', "")
+        self.mark.text.replace('`', "")
     }
 
     fn class(&self) -> Classes {

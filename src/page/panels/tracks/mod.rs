@@ -193,7 +193,7 @@ pub fn time_under(field: &NodeRef, event: &PointerEvent, axis: &Axis) -> Option<
 
 /// Who leads has a track where somebody can, and nothing else is told to be so.
 pub fn has_leader(seen: &Seen, rows_of_truth: &[Row]) -> bool {
-    rows_of_truth.is_empty() && seen.frame.readout.leaderless.is_some()
+    rows_of_truth.is_empty() && seen.frame.stats.leaderless.is_some()
 }
 
 /// Each name as high as its track.

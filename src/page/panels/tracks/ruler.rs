@@ -35,7 +35,7 @@ pub fn labels(axis: &Axis, scale: Scale, width: f64, timeline: &TimelineView, no
 /// times.
 pub fn instants(timeline: &TimelineView) -> Vec<Time> {
     let began = timeline.faults.iter().map(|bar| bar.from);
-    let led = timeline.leaders.iter().filter(|bar| !bar.believed).map(|bar| bar.from);
+    let led = timeline.leaders.iter().filter(|bar| !bar.is_unconfirmed).map(|bar| bar.from);
     let ended = timeline.faults.iter().filter_map(|bar| bar.to);
     let end = std::iter::once(timeline.end);
     let step = digits::ruler_step(timeline.end.0.max(1), ROUND);

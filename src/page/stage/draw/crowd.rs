@@ -2,7 +2,7 @@
 
 use describe::{NodeId, RoleStyle, Shape, Time};
 use litemap::LiteMap;
-use worker_api::frame::{Flight, NodeFrame};
+use worker_api::frame::{InFlightMessage, NodeFrame};
 
 use super::flight::{draw_message, position, size};
 use super::node::NodeLook;
@@ -84,14 +84,14 @@ pub fn draw_dot(brush: &Brush, place: &Place, node: &NodeFrame, look: &NodeLook)
 
 /// What flies between two nodes of a crowd, drawn once: the message that is nearest to the middle of its way, and how
 /// many there are.
-pub fn merged<'a>(flights: &[&'a Flight], now: Time) -> Vec<(&'a Flight, usize)> {
-    let off = |flight: &Flight| {
-        let whole = flight.arrives.unwrap_or(now).since(flight.sent).0;
-        (now.since(flight.sent).0 * 2).abs_diff(whole) * 1_000 / whole.max(1)
+pub fn merged<'a>(flights: &[&'a InFlightMessage], now: Time) -> Vec<(&'a InFlightMessage, usize)> {
+    let off = |flight: &InFlightMessage| {
+        let whole = flight.arrives_at.unwrap_or(now).since(flight.sent_at).0;
+        (now.since(flight.sent_at).0 * 2).abs_diff(whole) * 1_000 / whole.max(1)
     };
-    let mut pairs: LiteMap<(bool, NodeId, NodeId), (&Flight, usize)> = LiteMap::new();
+    let mut pairs: LiteMap<(bool, NodeId, NodeId), (&InFlightMessage, usize)> = LiteMap::new();
     for &flight in flights {
-        let routine = flight.tag.shape == Shape::Routine;
+        let routine = flight.view.shape == Shape::Routine;
         let (first, count) = pairs.entry((!routine, flight.from, flight.to)).or_insert((flight, 0));
         *count += 1;
         if off(flight) < off(first) {
@@ -101,15 +101,21 @@ pub fn merged<'a>(flights: &[&'a Flight], now: Time) -> Vec<(&'a Flight, usize)>
     pairs.into_iter().map(|(_, pair)| pair).collect()
 }
 
-pub fn draw_merged(brush: &Brush, layout: &Layout, (flight, count): (&Flight, usize), now: Time, selected: bool) {
+pub fn draw_merged(
+    brush: &Brush,
+    layout: &Layout,
+    (flight, count): (&InFlightMessage, usize),
+    now: Time,
+    selected: bool,
+) {
     let Some((at, direction)) = position(layout, flight, now) else { return };
     let size = size(layout);
     if selected {
         brush.circle(at, size * 0.95 + 3.0);
         brush.stroke(&brush.palette.ink, 1.6);
     }
-    draw_message(brush, at, direction, size, &flight.tag, flight.bytes);
-    if count > 1 && flight.tag.shape != Shape::Routine {
+    draw_message(brush, at, direction, size, &flight.view, flight.bytes);
+    if count > 1 && flight.view.shape != Shape::Routine {
         let beside = point(at.x + size * 0.62 + 2.0, at.y + 3.6);
         brush.text_over(&format!("×{count}"), beside, brush.palette.mono(500, 10.0), &brush.palette.ink2, Align::Left);
     }
@@ -121,12 +127,23 @@ mod tests {
 
     use super::*;
 
-    fn flight(number: u64, from: u16, to: u16, shape: Shape, arrives: u64) -> Flight {
+    fn flight(number: u64, from: u16, to: u16, shape: Shape, arrives: u64) -> InFlightMessage {
         let tag = MessageView { label: String::new(), shape, fill: Fill::Request, epoch: None, rows: Vec::new() };
         let (from, to) = (NodeId(from), NodeId(to));
         let arrives = Some(Time(arrives));
         let called = String::new();
-        Flight { number, from, to, sent: Time::ZERO, arrives, stalled: None, bytes: 1, tag, called, held: false }
+        InFlightMessage {
+            id: number,
+            from,
+            to,
+            sent_at: Time::ZERO,
+            arrives_at: arrives,
+            stalled_index: None,
+            bytes: 1,
+            view: tag,
+            script_name: called,
+            is_held: false,
+        }
     }
 
     #[test]
@@ -139,7 +156,7 @@ mod tests {
         ];
         let merged: Vec<(u64, usize)> = merged(&flights.iter().collect::<Vec<_>>(), Time(4))
             .into_iter()
-            .map(|(flight, count)| (flight.number, count))
+            .map(|(flight, count)| (flight.id, count))
             .collect();
         assert_eq!(merged, [(4, 1), (1, 2), (3, 1)], "the routine lies below");
     }

@@ -2,7 +2,7 @@
 
 use describe::Time;
 use describe::{Fill, MessageView, Shape};
-use worker_api::frame::Flight;
+use worker_api::frame::InFlightMessage;
 
 use super::link::stub_length;
 use crate::stage::brush::{Align, Brush};
@@ -11,19 +11,19 @@ use crate::stage::place::geometry::{Area, Point, point};
 use crate::stage::place::layout::Layout;
 
 /// Where a message is, and which way it goes; none once its ends are not on stage.
-pub fn position(layout: &Layout, flight: &Flight, now: Time) -> Option<(Point, Point)> {
+pub fn position(layout: &Layout, flight: &InFlightMessage, now: Time) -> Option<(Point, Point)> {
     let lane = layout.lane(flight.from, flight.to)?;
     let direction = lane.direction();
-    if let Some(place) = flight.stalled {
+    if let Some(place) = flight.stalled_index {
         let size = queued_size(layout);
         let bar = stub_length(layout).min(lane.length() * 0.4);
         let back = bar - size * 0.75 - f64::from(place.min(2)) * (size + 1.0);
         return Some((lane.a.plus(direction, back), direction));
     }
-    let share = match flight.arrives {
+    let share = match flight.arrives_at {
         Some(arrives) => {
-            let whole = arrives.since(flight.sent).0.max(1) as f64;
-            (now.since(flight.sent).0 as f64 / whole).clamp(0.0, 1.0)
+            let whole = arrives.since(flight.sent_at).0.max(1) as f64;
+            (now.since(flight.sent_at).0 as f64 / whole).clamp(0.0, 1.0)
         }
         // Held: it waits halfway for a person to deliver it.
         None => 0.5,
@@ -40,10 +40,10 @@ pub fn size(layout: &Layout) -> f64 {
     if layout.compact { 13.0 } else { 15.0 * layout.scale().clamp(0.8, 1.4) }
 }
 
-pub fn draw_flight(brush: &Brush, layout: &Layout, flight: &Flight, now: Time, selected: bool) {
+pub fn draw_flight(brush: &Brush, layout: &Layout, flight: &InFlightMessage, now: Time, selected: bool) {
     let Some((at, direction)) = position(layout, flight, now) else { return };
-    let size = if flight.stalled.is_some() { queued_size(layout) } else { size(layout) };
-    match flight.stalled {
+    let size = if flight.stalled_index.is_some() { queued_size(layout) } else { size(layout) };
+    match flight.stalled_index {
         Some(place) if layout.compact || place > 2 => return,
         _ => {}
     }
@@ -51,7 +51,7 @@ pub fn draw_flight(brush: &Brush, layout: &Layout, flight: &Flight, now: Time, s
         brush.circle(at, size * 0.95 + 3.0);
         brush.stroke(&brush.palette.ink, 1.6);
     }
-    draw_message(brush, at, direction, size, &flight.tag, flight.bytes);
+    draw_message(brush, at, direction, size, &flight.view, flight.bytes);
 }
 
 pub fn draw_message(brush: &Brush, at: Point, direction: Point, size: f64, tag: &MessageView, bytes: u32) {
@@ -112,8 +112,9 @@ fn draw_sign(brush: &Brush, at: Point, half: f64, tag: &MessageView, tint: &Tint
 }
 
 /// Which way each message goes, where nothing moves that would tell.
-pub fn draw_bearings(brush: &Brush, layout: &Layout, flights: &[Flight], now: Time) {
-    for flight in flights.iter().filter(|flight| flight.tag.shape != Shape::Routine && flight.stalled.is_none()) {
+pub fn draw_bearings(brush: &Brush, layout: &Layout, flights: &[InFlightMessage], now: Time) {
+    for flight in flights.iter().filter(|flight| flight.view.shape != Shape::Routine && flight.stalled_index.is_none())
+    {
         let Some((at, direction)) = position(layout, flight, now) else { continue };
         let tip = at.plus(direction, size(layout) * 0.75 + 6.0);
         let (back, aside) = (tip.plus(direction, -4.0), direction.right());
@@ -123,14 +124,15 @@ pub fn draw_bearings(brush: &Brush, layout: &Layout, flights: &[Flight], now: Ti
 }
 
 /// What the messages are called: once for a group of equal ones that fly together, and never across one another.
-pub fn draw_names(brush: &Brush, layout: &Layout, flights: &[Flight], now: Time) {
+pub fn draw_names(brush: &Brush, layout: &Layout, flights: &[InFlightMessage], now: Time) {
     let palette = brush.palette;
     let size_of_type = if layout.compact { 10.0 } else { 11.5 };
     let font = palette.mono(400, size_of_type);
     let mut named: Vec<(Point, &str, Area)> = Vec::new();
-    for flight in flights.iter().filter(|flight| flight.tag.shape != Shape::Routine && flight.stalled.is_none()) {
+    for flight in flights.iter().filter(|flight| flight.view.shape != Shape::Routine && flight.stalled_index.is_none())
+    {
         let Some((at, direction)) = position(layout, flight, now) else { continue };
-        let label = flight.tag.label.as_str();
+        let label = flight.view.label.as_str();
         if named.len() >= 24 || named.iter().any(|(other, name, _)| *name == label && other.distance(at) < 40.0) {
             continue;
         }
@@ -159,16 +161,17 @@ pub fn draw_names(brush: &Brush, layout: &Layout, flights: &[Flight], now: Time)
 }
 
 /// How many wait behind a bar, where they are more than can be drawn.
-pub fn draw_queue_counts(brush: &Brush, layout: &Layout, flights: &[Flight]) {
+pub fn draw_queue_counts(brush: &Brush, layout: &Layout, flights: &[InFlightMessage]) {
     if layout.compact {
         return;
     }
-    for last in flights.iter().filter(|flight| flight.stalled.is_some_and(|place| place > 2)) {
-        let more =
-            flights.iter().any(|other| other.from == last.from && other.to == last.to && other.stalled > last.stalled);
+    for last in flights.iter().filter(|flight| flight.stalled_index.is_some_and(|place| place > 2)) {
+        let more = flights
+            .iter()
+            .any(|other| other.from == last.from && other.to == last.to && other.stalled_index > last.stalled_index);
         let Some(lane) = layout.lane(last.from, last.to).filter(|_| !more) else { continue };
         let at = lane.a.plus(lane.direction(), stub_length(layout) * 0.5).plus(lane.direction().right(), 15.0);
-        let words = format!("×{}", last.stalled.unwrap_or(0) + 1);
+        let words = format!("×{}", last.stalled_index.unwrap_or(0) + 1);
         brush.text_over(
             &words,
             point(at.x, at.y + 4.0),

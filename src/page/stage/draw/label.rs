@@ -284,7 +284,7 @@ pub fn clock_words(node: &NodeFrame) -> Option<String> {
     let sign = if node.clock_offset < 0 { "−" } else { "+" };
     let offset =
         (node.clock_offset != 0).then(|| format!("{sign}{}", span_text(Span(node.clock_offset.unsigned_abs()))));
-    let rate = (node.clock_ppm != 0).then(|| format!("{:+} ppm", node.clock_ppm));
+    let rate = (node.clock_drift_ppm != 0).then(|| format!("{:+} ppm", node.clock_drift_ppm));
     let words: Vec<String> = offset.into_iter().chain(rate).collect();
     (!words.is_empty()).then(|| words.join(", "))
 }

@@ -1,7 +1,7 @@
 //! Links: two lanes on which one drives on the right; a cut lane keeps a stub and a bar at its sender's end.
 
 use describe::{NodeKind, Span};
-use worker_api::frame::{Lane, LinkFrame, LinkState};
+use worker_api::frame::{LinkDirection, LinkFrame, LinkState};
 
 use crate::stage::brush::{Align, Brush};
 use crate::stage::place::geometry::{Point, Segment, point};
@@ -31,15 +31,15 @@ pub fn draw_link(brush: &Brush, layout: &Layout, link: &LinkFrame, look: &LinkLo
     let sound = plain(there) && plain(back);
     let is_of_instance =
         [link.a, link.b].iter().any(|&id| layout.place(id).is_some_and(|place| place.kind == NodeKind::Instance));
-    if is_of_instance && sound && there.cut == back.cut && !look.busy && !look.marked {
+    if is_of_instance && sound && there.is_cut == back.is_cut && !look.busy && !look.marked {
         // What runs there is drawn by itself.
         return;
     }
-    if tether && sound && there.cut == back.cut && link.state == LinkState::Idle && !look.busy && !look.marked {
+    if tether && sound && there.is_cut == back.is_cut && link.state == LinkState::Idle && !look.busy && !look.marked {
         // Clients and resources have a link to everyone, and most of them carry nothing, whole or on two sides of a partition.
         return;
     }
-    if tether && sound && !there.cut && !back.cut && !look.marked {
+    if tether && sound && !there.is_cut && !back.is_cut && !look.marked {
         draw_tether(brush, layout, link, look);
         return;
     }
@@ -50,8 +50,12 @@ pub fn draw_link(brush: &Brush, layout: &Layout, link: &LinkFrame, look: &LinkLo
     }
 }
 
-fn plain(lane: &Lane) -> bool {
-    lane.loss == 0 && lane.doubled == 0 && lane.extra_delay == Span::ZERO && !lane.held && lane.bandwidth.is_none()
+fn plain(lane: &LinkDirection) -> bool {
+    lane.loss_percent == 0
+        && lane.duplicate_percent == 0
+        && lane.extra_delay == Span::ZERO
+        && !lane.is_held
+        && lane.bandwidth.is_none()
 }
 
 fn draw_tether(brush: &Brush, layout: &Layout, link: &LinkFrame, look: &LinkLook) {
@@ -75,11 +79,11 @@ fn draw_tether(brush: &Brush, layout: &Layout, link: &LinkFrame, look: &LinkLook
     }
 }
 
-fn draw_lane(brush: &Brush, layout: &Layout, path: Segment, lane: &Lane, state: LinkState, look: &LinkLook) {
+fn draw_lane(brush: &Brush, layout: &Layout, path: Segment, lane: &LinkDirection, state: LinkState, look: &LinkLook) {
     let palette = brush.palette;
     let scale = layout.weight();
     brush.on.set_line_cap("round");
-    if lane.cut {
+    if lane.is_cut {
         let stub = stub_length(layout).min(path.length() * 0.4);
         let end = path.a.plus(path.direction(), stub);
         brush.line(
@@ -104,7 +108,7 @@ fn draw_lane(brush: &Brush, layout: &Layout, path: Segment, lane: &Lane, state: 
     let width = if slow { 3.0 } else { 1.3 } * scale;
     match state {
         LinkState::Lost => brush.dash(&[0.5, 4.5]),
-        _ if lane.loss > 0 => brush.dash(&[9.0, 6.0]),
+        _ if lane.loss_percent > 0 => brush.dash(&[9.0, 6.0]),
         _ => {}
     }
     brush.line(path, colour, if look.marked { width + 0.5 } else { width });
@@ -113,13 +117,13 @@ fn draw_lane(brush: &Brush, layout: &Layout, path: Segment, lane: &Lane, state: 
 }
 
 /// What is wrong with a lane, in figures, beside it.
-fn draw_note(brush: &Brush, layout: &Layout, path: Segment, lane: &Lane) {
+fn draw_note(brush: &Brush, layout: &Layout, path: Segment, lane: &LinkDirection) {
     let mut notes = Vec::new();
-    if lane.loss > 0 {
-        notes.push(format!("−{} %", lane.loss));
+    if lane.loss_percent > 0 {
+        notes.push(format!("−{} %", lane.loss_percent));
     }
-    if lane.doubled > 0 {
-        notes.push(format!("×2 {} %", lane.doubled));
+    if lane.duplicate_percent > 0 {
+        notes.push(format!("×2 {} %", lane.duplicate_percent));
     }
     if lane.extra_delay > Span::ZERO {
         notes.push(format!("+{}", span_text(lane.extra_delay)));
@@ -127,7 +131,7 @@ fn draw_note(brush: &Brush, layout: &Layout, path: Segment, lane: &Lane) {
     if let Some(bytes) = lane.bandwidth {
         notes.push(format!("{} kB/s", bytes.div_ceil(1000)));
     }
-    if lane.held {
+    if lane.is_held {
         notes.push("‖".into());
     }
     if notes.is_empty() {

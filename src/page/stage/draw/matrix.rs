@@ -16,7 +16,7 @@ const THINNEST: f64 = 3.0;
 
 pub fn draw_matrix(brush: &Brush, layout: &Layout, frame: &Frame, selection: Option<Selection>) {
     let Some(area) = layout.matrix else { return };
-    let (on, palette, opinions) = (brush.on, brush.palette, &frame.opinions);
+    let (on, palette, opinions) = (brush.on, brush.palette, &frame.membership);
     let cell = area.w / f64::from(opinions.members);
     let bar = |column: u16, row: u16, across: f64, length: f64| {
         let middle = area.x + (f64::from(column) + 0.5) * cell;

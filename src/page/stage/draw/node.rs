@@ -104,8 +104,8 @@ fn draw_living(brush: &Brush, layout: &Layout, place: &Place, node: &NodeFrame, 
     if let Some(gauge) = node.view.gauges.first() {
         draw_gauge(brush, place, gauge, now, s);
     }
-    if node.inbox > 0 {
-        draw_inbox(brush, place, node.inbox, s);
+    if node.inbox_len > 0 {
+        draw_inbox(brush, place, node.inbox_len, s);
     }
     let emblem = node.view.badge.as_ref().filter(|_| server && node.health == Health::Up);
     if let Some(emblem) = emblem {
@@ -222,9 +222,9 @@ fn inbox(place: &Place, s: f64) -> (f64, f64, Point) {
 /// What the pile at a node's inbox covers.
 pub fn inbox_area(layout: &Layout, place: &Place, node: &NodeFrame) -> Option<Area> {
     let (size, away, start) = inbox(place, layout.scale());
-    let w = 3.0 * size + if node.inbox > 3 { 30.0 } else { 4.0 };
+    let w = 3.0 * size + if node.inbox_len > 3 { 30.0 } else { 4.0 };
     let x = if away < 0.0 { start.x + size / 2.0 - w } else { start.x - size / 2.0 };
-    (node.inbox > 0).then_some(Area { x, y: start.y - size, w, h: 2.0 * size })
+    (node.inbox_len > 0).then_some(Area { x, y: start.y - size, w, h: 2.0 * size })
 }
 
 fn draw_down(brush: &Brush, layout: &Layout, place: &Place, node: &NodeFrame) {

@@ -108,7 +108,7 @@ fn draw_bubble(brush: &Brush, at: Point, room: f64, operation: &OperationFrame, 
     let words = briefly(brush, &caption(operation), font, room - FULL_WORKER_WORDS);
     let (w, h) = (brush.measure(&words, font) + FULL_WORKER_WORDS, HEIGHT);
     let y = at.y - h / 2.0;
-    let unknown = operation.outcome == Outcome::Unknown;
+    let unknown = operation.outcome == Outcome::Indeterminate;
     brush.rounded(at.x, y, w, h, 12.0);
     brush.fill(&palette.paper);
     if unknown {
@@ -130,11 +130,11 @@ fn draw_bubble(brush: &Brush, at: Point, room: f64, operation: &OperationFrame, 
 }
 
 fn caption(operation: &OperationFrame) -> String {
-    match (&operation.answer, operation.outcome) {
-        (Some(answer), Outcome::Done) if !answer.is_empty() && answer != "ok" => {
-            format!("{} → {answer}", operation.words)
+    match (&operation.result, operation.outcome) {
+        (Some(answer), Outcome::Ok) if !answer.is_empty() && answer != "ok" => {
+            format!("{} → {answer}", operation.request)
         }
-        _ => operation.words.clone(),
+        _ => operation.request.clone(),
     }
 }
 
@@ -173,13 +173,13 @@ fn draw_outcome(brush: &Brush, at: Point, outcome: Outcome, radius: f64) {
             brush.circle(at, radius * 0.72);
             brush.stroke(&palette.ink2, 1.6);
         }
-        Outcome::Done => {
+        Outcome::Ok => {
             brush.circle(at, radius);
             brush.fill(&palette.ink);
             brush.tick(at, radius * 0.48, &palette.on_ink, 1.7);
         }
-        Outcome::Refused => brush.cross(at, radius * 0.55, &palette.ink, 2.2),
-        Outcome::Unknown => {
+        Outcome::Failed => brush.cross(at, radius * 0.55, &palette.ink, 2.2),
+        Outcome::Indeterminate => {
             brush.circle(at, radius + 0.4);
             brush.fill(&palette.paper);
             brush.dash(&[2.6, 2.0]);
@@ -201,11 +201,11 @@ mod tests {
         let operation = |(i, &outcome): (usize, &Outcome)| OperationFrame {
             id: OperationId { client: NodeId(5), number: i as u64 },
             process: None,
-            words: i.to_string(),
+            request: i.to_string(),
             outcome,
-            answer: None,
-            invoked: Time(i as u64),
-            ended: None,
+            result: None,
+            invoked_at: Time(i as u64),
+            completed_at: None,
         };
         outcomes.iter().enumerate().map(operation).collect()
     }
@@ -213,12 +213,12 @@ mod tests {
     fn shown(outcomes: &[Outcome], places: usize) -> (String, usize) {
         let operations = operations(outcomes);
         let (shown, more) = chosen(&operations.iter().collect::<Vec<_>>(), places);
-        (shown.iter().map(|operation| operation.words.as_str()).collect(), more)
+        (shown.iter().map(|operation| operation.request.as_str()).collect(), more)
     }
 
     #[test]
     fn each_is_held_where_it_stands() {
-        let operations = operations(&[Outcome::Done, Outcome::Pending]);
+        let operations = operations(&[Outcome::Ok, Outcome::Pending]);
         let areas = |w: f64, h: f64| {
             let bubbles = Bubbles::within(Area { x: 10.0, y: 20.0, w, h }, &operations.iter().collect::<Vec<_>>());
             bubbles.areas().map(|(_, area)| area).collect::<Vec<_>>()
@@ -231,11 +231,11 @@ mod tests {
 
     #[test]
     fn the_one_that_has_waited_longest_is_shown() {
-        use Outcome::{Done, Pending};
-        assert_eq!(shown(&[Done, Done, Done, Done], 3), ("123".into(), 0));
-        assert_eq!(shown(&[Done, Done, Done, Pending], 3), ("123".into(), 0));
-        assert_eq!(shown(&[Done, Pending, Pending, Pending], 3), ("123".into(), 0));
-        assert_eq!(shown(&[Done, Pending, Pending, Pending, Pending], 3), ("14".into(), 2));
+        use Outcome::{Ok, Pending};
+        assert_eq!(shown(&[Ok, Ok, Ok, Ok], 3), ("123".into(), 0));
+        assert_eq!(shown(&[Ok, Ok, Ok, Pending], 3), ("123".into(), 0));
+        assert_eq!(shown(&[Ok, Pending, Pending, Pending], 3), ("123".into(), 0));
+        assert_eq!(shown(&[Ok, Pending, Pending, Pending, Pending], 3), ("14".into(), 2));
         assert_eq!(shown(&[Pending, Pending, Pending], 2), ("0".into(), 2));
         assert_eq!(shown(&[Pending, Pending], 1), ("0".into(), 0));
         assert_eq!(shown(&[], 3), (String::new(), 0));

@@ -45,7 +45,7 @@ fn finish(brush: &Brush, layout: &Layout, territory: &NodeGroup) {
 pub fn side_of<'a>(sides: &'a [NodeGroup], links: &[LinkFrame], client: NodeId) -> Option<&'a NodeGroup> {
     let is_cut = |other: NodeId| {
         let pair = (client.min(other), client.max(other));
-        links.iter().any(|link| (link.a, link.b) == pair && (link.a_to_b.cut || link.b_to_a.cut))
+        links.iter().any(|link| (link.a, link.b) == pair && (link.a_to_b.is_cut || link.b_to_a.is_cut))
     };
     let hears = |side: &&NodeGroup| side.members.iter().any(|&other| other != client && !is_cut(other));
     let mut heard = sides.iter().filter(hears);
@@ -72,7 +72,7 @@ pub fn in_words(territory: &NodeGroup, words: &Words) -> String {
 
 /// What stands at the outline of each of a side's clients: `3 of 5`, or with whom it stands where two sides have as many.
 pub fn tag(frame: &Frame, territory: &NodeGroup, words: &Words) -> Option<String> {
-    let alike = frame.territories.iter().filter(|other| other.share == territory.share).count();
+    let alike = frame.node_groups.iter().filter(|other| other.share == territory.share).count();
     if alike < 2 {
         return share(territory, words);
     }
@@ -199,12 +199,12 @@ fn spot(layout: &Layout, corners: &[Point], avoid: &[Area], w: f64, h: f64) -> P
 
 #[cfg(test)]
 mod tests {
-    use worker_api::frame::{Lane, LinkState};
+    use worker_api::frame::{LinkDirection, LinkState};
 
     use super::*;
 
     fn cut(a: u16, b: u16) -> LinkFrame {
-        let lane = Lane { cut: true, ..Lane::default() };
+        let lane = LinkDirection { is_cut: true, ..LinkDirection::default() };
         let (a, b) = (NodeId(a), NodeId(b));
         LinkFrame { a, b, state: LinkState::Lost, a_to_b: lane, b_to_a: lane }
     }

@@ -2,7 +2,7 @@
 //! a node has to do, as a level in it, with who waits as a queue below it.
 
 use describe::{Load, NodeId, NodeKind, Shape};
-use worker_api::frame::{Flight, Frame};
+use worker_api::frame::{Frame, InFlightMessage};
 
 use crate::stage::brush::{Align, Brush};
 use crate::stage::place::geometry::{Point, Segment, point};
@@ -20,12 +20,12 @@ pub fn further(run: f64, milliseconds: f64) -> f64 {
 }
 
 /// Whether a message is one of the many that are shown as a line.
-pub fn is_in_stream(frame: &Frame, flight: &Flight) -> bool {
+pub fn is_in_stream(frame: &Frame, flight: &InFlightMessage) -> bool {
     let calls = |from: NodeId, to: NodeId| {
         let streams = frame.nodes.get(usize::from(from.0)).map(|node| &node.view.call_streams);
         streams.is_some_and(|streams| streams.iter().any(|stream| stream.to == to))
     };
-    flight.tag.shape == Shape::Routine && (calls(flight.from, flight.to) || calls(flight.to, flight.from))
+    flight.view.shape == Shape::Routine && (calls(flight.from, flight.to) || calls(flight.to, flight.from))
 }
 
 /// A stretch of a way, and what runs along it in a second.

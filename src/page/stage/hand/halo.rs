@@ -1,6 +1,6 @@
 //! The verbs of a selection, fanned out beside it.
 
-use worker_api::frame::Verb;
+use worker_api::frame::NodeAction;
 use yew::{Callback, Html, Properties, component, html, use_effect_with, use_state_eq};
 
 use crate::hooks::use_media;
@@ -50,7 +50,7 @@ pub fn Halo(props: &HaloProps) -> Html {
         let open = open.clone();
         Callback::from(move |_| open.set(!*open))
     };
-    let button = |(i, verb): (usize, &Verb)| html! { <div class="halo-spot" key={i} style={spot(i, &verb.word)}>{ verb_button(i, verb, on) }</div> };
+    let button = |(i, verb): (usize, &NodeAction)| html! { <div class="halo-spot" key={i} style={spot(i, &verb.label)}>{ verb_button(i, verb, on) }</div> };
     html! {
         <div class="halo" role="toolbar" aria-label={selection.text(&seen.frame)}>
             <>{ for first.iter().enumerate().map(button) }</>

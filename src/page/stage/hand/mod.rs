@@ -304,9 +304,9 @@ impl Hand {
             return Some(Selection::Operation(operation.id));
         }
         let now = view.frame.at.time;
-        let near = view.frame.flights.iter().filter_map(|flight| {
+        let near = view.frame.in_flight.iter().filter_map(|flight| {
             let distance = flight::position(&layout, flight, now)?.0.distance(at);
-            (distance < 13.0).then_some((distance, flight.number))
+            (distance < 13.0).then_some((distance, flight.id))
         });
         if let Some((_, number)) = near.min_by(|p, q| p.0.total_cmp(&q.0)) {
             return Some(Selection::Flight(number));

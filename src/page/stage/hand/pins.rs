@@ -72,7 +72,7 @@ impl Pins<'_> {
         let mut grips: Vec<Point> = self.grips.iter().flatten().copied().collect();
         let links = frame.links.iter().zip(self.grips).filter_map(|(link, grip)| {
             let here = Selection::Link(link.a, link.b);
-            let is_plain = !link.a_to_b.cut && !link.b_to_a.cut && selection != Some(here);
+            let is_plain = !link.a_to_b.is_cut && !link.b_to_a.is_cut && selection != Some(here);
             if are_many && is_plain && (is_one_of_many(link.a) || is_one_of_many(link.b)) {
                 return None;
             }
@@ -115,7 +115,7 @@ impl Pins<'_> {
     /// Where messages stand still. They can be selected, so a link's own buttons keep off them.
     fn resting(&self) -> Vec<Point> {
         let frame = &self.seen.frame;
-        let flights = frame.flights.iter().filter(|_| !self.playing);
+        let flights = frame.in_flight.iter().filter(|_| !self.playing);
         flights.filter_map(|flight| Some(position(self.layout, flight, frame.at.time)?.0)).collect()
     }
 
@@ -125,7 +125,7 @@ impl Pins<'_> {
         let now = seen.frame.at.time;
         let mut taken: Vec<Point> = Vec::new();
         let mut pins = Vec::new();
-        for flight in &seen.frame.flights {
+        for flight in &seen.frame.in_flight {
             let Some((at, _)) = position(layout, flight, now) else { continue };
             if pins.len() >= 60
                 || is_in_stream(&seen.frame, flight)
@@ -134,13 +134,13 @@ impl Pins<'_> {
                 continue;
             }
             taken.push(at);
-            let here = Selection::Flight(flight.number);
+            let here = Selection::Flight(flight.id);
             let (from, to) = (name(&seen.frame, flight.from), name(&seen.frame, flight.to));
-            let label = format!("{} {}, {}", words.message, flight.tag.label, fill(words.from_to, &[&from, &to]));
+            let label = format!("{} {}, {}", words.message, flight.view.label, fill(words.from_to, &[&from, &to]));
             pins.push(html! {
-            <button key={format!("m{}", flight.number)} class="pin" style={around(at, 12.0, 12.0)} aria-label={label}
-                aria-pressed={pressed(selection == Some(here))} onclick={Intent::Select(Some(here)).on_click(on)} />
-        });
+                <button key={format!("m{}", flight.id)} class="pin" style={around(at, 12.0, 12.0)} aria-label={label}
+                    aria-pressed={pressed(selection == Some(here))} onclick={Intent::Select(Some(here)).on_click(on)} />
+            });
         }
         pins
     }
@@ -153,8 +153,8 @@ impl Pins<'_> {
         let verbs = verbs::of_link(frame, link, words);
         let verb = verbs::by_key(&verbs, "x");
         let (Some(verb), Some(at)) = (verb, layout.snip_beside(a, b, resting)) else { return Html::default() };
-        let line = verb.line.clone();
-        let label = format!("{} {} {}", verb.word, name(frame, a), name(frame, b));
+        let line = verb.command.clone();
+        let label = format!("{} {} {}", verb.label, name(frame, a), name(frame, b));
         html! {
             <>
             { ports(frame, layout, link, resting, words, on) }
@@ -163,7 +163,7 @@ impl Pins<'_> {
                 { icon(verbs::icon(verb)) }
                 // The verbs of a link that is selected say it beside this.
                 if selection != Some(Selection::Link(a, b)) {
-                    <span class="snip-word" aria-hidden="true">{ &verb.word }<kbd data-key="X"></kbd></span>
+                    <span class="snip-word" aria-hidden="true">{ &verb.label }<kbd data-key="X"></kbd></span>
                 }
             </button>
             </>
@@ -199,7 +199,7 @@ fn pressed(on: bool) -> &'static str {
 /// Of a client in a split also on which side it is, as the stage shows.
 fn called(frame: &Frame, node: &NodeFrame, words: &Words) -> String {
     let name = node_name(node, words);
-    let side = side_of(&frame.territories, &frame.links, node.id).filter(|_| node.kind == NodeKind::Client);
+    let side = side_of(&frame.node_groups, &frame.links, node.id).filter(|_| node.kind == NodeKind::Client);
     side.map_or_else(|| name.clone(), |side| format!("{name}, {}", in_words(side, words)))
 }
 
@@ -236,23 +236,23 @@ fn epoch_words(epoch: Epoch, words: &Words) -> String {
 
 /// `operation put x 1 of c1, pending`
 fn operation_name(frame: &Frame, operation: &OperationFrame, words: &Words) -> String {
-    let OperationFrame { id, words: asked, outcome, .. } = operation;
+    let OperationFrame { id, request: asked, outcome, .. } = operation;
     fill(words.operation, &[asked, &name(frame, id.client), &outcome_words(*outcome, words)])
 }
 
 pub fn outcome_words(outcome: Outcome, words: &Words) -> &'static str {
     match outcome {
         Outcome::Pending => words.pending,
-        Outcome::Done => words.done,
-        Outcome::Refused => words.refused_count,
-        Outcome::Unknown => words.unknown,
+        Outcome::Ok => words.done,
+        Outcome::Failed => words.refused_count,
+        Outcome::Indeterminate => words.unknown,
     }
 }
 
 /// `link n1 n3, cut from n1 to n3`
 pub fn link_name(frame: &Frame, link: &LinkFrame, words: &Words) -> String {
     let (a, b) = (name(frame, link.a), name(frame, link.b));
-    let state = match (link.a_to_b.cut, link.b_to_a.cut) {
+    let state = match (link.a_to_b.is_cut, link.b_to_a.is_cut) {
         (false, false) => String::new(),
         (true, true) => format!(", {}", words.cut_both),
         (true, false) => format!(", {}", fill(words.cut_from, &[&a, &b])),

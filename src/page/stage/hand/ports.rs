@@ -1,7 +1,7 @@
 //! The four ports of a link at hand: each end's way out and way in. A click cuts that direction alone, or mends it.
 
 use describe::NodeId;
-use worker_api::frame::{Frame, LinkFrame, Verb};
+use worker_api::frame::{Frame, LinkFrame, NodeAction};
 use yew::{Callback, Html, html};
 
 use crate::intent::{Intent, verbs};
@@ -26,7 +26,7 @@ pub fn ports(
     words: &Words,
     on: &Callback<Intent>,
 ) -> Html {
-    let ways = [(link.a, link.b, link.a_to_b.cut), (link.b, link.a, link.b_to_a.cut)];
+    let ways = [(link.a, link.b, link.a_to_b.is_cut), (link.b, link.a, link.b_to_a.is_cut)];
     html! {
         <>
             { for ways.into_iter().filter_map(|way| ports_of(frame, layout, way, taken, words, on)) }
@@ -48,7 +48,7 @@ fn ports_of(
     let direction = lane.direction();
     let aside = |at: Point| at.plus(direction.right(), ASIDE);
     let (sender, receiver) = (name(frame, from), name(frame, to));
-    let Verb { word: label, line, .. } = verbs::of_way(sender, receiver, cut, words);
+    let NodeAction { label, command: line, .. } = verbs::of_way(sender, receiver, cut, words);
     let turn = direction.y.atan2(direction.x).to_degrees();
     let port = |at: Point, end: &str, words: &str| {
         if taken.iter().any(|other| other.distance(at) < ROOM) {

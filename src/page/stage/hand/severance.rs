@@ -35,7 +35,7 @@ pub fn crossed(frame: &Frame, layout: &Layout, stroke: &[Point]) -> Vec<(NodeId,
 }
 
 fn is_cut(link: &LinkFrame) -> bool {
-    link.a_to_b.cut && link.b_to_a.cut
+    link.a_to_b.is_cut && link.b_to_a.is_cut
 }
 
 /// A link to a client or to what clients want shows only while there is something on it.

@@ -162,7 +162,7 @@ fn spots(layout: &Layout, frame: &Frame, selection: Selection) -> Option<Vec<Spo
         }
         Selection::Operation(_) => None,
         Selection::Flight(number) => {
-            let flight = frame.flights.iter().find(|flight| flight.number == number)?;
+            let flight = frame.in_flight.iter().find(|flight| flight.id == number)?;
             let (at, _) = position(layout, flight, frame.at.time)?;
             Some(both(at, 24.0, None).to_vec())
         }

@@ -1,7 +1,7 @@
 //! The space-time diagram on its canvas.
 
 use worker_api::frame::Position;
-use worker_api::{Code, FaultBar, TraceLine, View};
+use worker_api::{FaultBar, TraceKind, TraceLine, View};
 
 use super::lay::{GUTTER, HEAD, Lay};
 use super::layer::Layer;
@@ -83,10 +83,10 @@ impl Scene<'_> {
     fn faults(&self, brush: &Brush<'_>) {
         let palette = brush.palette;
         let font = palette.sans(400, 11.0);
-        let known = self.view.timeline.story.last().map_or(self.lay.now, |last| last.until).max(self.lay.now);
+        let known = self.view.timeline.pacing.last().map_or(self.lay.now, |last| last.until).max(self.lay.now);
         let mut lowest = f64::MIN;
         for (i, bar) in self.view.timeline.faults.iter().enumerate() {
-            let FaultBar { from, to, words, .. } = bar;
+            let FaultBar { from, to, label: words, .. } = bar;
             let (a, b) = (self.lay.y(*from), self.lay.y(to.unwrap_or(known)));
             if b < HEAD || a > self.lay.height {
                 continue;
@@ -166,7 +166,7 @@ impl Scene<'_> {
         let chosen = self.chosen.map(|(number, _)| number);
         let marked = [chosen, self.hovered.filter(|number| chosen != Some(*number))];
         for entry in marked.into_iter().flatten().filter_map(|number| self.trail.get(number)) {
-            if entry.code == Code::Send {
+            if entry.kind == TraceKind::Send {
                 let arrow = Arrow::of(entry, &self.lay, self.trail);
                 let (mut lines, mut ends) = (Layer::default(), Layer::default());
                 arrow.draw(true, self.alpha(entry), &mut lines, &mut ends);

@@ -3,7 +3,7 @@
 use std::collections::vec_deque::Iter;
 
 use describe::{NodeId, Time};
-use worker_api::{Code, TraceLine};
+use worker_api::{TraceKind, TraceLine};
 
 use crate::axis::Axis;
 use crate::stage::place::geometry::{Segment, point};
@@ -77,7 +77,7 @@ impl<'a> Lay<'a> {
         let (a, across) = (point(self.x(left.node), self.y(left.at.time)), self.x(to) - self.x(left.node));
         let b = match ended {
             // It got nowhere: the cross stands on the way.
-            Some(end) if end.code == Code::Drop => point(a.x + across * 0.6, self.y(end.at.time).max(a.y + 6.0)),
+            Some(end) if end.kind == TraceKind::Drop => point(a.x + across * 0.6, self.y(end.at.time).max(a.y + 6.0)),
             Some(end) => point(a.x + across, self.y(end.at.time)),
             None => point(a.x + across * 0.3, a.y + 10.0),
         };
@@ -95,14 +95,14 @@ impl<'a> Lay<'a> {
         };
         for entry in trail.between(from, to) {
             let own = point(self.x(entry.node), self.y(entry.at.time)).distance(point(x, y));
-            offer(own - if entry.code.is_message() { 0.0 } else { 2.0 }, entry.number);
+            offer(own - if entry.kind.is_message() { 0.0 } else { 2.0 }, entry.number);
         }
         // Lines that pass by left earlier.
         for entry in trail.between(Time::ZERO, to).rev().take(MOST) {
-            if entry.code == Code::Send {
+            if entry.kind == TraceKind::Send {
                 let (_, ended) = trail.flight(entry.detail);
                 let line = self.arrow(entry, ended, receiver(entry));
-                let penalty = if entry.routine { 3.0 } else { 1.0 };
+                let penalty = if entry.is_routine { 3.0 } else { 1.0 };
                 offer(line.distance(point(x, y)) + penalty, entry.number);
             }
         }
@@ -117,31 +117,31 @@ const REACH: f64 = 8.0;
 #[cfg(test)]
 mod tests {
     use worker_api::frame::Position;
-    use worker_api::{TimelineView, TracePart};
+    use worker_api::{TimelineView, TraceChunk};
 
     use super::*;
     use crate::axis::Scale;
 
-    fn line(number: u32, cause: u32, time: u64, node: u16, code: Code) -> TraceLine {
+    fn line(number: u32, cause: u32, time: u64, node: u16, code: TraceKind) -> TraceLine {
         TraceLine {
             number,
             cause,
-            at: Position { time: Time(time), k: 1 },
+            at: Position { time: Time(time), seq: 1 },
             node: NodeId(node),
-            code,
-            kind: 0,
+            kind: code,
+            subtype: 0,
             detail: (1 << 32) | 7,
             bytes: 0,
-            routine: false,
-            words: "".into(),
+            is_routine: false,
+            text: "".into(),
         }
     }
 
     fn trail() -> Trail {
         let mut trail = Trail::default();
         trail.follow(&TimelineView { revision: 1, ..TimelineView::default() }, Position::default());
-        let entries = vec![line(1, 0, 200_000, 0, Code::Send), line(2, 1, 600_000, 1, Code::Deliver)];
-        trail.take(TracePart { revision: 1, entries, more: false, messages: Vec::new() });
+        let entries = vec![line(1, 0, 200_000, 0, TraceKind::Send), line(2, 1, 600_000, 1, TraceKind::Deliver)];
+        trail.take(TraceChunk { revision: 1, entries, has_more: false, message_names: Vec::new() });
         trail
     }
 
@@ -152,8 +152,8 @@ mod tests {
         let axis = Axis::new(Scale::Clock, &timeline, Time::ZERO);
         let mut trail = Trail::default();
         trail.follow(&timeline, Position::default());
-        let entries = (1..=20_000).map(|number| line(number, 0, u64::from(number) * 50, 0, Code::Fire)).collect();
-        trail.take(TracePart { revision: 1, entries, more: false, messages: Vec::new() });
+        let entries = (1..=20_000).map(|number| line(number, 0, u64::from(number) * 50, 0, TraceKind::Fire)).collect();
+        trail.take(TraceChunk { revision: 1, entries, has_more: false, message_names: Vec::new() });
         let seen = |now: u64, pushed: f64| {
             let look = Look { whole: 5_000.0, pushed };
             let lay = Lay::new(&axis, look, Time(now), [300.0, 530.0], 2);

@@ -3,7 +3,7 @@
 use describe::{NodeId, Time};
 use rustc_hash::FxHashMap;
 use worker_api::frame::Outcome;
-use worker_api::{Code, TraceLine};
+use worker_api::{TraceKind, TraceLine};
 
 use super::draw::Scene;
 use super::lay::Lay;
@@ -59,26 +59,27 @@ impl Piece {
         let (mut arrows, mut dots) = (Covered::default(), Covered::default());
         for entry in entries {
             let alpha = scene.alpha(entry);
-            if entry.code == Code::Send {
+            if entry.kind == TraceKind::Send {
                 let arrow = Arrow::of(entry, &lay, scene.trail);
-                let kind = (entry.node, receiver(entry), entry.code, entry.kind, entry.routine, alpha.to_bits());
+                let kind = (entry.node, receiver(entry), entry.kind, entry.subtype, entry.is_routine, alpha.to_bits());
                 // What is lost or on its way looks like nothing else.
-                if arrow.ended == Some(Code::Deliver) && arrows.has(kind, [arrow.line.a.y, arrow.line.b.y], ARROWS) {
-                    piece.crowded |= !entry.routine;
+                if arrow.ended == Some(TraceKind::Deliver) && arrows.has(kind, [arrow.line.a.y, arrow.line.b.y], ARROWS)
+                {
+                    piece.crowded |= !entry.is_routine;
                     continue;
                 }
                 arrow.draw(false, alpha, &mut piece.lines, &mut piece.ends);
                 let room = names.len() - others <= (arrow.line.a.y / NAME_EVERY) as usize;
-                if let Some(words) = scene.trail.message(entry).filter(|_| room && !entry.routine) {
+                if let Some(words) = scene.trail.message(entry).filter(|_| room && !entry.is_routine) {
                     let name = Name { of: entry.number, at: arrow.name(), half: words.len() as f64 * 3.3 };
                     if names.iter().all(|other| name.is_clear_of(other)) {
                         names.push(name);
                     }
                 }
-            } else if !entry.code.is_message() {
+            } else if !entry.kind.is_message() {
                 let at = point(lay.x(entry.node), lay.y(entry.at.time));
                 if !dots.has(
-                    (entry.node, entry.node, entry.code, entry.kind, entry.routine, alpha.to_bits()),
+                    (entry.node, entry.node, entry.kind, entry.subtype, entry.is_routine, alpha.to_bits()),
                     [at.y, at.y],
                     DOTS,
                 ) {
@@ -93,25 +94,25 @@ impl Piece {
     /// What happens at a node: a dot, a flag for what is worth going back to, a ring and a disc for an operation.
     fn event(&mut self, entry: &TraceLine, at: Point, alpha: f64) {
         let Piece { discs, signs, .. } = self;
-        match entry.code {
-            Code::Mark | Code::Broken => {
-                let shade = if entry.code == Code::Broken { Shade::Bad } else { Shade::Ink };
+        match entry.kind {
+            TraceKind::Mark | TraceKind::AssertionFailed => {
+                let shade = if entry.kind == TraceKind::AssertionFailed { Shade::Bad } else { Shade::Ink };
                 let flag = [point(at.x, at.y - 5.0), point(at.x + 7.0, at.y), point(at.x, at.y + 5.0)];
                 signs.polygon(Pen::fill(shade, alpha), &flag);
             }
-            Code::Invoke | Code::Complete => {
-                let done = entry.code == Code::Complete && entry.outcome() == Outcome::Done;
+            TraceKind::Invoke | TraceKind::Complete => {
+                let done = entry.kind == TraceKind::Complete && entry.outcome() == Outcome::Ok;
                 discs.circle(Pen::fill(if done { Shade::Ink } else { Shade::Paper }, alpha), at, 4.0);
                 signs.circle(Pen::stroke(Shade::Ink, 1.5, alpha), at, 4.0);
-                if entry.code == Code::Complete && entry.outcome() == Outcome::Refused {
+                if entry.kind == TraceKind::Complete && entry.outcome() == Outcome::Failed {
                     signs.cross(Pen::stroke(Shade::Ink, 1.4, alpha), at, 2.2);
                 }
             }
-            Code::Durable => {
+            TraceKind::Durable => {
                 let stroke = Segment { a: point(at.x - 3.0, at.y), b: point(at.x + 3.0, at.y) };
                 signs.line(Pen::stroke(Shade::Ink3, 2.0, alpha), stroke);
             }
-            Code::Fire => discs.circle(Pen::fill(Shade::Ink4, alpha), at, 1.6),
+            TraceKind::Fire => discs.circle(Pen::fill(Shade::Ink4, alpha), at, 1.6),
             _ => {}
         }
     }
@@ -122,7 +123,7 @@ const ARROWS: f64 = 5.0;
 const DOTS: f64 = 3.0;
 
 /// From where to where, what it tells, and how strongly it is drawn.
-type Kind = (NodeId, NodeId, Code, u8, bool, u64);
+type Kind = (NodeId, NodeId, TraceKind, u8, bool, u64);
 
 /// What was drawn last of each kind.
 #[derive(Default)]
@@ -142,7 +143,7 @@ impl Covered {
 /// A message's way through space and time.
 pub struct Arrow {
     line: Segment,
-    ended: Option<Code>,
+    ended: Option<TraceKind>,
     routine: bool,
 }
 
@@ -150,7 +151,7 @@ impl Arrow {
     pub fn of(left: &TraceLine, lay: &Lay<'_>, trail: &Trail) -> Arrow {
         let (_, ended) = trail.flight(left.detail);
         let line = lay.arrow(left, ended, receiver(left));
-        Arrow { line, ended: ended.map(|end| end.code), routine: left.routine }
+        Arrow { line, ended: ended.map(|end| end.kind), routine: left.is_routine }
     }
 
     /// Where its message's name stands.
@@ -167,7 +168,7 @@ impl Arrow {
         };
         let (pen, end) = (Pen::stroke(shade, width, alpha), self.line.b);
         match self.ended {
-            Some(Code::Deliver) => {
+            Some(TraceKind::Deliver) => {
                 lines.line(pen, self.line);
                 ends.polygon(Pen::fill(shade, alpha), &self.line.arrowhead(if self.routine { 4.0 } else { 6.5 }));
             }

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use describe::{NodeId, Time};
 use rustc_hash::FxHashMap;
-use worker_api::Code;
+use worker_api::TraceKind;
 
 use super::draw::Scene;
 use super::piece::Piece;
@@ -122,10 +122,10 @@ impl Kept {
         let (mut reach, mut open, mut earlier) = (Time::ZERO, Vec::new(), Vec::new());
         for entry in entries() {
             let (left, ended) = scene.trail.flight(entry.detail);
-            match (entry.code, ended) {
-                (Code::Send, Some(ended)) => reach = reach.max(ended.at.time),
-                (Code::Send, None) => open.push(entry.detail),
-                (Code::Deliver | Code::Drop, _) => {
+            match (entry.kind, ended) {
+                (TraceKind::Send, Some(ended)) => reach = reach.max(ended.at.time),
+                (TraceKind::Send, None) => open.push(entry.detail),
+                (TraceKind::Deliver | TraceKind::Drop, _) => {
                     earlier.extend(left.map(|left| left.number).filter(|number| *number < numbers.start));
                 }
                 _ => {}

@@ -2,7 +2,7 @@
 
 use describe::{Span, Time};
 use worker_api::frame::Outcome;
-use worker_api::hearing::Told;
+use worker_api::history::OperationView;
 
 use super::order::points;
 use super::plan::{Place, label_of};
@@ -96,7 +96,7 @@ impl Sight<'_> {
             brush.stroke(&palette.ink4, 1.0);
             let words = point(a.max(self.gutter) + 5.0, top + 10.5);
             brush.within([a, top, b - a - 3.0, FAULT], || {
-                brush.text(&bar.words, words, font, &palette.ink2, Align::Left);
+                brush.text(&bar.label, words, font, &palette.ink2, Align::Left);
             });
         }
     }
@@ -155,7 +155,7 @@ impl Sight<'_> {
         }
     }
 
-    fn operation(&self, brush: &Brush<'_>, operation: u32, told: &Told, y: f64) {
+    fn operation(&self, brush: &Brush<'_>, operation: u32, told: &OperationView, y: f64) {
         let palette = brush.palette;
         let Place { from, to, reach, .. } = self.plan.places[operation as usize];
         let is_open = is_open(told);
@@ -178,10 +178,10 @@ impl Sight<'_> {
         let outcome = if self.ends_ahead(told) { Outcome::Pending } else { told.outcome };
         brush.fill(match (impossible, outcome) {
             (true, _) => &palette.bad,
-            (_, Outcome::Done) => &palette.wash,
+            (_, Outcome::Ok) => &palette.wash,
             _ => &palette.paper,
         });
-        if outcome == Outcome::Unknown {
+        if outcome == Outcome::Indeterminate {
             brush.rounded(a, top, b - a, BAR, 4.0);
             let step = ((b - a) / 60.0).clamp(5.0, 9.0);
             brush.hatch(point((a + b) / 2.0, y), (b - a).max(BAR), &palette.line2, step);
@@ -198,10 +198,10 @@ impl Sight<'_> {
         let (colour, width) = match (marked, impossible, outcome) {
             (true, ..) => (&palette.ink, 2.2),
             (_, true, _) => (&palette.ink, 1.4),
-            (_, _, Outcome::Refused) => (&palette.line2, 1.2),
+            (_, _, Outcome::Failed) => (&palette.line2, 1.2),
             _ => (&palette.ink3, 1.2),
         };
-        if outcome == Outcome::Refused {
+        if outcome == Outcome::Failed {
             brush.dash(&[3.0, 2.0]);
         }
         brush.stroke(colour, width);
@@ -211,7 +211,7 @@ impl Sight<'_> {
         }
         let colour = match (impossible, outcome) {
             (true, _) => &palette.bad_on,
-            (_, Outcome::Refused) => &palette.ink3,
+            (_, Outcome::Failed) => &palette.ink3,
             _ => &palette.ink,
         };
         let at = point(a.max(self.gutter) + 7.0, y + 4.0);
@@ -219,7 +219,7 @@ impl Sight<'_> {
         let words = if impossible { format!("✕ {words}") } else { words };
         let font = palette.mono(if impossible { 600 } else { 400 }, 11.0);
         brush.within([a, top, b - a - 3.0, BAR], || match outcome {
-            Outcome::Unknown => brush.text_over(&words, at, font, colour, Align::Left),
+            Outcome::Indeterminate => brush.text_over(&words, at, font, colour, Align::Left),
             _ => brush.text(&words, at, font, colour, Align::Left),
         });
     }

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use web_sys::{File, HtmlInputElement, HtmlSelectElement};
-use worker_api::hearing::{Format, Terms, models};
+use worker_api::history::{CheckOptions, Format, model_names};
 use yew::{Callback, Event, Html, TargetCast, html};
 
 use super::History;
@@ -64,7 +64,7 @@ pub fn exhibit(driver: &Rc<Driver>, state: &State, exhibit: &Exhibit, on: &Callb
 
 /// What it is held to, how it is read, what there was at the start: each told by itself, or chosen.
 fn terms(words: &'static Words, exhibit: &Exhibit, on: &Callback<Intent>) -> Html {
-    let change = |change: fn(&mut Terms, Option<String>)| {
+    let change = |change: fn(&mut CheckOptions, Option<String>)| {
         let (file, before) = (exhibit.file.clone(), exhibit.terms.clone());
         on.reform(move |value: String| {
             let mut terms = before.clone();
@@ -81,14 +81,14 @@ fn terms(words: &'static Words, exhibit: &Exhibit, on: &Callback<Intent>) -> Htm
             </select>
         }
     };
-    let Terms { model, format, initial } = &exhibit.terms;
+    let CheckOptions { model, format, initial } = &exhibit.terms;
     let usual = exhibit.verdict().map(|verdict| verdict.initial.as_str()).filter(|usual| !usual.is_empty());
     let placeholder = usual.map_or(words.initial.to_owned(), |usual| fill(words.initially, &[&usual]));
     let models = choice(
         words.model,
         words.model_guessed,
         model.as_deref(),
-        models().collect(),
+        model_names().collect(),
         change(|terms, model| terms.model = model),
     );
     let formats = choice(
@@ -117,7 +117,7 @@ pub fn opener(words: &'static Words, on: &Callback<Intent>) -> Html {
         // The same file can be chosen again.
         input.set_value("");
         if let Some(file) = file {
-            take.emit(Intent::Judge { file, terms: Terms::default() });
+            take.emit(Intent::Judge { file, terms: CheckOptions::default() });
         }
     });
     html! {

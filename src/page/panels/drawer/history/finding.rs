@@ -1,7 +1,7 @@
 //! The verdict above a history, and what is to be said of one operation below it.
 
 use worker_api::frame::Position;
-use worker_api::hearing::{Anomaly, ConsistencyModel, Hearing, Told};
+use worker_api::history::{Anomaly, ConsistencyModel, HistoryView, OperationView};
 use yew::{Callback, Html, html};
 
 use super::order::{Found, Standing};
@@ -12,7 +12,7 @@ use crate::words::digits;
 use crate::words::{Words, fill};
 
 /// Whether it is as was promised, in a sentence.
-pub fn finding_says(words: &'static Words, hearing: &Hearing, found: Found, is_run: bool) -> String {
+pub fn finding_says(words: &'static Words, hearing: &HistoryView, found: Found, is_run: bool) -> String {
     let name = |operation: u32| hearing.operations.get(operation as usize).map(label).unwrap_or_default();
     let row = |operation: u32| {
         let row = hearing.operations.get(operation as usize).and_then(|told| hearing.rows.get(told.row as usize));
@@ -30,14 +30,14 @@ pub fn finding_says(words: &'static Words, hearing: &Hearing, found: Found, is_r
     }
 }
 
-fn is_linearizable(hearing: &Hearing) -> bool {
-    hearing.judgement.as_ref().is_some_and(|judgement| judgement.property == ConsistencyModel::Linearizable)
+fn is_linearizable(hearing: &HistoryView) -> bool {
+    hearing.check.as_ref().is_some_and(|judgement| judgement.consistency == ConsistencyModel::Linearizable)
 }
 
 /// What the judge asks of the history, which may be more than its system promises.
-pub fn held_to(words: &'static Words, hearing: &Hearing) -> Option<String> {
+pub fn held_to(words: &'static Words, hearing: &HistoryView) -> Option<String> {
     let property = if is_linearizable(hearing) { words.linearizable } else { words.sequential };
-    let judgement = hearing.judgement.as_ref()?;
+    let judgement = hearing.check.as_ref()?;
     Some(fill(words.held_to, &[&property, &judgement.model]))
 }
 
@@ -45,7 +45,7 @@ pub fn held_to(words: &'static Words, hearing: &Hearing) -> Option<String> {
 /// is one to be seen, and `go` to any operation.
 pub fn finding(
     words: &'static Words,
-    hearing: &Hearing,
+    hearing: &HistoryView,
     told: usize,
     found: Found,
     is_run: bool,
@@ -63,7 +63,7 @@ pub fn finding(
         counts += &format!(" · {}: {}", words.track_faults, hearing.faults.len());
     }
     let held_to = held_to(words, hearing);
-    let conflict = hearing.judgement.as_ref().and_then(|judgement| judgement.conflict.as_ref());
+    let conflict = hearing.check.as_ref().and_then(|judgement| judgement.conflict.as_ref());
     html! {
         <div {class} role="status">
             { icon(sign) }
@@ -82,7 +82,7 @@ pub fn finding(
 }
 
 /// A sentence whose place leads to its operation.
-fn linked(words: &'static Words, hearing: &Hearing, says: &str, operations: &[u32], go: &Callback<u32>) -> Html {
+fn linked(words: &'static Words, hearing: &HistoryView, says: &str, operations: &[u32], go: &Callback<u32>) -> Html {
     let place = |operation: u32| Some(in_recording(words, hearing, hearing.operations.get(operation as usize)?));
     // Line 1 stands in line 12, too.
     let found = operations.iter().filter_map(|&operation| Some((operation, place(operation)?)));
@@ -94,7 +94,7 @@ fn linked(words: &'static Words, hearing: &Hearing, says: &str, operations: &[u3
 }
 
 /// What contradicts itself, by its name and with each operation's part in it.
-pub fn anomaly(words: &'static Words, hearing: &Hearing, anomaly: &Anomaly) -> Html {
+pub fn anomaly(words: &'static Words, hearing: &HistoryView, anomaly: &Anomaly) -> Html {
     html! {
         <div class="pad">
             <p><b>{ anomaly.name.as_str() }</b></p>
@@ -110,12 +110,12 @@ pub fn anomaly(words: &'static Words, hearing: &Hearing, anomaly: &Anomaly) -> H
 }
 
 /// The faults of a recording for whoever does not see the picture.
-pub fn faults(words: &'static Words, hearing: &Hearing) -> Html {
+pub fn faults(words: &'static Words, hearing: &HistoryView) -> Html {
     html! {
         <ul class="unseen" aria-label={words.track_faults}>
             { for hearing.faults.iter().map(|bar| {
                 let to = bar.to.map(|to| to.0.to_string());
-                html! { <li>{ format!("{}: {} – {}", bar.words, bar.from.0, to.unwrap_or_default()) }</li> }
+                html! { <li>{ format!("{}: {} – {}", bar.label, bar.from.0, to.unwrap_or_default()) }</li> }
             }) }
         </ul>
     }
@@ -124,7 +124,7 @@ pub fn faults(words: &'static Words, hearing: &Hearing) -> Html {
 /// One operation: what, when, and how it stands in the order shown.
 pub fn particulars(
     words: &'static Words,
-    hearing: &Hearing,
+    hearing: &HistoryView,
     active: Option<u32>,
     standing: Option<Standing>,
     is_run: bool,
@@ -136,9 +136,9 @@ pub fn particulars(
         return html! { <div class="particulars dim" role="status">{ words.history_hint }</div> };
     };
     let row = hearing.rows.get(told.row as usize).map(|row| row.name.clone());
-    let when = match told.ended {
-        Some(ended) if is_run => format!("{} – {} s", stamp(told.called, true), stamp(ended, true)),
-        None if is_run => format!("{} s –", stamp(told.called, true)),
+    let when = match told.completed_at {
+        Some(ended) if is_run => format!("{} – {} s", stamp(told.invoked_at, true), stamp(ended, true)),
+        None if is_run => format!("{} s –", stamp(told.invoked_at, true)),
         _ => in_recording(words, hearing, told),
     };
     let says = match standing {
@@ -149,7 +149,7 @@ pub fn particulars(
         Standing::Later => words.after_the_error.to_owned(),
         Standing::Unjudged => String::new(),
     };
-    let to = told.called;
+    let to = told.invoked_at;
     html! {
         <div class={if standing == Standing::Impossible { "particulars bad" } else { "particulars" }} role="status">
             <p><b>{ row }</b><code>{ label(told) }</code><span class="dim mono">{ when }</span></p>
@@ -165,8 +165,8 @@ pub fn particulars(
 }
 
 /// Where a recording tells of an operation.
-pub fn in_recording(words: &'static Words, hearing: &Hearing, told: &Told) -> String {
-    fill(if hearing.are_numbered { words.in_entry } else { words.in_line }, &[&told.entry])
+pub fn in_recording(words: &'static Words, hearing: &HistoryView, told: &OperationView) -> String {
+    fill(if hearing.uses_entry_numbers { words.in_entry } else { words.in_line }, &[&told.entry])
 }
 
 /// An instant of a run, or a place among the calls and returns of a recording.

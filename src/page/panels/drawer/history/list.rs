@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use web_sys::KeyboardEvent;
 use worker_api::frame::Position;
-use worker_api::hearing::Hearing;
+use worker_api::history::HistoryView;
 use yew::{Callback, Html, Properties, classes, component, html, use_node_ref};
 
 use super::finding::{in_recording, stamp};
@@ -16,7 +16,7 @@ use crate::words::Words;
 #[derive(Properties, PartialEq)]
 pub struct ListProps {
     pub words: &'static Words,
-    pub hearing: Rc<Hearing>,
+    pub hearing: Rc<HistoryView>,
     pub plan: Rc<(Plan, Choice)>,
     /// In a run: where it stands.
     pub now: Option<Position>,
@@ -31,7 +31,7 @@ pub fn List(props: &ListProps) -> Html {
     let ListProps { words, hearing, plan, now, active, told: count, go } = props;
     let list = use_node_ref();
     let is_ahead = |at: Position| now.is_some_and(|now| at > now);
-    let past = hearing.operations.partition_point(|told| !is_ahead(told.called));
+    let past = hearing.operations.partition_point(|told| !is_ahead(told.invoked_at));
     let count = *count;
     // What is pointed at, or else the newest at the playhead, is in sight.
     let row = active.map_or(past.saturating_sub(1), |active| active as usize);
@@ -54,11 +54,11 @@ pub fn List(props: &ListProps) -> Html {
                     let chosen = *active == Some(i as u32);
                     let class = classes!(
                         "event",
-                        is_ahead(told.called).then_some("ahead"),
+                        is_ahead(told.invoked_at).then_some("ahead"),
                         chosen.then_some("chosen"),
                         (standing == Standing::Impossible).then_some("bad-text"),
                     );
-                    let when = if now.is_some() { stamp(told.called, true) } else { in_recording(words, hearing, told) };
+                    let when = if now.is_some() { stamp(told.invoked_at, true) } else { in_recording(words, hearing, told) };
                     let place = match standing {
                         Standing::Placed { place, .. } => format!("#{place}"),
                         Standing::Impossible => format!("✕ {}", words.not_placed),

@@ -15,7 +15,7 @@ use std::rc::Rc;
 use describe::OperationId;
 use web_sys::{HtmlCanvasElement, KeyboardEvent, PointerEvent};
 use worker_api::frame::Position;
-use worker_api::hearing::Hearing;
+use worker_api::history::HistoryView;
 use yew::{
     Callback, Html, NodeRef, Properties, component, html, use_effect_with, use_memo, use_mut_ref, use_node_ref,
     use_state_eq,
@@ -48,7 +48,7 @@ pub struct HistoryProps {
     pub words: &'static Words,
     pub driver: Rc<Driver>,
     pub seen: Seen,
-    pub hearing: Rc<Hearing>,
+    pub hearing: Rc<HistoryView>,
     /// It is the run's own; another one has no playhead, no messages to show, and faults of its own.
     pub is_run: bool,
     /// The operation that is selected on the stage, by when it was asked.
@@ -65,7 +65,7 @@ struct Easel {
     canvas: NodeRef,
     /// On a projector without its future.
     seen: Seen,
-    hearing: Rc<Hearing>,
+    hearing: Rc<HistoryView>,
     plan: Rc<(Plan, Choice)>,
     is_run: bool,
     hides: bool,
@@ -264,12 +264,12 @@ pub fn History(props: &HistoryProps) -> Html {
         let go = go.clone();
         let followed = followed.and_then(|(id, asked)| {
             let is_its = |row: u32| hearing.rows.get(row as usize).is_some_and(|row| row.node == Some(id.client));
-            hearing.operations.iter().position(|told| told.called == asked && is_its(told.row))
+            hearing.operations.iter().position(|told| told.invoked_at == asked && is_its(told.row))
         });
         use_effect_with(followed, move |followed| followed.iter().for_each(|place| go.emit(*place as u32)));
     }
     let found = Found::of(hearing, is_run.then_some(seen.frame.at));
-    let broken = hearing.judgement.as_ref().and_then(|judgement| judgement.broken);
+    let broken = hearing.check.as_ref().and_then(|judgement| judgement.failure);
     let first_error = broken.filter(|_| !*hides || matches!(found, Found::Broken(_)));
     let jump = {
         let (go, on) = (go.clone(), on.clone());
@@ -294,7 +294,7 @@ pub fn History(props: &HistoryProps) -> Html {
         let (on, hearing) = (on.clone(), hearing.clone());
         Callback::from(move |operation: u32| {
             if let Some(told) = hearing.operations.get(operation as usize) {
-                on.emit(Intent::Messages { entry: told.entry, at: told.ended.unwrap_or(told.called) });
+                on.emit(Intent::Messages { entry: told.entry, at: told.completed_at.unwrap_or(told.invoked_at) });
             }
         })
     };
@@ -303,7 +303,7 @@ pub fn History(props: &HistoryProps) -> Html {
             (plan.clone(), change.clone(), go.clone(), pin.clone(), jump.clone(), messages.clone());
         let pointed = pointed.setter();
         let (count, now) = (hearing.operations.len() as u32, is_run.then_some(seen.frame.at));
-        let latest = hearing.operations.partition_point(|told| now.is_none_or(|now| told.called <= now));
+        let latest = hearing.operations.partition_point(|told| now.is_none_or(|now| told.invoked_at <= now));
         let start = (latest as u32).saturating_sub(1);
         Callback::from(move |press: KeyboardEvent| {
             let Some(step) = step(&press, active, start, &plan.0) else { return };
@@ -351,14 +351,14 @@ pub fn History(props: &HistoryProps) -> Html {
     let standing = |operation| plan.1.standing(hearing, operation);
     // What is to come is not even counted.
     let told = if *hides {
-        hearing.operations.partition_point(|told| told.called <= seen.frame.at)
+        hearing.operations.partition_point(|told| told.invoked_at <= seen.frame.at)
     } else {
         hearing.operations.len()
     };
     html! {
         <div class="history">
             { finding(words, hearing, told, found, is_run, first_error.map(|_| jump), &go) }
-            if let Some(found) = hearing.judgement.as_ref().and_then(|judgement| judgement.anomaly.as_ref()) {
+            if let Some(found) = hearing.check.as_ref().and_then(|judgement| judgement.anomaly.as_ref()) {
                 { anomaly(words, hearing, found) }
             }
             <div class="history-place" style={format!("flex-basis:{content:.0}px")}>

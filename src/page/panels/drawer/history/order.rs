@@ -1,7 +1,7 @@
 //! In which order an operation is shown, and where in it each takes effect. Pure.
 
 use worker_api::frame::{Outcome, Position};
-use worker_api::hearing::{Hearing, Verdict};
+use worker_api::history::{HistoryView, Verdict};
 
 /// For each operation the order that it is shown in.
 #[derive(Debug, Default, PartialEq)]
@@ -27,9 +27,9 @@ pub enum Standing {
 }
 
 impl Choice {
-    pub fn new(hearing: &Hearing) -> Choice {
+    pub fn new(hearing: &HistoryView) -> Choice {
         let mut of = vec![None; hearing.operations.len()];
-        let orders = hearing.judgement.as_ref().map(|judgement| judgement.orders.as_slice()).unwrap_or_default();
+        let orders = hearing.check.as_ref().map(|judgement| judgement.orders.as_slice()).unwrap_or_default();
         // What comes nearest stands first, the longest before the others.
         for (number, order) in orders.iter().enumerate() {
             for &operation in order {
@@ -42,24 +42,24 @@ impl Choice {
     }
 
     /// The order that has an operation; for one that cannot be placed the one that comes nearest.
-    pub fn order<'h>(&self, hearing: &'h Hearing, operation: u32) -> Option<&'h [u32]> {
-        let judgement = hearing.judgement.as_ref()?;
-        let is_impossible = judgement.broken.is_some_and(|broken| broken.operation == operation);
+    pub fn order<'h>(&self, hearing: &'h HistoryView, operation: u32) -> Option<&'h [u32]> {
+        let judgement = hearing.check.as_ref()?;
+        let is_impossible = judgement.failure.is_some_and(|broken| broken.operation == operation);
         let number = match is_impossible {
-            true if judgement.nearest > 0 => Some(0),
+            true if judgement.partial_orders > 0 => Some(0),
             true => None,
             false => *self.of.get(operation as usize)?,
         };
         Some(judgement.orders.get(number? as usize)?)
     }
 
-    pub fn standing(&self, hearing: &Hearing, operation: u32) -> Standing {
+    pub fn standing(&self, hearing: &HistoryView, operation: u32) -> Standing {
         let Some(told) = hearing.operations.get(operation as usize) else { return Standing::Unjudged };
-        let Some(judgement) = &hearing.judgement else { return Standing::Unjudged };
-        if judgement.broken.is_some_and(|broken| broken.operation == operation) {
+        let Some(judgement) = &hearing.check else { return Standing::Unjudged };
+        if judgement.failure.is_some_and(|broken| broken.operation == operation) {
             return Standing::Impossible;
         }
-        if told.outcome == Outcome::Refused {
+        if told.outcome == Outcome::Failed {
             return Standing::Refused;
         }
         let order = self.order(hearing, operation);
@@ -68,14 +68,14 @@ impl Choice {
         {
             return Standing::Placed { place: place as u32 + 1, of: order.len() as u32 };
         }
-        match (judgement.ruling, judgement.broken) {
+        match (judgement.verdict, judgement.failure) {
             (Verdict::Violated, Some(broken))
-                if told.called > broken.at || told.ended.is_some_and(|at| at > broken.at) =>
+                if told.invoked_at > broken.at || told.completed_at.is_some_and(|at| at > broken.at) =>
             {
                 Standing::Later
             }
             (Verdict::Unknown, _) => Standing::Unjudged,
-            _ if matches!(told.outcome, Outcome::Unknown | Outcome::Pending) => Standing::Dispensable,
+            _ if matches!(told.outcome, Outcome::Indeterminate | Outcome::Pending) => Standing::Dispensable,
             _ => Standing::Unjudged,
         }
     }
@@ -106,9 +106,9 @@ pub enum Found {
 
 impl Found {
     /// As seen from an instant, or of the whole.
-    pub fn of(hearing: &Hearing, now: Option<Position>) -> Found {
-        let Some(judgement) = &hearing.judgement else { return Found::Nothing };
-        match (judgement.ruling, judgement.broken, now) {
+    pub fn of(hearing: &HistoryView, now: Option<Position>) -> Found {
+        let Some(judgement) = &hearing.check else { return Found::Nothing };
+        match (judgement.verdict, judgement.failure, now) {
             (Verdict::Violated, Some(broken), Some(now)) if now < broken.at => Found::HoldsUntil(broken.at),
             (Verdict::Violated, Some(broken), _) => Found::Broken(broken.operation),
             (Verdict::Holds, ..) => Found::Holds,
@@ -120,7 +120,7 @@ impl Found {
 #[cfg(test)]
 pub(super) mod tests {
     use describe::Time;
-    use worker_api::hearing::{Broken, ConsistencyModel, Judgement, Row, Told};
+    use worker_api::history::{CheckFailure, CheckView, ConsistencyModel, HistoryRow, OperationView};
 
     use super::*;
 
@@ -128,39 +128,47 @@ pub(super) mod tests {
         Position::at(Time(time))
     }
 
-    pub fn told(row: u32, called: u64, ended: Option<u64>, outcome: Outcome) -> Told {
+    pub fn told(row: u32, called: u64, ended: Option<u64>, outcome: Outcome) -> OperationView {
         let (asked, answered) = ("get x".to_owned(), "1".into());
-        Told { row, asked, answered, outcome, called: at(called), ended: ended.map(at), entry: 7 }
+        OperationView {
+            row,
+            request: asked,
+            response: answered,
+            outcome,
+            invoked_at: at(called),
+            completed_at: ended.map(at),
+            entry: 7,
+        }
     }
 
     /// Two clients; the fourth operation cannot be placed, the fifth was open by then, the sixth came later.
-    pub fn hearing() -> Hearing {
+    pub fn hearing() -> HistoryView {
         let operations = vec![
-            told(0, 0, Some(10), Outcome::Done),
-            told(1, 5, Some(20), Outcome::Done),
-            told(0, 12, Some(18), Outcome::Refused),
-            told(0, 25, Some(40), Outcome::Done),
-            told(1, 30, None, Outcome::Unknown),
-            told(0, 50, Some(60), Outcome::Done),
+            told(0, 0, Some(10), Outcome::Ok),
+            told(1, 5, Some(20), Outcome::Ok),
+            told(0, 12, Some(18), Outcome::Failed),
+            told(0, 25, Some(40), Outcome::Ok),
+            told(1, 30, None, Outcome::Indeterminate),
+            told(0, 50, Some(60), Outcome::Ok),
         ];
-        let row = |name: &str| Row { name: name.to_owned(), node: None };
-        let judgement = Judgement {
-            property: ConsistencyModel::Linearizable,
+        let row = |name: &str| HistoryRow { name: name.to_owned(), node: None };
+        let judgement = CheckView {
+            consistency: ConsistencyModel::Linearizable,
             model: "register".to_owned(),
-            ruling: Verdict::Violated,
+            verdict: Verdict::Violated,
             explored: 9,
             orders: vec![vec![1, 0], vec![0, 1, 4]],
-            nearest: 2,
+            partial_orders: 2,
             anomaly: None,
-            broken: Some(Broken { operation: 3, at: at(40) }),
+            failure: Some(CheckFailure { operation: 3, at: at(40) }),
             conflict: None,
         };
-        Hearing {
+        HistoryView {
             rows: vec![row("c1"), row("c2")],
             operations,
-            judgement: Some(judgement),
-            heard: 11,
-            ..Hearing::default()
+            check: Some(judgement),
+            event_count: 11,
+            ..HistoryView::default()
         }
     }
 
@@ -189,8 +197,8 @@ pub(super) mod tests {
     #[test]
     fn what_nothing_comes_near_has_no_order() {
         let mut hearing = hearing();
-        if let Some(judgement) = &mut hearing.judgement {
-            (judgement.nearest, judgement.orders) = (0, vec![vec![0]]);
+        if let Some(judgement) = &mut hearing.check {
+            (judgement.partial_orders, judgement.orders) = (0, vec![vec![0]]);
         }
         assert_eq!(Choice::new(&hearing).order(&hearing, 3), None);
     }
@@ -219,6 +227,6 @@ pub(super) mod tests {
         assert_eq!(Found::of(&hearing, Some(at(39))), Found::HoldsUntil(at(40)));
         assert_eq!(Found::of(&hearing, Some(at(40))), Found::Broken(3));
         assert_eq!(Found::of(&hearing, None), Found::Broken(3));
-        assert_eq!(Found::of(&Hearing::default(), None), Found::Nothing);
+        assert_eq!(Found::of(&HistoryView::default(), None), Found::Nothing);
     }
 }

@@ -1,7 +1,7 @@
 //! Where operations stand: rows of clients, in each as many lanes as it does things at once, time to the right. Pure.
 
 use worker_api::frame::Outcome;
-use worker_api::hearing::{Hearing, Told};
+use worker_api::history::{HistoryView, OperationView};
 
 use super::warp::{Span, Warp};
 use crate::axis::Scale;
@@ -43,30 +43,30 @@ const REST: f64 = 40.0;
 
 /// What stands within an operation.
 /// What is written in an operation.
-pub fn label(told: &Told) -> String {
+pub fn label(told: &OperationView) -> String {
     label_of(told, told.outcome)
 }
 
 /// The same, were this its outcome.
-pub fn label_of(told: &Told, outcome: Outcome) -> String {
+pub fn label_of(told: &OperationView, outcome: Outcome) -> String {
     match outcome {
-        Outcome::Done if told.answered.is_empty() => told.asked.clone(),
-        Outcome::Done => format!("{} → {}", told.asked, told.answered),
-        Outcome::Refused => format!("✕ {}", told.asked),
-        Outcome::Unknown => format!("{} → ?", told.asked),
-        Outcome::Pending => format!("{} …", told.asked),
+        Outcome::Ok if told.response.is_empty() => told.request.clone(),
+        Outcome::Ok => format!("{} → {}", told.request, told.response),
+        Outcome::Failed => format!("✕ {}", told.request),
+        Outcome::Indeterminate => format!("{} → ?", told.request),
+        Outcome::Pending => format!("{} …", told.request),
     }
 }
 
 impl Plan {
-    pub fn new(hearing: &Hearing, scale: Scale) -> Plan {
+    pub fn new(hearing: &HistoryView, scale: Scale) -> Plan {
         let spans: Vec<Span> = hearing
             .operations
             .iter()
             .map(|told| {
                 let letters = label(told).chars().count() as f64;
                 let room = (letters * LETTER + AROUND).clamp(NARROWEST, WIDEST);
-                Span { called: told.called.time.0, ended: told.ended.map(|at| at.time.0), room }
+                Span { called: told.invoked_at.time.0, ended: told.completed_at.map(|at| at.time.0), room }
             })
             .collect();
         let warp = Warp::new(scale, &spans);
@@ -154,7 +154,7 @@ impl Plan {
 
 #[cfg(test)]
 mod tests {
-    use worker_api::hearing::Row;
+    use worker_api::history::HistoryRow;
 
     use super::super::order::tests::{hearing, told};
     use super::*;
@@ -162,13 +162,13 @@ mod tests {
     #[test]
     fn a_client_that_does_two_things_at_once_has_two_lanes() {
         let operations = vec![
-            told(0, 0, Some(10), Outcome::Done),
-            told(0, 5, Some(30), Outcome::Done),
-            told(0, 10, Some(20), Outcome::Done),
-            told(1, 12, Some(14), Outcome::Done),
+            told(0, 0, Some(10), Outcome::Ok),
+            told(0, 5, Some(30), Outcome::Ok),
+            told(0, 10, Some(20), Outcome::Ok),
+            told(1, 12, Some(14), Outcome::Ok),
         ];
-        let rows = vec![Row::default(), Row::default(), Row::default()];
-        let plan = Plan::new(&Hearing { rows, operations, ..Hearing::default() }, Scale::Story);
+        let rows = vec![HistoryRow::default(), HistoryRow::default(), HistoryRow::default()];
+        let plan = Plan::new(&HistoryView { rows, operations, ..HistoryView::default() }, Scale::Story);
         assert_eq!(plan.lanes, [vec![0, 2], vec![1], vec![3], vec![]]);
         assert_eq!(plan.rows, [0, 2, 3, 4]);
         assert_eq!((plan.row_of(1), plan.row_of(2), plan.row_of(3)), (0, 1, 2));
@@ -186,8 +186,11 @@ mod tests {
 
     #[test]
     fn what_is_in_sight_is_found_and_nothing_else() {
-        let operations = (0..10_000).map(|n| told(0, n * 10, Some(n * 10 + 6), Outcome::Done)).collect();
-        let plan = Plan::new(&Hearing { rows: vec![Row::default()], operations, ..Hearing::default() }, Scale::Story);
+        let operations = (0..10_000).map(|n| told(0, n * 10, Some(n * 10 + 6), Outcome::Ok)).collect();
+        let plan = Plan::new(
+            &HistoryView { rows: vec![HistoryRow::default()], operations, ..HistoryView::default() },
+            Scale::Story,
+        );
         let place = plan.places[5_000];
         let seen = plan.within(0, place.from, place.from + 500.0);
         assert!(seen.contains(&5_000) && seen.len() < 12, "{}", seen.len());

@@ -4,7 +4,7 @@ use std::ops::Deref;
 
 use worker_api::FaultBar;
 use worker_api::frame::{Outcome, Position};
-use worker_api::hearing::{Hearing, Told};
+use worker_api::history::{HistoryView, OperationView};
 
 use super::order::{Choice, Found};
 use super::plan::Plan;
@@ -41,7 +41,7 @@ impl Look {
 }
 
 pub struct Setting<'a> {
-    pub hearing: &'a Hearing,
+    pub hearing: &'a HistoryView,
     pub plan: &'a Plan,
     pub choice: &'a Choice,
     pub look: Look,
@@ -94,8 +94,7 @@ impl<'a> Sight<'a> {
         let most = (of.plan.length() * zoom - room).max(0.0);
         let followed = || of.now.map_or(0.0, |now| of.plan.warp.at(now.time.0) * zoom - room * PLAYHEAD);
         let left = of.look.left.unwrap_or_else(followed).clamp(0.0, most);
-        let broken =
-            of.hearing.judgement.as_ref().and_then(|judgement| judgement.broken).map(|broken| broken.operation);
+        let broken = of.hearing.check.as_ref().and_then(|judgement| judgement.failure).map(|broken| broken.operation);
         let impossible = match Found::of(of.hearing, of.now) {
             Found::Broken(operation) => Some(operation),
             Found::HoldsUntil(_) if !of.hides => broken,
@@ -177,19 +176,19 @@ impl<'a> Sight<'a> {
         self.hides && self.is_ahead(&self.hearing.operations[operation as usize])
     }
 
-    pub fn is_ahead(&self, told: &Told) -> bool {
-        self.now.is_some_and(|now| told.called > now)
+    pub fn is_ahead(&self, told: &OperationView) -> bool {
+        self.now.is_some_and(|now| told.invoked_at > now)
     }
 
     /// It is open at the instant that is shown, and how it ends lies ahead.
-    pub fn ends_ahead(&self, told: &Told) -> bool {
-        self.now.is_some_and(|now| told.called <= now && told.ended.is_some_and(|ended| ended > now))
+    pub fn ends_ahead(&self, told: &OperationView) -> bool {
+        self.now.is_some_and(|now| told.invoked_at <= now && told.completed_at.is_some_and(|ended| ended > now))
     }
 }
 
 /// It may still take effect.
-pub fn is_open(told: &Told) -> bool {
-    matches!(told.outcome, Outcome::Pending | Outcome::Unknown)
+pub fn is_open(told: &OperationView) -> bool {
+    matches!(told.outcome, Outcome::Pending | Outcome::Indeterminate)
 }
 
 /// Faults in rows, none over another as far as the rows go.
@@ -209,7 +208,7 @@ fn stacked<'a>(faults: impl Iterator<Item = &'a FaultBar>) -> Vec<(&'a FaultBar,
 #[cfg(test)]
 mod tests {
     use describe::Time;
-    use worker_api::hearing::Row;
+    use worker_api::history::HistoryRow;
 
     use super::super::order::tests::{hearing, told};
     use super::*;
@@ -217,18 +216,18 @@ mod tests {
 
     fn bar(from: u64, to: Option<u64>) -> FaultBar {
         FaultBar {
-            says: "".into(),
-            words: "cut".to_owned(),
+            description: "".into(),
+            label: "cut".to_owned(),
             line: "cut".to_owned(),
             entry: 0,
             from: Time(from),
             to: to.map(Time),
             ended_by: None,
-            remedy: String::new(),
+            heal_command: String::new(),
         }
     }
 
-    fn with<T>(hearing: &Hearing, look: Look, hides: bool, now: u64, see: impl FnOnce(&Sight<'_>) -> T) -> T {
+    fn with<T>(hearing: &HistoryView, look: Look, hides: bool, now: u64, see: impl FnOnce(&Sight<'_>) -> T) -> T {
         let (plan, choice) = (Plan::new(hearing, Scale::Story), Choice::new(hearing));
         let faults = [bar(3, Some(9)), bar(30, None)];
         let now = Some(Position::at(Time(now)));
@@ -284,9 +283,9 @@ mod tests {
 
     #[test]
     fn what_is_gone_to_is_in_sight() {
-        let operations = (0..400).map(|n| told(n % 20, u64::from(n) * 10, Some(u64::from(n) * 10 + 6), Outcome::Done));
-        let rows = vec![Row::default(); 20];
-        let many = Hearing { rows, operations: operations.collect(), ..Hearing::default() };
+        let operations = (0..400).map(|n| told(n % 20, u64::from(n) * 10, Some(u64::from(n) * 10 + 6), Outcome::Ok));
+        let rows = vec![HistoryRow::default(); 20];
+        let many = HistoryView { rows, operations: operations.collect(), ..HistoryView::default() };
         with(&many, Look::FRESH, false, 0, |sight| {
             let look = sight.look_at(319);
             with(&many, look, false, 0, |sight| {

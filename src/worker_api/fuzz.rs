@@ -1,0 +1,38 @@
+//! Fuzzing requests and results.
+
+use std::ops::Range;
+
+use serde::{Deserialize, Serialize};
+use text::Text;
+
+use crate::fuzz_stats::FuzzStats;
+
+/// The configuration to fuzz. Options that are not listed are sampled for each seed.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FuzzTarget {
+    pub system: String,
+    pub options: Vec<(String, String)>,
+    pub bugs: Vec<String>,
+}
+
+/// The result of running a batch of seeds. `seeds` is the range that was actually run.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BatchResult {
+    pub seeds: Range<u64>,
+    pub stats: FuzzStats,
+    /// Whether the last seed of the range violates a property.
+    pub has_violation: bool,
+}
+
+/// A violation, with the smallest run found so far that reproduces it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Counterexample {
+    pub seed: u64,
+    /// The property's name. `description` states the property, and `message` says how it was violated.
+    pub property: String,
+    pub description: Text,
+    pub message: Text,
+    /// A playable script whose playhead is shortly before the violation.
+    pub script: String,
+    pub command_count: u32,
+}
