@@ -3,9 +3,9 @@
 
 use std::collections::VecDeque;
 
-use engine::play::Played;
+use engine::play::Playback;
 use engine::script::Script;
-use engine::system::Keep;
+use engine::system::RecordOptions;
 use raft::prelude::{ConfState, Message};
 use raft::storage::MemStorage;
 use raft::{Config, RawNode};
@@ -28,8 +28,8 @@ pub fn compare() {
 fn simulate() {
     let script = format!("system raft\nuntil committed\nworkload c1 writes every 1ms\nuntil committed x{PROPOSALS}\n");
     let script = Script::parse(&script).expect("a script");
-    let played = catalogue::play(&script, Keep::default()).expect("a system");
-    assert!(Played::ok(&played), "all is committed, and no invariant violated");
+    let played = catalogue::play(&script, RecordOptions::default()).expect("a system");
+    assert!(Playback::ok(&played), "all is committed, and no invariant violated");
 }
 
 struct Cluster {

@@ -1,9 +1,9 @@
 //! A whole protocol under load, how long a crashed leader is missed, and how many states a search visits.
 
-use engine::explore::Limits;
-use engine::play::Played;
+use engine::model_check::Limits;
+use engine::play::Playback;
 use engine::script::Script;
-use engine::system::{self, Keep, Settings};
+use engine::system::{self, RecordOptions, Settings};
 use sim::Span;
 use sim::random::{below, fold};
 
@@ -19,9 +19,9 @@ pub(super) fn figures(clock: Clock<'_>) -> Vec<Figure> {
     figures
 }
 
-fn played(system: &str, lines: &str, seed: u64) -> Option<Played> {
+fn played(system: &str, lines: &str, seed: u64) -> Option<Playback> {
     let script = Script::parse(&format!("system {system}\nseed {seed}\n{lines}")).ok()?;
-    catalogue::play(&script, Keep::default()).ok().filter(Played::ok)
+    catalogue::play(&script, RecordOptions::default()).ok().filter(Playback::ok)
 }
 
 /// Two clients who write every two milliseconds.
@@ -43,13 +43,13 @@ fn load(clock: Clock<'_>) -> Vec<Figure> {
     ];
     let mut figures = Vec::new();
     for (system, lines, [events_name, time_name]) in systems {
-        let Some(Played { mut engine, .. }) = played(system, &format!("option jitter on\n{lines}"), 1) else {
+        let Some(Playback { mut engine, .. }) = played(system, &format!("option jitter on\n{lines}"), 1) else {
             continue;
         };
-        let (end, events, began) = (engine.position().time + SPAN, engine.events(), clock());
-        while engine.next().is_some_and(|next| next <= end) && engine.step() {}
+        let (end, events, began) = (engine.position().time + SPAN, engine.event_count(), clock());
+        while engine.next_event_time().is_some_and(|next| next <= end) && engine.step() {}
         let took = (clock() - began).max(1);
-        let events = engine.events() - events;
+        let events = engine.event_count() - events;
         figures.push(Figure { name: events_name, value: events * 1_000_000 / took, unit: Unit::PerSecond });
         figures.push(Figure { name: time_name, value: SPAN.0 / took, unit: Unit::Times });
     }
@@ -108,8 +108,9 @@ fn searches(clock: Clock<'_>) -> Vec<Figure> {
     let counted = Limits { projection: Some("twophase"), ..Limits::default() };
     let led = Limits { timers: 3, ..Limits::default() };
     // The catalogue has no model checkers in wasm, so these two are instantiated here.
-    let two_phase_commit: &'static dyn system::Search = const { &system::Entry::<catalogue::TwoPhaseCommit>::new() };
-    let zab: &'static dyn system::Search = const { &system::Entry::<catalogue::Zab>::new() };
+    let two_phase_commit: &'static dyn system::ModelCheck =
+        const { &system::SystemAdapter::<catalogue::TwoPhaseCommit>::new() };
+    let zab: &'static dyn system::ModelCheck = const { &system::SystemAdapter::<catalogue::Zab>::new() };
     let searched = [
         ("model checking 2PC: states", two_phase_commit, &[("participants", "4")][..], counted),
         (
@@ -120,9 +121,9 @@ fn searches(clock: Clock<'_>) -> Vec<Figure> {
         ),
     ];
     let figures = searched.into_iter().filter_map(|(name, system, options, limits)| {
-        let settings = system::searching(system, options).ok()?;
+        let settings = system::model_check_settings(system, options).ok()?;
         let began = clock();
-        let report = system.explore(&settings, &limits, 1, &mut |_| {});
+        let report = system.model_check(&settings, &limits, 1, &mut |_| {});
         let took = (clock() - began).max(1);
         Some(Figure { name, value: report.states * 1_000_000 / took, unit: Unit::PerSecond })
     });

@@ -1,8 +1,8 @@
 //! How many runs a hunt gets through, and what a long run of the largest protocol takes with all claims judged.
 
 use catalogue::SYSTEMS;
-use engine::command::{Command, Pick};
-use engine::system::{Keep, Settings, System};
+use engine::command::{Command, NodeSelector};
+use engine::system::{RecordOptions, Settings, System};
 use lab::hunt::Hunt;
 use sim::{Span, Time};
 
@@ -32,15 +32,15 @@ fn long(clock: Clock<'_>) -> Option<Figure> {
     let system = catalogue::find("zab").ok()?;
     let settings = Settings::defaults(system.options());
     let began = clock();
-    let mut engine = system.start(&settings, Keep::default());
+    let mut engine = system.start(&settings, RecordOptions::default());
     for client in ["c1", "c2"] {
-        let node = Pick(client.to_owned());
+        let node = NodeSelector(client.to_owned());
         let every = Span::millis(1_200);
-        engine.act(&Command::Workload { node, kind: "mixed".to_owned(), every, until: None }).ok()?;
+        engine.execute(&Command::Workload { node, kind: "mixed".to_owned(), every, until: None }).ok()?;
     }
     let end = Time::ZERO + Span::seconds(600);
-    while engine.next().is_some_and(|next| next <= end) && engine.step() {}
-    std::hint::black_box(engine.answered());
+    while engine.next_event_time().is_some_and(|next| next <= end) && engine.step() {}
+    std::hint::black_box(engine.ok_count());
     let value = (clock() - began) * 1_000;
     Some(Figure { name: "ten minutes of Zab, 1,000 operations", value, unit: Unit::Nanoseconds })
 }

@@ -4,7 +4,7 @@ use checkers::generator::HistoryGenerator;
 use checkers::history::Phase;
 use checkers::models::{Checker, ModelKind};
 use describe::{Assumptions, ConsistencyModel, Guarantee};
-use engine::testimony::{Testimony, Watch, hear};
+use engine::client_history::{ClientHistory, HistoryMonitor, record_entry};
 
 use super::{Clock, Figure, Unit};
 
@@ -21,16 +21,16 @@ pub fn figures(clock: Clock<'_>) -> Vec<Figure> {
         assumptions: Assumptions::default(),
     };
     let began = clock();
-    let (mut testimony, mut watch) = (Testimony::default(), Watch::default());
+    let (mut testimony, mut watch) = (ClientHistory::default(), HistoryMonitor::default());
     for (entry, at) in entries.iter().zip(0..) {
-        hear(&mut testimony, entry, at);
+        record_entry(&mut testimony, entry, at);
         if entry.phase == Phase::Ok {
-            watch.contradiction(&testimony, &guarantee, checker);
+            watch.check(&testimony, &guarantee, checker);
         }
     }
-    let live = (clock() - began) * 1_000 / testimony.answers();
+    let live = (clock() - began) * 1_000 / testimony.ok_count();
     let began = clock();
-    Watch::default().contradiction(&testimony, &guarantee, checker);
+    HistoryMonitor::default().check(&testimony, &guarantee, checker);
     let once = (clock() - began) * 1_000;
     vec![
         Figure { name: "live check, 2000 operations: per response", value: live, unit: Unit::Nanoseconds },

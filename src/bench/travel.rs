@@ -3,7 +3,7 @@
 use catalogue::SYSTEMS;
 use engine::schedule::Schedule;
 use engine::script::Script;
-use engine::system::Keep;
+use engine::system::RecordOptions;
 use lab::timeline::Timeline;
 use sim::Time;
 use sim::random::{below, fold};
@@ -36,9 +36,11 @@ pub fn long_run(things: u64) -> Timeline {
     let (kind, _) = system.workloads()[0];
     let text = format!("system {}\nworkload c1 {kind} every 2ms\n", system.name());
     let script = Script::parse(&text).unwrap_or_default();
-    let (start, schedule) = match catalogue::play(&script, Keep::default()) {
-        Ok(played) => (system.start(&played.settings, Keep::default()), played.schedule),
-        Err(_) => (system.start(&sim::Settings::defaults(system.options()), Keep::default()), Schedule::default()),
+    let (start, schedule) = match catalogue::play(&script, RecordOptions::default()) {
+        Ok(played) => (system.start(&played.settings, RecordOptions::default()), played.schedule),
+        Err(_) => {
+            (system.start(&sim::Settings::defaults(system.options()), RecordOptions::default()), Schedule::default())
+        }
     };
     let mut timeline = Timeline::new(start, schedule);
     while timeline.things() < things {

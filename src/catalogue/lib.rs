@@ -2,9 +2,9 @@
 //! where they are named together.
 
 use describe::Describe;
-use engine::play::{self, Played};
+use engine::play::{self, Playback};
 use engine::script::Script;
-use engine::system::{self, Entry, Keep, Settings, System, Systems};
+use engine::system::{self, RecordOptions, Settings, System, SystemAdapter, Systems};
 use sim::Protocol;
 use worker_api::Diagnostic;
 
@@ -12,10 +12,10 @@ macro_rules! systems {
     ($($system:path),* $(,)?) => {
         $(pub use $system;)*
 
-        pub static SYSTEMS: Systems = &[$(&Entry::<$system>::new()),*];
+        pub static SYSTEMS: Systems = &[$(&SystemAdapter::<$system>::new()),*];
         // The page has no model checker, so a wasm build need not compile one per system.
         #[cfg(not(target_family = "wasm"))]
-        static SEARCHES: &[&dyn system::Search] = &[$(&Entry::<$system>::new()),*];
+        static SEARCHES: &[&dyn system::ModelCheck] = &[$(&SystemAdapter::<$system>::new()),*];
         static CHINESE: &[(&str, &[&str])] =
             &[$((<$system as Protocol>::NAME, <$system as Describe>::CHINESE)),*];
     };
@@ -61,7 +61,7 @@ pub fn find(name: &str) -> Result<&'static dyn System, Diagnostic> {
 /// # Errors
 /// The nearest name as a hint.
 #[cfg(not(target_family = "wasm"))]
-pub fn searched(name: &str) -> Result<&'static dyn system::Search, Diagnostic> {
+pub fn searched(name: &str) -> Result<&'static dyn system::ModelCheck, Diagnostic> {
     let found = SEARCHES.iter().copied().find(|search| search.name() == name);
     found.ok_or_else(|| worker_api::system_name::unknown_system(name, SEARCHES.iter().map(|search| search.name())))
 }
@@ -81,6 +81,6 @@ pub fn chinese() -> impl Iterator<Item = (&'static str, String)> {
 
 /// # Errors
 /// The first mistake in the script, with its place.
-pub fn play(script: &Script, keep: Keep) -> Result<Played, Diagnostic> {
+pub fn play(script: &Script, keep: RecordOptions) -> Result<Playback, Diagnostic> {
     play::play(SYSTEMS, script, keep)
 }

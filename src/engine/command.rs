@@ -1,7 +1,7 @@
-//! What someone says: one line of script, the same for a click, a typed line and a file.
+//! Commands: the script lines that act on a run. A click, a typed line and a scenario file all produce the same [`Command`].
 //!
-//! Commands name nodes and messages by content, never by an internal number. They are total: what no longer applies
-//! stays in the schedule and says why it had no effect.
+//! Commands select nodes and messages by name, never by an internal id. They are total: a command that no longer applies
+//! after an edit stays in the schedule and reports why it had no effect.
 
 use std::fmt;
 
@@ -9,156 +9,156 @@ use sim::{CrashKind, NodeKind, Span, Time};
 use text::{Text, text};
 use worker_api::closest;
 
-use crate::script::ITEM_WORDS;
-use crate::words::{Line, Word, Wrong, example, unknown};
+use crate::lexer::{Lexer, Word, Wrong, example, unknown_name};
+use crate::script::KEYWORDS;
 
-/// A node by its name (`n2`) or by the role it has when the command is performed (`primary`).
+/// Selects a node by name (`n2`) or by its role at the time the command is executed (`primary`).
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Pick(pub String);
+pub struct NodeSelector(pub String);
 
-/// A message by its link, its short name and which of those it is, the first being 1.
+/// Selects the `nth` message (from 1) with this short name among those in flight on a link.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct MessagePick {
-    pub from: Pick,
-    pub to: Pick,
+pub struct MessageSelector {
+    pub from: NodeSelector,
+    pub to: NodeSelector,
     pub name: String,
     pub nth: u32,
 }
 
-/// A link in one direction (`n1 -> n3`) or both (`n1 n3`).
+/// Selects a link in one direction (`n1 -> n3`) or both (`n1 n3`).
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct LinkPick {
-    pub a: Pick,
-    pub b: Pick,
+pub struct LinkSelector {
+    pub a: NodeSelector,
+    pub b: NodeSelector,
     pub one_way: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Command {
     Crash {
-        node: Pick,
-        how: CrashKind,
+        node: NodeSelector,
+        kind: CrashKind,
     },
     /// Orderly shutdown (SIGTERM).
     Stop {
-        node: Pick,
+        node: NodeSelector,
     },
     Restart {
-        node: Pick,
+        node: NodeSelector,
     },
     /// `flags` is the rest of the line, from `--` on.
     RestartWithFlags {
-        node: Pick,
+        node: NodeSelector,
         flags: String,
     },
     Pause {
-        node: Pick,
+        node: NodeSelector,
     },
     Resume {
-        node: Pick,
+        node: NodeSelector,
     },
     Isolate {
-        node: Pick,
+        node: NodeSelector,
     },
-    /// Mends every link of a node.
+    /// Heals every link of a node.
     Rejoin {
-        node: Pick,
+        node: NodeSelector,
     },
-    Cut(LinkPick),
-    Mend(LinkPick),
-    Partition(Vec<Vec<Pick>>),
-    /// Mends every link between nodes of different sides.
-    Unite(Vec<Vec<Pick>>),
-    /// Mends links and disks, takes away slowness, loss, holds and what is armed; what is down stays down.
-    Heal,
+    Cut(LinkSelector),
+    HealLink(LinkSelector),
+    Partition(Vec<Vec<NodeSelector>>),
+    /// Heals every link between nodes of different sides.
+    HealPartition(Vec<Vec<NodeSelector>>),
+    /// Heals all links and disks, releases holds and clears failpoints. Nodes that are down stay down.
+    HealAll,
     Slow {
-        link: LinkPick,
+        link: LinkSelector,
         by: Span,
     },
     Lose {
-        link: LinkPick,
+        link: LinkSelector,
         percent: u8,
     },
-    Double {
-        link: LinkPick,
+    DuplicateRandomly {
+        link: LinkSelector,
         percent: u8,
     },
-    /// Bytes a second, or as before.
-    Narrow {
-        link: LinkPick,
+    /// Bytes per second; `None` removes the limit.
+    LimitBandwidth {
+        link: LinkSelector,
         bandwidth: Option<u64>,
     },
     Reset {
-        a: Pick,
-        b: Pick,
+        a: NodeSelector,
+        b: NodeSelector,
     },
     /// A firewall silently drops the existing connections.
     Forget {
-        a: Pick,
-        b: Pick,
+        a: NodeSelector,
+        b: NodeSelector,
     },
-    Drop(MessagePick),
-    Duplicate(MessagePick),
-    Hold(Option<LinkPick>),
-    Release(Option<LinkPick>),
-    Deliver(MessagePick),
+    Drop(MessageSelector),
+    Duplicate(MessageSelector),
+    Hold(Option<LinkSelector>),
+    Release(Option<LinkSelector>),
+    Deliver(MessageSelector),
     Fire {
-        node: Pick,
+        node: NodeSelector,
         timer: String,
     },
     Persist {
-        node: Pick,
+        node: NodeSelector,
         file: String,
     },
     StepClock {
-        node: Pick,
+        node: NodeSelector,
         by_micros: i64,
     },
     SkewClock {
-        node: Pick,
+        node: NodeSelector,
         ppm: i32,
     },
     SlowDisk {
-        node: Pick,
+        node: NodeSelector,
         by: Span,
     },
-    /// What it writes from now on is refused.
+    /// Makes the node's disk writes fail, or work again.
     FailDisk {
-        node: Pick,
+        node: NodeSelector,
         fails: bool,
     },
-    /// The disk of a node that is down is lost, or one file of it.
+    /// Erases the disk, or one file, of a node that is down.
     Wipe {
-        node: Pick,
+        node: NodeSelector,
         file: Option<String>,
     },
-    /// Crash or pause a node before it performs an effect: a message's short name, or `write`, `sync`, `answer`. Of those to
-    /// come the first, or the one of this number.
-    Arm {
-        node: Pick,
+    /// Crashes or pauses a node just before its `nth` next effect of one kind. `before` is a message's short name, `write`,
+    /// `sync` or `answer`.
+    SetFailpoint {
+        node: NodeSelector,
         pause: bool,
-        how: CrashKind,
+        kind: CrashKind,
         before: String,
         nth: u32,
     },
-    /// What the protocol itself understands: `c1 put x 1`, `n2 promote`.
+    /// A command that the protocol parses itself: `c1 put x 1`, `n2 promote`.
     Input {
-        node: Pick,
+        node: NodeSelector,
         text: String,
     },
     Workload {
-        node: Pick,
+        node: NodeSelector,
         kind: String,
         every: Span,
         until: Option<Time>,
     },
-    Rest {
-        node: Pick,
+    StopWorkload {
+        node: NodeSelector,
     },
     Say(String),
 }
 
-/// The verbs of a script, for hints and for help.
+/// Each verb with an example, for hints and help.
 pub const VERBS: &[(&str, &str)] = &[
     ("crash", "crash n2 [power|torn]"),
     ("stop", "stop n2"),
@@ -212,123 +212,133 @@ const SYNONYMS: &[(&[&str], &str)] = &[
     ),
 ];
 
-fn unknown_command(line: &Line<'_>, verb: Word<'_>) -> Wrong {
+fn unknown_command(line: &Lexer<'_>, verb: Word<'_>) -> Wrong {
     let lowercase = verb.text.to_ascii_lowercase();
     let synonym = SYNONYMS.iter().find(|(words, _)| words.contains(&lowercase.as_str()));
-    let known = VERBS.iter().map(|(name, _)| *name).chain(ITEM_WORDS.iter().copied());
+    let known = VERBS.iter().map(|(name, _)| *name).chain(KEYWORDS.iter().copied());
     let hint = match (synonym, closest(verb.text, known)) {
         (Some((_, hint)), _) => Text::from(*hint),
         (None, Some(name)) => text!("did you mean `{name}`?"),
         (None, None) => text!("common commands: crash, restart, pause, partition, heal, run, until, expect"),
     };
-    line.wrong(verb, unknown("command", verb.text), hint)
+    line.error_at(verb, unknown_name("command", verb.text), hint)
 }
 
 impl Command {
-    /// Reads one command; `line` stands at its first word.
-    pub fn parse(line: &mut Line<'_>) -> Result<Command, Wrong> {
+    /// Parses one command, which must extend to the end of the line.
+    ///
+    /// # Errors
+    /// The line is not a valid command. The error has a column but no line number.
+    pub fn parse(line: &mut Lexer<'_>) -> Result<Command, Wrong> {
         let verb = line.word("a command")?;
         let arguments = line.clone().rest("").unwrap_or_default();
         // `mend`, `double`, `narrow` and `rest` are spellings of earlier releases.
         let command = match verb.text.to_ascii_lowercase().as_str() {
             "crash" => parse_crash(line)?,
             "pause" => {
-                let node = pick(line)?;
+                let node = parse_node(line)?;
                 match before(line)? {
-                    Some((before, nth)) => Command::Arm { node, pause: true, how: CrashKind::Process, before, nth },
+                    Some((before, nth)) => {
+                        Command::SetFailpoint { node, pause: true, kind: CrashKind::Process, before, nth }
+                    }
                     None => Command::Pause { node },
                 }
             }
-            "stop" => Command::Stop { node: pick(line)? },
+            "stop" => Command::Stop { node: parse_node(line)? },
             "restart" => parse_restart(line)?,
-            "resume" => Command::Resume { node: pick(line)? },
-            "isolate" => Command::Isolate { node: pick(line)? },
-            "rejoin" => Command::Rejoin { node: pick(line)? },
-            "cut" => Command::Cut(link(line)?),
+            "resume" => Command::Resume { node: parse_node(line)? },
+            "isolate" => Command::Isolate { node: parse_node(line)? },
+            "rejoin" => Command::Rejoin { node: parse_node(line)? },
+            "cut" => Command::Cut(parse_link(line)?),
             "partition" => Command::Partition(sides(line)?),
-            "heal" if arguments.is_empty() => Command::Heal,
-            "heal" | "mend" if arguments.contains('|') => Command::Unite(sides(line)?),
-            "heal" | "mend" => Command::Mend(link(line)?),
-            "slow" => Command::Slow { link: link(line)?, by: span(line)? },
-            "lose" => Command::Lose { link: link(line)?, percent: percent(line)? },
-            "double" => Command::Double { link: link(line)?, percent: percent(line)? },
-            "duplicate" if arguments.ends_with('%') => Command::Double { link: link(line)?, percent: percent(line)? },
-            "bandwidth" | "narrow" => Command::Narrow { link: link(line)?, bandwidth: bandwidth(line)? },
-            "reset" => Command::Reset { a: pick(line)?, b: pick(line)? },
-            "forget" => Command::Forget { a: pick(line)?, b: pick(line)? },
+            "heal" if arguments.is_empty() => Command::HealAll,
+            "heal" | "mend" if arguments.contains('|') => Command::HealPartition(sides(line)?),
+            "heal" | "mend" => Command::HealLink(parse_link(line)?),
+            "slow" => Command::Slow { link: parse_link(line)?, by: parse_duration(line)? },
+            "lose" => Command::Lose { link: parse_link(line)?, percent: parse_percent(line)? },
+            "double" => Command::DuplicateRandomly { link: parse_link(line)?, percent: parse_percent(line)? },
+            "duplicate" if arguments.ends_with('%') => {
+                Command::DuplicateRandomly { link: parse_link(line)?, percent: parse_percent(line)? }
+            }
+            "bandwidth" | "narrow" => Command::LimitBandwidth { link: parse_link(line)?, bandwidth: bandwidth(line)? },
+            "reset" => Command::Reset { a: parse_node(line)?, b: parse_node(line)? },
+            "forget" => Command::Forget { a: parse_node(line)?, b: parse_node(line)? },
             "drop" => Command::Drop(message(line)?),
             "duplicate" => Command::Duplicate(message(line)?),
-            "hold" => Command::Hold(optional_link(line)?),
-            "release" => Command::Release(optional_link(line)?),
+            "hold" => Command::Hold(parse_optional_link(line)?),
+            "release" => Command::Release(parse_optional_link(line)?),
             "deliver" => Command::Deliver(message(line)?),
-            "fire" => Command::Fire { node: pick(line)?, timer: line.rest("a timer name")?.to_owned() },
-            "persist" => Command::Persist { node: pick(line)?, file: line.word("a file name")?.text.to_owned() },
+            "fire" => Command::Fire { node: parse_node(line)?, timer: line.rest("a timer name")?.to_owned() },
+            "persist" => Command::Persist { node: parse_node(line)?, file: line.word("a file name")?.text.to_owned() },
             "clock" => parse_clock(line)?,
-            "slow-disk" => Command::SlowDisk { node: pick(line)?, by: span(line)? },
-            "disk-error" => Command::FailDisk { node: pick(line)?, fails: !line.skip("off") },
+            "slow-disk" => Command::SlowDisk { node: parse_node(line)?, by: parse_duration(line)? },
+            "disk-error" => Command::FailDisk { node: parse_node(line)?, fails: !line.skip("off") },
             "wipe" => {
-                let node = pick(line)?;
+                let node = parse_node(line)?;
                 let file = if line.is_at_end() { None } else { Some(line.word("a file name")?.text.to_owned()) };
                 Command::Wipe { node, file }
             }
             "workload" => parse_workload(line)?,
-            "rest" => Command::Rest { node: pick(line)? },
+            "rest" => Command::StopWorkload { node: parse_node(line)? },
             "say" => Command::Say(line.quoted()?),
-            name if Pick::looks_like_node(name) => {
-                Command::Input { node: Pick::new(name), text: line.rest("a command for this node")?.to_owned() }
+            name if NodeSelector::looks_like_node(name) => {
+                Command::Input { node: NodeSelector::new(name), text: line.rest("a command for this node")?.to_owned() }
             }
             _ => return Err(unknown_command(line, verb)),
         };
-        line.end()?;
+        line.expect_end()?;
         Ok(command)
     }
 
     /// The name under which the fuzzer counts this command. It is the verb of the first release, because saved tallies use it.
     pub fn fault_name(&self) -> String {
         match self {
-            Command::Mend(_) | Command::Unite(_) => "mend".to_owned(),
-            Command::Double { .. } => "double".to_owned(),
-            Command::Narrow { .. } => "narrow".to_owned(),
-            Command::Rest { .. } => "rest".to_owned(),
+            Command::HealLink(_) | Command::HealPartition(_) => "mend".to_owned(),
+            Command::DuplicateRandomly { .. } => "double".to_owned(),
+            Command::LimitBandwidth { .. } => "narrow".to_owned(),
+            Command::StopWorkload { .. } => "rest".to_owned(),
             _ => self.to_string().split(' ').next().unwrap_or_default().to_owned(),
         }
     }
 
-    /// One end of its links may be all nodes.
-    pub fn is_about_links(&self) -> bool {
+    /// Whether the command applies to links, so that `all` is a valid selector.
+    pub fn targets_links(&self) -> bool {
         matches!(
             self,
             Command::Cut(_)
-                | Command::Mend(_)
+                | Command::HealLink(_)
                 | Command::Slow { .. }
                 | Command::Lose { .. }
-                | Command::Double { .. }
-                | Command::Narrow { .. }
+                | Command::DuplicateRandomly { .. }
+                | Command::LimitBandwidth { .. }
                 | Command::Forget { .. }
                 | Command::Hold(Some(_))
                 | Command::Release(Some(_))
         )
     }
 
-    /// Changes what nodes and links can do, as against what clients ask.
+    /// Whether the command injects or heals a fault, as opposed to a request, a workload or a caption.
     pub fn is_fault(&self) -> bool {
-        !matches!(self, Command::Input { .. } | Command::Workload { .. } | Command::Rest { .. } | Command::Say(_))
+        !matches!(
+            self,
+            Command::Input { .. } | Command::Workload { .. } | Command::StopWorkload { .. } | Command::Say(_)
+        )
     }
 }
 
 impl Command {
-    /// What would end a fault that this begins.
-    pub fn remedy(&self) -> Option<Command> {
+    /// The command that heals the fault that this one injects, if there is one.
+    pub fn inverse(&self) -> Option<Command> {
         Some(match self {
             Command::Crash { node, .. } | Command::Stop { node } => Command::Restart { node: node.clone() },
             Command::Pause { node } => Command::Resume { node: node.clone() },
             Command::Isolate { node } => Command::Rejoin { node: node.clone() },
-            Command::Cut(link) => Command::Mend(link.clone()),
-            Command::Partition(sides) => Command::Unite(sides.clone()),
-            Command::Narrow { link, .. } => Command::Narrow { link: link.clone(), bandwidth: None },
+            Command::Cut(link) => Command::HealLink(link.clone()),
+            Command::Partition(sides) => Command::HealPartition(sides.clone()),
+            Command::LimitBandwidth { link, .. } => Command::LimitBandwidth { link: link.clone(), bandwidth: None },
             Command::Slow { link, .. } => Command::Slow { link: link.clone(), by: Span::ZERO },
             Command::Lose { link, .. } => Command::Lose { link: link.clone(), percent: 0 },
-            Command::Double { link, .. } => Command::Double { link: link.clone(), percent: 0 },
+            Command::DuplicateRandomly { link, .. } => Command::DuplicateRandomly { link: link.clone(), percent: 0 },
             Command::Hold(link) => Command::Release(link.clone()),
             Command::SlowDisk { node, .. } => Command::SlowDisk { node: node.clone(), by: Span::ZERO },
             Command::SkewClock { node, .. } => Command::SkewClock { node: node.clone(), ppm: 0 },
@@ -339,8 +349,8 @@ impl Command {
 }
 
 impl Command {
-    /// The nodes that it names.
-    pub fn nodes(&mut self) -> Vec<&mut Pick> {
+    /// The node selectors in the command.
+    pub fn selectors_mut(&mut self) -> Vec<&mut NodeSelector> {
         match self {
             Command::Crash { node, .. }
             | Command::Stop { node }
@@ -357,40 +367,40 @@ impl Command {
             | Command::SlowDisk { node, .. }
             | Command::FailDisk { node, .. }
             | Command::Wipe { node, .. }
-            | Command::Arm { node, .. }
+            | Command::SetFailpoint { node, .. }
             | Command::Input { node, .. }
             | Command::Workload { node, .. }
-            | Command::Rest { node } => vec![node],
+            | Command::StopWorkload { node } => vec![node],
             Command::Cut(link)
-            | Command::Mend(link)
+            | Command::HealLink(link)
             | Command::Slow { link, .. }
             | Command::Lose { link, .. }
-            | Command::Double { link, .. }
-            | Command::Narrow { link, .. }
+            | Command::DuplicateRandomly { link, .. }
+            | Command::LimitBandwidth { link, .. }
             | Command::Hold(Some(link))
             | Command::Release(Some(link)) => vec![&mut link.a, &mut link.b],
-            Command::Partition(sides) | Command::Unite(sides) => sides.iter_mut().flatten().collect(),
+            Command::Partition(sides) | Command::HealPartition(sides) => sides.iter_mut().flatten().collect(),
             Command::Reset { a, b } | Command::Forget { a, b } => vec![a, b],
             Command::Drop(message) | Command::Duplicate(message) | Command::Deliver(message) => {
                 vec![&mut message.from, &mut message.to]
             }
-            Command::Hold(None) | Command::Release(None) | Command::Heal | Command::Say(_) => Vec::new(),
+            Command::Hold(None) | Command::Release(None) | Command::HealAll | Command::Say(_) => Vec::new(),
         }
     }
 }
 
-impl Pick {
-    /// Names and roles are written small; people write them as they like.
-    pub fn new(text: &str) -> Pick {
-        Pick(text.to_ascii_lowercase())
+impl NodeSelector {
+    /// Names and roles are case-insensitive, and stored in lower case.
+    pub fn new(text: &str) -> NodeSelector {
+        NodeSelector(text.to_ascii_lowercase())
     }
 
-    /// Each that is not at the link's other end.
+    /// Whether this is the wildcard `all`: every node except the link's other end.
     pub fn is_all(&self) -> bool {
         self.0 == "all"
     }
 
-    /// A letter of a kind and a number: `n1`, `c12`.
+    /// Whether `text` is a node kind's letter followed by a number: `n1`, `c12`.
     pub fn looks_like_node(text: &str) -> bool {
         let mut chars = text.chars();
         let is_letter = |c: char| NodeKind::ALL.iter().any(|kind| kind.letter() == c);
@@ -398,12 +408,12 @@ impl Pick {
     }
 }
 
-fn pick(line: &mut Line<'_>) -> Result<Pick, Wrong> {
+fn parse_node(line: &mut Lexer<'_>) -> Result<NodeSelector, Wrong> {
     let word = line.word("a node, such as n2")?;
     if word.text.chars().all(|c| c.is_ascii_alphanumeric() || c == '_') {
-        Ok(Pick::new(word.text))
+        Ok(NodeSelector::new(word.text))
     } else {
-        Err(line.wrong(
+        Err(line.error_at(
             word,
             text!("invalid node `{word}`", word = word.text),
             "use a node name such as n2, or a role such as leader",
@@ -411,15 +421,15 @@ fn pick(line: &mut Line<'_>) -> Result<Pick, Wrong> {
     }
 }
 
-fn span(line: &mut Line<'_>) -> Result<Span, Wrong> {
+fn parse_duration(line: &mut Lexer<'_>) -> Result<Span, Wrong> {
     line.span("a duration, such as 200ms")
 }
 
-fn percent(line: &mut Line<'_>) -> Result<u8, Wrong> {
+fn parse_percent(line: &mut Lexer<'_>) -> Result<u8, Wrong> {
     let word = line.word("a percentage, such as 30%")?;
     match word.text.trim_end_matches('%').parse::<u8>() {
         Ok(n) if n <= 100 => Ok(n),
-        _ => Err(line.wrong(
+        _ => Err(line.error_at(
             word,
             text!("invalid percentage `{word}`", word = word.text),
             "use an integer from 0% to 100%",
@@ -427,36 +437,36 @@ fn percent(line: &mut Line<'_>) -> Result<u8, Wrong> {
     }
 }
 
-fn link(line: &mut Line<'_>) -> Result<LinkPick, Wrong> {
-    let a = pick(line)?;
+fn parse_link(line: &mut Lexer<'_>) -> Result<LinkSelector, Wrong> {
+    let a = parse_node(line)?;
     let one_way = line.skip("->");
-    let b = pick(line)?;
-    Ok(LinkPick { a, b, one_way })
+    let b = parse_node(line)?;
+    Ok(LinkSelector { a, b, one_way })
 }
 
-fn optional_link(line: &mut Line<'_>) -> Result<Option<LinkPick>, Wrong> {
-    if line.is_at_end() { Ok(None) } else { link(line).map(Some) }
+fn parse_optional_link(line: &mut Lexer<'_>) -> Result<Option<LinkSelector>, Wrong> {
+    if line.is_at_end() { Ok(None) } else { parse_link(line).map(Some) }
 }
 
-fn message(line: &mut Line<'_>) -> Result<MessagePick, Wrong> {
-    let from = pick(line)?;
+fn message(line: &mut Lexer<'_>) -> Result<MessageSelector, Wrong> {
+    let from = parse_node(line)?;
     if !line.skip("->") {
         let word = line.word("`->` and the receiver")?;
-        return Err(line.wrong(word, "expected `->` between sender and receiver", example("drop n1 -> n3 Append")));
+        return Err(line.error_at(word, "expected `->` between sender and receiver", example("drop n1 -> n3 Append")));
     }
-    let to = pick(line)?;
+    let to = parse_node(line)?;
     let name = line.word("a message name")?.text.to_owned();
-    Ok(MessagePick { from, to, name, nth: nth(line)? })
+    Ok(MessageSelector { from, to, name, nth: nth(line)? })
 }
 
-/// `#2` or `x2`, or nothing for the first.
-fn nth(line: &mut Line<'_>) -> Result<u32, Wrong> {
+/// Parses an optional `#2` or `x2`. The default is 1.
+fn nth(line: &mut Lexer<'_>) -> Result<u32, Wrong> {
     match line.peek() {
         Some(word) if word.text.starts_with(['#', 'x']) => {
             let word = line.word("#2")?;
             match word.text[1..].parse::<u32>() {
                 Ok(n) if n > 0 => Ok(n),
-                _ => Err(line.wrong(
+                _ => Err(line.error_at(
                     word,
                     text!("invalid message number `{word}`", word = word.text),
                     "messages are counted from #1",
@@ -467,7 +477,7 @@ fn nth(line: &mut Line<'_>) -> Result<u32, Wrong> {
     }
 }
 
-fn before(line: &mut Line<'_>) -> Result<Option<(String, u32)>, Wrong> {
+fn before(line: &mut Lexer<'_>) -> Result<Option<(String, u32)>, Wrong> {
     if line.skip("before") {
         let name = line.word("a message name, `write`, `sync` or `answer`")?.text.to_owned();
         Ok(Some((name, nth(line)?)))
@@ -476,9 +486,9 @@ fn before(line: &mut Line<'_>) -> Result<Option<(String, u32)>, Wrong> {
     }
 }
 
-fn parse_crash(line: &mut Line<'_>) -> Result<Command, Wrong> {
-    let node = pick(line)?;
-    let how = if line.skip("power") {
+fn parse_crash(line: &mut Lexer<'_>) -> Result<Command, Wrong> {
+    let node = parse_node(line)?;
+    let kind = if line.skip("power") {
         CrashKind::PowerLoss
     } else if line.skip("torn") {
         CrashKind::TornWrite
@@ -486,13 +496,13 @@ fn parse_crash(line: &mut Line<'_>) -> Result<Command, Wrong> {
         CrashKind::Process
     };
     Ok(match before(line)? {
-        Some((before, nth)) => Command::Arm { node, pause: false, how, before, nth },
-        None => Command::Crash { node, how },
+        Some((before, nth)) => Command::SetFailpoint { node, pause: false, kind, before, nth },
+        None => Command::Crash { node, kind },
     })
 }
 
-fn parse_restart(line: &mut Line<'_>) -> Result<Command, Wrong> {
-    let node = pick(line)?;
+fn parse_restart(line: &mut Lexer<'_>) -> Result<Command, Wrong> {
+    let node = parse_node(line)?;
     if !line.peek().is_some_and(|word| word.text.starts_with("--")) {
         return Ok(Command::Restart { node });
     }
@@ -500,40 +510,40 @@ fn parse_restart(line: &mut Line<'_>) -> Result<Command, Wrong> {
     Ok(Command::RestartWithFlags { node, flags: words.join(" ") })
 }
 
-fn bandwidth(line: &mut Line<'_>) -> Result<Option<u64>, Wrong> {
+fn bandwidth(line: &mut Lexer<'_>) -> Result<Option<u64>, Wrong> {
     if line.skip("off") { Ok(None) } else { line.number("a bandwidth in bytes per second", 1, 1 << 40).map(Some) }
 }
 
-/// `n1 n2 | n3`
-fn sides(line: &mut Line<'_>) -> Result<Vec<Vec<Pick>>, Wrong> {
-    let mut sides: Vec<Vec<Pick>> = vec![Vec::new()];
+/// Parses `n1 n2 | n3`.
+fn sides(line: &mut Lexer<'_>) -> Result<Vec<Vec<NodeSelector>>, Wrong> {
+    let mut sides: Vec<Vec<NodeSelector>> = vec![Vec::new()];
     while let Some(word) = line.peek() {
         if line.skip("|") {
             sides.push(Vec::new());
             continue;
         }
-        let node = pick(line)?;
+        let node = parse_node(line)?;
         if sides.iter().flatten().any(|other| *other == node) {
-            return Err(line.wrong(word, text!("{node} is listed twice"), "list each node once"));
+            return Err(line.error_at(word, text!("{node} is listed twice"), "list each node once"));
         }
         if let Some(side) = sides.last_mut() {
             side.push(node);
         }
     }
     if sides.len() < 2 || sides.iter().any(Vec::is_empty) {
-        return Err(line.wrong_at_end("a partition needs at least two sides", example("partition n1 n2 | n3")));
+        return Err(line.error_at_end("a partition needs at least two sides", example("partition n1 n2 | n3")));
     }
     Ok(sides)
 }
 
-fn parse_clock(line: &mut Line<'_>) -> Result<Command, Wrong> {
-    let node = pick(line)?;
+fn parse_clock(line: &mut Lexer<'_>) -> Result<Command, Wrong> {
+    let node = parse_node(line)?;
     if line.skip("rate") {
         let word = line.word("a clock drift, such as -200ppm")?;
         let ppm = word.text.strip_suffix("ppm").and_then(|n| n.parse::<i32>().ok());
         return match ppm {
             Some(ppm) if (-900_000..=9_000_000).contains(&ppm) => Ok(Command::SkewClock { node, ppm }),
-            _ => Err(line.wrong(
+            _ => Err(line.error_at(
                 word,
                 text!("invalid clock drift `{word}`", word = word.text),
                 "use a value from -900000ppm to 9000000ppm",
@@ -546,46 +556,46 @@ fn parse_clock(line: &mut Line<'_>) -> Result<Command, Wrong> {
         Some(("+", rest)) => (1, rest),
         _ => (1, word.text),
     };
-    let span = line.span_in(word, text, "use an offset such as +500ms or -2s")?;
-    Ok(Command::StepClock { node, by_micros: sign * span.0 as i64 })
+    let offset = line.span_in(word, text, "use an offset such as +500ms or -2s")?;
+    Ok(Command::StepClock { node, by_micros: sign * offset.0 as i64 })
 }
 
-fn parse_workload(line: &mut Line<'_>) -> Result<Command, Wrong> {
-    let node = pick(line)?;
+fn parse_workload(line: &mut Lexer<'_>) -> Result<Command, Wrong> {
+    let node = parse_node(line)?;
     if line.skip("off") {
-        return Ok(Command::Rest { node });
+        return Ok(Command::StopWorkload { node });
     }
     let kind = line.word("a workload name, or `off`")?.text.to_owned();
     if !line.skip("every") {
         let word = line.word("`every` and an interval")?;
-        return Err(line.wrong(word, "expected `every` and an interval", example("workload c1 writes every 2s")));
+        return Err(line.error_at(word, "expected `every` and an interval", example("workload c1 writes every 2s")));
     }
     let at = line.peek();
-    let every = span(line)?;
+    let every = parse_duration(line)?;
     if every == Span::ZERO {
-        return Err(line.wrong_maybe(
+        return Err(line.error_at_or_end(
             at,
             "the interval must be greater than zero",
             example("workload c1 writes every 2s"),
         ));
     }
-    let until = if line.skip("until") { Some(Time::ZERO + span(line)?) } else { None };
+    let until = if line.skip("until") { Some(Time::ZERO + parse_duration(line)?) } else { None };
     Ok(Command::Workload { node, kind, every, until })
 }
 
-impl fmt::Display for Pick {
+impl fmt::Display for NodeSelector {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.0)
     }
 }
 
-impl fmt::Display for LinkPick {
+impl fmt::Display for LinkSelector {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}{}{}", self.a, if self.one_way { " -> " } else { " " }, self.b)
     }
 }
 
-impl fmt::Display for MessagePick {
+impl fmt::Display for MessageSelector {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} -> {} {}", self.from, self.to, self.name)?;
         if self.nth > 1 { write!(f, " #{}", self.nth) } else { Ok(()) }
@@ -595,13 +605,13 @@ impl fmt::Display for MessagePick {
 /// Writes the form that [`Command::parse`] reads.
 impl fmt::Display for Command {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let how_word = |how: &CrashKind| match how {
+        let kind_suffix = |kind: &CrashKind| match kind {
             CrashKind::Process => "",
             CrashKind::PowerLoss => " power",
             CrashKind::TornWrite => " torn",
         };
         match self {
-            Command::Crash { node, how } => write!(f, "crash {node}{}", how_word(how)),
+            Command::Crash { node, kind } => write!(f, "crash {node}{}", kind_suffix(kind)),
             Command::Stop { node } => write!(f, "stop {node}"),
             Command::Restart { node } => write!(f, "restart {node}"),
             Command::RestartWithFlags { node, flags } => write!(f, "restart {node} {flags}"),
@@ -610,8 +620,8 @@ impl fmt::Display for Command {
             Command::Isolate { node } => write!(f, "isolate {node}"),
             Command::Rejoin { node } => write!(f, "rejoin {node}"),
             Command::Cut(link) => write!(f, "cut {link}"),
-            Command::Mend(link) => write!(f, "heal {link}"),
-            Command::Partition(sides) | Command::Unite(sides) => {
+            Command::HealLink(link) => write!(f, "heal {link}"),
+            Command::Partition(sides) | Command::HealPartition(sides) => {
                 f.write_str(if matches!(self, Command::Partition(_)) { "partition" } else { "heal" })?;
                 for (i, side) in sides.iter().enumerate() {
                     if i > 0 {
@@ -621,12 +631,12 @@ impl fmt::Display for Command {
                 }
                 Ok(())
             }
-            Command::Heal => f.write_str("heal"),
+            Command::HealAll => f.write_str("heal"),
             Command::Slow { link, by } => write!(f, "slow {link} {by}"),
             Command::Lose { link, percent } => write!(f, "lose {link} {percent}%"),
-            Command::Double { link, percent } => write!(f, "duplicate {link} {percent}%"),
-            Command::Narrow { link, bandwidth: Some(bandwidth) } => write!(f, "bandwidth {link} {bandwidth}"),
-            Command::Narrow { link, bandwidth: None } => write!(f, "bandwidth {link} off"),
+            Command::DuplicateRandomly { link, percent } => write!(f, "duplicate {link} {percent}%"),
+            Command::LimitBandwidth { link, bandwidth: Some(bandwidth) } => write!(f, "bandwidth {link} {bandwidth}"),
+            Command::LimitBandwidth { link, bandwidth: None } => write!(f, "bandwidth {link} off"),
             Command::Reset { a, b } => write!(f, "reset {a} {b}"),
             Command::Forget { a, b } => write!(f, "forget {a} {b}"),
             Command::Drop(message) => write!(f, "drop {message}"),
@@ -647,9 +657,9 @@ impl fmt::Display for Command {
             Command::FailDisk { node, fails } => write!(f, "disk-error {node}{}", if *fails { "" } else { " off" }),
             Command::Wipe { node, file: None } => write!(f, "wipe {node}"),
             Command::Wipe { node, file: Some(file) } => write!(f, "wipe {node} {file}"),
-            Command::Arm { node, pause, how, before, nth } => {
+            Command::SetFailpoint { node, pause, kind, before, nth } => {
                 let verb = if *pause { "pause" } else { "crash" };
-                write!(f, "{verb} {node}{} before {before}", how_word(how))?;
+                write!(f, "{verb} {node}{} before {before}", kind_suffix(kind))?;
                 if *nth > 1 { write!(f, " #{nth}") } else { Ok(()) }
             }
             Command::Input { node, text } => write!(f, "{node} {text}"),
@@ -657,7 +667,7 @@ impl fmt::Display for Command {
                 write!(f, "workload {node} {kind} every {every}")?;
                 until.map_or(Ok(()), |time| write!(f, " until {}", Span(time.0)))
             }
-            Command::Rest { node } => write!(f, "workload {node} off"),
+            Command::StopWorkload { node } => write!(f, "workload {node} off"),
             Command::Say(text) => write!(f, "say \"{text}\""),
         }
     }

@@ -1,148 +1,148 @@
-//! Faults that last, as the timeline's bars: a line that cuts many links is one bar, which ends with the last of its parts.
+//! Turns faults into timeline bars. A command that cuts many links is one bar, which ends when its last link heals.
 
 use sim::ChunkedLog;
 use sim::{Fault, NodeId, Span, Time};
 use text::{Text, text};
 use worker_api::FaultBar;
 
-use crate::deed::deed;
-use crate::telling::labelled;
+use crate::action_text::describe_line;
+use crate::trace_text::labelled;
 
-/// Those that have ended, and those that last.
+/// The finished and the active faults of a run.
 #[derive(Clone, Debug, Default)]
-pub struct Faults {
+pub struct FaultBars {
     pub ended: ChunkedLog<FaultBar>,
-    lasting: Vec<Lasting>,
-    /// Parts of nodes that have failed by themselves.
-    casualties: Vec<Text>,
+    active: Vec<ActiveFault>,
+    /// Components of nodes that have failed on their own.
+    failed_components: Vec<Text>,
 }
 
-/// A line, and the one that would end what it begins.
+/// The script line being executed, and the line that would heal its fault.
 #[derive(Clone, Debug)]
-pub struct Order {
+pub struct ActiveCommand {
     pub line: String,
-    pub remedy: String,
+    pub heal_command: String,
 }
 
-/// A fault that lasts, with the single faults that it still consists of.
+/// A bar with the individual faults in it that are still active.
 #[derive(Clone, Debug)]
-struct Lasting {
+struct ActiveFault {
     bar: FaultBar,
-    /// The sentence of the line that began it.
+    /// The description of the line that injected it.
     sentence: Text,
     parts: Vec<Text>,
-    /// Whom all parts have in common.
-    struck: Vec<String>,
+    /// The nodes that all parts have in common.
+    common_nodes: Vec<String>,
 }
 
-impl Faults {
-    pub fn lasting(&self) -> impl Iterator<Item = &FaultBar> {
-        self.lasting.iter().map(|lasting| &lasting.bar)
+impl FaultBars {
+    pub fn active(&self) -> impl Iterator<Item = &FaultBar> {
+        self.active.iter().map(|active| &active.bar)
     }
 
-    /// A fault was performed, by this order if by any.
-    pub fn performed(&mut self, now: Time, fault: &Fault, name: Name<'_>, order: Option<&Order>) {
+    /// Records a kernel fault, and the command that caused it if there is one.
+    pub fn record_fault(&mut self, now: Time, fault: &Fault, name: NodeNamer<'_>, command: Option<&ActiveCommand>) {
         let Some((part, opens)) = part(fault, name) else { return };
-        self.end(now, &part.words, order.map(|order| order.line.as_str()));
+        self.end(now, &part.text, command.map(|command| command.line.as_str()));
         if opens {
-            let (line, remedy) = order.map_or((None, ""), |order| (Some(order.line.as_str()), &order.remedy));
-            self.begin(now, line, remedy, part);
+            let (line, heal_command) =
+                command.map_or((None, ""), |command| (Some(command.line.as_str()), &command.heal_command));
+            self.begin(now, line, heal_command, part);
         }
     }
 
-    pub fn crashed(&mut self, now: Time, name: &str, order: Option<&Order>) {
-        self.end(now, &paused(name), order.map(|order| order.line.as_str()));
-        self.stopped(now, down(name));
+    pub fn record_crash(&mut self, now: Time, name: &str, command: Option<&ActiveCommand>) {
+        self.end(now, &paused(name), command.map(|command| command.line.as_str()));
+        self.record_stop(now, down(name));
     }
 
-    pub fn paused(&mut self, now: Time, name: &str) {
-        self.stopped(now, paused(name));
+    pub fn record_pause(&mut self, now: Time, name: &str) {
+        self.record_stop(now, paused(name));
     }
 
-    /// A node stopped: by a fault that is known, or because a trap went off.
-    fn stopped(&mut self, now: Time, part: Text) {
-        if !self.lasting.iter().any(|lasting| lasting.parts.contains(&part)) {
-            self.begin(now, None, "", Part::of_nobody(part));
+    /// Opens a bar for a stopped node unless one covers it already. There is none if a failpoint stopped the node.
+    fn record_stop(&mut self, now: Time, part: Text) {
+        if !self.active.iter().any(|active| active.parts.contains(&part)) {
+            self.begin(now, None, "", FaultPart::without_nodes(part));
         }
     }
 
-    /// Which parts of nodes have failed by themselves now, and the line that may have done it; says whether one more has.
-    pub fn suffered(&mut self, now: Time, casualties: Vec<Text>, line: Option<&str>) -> bool {
-        let before = std::mem::replace(&mut self.casualties, casualties);
-        let now_failed = self.casualties.clone();
+    /// Updates the failed components; `line` is the command that may have caused a failure. Returns true if one is new.
+    pub fn update_failed_components(&mut self, now: Time, failed_components: Vec<Text>, line: Option<&str>) -> bool {
+        let before = std::mem::replace(&mut self.failed_components, failed_components);
+        let now_failed = self.failed_components.clone();
         for part in before.iter().filter(|part| !now_failed.contains(part)) {
-            // The line that ends it does something else besides, and is not its remedy.
+            // The line that ends it has another purpose, so it is not recorded as the healing command.
             self.end(now, part, None);
         }
-        let mut is_news = false;
+        let mut has_new_failure = false;
         for part in now_failed.into_iter().filter(|part| !before.contains(part)) {
-            is_news = true;
-            self.begin(now, line, "", Part::of_nobody(part));
+            has_new_failure = true;
+            self.begin(now, line, "", FaultPart::without_nodes(part));
         }
-        is_news
+        has_new_failure
     }
 
-    fn begin(&mut self, now: Time, line: Option<&str>, remedy: &str, part: Part) {
-        let sentence = || line.map_or_else(|| part.words.clone(), deed);
-        let line = line.unwrap_or(&part.words).to_owned();
-        let same = |lasting: &Lasting| lasting.bar.line == line && lasting.bar.from == now;
-        match self.lasting.iter_mut().find(|lasting| same(lasting)) {
-            Some(lasting) => lasting.add(part),
+    fn begin(&mut self, now: Time, line: Option<&str>, heal_command: &str, part: FaultPart) {
+        let sentence = || line.map_or_else(|| part.text.clone(), describe_line);
+        let line = line.unwrap_or(&part.text).to_owned();
+        let same = |active: &ActiveFault| active.bar.line == line && active.bar.from == now;
+        match self.active.iter_mut().find(|active| same(active)) {
+            Some(active) => active.add(part),
             None => {
-                let (remedy, struck) = (remedy.to_owned(), part.nodes.clone());
-                let bar = FaultBar { line, entry: u32::MAX, from: now, heal_command: remedy, ..FaultBar::default() };
-                let mut lasting = Lasting { bar, sentence: sentence(), parts: Vec::new(), struck };
-                lasting.add(part);
-                self.lasting.push(lasting);
+                let (heal_command, common_nodes) = (heal_command.to_owned(), part.nodes.clone());
+                let bar = FaultBar { line, entry: u32::MAX, from: now, heal_command, ..FaultBar::default() };
+                let mut active = ActiveFault { bar, sentence: sentence(), parts: Vec::new(), common_nodes };
+                active.add(part);
+                self.active.push(active);
             }
         }
     }
 
     fn end(&mut self, now: Time, part: &str, line: Option<&str>) {
-        let consists = |lasting: &Lasting| lasting.parts.iter().any(|other| other == part);
-        let Some(index) = self.lasting.iter().position(consists) else { return };
-        self.lasting[index].parts.retain(|other| other != part);
-        if self.lasting[index].parts.is_empty() {
-            let bar = self.lasting.remove(index).bar;
+        let contains_part = |active: &ActiveFault| active.parts.iter().any(|other| other == part);
+        let Some(index) = self.active.iter().position(contains_part) else { return };
+        self.active[index].parts.retain(|other| other != part);
+        if self.active[index].parts.is_empty() {
+            let bar = self.active.remove(index).bar;
             let ended_by = line.map(|line| (line.to_owned(), u32::MAX));
             self.ended.push(FaultBar { to: Some(now), ended_by, ..bar });
         }
     }
 }
 
-impl Lasting {
-    fn add(&mut self, part: Part) {
-        self.parts.push(part.words);
-        // What failed by itself says nothing of whom the line meant.
+impl ActiveFault {
+    fn add(&mut self, part: FaultPart) {
+        self.parts.push(part.text);
+        // A component failure does not tell which node the command targeted.
         if !part.nodes.is_empty() {
-            self.struck.retain(|one| part.nodes.contains(one));
+            self.common_nodes.retain(|one| part.nodes.contains(one));
         }
         let line = &self.bar.line;
-        let is_said = |name: &&String| line.split_whitespace().any(|word| word == *name);
-        let unsaid: Vec<&String> = self.struck.iter().filter(|name| !is_said(name)).collect();
-        // Of both ends of a way either may have been meant.
-        (self.bar.label, self.bar.description) = match unsaid[..] {
-            [who] => (format!("{line}: {who}"), labelled(self.sentence.clone(), who.into())),
+        let is_named = |name: &&String| line.split_whitespace().any(|word| word == *name);
+        let unnamed: Vec<&String> = self.common_nodes.iter().filter(|name| !is_named(name)).collect();
+        // Name the node only if it is unambiguous: either end of a link may have been the target.
+        (self.bar.label, self.bar.description) = match unnamed[..] {
+            [node] => (format!("{line}: {node}"), labelled(self.sentence.clone(), node.into())),
             _ => (line.clone(), self.sentence.clone()),
         };
     }
 }
 
-/// A single fault of those that a bar consists of.
-struct Part {
-    words: Text,
-    /// Whom it is about, if it was meant for somebody.
+/// One of the individual faults of a bar.
+struct FaultPart {
+    text: Text,
+    /// The nodes that it targets; empty for a failure without a target.
     nodes: Vec<String>,
 }
 
-impl Part {
-    fn of_nobody(words: Text) -> Part {
-        Part { words, nodes: Vec::new() }
+impl FaultPart {
+    fn without_nodes(text: Text) -> FaultPart {
+        FaultPart { text, nodes: Vec::new() }
     }
 }
 
-/// What a node is called.
-type Name<'a> = &'a dyn Fn(NodeId) -> String;
+type NodeNamer<'a> = &'a dyn Fn(NodeId) -> String;
 
 fn down(name: &str) -> Text {
     text!("{name} down")
@@ -152,37 +152,37 @@ fn paused(name: &str) -> Text {
     text!("{name} paused")
 }
 
-/// The part of a bar that a fault opens (true) or closes on the timeline.
-fn part(fault: &Fault, name: Name<'_>) -> Option<(Part, bool)> {
-    let at = |node: &NodeId, says: fn(&str) -> Text| {
+/// The part of a bar that a fault opens (true) or closes (false). Returns `None` for an instantaneous fault.
+fn part(fault: &Fault, name: NodeNamer<'_>) -> Option<(FaultPart, bool)> {
+    let on_node = |node: &NodeId, describe: fn(&str) -> Text| {
         let name = name(*node);
-        Part { words: says(&name), nodes: vec![name] }
+        FaultPart { text: describe(&name), nodes: vec![name] }
     };
-    let lane = |what: &str, from: &NodeId, to: &NodeId| {
+    let on_link = |kind: &str, from: &NodeId, to: &NodeId| {
         let (from, to) = (name(*from), name(*to));
-        Part { words: Text::verbatim(format!("{what} {from} -> {to}")), nodes: vec![from, to] }
+        FaultPart { text: Text::verbatim(format!("{kind} {from} -> {to}")), nodes: vec![from, to] }
     };
-    let held = || Part::of_nobody(Text::verbatim("hold"));
+    let held = || FaultPart::without_nodes(Text::verbatim("hold"));
     Some(match fault {
-        Fault::Crash { node, .. } | Fault::Stop { node } => (at(node, down), true),
-        Fault::Restart { node } | Fault::RestartWithFlags { node, .. } => (at(node, down), false),
-        Fault::Pause { node } => (at(node, paused), true),
-        Fault::Resume { node } => (at(node, paused), false),
-        Fault::Cut { from, to } => (lane("cut", from, to), true),
-        Fault::Heal { from, to } => (lane("cut", from, to), false),
-        Fault::Delay { from, to, by } => (lane("slow", from, to), *by > Span::ZERO),
-        Fault::PacketLoss { from, to, percent } => (lane("loss", from, to), *percent > 0),
-        Fault::Duplication { from, to, percent } => (lane("doubling", from, to), *percent > 0),
-        Fault::LimitBandwidth { from, to, bandwidth } => (lane("narrow", from, to), bandwidth.is_some()),
+        Fault::Crash { node, .. } | Fault::Stop { node } => (on_node(node, down), true),
+        Fault::Restart { node } | Fault::RestartWithFlags { node, .. } => (on_node(node, down), false),
+        Fault::Pause { node } => (on_node(node, paused), true),
+        Fault::Resume { node } => (on_node(node, paused), false),
+        Fault::Cut { from, to } => (on_link("cut", from, to), true),
+        Fault::Heal { from, to } => (on_link("cut", from, to), false),
+        Fault::Delay { from, to, by } => (on_link("slow", from, to), *by > Span::ZERO),
+        Fault::PacketLoss { from, to, percent } => (on_link("loss", from, to), *percent > 0),
+        Fault::Duplication { from, to, percent } => (on_link("doubling", from, to), *percent > 0),
+        Fault::LimitBandwidth { from, to, bandwidth } => (on_link("narrow", from, to), bandwidth.is_some()),
         Fault::SlowDisk { node, by } => {
-            (at(node, |name| Text::verbatim(format!("slow-disk {name}"))), *by > Span::ZERO)
+            (on_node(node, |name| Text::verbatim(format!("slow-disk {name}"))), *by > Span::ZERO)
         }
-        Fault::FailDisk { node, fails } => (at(node, |name| Text::verbatim(format!("disk-error {name}"))), *fails),
+        Fault::FailDisk { node, fails } => (on_node(node, |name| Text::verbatim(format!("disk-error {name}"))), *fails),
         Fault::Hold => (held(), true),
         Fault::Release => (held(), false),
-        Fault::HoldLink { from, to } => (lane("held", from, to), true),
-        Fault::ReleaseLink { from, to } => (lane("held", from, to), false),
-        Fault::SkewClock { node, ppm } => (at(node, |name| Text::verbatim(format!("clock {name}"))), *ppm != 0),
+        Fault::HoldLink { from, to } => (on_link("held", from, to), true),
+        Fault::ReleaseLink { from, to } => (on_link("held", from, to), false),
+        Fault::SkewClock { node, ppm } => (on_node(node, |name| Text::verbatim(format!("clock {name}"))), *ppm != 0),
         Fault::StepClock { .. }
         | Fault::Wipe { .. }
         | Fault::Reset { .. }

@@ -1,35 +1,37 @@
-//! The seam between systems and instrument: one object-safe trait directly above the world, so that script, timeline,
-//! session and hunt are compiled once and know no protocol.
+//! Runs any protocol behind one object-safe interface, so that the crates above are compiled once and name no protocol.
 //!
-//! In reading order: `command` is what someone says, `script` the text it stands in, `words` how lines are read; `schedule`
-//! is the only input of a run; `system` is what can be run, `run` what stands behind the seam, `entry` the trace in no
-//! protocol's types, `chronicle` what a run leaves behind, `telling` how that is said, `faults` its bars, `narration` its
-//! sentences, `deed` those of what was done, `outage` what cannot be had, `tenures` its rows and times, `story` its beats and
-//! silences, `testimony` what clients saw, `picture` how it becomes a frame; `play` runs a script to its end, `explore`
-//! searches all orders. `quoting` handles quoted values, and `released` the spellings of earlier releases.
+//! A [`system::System`] starts an [`Engine`], which is one run at one position. A run is determined by its settings and its
+//! [`schedule::Schedule`]; recording and viewing never change it.
+//!
+//! - Input: [`script`] parses scripts into [`command`]s and conditions, using [`lexer`].
+//! - Execution: [`run`] implements [`Engine`] for a protocol, [`play`] plays a script to its end, and [`model_check`]
+//!   searches all orders of events.
+//! - Recording: [`recorder`] observes the [`erased`] trace and builds the timeline, the compact [`trace`], the
+//!   [`client_history`] and the playback [`pacing`].
+//! - Text: [`trace_text`] formats trace entries, and [`action_text`] describes commands.
 
-pub mod chronicle;
+pub mod recorder;
 pub mod command;
-pub mod deed;
-pub mod entry;
-pub mod explore;
+pub mod action_text;
+pub mod erased;
+pub mod model_check;
 mod faults;
 mod narration;
 mod outage;
-mod picture;
+mod frame;
 pub mod play;
 mod quoting;
-mod released;
+mod legacy_spellings;
 pub mod run;
 pub mod schedule;
 pub mod script;
-pub mod story;
+pub mod pacing;
 pub mod system;
-pub mod telling;
-mod tenures;
-pub mod testimony;
+pub mod trace_text;
+mod tracks;
+pub mod client_history;
 pub mod trace;
-pub mod words;
+pub mod lexer;
 
 use checkers::models::Checker;
 use describe::Guarantee;
@@ -40,135 +42,135 @@ use worker_api::frame::{Frame, Position, Violation};
 use worker_api::why::Outage;
 use worker_api::{FaultBar, LeaderBar, Mark, ResourceArrival, Sentence, TrackInterval};
 
-use crate::chronicle::Counts;
+use crate::client_history::ClientHistory;
 use crate::command::Command;
+use crate::pacing::Pacing;
+use crate::recorder::OutcomeCounts;
 use crate::script::Condition;
-use crate::story::Story;
-use crate::testimony::Testimony;
-use crate::trace::Segment;
+use crate::trace::TraceSegment;
 
-/// A run of some system at one instant.
+/// A run of some system at one position.
 pub trait Engine: Send {
     fn position(&self) -> Position;
-    /// How many events have happened so far; commands are not counted.
-    fn events(&self) -> u64;
-    /// When the next event happens by itself, if ever.
-    fn next(&self) -> Option<Time>;
-    /// Performs the next event; false if there is none.
+    /// The number of events so far, not counting commands.
+    fn event_count(&self) -> u64;
+    /// The time of the next event, if there is one.
+    fn next_event_time(&self) -> Option<Time>;
+    /// Executes the next event. Returns false if there is none.
     fn step(&mut self) -> bool;
-    /// Moves the clock where nothing happens.
+    /// Moves the clock forward without executing events. Does nothing if `to` is in the past.
     fn advance(&mut self, to: Time);
-    /// Whether a command names what exists here.
+    /// Checks that a command names only nodes, messages and files that exist.
     ///
     /// # Errors
-    /// What is wrong, and a hint.
-    fn check(&self, command: &Command) -> Result<(), (Text, Text)>;
-    fn check_condition(&self, condition: &Condition) -> Result<(), (Text, Text)>;
+    /// A message and a hint.
+    fn validate_command(&self, command: &Command) -> Result<(), (Text, Text)>;
+    fn validate_condition(&self, condition: &Condition) -> Result<(), (Text, Text)>;
+    /// Executes a command at the current position.
+    ///
     /// # Errors
-    /// Why the command changes nothing now.
-    fn act(&mut self, command: &Command) -> Result<(), NoEffect>;
+    /// The reason why the command has no effect now.
+    fn execute(&mut self, command: &Command) -> Result<(), NoEffect>;
     fn fork(&self) -> Box<dyn Engine>;
     fn fingerprint(&self) -> u64;
     fn frame(&self) -> Frame;
-    /// Whether a condition holds now; milestones are counted from `since`.
-    fn satisfies(&self, condition: &Condition, since: &Reached) -> bool;
-    /// How often each milestone has been reached, to count from.
-    fn reached(&self) -> Reached;
-    /// A condition's present state, for the one who asked in vain.
+    /// Whether a condition holds now. Milestones are counted from the baseline `since`.
+    fn satisfies(&self, condition: &Condition, since: &MilestoneCounts) -> bool;
+    fn milestone_counts(&self) -> MilestoneCounts;
+    /// Describes the current state of a condition that does not hold.
     fn explain(&self, condition: &Condition) -> Text;
-    fn record(&self) -> Record;
-    /// A fingerprint of what each server that is up has for clients.
-    fn copies(&self) -> Vec<u64>;
-    /// How many marks there are so far.
-    fn record_len(&self) -> u64;
-    /// When a message of interest left or came last, or a thread went on.
-    fn last_of_interest(&self) -> Time;
-    /// What cannot be had now, however long somebody waits.
+    fn timeline_data(&self) -> TimelineData;
+    /// A hash of the client-visible data of each running server.
+    fn replica_hashes(&self) -> Vec<u64>;
+    /// The number of timeline marks so far.
+    fn mark_count(&self) -> u64;
+    /// The last time a non-routine message was sent or received, or a thread made a step.
+    fn last_activity(&self) -> Time;
+    /// The current outages, cluster-wide ones first.
     fn outages(&self) -> Vec<Outage>;
-    /// Whether what an outage is about is still missing.
-    fn lacks(&self, outage: &Outage) -> bool;
-    /// The run so far as beats and silences.
-    fn story(&self) -> &Story;
-    /// Nothing of interest flies or is being written, and no client waits.
-    fn is_calm(&self) -> bool;
-    fn flight_time(&self) -> Span;
-    fn claims(&self) -> Vec<Claim>;
-    /// The first claim that was violated, if any.
-    fn violated(&self) -> Option<&'static str>;
-    /// A claim about the clients' history that was violated, judged now: this takes time.
-    fn contradicted(&self) -> Option<(&'static str, Violation)>;
-    /// How many operations have been answered so far.
-    fn answered(&self) -> u64;
-    /// The claims judged in this very state, `Eventually` ones included.
-    fn judge(&self, name: &str) -> Option<Promise>;
-    /// Why a condition that is not so now will never be, where that is certain.
-    fn hopeless(&self, condition: &Condition) -> Option<Text>;
+    /// Whether the thing that `outage` reports as missing is still missing.
+    fn is_outage_active(&self, outage: &Outage) -> bool;
+    fn pacing(&self) -> &Pacing;
+    /// Whether no non-routine message is in flight, no sync is running and no operation is pending.
+    fn is_quiescent(&self) -> bool;
+    fn median_latency(&self) -> Span;
+    fn properties(&self) -> Vec<PropertyReport>;
+    /// The name of the first invariant that was violated. Does not check the client history.
+    fn first_violated(&self) -> Option<&'static str>;
+    /// Checks the client history against the system's guarantee, and returns a violation with the property's name. This can
+    /// be slow.
+    fn check_history(&self) -> Option<(&'static str, Violation)>;
+    /// The number of successful operations so far.
+    fn ok_count(&self) -> u64;
+    /// A property's status in the current state, including liveness properties. Returns `None` for an unknown name.
+    fn property_status(&self, name: &str) -> Option<PropertyStatus>;
+    /// Why a condition that does not hold now never will, if that is certain.
+    fn unreachable_reason(&self, condition: &Condition) -> Option<Text>;
     fn narration(&self, newest: usize) -> Vec<Sentence>;
-    /// Listens from now on; what was heard is taken by [`Engine::heard`].
-    fn listen(&mut self, notes: bool, messages: bool);
-    fn heard(&mut self) -> Vec<(Time, String)>;
-    /// The trace in short, since the last checkpoint.
-    fn segment(&self) -> &Segment;
-    /// A checkpoint is made here: what came before is computed again when it is asked for.
+    /// Starts collecting transcript lines for `take_transcript`, optionally with notes and messages.
+    fn enable_transcript(&mut self, notes: bool, messages: bool);
+    fn take_transcript(&mut self) -> Vec<(Time, String)>;
+    /// The compact trace since the last checkpoint.
+    fn segment(&self) -> &TraceSegment;
+    /// Discards the compact trace at a checkpoint. Earlier entries are recomputed on demand.
     fn begin_segment(&mut self);
-    /// Keeps the whole trace in words from here on; what was kept is taken by [`Engine::take_trace`].
-    fn keep_trace(&mut self);
+    /// Starts collecting the formatted trace for `take_trace`.
+    fn enable_trace(&mut self);
     fn take_trace(&mut self) -> Vec<TraceLine>;
     fn trace(&self) -> &[TraceLine];
-    /// The short names of the messages, by kind.
-    fn messages(&self) -> &'static [&'static str];
-    /// How the operations of the whole run ended.
-    fn completed(&self) -> Counts;
+    /// The short names of messages, indexed by message kind.
+    fn message_names(&self) -> &'static [&'static str];
+    /// The outcomes of all operations so far.
+    fn outcome_counts(&self) -> OutcomeCounts;
     fn trace_hash(&self) -> u64;
     fn node_name(&self, id: sim::NodeId) -> String;
 }
 
-/// A claim, and what has come of it.
+/// A property and its results so far.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Claim {
+pub struct PropertyReport {
     pub name: &'static str,
-    pub says: &'static str,
+    pub description: &'static str,
     pub expectation: Expectation,
-    /// How often its premise held.
-    pub premises: u64,
+    /// How many checks were not vacuous.
+    pub times_exercised: u64,
     pub violation: Option<Violation>,
-    /// It promises nothing any more: since when, and why.
-    pub over: Option<Text>,
+    /// Since when and why the property is no longer checked.
+    pub unchecked_reason: Option<Text>,
 }
 
-/// How a claim stands in one state.
+/// A property's status in one state.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Promise {
-    Kept,
-    Broken(Text),
-    /// It promises nothing any more: since when, and why.
-    Over(Text),
+pub enum PropertyStatus {
+    Holds,
+    Violated(Text),
+    /// Since when and why the property is no longer checked.
+    Unchecked(Text),
 }
 
-/// Milestones and how often they were reached.
+/// How often each milestone has been reached.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Reached(pub Vec<(&'static str, u32)>);
+pub struct MilestoneCounts(pub Vec<(&'static str, u32)>);
 
-impl Reached {
+impl MilestoneCounts {
     pub fn count(&self, name: &str) -> u32 {
         self.0.iter().find(|(known, _)| *known == name).map_or(0, |(_, count)| *count)
     }
 }
 
-/// What the timeline shows of a whole run.
+/// The recorded data of a run for the timeline. Each list of marks, bars or times is limited to its newest items.
 #[derive(Clone, Debug, Default)]
-pub struct Record {
+pub struct TimelineData {
     pub marks: Vec<Mark>,
     pub faults: Vec<FaultBar>,
     pub leaders: Vec<LeaderBar>,
-    pub tenures: Vec<TrackInterval>,
+    pub intervals: Vec<TrackInterval>,
     pub arrivals: Vec<ResourceArrival>,
     pub writes: Vec<Time>,
-    pub story: Story,
-    /// Claims that are broken, by name.
+    pub pacing: Pacing,
+    /// The violated properties, by name.
     pub violations: Vec<(String, Violation)>,
-    /// What clients saw, and what they are promised.
-    pub testimony: Testimony,
+    pub client_history: ClientHistory,
     pub guarantee: Option<Guarantee>,
     /// The checker of the guarantee's model.
     pub checker: Option<Checker>,

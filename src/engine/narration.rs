@@ -1,4 +1,4 @@
-//! What happened, in sentences: what protocols note, what was done, and what a scenario says, in their order.
+//! The narration: protocol notes, executed commands, captions and violations as one sequence of sentences.
 
 use std::collections::VecDeque;
 
@@ -7,31 +7,31 @@ use sim::{NoteArg, Span, Time};
 use text::{Text, text};
 use worker_api::{MarkKind, Sentence, SentenceKind};
 
-use crate::chronicle::StoredMark;
-use crate::deed::deed;
+use crate::action_text::describe_line;
+use crate::recorder::StoredMark;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Note {
     pub at: Time,
     pub template: &'static str,
     pub args: Vec<NoteArg>,
-    /// How many marks came before it.
-    after: u64,
-    /// It follows from the line that is being carried out, whose mark is made when that is done.
-    by_line: bool,
+    /// The number of marks recorded before the note.
+    mark_index: u64,
+    /// Whether the note results from the command being executed. That command's mark is recorded only afterwards.
+    follows_command: bool,
 }
 
 /// The newest notes, oldest first.
 #[derive(Clone, Debug, Default)]
 pub struct Notes(VecDeque<Note>);
 
-const NOTES: usize = 24;
-/// So many of the newest marks are looked through for what was done and said.
-const MARKS: u64 = 64;
+const MAX_NOTES: usize = 24;
+/// The number of newest marks that are searched for commands, captions and violations.
+const MAX_MARKS_SCANNED: u64 = 64;
 
 impl Notes {
-    /// One after the other of what is `routine` is told by the last alone.
-    pub fn put_routine(
+    /// Like `push`, but replaces the previous note if it has the same template.
+    pub fn push_routine(
         &mut self,
         at: Time,
         template: &'static str,
@@ -41,37 +41,36 @@ impl Notes {
         if self.0.back().is_some_and(|last| last.template == template) {
             self.0.pop_back();
         }
-        self.put(at, template, args, marks, false);
+        self.push(at, template, args, marks, false);
     }
 
-    pub fn put(
+    pub fn push(
         &mut self,
         at: Time,
         template: &'static str,
         args: Vec<NoteArg>,
         marks: &ChunkedLog<StoredMark>,
-        by_line: bool,
+        follows_command: bool,
     ) {
-        if self.0.len() == NOTES {
+        if self.0.len() == MAX_NOTES {
             self.0.pop_front();
         }
-        self.0.push_back(Note { at, template, args, after: marks.next_index(), by_line });
+        self.0.push_back(Note { at, template, args, mark_index: marks.next_index(), follows_command });
     }
 
-    /// When there was one last.
-    pub fn newest(&self) -> Option<Time> {
+    pub fn newest_time(&self) -> Option<Time> {
         self.0.back().map(|note| note.at)
     }
 
-    /// The newest sentences; `say` fills a template.
+    /// Returns the newest sentences, oldest first.
     pub fn narration(
         &self,
         marks: &ChunkedLog<StoredMark>,
-        newest: usize,
-        say: &dyn Fn(&'static str, &[NoteArg]) -> Text,
+        max_sentences: usize,
+        fill_template: &dyn Fn(&'static str, &[NoteArg]) -> Text,
     ) -> Vec<Sentence> {
-        let mut all: Vec<((u64, u8), Topic)> = Vec::new();
-        for (place, mark) in marks.iter_from(marks.next_index().saturating_sub(MARKS)) {
+        let mut all: Vec<((u64, u8), SentenceGroup)> = Vec::new();
+        for (index, mark) in marks.iter_from(marks.next_index().saturating_sub(MAX_MARKS_SCANNED)) {
             let StoredMark::Other(mark) = mark else { continue };
             let kind = match mark.kind {
                 MarkKind::Caption => SentenceKind::Caption,
@@ -79,74 +78,78 @@ impl Notes {
                 MarkKind::Violation => SentenceKind::Violation,
                 MarkKind::Milestone => continue,
             };
-            let words = if kind == SentenceKind::Command { deed(&mark.text) } else { mark.text.clone() };
-            all.push(((place, 1), Topic::Marked(Sentence { at: mark.at.time, text: words, kind })));
+            let text = if kind == SentenceKind::Command { describe_line(&mark.text) } else { mark.text.clone() };
+            all.push(((index, 1), SentenceGroup::Mark(Sentence { at: mark.at.time, text, kind })));
         }
         for note in &self.0 {
-            // What follows from a line stands behind it.
-            let mut behind = marks.iter_from(note.after);
-            let line = if note.by_line {
-                behind.find(|(_, mark)| matches!(mark, StoredMark::Other(mark) if mark.kind == MarkKind::Fault))
+            // Place a note that results from a command after that command.
+            let mut later_marks = marks.iter_from(note.mark_index);
+            let line = if note.follows_command {
+                later_marks.find(|(_, mark)| matches!(mark, StoredMark::Other(mark) if mark.kind == MarkKind::Fault))
             } else {
                 None
             };
-            all.push((line.map_or((note.after, 0), |(line, _)| (line, 2)), Topic::Noted(vec![note])));
+            all.push((line.map_or((note.mark_index, 0), |(line, _)| (line, 2)), SentenceGroup::Notes(vec![note])));
         }
-        all.sort_by_key(|(place, _)| *place);
-        let mut told: Vec<Topic> = Vec::new();
+        all.sort_by_key(|(index, _)| *index);
+        let mut groups: Vec<SentenceGroup> = Vec::new();
         for (_, next) in all {
-            match (next, told.last_mut()) {
-                (Topic::Noted(next), Some(Topic::Noted(notes))) if is_alike(notes, next[0]) => notes.extend(next),
-                (next, _) => told.push(next),
+            match (next, groups.last_mut()) {
+                (SentenceGroup::Notes(next), Some(SentenceGroup::Notes(notes))) if can_merge(notes, next[0]) => {
+                    notes.extend(next)
+                }
+                (next, _) => groups.push(next),
             }
         }
-        told.drain(..told.len().saturating_sub(newest));
-        told.into_iter().map(|told| told.sentence(say)).collect()
+        groups.drain(..groups.len().saturating_sub(max_sentences));
+        groups.into_iter().map(|groups| groups.sentence(fill_template)).collect()
     }
 }
 
-/// What becomes one sentence.
-enum Topic<'n> {
-    Marked(Sentence),
-    /// The same of several nodes.
-    Noted(Vec<&'n Note>),
+/// The source of one sentence.
+enum SentenceGroup<'n> {
+    Mark(Sentence),
+    /// Notes that differ in only one node.
+    Notes(Vec<&'n Note>),
 }
 
-impl Topic<'_> {
-    fn sentence(self, say: &dyn Fn(&'static str, &[NoteArg]) -> Text) -> Sentence {
+impl SentenceGroup<'_> {
+    fn sentence(self, fill_template: &dyn Fn(&'static str, &[NoteArg]) -> Text) -> Sentence {
         let notes = match self {
-            Topic::Marked(sentence) => return sentence,
-            Topic::Noted(notes) => notes,
+            SentenceGroup::Mark(sentence) => return sentence,
+            SentenceGroup::Notes(notes) => notes,
         };
         let first = notes[0];
-        let mut words = say(first.template, &first.args);
+        let mut text = fill_template(first.template, &first.args);
         if notes.len() > 1 {
-            let node = |note: &&Note| differing(first, note).map(|place| say("{0}", &note.args[place..=place]));
-            words = text!("{words} (same for {nodes})", nodes = Text::list(notes[1..].iter().filter_map(node)));
+            let node = |note: &&Note| {
+                differing_node_arg(first, note).map(|index| fill_template("{0}", &note.args[index..=index]))
+            };
+            text = text!("{text} (same for {nodes})", nodes = Text::list(notes[1..].iter().filter_map(node)));
         }
-        Sentence { at: first.at, text: words, kind: SentenceKind::Note }
+        Sentence { at: first.at, text, kind: SentenceKind::Note }
     }
 }
 
-/// What comes so soon after the first is told together with it.
-const TOGETHER: Span = Span::millis(20);
+/// Only notes within this time of the first one are merged.
+const MERGE_WINDOW: Span = Span::millis(20);
 
-/// Whether a note says of one more node what these say.
-fn is_alike(notes: &[&Note], note: &Note) -> bool {
-    let place = differing(notes[0], note);
-    place.is_some()
-        && note.at.since(notes[0].at) <= TOGETHER
-        && notes[1..].iter().all(|other| differing(notes[0], other) == place && other.args != note.args)
+/// Whether `note` says the same as `notes` about one more node.
+fn can_merge(notes: &[&Note], note: &Note) -> bool {
+    let index = differing_node_arg(notes[0], note);
+    index.is_some()
+        && note.at.since(notes[0].at) <= MERGE_WINDOW
+        && notes[1..].iter().all(|other| differing_node_arg(notes[0], other) == index && other.args != note.args)
 }
 
-/// The one place at which two notes name different nodes; none if they differ elsewhere too.
-fn differing(one: &Note, other: &Note) -> Option<usize> {
+/// The index of the only argument in which two notes differ, if that argument is a node.
+fn differing_node_arg(one: &Note, other: &Note) -> Option<usize> {
     if one.template != other.template {
         return None;
     }
-    let mut places = one.args.iter().zip(&other.args).enumerate().filter(|(_, (one, other))| one != other);
-    let (place, pair) = places.next()?;
-    (matches!(pair, (NoteArg::Node(_), NoteArg::Node(_))) && places.next().is_none()).then_some(place)
+    let mut differences = one.args.iter().zip(&other.args).enumerate().filter(|(_, (one, other))| one != other);
+    let (index, pair) = differences.next()?;
+    (matches!(pair, (NoteArg::Node(_), NoteArg::Node(_))) && differences.next().is_none()).then_some(index)
 }
 
 #[cfg(test)]
@@ -158,35 +161,36 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_several_nodes_do_is_one_sentence() {
+    fn notes_that_differ_in_one_node_merge_into_one_sentence() {
         let (mut notes, mut marks) = (Notes::default(), ChunkedLog::default());
-        let follows = |at, who: u16, whom: u16| {
-            (Time(at), "{0} follows {1}", vec![NoteArg::Node(NodeId(who)), NoteArg::Node(NodeId(whom))])
+        let follows = |at, follower: u16, leader: u16| {
+            (Time(at), "{0} follows {1}", vec![NoteArg::Node(NodeId(follower)), NoteArg::Node(NodeId(leader))])
         };
-        let mut put = |(at, template, args), marks: &ChunkedLog<StoredMark>| {
-            notes.put(Time::clone(&at), template, args, marks, false)
+        let mut push = |(at, template, args), marks: &ChunkedLog<StoredMark>| {
+            notes.push(Time::clone(&at), template, args, marks, false)
         };
-        put(follows(100, 1, 5), &marks);
-        put(follows(101, 2, 5), &marks);
-        put(follows(102, 2, 5), &marks);
-        put(follows(103, 3, 5), &marks);
-        put(follows(104, 3, 4), &marks);
+        push(follows(100, 1, 5), &marks);
+        push(follows(101, 2, 5), &marks);
+        push(follows(102, 2, 5), &marks);
+        push(follows(103, 3, 5), &marks);
+        push(follows(104, 3, 4), &marks);
         let at = Position::at(Time(105));
         marks.push(StoredMark::Other(Box::new(Mark { at, text: "look".into(), kind: MarkKind::Caption })));
-        put(follows(106, 1, 4), &marks);
-        put(follows(107, 2, 4), &marks);
-        put(follows(108, 3, 4), &marks);
-        put((Time(109), "{0} leads", vec![NoteArg::Node(NodeId(4))]), &marks);
-        put(follows(110 + TOGETHER.0, 5, 4), &marks);
-        let say = |template: &'static str, args: &[NoteArg]| {
-            Text::data(args.iter().enumerate().fold(template.to_owned(), |words, (place, arg)| match arg {
-                NoteArg::Node(id) => words.replace(&format!("{{{place}}}"), &format!("n{}", id.0)),
-                _ => words,
+        push(follows(106, 1, 4), &marks);
+        push(follows(107, 2, 4), &marks);
+        push(follows(108, 3, 4), &marks);
+        push((Time(109), "{0} leads", vec![NoteArg::Node(NodeId(4))]), &marks);
+        push(follows(110 + MERGE_WINDOW.0, 5, 4), &marks);
+        let fill_template = |template: &'static str, args: &[NoteArg]| {
+            Text::data(args.iter().enumerate().fold(template.to_owned(), |text, (index, arg)| match arg {
+                NoteArg::Node(id) => text.replace(&format!("{{{index}}}"), &format!("n{}", id.0)),
+                _ => text,
             }))
         };
-        let told: Vec<Text> = notes.narration(&marks, 9, &say).into_iter().map(|sentence| sentence.text).collect();
+        let groups: Vec<Text> =
+            notes.narration(&marks, 9, &fill_template).into_iter().map(|sentence| sentence.text).collect();
         assert_eq!(
-            told,
+            groups,
             [
                 "n1 follows n5 (same for n2)",
                 "n2 follows n5 (same for n3)",

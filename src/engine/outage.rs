@@ -1,4 +1,4 @@
-//! What cannot be had now. It follows from who is up, who reaches whom and what the system needs, however that came about.
+//! Derives outages from node health, reachability and the system's requirements, regardless of which faults caused them.
 
 use std::collections::BTreeSet;
 
@@ -8,27 +8,28 @@ use sim::{Health, NodeId, World};
 use text::{Text, text};
 use worker_api::why::Outage;
 
-/// Whole systems first, then those that wait for someone who cannot answer.
+/// Returns the unmet requirements first, then the waits for nodes that cannot respond.
 pub fn outages<P: Describe>(world: &World<P>, waits: &[WaitsFor]) -> Vec<Outage> {
-    let net = Net { world };
+    let connectivity = Connectivity { world };
     let needs = P::requirements(world).into_iter().filter(|need| !need.is_met);
-    let mut outages: Vec<Outage> = needs.filter_map(|need| net.outage(&need)).collect();
+    let mut outages: Vec<Outage> = needs.filter_map(|need| connectivity.outage(&need)).collect();
     for wait in waits {
-        let (Some(who), Some(from)) = (wait.waiter.node, wait.from.iter().map(|party| party.node).collect()) else {
+        let (Some(waiter), Some(from)) = (wait.waiter.node, wait.from.iter().map(|party| party.node).collect()) else {
             continue;
         };
         let from: BTreeSet<NodeId> = from;
-        if from.is_empty() || from.contains(&who) || wait.required > 1 {
+        if from.is_empty() || from.contains(&waiter) || wait.required > 1 {
             continue;
         }
-        let outage = net.outage(&Requirement::one_of(wait.description.clone(), from, false).reachable_from(who));
+        let outage =
+            connectivity.outage(&Requirement::one_of(wait.description.clone(), from, false).reachable_from(waiter));
         outages.extend(outage.filter(|new| !outages.contains(new)));
     }
     outages
 }
 
-/// Whether somebody still misses it.
-pub fn lacks<P: Describe>(world: &World<P>, outage: &Outage) -> bool {
+/// Whether the thing that `outage` reports as missing is still missing.
+pub fn is_outage_active<P: Describe>(world: &World<P>, outage: &Outage) -> bool {
     match outage.waiter {
         Some(_) => {
             P::waits(world).iter().any(|wait| wait.waiter.node == outage.waiter && wait.description == outage.missing)
@@ -37,54 +38,54 @@ pub fn lacks<P: Describe>(world: &World<P>, outage: &Outage) -> bool {
     }
 }
 
-struct Net<'w, P: Describe> {
+struct Connectivity<'w, P: Describe> {
     world: &'w World<P>,
 }
 
-impl<P: Describe> Net<'_, P> {
-    /// None where all that is needed is there, and only time is missing.
+impl<P: Describe> Connectivity<'_, P> {
+    /// Returns `None` if enough nodes are up and connected, so that the requirement needs only time.
     fn outage(&self, need: &Requirement) -> Option<Outage> {
         let reason = match need.reachable_from {
-            Some(who) => self.unreached(who, need)?,
-            None => self.apart(need)?,
+            Some(waiter) => self.unreachable_reason(waiter, need)?,
+            None => self.no_quorum_reason(need)?,
         };
-        let what = need.description.clone();
-        let says = match need.reachable_from {
-            Some(who) => text!("{who} is waiting for {what}: {reason}", who = self.name(who)),
-            None => text!("No {what}: {reason}"),
+        let missing = need.description.clone();
+        let description = match need.reachable_from {
+            Some(waiter) => text!("{who} is waiting for {missing}: {reason}", who = self.name(waiter)),
+            None => text!("No {missing}: {reason}"),
         };
-        Some(Outage { missing: what, waiter: need.reachable_from, reason, description: says })
+        Some(Outage { missing, waiter: need.reachable_from, reason, description })
     }
 
-    /// Why somebody reaches too few of those who could help.
-    fn unreached(&self, who: NodeId, need: &Requirement) -> Option<Text> {
-        let reaches = |id| id == who || self.world.network().is_connected(who, id);
+    /// Why `waiter` reaches too few of the required nodes, if it does.
+    fn unreachable_reason(&self, waiter: NodeId, need: &Requirement) -> Option<Text> {
+        let reaches = |id| id == waiter || self.world.network().is_connected(waiter, id);
         let weight = self.weight(need, |id| self.is_up(id) && reaches(id));
-        if weight >= need.threshold || !self.is_up(who) {
+        if weight >= need.threshold || !self.is_up(waiter) {
             return None;
         }
-        let far = need.weights.iter().map(|(id, _)| *id).filter(|id| self.is_up(*id) && !reaches(*id));
-        let far: Vec<NodeId> = far.collect();
-        let cut = (!far.is_empty())
-            .then(|| text!("{who} cannot reach {nodes}", who = self.name(who), nodes = self.names(&far)));
+        let unreachable = need.weights.iter().map(|(id, _)| *id).filter(|id| self.is_up(*id) && !reaches(*id));
+        let unreachable: Vec<NodeId> = unreachable.collect();
+        let cut = (!unreachable.is_empty())
+            .then(|| text!("{who} cannot reach {nodes}", who = self.name(waiter), nodes = self.names(&unreachable)));
         Some(self.with_stopped(cut, need))
     }
 
-    /// Why none of them has enough of the others around it.
-    fn apart(&self, need: &Requirement) -> Option<Text> {
+    /// Why no running node reaches a quorum, if none does.
+    fn no_quorum_reason(&self, need: &Requirement) -> Option<Text> {
         let up: Vec<NodeId> = need.weights.iter().map(|(id, _)| *id).filter(|id| self.is_up(*id)).collect();
-        let near = |a: NodeId, b: NodeId| a == b || self.world.network().is_connected(a, b);
-        let around = |center: NodeId| self.weight(need, |id| up.contains(&id) && near(center, id));
-        if up.iter().any(|id| around(*id) >= need.threshold) {
+        let are_connected = |a: NodeId, b: NodeId| a == b || self.world.network().is_connected(a, b);
+        let reachable_weight = |center: NodeId| self.weight(need, |id| up.contains(&id) && are_connected(center, id));
+        if up.iter().any(|id| reachable_weight(*id) >= need.threshold) {
             return None;
         }
         let nodes = self.names(&up);
-        let talk = if up.is_empty() {
+        let reason = if up.is_empty() {
             None
         } else if self.weight(need, |id| up.contains(&id)) < need.threshold {
             Some(if up.len() == 1 { text!("{nodes} alone is not a quorum") } else { text!("{nodes} are not a quorum") })
         } else {
-            let sides = connected_components(&up, &near);
+            let sides = connected_components(&up, &are_connected);
             if sides.len() == 1 || sides.iter().all(|side| side.len() == 1) {
                 Some(text!("{nodes} would be a quorum but cannot reach each other"))
             } else {
@@ -92,7 +93,7 @@ impl<P: Describe> Net<'_, P> {
                 Some(text!("no side has a quorum ({sides})"))
             }
         };
-        Some(self.with_stopped(talk, need))
+        Some(self.with_stopped(reason, need))
     }
 
     /// Appends the needed nodes that are down or paused to a reason.
@@ -124,7 +125,7 @@ impl<P: Describe> Net<'_, P> {
         self.world.roster().name(id)
     }
 
-    /// `n1, n2 and n3`
+    /// Formats `n1, n2 and n3`.
     fn names(&self, ids: &[NodeId]) -> Text {
         let names: Vec<Text> = ids.iter().map(|id| Text::data(self.name(*id))).collect();
         match names.as_slice() {

@@ -1,4 +1,4 @@
-//! Runs a script from beginning to end: its transcript, its verdict, and the schedule that it comes to.
+//! Plays a script to its end, producing its transcript, its failed expectations and the equivalent timed schedule.
 
 use std::fmt::Write as _;
 
@@ -7,320 +7,330 @@ use text::{Text, text};
 use worker_api::Diagnostic;
 use worker_api::frame::{Position, Violation};
 
-use crate::schedule::{Entry, Schedule};
-use crate::script::{Condition, Item, LastOutcome, Script, alone};
-use crate::system::{self, Keep, System, Systems};
-use crate::words::Wrong;
-use crate::{Claim, Engine, Promise, Reached};
+use crate::lexer::Wrong;
+use crate::schedule::{Schedule, ScheduleEntry};
+use crate::script::{Condition, ExpectedOutcome, Script, Statement, hint_one_command_per_line};
+use crate::system::{self, RecordOptions, System, Systems};
+use crate::{Engine, MilestoneCounts, PropertyReport, PropertyStatus};
 
-/// What a script came to.
-pub struct Played {
+/// The result of playing a script.
+pub struct Playback {
     pub system: &'static dyn System,
     pub settings: Settings,
     pub engine: Box<dyn Engine>,
     pub schedule: Schedule,
     pub end: Position,
     pub transcript: String,
-    /// What was expected and is not so, each with its line.
+    /// Failed expectations with their line numbers. Line 0 marks a violation that no line expected.
     pub failures: Vec<(u32, Text)>,
-    /// What should be so eventually and, as the script expects, is not at its end, though all has healed.
-    pub unfulfilled: Vec<(String, Violation)>,
+    /// Liveness properties that the script expects to be violated at its end, with all faults healed.
+    pub liveness_violations: Vec<(String, Violation)>,
 }
 
-/// Nothing of interest for so long is calm.
-const CALM: Span = Span::seconds(1);
-/// Events that a script may take: one that never ends is stopped and says so.
-pub const MOST_EVENTS: u64 = if cfg!(target_family = "wasm") { 1_500_000 } else { 5_000_000 };
+/// `settle` ends after this long without activity.
+const SETTLE_TIME: Span = Span::seconds(1);
+/// A script fails after this many events, so that playing always terminates.
+pub const MAX_EVENTS: u64 = if cfg!(target_family = "wasm") { 1_500_000 } else { 5_000_000 };
 
-impl Played {
+impl Playback {
+    /// Whether every expectation held and no property was violated unexpectedly.
     pub fn ok(&self) -> bool {
         self.failures.is_empty()
     }
 
-    /// The whole file again: the source, and the transcript that belongs to it.
-    pub fn file(&self, script: &Script) -> String {
+    /// The scenario file: the script's source followed by this transcript.
+    pub fn file_contents(&self, script: &Script) -> String {
         format!("{}---\n{}", script.source, self.transcript)
     }
 }
 
+/// Plays a script with the system and settings that it selects. Failed expectations are reported in the result.
+///
 /// # Errors
-/// The first mistake in the script, with its place.
-pub fn play(systems: Systems, script: &Script, keep: Keep) -> Result<Played, Diagnostic> {
+/// The first invalid line of the script.
+pub fn play(systems: Systems, script: &Script, options: RecordOptions) -> Result<Playback, Diagnostic> {
     let (system, settings) = system::settings(systems, script)?;
-    play_with(script, system, settings, keep)
+    play_with(script, system, settings, options)
 }
 
 /// Like [`play`], with settings that may differ from the script's own.
 ///
 /// # Errors
-/// The first mistake in the script, with its place.
+/// The first invalid line of the script.
 pub fn play_with(
     script: &Script,
     system: &'static dyn System,
     settings: Settings,
-    keep: Keep,
-) -> Result<Played, Diagnostic> {
-    play_within(script, system, settings, keep, MOST_EVENTS)
+    options: RecordOptions,
+) -> Result<Playback, Diagnostic> {
+    play_with_limit(script, system, settings, options, MAX_EVENTS)
 }
 
-/// Like [`play_with`], with so many events at most.
+/// Like [`play_with`], with a custom limit on the number of events.
 ///
 /// # Errors
-/// The first mistake in the script, with its place.
-pub fn play_within(
+/// The first invalid line of the script.
+pub fn play_with_limit(
     script: &Script,
     system: &'static dyn System,
     settings: Settings,
-    keep: Keep,
-    most: u64,
-) -> Result<Played, Diagnostic> {
+    options: RecordOptions,
+    max_events: u64,
+) -> Result<Playback, Diagnostic> {
     system::validate_script(system, &settings, script)?;
     let mut player = Player {
-        most,
-        engine: system.start(&settings, keep),
+        max_events,
+        engine: system.start(&settings, options),
         schedule: Schedule::default(),
         transcript: String::new(),
         failures: Vec::new(),
-        since: Reached::default(),
-        times: false,
+        milestone_baseline: MilestoneCounts::default(),
+        shows_times: false,
         expected_violations: Vec::new(),
-        unfulfilled: Vec::new(),
-        cited: Vec::new(),
-        told: Vec::new(),
+        liveness_violations: Vec::new(),
+        expected_to_hold: Vec::new(),
+        reported: Vec::new(),
     };
-    player.check(script)?;
-    player.engine.listen(false, false);
-    for (line, item) in &script.items {
-        player.can_come(script, *line, item)?;
-        player.carry_out(*line, item);
+    player.validate_script(script)?;
+    player.engine.enable_transcript(false, false);
+    for (line, item) in &script.statements {
+        player.check_reachable(script, *line, item)?;
+        player.execute_item(*line, item);
         if player.is_exhausted() {
-            player.fail(*line, text!("stopped at the limit of {most} events"));
+            player.fail(*line, text!("stopped at the limit of {max_events} events"));
             break;
         }
     }
-    player.close();
+    player.check_final_properties();
     let end = player.engine.position();
-    let mut unfulfilled = player.unfulfilled;
-    unfulfilled.retain(|(_, violation)| violation.at == end);
-    if !unfulfilled.is_empty() && player.engine.record().faults.iter().any(|bar| bar.to.is_none()) {
-        unfulfilled.clear();
+    let mut liveness_violations = player.liveness_violations;
+    liveness_violations.retain(|(_, violation)| violation.at == end);
+    if !liveness_violations.is_empty() && player.engine.timeline_data().faults.iter().any(|bar| bar.to.is_none()) {
+        liveness_violations.clear();
     }
-    Ok(Played {
+    Ok(Playback {
         system,
         settings,
         schedule: player.schedule,
         end,
         transcript: player.transcript,
         failures: player.failures,
-        unfulfilled,
+        liveness_violations,
         engine: player.engine,
     })
 }
 
 struct Player {
-    /// Events that may happen in all.
-    most: u64,
+    max_events: u64,
     engine: Box<dyn Engine>,
     schedule: Schedule,
     transcript: String,
     failures: Vec<(u32, Text)>,
-    /// Milestones reached when the script last stopped waiting.
-    since: Reached,
-    times: bool,
+    /// The milestone counts at the end of the last statement that advanced time.
+    milestone_baseline: MilestoneCounts,
+    shows_times: bool,
     expected_violations: Vec<String>,
-    unfulfilled: Vec<(String, Violation)>,
-    cited: Vec<(u32, String)>,
-    /// Claims of which a failure says already that they are violated.
-    told: Vec<String>,
+    liveness_violations: Vec<(String, Violation)>,
+    expected_to_hold: Vec<(u32, String)>,
+    /// Properties whose violation is already reported as a failure.
+    reported: Vec<String>,
 }
 
 impl Player {
-    fn check(&self, script: &Script) -> Result<(), Diagnostic> {
-        for (line, item) in &script.items {
+    fn validate_script(&self, script: &Script) -> Result<(), Diagnostic> {
+        for (line, item) in &script.statements {
             let checked = match item {
-                Item::Do(command) => self.engine.check(command),
-                Item::Until { condition, .. } | Item::Expect(condition) => self.engine.check_condition(condition),
-                Item::Run(_) | Item::At(_) | Item::Settle { .. } | Item::Show { .. } => Ok(()),
+                Statement::Command(command) => self.engine.validate_command(command),
+                Statement::Until { condition, .. } | Statement::Expect(condition) => {
+                    self.engine.validate_condition(condition)
+                }
+                Statement::Run(_) | Statement::At(_) | Statement::Settle { .. } | Statement::Show { .. } => Ok(()),
             };
             checked.map_err(|(message, hint)| {
-                let raw = text(script, *line);
+                let raw = source_line(script, *line);
                 let column = quoted_column(raw, &message).unwrap_or_else(|| column(script, *line));
-                let wrong = alone(raw, Wrong { column, message, hint });
+                let wrong = hint_one_command_per_line(raw, Wrong { column, message, hint });
                 wrong.at_line(*line)
             })?;
         }
         Ok(())
     }
 
-    /// Nobody can wait for an instant that is over, nor for what can never be.
-    fn can_come(&self, script: &Script, line: u32, item: &Item) -> Result<(), Diagnostic> {
+    /// Rejects waiting for a time in the past, or for a condition that can never hold.
+    fn check_reachable(&self, script: &Script, line: u32, item: &Statement) -> Result<(), Diagnostic> {
         let now = self.engine.position().time;
         let (message, hint) = match item {
-            Item::At(position) if position.time < now => (
+            Statement::At(position) if position.time < now => (
                 text!("{time} is in the past: the run is already at {now} s", time = position.to_script()),
                 "move this line up, or use a later time",
             ),
-            Item::Until { condition, .. } if !self.engine.satisfies(condition, &self.since) => {
-                let Some(why) = self.engine.hopeless(condition) else { return Ok(()) };
-                (text!("this condition can never become true: {why}"), "send a request before this line")
+            Statement::Until { condition, .. } if !self.engine.satisfies(condition, &self.milestone_baseline) => {
+                let Some(reason) = self.engine.unreachable_reason(condition) else { return Ok(()) };
+                (text!("this condition can never become true: {reason}"), "send a request before this line")
             }
             _ => return Ok(()),
         };
         Err(Diagnostic { line, column: column(script, line), message, hint: hint.into() })
     }
 
-    fn carry_out(&mut self, line: u32, item: &Item) {
+    fn execute_item(&mut self, line: u32, item: &Statement) {
         match item {
-            Item::Do(command) => {
+            Statement::Command(command) => {
                 let at = self.engine.position();
-                self.schedule.insert(Entry { at, command: command.clone() });
+                self.schedule.insert(ScheduleEntry { at, command: command.clone() });
                 self.write(at.time, &format!("> {command}"));
-                let outcome = self.engine.act(command);
-                self.drain();
-                if let Err(none) = outcome {
-                    self.write(at.time, &format!("  no effect: {}", none.0));
+                let outcome = self.engine.execute(command);
+                self.drain_transcript();
+                if let Err(no_effect) = outcome {
+                    self.write(at.time, &format!("  no effect: {}", no_effect.0));
                 }
             }
-            Item::Run(span) => {
+            Statement::Run(span) => {
                 let until = self.engine.position().time + *span;
-                self.run(until);
+                self.run_until_time(until);
             }
-            Item::At(position) => self.run_to(*position),
-            Item::Until { condition, within } => self.wait(line, condition, *within),
-            Item::Settle { within } => self.settle(line, *within),
-            Item::Expect(condition) => self.expect(line, condition),
-            Item::Show { notes, messages, times } => {
-                self.times = *times;
-                self.engine.listen(*notes, *messages);
+            Statement::At(position) => self.run_to(*position),
+            Statement::Until { condition, within } => self.run_until_condition(line, condition, *within),
+            Statement::Settle { within } => self.settle(line, *within),
+            Statement::Expect(condition) => self.expect(line, condition),
+            Statement::Show { notes, messages, times: shows_times } => {
+                self.shows_times = *shows_times;
+                self.engine.enable_transcript(*notes, *messages);
             }
         }
     }
 
-    fn write(&mut self, time: Time, words: &str) {
-        if self.times {
+    fn write(&mut self, time: Time, text: &str) {
+        if self.shows_times {
             let _infallible = write!(self.transcript, "{:<12}  ", time.to_string());
         }
-        self.transcript.push_str(words);
+        self.transcript.push_str(text);
         self.transcript.push('\n');
     }
 
-    fn drain(&mut self) {
-        for (time, words) in self.engine.heard() {
-            self.write(time, &words);
+    fn drain_transcript(&mut self) {
+        for (time, text) in self.engine.take_transcript() {
+            self.write(time, &text);
         }
     }
 
-    fn run(&mut self, until: Time) {
-        self.step_while(|engine| engine.next().is_some_and(|next| next <= until));
+    fn run_until_time(&mut self, until: Time) {
+        self.step_while(|engine| engine.next_event_time().is_some_and(|next| next <= until));
         self.engine.advance(until);
-        self.since = self.engine.reached();
+        self.milestone_baseline = self.engine.milestone_counts();
     }
 
     fn run_to(&mut self, position: Position) {
         self.step_while(|engine| {
             let here = engine.position();
-            engine.next().is_some_and(|next| {
+            engine.next_event_time().is_some_and(|next| {
                 let k = if next > here.time { 0 } else { here.seq };
                 Position { time: next, seq: k + 1 } <= position
             })
         });
         self.engine.advance(position.time);
-        self.since = self.engine.reached();
+        self.milestone_baseline = self.engine.milestone_counts();
     }
 
-    /// Steps while something should still happen, and the script may still go on.
-    fn step_while(&mut self, mut goes_on: impl FnMut(&dyn Engine) -> bool) {
-        while !self.is_exhausted() && goes_on(self.engine.as_ref()) && self.engine.step() {}
-        self.drain();
+    /// Executes events while `should_continue` holds and the event limit is not reached.
+    fn step_while(&mut self, mut should_continue: impl FnMut(&dyn Engine) -> bool) {
+        while !self.is_exhausted() && should_continue(self.engine.as_ref()) && self.engine.step() {}
+        self.drain_transcript();
     }
 
     fn is_exhausted(&self) -> bool {
-        self.engine.events() >= self.most
+        self.engine.event_count() >= self.max_events
     }
 
-    fn wait(&mut self, line: u32, condition: &Condition, within: Span) {
+    fn run_until_condition(&mut self, line: u32, condition: &Condition, within: Span) {
         let deadline = self.engine.position().time + within;
-        let since = std::mem::take(&mut self.since);
-        let begun = self.engine.position().time;
+        let milestone_baseline = std::mem::take(&mut self.milestone_baseline);
+        let start = self.engine.position().time;
         self.step_while(|engine| {
-            !engine.satisfies(condition, &since)
-                && engine.next().is_some_and(|next| next <= deadline)
-                && engine.hopeless(condition).is_none()
+            !engine.satisfies(condition, &milestone_baseline)
+                && engine.next_event_time().is_some_and(|next| next <= deadline)
+                && engine.unreachable_reason(condition).is_none()
         });
-        if !self.is_exhausted() && !self.engine.satisfies(condition, &since) {
-            let why = self.engine.explain(condition);
-            let waited = self.engine.hopeless(condition).map_or(within, |_| self.engine.position().time.since(begun));
-            self.fail(line, text!("timed out after {waited}: {why}"));
+        if !self.is_exhausted() && !self.engine.satisfies(condition, &milestone_baseline) {
+            let reason = self.engine.explain(condition);
+            let waited =
+                self.engine.unreachable_reason(condition).map_or(within, |_| self.engine.position().time.since(start));
+            self.fail(line, text!("timed out after {waited}: {reason}"));
         }
-        self.since = self.engine.reached();
+        self.milestone_baseline = self.engine.milestone_counts();
     }
 
     fn settle(&mut self, line: u32, within: Span) {
         let deadline = self.engine.position().time + within;
-        let mut calm_since = self.engine.position().time;
+        let mut quiet_since = self.engine.position().time;
         self.step_while(|engine| {
             let now = engine.position().time;
-            if !engine.is_calm() {
-                calm_since = now;
+            if !engine.is_quiescent() {
+                quiet_since = now;
             }
-            calm_since = calm_since.max(engine.last_of_interest());
-            let is_over = |next: Time| engine.is_calm() && next.since(calm_since) > CALM;
-            engine.next().is_some_and(|next| next <= deadline && !is_over(next))
+            quiet_since = quiet_since.max(engine.last_activity());
+            let has_settled = |next: Time| engine.is_quiescent() && next.since(quiet_since) > SETTLE_TIME;
+            engine.next_event_time().is_some_and(|next| next <= deadline && !has_settled(next))
         });
-        let calm_until = (calm_since + CALM).min(deadline);
-        self.engine.advance(calm_until);
-        // Where nothing is to come, whoever waits does so for ever.
-        let goes_on = self.engine.next().is_some();
-        if !self.is_exhausted() && goes_on && !self.engine.is_calm() {
+        let quiet_until = (quiet_since + SETTLE_TIME).min(deadline);
+        self.engine.advance(quiet_until);
+        // With no event left, pending operations stay pending forever, which counts as settled.
+        let has_next_event = self.engine.next_event_time().is_some();
+        if !self.is_exhausted() && has_next_event && !self.engine.is_quiescent() {
             self.fail(line, text!("the run did not settle within {within}"));
         }
-        self.since = self.engine.reached();
+        self.milestone_baseline = self.engine.milestone_counts();
     }
 
     fn expect(&mut self, line: u32, condition: &Condition) {
-        if let Condition::Claim { name, holds } = condition {
+        if let Condition::Property { name, holds } = condition {
             if *holds {
-                self.cited.push((line, name.clone()));
+                self.expected_to_hold.push((line, name.clone()));
             } else {
                 self.expected_violations.push(name.clone());
             }
         }
         let time = self.engine.position().time;
-        let so = self.engine.satisfies(condition, &Reached::default());
-        let words = condition_words(condition);
-        if so {
-            self.write(time, &format!("expect {words}: ok"));
+        let is_satisfied = self.engine.satisfies(condition, &MilestoneCounts::default());
+        let text = format_condition(condition);
+        if is_satisfied {
+            self.write(time, &format!("expect {text}: ok"));
         } else {
-            if let Condition::Claim { name, holds: true } = condition {
-                self.told.push(name.clone());
+            if let Condition::Property { name, holds: true } = condition {
+                self.reported.push(name.clone());
             }
-            let why = self.engine.explain(condition);
-            self.write(time, &format!("expect {words}: FAILED, {why}"));
-            self.failures.push((line, text!("expected `{words}`: {why}", words = Text::verbatim(words))));
+            let reason = self.engine.explain(condition);
+            self.write(time, &format!("expect {text}: FAILED, {reason}"));
+            self.failures.push((line, text!("expected `{words}`: {reason}", words = Text::verbatim(text))));
         }
-        if let (Condition::Claim { name, holds: false }, true) = (condition, so)
-            && let Some(Promise::Broken(says)) = self.engine.judge(name)
+        if let (Condition::Property { name, holds: false }, true) = (condition, is_satisfied)
+            && let Some(PropertyStatus::Violated(message)) = self.engine.property_status(name)
         {
-            self.write(time, &format!("  {says}"));
-            let eventual = |claim: &Claim| claim.name == name && claim.expectation == Expectation::Eventually;
-            if self.engine.claims().iter().any(eventual) {
-                let violation = Violation { at: self.engine.position(), message: says, nodes: Vec::new() };
-                self.unfulfilled.push((name.clone(), violation));
+            self.write(time, &format!("  {message}"));
+            let is_liveness =
+                |property: &PropertyReport| property.name == name && property.expectation == Expectation::Eventually;
+            if self.engine.properties().iter().any(is_liveness) {
+                let violation = Violation { at: self.engine.position(), message, nodes: Vec::new() };
+                self.liveness_violations.push((name.clone(), violation));
             }
         }
     }
 
-    fn fail(&mut self, line: u32, words: Text) {
+    fn fail(&mut self, line: u32, text: Text) {
         let time = self.engine.position().time;
-        self.write(time, &format!("FAILED: {words}"));
-        self.failures.push((line, words));
+        self.write(time, &format!("FAILED: {text}"));
+        self.failures.push((line, text));
     }
 
-    /// A violation that no line expected, and a claim that was cited and never had anything to judge, are failures.
-    fn close(&mut self) {
-        for Claim { name, expectation, premises, violation, over, .. } in self.engine.claims() {
+    /// Fails for each unexpected violation, and for each property that was expected to hold but never exercised.
+    fn check_final_properties(&mut self) {
+        for PropertyReport { name, expectation, times_exercised, violation, unchecked_reason, .. } in
+            self.engine.properties()
+        {
             let expected = self.expected_violations.iter().any(|other| other == name);
-            if let Some(violation) = violation.filter(|_| !expected && !self.told.iter().any(|told| told == name)) {
+            if let Some(violation) =
+                violation.filter(|_| !expected && !self.reported.iter().any(|reported| reported == name))
+            {
                 self.fail(
                     0,
                     text!(
@@ -331,9 +341,10 @@ impl Player {
                     ),
                 );
             }
-            if premises == 0 && over.is_none() && expectation != Expectation::Eventually {
-                let cited = self.cited.iter().find(|(_, other)| other == name).map(|(line, _)| *line);
-                if let Some(line) = cited {
+            if times_exercised == 0 && unchecked_reason.is_none() && expectation != Expectation::Eventually {
+                let expected_to_hold =
+                    self.expected_to_hold.iter().find(|(_, other)| other == name).map(|(line, _)| *line);
+                if let Some(line) = expected_to_hold {
                     self.fail(line, text!("{name} was never exercised in this run", name = Text::verbatim(name)));
                 }
             }
@@ -341,39 +352,41 @@ impl Player {
     }
 }
 
-fn condition_words(condition: &Condition) -> String {
+fn format_condition(condition: &Condition) -> String {
     match condition {
         Condition::Milestone { name, times: 1 } => name.clone(),
-        Condition::Milestone { name, times } => format!("{name} x{times}"),
-        Condition::Claim { name, holds } => format!("{name} {}", if *holds { "holds" } else { "violated" }),
-        Condition::Over { name } => format!("{name} unchecked"),
-        Condition::Is { node, words, so } => format!("{node} is {}{words}", if *so { "" } else { "not " }),
-        Condition::Has { node, word, upto, so } => {
-            format!("{node} has {}{word} {upto}", if *so { "" } else { "not " })
+        Condition::Milestone { name, times: shows_times } => format!("{name} x{shows_times}"),
+        Condition::Property { name, holds } => format!("{name} {}", if *holds { "holds" } else { "violated" }),
+        Condition::Unchecked { name } => format!("{name} unchecked"),
+        Condition::State { node, label: text, expected: is_satisfied } => {
+            format!("{node} is {}{text}", if *is_satisfied { "" } else { "not " })
         }
-        Condition::Last { client, outcome, answer } => {
+        Condition::Counter { node, name, at_least, expected: is_satisfied } => {
+            format!("{node} has {}{name} {at_least}", if *is_satisfied { "" } else { "not " })
+        }
+        Condition::LastOperation { client, outcome, result } => {
             let outcome = match outcome {
-                LastOutcome::Done => "ok",
-                LastOutcome::Refused => "failed",
-                LastOutcome::Unknown => "indeterminate",
-                LastOutcome::Pending => "pending",
-                LastOutcome::Idle => "idle",
+                ExpectedOutcome::Ok => "ok",
+                ExpectedOutcome::Failed => "failed",
+                ExpectedOutcome::Indeterminate => "indeterminate",
+                ExpectedOutcome::Pending => "pending",
+                ExpectedOutcome::Idle => "idle",
             };
-            answer.as_ref().map_or(format!("{client} {outcome}"), |answer| format!("{client} {outcome} {answer}"))
+            result.as_ref().map_or(format!("{client} {outcome}"), |answer| format!("{client} {outcome} {answer}"))
         }
         Condition::Leader { node } => format!("leader {node}"),
         Condition::NoLeader => "no leader".to_owned(),
-        Condition::Kept(n) => format!("kept {n}"),
-        Condition::Lost(n) => format!("lost {n}"),
+        Condition::KeptWrites(n) => format!("kept {n}"),
+        Condition::LostWrites(n) => format!("lost {n}"),
     }
 }
 
-fn text(script: &Script, line: u32) -> &str {
+fn source_line(script: &Script, line: u32) -> &str {
     script.source.lines().nth(line.saturating_sub(1) as usize).unwrap_or("")
 }
 
 fn column(script: &Script, line: u32) -> u32 {
-    let raw = text(script, line);
+    let raw = source_line(script, line);
     (raw.len() - raw.trim_start().len()) as u32 + 1
 }
 

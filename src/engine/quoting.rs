@@ -40,9 +40,9 @@ pub fn requote(line: String) -> String {
 }
 
 /// Whether two answers are equal apart from quoting and the width of spaces.
-pub fn is_same_answer(one: &str, other: &str) -> bool {
+pub fn is_same_result(one: &str, other: &str) -> bool {
     let (one, other) = (unquote(one), unquote(other));
-    let words = |answer| str::split(answer, [' ', PLACEHOLDER]).filter(|word| !word.is_empty());
+    let words = |result| str::split(result, [' ', PLACEHOLDER]).filter(|word| !word.is_empty());
     words(&one).eq(words(&other))
 }
 

@@ -1,36 +1,36 @@
-//! The only input of a run: what is commanded, and when.
+//! The schedule: the timed commands that, with the settings, determine a run.
 
 use worker_api::frame::Position;
 
 use crate::command::Command;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Entry {
+pub struct ScheduleEntry {
     pub at: Position,
     pub command: Command,
 }
 
-/// Entries by position; those of one position in the order in which they were said.
+/// Entries ordered by position, and within a position by insertion.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Schedule {
-    entries: Vec<Entry>,
+    entries: Vec<ScheduleEntry>,
 }
 
 impl Schedule {
-    /// Adds an entry behind those of the same position; returns its place.
-    pub fn insert(&mut self, entry: Entry) -> u32 {
-        let place = self.entries.partition_point(|other| other.at <= entry.at);
-        self.entries.insert(place, entry);
-        place as u32
+    /// Inserts an entry after all others at the same position, and returns its index.
+    pub fn insert(&mut self, entry: ScheduleEntry) -> u32 {
+        let index = self.entries.partition_point(|other| other.at <= entry.at);
+        self.entries.insert(index, entry);
+        index as u32
     }
 
-    pub fn remove(&mut self, place: u32) -> Option<Entry> {
-        let place = place as usize;
-        (place < self.entries.len()).then(|| self.entries.remove(place))
+    pub fn remove(&mut self, index: u32) -> Option<ScheduleEntry> {
+        let index = index as usize;
+        (index < self.entries.len()).then(|| self.entries.remove(index))
     }
 
-    pub fn get(&self, place: usize) -> Option<&Entry> {
-        self.entries.get(place)
+    pub fn get(&self, index: usize) -> Option<&ScheduleEntry> {
+        self.entries.get(index)
     }
 
     pub fn len(&self) -> usize {
@@ -41,21 +41,20 @@ impl Schedule {
         self.entries.is_empty()
     }
 
-    pub fn iter(&self) -> impl DoubleEndedIterator<Item = &Entry> {
+    pub fn iter(&self) -> impl DoubleEndedIterator<Item = &ScheduleEntry> {
         self.entries.iter()
     }
 
-    pub fn entries(&self) -> &[Entry] {
+    pub fn entries(&self) -> &[ScheduleEntry] {
         &self.entries
     }
 
-    /// What is commanded after all that another schedule commands, if it begins with that.
-    pub fn beyond(&self, other: &Schedule) -> Option<&[Entry]> {
+    /// Returns the entries that follow `other`, if this schedule starts with it.
+    pub fn strip_prefix(&self, other: &Schedule) -> Option<&[ScheduleEntry]> {
         self.entries.strip_prefix(other.entries.as_slice())
     }
 
-    /// Whether anything is commanded after a position.
-    pub fn goes_on_after(&self, at: Position) -> bool {
+    pub fn has_entries_after(&self, at: Position) -> bool {
         self.entries.last().is_some_and(|entry| entry.at > at)
     }
 }

@@ -1,69 +1,70 @@
-//! A script as text: prose, what is run, and what is said; below `---` the transcript.
+//! The script parser. A script has comments, settings and statements, and optionally a transcript below `---`.
 //!
-//! A scenario file, a link and a recorded session are all scripts. Reading stops at the first mistake and gives its place.
+//! Scenario files, links and exported sessions are all scripts. Parsing stops at the first error.
 
 use sim::{Span, Time};
 use text::text;
 use worker_api::frame::Position;
 use worker_api::{Diagnostic, MAX_SCRIPT_BYTES};
 
-use crate::command::{Command, Pick};
-use crate::words::{Line, Word, Wrong, example};
+use crate::command::{Command, NodeSelector};
+use crate::lexer::{Lexer, Word, Wrong, example};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Script {
-    /// The first line of prose.
+    /// The first comment line.
     pub title: String,
-    pub system: Placed,
+    pub system: Token,
     pub seed: Option<u64>,
-    /// Names and values.
-    pub options: Vec<(Placed, Placed)>,
-    pub flaws: Vec<Placed>,
-    pub items: Vec<(u32, Item)>,
-    /// Where a link opens, what was selected then, and what its run had come to.
+    /// As (name, value).
+    pub options: Vec<(Token, Token)>,
+    pub bugs: Vec<Token>,
+    /// As (line number, statement).
+    pub statements: Vec<(u32, Statement)>,
+    /// In a link: the position to open at, the selection, and digests of the run up to that position.
     pub playhead: Option<Position>,
     pub selection: Option<String>,
     pub digest: Vec<u16>,
-    /// Everything above `---`, as it was written.
+    /// Everything above `---`, with normalized line ends.
     pub source: String,
-    /// What stands below.
+    /// Everything below `---`.
     pub transcript: String,
 }
 
-/// A word, and where it stands.
+/// A word and its location in the script.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Placed {
+pub struct Token {
     pub text: String,
     line: u32,
     column: u32,
 }
 
-impl Placed {
-    fn new(word: Word<'_>, line: u32) -> Placed {
-        Placed { text: word.text.to_owned(), line, column: word.column }
+impl Token {
+    fn new(word: Word<'_>, line: u32) -> Token {
+        Token { text: word.text.to_owned(), line, column: word.column }
     }
 
-    /// Names are written small; people write them as they like.
-    fn name(word: Word<'_>, line: u32) -> Placed {
-        Placed { text: word.text.to_ascii_lowercase(), line, column: word.column }
+    /// Names are case-insensitive, and stored in lower case.
+    fn name(word: Word<'_>, line: u32) -> Token {
+        Token { text: word.text.to_ascii_lowercase(), line, column: word.column }
     }
 
-    /// What is wrong is wrong here.
-    pub fn blame(&self, problem: Diagnostic) -> Diagnostic {
-        Diagnostic { line: self.line, column: self.column, ..problem }
+    /// Gives `error` the location of this token.
+    pub fn locate(&self, error: Diagnostic) -> Diagnostic {
+        Diagnostic { line: self.line, column: self.column, ..error }
     }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Item {
-    Do(Command),
+pub enum Statement {
+    Command(Command),
     Run(Span),
     At(Position),
     Until {
         condition: Condition,
         within: Span,
     },
-    /// Runs on until nothing of interest happens for a second.
+    /// Runs until there has been no activity for a second.
     Settle {
         within: Span,
     },
@@ -75,74 +76,76 @@ pub enum Item {
     },
 }
 
-/// Something that is so or not at one instant.
+/// A predicate on the state of a run, for `until` and `expect`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Condition {
-    /// A milestone was reached this many times since the last command that waited.
+    /// A milestone was reached this many times: for `until`, since the last statement that advanced time.
     Milestone {
         name: String,
         times: u32,
     },
-    Claim {
+    Property {
         name: String,
         holds: bool,
     },
-    /// A claim promises nothing any more.
-    Over {
+    /// A property is no longer checked.
+    Unchecked {
         name: String,
     },
-    /// A node's label has these words in it.
-    Is {
-        node: Pick,
-        words: String,
-        so: bool,
+    /// Whether a node's label contains these words equals `expected`.
+    State {
+        node: NodeSelector,
+        label: String,
+        expected: bool,
     },
-    /// A node has dealt with a log up to this entry at least.
-    Has {
-        node: Pick,
-        word: String,
-        upto: u64,
-        so: bool,
+    /// Whether a node's log counter has reached `at_least` equals `expected`.
+    Counter {
+        node: NodeSelector,
+        name: String,
+        at_least: u64,
+        expected: bool,
     },
-    /// The client's last operation.
-    Last {
-        client: Pick,
-        outcome: LastOutcome,
-        answer: Option<String>,
+    /// The outcome, and optionally the result, of the client's latest operation.
+    LastOperation {
+        client: NodeSelector,
+        outcome: ExpectedOutcome,
+        result: Option<String>,
     },
     Leader {
-        node: Pick,
+        node: NodeSelector,
     },
     NoLeader,
-    Kept(u32),
-    Lost(u32),
+    KeptWrites(u32),
+    LostWrites(u32),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum LastOutcome {
-    Done,
-    Refused,
-    Unknown,
+pub enum ExpectedOutcome {
+    Ok,
+    Failed,
+    Indeterminate,
     Pending,
-    /// It has ended, in whatever way.
+    /// No operation is pending.
     Idle,
 }
 
-/// How long `until` and `settle` wait unless told.
-const PATIENCE: Span = Span::seconds(60);
+/// The timeout of `until` and `settle` without `within`.
+const DEFAULT_TIMEOUT: Span = Span::seconds(60);
 
-/// What a script says beside commands.
-pub const ITEM_WORDS: &[&str] = &[
+/// The first words of all lines that are not commands.
+pub const KEYWORDS: &[&str] = &[
     "system", "seed", "option", "flaw", "run", "at", "until", "settle", "expect", "show", "playhead", "select",
     "digest",
 ];
 
-/// How many short digests a link carries: each costs its reader a seek.
-pub const DIGESTS: usize = 16;
+/// The number of digests in a link. Verifying each one costs a seek.
+pub const MAX_DIGESTS: usize = 16;
 
 impl Script {
+    /// Parses a script. Names are not checked against a system yet.
+    ///
     /// # Errors
-    /// The first mistake, with line, column and a hint.
+    /// The first syntax error, with line, column and a hint.
     pub fn parse(text: &str) -> Result<Script, Diagnostic> {
         if text.len() > MAX_SCRIPT_BYTES {
             return Err(Diagnostic {
@@ -173,7 +176,9 @@ impl Script {
                     script.title = prose.trim().to_owned();
                 }
             } else if !trimmed.is_empty() {
-                script.read(raw, number).map_err(|wrong| alone(raw, wrong).at_line(number))?;
+                script
+                    .parse_line(raw, number)
+                    .map_err(|error| hint_one_command_per_line(raw, error).at_line(number))?;
             }
         }
         if script.system.text.is_empty() {
@@ -187,92 +192,101 @@ impl Script {
         Ok(script)
     }
 
-    fn read(&mut self, raw: &str, number: u32) -> Result<(), Wrong> {
-        let mut line = Line::new(raw);
+    fn parse_line(&mut self, raw: &str, number: u32) -> Result<(), Wrong> {
+        let mut line = Lexer::new(raw);
         let first = line.clone().word("a command")?;
         let verb =
             if first.text.eq_ignore_ascii_case("bug") { "flaw".to_owned() } else { first.text.to_ascii_lowercase() };
-        if !ITEM_WORDS.contains(&verb.as_str()) {
+        if !KEYWORDS.contains(&verb.as_str()) {
             let command = Command::parse(&mut line)?;
-            self.items.push((number, Item::Do(command)));
+            self.statements.push((number, Statement::Command(command)));
             return Ok(());
         }
         line.word("")?;
         match verb.as_str() {
-            "system" => self.system = Placed::name(line.word("a system name")?, number),
+            "system" => self.system = Token::name(line.word("a system name")?, number),
             "seed" => self.seed = Some(line.number("a seed", 0, u64::MAX)?),
             "option" => {
                 let name = line.word("an option name")?;
                 let value = line.word("a value")?;
-                self.options.push((Placed::name(name, number), Placed::new(value, number)));
+                self.options.push((Token::name(name, number), Token::new(value, number)));
             }
             "flaw" => {
-                self.flaws.push(Placed::name(line.word("the name of a seeded bug")?, number));
+                self.bugs.push(Token::name(line.word("the name of a seeded bug")?, number));
                 line.skip("on");
             }
-            "playhead" => self.playhead = Some(position(&mut line)?),
+            "playhead" => self.playhead = Some(parse_position(&mut line)?),
             "select" => self.selection = Some(line.rest("a selection")?.to_owned()),
             "digest" => {
                 while !line.is_at_end() {
                     let word = line.word("")?;
-                    if self.digest.len() == DIGESTS {
+                    if self.digest.len() == MAX_DIGESTS {
                         let hint = "copy the whole link again";
-                        return Err(line.wrong(word, text!("a link has at most {max} digests", max = DIGESTS), hint));
+                        return Err(line.error_at(
+                            word,
+                            text!("a link has at most {max} digests", max = MAX_DIGESTS),
+                            hint,
+                        ));
                     }
                     let digest = u16::from_str_radix(word.text, 16);
                     self.digest.push(
-                        digest
-                            .map_err(|_| line.wrong(word, "invalid digest", "a digest is four hexadecimal digits"))?,
+                        digest.map_err(|_| {
+                            line.error_at(word, "invalid digest", "a digest is four hexadecimal digits")
+                        })?,
                     );
                 }
             }
-            "run" => self.items.push((number, Item::Run(line.span("a duration, such as 200ms")?))),
-            "at" => self.items.push((number, Item::At(position(&mut line)?))),
+            "run" => self.statements.push((number, Statement::Run(line.span("a duration, such as 200ms")?))),
+            "at" => self.statements.push((number, Statement::At(parse_position(&mut line)?))),
             "settle" => {
                 let within = within(&mut line)?;
-                self.items.push((number, Item::Settle { within }));
+                self.statements.push((number, Statement::Settle { within }));
             }
             "show" => {
-                let item = parse_show(&mut line)?;
-                self.items.push((number, item));
+                let statement = parse_show(&mut line)?;
+                self.statements.push((number, statement));
             }
             _ => {
-                let waits = verb == "until";
-                let (words, patience) = split_within(&mut line, waits)?;
+                let is_until = verb == "until";
+                let (words, timeout) = split_within(&mut line, is_until)?;
                 let condition = Condition::parse(&line, words)?;
-                let item = if waits { Item::Until { condition, within: patience } } else { Item::Expect(condition) };
-                self.items.push((number, item));
+                let statement = if is_until {
+                    Statement::Until { condition, within: timeout }
+                } else {
+                    Statement::Expect(condition)
+                };
+                self.statements.push((number, statement));
             }
         }
-        line.end()
+        line.expect_end()
     }
 }
 
-/// Two commands on one line go wrong in many ways, and have one cause.
-pub fn alone(raw: &str, wrong: Wrong) -> Wrong {
-    let is_split = [";", "&&", "||"].iter().any(|between| raw.contains(between));
-    if is_split { Wrong { hint: text!("write one command per line"), ..wrong } } else { wrong }
+/// Replaces the hint if the line seems to hold several commands, which causes a variety of errors.
+pub fn hint_one_command_per_line(raw: &str, error: Wrong) -> Wrong {
+    let is_split = [";", "&&", "||"].iter().any(|separator| raw.contains(separator));
+    if is_split { Wrong { hint: text!("write one command per line"), ..error } } else { error }
 }
 
-fn position(line: &mut Line<'_>) -> Result<Position, Wrong> {
+fn parse_position(line: &mut Lexer<'_>) -> Result<Position, Wrong> {
     let time = Time::ZERO + line.span("a time, such as 2.5s")?;
-    let k = match line.peek() {
+    let seq = match line.peek() {
         Some(word) if word.text.starts_with('#') => {
             line.word("")?;
             word.text[1..]
                 .parse::<u32>()
-                .map_err(|_| line.wrong(word, "invalid event count", "#3 means after three events at that time"))?
+                .map_err(|_| line.error_at(word, "invalid event count", "#3 means after three events at that time"))?
         }
         _ => 0,
     };
-    Ok(Position { time, seq: k })
+    Ok(Position { time, seq })
 }
 
-fn within(line: &mut Line<'_>) -> Result<Span, Wrong> {
-    if line.skip("within") { line.span("a duration, such as 200ms") } else { Ok(PATIENCE) }
+fn within(line: &mut Lexer<'_>) -> Result<Span, Wrong> {
+    if line.skip("within") { line.span("a duration, such as 200ms") } else { Ok(DEFAULT_TIMEOUT) }
 }
 
-fn parse_show(line: &mut Line<'_>) -> Result<Item, Wrong> {
+fn parse_show(line: &mut Lexer<'_>) -> Result<Statement, Wrong> {
     let (mut notes, mut messages, mut times) = (false, false, false);
     while !line.is_at_end() {
         let word = line.word("")?;
@@ -282,7 +296,7 @@ fn parse_show(line: &mut Line<'_>) -> Result<Item, Wrong> {
             "times" => times = true,
             "nothing" => {}
             _ => {
-                return Err(line.unknown(
+                return Err(line.unknown_word(
                     word,
                     "`show` argument",
                     ["notes", "messages", "times", "nothing"].into_iter(),
@@ -290,28 +304,28 @@ fn parse_show(line: &mut Line<'_>) -> Result<Item, Wrong> {
             }
         }
     }
-    Ok(Item::Show { notes, messages, times })
+    Ok(Statement::Show { notes, messages, times })
 }
 
-/// The words of a condition, and the patience after `within`.
-fn split_within<'a>(line: &mut Line<'a>, waits: bool) -> Result<(Vec<Word<'a>>, Span), Wrong> {
+/// Returns the words of a condition, and the timeout after `within`.
+fn split_within<'a>(line: &mut Lexer<'a>, is_until: bool) -> Result<(Vec<Word<'a>>, Span), Wrong> {
     let mut words = vec![line.word("a condition")?];
     while !line.is_at_end() {
-        if waits && line.skip("within") {
+        if is_until && line.skip("within") {
             return Ok((words, line.span("a duration, such as 200ms")?));
         }
         words.push(line.word("")?);
     }
-    Ok((words, PATIENCE))
+    Ok((words, DEFAULT_TIMEOUT))
 }
 
 impl Condition {
-    /// Reads a condition that stands alone.
+    /// Parses a condition on its own, outside a script.
     ///
     /// # Errors
-    /// What is wrong, with its column.
-    pub fn read(text: &str) -> Result<Condition, Wrong> {
-        let mut line = Line::new(text);
+    /// The syntax error, with its column.
+    pub fn from_text(text: &str) -> Result<Condition, Wrong> {
+        let mut line = Lexer::new(text);
         let mut words = Vec::new();
         while let Some(word) = line.peek() {
             words.push(word);
@@ -320,62 +334,67 @@ impl Condition {
         Condition::parse(&line, words)
     }
 
-    fn parse(line: &Line<'_>, words: Vec<Word<'_>>) -> Result<Condition, Wrong> {
-        // Names are written small, but for what clients and nodes say.
-        let small: Vec<String> = words.iter().map(|word| word.text.to_ascii_lowercase()).collect();
-        let is_kept = |index: usize| index > 1 && Pick::looks_like_node(&small[0]);
+    fn parse(line: &Lexer<'_>, words: Vec<Word<'_>>) -> Result<Condition, Wrong> {
+        // Names are case-insensitive, but labels and results keep their case.
+        let lowercase: Vec<String> = words.iter().map(|word| word.text.to_ascii_lowercase()).collect();
+        let keeps_case = |index: usize| index > 1 && NodeSelector::looks_like_node(&lowercase[0]);
         let text = |(index, word): (usize, &Word<'_>)| {
-            if is_kept(index) { word.text.to_owned() } else { small[index].clone() }
+            if keeps_case(index) { word.text.to_owned() } else { lowercase[index].clone() }
         };
         let texts: Vec<String> = words.iter().enumerate().map(text).collect();
         let texts: Vec<&str> = texts.iter().map(String::as_str).collect();
         let count = |index: usize| match texts.get(index).map(|text| text.parse::<u32>()) {
             Some(Ok(n)) => Ok(n),
-            _ => Err(line.wrong_maybe(words.get(index).copied(), "expected a number", example("expect lost 1"))),
+            _ => Err(line.error_at_or_end(words.get(index).copied(), "expected a number", example("expect lost 1"))),
         };
         Ok(match texts.as_slice() {
             [name, verdict @ ("holds" | "violated")] => {
-                Condition::Claim { name: (*name).to_owned(), holds: *verdict == "holds" }
+                Condition::Property { name: (*name).to_owned(), holds: *verdict == "holds" }
             }
-            [name, "unchecked" | "over"] => Condition::Over { name: (*name).to_owned() },
+            [name, "unchecked" | "over"] => Condition::Unchecked { name: (*name).to_owned() },
             ["no", "leader"] => Condition::NoLeader,
-            ["leader", node] => Condition::Leader { node: Pick((*node).to_owned()) },
-            ["kept", _] => Condition::Kept(count(1)?),
-            ["lost", _] => Condition::Lost(count(1)?),
-            [node, "is", "not", rest @ ..] if Pick::looks_like_node(node) && !rest.is_empty() => {
-                Condition::Is { node: Pick((*node).to_owned()), words: rest.join(" "), so: false }
+            ["leader", node] => Condition::Leader { node: NodeSelector((*node).to_owned()) },
+            ["kept", _] => Condition::KeptWrites(count(1)?),
+            ["lost", _] => Condition::LostWrites(count(1)?),
+            [node, "is", "not", rest @ ..] if NodeSelector::looks_like_node(node) && !rest.is_empty() => {
+                Condition::State { node: NodeSelector((*node).to_owned()), label: rest.join(" "), expected: false }
             }
-            [node, "is", rest @ ..] if Pick::looks_like_node(node) && !rest.is_empty() => {
-                Condition::Is { node: Pick((*node).to_owned()), words: rest.join(" "), so: true }
+            [node, "is", rest @ ..] if NodeSelector::looks_like_node(node) && !rest.is_empty() => {
+                Condition::State { node: NodeSelector((*node).to_owned()), label: rest.join(" "), expected: true }
             }
-            [node, "has", rest @ ..] if Pick::looks_like_node(node) => {
-                let (so, rest) = rest.strip_prefix(&["not"]).map_or((true, rest), |rest| (false, rest));
+            [node, "has", rest @ ..] if NodeSelector::looks_like_node(node) => {
+                let (expected, rest) = rest.strip_prefix(&["not"]).map_or((true, rest), |rest| (false, rest));
                 let [word, upto] = rest else {
-                    return Err(line.wrong(
+                    return Err(line.error_at(
                         words[1],
                         "expected a counter name and a number",
                         example("expect n2 has applied 8"),
                     ));
                 };
-                let upto = upto.parse().map_err(|_| {
-                    line.wrong(words[texts.len() - 1], "expected a number", example("expect n2 has applied 8"))
+                let at_least = upto.parse().map_err(|_| {
+                    line.error_at(words[texts.len() - 1], "expected a number", example("expect n2 has applied 8"))
                 })?;
-                Condition::Has { node: Pick((*node).to_owned()), word: (*word).to_owned(), upto, so }
+                Condition::Counter {
+                    node: NodeSelector((*node).to_owned()),
+                    name: (*word).to_owned(),
+                    at_least,
+                    expected,
+                }
             }
-            [client, outcome, rest @ ..] if Pick::looks_like_node(client) => {
+            [client, outcome, rest @ ..] if NodeSelector::looks_like_node(client) => {
                 let outcome = match *outcome {
-                    "ok" | "done" => LastOutcome::Done,
-                    "failed" | "refused" => LastOutcome::Refused,
-                    "indeterminate" | "unknown" => LastOutcome::Unknown,
-                    "pending" => LastOutcome::Pending,
-                    "idle" => LastOutcome::Idle,
+                    "ok" | "done" => ExpectedOutcome::Ok,
+                    "failed" | "refused" => ExpectedOutcome::Failed,
+                    "indeterminate" | "unknown" => ExpectedOutcome::Indeterminate,
+                    "pending" => ExpectedOutcome::Pending,
+                    "idle" => ExpectedOutcome::Idle,
                     _ => {
                         let known = ["ok", "failed", "indeterminate", "pending", "idle", "is", "has"];
-                        return Err(line.unknown(words[1], "outcome", known.into_iter()));
+                        return Err(line.unknown_word(words[1], "outcome", known.into_iter()));
                     }
                 };
-                let answer = (!rest.is_empty()).then(|| rest.join(" "));
-                Condition::Last { client: Pick((*client).to_owned()), outcome, answer }
+                let result = (!rest.is_empty()).then(|| rest.join(" "));
+                Condition::LastOperation { client: NodeSelector((*client).to_owned()), outcome, result }
             }
             _ => {
                 let times =
@@ -391,14 +410,14 @@ impl Condition {
 mod tests {
     use super::*;
 
-    fn check(line: &str) -> Command {
-        let command = Command::parse(&mut Line::new(line)).unwrap_or_else(|wrong| panic!("{line}: {wrong:?}"));
+    fn assert_round_trip(line: &str) -> Command {
+        let command = Command::parse(&mut Lexer::new(line)).unwrap_or_else(|error| panic!("{line}: {error:?}"));
         assert_eq!(command.to_string(), line);
         command
     }
 
     #[test]
-    fn commands_read_back_as_written() {
+    fn commands_round_trip() {
         for line in [
             "crash n2",
             "crash n2 power",
@@ -452,7 +471,7 @@ mod tests {
             "workload c1 off",
             "say \"the primary is cut off\"",
         ] {
-            check(line);
+            assert_round_trip(line);
         }
     }
 
@@ -466,8 +485,8 @@ mod tests {
             ("rest c1", "workload c1 off"),
             ("crash n1", "crash n1"),
         ] {
-            assert_eq!(Command::parse(&mut Line::new(released)), Ok(check(current)));
-            assert_eq!(released.split(' ').next(), Some(check(current).fault_name().as_str()));
+            assert_eq!(Command::parse(&mut Lexer::new(released)), Ok(assert_round_trip(current)));
+            assert_eq!(released.split(' ').next(), Some(assert_round_trip(current).fault_name().as_str()));
         }
         for (released, current) in [
             ("c1 done 1", "c1 ok 1"),
@@ -475,12 +494,12 @@ mod tests {
             ("c1 unknown", "c1 indeterminate"),
             ("x over", "x unchecked"),
         ] {
-            assert_eq!(Condition::read(released).expect(released), Condition::read(current).expect(current));
+            assert_eq!(Condition::from_text(released).expect(released), Condition::from_text(current).expect(current));
         }
     }
 
     #[test]
-    fn mistakes_have_a_place_and_a_hint() {
+    fn errors_have_a_location_and_a_hint() {
         let cases = [
             ("system x\ncrsh n2", 2, 1, "did you mean `crash`?"),
             ("system x\n  untl ready", 2, 3, "did you mean `until`?"),
@@ -507,12 +526,8 @@ mod tests {
             (&format!("system x\ndigest{}", " 0f0f".repeat(17)), 2, 88, "copy the whole link again"),
         ];
         for (text, line, column, hint) in cases {
-            let problem = Script::parse(text).expect_err(text);
-            assert_eq!(
-                (problem.line, problem.column, problem.hint.as_str()),
-                (line, column, hint),
-                "{text}: {problem:?}"
-            );
+            let error = Script::parse(text).expect_err(text);
+            assert_eq!((error.line, error.column, error.hint.as_str()), (line, column, hint), "{text}: {error:?}");
         }
     }
 
@@ -521,7 +536,7 @@ mod tests {
         let text = "# Title\n# more\nsystem x\nseed 7\nat 2.5s #3\ncrash n1\n---\nn1 down\n";
         let script = Script::parse(text).expect("reads");
         assert_eq!((script.title.as_str(), script.seed), ("Title", Some(7)));
-        assert_eq!(script.items.len(), 2);
+        assert_eq!(script.statements.len(), 2);
         assert_eq!(format!("{}---\n{}", script.source, script.transcript), text);
     }
 }

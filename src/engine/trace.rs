@@ -1,79 +1,87 @@
-//! The trace in short: 24 bytes an entry, each naming its cause. Kept since the last checkpoint and computed again for
-//! whatever lies before; "why?" is walked along the causes.
+//! The compact trace: 24 bytes per entry, each with its cause. Only the entries since the last checkpoint are kept; earlier ones
+//! are recomputed on demand.
 
 use sim::ChunkedLog;
 use sim::{Completion, NodeId, Time};
 use worker_api::TraceKind;
 
-use crate::entry::{Plain, PlainEntry};
+use crate::erased::{ErasedEntry, ErasedEvent};
 
-/// One entry. Its number is its place in the trace, the first being 1.
+/// One trace entry. Its number is its index in the trace, counted from 1.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Short {
+pub struct CompactEntry {
     pub time: Time,
-    /// A flight, an operation's number, a peer or a file, by the code.
+    /// A packed packet id, an operation number, a peer or a file, depending on `kind`.
     pub detail: u64,
-    /// 0 for a person, or the beginning.
+    /// The number of the entry that caused this one; 0 for a command or the start of the run.
     pub cause: u32,
     pub node: NodeId,
-    pub code: TraceKind,
-    /// A message's kind, where there is one, or how an operation ended: 0 done, 1 refused, 2 unknown.
-    pub kind: u8,
+    pub kind: TraceKind,
+    /// The message kind, or the outcome of an operation: 0 ok, 1 failed, 2 indeterminate.
+    pub subtype: u8,
 }
 
-const _: () = assert!(size_of::<Short>() == 24);
+const _: () = assert!(size_of::<CompactEntry>() == 24);
 
-/// The entries since the last checkpoint, under the numbers they have in the whole run.
-pub type Segment = ChunkedLog<Short>;
+/// The entries since the last checkpoint, indexed by their numbers in the whole run.
+pub type TraceSegment = ChunkedLog<CompactEntry>;
 
-impl Short {
-    pub fn of(entry: &PlainEntry) -> Short {
-        let (detail, kind) = match &entry.what {
-            Plain::Sent { flight, body, .. }
-            | Plain::Delivered { flight, body, .. }
-            | Plain::Dropped { flight, body, .. } => (flight.packed(), body.kind()),
-            Plain::Unsent { to, body } => (u64::from(to.0), body.kind()),
-            Plain::Wrote { file, .. } | Plain::Synced { file } | Plain::Durable { file, .. } => (u64::from(*file), 0),
-            Plain::Connected { peer, .. } | Plain::Lost { peer, .. } => (u64::from(peer.0), 0),
-            Plain::Invoked { operation, .. } => (operation.number, 0),
-            Plain::Completed { operation, completion, .. } => {
-                let ended = match completion {
+impl CompactEntry {
+    pub fn of(entry: &ErasedEntry) -> CompactEntry {
+        let (detail, subtype) = match &entry.event {
+            ErasedEvent::Sent { packet_id, body, .. }
+            | ErasedEvent::Delivered { packet_id, body, .. }
+            | ErasedEvent::Dropped { packet_id, body, .. } => (packet_id.packed(), body.kind()),
+            ErasedEvent::Unsent { to, body } => (u64::from(to.0), body.kind()),
+            ErasedEvent::Wrote { file, .. }
+            | ErasedEvent::SyncRequested { file }
+            | ErasedEvent::Durable { file, .. } => (u64::from(*file), 0),
+            ErasedEvent::Connected { peer, .. } | ErasedEvent::Disconnected { peer, .. } => (u64::from(peer.0), 0),
+            ErasedEvent::Invoked { operation, .. } => (operation.number, 0),
+            ErasedEvent::Completed { operation, completion, .. } => {
+                let outcome = match completion {
                     Completion::Ok(_) => 0,
                     Completion::Failed(_) => 1,
                     Completion::Indeterminate(_) => 2,
                 };
-                (operation.number, ended)
+                (operation.number, outcome)
             }
             _ => (0, 0),
         };
-        Short { time: entry.time, detail, cause: entry.cause, node: entry.node, code: code(&entry.what), kind }
+        CompactEntry {
+            time: entry.time,
+            detail,
+            cause: entry.cause,
+            node: entry.node,
+            kind: kind_of(&entry.event),
+            subtype,
+        }
     }
 }
 
-/// The kind of an entry.
-pub fn code(what: &Plain) -> TraceKind {
-    match what {
-        Plain::Booted => TraceKind::Boot,
-        Plain::Sent { .. } => TraceKind::Send,
-        Plain::Unsent { .. } => TraceKind::Unsent,
-        Plain::Delivered { .. } => TraceKind::Deliver,
-        Plain::Dropped { .. } => TraceKind::Drop,
-        Plain::Fired { .. } => TraceKind::Fire,
-        Plain::Wrote { .. } => TraceKind::Write,
-        Plain::Synced { .. } => TraceKind::Sync,
-        Plain::Durable { .. } => TraceKind::Durable,
-        Plain::Connected { .. } => TraceKind::Connect,
-        Plain::Lost { .. } => TraceKind::Disconnect,
-        Plain::Offered { .. } => TraceKind::Offer,
-        Plain::Invoked { .. } => TraceKind::Invoke,
-        Plain::Completed { .. } => TraceKind::Complete,
-        Plain::Output { .. } => TraceKind::Output,
-        Plain::Marked { .. } => TraceKind::Mark,
-        Plain::Noted { .. } => TraceKind::Note,
-        Plain::Crashed { .. } => TraceKind::Crash,
-        Plain::Paused => TraceKind::Pause,
-        Plain::Resumed => TraceKind::Resume,
-        Plain::Faulted { .. } => TraceKind::Fault,
-        Plain::Broken { .. } => TraceKind::AssertionFailed,
+pub fn kind_of(event: &ErasedEvent) -> TraceKind {
+    match event {
+        ErasedEvent::Booted => TraceKind::Boot,
+        ErasedEvent::Sent { .. } => TraceKind::Send,
+        ErasedEvent::Unsent { .. } => TraceKind::Unsent,
+        ErasedEvent::Delivered { .. } => TraceKind::Deliver,
+        ErasedEvent::Dropped { .. } => TraceKind::Drop,
+        ErasedEvent::TimerFired { .. } => TraceKind::Fire,
+        ErasedEvent::Wrote { .. } => TraceKind::Write,
+        ErasedEvent::SyncRequested { .. } => TraceKind::Sync,
+        ErasedEvent::Durable { .. } => TraceKind::Durable,
+        ErasedEvent::Connected { .. } => TraceKind::Connect,
+        ErasedEvent::Disconnected { .. } => TraceKind::Disconnect,
+        ErasedEvent::Input { .. } => TraceKind::Offer,
+        ErasedEvent::Invoked { .. } => TraceKind::Invoke,
+        ErasedEvent::Completed { .. } => TraceKind::Complete,
+        ErasedEvent::Output { .. } => TraceKind::Output,
+        ErasedEvent::Milestone { .. } => TraceKind::Mark,
+        ErasedEvent::Note { .. } => TraceKind::Note,
+        ErasedEvent::Crashed { .. } => TraceKind::Crash,
+        ErasedEvent::Paused => TraceKind::Pause,
+        ErasedEvent::Resumed => TraceKind::Resume,
+        ErasedEvent::Fault { .. } => TraceKind::Fault,
+        ErasedEvent::AssertionFailed { .. } => TraceKind::AssertionFailed,
     }
 }

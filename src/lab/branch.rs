@@ -2,8 +2,8 @@
 
 use std::fmt::Write as _;
 
-use engine::Record;
-use engine::schedule::{Entry, Schedule};
+use engine::TimelineData;
+use engine::schedule::{Schedule, ScheduleEntry};
 use engine::system::System;
 use sim::{NETWORK_OPTIONS, Settings, Time};
 use text::{Text, text};
@@ -34,7 +34,7 @@ pub struct Branch {
     pub end: Time,
     pub known: Position,
     /// The whole run as far as it was computed, which may be ahead of what was seen.
-    pub record: Record,
+    pub record: TimelineData,
     pub told: Position,
     /// What should be so eventually and is not where the script ends.
     pub unfulfilled: Vec<(String, Violation)>,
@@ -64,7 +64,7 @@ impl Branch {
             schedule,
             end,
             known: Position::default(),
-            record: Record::default(),
+            record: TimelineData::default(),
             told: Position::default(),
             unfulfilled: Vec::new(),
             written: None,
@@ -84,7 +84,7 @@ impl Branch {
             schedule,
             end: self.end,
             known: at,
-            record: Record::default(),
+            record: TimelineData::default(),
             told: at,
             unfulfilled: Vec::new(),
             written: self.written.clone(),
@@ -96,12 +96,12 @@ impl Branch {
         let here = timeline.position();
         self.known = self.known.max(here);
         if here >= self.told {
-            self.tell(timeline.engine().record(), here);
+            self.tell(timeline.engine().timeline_data(), here);
         }
     }
 
     /// The whole run, up to an instant, with what it left unfulfilled where its script ends.
-    pub fn tell(&mut self, record: Record, to: Position) {
+    pub fn tell(&mut self, record: TimelineData, to: Position) {
         (self.record, self.told) = (record, to);
         for (name, violation) in self.unfulfilled.iter().filter(|(_, violation)| violation.at <= to) {
             let mark = Mark { at: violation.at, text: violation.message.clone(), kind: MarkKind::Violation };
@@ -146,7 +146,7 @@ impl Branch {
     /// The branch as a script: as it was written, with what was done after its end; or timed, where it was changed otherwise.
     pub fn as_written(&self, system: &dyn System) -> String {
         let since = self.written.as_ref().and_then(|written| {
-            let since = self.schedule.beyond(&written.schedule)?;
+            let since = self.schedule.strip_prefix(&written.schedule)?;
             since.first().is_none_or(|entry| entry.at >= written.end).then_some((written, since))
         });
         let Some((written, since)) = since else { return self.script(system) };
@@ -183,7 +183,7 @@ impl Branch {
     }
 
     /// What was done from `last` on, and what it came to.
-    fn write_acts(&self, text: &mut String, entries: &[Entry], mut last: Option<Position>) {
+    fn write_acts(&self, text: &mut String, entries: &[ScheduleEntry], mut last: Option<Position>) {
         for entry in entries {
             if last != Some(entry.at) {
                 let _infallible = writeln!(text, "at {}", entry.at.to_script());

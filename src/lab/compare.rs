@@ -55,7 +55,7 @@ fn told(begin: &dyn Fn(bool) -> Ahead, number: u64, until: Time) -> Option<Trace
         run.step(until)?;
     }
     if steps > 0 {
-        run.engine_mut().keep_trace();
+        run.engine_mut().enable_trace();
         run.step(until)?;
     }
     run.engine_mut().take_trace().into_iter().find(|line| u64::from(line.number) == number)
@@ -65,13 +65,13 @@ fn balance(run: &Ahead, until: Time) -> BranchSummary {
     let mut engine = run.engine().fork();
     engine.advance(until);
     let frame = engine.frame();
-    let counts = engine.completed();
+    let counts = engine.outcome_counts();
     BranchSummary {
         leader: frame.stats.leader.map(|id| engine.node_name(id)),
         leaderless: frame.stats.leaderless,
-        ok: counts.answered,
-        failed: counts.refused,
-        indeterminate: counts.unknown,
+        ok: counts.ok,
+        failed: counts.failed,
+        indeterminate: counts.indeterminate,
         kept_writes: frame.stats.kept_writes,
         lost_writes: frame.stats.lost_writes,
         metrics: frame.stats.metrics,

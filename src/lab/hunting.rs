@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use engine::play;
 use engine::script::Script;
-use engine::system::{Keep, Systems};
+use engine::system::{RecordOptions, Systems};
 use worker_api::frame::Position;
 use worker_api::fuzz::{BatchResult, Counterexample, FuzzTarget};
 use worker_api::fuzz_stats::FuzzStats;
@@ -65,7 +65,7 @@ fn find(hunt: &Hunt, found: &Found) -> Counterexample {
     Counterexample {
         seed: found.seed,
         property: property.to_owned(),
-        description: hunt.system.says(property).unwrap_or(property).into(),
+        description: hunt.system.property_description(property).unwrap_or(property).into(),
         message: found.violated.says.clone(),
         command_count: found.entries() as u32,
         script,
@@ -75,8 +75,8 @@ fn find(hunt: &Hunt, found: &Found) -> Counterexample {
 /// Where the beat begins in which the claim is violated.
 fn shortly_before(hunt: &Hunt, found: &Found, script: &str) -> Option<Position> {
     let script = Script::parse(script).ok()?;
-    let played = play::play_with(&script, hunt.system, found.plan.settings.clone(), Keep::default()).ok()?;
-    let record = played.engine.record();
-    let beat = record.story.beats().map(|beat| beat.from).take_while(|from| *from < found.violated.at).last()?;
+    let played = play::play_with(&script, hunt.system, found.plan.settings.clone(), RecordOptions::default()).ok()?;
+    let record = played.engine.timeline_data();
+    let beat = record.pacing.bursts().map(|beat| beat.from).take_while(|from| *from < found.violated.at).last()?;
     Some(Position::at(beat))
 }

@@ -1,9 +1,9 @@
 //! "What would end this?": each fault that lasts is mended on a copy of the run, which goes on until what was missing is there.
 
 use engine::Engine;
+use engine::action_text::describe_line;
 use engine::command::Command;
-use engine::deed::deed;
-use engine::words::Line;
+use engine::lexer::Lexer;
 use sim::Span;
 use text::{Text, text};
 use worker_api::FaultBar;
@@ -20,10 +20,10 @@ pub fn prospects(engine: &dyn Engine) -> Vec<WhatIf> {
     let Some(outage) = engine.outages().into_iter().next() else { return Vec::new() };
     let mut lasting: Vec<(Text, String)> = Vec::new();
     for FaultBar { line, heal_command: remedy, .. } in
-        engine.record().faults.into_iter().filter(|fault| fault.to.is_none())
+        engine.timeline_data().faults.into_iter().filter(|fault| fault.to.is_none())
     {
         let remedy = if remedy.is_empty() { restart(&line) } else { Some(remedy) };
-        lasting.extend(remedy.map(|remedy| (deed(&line), remedy)));
+        lasting.extend(remedy.map(|remedy| (describe_line(&line), remedy)));
     }
     lasting.truncate(MOST_FAULTS);
     let all: Vec<&str> = lasting.iter().map(|(_, remedy)| remedy.as_str()).collect();
@@ -53,8 +53,8 @@ fn restart(part: &str) -> Option<String> {
 fn after(engine: &dyn Engine, lines: &str, outage: &Outage) -> HealOutcome {
     let mut ahead = engine.fork();
     for line in lines.lines() {
-        if let Ok(command) = Command::parse(&mut Line::new(line)) {
-            let _no_effect = ahead.act(&command);
+        if let Ok(command) = Command::parse(&mut Lexer::new(line)) {
+            let _no_effect = ahead.execute(&command);
         }
     }
     let begun = ahead.position().time;
@@ -67,13 +67,13 @@ fn after(engine: &dyn Engine, lines: &str, outage: &Outage) -> HealOutcome {
         return HealOutcome::StillUnavailable { reason: outage.reason };
     }
     for _ in 0..MOST_EVENTS {
-        if !ahead.lacks(outage) {
+        if !ahead.is_outage_active(outage) {
             return HealOutcome::Recovers {
                 restored: outage.missing.clone(),
                 after: ahead.position().time.since(begun),
             };
         }
-        if ahead.next().is_none_or(|next| next > begun + AHEAD) || !ahead.step() {
+        if ahead.next_event_time().is_none_or(|next| next > begun + AHEAD) || !ahead.step() {
             break;
         }
     }

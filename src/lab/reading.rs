@@ -24,7 +24,7 @@ impl Reader {
     /// Reads behind an entry; `start` gives the run from its very beginning, which no checkpoint can tell.
     pub fn new(timeline: &Timeline, after: u32, start: impl FnOnce() -> Box<dyn Engine>) -> Reader {
         let mut ahead = timeline.before(after + 1).unwrap_or_else(|| timeline.from_start(start()));
-        ahead.engine_mut().keep_trace();
+        ahead.engine_mut().enable_trace();
         Reader { ahead, told: after, waiting: Default::default() }
     }
 

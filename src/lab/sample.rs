@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use engine::schedule::Schedule;
-use engine::system::{self, Keep, System};
+use engine::system::{self, RecordOptions, System};
 use sim::{Settings, Span, Time};
 use worker_api::{SampledOutcome, SeedOutcomes};
 
@@ -59,7 +59,7 @@ impl Sample {
                 Some(run) => run,
                 None => {
                     self.settings.seed = u64::from(self.done) + 1;
-                    let start = self.system.start(&self.settings, Keep::default());
+                    let start = self.system.start(&self.settings, RecordOptions::default());
                     self.present.insert(Timeline::new(start, self.schedule.clone()).look_ahead())
                 }
             };

@@ -2,9 +2,9 @@
 //! the simplest latencies; then round times. Whatever still violates the same claim is kept (Zeller and Hildebrandt,
 //! "Simplifying and Isolating Failure-Inducing Input", 2002; the chunks are theirs).
 
-use engine::command::{Command, Pick};
+use engine::command::{Command, NodeSelector};
+use engine::lexer::Lexer;
 use engine::system::{self, System};
-use engine::words::Line;
 use sim::{CrashKind, Expectation, OptionRange, Settings, Span};
 
 use crate::hunt::{Cue, Found, Part, Plan, Tried, Violated};
@@ -200,7 +200,7 @@ impl Shrinker<'_> {
     }
 
     fn simpler_commands(&mut self) {
-        let names: Vec<Pick> = cast(self.system, &self.plan.settings).into_iter().map(Pick).collect();
+        let names: Vec<NodeSelector> = cast(self.system, &self.plan.settings).into_iter().map(NodeSelector).collect();
         for place in 0..self.plan.cues.len() {
             let Some(cue) = self.plan.cues.get(place) else { return };
             if self.is_needed(cue) {
@@ -245,7 +245,7 @@ impl Shrinker<'_> {
 
 /// The names of all nodes.
 fn cast(system: &'static dyn System, settings: &Settings) -> Vec<String> {
-    system.start(settings, system::Keep::default()).frame().nodes.into_iter().map(|node| node.name).collect()
+    system.start(settings, system::RecordOptions::default()).frame().nodes.into_iter().map(|node| node.name).collect()
 }
 
 /// Who is gone is replaced by a node of its kind, the last that nobody names.
@@ -260,7 +260,7 @@ fn recast(plan: &mut Plan, before: &[String], after: &[String]) {
         for cue in &mut plan.cues {
             let line = cue.command.to_string();
             let words: Vec<&str> = line.split(' ').map(|word| if word == gone { other } else { word }).collect();
-            if let Ok(command) = Command::parse(&mut Line::new(&words.join(" "))) {
+            if let Ok(command) = Command::parse(&mut Lexer::new(&words.join(" "))) {
                 cue.command = command;
             }
         }
@@ -305,29 +305,31 @@ fn rounder(gap: Span) -> Vec<Span> {
 }
 
 /// The same command, said more simply; the simplest first.
-fn simpler(command: &Command, names: &[Pick]) -> Vec<Command> {
-    let named = |node: &Pick| if names.contains(node) { vec![node.clone()] } else { names.to_vec() };
+fn simpler(command: &Command, names: &[NodeSelector]) -> Vec<Command> {
+    let named = |node: &NodeSelector| if names.contains(node) { vec![node.clone()] } else { names.to_vec() };
     match command {
-        Command::Arm { node, pause: true, .. } => named(node).into_iter().map(|node| Command::Pause { node }).collect(),
-        Command::Arm { node, how, .. } => {
+        Command::SetFailpoint { node, pause: true, .. } => {
+            named(node).into_iter().map(|node| Command::Pause { node }).collect()
+        }
+        Command::SetFailpoint { node, kind: how, .. } => {
             let mut simpler: Vec<Command> =
-                named(node).into_iter().map(|node| Command::Crash { node, how: CrashKind::Process }).collect();
-            simpler.extend(named(node).into_iter().map(|node| Command::Crash { node, how: *how }));
-            if let Command::Arm { node, pause, how, before, nth: 2.. } = command {
+                named(node).into_iter().map(|node| Command::Crash { node, kind: CrashKind::Process }).collect();
+            simpler.extend(named(node).into_iter().map(|node| Command::Crash { node, kind: *how }));
+            if let Command::SetFailpoint { node, pause, kind: how, before, nth: 2.. } = command {
                 let (node, before) = (node.clone(), before.clone());
-                simpler.push(Command::Arm { node, pause: *pause, how: *how, before, nth: 1 });
+                simpler.push(Command::SetFailpoint { node, pause: *pause, kind: *how, before, nth: 1 });
             }
             simpler
         }
-        Command::Crash { node, how } if *how != CrashKind::Process || !names.contains(node) => {
+        Command::Crash { node, kind: how } if *how != CrashKind::Process || !names.contains(node) => {
             let mut simpler: Vec<Command> =
-                named(node).into_iter().map(|node| Command::Crash { node, how: CrashKind::Process }).collect();
-            simpler.extend(named(node).into_iter().map(|node| Command::Crash { node, how: CrashKind::PowerLoss }));
+                named(node).into_iter().map(|node| Command::Crash { node, kind: CrashKind::Process }).collect();
+            simpler.extend(named(node).into_iter().map(|node| Command::Crash { node, kind: CrashKind::PowerLoss }));
             simpler.retain(|other| other != command);
             simpler
         }
         Command::Stop { node } => {
-            let crashes = named(node).into_iter().map(|node| Command::Crash { node, how: CrashKind::Process });
+            let crashes = named(node).into_iter().map(|node| Command::Crash { node, kind: CrashKind::Process });
             let stops = named(node).into_iter().map(|node| Command::Stop { node });
             crashes.chain(stops).filter(|other| other != command).collect()
         }
@@ -367,7 +369,7 @@ mod tests {
     #[test]
     fn who_is_left_takes_the_place_of_who_is_gone() {
         let cue = |line: &str| {
-            let command = Command::parse(&mut Line::new(line)).expect("a command");
+            let command = Command::parse(&mut Lexer::new(line)).expect("a command");
             Cue { gap: Span::ZERO, command, part: Part::Harm }
         };
         let cues = ["crash n6", "partition n1 n6 | n7 c2", "c2 write x 1"].map(cue).to_vec();

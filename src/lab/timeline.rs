@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use engine::Engine;
 use engine::schedule::Schedule;
-use engine::trace::Short;
+use engine::trace::CompactEntry;
 use litemap::LiteMap;
 use sim::Time;
 use text::Text;
@@ -169,7 +169,7 @@ impl Timeline {
     }
 
     /// An entry of the trace and the entries it follows from, newest first, as many as asked for.
-    pub fn why(&self, number: u32, most: usize) -> Vec<(u32, Short)> {
+    pub fn why(&self, number: u32, most: usize) -> Vec<(u32, CompactEntry)> {
         let mut chain = Vec::new();
         let mut again: Option<Moment> = None;
         let mut next = number;
@@ -239,13 +239,13 @@ impl Moment {
         self.engine.segment().next_index() <= u64::from(number)
     }
 
-    fn entry(&self, number: u32) -> Option<Short> {
+    fn entry(&self, number: u32) -> Option<CompactEntry> {
         self.engine.segment().get(u64::from(number)).copied()
     }
 
     fn next(&self, schedule: &Schedule) -> Next {
         let here = self.engine.position();
-        let event = self.engine.next().map(|time| {
+        let event = self.engine.next_event_time().map(|time| {
             let k = if time > here.time { 0 } else { here.seq };
             Position { time: time.max(here.time), seq: k }
         });
@@ -265,7 +265,7 @@ impl Moment {
                 self.next_entry += 1;
                 self.engine.advance(at.time);
                 let entry = schedule.get(place)?;
-                self.engine.act(&entry.command).err().map(|none| (place as u32, none.0))
+                self.engine.execute(&entry.command).err().map(|none| (place as u32, none.0))
             }
             Next::Event(_) => {
                 self.engine.step();

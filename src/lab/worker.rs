@@ -3,7 +3,7 @@
 
 use engine::play;
 use engine::script::Script;
-use engine::system::{Keep, Systems};
+use engine::system::{RecordOptions, Systems};
 use worker_api::why::WhyRequest;
 use worker_api::{Diagnostic, Reply, Request};
 
@@ -13,7 +13,7 @@ use crate::why::inquire;
 
 /// Tells what is known so far about a cause, and then all.
 fn why(systems: Systems, inquiry: &WhyRequest, tell: &mut dyn FnMut(Reply)) -> Result<Reply, Diagnostic> {
-    let played = play::play(systems, &Script::parse(&inquiry.script)?, Keep::default())?;
+    let played = play::play(systems, &Script::parse(&inquiry.script)?, RecordOptions::default())?;
     let answer = inquire(played, inquiry.at, &inquiry.question, &mut |answer| {
         tell(Reply::WhyProgress(Box::new(answer.clone())));
         true

@@ -53,7 +53,7 @@ pub fn read(path: &str) -> Option<Vec<u8>> {
 fn menus() -> (Vec<SystemInfo>, Vec<SystemInfo>) {
     let common = COMMON_CHINESE.join("\n");
     let both = SYSTEMS.iter().zip(chinese()).map(|(system, (_, table))| {
-        let card = system::card(*system);
+        let card = system::system_info(*system);
         // Translating to English as well drops the templates, which the menu does not need.
         let mut english = translated(&card, &Rc::default());
         let mut chinese = translated(&card, &Rc::new(Catalog::parse(&format!("{common}\n{table}"))));

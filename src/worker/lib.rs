@@ -9,7 +9,7 @@ mod scope;
 
 use catalogue::SYSTEMS;
 use describe::Describe;
-use engine::system::{Entry, Systems};
+use engine::system::{SystemAdapter, Systems};
 use lab::session::Session;
 use lab::worker::Worker;
 use recordings::judging::judge;
@@ -34,7 +34,7 @@ pub fn serve_all() {
 
 /// Answers the requests of an interactive session with one system.
 pub fn serve_system<P: Describe>() {
-    let systems: Systems = const { &[&Entry::<P>::with_checkers(models::own_checker::<P>)] };
+    let systems: Systems = const { &[&SystemAdapter::<P>::with_checkers(models::own_checker::<P>)] };
     let mut session = Session::new(systems);
     listen(move |request, _| session.answer(request));
 }

@@ -3,7 +3,7 @@
 use catalogue::SYSTEMS;
 use describe::{Epoch, Fill, Kind, MessageView, NodeId, NodeView, Reign, Shape, Standing};
 use engine::script::Script;
-use engine::system::Keep;
+use engine::system::RecordOptions;
 use lab::timeline::Timeline;
 use page::stage::paint::{Look, Painter};
 use page::words::EN;
@@ -28,7 +28,8 @@ fn every_scenario_gives_the_same_text_as_natively() {
     assert_eq!(FILES.len(), listed);
     for (name, text) in FILES {
         let script = Script::parse(text).unwrap_or_else(|problem| panic!("{name}: {problem:?}"));
-        let played = catalogue::play(&script, Keep::default()).unwrap_or_else(|problem| panic!("{name}: {problem:?}"));
+        let played =
+            catalogue::play(&script, RecordOptions::default()).unwrap_or_else(|problem| panic!("{name}: {problem:?}"));
         assert!(played.ok(), "{name}: {:?}", played.failures);
         assert_eq!(played.file(&script), *text, "{name}");
     }
@@ -38,8 +39,8 @@ fn every_scenario_gives_the_same_text_as_natively() {
 fn a_seek_is_the_run_here_too() {
     let (_, text) = SYSTEMS[0].scenarios()[0];
     let script = Script::parse(text).expect("reads");
-    let played = catalogue::play(&script, Keep::default()).expect("plays");
-    let start = played.system.start(&played.settings, Keep::default());
+    let played = catalogue::play(&script, RecordOptions::default()).expect("plays");
+    let start = played.system.start(&played.settings, RecordOptions::default());
     let mut timeline = Timeline::new(start, played.schedule);
     let half = Position { time: Time(played.end.time.0 / 2), k: u32::MAX };
     timeline.seek(half, u64::MAX);

@@ -3,7 +3,7 @@
 use std::{thread, time::Duration};
 
 use engine::script::Script;
-use engine::system::Keep;
+use engine::system::RecordOptions;
 
 use crate::page::{Page, View};
 
@@ -26,7 +26,7 @@ fn figure(page: &Page, name: &str) -> String {
 
 fn flying(script: &str) -> usize {
     let script = Script::parse(script).expect("a script");
-    let played = catalogue::play(&script, Keep::default()).expect("a run");
+    let played = catalogue::play(&script, RecordOptions::default()).expect("a run");
     played.engine.frame().in_flight.len()
 }
 

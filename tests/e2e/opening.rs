@@ -3,7 +3,7 @@
 use std::fs;
 
 use catalogue::OPENING;
-use engine::system::Keep;
+use engine::system::RecordOptions;
 use sim::Settings;
 
 use crate::page::{Page, View};
@@ -16,7 +16,7 @@ fn the_cluster_is_there_before_any_program() {
     let (_, first) = page.split_once("id=\"first\"").expect("it has a place for the first picture");
     let (first, _) = first.split_once("id=\"loading\"").expect("and says that more comes");
     let system = catalogue::find(OPENING.0).expect("it is there");
-    let frame = system.start(&Settings::defaults(system.options()), Keep::default()).frame();
+    let frame = system.start(&Settings::defaults(system.options()), RecordOptions::default()).frame();
     assert!(frame.nodes.len() > 3);
     for node in &frame.nodes {
         assert!(first.contains(&format!(">{}</text>", node.name)), "{} is missing", node.name);

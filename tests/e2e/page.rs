@@ -11,7 +11,7 @@ use std::{
 
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use engine::script::Script;
-use engine::system::Keep;
+use engine::system::RecordOptions;
 use serde_json::{Value, json};
 use worker_api::share;
 
@@ -101,7 +101,9 @@ impl Page {
     /// A run at the end of its script, standing still.
     pub fn open_script(view: View, text: &str) -> Page {
         let script = Script::parse(text).unwrap_or_else(|problem| panic!("{text}: {problem:?}"));
-        let end = catalogue::play(&script, Keep::default()).unwrap_or_else(|problem| panic!("{text}: {problem:?}")).end;
+        let end = catalogue::play(&script, RecordOptions::default())
+            .unwrap_or_else(|problem| panic!("{text}: {problem:?}"))
+            .end;
         Page::open_at(view, &format!("#{}", share::pack(&format!("{text}\nplayhead {}us #{}\n", end.time.0, end.seq))))
     }
 

@@ -2,7 +2,7 @@
 
 use catalogue::SYSTEMS;
 use engine::script::Script;
-use engine::system::Keep;
+use engine::system::RecordOptions;
 use sim::random::{below, fold};
 use worker_api::share;
 
@@ -88,7 +88,7 @@ fn damaged_scripts_that_can_still_be_read_play_without_panic() {
         if text.contains("9999") || text.contains("1e9") {
             continue;
         }
-        if catalogue::play(&script, Keep::default()).is_ok() {
+        if catalogue::play(&script, RecordOptions::default()).is_ok() {
             played += 1;
         }
     }

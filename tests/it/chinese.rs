@@ -8,9 +8,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use catalogue::SYSTEMS;
-use engine::play::Played;
+use engine::play::Playback;
 use engine::script::Script;
-use engine::system::{self, Keep, System};
+use engine::system::{self, RecordOptions, System};
 use lab::session::Session;
 use lab::why;
 use proc_macro2::{TokenStream, TokenTree};
@@ -115,9 +115,9 @@ run 1s
 /// A run of more events says the same again and again: of it the first of each kind is looked at, and nobody asks why.
 const MANY: u64 = 20_000;
 
-fn played(place: &str, text: &str) -> Played {
+fn played(place: &str, text: &str) -> Playback {
     let script = Script::parse(text).unwrap_or_else(|problem| panic!("{place}: {problem:?}"));
-    catalogue::play(&script, Keep::default()).unwrap_or_else(|problem| panic!("{place}: {problem:?}"))
+    catalogue::play(&script, RecordOptions::default()).unwrap_or_else(|problem| panic!("{place}: {problem:?}"))
 }
 
 /// Checks the replies that a user gets by stepping through a run and opening its views.
@@ -133,7 +133,7 @@ fn audit_run(audit: &mut Audit, explained: &mut BTreeSet<String>, place: &str, s
         audit.check(reply, place, &script_words);
     };
     let run = played(place, script).engine;
-    let is_long = run.events() > MANY;
+    let is_long = run.event_count() > MANY;
     let mut session = Session::new(SYSTEMS);
     let Reply::View(view) = session.answer(Request::Open { source }) else { panic!("{place}") };
     let mut timeline = view.timeline;
@@ -180,7 +180,7 @@ fn audit_run(audit: &mut Audit, explained: &mut BTreeSet<String>, place: &str, s
 
 fn audit_system(system: &'static dyn System) -> Vec<String> {
     let mut audit = Audit::new(&[system.name()]);
-    audit.check(&system::card(system), system.name(), &BTreeSet::new());
+    audit.check(&system::system_info(system), system.name(), &BTreeSet::new());
     let mut explained = BTreeSet::new();
     for (name, script) in system.scenarios() {
         let source = RunSource::Scenario { system: system.name().to_owned(), name: (*name).to_owned() };
@@ -244,7 +244,7 @@ fn each_crate_translates_exactly_its_own_messages() {
         }
         let name = folder.trim_end_matches('/').rsplit('/').next().unwrap_or_default();
         if let Ok(system) = catalogue::find(name) {
-            for card in system::card(system).scenarios {
+            for card in system::system_info(system).scenarios {
                 let texts = [card.title, card.caption].into_iter().chain(card.symptoms).chain(card.topics);
                 strings.extend(texts.map(|text| text.to_string()));
             }

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::{env, fs};
 
 use engine::script::Script;
-use engine::system::Keep;
+use engine::system::RecordOptions;
 
 const SEEDS: u64 = 24;
 /// The largest gap between two time ranges that still counts as an overlap, in seconds. It covers what the real side
@@ -142,7 +142,8 @@ fn simulate(script: &str, seed: u64) -> Vec<Sample> {
     let phase = period.parse::<u64>().expect("a period in ms") * seed / SEEDS;
     let source = format!("seed {seed}\n{setup}run {phase}ms\nshow times\n{experiment}");
     let parsed = Script::parse(&source).unwrap_or_else(|error| panic!("{error:?}\n{source}"));
-    let played = catalogue::play(&parsed, Keep::default()).unwrap_or_else(|error| panic!("{error:?}\n{source}"));
+    let played =
+        catalogue::play(&parsed, RecordOptions::default()).unwrap_or_else(|error| panic!("{error:?}\n{source}"));
     assert!(played.ok(), "{:?}\n{source}---\n{}", played.failures, played.transcript);
 
     // Only the lines from the fault on begin with a time.

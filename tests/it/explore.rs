@@ -1,13 +1,13 @@
 //! Searches of every system, each remembered step held to what the kernel makes of it, and their counts.
 
 use catalogue::{SYSTEMS, searched};
-use engine::explore::{Limits, Report};
-use engine::system::{System, searching};
+use engine::model_check::{Limits, ModelCheckReport};
+use engine::system::{System, model_check_settings};
 
-fn search(system: &dyn System, options: &[(&str, &str)], limits: &Limits) -> Report {
+fn search(system: &dyn System, options: &[(&str, &str)], limits: &Limits) -> ModelCheckReport {
     let system = searched(system.name()).expect("it is there");
-    let settings = searching(system, options).expect("known options");
-    system.explore(&settings, limits, 1, &mut |_| {})
+    let settings = model_check_settings(system, options).expect("known options");
+    system.model_check(&settings, limits, 1, &mut |_| {})
 }
 
 #[test]
@@ -26,14 +26,14 @@ fn what_is_remembered_of_a_step_is_what_the_kernel_makes_of_it() {
                 operations: 2,
                 crashes: 1,
                 resets,
-                orders: 1,
+                operator_commands: 1,
                 timers: 2,
-                verified: true,
+                verify_steps: true,
                 ..Limits::default()
             };
             let options = [("delivery", delivery), ("connections", connections)];
             let report = search(*system, &options, &limits);
-            assert!(report.states == limits.states || report.complete, "{} {delivery}", system.name());
+            assert!(report.states == limits.states || report.is_complete, "{} {delivery}", system.name());
             assert!(report.violations.is_empty(), "{} {delivery}: {:?}", system.name(), report.violations);
         }
     }
@@ -44,23 +44,23 @@ fn what_is_remembered_of_a_step_is_what_the_kernel_makes_of_it() {
 #[test]
 fn the_report_is_the_same_for_any_number_of_threads() {
     for system in SYSTEMS {
-        for (delivery, flaw) in [("fifo", None), ("unordered", None), ("fifo", system.flaws().first())] {
+        for (delivery, flaw) in [("fifo", None), ("unordered", None), ("fifo", system.seeded_bugs().first())] {
             let limits = Limits {
                 states: crate::search_size(300, 1_000),
                 operations: 2,
                 crashes: 1,
                 resets: 1,
-                orders: 1,
+                operator_commands: 1,
                 timers: 2,
-                verified: true,
+                verify_steps: true,
                 ..Limits::default()
             };
             let system = searched(system.name()).expect("it is there");
-            let mut settings = searching(system, &[("delivery", delivery)]).expect("known options");
+            let mut settings = model_check_settings(system, &[("delivery", delivery)]).expect("known options");
             if let Some(flaw) = flaw {
                 settings.set_bug(flaw, true);
             }
-            let [one, two, three] = [1, 2, 3].map(|jobs| system.explore(&settings, &limits, jobs, &mut |_| {}));
+            let [one, two, three] = [1, 2, 3].map(|jobs| system.model_check(&settings, &limits, jobs, &mut |_| {}));
             assert_eq!(one, two, "{} {delivery}", system.name());
             assert_eq!(one, three, "{} {delivery}", system.name());
         }

@@ -2,7 +2,7 @@
 
 use catalogue::SYSTEMS;
 use engine::script::Script;
-use engine::system::Keep;
+use engine::system::RecordOptions;
 use lab::session::Session;
 use sim::{Span, Time};
 use worker_api::frame::Position;
@@ -114,7 +114,8 @@ fn a_workload_goes_on_after_a_hold() {
         ("system replication\nworkload c1 writes every 2s\nrun 3s\nhold\nrun 9s\nrelease\nrun 5s\n", [2, 12, 14, 16]),
     ] {
         let script = Script::parse(text).expect("reads");
-        let played = catalogue::play(&script, Keep { trace: true, ..Keep::default() }).expect("plays");
+        let played =
+            catalogue::play(&script, RecordOptions { trace: true, ..RecordOptions::default() }).expect("plays");
         assert!(played.ok(), "{:?}", played.failures);
         let invoked = played.engine.trace().iter().filter(|line| line.kind == worker_api::TraceKind::Invoke);
         assert_eq!(invoked.map(|line| line.at.time.0 / 1_000_000).collect::<Vec<_>>(), asked, "{text}");
@@ -124,8 +125,8 @@ fn a_workload_goes_on_after_a_hold() {
 #[test]
 fn an_accuser_that_crashes_in_the_same_step_is_not_blamed_for_a_right_suspicion() {
     let text = "system swim\nseed 71583\noption agents 4\nrun 1s\nn3 leave\ncrash n1 power before Ping #3\nisolate n4\nrun 10s\n";
-    let played = catalogue::play(&Script::parse(text).expect("a script"), Keep::default()).expect("a run");
-    assert_eq!(played.engine.violated(), None);
+    let played = catalogue::play(&Script::parse(text).expect("a script"), RecordOptions::default()).expect("a run");
+    assert_eq!(played.engine.first_violated(), None);
 }
 
 #[test]
@@ -140,7 +141,7 @@ fn a_server_that_rejoins_through_an_outdated_peer_overrides_its_forced_leave() {
     let text = "system consul\noption clients 0\noption servers 5\ncrash n4\ncrash n1\nrun 10s\ncrash n3\ncrash n2\nrun 10s\n\
                 restart n3\nrestart n2\nrun 20s\ncrash n5\nrestart n1\nrestart n4\nrestart n5\nrun 60s\n\
                 n2 members\nexpect n2 ok 5 alive, 0 failed, 0 left\nexpect gossip_reaches_the_catalog holds\n";
-    let played = catalogue::play(&Script::parse(text).expect("a script"), Keep::default()).expect("a run");
+    let played = catalogue::play(&Script::parse(text).expect("a script"), RecordOptions::default()).expect("a run");
     assert!(played.ok(), "{:?}", played.failures);
 }
 
@@ -149,15 +150,15 @@ fn a_link_that_still_drains_its_backlog_is_not_healthy() {
     let text = "system etcd\nseed 3\noption clients 1\noption heartbeat 25ms\noption members 4\nrun 10s\nbandwidth n2 n1 500\n\
                 c1 get y\nc1 put z e5\nc1 put x e9\nrun 10s\nc1 put x e1\nheal\nrun 10s\nc1 put z e1001\nc1 get x\nrun 10s\n\
                 c1 lock printer\nuntil session expired within 10s\n";
-    let played = catalogue::play(&Script::parse(text).expect("a script"), Keep::default()).expect("a run");
+    let played = catalogue::play(&Script::parse(text).expect("a script"), RecordOptions::default()).expect("a run");
     assert!(played.ok(), "{:?}", played.failures);
-    assert!(played.engine.claims().iter().all(|claim| claim.violation.is_none()));
+    assert!(played.engine.properties().iter().all(|claim| claim.violation.is_none()));
 }
 
 #[test]
 fn a_server_that_serf_keeps_as_leaving_need_not_be_in_the_catalog() {
     let text = "system consul\nseed 5\noption clients 0\npause n1\nrun 30s\ncrash n2\nrestart n2\nrun 10s\nresume n1\nrun 60s\n\
                 n2 members\nexpect n2 ok 2 alive, 0 failed, 1 left\nexpect gossip_reaches_the_catalog holds\n";
-    let played = catalogue::play(&Script::parse(text).expect("a script"), Keep::default()).expect("a run");
+    let played = catalogue::play(&Script::parse(text).expect("a script"), RecordOptions::default()).expect("a run");
     assert!(played.ok(), "{:?}", played.failures);
 }

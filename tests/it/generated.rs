@@ -3,7 +3,7 @@
 
 use catalogue::{OPENING, PAIRS, SYSTEMS};
 use engine::script::Script;
-use engine::system::{self, Keep};
+use engine::system::{self, RecordOptions};
 use expect_test::expect_file;
 use page::stage::place::layout::Screen;
 use page::stage::svg::picture;
@@ -33,7 +33,7 @@ fn the_first_picture_is_the_first_frame_of_the_opening_scenario() {
     let (system, scenario) = OPENING;
     let text = system::scenario(catalogue::find(system).expect("a system"), scenario).expect("a scenario");
     let (system, settings) = catalogue::settings(&Script::parse(text).expect("a script")).expect("valid settings");
-    let frame = system.start(&settings, Keep::default()).frame();
+    let frame = system.start(&settings, RecordOptions::default()).frame();
     let pictures =
         STAGES.map(|(name, screen, size)| format!("<div class=\"{name}\">{}</div>\n", picture(&frame, screen, size)));
     let (title, caption) = (escaped(&system::title(text, scenario)), escaped(&system::caption(text)));

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use catalogue::SYSTEMS;
 use engine::script::Script;
-use engine::system::{self, Keep, Settings, System};
+use engine::system::{self, RecordOptions, Settings, System};
 use lab::hunt::{Found, Hunt};
 use lab::shrink;
 
@@ -13,7 +13,7 @@ use super::command_line::{json, netsplit};
 fn hunt(system: &'static dyn System, flaw: Option<&str>) -> Hunt {
     let mut settings = Settings::defaults(system.options());
     if let Some(flaw) = flaw {
-        system::set_flaw(system, &mut settings, flaw, true).expect("a flaw of the system");
+        system::set_bug(system, &mut settings, flaw, true).expect("a flaw of the system");
     }
     Hunt { system, settings, fixed: Vec::new() }
 }
@@ -95,7 +95,7 @@ const FIRST_FOUND: &[(&str, u64)] = &[
 fn flaws_are_found_and_what_is_found_plays() {
     let mut missed = Vec::new();
     for system in SYSTEMS {
-        for (flaw, place) in system.flaws().iter().zip(0..) {
+        for (flaw, place) in system.seeded_bugs().iter().zip(0..) {
             let hunt = hunt(*system, Some(flaw.name));
             let from = FIRST_FOUND.iter().find(|(name, _)| *name == flaw.name).map_or(1, |(_, seed)| *seed);
             let mut seeds = if RARE.contains(&flaw.name) { 1..crate::search_size(4, 150) } else { from..from + 149 };
@@ -110,8 +110,8 @@ fn flaws_are_found_and_what_is_found_plays() {
             let found = first(&hunt, seed..seed + 1).expect("it violates a property");
             let text = found.script(&hunt);
             let script = Script::parse(&text).unwrap_or_else(|problem| panic!("{problem:?}\n{text}"));
-            let played =
-                catalogue::play(&script, Keep::default()).unwrap_or_else(|problem| panic!("{problem:?}\n{text}"));
+            let played = catalogue::play(&script, RecordOptions::default())
+                .unwrap_or_else(|problem| panic!("{problem:?}\n{text}"));
             assert!(played.ok(), "{:?}\n{text}", played.failures);
             assert!(found.entries() <= 20, "{} entries\n{text}", found.entries());
         }

@@ -7,7 +7,7 @@ use std::rc::Rc;
 
 use catalogue::SYSTEMS;
 use engine::script::Script;
-use engine::system::Keep;
+use engine::system::RecordOptions;
 use lab::hunt::Hunt;
 use lab::worker::Worker;
 use worker_api::fuzz::{BatchResult, Counterexample, FuzzTarget};
@@ -74,8 +74,8 @@ fn slices_come_to_what_one_search_comes_to() {
             && tally.events > 0
             && !tally.faults.is_empty()
     );
-    assert_eq!(tally.messages.len(), hunt.system.messages().len());
-    assert_eq!(tally.milestones.len(), hunt.system.milestones().len());
+    assert_eq!(tally.messages.len(), hunt.system.message_names().len());
+    assert_eq!(tally.milestones.len(), hunt.system.milestone_names().len());
     assert!(tally.messages.values().all(|runs| *runs <= tally.runs) && tally.messages.values().any(|runs| *runs > 0));
     assert!(tally.milestones.values().any(|runs| *runs > 0));
 }
@@ -104,11 +104,11 @@ fn a_find_is_made_small_and_opens_shortly_before_the_violation() {
     assert!(find.command_count < finds[0].1.command_count);
     for find in finds.iter().map(|(_, find)| find).chain([&*find]) {
         let script = Script::parse(&find.script).unwrap_or_else(|problem| panic!("{problem:?}\n{}", find.script));
-        let played = catalogue::play(&script, Keep::default()).expect("it plays");
+        let played = catalogue::play(&script, RecordOptions::default()).expect("it plays");
         assert!(played.ok(), "{:?}\n{}", played.failures, find.script);
         let at = played
             .engine
-            .claims()
+            .properties()
             .into_iter()
             .find_map(|claim| claim.violation.filter(|_| claim.name == find.property));
         let (before, at) = (script.playhead.expect("it stands somewhere"), at.expect("it is violated").at);

@@ -2,7 +2,7 @@
 
 use describe::NodeKind;
 use engine::schedule::Schedule;
-use engine::system::{self, Keep};
+use engine::system::{self, RecordOptions};
 use lab::timeline::Timeline;
 use page::stage::place::layout::Screen;
 use page::stage::svg::words;
@@ -25,7 +25,7 @@ fn everybody_who_votes_has_words_and_none_lie_over_others() {
     for voters in [3, 5, 7] {
         let mut settings = Settings::defaults(zab.options());
         system::set_option(zab, &mut settings, "voters", &voters.to_string()).expect("an option");
-        let mut run = Timeline::new(zab.start(&settings, Keep::default()), Schedule::default());
+        let mut run = Timeline::new(zab.start(&settings, RecordOptions::default()), Schedule::default());
         for step in 1..=120 {
             run.seek(Position { time: Time(step * 2_000), seq: u32::MAX }, u64::MAX);
             let frame = run.engine().frame();

@@ -1,6 +1,6 @@
 //! What docs/library.md shows: engines and judges in the tests of others.
 
-use engine::{script::Script, system::Keep};
+use engine::{script::Script, system::RecordOptions};
 use recordings::{Kind, Verdict};
 
 #[test]
@@ -21,7 +21,8 @@ fn our_register_is_linearizable() {
 fn a_crashed_leader_loses_no_write() {
     let script =
         "system zab\nuntil synced x4\nc1 put x 1\nuntil c1 done\ncrash leader\nuntil established\nexpect lost 0\n";
-    let played = catalogue::play(&Script::parse(script).expect("it reads"), Keep::default()).expect("it plays");
+    let played =
+        catalogue::play(&Script::parse(script).expect("it reads"), RecordOptions::default()).expect("it plays");
     assert!(played.ok(), "{:?}", played.failures);
 }
 

@@ -2,8 +2,8 @@
 
 use catalogue::SYSTEMS;
 use engine::command::VERBS;
-use engine::script::{ITEM_WORDS, Script};
-use engine::system::Keep;
+use engine::script::{KEYWORDS, Script};
+use engine::system::RecordOptions;
 use lab::session::Session;
 use worker_api::{Reply, Request, RunSource};
 
@@ -22,7 +22,7 @@ fn every_word_of_the_language_has_an_example_that_reads() {
         let script = if line.starts_with("system") { line.clone() } else { format!("system replication\n{line}\n") };
         assert!(Script::parse(&script).is_ok(), "{line}: {:?}", Script::parse(&script));
     }
-    for word in ITEM_WORDS.iter().copied().chain(VERBS.iter().map(|(verb, _)| *verb)) {
+    for word in KEYWORDS.iter().copied().chain(VERBS.iter().map(|(verb, _)| *verb)) {
         assert!(lines.iter().any(|line| line.split(' ').next() == Some(word)), "docs/scripts.md lacks {word}");
     }
 }
@@ -34,7 +34,7 @@ fn its_scripts_play() {
     let scripts: Vec<&str> = blocks.filter_map(|rest| rest.split("```").next()).collect();
     assert!(!scripts.is_empty());
     for text in scripts {
-        let played = catalogue::play(&Script::parse(text).expect("reads"), Keep::default()).expect("plays");
+        let played = catalogue::play(&Script::parse(text).expect("reads"), RecordOptions::default()).expect("plays");
         assert!(played.ok(), "{:?}\n{}", played.failures, played.transcript);
     }
 }

@@ -3,7 +3,7 @@
 use std::process::Command;
 
 use engine::script::Script;
-use engine::system::Keep;
+use engine::system::RecordOptions;
 
 /// Commits that were released, each with the number of scenario files that it has.
 const RELEASES: [(&str, usize); 2] = [("9ddfa0c", 136), ("f25c2a7", 368)];
@@ -36,7 +36,9 @@ fn the_scenarios_of_every_release_still_play() {
         assert_eq!(files.len(), count, "{commit}");
         for path in files.into_iter().filter(|path| path.contains(&only)) {
             let file = format!("{commit}:{path}");
-            match Script::parse(&git(&["show", &file])).and_then(|script| catalogue::play(&script, Keep::default())) {
+            match Script::parse(&git(&["show", &file]))
+                .and_then(|script| catalogue::play(&script, RecordOptions::default()))
+            {
                 Ok(played) if played.ok() || is_corrected(commit, path) => {}
                 Ok(played) => failures.push(format!("{file}: {:?}", played.failures)),
                 Err(problem) => failures.push(format!("{file}: {problem:?}")),

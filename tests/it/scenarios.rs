@@ -5,10 +5,10 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use catalogue::SYSTEMS;
-use engine::Promise;
+use engine::PropertyStatus;
 use engine::play;
 use engine::script::Script;
-use engine::system::{self, Keep, Settings, System};
+use engine::system::{self, RecordOptions, Settings, System};
 
 fn folder(system: &dyn System) -> PathBuf {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
@@ -16,9 +16,9 @@ fn folder(system: &dyn System) -> PathBuf {
     homes.into_iter().find(|folder| folder.is_dir()).unwrap_or_else(|| panic!("{} has no scenarios", system.name()))
 }
 
-fn play_text(text: &str) -> (play::Played, Script) {
+fn play_text(text: &str) -> (play::Playback, Script) {
     let script = Script::parse(text).unwrap_or_else(|problem| panic!("{problem:?}"));
-    let played = catalogue::play(&script, Keep::default()).unwrap_or_else(|problem| panic!("{problem:?}"));
+    let played = catalogue::play(&script, RecordOptions::default()).unwrap_or_else(|problem| panic!("{problem:?}"));
     (played, script)
 }
 
@@ -37,14 +37,14 @@ fn every_scenario_comes_out_as_it_is_written() {
                     continue;
                 }
             };
-            match catalogue::play(&script, Keep::default()) {
+            match catalogue::play(&script, RecordOptions::default()) {
                 Err(problem) => wrong.push(format!("{name}: {problem:?}")),
                 Ok(played) if !played.ok() => {
                     wrong.push(format!("{name}: {:?}\n{}", played.failures, played.transcript));
                 }
-                Ok(played) if played.file(&script) != text => {
+                Ok(played) if played.file_contents(&script) != text => {
                     if update {
-                        fs::write(&path, played.file(&script)).unwrap_or_else(|error| panic!("{error}"));
+                        fs::write(&path, played.file_contents(&script)).unwrap_or_else(|error| panic!("{error}"));
                     } else {
                         wrong.push(format!("{name} comes out differently:\n{}", played.transcript));
                     }
@@ -80,7 +80,7 @@ fn another_seed_gives_another_trace() {
         };
         settings.seed = seed;
         system::set_option(system, &mut settings, "jitter", "on").expect("an option of every system");
-        let keep = Keep { hash: true, ..Keep::default() };
+        let keep = RecordOptions { hash: true, ..RecordOptions::default() };
         play::play_with(&script, system, settings, keep).expect("plays").engine.trace_hash()
     };
     assert_ne!(hash(1), hash(2));
@@ -89,13 +89,13 @@ fn another_seed_gives_another_trace() {
 #[test]
 fn each_flaw_is_caught_in_its_scenario_and_only_with_the_flaw() {
     for system in SYSTEMS {
-        for flaw in system.flaws() {
+        for flaw in system.seeded_bugs() {
             let text = system::scenario(*system, flaw.scenario).unwrap_or_else(|problem| panic!("{problem:?}"));
             let violated = |text: &str| {
                 let engine = play_text(text).0.engine;
-                let is_broken = matches!(engine.judge(flaw.violates), Some(Promise::Broken(_)));
+                let is_broken = matches!(engine.property_status(flaw.violates), Some(PropertyStatus::Violated(_)));
                 is_broken
-                    || engine.claims().iter().any(|claim| claim.name == flaw.violates && claim.violation.is_some())
+                    || engine.properties().iter().any(|claim| claim.name == flaw.violates && claim.violation.is_some())
             };
             assert!(violated(text), "{}: {} does not violate {}", system.name(), flaw.scenario, flaw.violates);
             let mended = text.replace(&format!("flaw {}", flaw.name), "");
@@ -114,13 +114,13 @@ fn every_claim_is_judged_somewhere() {
                 play_text(text)
                     .0
                     .engine
-                    .claims()
+                    .properties()
                     .into_iter()
-                    .filter(|claim| claim.premises > 0)
+                    .filter(|claim| claim.times_exercised > 0)
                     .map(|claim| claim.name),
             );
         }
-        let eventual = play_text(system.scenarios()[0].1).0.engine.claims();
+        let eventual = play_text(system.scenarios()[0].1).0.engine.properties();
         let always: BTreeSet<&str> = eventual
             .into_iter()
             .filter(|claim| claim.expectation != sim::Expectation::Eventually)
@@ -138,11 +138,15 @@ fn a_second_run_without_viewers_has_the_same_trace_and_state() {
         for (name, text) in system.scenarios() {
             let come_to = |nothing: bool| {
                 let script = Script::parse(text).expect("reads");
-                let engine =
-                    catalogue::play(&script, Keep { hash: true, nothing, ..Keep::default() }).expect("plays").engine;
+                let engine = catalogue::play(
+                    &script,
+                    RecordOptions { hash: true, headless: nothing, ..RecordOptions::default() },
+                )
+                .expect("plays")
+                .engine;
                 assert_ne!(engine.trace_hash(), 0, "{name}");
-                let told = (engine.trace_hash(), engine.fingerprint(), engine.position(), engine.events());
-                (told, engine.claims(), engine.reached(), engine.answered(), engine.contradicted())
+                let told = (engine.trace_hash(), engine.fingerprint(), engine.position(), engine.event_count());
+                (told, engine.properties(), engine.milestone_counts(), engine.ok_count(), engine.check_history())
             };
             assert_eq!(come_to(false), come_to(true), "{}/{name}", system.name());
         }
@@ -155,7 +159,7 @@ const LONGEST_LEGEND: usize = 23;
 #[test]
 fn the_lines_of_legends_are_short() {
     for system in SYSTEMS {
-        let run = system.start(&Settings::defaults(system.options()), Keep::default());
+        let run = system.start(&Settings::defaults(system.options()), RecordOptions::default());
         for line in run.frame().legend {
             assert!(line.label.chars().count() <= LONGEST_LEGEND, "{}: {}", system.name(), line.label);
         }

@@ -1,10 +1,10 @@
 //! What becomes of a script: its settings, its end, and what is wrong with it.
 
-use engine::command::{Command, Pick};
-use engine::play::{MOST_EVENTS, play_within};
-use engine::script::{Item, Script};
-use engine::system::{Keep, Settings, scenario};
-use engine::words::Line;
+use engine::command::{Command, NodeSelector};
+use engine::lexer::Lexer;
+use engine::play::{MAX_EVENTS, play_with_limit};
+use engine::script::{Script, Statement};
+use engine::system::{RecordOptions, Settings, scenario};
 use lab::session::Session;
 use sim::{NodeId, Span, Time};
 use text::Text;
@@ -14,7 +14,7 @@ use worker_api::{Reply, Request, RunSource, share};
 fn failures(text: &str, most: u64) -> Vec<(u32, Text)> {
     let script = Script::parse(text).expect("reads");
     let (system, settings) = catalogue::settings(&script).expect("settles");
-    play_within(&script, system, settings, Keep::default(), most).expect("plays").failures
+    play_with_limit(&script, system, settings, RecordOptions::default(), most).expect("plays").failures
 }
 
 #[test]
@@ -27,7 +27,7 @@ fn a_script_that_does_not_end_is_stopped_once() {
 #[test]
 fn an_instant_that_is_over_is_no_silent_wait() {
     let script = Script::parse("system replication\nrun 5s\nat 5s\n  at 1s\ncrash n1\nrun 1s\n").expect("reads");
-    let problem = catalogue::play(&script, Keep::default()).map(|_| ()).expect_err("time goes backwards");
+    let problem = catalogue::play(&script, RecordOptions::default()).map(|_| ()).expect_err("time goes backwards");
     assert_eq!((problem.line, problem.column), (4, 3));
     assert_eq!(problem.message, "1s is in the past: the run is already at 5.000 s");
 }
@@ -38,7 +38,7 @@ fn a_violation_is_told_whatever_else_failed() {
     let text = "system replication\noption mode asynchronous\nflaw ack_before_sync\nuntil backup joined x2\n\
         slow-disk n1 200ms\ncrash n1 power before APPEND\nc1 put x 1\nuntil c1 ok\nrestart n1\nrun 1s\n\
         expect c1 ok acknowledged_writes_survive\n";
-    let failures = failures(text, MOST_EVENTS);
+    let failures = failures(text, MAX_EVENTS);
     assert!(failures.iter().any(|(line, why)| *line == 0 && why.contains("is violated at")), "{failures:?}");
 }
 
@@ -66,13 +66,13 @@ fn a_mistake_stands_where_its_word_does() {
 fn an_unknown_name_is_reported_at_its_column() {
     for (line, column) in [("crash n9", 7), ("  cut n1 N9", 10), ("until promotd", 7), ("c1 push x", 4)] {
         let script = Script::parse(&format!("system replication\n{line}\n")).expect("parses");
-        let problem = catalogue::play(&script, Keep::default()).map(|_| ()).expect_err(line);
+        let problem = catalogue::play(&script, RecordOptions::default()).map(|_| ()).expect_err(line);
         assert_eq!(problem.column, column, "{line}: {problem:?}");
     }
 }
 
 fn problem(text: &str) -> (u32, String) {
-    let refused = Script::parse(text).and_then(|script| catalogue::play(&script, Keep::default()).map(|_| ()));
+    let refused = Script::parse(text).and_then(|script| catalogue::play(&script, RecordOptions::default()).map(|_| ()));
     let problem = refused.expect_err(text);
     (problem.line, problem.hint.to_string())
 }
@@ -97,7 +97,7 @@ fn what_nothing_bears_is_a_mistake() {
 #[test]
 fn large_and_small_letters_are_the_same() {
     let text = "System Replication\nuntil Backup Joined x2\nCrash PRIMARY before append\nC1 put x 1\nuntil C1 Indeterminate\nexpect N1 is down\n";
-    assert_eq!(failures(text, MOST_EVENTS), []);
+    assert_eq!(failures(text, MAX_EVENTS), []);
 }
 
 #[test]
@@ -119,7 +119,8 @@ fn a_command_without_effect_says_so() {
         "restart n1",
     ] {
         let script = Script::parse(&format!("system replication\n{line}\n")).expect("reads");
-        let played = catalogue::play(&script, Keep::default()).unwrap_or_else(|problem| panic!("{line}: {problem:?}"));
+        let played =
+            catalogue::play(&script, RecordOptions::default()).unwrap_or_else(|problem| panic!("{line}: {problem:?}"));
         assert!(played.transcript.contains("no effect: "), "{line}: {}", played.transcript);
     }
 }
@@ -129,7 +130,7 @@ fn a_promise_that_is_over_neither_holds_nor_is_violated() {
     let text = "system replication\nuntil backup joined x2\nn2 promote\nuntil promoted\n\
         expect linearizable holds\nexpect linearizable violated\nexpect linearizable unchecked\n";
     let text = text.replacen('\n', "\noption mode asynchronous\n", 1);
-    let failures = failures(&text, MOST_EVENTS);
+    let failures = failures(&text, MAX_EVENTS);
     let lines: Vec<u32> = failures.iter().map(|(line, _)| *line).collect();
     assert_eq!(lines, [6, 7], "{failures:?}");
     assert!(failures[0].1.contains("not checked after"), "{failures:?}");
@@ -138,7 +139,8 @@ fn a_promise_that_is_over_neither_holds_nor_is_violated() {
 /// Plays a script that must pass, and returns its transcript.
 fn transcript(text: &str) -> String {
     let script = Script::parse(text).expect("parses");
-    let played = catalogue::play(&script, Keep::default()).unwrap_or_else(|problem| panic!("{text}: {problem:?}"));
+    let played =
+        catalogue::play(&script, RecordOptions::default()).unwrap_or_else(|problem| panic!("{text}: {problem:?}"));
     assert!(played.ok(), "{:?}\n{}", played.failures, played.transcript);
     played.transcript
 }
@@ -189,30 +191,31 @@ fn answers_match_in_current_and_released_wording() {
 #[test]
 fn hours_are_a_unit_of_time() {
     let script = Script::parse("system replication\nrun 1h\n").expect("parses");
-    assert_eq!(script.items, [(2, Item::Run(Span::seconds(3_600)))]);
+    assert_eq!(script.statements, [(2, Statement::Run(Span::seconds(3_600)))]);
 }
 
 #[test]
 fn every_documented_client_command_parses() {
     for system in catalogue::SYSTEMS {
-        let engine = system.start(&Settings::defaults(system.options()), Keep::default());
+        let engine = system.start(&Settings::defaults(system.options()), RecordOptions::default());
         assert!(!system.commands().is_empty(), "{}", system.name());
         for (line, description) in system.commands() {
             // The example's own nodes may exist only with other options.
             let first = engine.node_name(NodeId(0));
-            let node = Pick::new(&first);
-            let command = match Command::parse(&mut Line::new(line)) {
+            let node = NodeSelector::new(&first);
+            let command = match Command::parse(&mut Lexer::new(line)) {
                 Ok(Command::Input { text, .. }) => Command::Input { node, text },
                 Ok(Command::RestartWithFlags { flags, .. }) => {
-                    let words =
-                        flags.split(' ').map(|word| if Pick::looks_like_node(word) { first.as_str() } else { word });
+                    let words = flags
+                        .split(' ')
+                        .map(|word| if NodeSelector::looks_like_node(word) { first.as_str() } else { word });
                     let mut words: Vec<&str> = words.collect();
                     words.dedup();
                     Command::RestartWithFlags { node, flags: words.join(" ") }
                 }
                 _ => panic!("{line}"),
             };
-            assert_eq!(engine.check(&command), Ok(()), "{}: {line}", system.name());
+            assert_eq!(engine.validate_command(&command), Ok(()), "{}: {line}", system.name());
             assert!(!description.is_empty(), "{}: {line}", system.name());
         }
     }
@@ -223,7 +226,7 @@ fn the_worker_of_each_system_links_the_checker_that_it_needs() {
     for system in catalogue::SYSTEMS {
         let models = system.scenarios().iter().filter_map(|(name, text)| {
             let (_, settings) = catalogue::settings(&Script::parse(text).expect(name)).expect(name);
-            Some(system.start(&settings, Keep::default()).record().guarantee?.model)
+            Some(system.start(&settings, RecordOptions::default()).timeline_data().guarantee?.model)
         });
         let mut models: Vec<_> = models.collect();
         models.dedup();

@@ -3,7 +3,7 @@
 use catalogue::{OPENING, SYSTEMS};
 use describe::{Fill, NodeId, NodeKind};
 use engine::script::Script;
-use engine::system::Keep;
+use engine::system::RecordOptions;
 use lab::session::Session;
 use sim::{Span, Time};
 use worker_api::frame::{Health, InFlightMessage, LinkFrame, Position};
@@ -595,7 +595,7 @@ fn a_transcript_tells_what_happened_and_when_and_plays_again() {
         "{told}"
     );
     let script = Script::parse(script).expect("a script");
-    assert_eq!(catalogue::play(&script, Keep::default()).expect("plays").transcript, told);
+    assert_eq!(catalogue::play(&script, RecordOptions::default()).expect("plays").transcript, told);
 }
 
 #[test]

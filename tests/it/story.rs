@@ -1,9 +1,9 @@
 //! The run as beats and silences: golden tables for recorded runs, and the pace that follows from nothing else.
 
-use engine::play::Played;
+use engine::pacing::Pacing;
+use engine::play::Playback;
 use engine::script::Script;
-use engine::story::Story;
-use engine::system::{self, Keep};
+use engine::system::{self, RecordOptions};
 use expect_test::expect_file;
 use lab::pace::pace;
 use lab::timeline::Timeline;
@@ -19,22 +19,22 @@ const TOLD: [(&str, &str); 5] = [
     ("lock_queue", "paused_holder"),
 ];
 
-fn played(system: &str, name: &str) -> Played {
+fn played(system: &str, name: &str) -> Playback {
     let system = catalogue::find(system).expect("a system");
     let text = system::scenario(system, name).expect("a scenario");
-    catalogue::play(&Script::parse(text).expect("reads"), Keep::default()).expect("plays")
+    catalogue::play(&Script::parse(text).expect("reads"), RecordOptions::default()).expect("plays")
 }
 
-fn stretches(played: &Played) -> Vec<PaceSegment> {
-    played.engine.record().story.stretches(played.end.time)
+fn stretches(played: &Playback) -> Vec<PaceSegment> {
+    played.engine.timeline_data().pacing.segments(played.end.time)
 }
 
-fn timeline(played: &Played) -> Timeline {
-    Timeline::new(played.system.start(&played.settings, Keep::default()), played.schedule.clone())
+fn timeline(played: &Playback) -> Timeline {
+    Timeline::new(played.system.start(&played.settings, RecordOptions::default()), played.schedule.clone())
 }
 
 /// Every stretch with its length there and here, and where the whole stands by its end.
-fn table(played: &Played) -> String {
+fn table(played: &Playback) -> String {
     let mut text = format!("{:>12} {:>12} {:>9} {:>9}\n", "from", "lasts", "on screen", "by then");
     let (mut from, mut screen) = (Time::ZERO, 0);
     for stretch in stretches(played) {
@@ -82,8 +82,8 @@ fn seeking_recording_and_playing_go_at_one_pace() {
             for part in [0, 1, 2] {
                 from = Time(began.0 + stretch.until.since(began).0 * part / 3);
                 run.seek(Position { time: from, seq: u32::MAX }, u64::MAX);
-                let alone = pace(&run, &Story::default(), Time::ZERO);
-                let known = pace(&run, &played.engine.record().story, Time(played.end.time.0 - 1));
+                let alone = pace(&run, &Pacing::default(), Time::ZERO);
+                let known = pace(&run, &played.engine.timeline_data().pacing, Time(played.end.time.0 - 1));
                 assert_eq!(alone, known, "{system}/{name} at {from}");
                 assert_eq!(alone.until, stretch.until, "{system}/{name} at {from}");
                 assert_eq!(
@@ -129,7 +129,7 @@ fn nothing_takes_too_long_to_watch() {
         }
     }
     let opening = played("zab", "opening");
-    let record = opening.engine.record();
+    let record = opening.engine.timeline_data();
     let followed = record
         .marks
         .iter()
@@ -137,6 +137,6 @@ fn nothing_takes_too_long_to_watch() {
         .expect("a quorum promises")
         .at
         .time;
-    let screen: u64 = record.story.stretches(followed).iter().map(|one| u64::from(one.screen_ms)).sum();
+    let screen: u64 = record.pacing.segments(followed).iter().map(|one| u64::from(one.screen_ms)).sum();
     assert!(Span::millis(screen) <= Span::seconds(12), "a quorum follows after {screen} ms of screen");
 }

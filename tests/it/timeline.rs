@@ -1,9 +1,9 @@
 //! Time travel: a seek is the run, a branch leaves its parent alone, and long runs stay small.
 
 use catalogue::SYSTEMS;
-use engine::schedule::{Entry, Schedule};
+use engine::schedule::{Schedule, ScheduleEntry};
 use engine::script::Script;
-use engine::system::Keep;
+use engine::system::RecordOptions;
 use lab::timeline::Timeline;
 use sim::Time;
 use worker_api::TraceKind;
@@ -11,8 +11,8 @@ use worker_api::frame::Position;
 
 fn recorded(text: &str) -> (Timeline, Position) {
     let script = Script::parse(text).expect("reads");
-    let played = catalogue::play(&script, Keep::default()).expect("plays");
-    let start = played.system.start(&played.settings, Keep::default());
+    let played = catalogue::play(&script, RecordOptions::default()).expect("plays");
+    let start = played.system.start(&played.settings, RecordOptions::default());
     (Timeline::new(start, played.schedule), played.end)
 }
 
@@ -25,12 +25,12 @@ fn a_recorded_schedule_replays_the_script_it_came_from() {
     for system in SYSTEMS {
         for (name, text) in system.scenarios() {
             let script = Script::parse(text).expect("reads");
-            let played = catalogue::play(&script, Keep::default()).expect("plays");
+            let played = catalogue::play(&script, RecordOptions::default()).expect("plays");
             let mut timeline =
-                Timeline::new(played.system.start(&played.settings, Keep::default()), played.schedule.clone());
+                Timeline::new(played.system.start(&played.settings, RecordOptions::default()), played.schedule.clone());
             timeline.seek(played.end, u64::MAX);
             assert_eq!(timeline.engine().fingerprint(), played.engine.fingerprint(), "{name}");
-            assert_eq!(timeline.engine().events(), played.engine.events(), "{name}");
+            assert_eq!(timeline.engine().event_count(), played.engine.event_count(), "{name}");
         }
     }
 }
@@ -91,8 +91,8 @@ fn a_branch_never_changes_its_parent() {
     let at = Position { time: Time(end.time.0 / 2), seq: 0 };
     let mut schedule: Schedule = parent.schedule().clone();
     let crash = Script::parse(&format!("system {}\ncrash n1\n", SYSTEMS[0].name())).expect("reads");
-    let engine::script::Item::Do(command) = crash.items[0].1.clone() else { panic!("a command") };
-    schedule.insert(Entry { at, command });
+    let engine::script::Statement::Command(command) = crash.statements[0].1.clone() else { panic!("a command") };
+    schedule.insert(ScheduleEntry { at, command });
     let mut child = parent.branch(schedule, at);
     child.seek(end, u64::MAX);
     assert_ne!(seen(&child).0, before.0, "the edit changed the child");
@@ -153,7 +153,7 @@ fn why_is_walked_across_checkpoints_to_what_a_person_did() {
     let (mut timeline, end) = recorded(&text);
     timeline.seek(end, u64::MAX);
     let lost =
-        timeline.engine().segment().iter().find(|(_, entry)| entry.code == TraceKind::Crash).map(|(number, _)| number);
+        timeline.engine().segment().iter().find(|(_, entry)| entry.kind == TraceKind::Crash).map(|(number, _)| number);
     let crash = lost.expect("the crash is in the trace") as u32;
     while timeline.things() < 30_000 {
         let more = timeline.position().time.0 + 1_000_000;

@@ -4,7 +4,7 @@ use std::process::ExitCode;
 use std::time::Instant;
 
 use clap::{Args, ValueEnum};
-use engine::explore::{Limits, Report};
+use engine::model_check::{Limits, ModelCheckReport};
 use engine::system;
 use serde_json::json;
 
@@ -72,7 +72,7 @@ pub fn explore(args: &ExploreArgs) -> Result<ExitCode, BadInput> {
         Network::Unordered => ("delivery", "unordered"),
         Network::Set => ("delivery", "set"),
     });
-    let mut settings = system::searching(system, network.as_slice()).map_err(bad)?;
+    let mut settings = system::model_check_settings(system, network.as_slice()).map_err(bad)?;
     args.overrides.apply(system, &mut settings)?;
     let default = Limits::default();
     let projection = match &args.projection {
@@ -85,15 +85,15 @@ pub fn explore(args: &ExploreArgs) -> Result<ExitCode, BadInput> {
         operations: args.operations.unwrap_or(default.operations),
         crashes: args.crashes.unwrap_or(default.crashes),
         resets: args.resets.unwrap_or(default.resets),
-        orders: args.admin_commands.unwrap_or(default.orders),
+        operator_commands: args.admin_commands.unwrap_or(default.operator_commands),
         timers: args.timers.unwrap_or(default.timers),
         projection,
-        verified: false,
+        verify_steps: false,
     };
     let start = Instant::now();
     // Without a limit on states, their number is not known until the search ends.
     let progress = args.states.map_or_else(|| spinner("states"), |states| progress_bar(states, "states"));
-    let report = system.explore(&settings, &limits, jobs(args.jobs) as usize, &mut |report: &Report| {
+    let report = system.model_check(&settings, &limits, jobs(args.jobs) as usize, &mut |report: &ModelCheckReport| {
         progress.set_position(report.states);
         progress.set_message(format!("(depth {})", report.depth));
     });
@@ -104,24 +104,24 @@ pub fn explore(args: &ExploreArgs) -> Result<ExitCode, BadInput> {
             .violations
             .iter()
             .map(|found| {
-                json!({"property": found.property, "depth": found.depth, "says": found.says, "script": found.script})
+                json!({"property": found.property, "depth": found.depth, "says": found.message, "script": found.script})
             })
             .collect();
         let summary = json!({
             "system": system.name(), "distinct": report.distinct, "transitions": report.transitions,
-            "depth": report.depth, "complete": report.complete, "seconds": seconds, "violations": violations,
+            "depth": report.depth, "complete": report.is_complete, "seconds": seconds, "violations": violations,
         });
         print(&format!("{summary}\n"));
     } else {
-        let extent = if report.complete { "the search is complete" } else { "stopped at a limit" };
-        let Report { distinct, transitions, depth, .. } = report;
+        let extent = if report.is_complete { "the search is complete" } else { "stopped at a limit" };
+        let ModelCheckReport { distinct, transitions, depth, .. } = report;
         print(&format!("{distinct} distinct states, {transitions} transitions, depth {depth}; {extent}\n"));
         if report.violations.is_empty() {
             print(&format!("{}\n", styled(GOOD, "no invariant violated")));
         }
         for found in &report.violations {
             let verdict = styled(BAD, format!("{} is violated at depth {}", found.property, found.depth));
-            print(&format!("\n{verdict}: {}\n\n{}", found.says, found.script));
+            print(&format!("\n{verdict}: {}\n\n{}", found.message, found.script));
         }
     }
     Ok(if report.violations.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE })

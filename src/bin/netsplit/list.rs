@@ -52,7 +52,7 @@ fn details(system: &dyn System) -> String {
         options.iter().map(|option| vec![option.name.to_owned(), option.default.to_owned(), about(option)]).collect()
     };
     let workloads = system.workloads().iter().map(|(name, about)| vec![(*name).to_owned(), (*about).to_owned()]);
-    let flaws = system.flaws().iter();
+    let flaws = system.seeded_bugs().iter();
     let flaws = flaws.map(|flaw| vec![flaw.name.to_owned(), format!("{} (violates {})", flaw.title, flaw.violates)]);
     let scenarios = system.scenarios().iter();
     let scenarios =
@@ -93,10 +93,10 @@ fn as_json(systems: &[&dyn System]) -> String {
             "commands": pairs(commands),
                 "milestones": pairs(milestones),
                 "expects": pairs(claims),
-                "flaws": system.flaws().iter().map(|flaw| json!({
+                "flaws": system.seeded_bugs().iter().map(|flaw| json!({
                     "name": flaw.name, "title": flaw.title, "violates": flaw.violates,
                 })).collect::<Vec<_>>(),
-                "claims": system.claims(),
+                "claims": system.property_names(),
                 "scenarios": system.scenarios().iter().map(|(name, text)| json!({
                     "name": name, "title": system::title(text, name),
                 })).collect::<Vec<_>>(),

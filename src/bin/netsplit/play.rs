@@ -5,7 +5,7 @@ use std::process::ExitCode;
 
 use clap::Args;
 use configurations::ConfigFile;
-use engine::system::{Keep, Settings};
+use engine::system::{RecordOptions, Settings};
 use serde_json::{Map, Value, json};
 
 use crate::error::BadInput;
@@ -23,13 +23,13 @@ pub struct PlayArgs {
 }
 
 pub fn play(PlayArgs { run, json }: &PlayArgs) -> Result<ExitCode, BadInput> {
-    let (played, input) = run.play(Keep { hash: *json, ..Keep::default() })?;
+    let (played, input) = run.play(RecordOptions { hash: *json, ..RecordOptions::default() })?;
     let cluster = input.imported.as_ref().map(|imported| ClusterReport::new(&run.script, imported, &played.settings));
     if *json {
         let name = Path::new(&run.script).file_stem().map_or(run.script.as_str().into(), |stem| stem.to_string_lossy());
         let violations: Vec<_> = played
             .engine
-            .claims()
+            .properties()
             .into_iter()
             .filter_map(|claim| {
                 claim.violation.map(|violation| {
@@ -43,7 +43,7 @@ pub fn play(PlayArgs { run, json }: &PlayArgs) -> Result<ExitCode, BadInput> {
             "seed": played.settings.seed,
             "ok": played.ok(),
             "virtual_ms": millis(played.end.time.0),
-            "actions": played.engine.events() + played.schedule.len() as u64,
+            "actions": played.engine.event_count() + played.schedule.len() as u64,
             "violations": violations,
             "failures": played.failures.iter().map(|(line, why)| json!({"line": line, "says": why})).collect::<Vec<_>>(),
             "trace_hash": format!("{:016x}", played.engine.trace_hash()),

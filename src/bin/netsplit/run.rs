@@ -4,9 +4,9 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use configurations::{Cluster, ConfigError, ConfigFile, DynamicFile, ZooCfg};
-use engine::play::{self, Played};
+use engine::play::{self, Playback};
 use engine::script::Script;
-use engine::system::{self, Keep, Settings, System};
+use engine::system::{self, RecordOptions, Settings, System};
 use sim::Span;
 use worker_api::Diagnostic;
 
@@ -44,7 +44,7 @@ impl Overrides {
         }
         for flaw in &self.flaws {
             let bad = |problem| BadInput::of(format!("--flaw {flaw}"), problem);
-            system::set_flaw(system, settings, flaw, true).map_err(bad)?;
+            system::set_bug(system, settings, flaw, true).map_err(bad)?;
         }
         system::validate(system, settings).map_err(|problem| BadInput::of("--option", problem))
     }
@@ -52,7 +52,7 @@ impl Overrides {
 
 impl RunArgs {
     /// Reads the script and runs it to its end.
-    pub fn play(&self, keep: Keep) -> Result<(Played, Input), BadInput> {
+    pub fn play(&self, keep: RecordOptions) -> Result<(Playback, Input), BadInput> {
         let input = read_input(&self.script)?;
         let script = &input.script;
         // The line numbers of a generated script are not those of the configuration file.

@@ -69,7 +69,7 @@ pub fn scorecard(args: &ScorecardArgs) -> Result<ExitCode, BadInput> {
             "\n## {}\n\n| seeded bug | runs, median | min | max | seconds, median | property violated | commands |\n|---|--:|--:|--:|--:|---|--:|\n",
             system.title()
         );
-        for flaw in system.flaws() {
+        for flaw in system.seeded_bugs() {
             let (line, found_by_all) = seeded_bug_row(system, flaw.name, args, jobs);
             missed |= !found_by_all;
             let _ = writeln!(text, "{line}");
@@ -108,7 +108,7 @@ fn timed_run(hunt: &Hunt, from: u64, to: u64, jobs: u64) -> (FuzzOutcome, f64) {
 fn seeded_bug_row(system: &'static dyn System, flaw: &str, args: &ScorecardArgs, jobs: u64) -> (String, bool) {
     let mut settings = Settings::defaults(system.options());
     // Cannot fail: the name comes from the system's own list.
-    let _infallible = system::set_flaw(system, &mut settings, flaw, true);
+    let _infallible = system::set_bug(system, &mut settings, flaw, true);
     let hunt = Hunt { system, settings, fixed: Vec::new() };
     let (mut runs, mut seconds, mut first, mut found) = (Vec::new(), Vec::new(), None, 0);
     for start in 1..=args.starts {

@@ -4,7 +4,7 @@ use std::io::{self, BufWriter, Write};
 use std::process::ExitCode;
 
 use clap::ValueEnum;
-use engine::system::Keep;
+use engine::system::RecordOptions;
 use serde_json::{Map, Value, json};
 use worker_api::{TraceKind, TraceLine};
 
@@ -34,7 +34,7 @@ pub fn trace(run: &RunArgs, format: Format) -> Result<ExitCode, BadInput> {
         // The specification has no PreVote or CheckQuorum.
         run.overrides.options.extend([TLA_OPTION, "pre_vote=off", "check_quorum=off"].map(str::to_owned));
     }
-    let (played, _) = run.play(Keep { trace: true, ..Keep::default() }).map_err(|bad| {
+    let (played, _) = run.play(RecordOptions { trace: true, ..RecordOptions::default() }).map_err(|bad| {
         if bad.source.ends_with(TLA_OPTION) {
             return BadInput::new(&run.script, "the etcd-raft format is only for Raft runs", "try `raft/opening`");
         }

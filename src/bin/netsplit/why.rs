@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 
 use clap::Args;
-use engine::system::Keep;
+use engine::system::RecordOptions;
 use lab::why;
 use serde_json::json;
 use sim::{OperationId, Span, Time};
@@ -41,7 +41,7 @@ pub struct WhyArgs {
 }
 
 pub fn why(args: &WhyArgs) -> Result<ExitCode, BadInput> {
-    let (played, input) = args.run.play(Keep::default())?;
+    let (played, input) = args.run.play(RecordOptions::default())?;
     let at = match &args.at {
         Some(text) => Some(Position { time: Time::ZERO + duration("at", text)?, seq: u32::MAX }),
         None => input.script.playhead,

@@ -1,7 +1,7 @@
-//! A run of one system: its world, its chronicle and its workloads, behind the [`Engine`] seam.
+//! A run of one protocol: its world, recorder and workloads, behind the [`Engine`] trait.
 
-pub mod claims;
-mod orders;
+pub mod properties;
+mod commands;
 
 use std::cell::RefCell;
 use std::sync::Arc;
@@ -16,114 +16,114 @@ use worker_api::frame::{Frame, Position, Violation};
 use worker_api::why::Outage;
 use worker_api::{ResourceArrival, Sentence};
 
-use crate::chronicle::{Chronicle, Counts, Tap};
+use crate::client_history::HistoryMonitor;
 use crate::command::Command;
-use crate::entry::{Listener, Unanswered};
-use crate::outage::{lacks, outages};
-use crate::picture;
-use crate::released::Released;
+use crate::erased::{PendingOperations, RecordingObserver};
+use crate::frame;
+use crate::legacy_spellings::LegacySpellings;
+use crate::outage::{is_outage_active, outages};
+use crate::pacing::Pacing;
+use crate::recorder::{OutcomeCounts, Recorder, Transcript};
 use crate::script::Condition;
-use crate::story::Story;
-use crate::system::Checkers;
-use crate::testimony::Watch;
-use crate::trace::Segment;
-use crate::{Claim, Engine, Promise, Reached, Record};
+use crate::system::CheckerLookup;
+use crate::trace::TraceSegment;
+use crate::{Engine, MilestoneCounts, PropertyReport, PropertyStatus, TimelineData};
 
 #[derive(Clone)]
 pub struct Run<P: Describe> {
     pub(super) world: World<P>,
-    pub(super) chronicle: Chronicle,
-    unanswered: Unanswered<P>,
-    events: u64,
+    pub(super) recorder: Recorder,
+    pending: PendingOperations<P>,
+    event_count: u64,
     workloads: Arc<Vec<Workload>>,
-    watch: RefCell<Watch>,
-    checkers: Checkers,
-    released: Released,
+    history_monitor: RefCell<HistoryMonitor>,
+    checkers: CheckerLookup,
+    legacy: LegacySpellings,
 }
 
-/// Operations on an absolute grid of time, so that they fall back into step after an edit.
+/// Submits operations at multiples of `every`. The times are absolute, so an edit of the schedule does not shift them.
 #[derive(Clone, Debug)]
 struct Workload {
     node: NodeId,
     kind: String,
     every: Span,
     until: Option<Time>,
-    /// The first turn on the grid that has not been taken.
-    turn: u64,
+    /// The first multiple that has not been used yet.
+    next_tick: u64,
 }
 
 impl Workload {
-    /// The next turn and its time. Those that went by while everything was held are missed.
+    /// The time and number of the next tick. Ticks that passed during a `hold` are skipped.
     fn next(&self, now: Time) -> Option<(Time, u64)> {
-        let turn = self.turn.max(now.0.div_ceil(self.every.0));
-        let at = Time(turn.saturating_mul(self.every.0));
-        self.until.is_none_or(|until| at <= until).then_some((at, turn))
+        let tick = self.next_tick.max(now.0.div_ceil(self.every.0));
+        let at = Time(tick.saturating_mul(self.every.0));
+        self.until.is_none_or(|until| at <= until).then_some((at, tick))
     }
 }
 
 impl<P: Describe> Run<P> {
-    /// A run whose chronicle is prepared before the nodes boot.
-    pub fn listening(settings: &Settings, checkers: Checkers, prepare: impl FnOnce(&mut Chronicle)) -> Run<P> {
+    /// Boots the nodes. `prepare` configures the recorder first, so that it sees the boot events.
+    pub fn new(settings: &Settings, checkers: CheckerLookup, prepare: impl FnOnce(&mut Recorder)) -> Run<P> {
         let roster = P::roster(&P::configure(settings));
-        let (mut chronicle, mut unanswered) = (Chronicle::new::<P>(&roster), Unanswered::<P>::new());
-        prepare(&mut chronicle);
-        let world = World::new(settings, &mut Listener { chronicle: &mut chronicle, unanswered: &mut unanswered });
+        let (mut recorder, mut pending) = (Recorder::new::<P>(&roster), PendingOperations::<P>::new());
+        prepare(&mut recorder);
+        let world = World::new(settings, &mut RecordingObserver { recorder: &mut recorder, pending: &mut pending });
         let mut run = Run {
             world,
-            chronicle,
-            unanswered,
-            events: 0,
+            recorder,
+            pending,
+            event_count: 0,
             workloads: Arc::default(),
-            watch: RefCell::default(),
+            history_monitor: RefCell::default(),
             checkers,
-            released: Released::new(P::LEGACY_SPELLINGS),
+            legacy: LegacySpellings::new(P::LEGACY_SPELLINGS),
         };
-        run.chronicle.promised = P::guarantee(&run.world);
-        run.settle_accounts(None);
+        run.recorder.initial_guarantee = P::guarantee(&run.world);
+        run.after_step(None);
         run
     }
 
-    /// When the next turn of a workload is, whose, and which.
-    fn turn(&self) -> Option<(Time, usize, u64)> {
+    /// The earliest workload tick, as (time, workload index, tick number).
+    fn next_workload_tick(&self) -> Option<(Time, usize, u64)> {
         if self.world.is_held() {
             return None;
         }
         let now = self.world.now();
-        let turns = self.workloads.iter().enumerate();
-        turns.filter_map(|(index, workload)| workload.next(now).map(|(at, turn)| (at, index, turn))).min()
+        let ticks = self.workloads.iter().enumerate();
+        ticks.filter_map(|(index, workload)| workload.next(now).map(|(at, tick)| (at, index, tick))).min()
     }
 
-    /// After each event and command: who leads, and what the claims say.
-    fn settle_accounts(&mut self, line: Option<&str>) {
+    /// Runs after each event and command: updates the view data and checks the invariants.
+    fn after_step(&mut self, line: Option<&str>) {
         let now = self.world.now();
-        if self.chronicle.is_shown {
-            self.look(now, line);
+        if self.recorder.has_viewer {
+            self.update_view_data(now, line);
         }
-        self.judge_claims(now);
+        self.check_invariants(now);
     }
 
-    /// Who leads, what the rows are, and what of interest began.
-    fn look(&mut self, now: Time, line: Option<&str>) {
-        if std::mem::take(&mut self.chronicle.unsettled) {
+    /// Updates the leader, the tracks, the metrics and the pacing.
+    fn update_view_data(&mut self, now: Time, line: Option<&str>) {
+        if std::mem::take(&mut self.recorder.is_leader_stale) {
             let leader = P::leader(&self.world);
-            self.chronicle.lead(now, leader);
-            self.chronicle.believe(now, self.believers(leader.map(|(id, _)| id)));
+            self.recorder.update_leader(now, leader);
+            self.recorder.update_unconfirmed_leaders(now, self.unconfirmed_leaders(leader.map(|(id, _)| id)));
         }
-        if std::mem::take(&mut self.chronicle.is_moved) {
-            self.chronicle.suffer(now, P::failed_components(&self.world), line);
-            self.chronicle.tenures.update(now, P::tracks(&self.world));
-            self.chronicle.stretches.update(now, &P::metrics(&self.world));
+        if std::mem::take(&mut self.recorder.are_tracks_stale) {
+            self.recorder.update_failed_components(now, P::failed_components(&self.world), line);
+            self.recorder.tracks.update(now, P::tracks(&self.world));
+            self.recorder.metric_timers.update(now, &P::metrics(&self.world));
         }
-        for node in std::mem::take(&mut self.chronicle.visited) {
-            if let Some(stamp) = P::node_view(&self.world, node).resource_log.and_then(|mut strip| strip.writes.pop()) {
-                self.chronicle.arrivals.push(ResourceArrival { at: now, node, write: stamp });
+        for node in std::mem::take(&mut self.recorder.visited_resources) {
+            if let Some(write) = P::node_view(&self.world, node).resource_log.and_then(|mut log| log.writes.pop()) {
+                self.recorder.arrivals.push(ResourceArrival { at: now, node, write });
             }
         }
-        self.tell(now);
+        self.update_pacing(now);
     }
 
-    /// Who leads by their own belief alone.
-    fn believers(&self, leader: Option<NodeId>) -> Vec<(NodeId, Option<Epoch>)> {
+    /// The servers other than `leader` that consider themselves leader.
+    fn unconfirmed_leaders(&self, leader: Option<NodeId>) -> Vec<(NodeId, Option<Epoch>)> {
         if !P::HAS_LEADER {
             return Vec::new();
         }
@@ -136,111 +136,111 @@ impl<P: Describe> Run<P> {
             .collect()
     }
 
-    /// Tells the story what began in this step, now that it is known how long it takes.
-    fn tell(&mut self, now: Time) {
-        let (network, story) = (self.world.network(), &mut self.chronicle.story);
-        for (flight, kind) in self.chronicle.departed.drain(..) {
-            if let Some(arrives) = network.arrival_time(flight) {
-                story.sent(now, kind, arrives.since(now));
+    /// Records the messages, syncs and thread steps that this step started, now that their durations are known.
+    fn update_pacing(&mut self, now: Time) {
+        let (network, pacing) = (self.world.network(), &mut self.recorder.pacing);
+        for (packet_id, kind) in self.recorder.new_messages.drain(..) {
+            if let Some(arrives) = network.arrival_time(packet_id) {
+                pacing.record_message(now, kind, arrives.since(now));
             }
         }
-        for (node, file) in self.chronicle.writing.drain(..) {
+        for (node, file) in self.recorder.new_syncs.drain(..) {
             if let Some(due) = self.world.host(node).sync_due(file) {
-                story.written(now, due.since(now));
+                pacing.record_sync(now, due.since(now));
             }
         }
-        for node in self.chronicle.stepped.drain(..) {
+        for node in self.recorder.stepped_nodes.drain(..) {
             let steps = self.world.host(node).timers().filter(|(timer, _)| P::is_step(timer));
-            // What is due at this very instant tells by itself what it leads to.
-            if let Some(next) = steps.map(|(_, armed)| armed.fires_at).filter(|ends| *ends > now).min() {
-                story.stepped(now, next.since(now));
+            // A step that is due right now records its own consequences.
+            if let Some(next) = steps.map(|(_, pending)| pending.fires_at).filter(|ends| *ends > now).min() {
+                pacing.record_thread_step(now, next.since(now));
             }
         }
-        if std::mem::take(&mut self.chronicle.disturbed) {
-            // What stood in line behind a cut may be on its way now.
-            for flying in self.world.in_flight() {
-                if let Some(arrives) = flying.arrives_at.filter(|_| !P::is_routine(flying.body)) {
-                    story.sent(now, P::message_kind(flying.body), arrives.since(now));
+        if std::mem::take(&mut self.recorder.has_new_fault) {
+            // Messages that were stalled behind a cut may be in flight now.
+            for message in self.world.in_flight() {
+                if let Some(arrives) = message.arrives_at.filter(|_| !P::is_routine(message.body)) {
+                    pacing.record_message(now, P::message_kind(message.body), arrives.since(now));
                 }
             }
         }
     }
 
-    fn perform(&mut self, action: Action<P>) -> Result<(), NoEffect> {
-        self.world.apply(action, &mut Listener { chronicle: &mut self.chronicle, unanswered: &mut self.unanswered })
+    fn apply(&mut self, action: Action<P>) -> Result<(), NoEffect> {
+        self.world.apply(action, &mut RecordingObserver { recorder: &mut self.recorder, pending: &mut self.pending })
     }
 
-    fn offer_turn(&mut self, index: usize, turn: u64) {
+    fn submit_workload_input(&mut self, index: usize, tick: u64) {
         let seed = self.world.network_config().seed;
         let workload = &mut Arc::make_mut(&mut self.workloads)[index];
         let node = workload.node;
-        workload.turn = turn + 1;
-        let bits = random::fold(&[seed, 5, u64::from(node.0), random::hash_name(&workload.kind), turn]);
-        if let Some(input) = P::workload(&workload.kind, node, turn, bits) {
-            // A client that is down misses its turn.
-            let _missed = self.perform(Action::Input { node, input });
+        workload.next_tick = tick + 1;
+        let bits = random::fold(&[seed, 5, u64::from(node.0), random::hash_name(&workload.kind), tick]);
+        if let Some(input) = P::workload(&workload.kind, node, tick, bits) {
+            // A client that is down skips the tick.
+            let _missed = self.apply(Action::Input { node, input });
         }
     }
 }
 
-/// Of a long run, only the newest travel.
-const MOST: u64 = 1_000;
+/// Only the newest items of each list are sent to the timeline.
+const MAX_TIMELINE_ITEMS: u64 = 1_000;
 
 fn newest<T>(log: &ChunkedLog<T>) -> impl Iterator<Item = &T> {
-    log.iter_from(log.next_index().saturating_sub(MOST)).map(|(_, item)| item)
+    log.iter_from(log.next_index().saturating_sub(MAX_TIMELINE_ITEMS)).map(|(_, item)| item)
 }
 
 impl<P: Describe> Engine for Run<P> {
     fn position(&self) -> Position {
-        Position { time: self.world.now(), seq: self.chronicle.k }
+        Position { time: self.world.now(), seq: self.recorder.seq }
     }
 
-    fn events(&self) -> u64 {
-        self.events
+    fn event_count(&self) -> u64 {
+        self.event_count
     }
 
-    fn next(&self) -> Option<Time> {
-        [self.world.next_event_time(), self.turn().map(|(at, ..)| at)].into_iter().flatten().min()
+    fn next_event_time(&self) -> Option<Time> {
+        [self.world.next_event_time(), self.next_workload_tick().map(|(at, ..)| at)].into_iter().flatten().min()
     }
 
     fn step(&mut self) -> bool {
         let due = self.world.next_event_time();
-        let turn = self.turn().filter(|(at, ..)| due.is_none_or(|due| *at < due));
-        let Some(next) = turn.map(|(at, ..)| at).or(due) else { return false };
+        let tick = self.next_workload_tick().filter(|(at, ..)| due.is_none_or(|due| *at < due));
+        let Some(next) = tick.map(|(at, ..)| at).or(due) else { return false };
         if next > self.world.now() {
-            self.chronicle.k = 0;
+            self.recorder.seq = 0;
         }
-        self.chronicle.k += 1;
-        if let Some((_, index, turn)) = turn {
+        self.recorder.seq += 1;
+        if let Some((_, index, tick)) = tick {
             self.world.advance_to(next);
-            self.offer_turn(index, turn);
+            self.submit_workload_input(index, tick);
         } else if let Some(action) = self.world.pop_event() {
-            // Whatever waits in the queue still applies; an effect is not owed.
-            let _stale = self.perform(action);
+            // A queued event need not have an effect, so ignore the result.
+            let _stale = self.apply(action);
         }
-        self.events += 1;
-        self.settle_accounts(None);
+        self.event_count += 1;
+        self.after_step(None);
         true
     }
 
     fn advance(&mut self, to: Time) {
         if to > self.world.now() {
             self.world.advance_to(to);
-            self.chronicle.k = 0;
+            self.recorder.seq = 0;
         }
     }
 
-    fn check(&self, command: &Command) -> Result<(), (Text, Text)> {
-        self.check_command(command)
+    fn validate_command(&self, command: &Command) -> Result<(), (Text, Text)> {
+        self.validate_command_names(command)
     }
 
-    fn check_condition(&self, condition: &Condition) -> Result<(), (Text, Text)> {
-        self.check_names(condition)
+    fn validate_condition(&self, condition: &Condition) -> Result<(), (Text, Text)> {
+        self.validate_names(condition)
     }
 
-    fn act(&mut self, command: &Command) -> Result<(), NoEffect> {
-        let outcome = self.carry_out(command);
-        self.settle_accounts(Some(&command.to_string()));
+    fn execute(&mut self, command: &Command) -> Result<(), NoEffect> {
+        let outcome = self.execute_command(command);
+        self.after_step(Some(&command.to_string()));
         outcome
     }
 
@@ -253,151 +253,151 @@ impl<P: Describe> Engine for Run<P> {
     }
 
     fn frame(&self) -> Frame {
-        picture::frame(self)
+        frame::build_frame(self)
     }
 
-    fn satisfies(&self, condition: &Condition, since: &Reached) -> bool {
-        self.is_so(condition, since)
+    fn satisfies(&self, condition: &Condition, since: &MilestoneCounts) -> bool {
+        self.evaluate_condition(condition, since)
     }
 
-    fn reached(&self) -> Reached {
-        Reached(self.chronicle.reached.iter().map(|(name, count)| (*name, *count)).collect())
+    fn milestone_counts(&self) -> MilestoneCounts {
+        MilestoneCounts(self.recorder.milestone_counts.iter().map(|(name, count)| (*name, *count)).collect())
     }
 
     fn explain(&self, condition: &Condition) -> Text {
-        self.state_of(condition)
+        self.explain_condition(condition)
     }
 
-    fn copies(&self) -> Vec<u64> {
+    fn replica_hashes(&self) -> Vec<u64> {
         P::replica_hashes(&self.world)
     }
 
-    fn record(&self) -> Record {
+    fn timeline_data(&self) -> TimelineData {
         let guarantee = P::guarantee(&self.world);
-        let chronicle = &self.chronicle;
-        Record {
-            marks: newest(&chronicle.marks).map(|mark| chronicle.worded(mark)).collect(),
-            faults: newest(&chronicle.faults.ended).chain(chronicle.faults.lasting()).cloned().collect(),
-            leaders: newest(&chronicle.leaders)
-                .chain(&chronicle.leading)
-                .chain(&chronicle.believing)
+        let recorder = &self.recorder;
+        TimelineData {
+            marks: newest(&recorder.marks).map(|mark| recorder.render_mark(mark)).collect(),
+            faults: newest(&recorder.faults.ended).chain(recorder.faults.active()).cloned().collect(),
+            leaders: newest(&recorder.leaders)
+                .chain(&recorder.current_leader)
+                .chain(&recorder.unconfirmed_leaders)
                 .cloned()
                 .collect(),
-            tenures: newest(&chronicle.tenures.ended).chain(&chronicle.tenures.lasting).cloned().collect(),
-            arrivals: newest(&chronicle.arrivals).cloned().collect(),
-            writes: newest(&chronicle.writes).copied().collect(),
-            story: chronicle.story.clone(),
+            intervals: newest(&recorder.tracks.ended).chain(&recorder.tracks.open).cloned().collect(),
+            arrivals: newest(&recorder.arrivals).cloned().collect(),
+            writes: newest(&recorder.ok_times).copied().collect(),
+            pacing: recorder.pacing.clone(),
             violations: self
-                .all_claims()
+                .property_reports()
                 .into_iter()
-                .filter_map(|claim| Some((claim.name.to_owned(), claim.violation?)))
+                .filter_map(|property| Some((property.name.to_owned(), property.violation?)))
                 .collect(),
-            testimony: chronicle.testimony.clone(),
+            client_history: recorder.client_history.clone(),
             checker: guarantee.as_ref().and_then(|guarantee| (self.checkers)(guarantee.model)),
             guarantee,
         }
     }
 
-    fn record_len(&self) -> u64 {
-        self.chronicle.marks.len()
+    fn mark_count(&self) -> u64 {
+        self.recorder.marks.len()
     }
 
-    fn last_of_interest(&self) -> Time {
-        self.chronicle.last_of_interest
+    fn last_activity(&self) -> Time {
+        self.recorder.last_activity
     }
 
     fn outages(&self) -> Vec<Outage> {
         outages(&self.world, &P::waits(&self.world))
     }
 
-    fn lacks(&self, outage: &Outage) -> bool {
-        lacks(&self.world, outage)
+    fn is_outage_active(&self, outage: &Outage) -> bool {
+        is_outage_active(&self.world, outage)
     }
 
-    fn story(&self) -> &Story {
-        &self.chronicle.story
+    fn pacing(&self) -> &Pacing {
+        &self.recorder.pacing
     }
 
-    fn is_calm(&self) -> bool {
-        self.chronicle.operations.open_count() == 0
+    fn is_quiescent(&self) -> bool {
+        self.recorder.operations.pending_count() == 0
             && !self.world.roster().ids().any(|id| self.world.host(id).disk.is_syncing())
-            && !self.world.in_flight().any(|flying| !P::is_routine(flying.body))
+            && !self.world.in_flight().any(|message| !P::is_routine(message.body))
     }
 
-    fn flight_time(&self) -> Span {
+    fn median_latency(&self) -> Span {
         self.world.network_config().latency.median()
     }
 
-    fn claims(&self) -> Vec<Claim> {
-        self.all_claims()
+    fn properties(&self) -> Vec<PropertyReport> {
+        self.property_reports()
     }
 
-    fn violated(&self) -> Option<&'static str> {
-        self.chronicle.violated
+    fn first_violated(&self) -> Option<&'static str> {
+        self.recorder.first_violated
     }
 
-    fn contradicted(&self) -> Option<(&'static str, Violation)> {
-        let guarantee = P::guarantee(&self.world).filter(|_| self.chronicle.disk_lost.is_none())?;
-        let (name, _) = claims::claim_of(guarantee.consistency);
-        Some(name).zip(self.contradiction())
+    fn check_history(&self) -> Option<(&'static str, Violation)> {
+        let guarantee = P::guarantee(&self.world).filter(|_| self.recorder.disk_lost.is_none())?;
+        let (name, _) = properties::consistency_property(guarantee.consistency);
+        Some(name).zip(self.history_violation())
     }
 
-    fn answered(&self) -> u64 {
-        self.chronicle.writes.len()
+    fn ok_count(&self) -> u64 {
+        self.recorder.ok_times.len()
     }
 
-    fn judge(&self, name: &str) -> Option<Promise> {
-        self.judge_now(name)
+    fn property_status(&self, name: &str) -> Option<PropertyStatus> {
+        self.current_status(name)
     }
 
-    fn hopeless(&self, condition: &Condition) -> Option<Text> {
-        self.is_hopeless(condition)
+    fn unreachable_reason(&self, condition: &Condition) -> Option<Text> {
+        self.condition_unreachable_reason(condition)
     }
 
     fn narration(&self, newest: usize) -> Vec<Sentence> {
-        let Chronicle { notes, marks, .. } = &self.chronicle;
-        notes.narration(marks, newest, &|template, args| self.chronicle.sentence(template, args))
+        let Recorder { notes, marks, .. } = &self.recorder;
+        notes.narration(marks, newest, &|template, args| self.recorder.fill_template(template, args))
     }
 
-    fn listen(&mut self, notes: bool, messages: bool) {
-        let lines = self.chronicle.tap.take().map(|tap| tap.lines).unwrap_or_default();
-        self.chronicle.tap = Some(Box::new(Tap { notes, messages, lines }));
+    fn enable_transcript(&mut self, shows_notes: bool, shows_messages: bool) {
+        let lines = self.recorder.transcript.take().map(|tap| tap.lines).unwrap_or_default();
+        self.recorder.transcript = Some(Box::new(Transcript { shows_notes, shows_messages, lines }));
     }
 
-    fn heard(&mut self) -> Vec<(Time, String)> {
-        self.chronicle.tap.as_mut().map(|tap| std::mem::take(&mut tap.lines)).unwrap_or_default()
+    fn take_transcript(&mut self) -> Vec<(Time, String)> {
+        self.recorder.transcript.as_mut().map(|tap| std::mem::take(&mut tap.lines)).unwrap_or_default()
     }
 
-    fn segment(&self) -> &Segment {
-        &self.chronicle.segment
+    fn segment(&self) -> &TraceSegment {
+        &self.recorder.segment
     }
 
     fn begin_segment(&mut self) {
-        self.chronicle.segment = Segment::starting_at(u64::from(self.world.trace_len()) + 1);
+        self.recorder.segment = TraceSegment::starting_at(u64::from(self.world.trace_len()) + 1);
     }
 
-    fn keep_trace(&mut self) {
-        self.chronicle.trace.get_or_insert_default();
+    fn enable_trace(&mut self) {
+        self.recorder.trace.get_or_insert_default();
     }
 
     fn take_trace(&mut self) -> Vec<TraceLine> {
-        self.chronicle.trace.as_mut().map(std::mem::take).unwrap_or_default()
+        self.recorder.trace.as_mut().map(std::mem::take).unwrap_or_default()
     }
 
-    fn messages(&self) -> &'static [&'static str] {
+    fn message_names(&self) -> &'static [&'static str] {
         P::MESSAGES
     }
 
-    fn completed(&self) -> Counts {
-        self.chronicle.operations.ended
+    fn outcome_counts(&self) -> OutcomeCounts {
+        self.recorder.operations.totals
     }
 
     fn trace(&self) -> &[TraceLine] {
-        self.chronicle.trace.as_deref().unwrap_or_default()
+        self.recorder.trace.as_deref().unwrap_or_default()
     }
 
     fn trace_hash(&self) -> u64 {
-        self.chronicle.hash.unwrap_or_default()
+        self.recorder.trace_hash.unwrap_or_default()
     }
 
     fn node_name(&self, id: NodeId) -> String {

@@ -28,7 +28,7 @@ fn sides(engine: &dyn Engine, frame: &Frame) -> Option<Vec<SideSummary>> {
 
 /// A run counts anew when its network changes, so it is looked at just before each fault ended.
 fn healed_sides(run: &Run, engine: &dyn Engine) -> Option<Vec<SideSummary>> {
-    let mut ends: Vec<Time> = engine.record().faults.iter().filter_map(|fault| fault.to).collect();
+    let mut ends: Vec<Time> = engine.timeline_data().faults.iter().filter_map(|fault| fault.to).collect();
     ends.sort_unstable();
     let mut again = run.begin();
     ends.into_iter().fold(None, |last, end| {
@@ -38,17 +38,17 @@ fn healed_sides(run: &Run, engine: &dyn Engine) -> Option<Vec<SideSummary>> {
 }
 
 pub fn account(run: &Run, engine: &dyn Engine, frame: &Frame) -> RunSummary {
-    let (system, ended) = (run.system, engine.completed());
+    let (system, ended) = (run.system, engine.outcome_counts());
     let readout = &frame.stats;
     let broken = frame.properties.iter().filter(|claim| claim.violation.is_some());
     RunSummary {
         system: system.name().to_owned(),
         title: system.title().into(),
         leaderless: readout.leaderless,
-        operations: [ended.answered, ended.refused, ended.unknown],
+        operations: [ended.ok, ended.failed, ended.indeterminate],
         sides: sides(engine, frame).or_else(|| healed_sides(run, engine)).unwrap_or_default(),
         lost_writes: (readout.voters > 0).then_some((readout.lost_writes, readout.kept_writes + readout.lost_writes)),
-        reads: ages(&engine.record().testimony.statement()),
+        reads: ages(&engine.timeline_data().client_history.timed_history()),
         calls: frame.time_series.iter().flat_map(totals).collect(),
         violated: broken.map(|claim| claim.description.clone()).collect(),
     }

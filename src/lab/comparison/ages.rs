@@ -2,7 +2,7 @@
 
 use checkers::history::{EventNumber, Operation, Outcome};
 use checkers::value::Value;
-use engine::testimony::Statement;
+use engine::client_history::TimedHistory;
 use worker_api::comparison::ReadStaleness;
 
 /// The key and what was put or read there.
@@ -31,8 +31,8 @@ fn overtaken(read: &Operation, writes: &[&Operation]) -> Option<EventNumber> {
     later.filter(|at| *at <= read.called_at).min()
 }
 
-pub fn ages(statement: &Statement) -> ReadStaleness {
-    let Statement { history, times, .. } = statement;
+pub fn ages(statement: &TimedHistory) -> ReadStaleness {
+    let TimedHistory { history, times, .. } = statement;
     let named = |name: &'static str| history.operations.iter().filter(move |operation| *operation.function == *name);
     let writes: Vec<&Operation> = named("put").chain(named("delete")).collect();
     let mut reads = ReadStaleness::default();
@@ -56,7 +56,7 @@ mod tests {
     use super::*;
 
     /// Function, value, call and return; a second for each event.
-    fn statement(operations: &[(&str, &str, u32, Option<u32>)]) -> Statement {
+    fn statement(operations: &[(&str, &str, u32, Option<u32>)]) -> TimedHistory {
         let value = |value: &str| {
             Value::list([Value::text("x"), if value.is_empty() { Value::Nil } else { Value::text(value) }])
         };
@@ -70,7 +70,7 @@ mod tests {
         };
         let operations: Vec<Operation> = operations.iter().map(operation).collect();
         let times = (0..20).map(|second| Position::at(Time(second * 1_000_000))).collect();
-        Statement { history: History { operations, events: 20 }, calls: Vec::new(), times }
+        TimedHistory { history: History { operations, events: 20 }, calls: Vec::new(), times }
     }
 
     #[test]

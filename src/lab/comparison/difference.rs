@@ -75,9 +75,9 @@ impl Asked {
 type Questions = BTreeMap<(String, u32), Asked>;
 
 fn asked(engine: &dyn Engine, frame: &Frame, until: Time) -> Questions {
-    let testimony = engine.record().testimony;
-    let hearing = testimony.hearing(None, |client| engine.node_name(client));
-    let statement = testimony.statement();
+    let testimony = engine.timeline_data().client_history;
+    let hearing = testimony.view(None, |client| engine.node_name(client));
+    let statement = testimony.timed_history();
     let mut values = vec![None; hearing.operations.len()];
     for (operation, call) in statement.history.operations.iter().zip(&statement.calls) {
         if let Ended::Ok { value, .. } = &operation.outcome {
@@ -127,7 +127,7 @@ fn calls([left, right]: &[Frame; 2], until: Time) -> Option<CallDivergence> {
 /// What happened in one run and not in the other, or not in this order.
 fn happened(engines: &[Box<dyn Engine>; 2]) -> Option<[Option<MilestoneEvent>; 2]> {
     let milestones = engines.each_ref().map(|engine| {
-        let marks = engine.record().marks.into_iter().filter(|mark| mark.kind == MarkKind::Milestone);
+        let marks = engine.timeline_data().marks.into_iter().filter(|mark| mark.kind == MarkKind::Milestone);
         marks.map(|mark| MilestoneEvent { at: mark.at.time, text: mark.text }).collect::<Vec<_>>()
     });
     let [left, right] = &milestones;

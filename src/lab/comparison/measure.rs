@@ -7,9 +7,9 @@ use checkers::models::{self, Assumptions, ConsistencyModel, ModelKind};
 use checkers::value::Value;
 use describe::{NodeId, Span, StoreMode, Time};
 use engine::Engine;
+use engine::client_history::TimedHistory;
 use engine::script::Script;
 use engine::system::System;
-use engine::testimony::Statement;
 use worker_api::Diagnostic;
 use worker_api::comparison::{Availability, KeyPositions, LinearizabilityResult, StoreReport};
 use worker_api::frame::Position;
@@ -41,7 +41,7 @@ pub fn measure(system: &'static dyn System, store: &StoreMode) -> Result<StoreRe
         now += LOOK;
     }
     let engine = stand_at(&mut ahead, END);
-    let statement = engine.record().testimony.statement();
+    let statement = engine.timeline_data().client_history.timed_history();
     let (judged, at) = judged(&statement, |client| engine.node_name(client));
     let (lost, missed) = lost(&statement);
     let [larger, smaller] =
@@ -70,11 +70,11 @@ pub fn measure(system: &'static dyn System, store: &StoreMode) -> Result<StoreRe
 
 /// How many different copies servers have.
 fn copies(engine: &dyn Engine) -> usize {
-    engine.copies().into_iter().collect::<BTreeSet<u64>>().len()
+    engine.replica_hashes().into_iter().collect::<BTreeSet<u64>>().len()
 }
 
 /// While the partition lasted, by those on one side; and of writes and of reads the first that was not answered, or else the first.
-fn served(statement: &Statement, is_here: impl Fn(NodeId) -> bool) -> (Availability, [Position; 2]) {
+fn served(statement: &TimedHistory, is_here: impl Fn(NodeId) -> bool) -> (Availability, [Position; 2]) {
     let during = Time(ASKED_FROM * 1_000)..HEALED;
     let mut served = Availability::default();
     let mut moments = [[None; 2]; 2];
@@ -102,7 +102,7 @@ fn served(statement: &Statement, is_here: impl Fn(NodeId) -> bool) -> (Availabil
 }
 
 /// How long the last of its kind before the partition took.
-fn latency(statement: &Statement, function: &str) -> Option<Span> {
+fn latency(statement: &TimedHistory, function: &str) -> Option<Span> {
     let time = |event: u32| statement.times[event as usize].time;
     let operation =
         statement.history.operations.iter().rfind(|one| *one.function == *function && time(one.called_at) < CUT)?;
@@ -115,8 +115,8 @@ fn client(operation: &Operation) -> Option<NodeId> {
 }
 
 /// Whether one order of all operations explains what clients saw, and from when on none does.
-fn judged(statement: &Statement, name: impl Fn(NodeId) -> String) -> (LinearizabilityResult, Position) {
-    let Statement { history, times, .. } = statement;
+fn judged(statement: &TimedHistory, name: impl Fn(NodeId) -> String) -> (LinearizabilityResult, Position) {
+    let TimedHistory { history, times, .. } = statement;
     let goes_on = &mut |tried| tried < EFFORT;
     let verdict =
         models::check(history, ModelKind::KeyValue, &Assumptions::default(), ConsistencyModel::Linearizable, goes_on);
@@ -146,7 +146,7 @@ fn told(operation: &Operation, name: impl Fn(NodeId) -> String) -> String {
 
 /// Acknowledged writes of keys that one client alone wrote, and that are not there in the end; of how many, and when the first was
 /// missed.
-fn lost(statement: &Statement) -> ((u32, u32), Position) {
+fn lost(statement: &TimedHistory) -> ((u32, u32), Position) {
     let operations = &statement.history.operations;
     let key = |operation: &Operation| operation.input.as_pair().map(|(key, _)| key.clone());
     let (mut lost, mut all, mut first) = (0, 0, None);

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 
 use describe::{NodeId, NodeKind, StoreMode, Time};
 use engine::Engine;
-use engine::system::{self, Keep, Settings, System};
+use engine::system::{self, RecordOptions, Settings, System};
 use worker_api::Diagnostic;
 
 /// Even servers that bear ten seconds of silence have a leader by then. A client connects, and is then timed.
@@ -41,8 +41,8 @@ pub fn partition(system: &'static dyn System, store: &StoreMode) -> Result<Parti
     for (name, value) in store.options {
         system::set_option(system, &mut settings, name, value)?;
     }
-    let mut engine = system.start(&settings, Keep::default());
-    while engine.next().is_some_and(|next| next <= CUT) && engine.step() {}
+    let mut engine = system.start(&settings, RecordOptions::default());
+    while engine.next_event_time().is_some_and(|next| next <= CUT) && engine.step() {}
     let (smaller, larger) = sides(engine.as_ref());
     let names = |ids: &[NodeId]| ids.iter().map(|id| engine.node_name(*id)).collect::<Vec<_>>().join(" ");
 

@@ -5,7 +5,7 @@ use engine::Engine;
 use engine::play;
 use engine::schedule::Schedule;
 use engine::script::Script;
-use engine::system::{self, Keep, Settings, System, Systems};
+use engine::system::{self, RecordOptions, Settings, System, Systems};
 use sim::Time;
 use worker_api::Diagnostic;
 
@@ -30,12 +30,17 @@ impl Run {
     /// # Errors
     /// What the system does not understand, with its place.
     pub fn with(system: &'static dyn System, settings: Settings, script: &Script) -> Result<Run, Diagnostic> {
-        let played = play::play_with(script, system, settings.clone(), Keep { nothing: true, ..Keep::default() })?;
+        let played = play::play_with(
+            script,
+            system,
+            settings.clone(),
+            RecordOptions { headless: true, ..RecordOptions::default() },
+        )?;
         Ok(Run { system, settings, schedule: played.schedule, end: played.end.time })
     }
 
     pub fn begin(&self) -> Ahead {
-        let start = self.system.start(&self.settings, Keep::default());
+        let start = self.system.start(&self.settings, RecordOptions::default());
         Timeline::new(start, self.schedule.clone()).look_ahead()
     }
 

@@ -1,6 +1,6 @@
 //! What can break, and how each is drawn. A seed draws which of these exist in its run, and how often each comes.
 
-use engine::command::{Command, Pick};
+use engine::command::{Command, NodeSelector};
 use engine::system::System;
 use sim::rng::Rng;
 use sim::{CrashKind, Span};
@@ -73,22 +73,22 @@ fn how(dice: &mut Rng) -> CrashKind {
 }
 
 /// Those whom a pick may turn out to be.
-fn candidates(stage: &Stage, node: &Pick) -> Vec<Pick> {
+fn candidates(stage: &Stage, node: &NodeSelector) -> Vec<NodeSelector> {
     if stage.everyone().contains(node) { vec![node.clone()] } else { stage.servers.clone() }
 }
 
-fn restarts(stage: &Stage, node: &Pick) -> Vec<Command> {
+fn restarts(stage: &Stage, node: &NodeSelector) -> Vec<Command> {
     candidates(stage, node).into_iter().map(|node| Command::Restart { node }).collect()
 }
 
-fn resumes(stage: &Stage, node: &Pick) -> Vec<Command> {
+fn resumes(stage: &Stage, node: &NodeSelector) -> Vec<Command> {
     candidates(stage, node).into_iter().map(|node| Command::Resume { node }).collect()
 }
 
 fn crash(stage: &Stage, dice: &mut Rng) -> Drawn {
     let node = stage.victim(dice);
     let relief = restarts(stage, &node);
-    mended(Command::Crash { node, how: how(dice) }, relief, dice)
+    mended(Command::Crash { node, kind: how(dice) }, relief, dice)
 }
 
 fn stop(stage: &Stage, dice: &mut Rng) -> Drawn {
@@ -106,13 +106,14 @@ fn crash_before(stage: &Stage, dice: &mut Rng) -> Drawn {
     let node = stage.victim(dice);
     let relief = restarts(stage, &node);
     let before = stage.effect(dice);
-    mended(Command::Arm { node, pause: false, how: how(dice), before, nth: nth(dice) }, relief, dice)
+    mended(Command::SetFailpoint { node, pause: false, kind: how(dice), before, nth: nth(dice) }, relief, dice)
 }
 
 /// The power goes everywhere, and comes back for one after the other.
 fn all_down(stage: &Stage, dice: &mut Rng) -> Drawn {
     let how = how(dice);
-    let crashes = stage.servers.iter().map(|node| (Span::ZERO, Part::Harm, Command::Crash { node: node.clone(), how }));
+    let crashes =
+        stage.servers.iter().map(|node| (Span::ZERO, Part::Harm, Command::Crash { node: node.clone(), kind: how }));
     let mut drawn: Drawn = crashes.collect();
     for node in &stage.servers {
         if dice.chance(85) {
@@ -133,13 +134,17 @@ fn rolling(stage: &Stage, dice: &mut Rng) -> Drawn {
     while !waiting.is_empty() {
         let node = waiting.remove(dice.below(waiting.len() as u64) as usize);
         let back = at + away;
-        drawn.push((at, Part::Harm, Command::Crash { node: node.clone(), how }));
+        drawn.push((at, Part::Harm, Command::Crash { node: node.clone(), kind: how }));
         drawn.push((back, Part::Relief, Command::Restart { node: node.clone() }));
         if dice.chance(50) {
-            let struck = if dice.chance(70) { node } else { Pick("leader".to_owned()) };
+            let struck = if dice.chance(70) { node } else { NodeSelector("leader".to_owned()) };
             let again = restarts(stage, &struck);
             let before = stage.effect(dice);
-            drawn.push((back, Part::Harm, Command::Arm { node: struck, pause: false, how, before, nth: nth(dice) }));
+            drawn.push((
+                back,
+                Part::Harm,
+                Command::SetFailpoint { node: struck, pause: false, kind: how, before, nth: nth(dice) },
+            ));
             drawn.extend(again.into_iter().map(|restart| (back + away, Part::Relief, restart)));
         }
         let apart = dice.span(SOON, away);
@@ -158,12 +163,12 @@ fn pause_before(stage: &Stage, dice: &mut Rng) -> Drawn {
     let node = stage.victim(dice);
     let relief = resumes(stage, &node);
     let before = stage.effect(dice);
-    mended(Command::Arm { node, pause: true, how: CrashKind::Process, before, nth: nth(dice) }, relief, dice)
+    mended(Command::SetFailpoint { node, pause: true, kind: CrashKind::Process, before, nth: nth(dice) }, relief, dice)
 }
 
 fn cut(stage: &Stage, dice: &mut Rng) -> Drawn {
     let link = stage.link(dice);
-    mended(Command::Cut(link.clone()), [Command::Mend(link)], dice)
+    mended(Command::Cut(link.clone()), [Command::HealLink(link)], dice)
 }
 
 fn isolate(stage: &Stage, dice: &mut Rng) -> Drawn {
@@ -173,11 +178,12 @@ fn isolate(stage: &Stage, dice: &mut Rng) -> Drawn {
 }
 
 fn partition(stage: &Stage, dice: &mut Rng) -> Drawn {
-    let (one, other): (Vec<Pick>, Vec<Pick>) = stage.everyone().into_iter().partition(|_| dice.chance(50));
+    let (one, other): (Vec<NodeSelector>, Vec<NodeSelector>) =
+        stage.everyone().into_iter().partition(|_| dice.chance(50));
     if one.is_empty() || other.is_empty() {
         return Drawn::new();
     }
-    mended(Command::Partition(vec![one, other]), [Command::Heal], dice)
+    mended(Command::Partition(vec![one, other]), [Command::HealAll], dice)
 }
 
 fn reset(stage: &Stage, dice: &mut Rng) -> Drawn {
@@ -202,7 +208,11 @@ fn lossy(stage: &Stage, dice: &mut Rng) -> Drawn {
     if dice.chance(50) {
         mended(Command::Lose { link: link.clone(), percent }, [Command::Lose { link, percent: 0 }], dice)
     } else {
-        mended(Command::Double { link: link.clone(), percent }, [Command::Double { link, percent: 0 }], dice)
+        mended(
+            Command::DuplicateRandomly { link: link.clone(), percent },
+            [Command::DuplicateRandomly { link, percent: 0 }],
+            dice,
+        )
     }
 }
 
@@ -210,8 +220,8 @@ fn lossy(stage: &Stage, dice: &mut Rng) -> Drawn {
 fn narrow(stage: &Stage, dice: &mut Rng) -> Drawn {
     let link = stage.link(dice);
     let bandwidth = dice.log_uniform(500, 50_000);
-    let as_before = Command::Narrow { link: link.clone(), bandwidth: Some(1 << 40) };
-    mended(Command::Narrow { link, bandwidth: Some(bandwidth) }, [as_before], dice)
+    let as_before = Command::LimitBandwidth { link: link.clone(), bandwidth: Some(1 << 40) };
+    mended(Command::LimitBandwidth { link, bandwidth: Some(bandwidth) }, [as_before], dice)
 }
 
 fn hold(stage: &Stage, dice: &mut Rng) -> Drawn {

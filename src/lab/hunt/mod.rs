@@ -15,7 +15,7 @@ mod plan;
 mod stage;
 mod story;
 
-use engine::command::{Command, Pick};
+use engine::command::{Command, NodeSelector};
 use engine::system::{self, Settings, System, Systems};
 use sim::rng::Rng;
 use sim::{Span, Time};
@@ -49,7 +49,7 @@ impl Hunt {
             system::set_option(system, &mut settings, name, value)?;
         }
         for flaw in &quarry.bugs {
-            system::set_flaw(system, &mut settings, flaw, true)?;
+            system::set_bug(system, &mut settings, flaw, true)?;
         }
         system::validate(system, &settings)?;
         Ok(Hunt { system, settings, fixed: quarry.options.iter().map(|(name, _)| name.clone()).collect() })
@@ -64,7 +64,7 @@ impl Hunt {
         let stage = Stage::new(self.system, &settings);
         let mut drawn = troubles(self.system, &stage, &mut dice);
         let end = drawn.iter().map(|(at, ..)| *at).max().unwrap_or_default();
-        let skewed: Vec<Pick> = drawn.iter().filter_map(|(_, _, command)| skewed(command)).collect();
+        let skewed: Vec<NodeSelector> = drawn.iter().filter_map(|(_, _, command)| skewed(command)).collect();
         drawn.extend(healing(self.system, &stage, &skewed, end, &mut dice));
         drawn.sort_by_key(|(at, ..)| *at);
         let mut before = Time::ZERO;
@@ -90,8 +90,8 @@ impl Hunt {
             *faults.entry(cue.command.fault_name().to_owned()).or_default() += 1;
         }
         let named = |name: &&'static str, so: bool| ((*name).to_owned(), u64::from(so));
-        let milestones = self.system.milestones();
-        let messages = self.system.messages().iter().zip(0..);
+        let milestones = self.system.milestone_names();
+        let messages = self.system.message_names().iter().zip(0..);
         let tally = FuzzStats {
             runs: 1,
             meaningful_runs: u64::from(tried.counts),
@@ -157,11 +157,11 @@ fn ask(
     dice: &mut Rng,
 ) -> Option<(Time, Part, Command)> {
     let (id, node) = dice.choose(&stage.askers).clone();
-    let text = system.ask(kind, id, ordinal, dice.next_u64())?;
+    let text = system.workload_input(kind, id, ordinal, dice.next_u64())?;
     Some((at, Part::Ask, Command::Input { node, text }))
 }
 
-fn skewed(command: &Command) -> Option<Pick> {
+fn skewed(command: &Command) -> Option<NodeSelector> {
     match command {
         Command::SkewClock { node, ppm } if *ppm != 0 => Some(node.clone()),
         _ => None,
@@ -169,9 +169,9 @@ fn skewed(command: &Command) -> Option<Pick> {
 }
 
 /// All is mended and restarted, and every client goes on asking.
-fn healing(system: &'static dyn System, stage: &Stage, skewed: &[Pick], end: Time, dice: &mut Rng) -> Timed {
+fn healing(system: &'static dyn System, stage: &Stage, skewed: &[NodeSelector], end: Time, dice: &mut Rng) -> Timed {
     let at = end + Span::seconds(1);
-    let mut timed = vec![(at, Part::Healing, Command::Heal)];
+    let mut timed = vec![(at, Part::Healing, Command::HealAll)];
     for node in skewed {
         timed.push((at, Part::Healing, Command::SkewClock { node: node.clone(), ppm: 0 }));
     }
@@ -182,7 +182,7 @@ fn healing(system: &'static dyn System, stage: &Stage, skewed: &[Pick], end: Tim
     for turn in 1..=4 {
         for (id, node) in &stage.askers {
             let kind = dice.choose(system.workloads()).0;
-            let text = system.ask(kind, *id, 1_000 + turn, dice.next_u64());
+            let text = system.workload_input(kind, *id, 1_000 + turn, dice.next_u64());
             let command = text.map(|text| Command::Input { node: node.clone(), text });
             timed.extend(command.map(|command| (at + Span::seconds(5 * turn), Part::Ask, command)));
         }

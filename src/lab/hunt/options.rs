@@ -34,7 +34,7 @@ pub fn draw(system: &dyn System, settings: &mut Settings, fixed: &[String], dice
     for _ in 0..TRIES {
         let mut drawn = settings.clone();
         draw_once(system, &mut drawn, fixed, dice);
-        if system.is_proper(&drawn) && system.validate(&drawn).is_ok() {
+        if system.is_fuzzable(&drawn) && system.validate(&drawn).is_ok() {
             *settings = drawn;
             return;
         }

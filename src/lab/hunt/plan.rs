@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use engine::command::Command;
-use engine::system::{Keep, System};
-use engine::{Claim, Engine, Reached};
+use engine::system::{RecordOptions, System};
+use engine::{Engine, MilestoneCounts, PropertyReport};
 use sim::{Expectation, Settings, Span, Time};
 use text::Text;
 use worker_api::TraceKind;
@@ -49,7 +49,7 @@ pub struct Tried {
     pub events: u64,
     /// Cues that had an effect, by their place.
     pub effective: Vec<bool>,
-    pub reached: Reached,
+    pub reached: MilestoneCounts,
     /// Kinds of messages that were handled, by their place among the system's.
     pub handled: BTreeSet<u8>,
 }
@@ -87,22 +87,22 @@ impl Plan {
     }
 
     fn run_as_it_is(&self, system: &'static dyn System) -> Tried {
-        let mut engine = system.start(&self.settings, Keep { nothing: true, ..Keep::default() });
+        let mut engine = system.start(&self.settings, RecordOptions { headless: true, ..RecordOptions::default() });
         let mut tried = Tried { effective: vec![false; self.cues.len()], ..Tried::default() };
         let (mut harmed, mut answered) = (false, 0);
         for (place, cue) in self.cues.iter().enumerate() {
             if cue.gap > Span::ZERO && !go_on(engine.as_mut(), cue.gap) {
                 return tried.end(engine.as_ref(), place);
             }
-            if engine.check(&cue.command).is_err() {
+            if engine.validate_command(&cue.command).is_err() {
                 continue;
             }
             if cue.part == Part::Healing {
-                answered = engine.answered();
+                answered = engine.ok_count();
             }
-            tried.effective[place] = engine.act(&cue.command).is_ok();
-            harmed |= tried.effective[place] && cue.part == Part::Harm && engine.answered() > 0;
-            if engine.violated().is_some() {
+            tried.effective[place] = engine.execute(&cue.command).is_ok();
+            harmed |= tried.effective[place] && cue.part == Part::Harm && engine.ok_count() > 0;
+            if engine.first_violated().is_some() {
                 return tried.end(engine.as_ref(), place + 1);
             }
         }
@@ -117,7 +117,7 @@ impl Plan {
                 break;
             }
         }
-        if let Some((property, violation)) = engine.contradicted() {
+        if let Some((property, violation)) = engine.check_history() {
             let at = violation.at.time;
             let mut given = Time::ZERO;
             let before = self.cues.iter().take_while(|cue| {
@@ -129,7 +129,7 @@ impl Plan {
                 Some(Violated { property, says: violation.message, expectation: Expectation::Always, at, cues });
             return tried.with_events(engine.as_ref());
         }
-        tried.counts = harmed && self.heals && engine.answered() > answered;
+        tried.counts = harmed && self.heals && engine.ok_count() > answered;
         if self.heals {
             tried.violation = unfulfilled(engine.as_ref()).map(|(property, says)| Violated {
                 property,
@@ -145,16 +145,16 @@ impl Plan {
 
 impl Tried {
     fn with_events(mut self, engine: &dyn Engine) -> Tried {
-        self.events = engine.events();
-        self.reached = engine.reached();
+        self.events = engine.event_count();
+        self.reached = engine.milestone_counts();
         let entries = engine.segment().iter().map(|(_, entry)| entry);
-        self.handled = entries.filter(|entry| entry.code == TraceKind::Deliver).map(|entry| entry.kind).collect();
+        self.handled = entries.filter(|entry| entry.kind == TraceKind::Deliver).map(|entry| entry.subtype).collect();
         self
     }
 
     fn end(mut self, engine: &dyn Engine, cues: usize) -> Tried {
-        let found = engine.claims().into_iter().find(|claim| Some(claim.name) == engine.violated());
-        self.violation = found.and_then(|Claim { name: property, expectation, violation, .. }| {
+        let found = engine.properties().into_iter().find(|claim| Some(claim.name) == engine.first_violated());
+        self.violation = found.and_then(|PropertyReport { name: property, expectation, violation, .. }| {
             let violation = violation?;
             Some(Violated { property, says: violation.message, expectation, at: violation.at.time, cues })
         });
@@ -165,8 +165,8 @@ impl Tried {
 /// False once something is violated, or this does not end.
 fn go_on(engine: &mut dyn Engine, span: Span) -> bool {
     let until = engine.position().time + span;
-    while engine.next().is_some_and(|next| next <= until) {
-        if !engine.step() || engine.violated().is_some() || engine.events() > MOST_EVENTS {
+    while engine.next_event_time().is_some_and(|next| next <= until) {
+        if !engine.step() || engine.first_violated().is_some() || engine.event_count() > MOST_EVENTS {
             return false;
         }
     }
@@ -176,9 +176,9 @@ fn go_on(engine: &mut dyn Engine, span: Span) -> bool {
 
 /// The first claim that should be so once all has healed, and is not.
 fn unfulfilled(engine: &dyn Engine) -> Option<(&'static str, Text)> {
-    let eventual = engine.claims().into_iter().filter(|claim| claim.expectation == Expectation::Eventually);
-    eventual.into_iter().find_map(|Claim { name, .. }| match engine.judge(name) {
-        Some(engine::Promise::Broken(says)) => Some((name, says)),
+    let eventual = engine.properties().into_iter().filter(|claim| claim.expectation == Expectation::Eventually);
+    eventual.into_iter().find_map(|PropertyReport { name, .. }| match engine.property_status(name) {
+        Some(engine::PropertyStatus::Violated(says)) => Some((name, says)),
         _ => None,
     })
 }

@@ -1,26 +1,26 @@
 //! Who takes part in a run, and what can be said to them.
 
-use engine::command::{LinkPick, Pick};
-use engine::system::{Keep, System};
+use engine::command::{LinkSelector, NodeSelector};
+use engine::system::{RecordOptions, System};
 use sim::rng::Rng;
 use sim::{NodeId, NodeKind, Settings};
 use worker_api::frame::NodeFrame;
 
 pub struct Stage {
     /// Clients; where there are none, whoever there is asks itself.
-    pub askers: Vec<(NodeId, Pick)>,
-    clients: Vec<Pick>,
+    pub askers: Vec<(NodeId, NodeSelector)>,
+    clients: Vec<NodeSelector>,
     /// All that are no clients.
-    pub servers: Vec<Pick>,
+    pub servers: Vec<NodeSelector>,
     /// What an operator can ask of a server, in the protocol's words.
-    pub orders: Vec<(Pick, String)>,
+    pub orders: Vec<(NodeSelector, String)>,
     messages: &'static [&'static str],
 }
 
 impl Stage {
     pub fn new(system: &'static dyn System, settings: &Settings) -> Stage {
-        let frame = system.start(settings, Keep::default()).frame();
-        let pick = |name: &String| Pick(name.clone());
+        let frame = system.start(settings, RecordOptions::default()).frame();
+        let pick = |name: &String| NodeSelector(name.clone());
         let (clients, servers): (Vec<_>, Vec<_>) = frame.nodes.iter().partition(|node| node.kind == NodeKind::Client);
         let orders = servers.iter().flat_map(|node| {
             let own = |line: &String| line.strip_prefix(&format!("{} ", node.name)).map(str::to_owned);
@@ -32,7 +32,7 @@ impl Stage {
             orders: orders.collect(),
             clients: clients.iter().map(|node| pick(&node.name)).collect(),
             servers: servers.iter().map(|node| pick(&node.name)).collect(),
-            messages: system.messages(),
+            messages: system.message_names(),
         }
     }
 
@@ -42,28 +42,28 @@ impl Stage {
         (*dice.choose(choices)).to_owned()
     }
 
-    pub fn everyone(&self) -> Vec<Pick> {
+    pub fn everyone(&self) -> Vec<NodeSelector> {
         self.servers.iter().chain(&self.clients).cloned().collect()
     }
 
     /// Whoever leads then, a server, or anyone.
-    pub fn victim(&self, dice: &mut Rng) -> Pick {
+    pub fn victim(&self, dice: &mut Rng) -> NodeSelector {
         match dice.below(10) {
-            0..=2 => Pick("leader".to_owned()),
+            0..=2 => NodeSelector("leader".to_owned()),
             3..=6 => dice.choose(&self.servers).clone(),
             _ => self.anyone(dice),
         }
     }
 
-    pub fn anyone(&self, dice: &mut Rng) -> Pick {
+    pub fn anyone(&self, dice: &mut Rng) -> NodeSelector {
         let place = dice.below((self.servers.len() + self.clients.len()) as u64) as usize;
         self.servers.get(place).unwrap_or_else(|| &self.clients[place - self.servers.len()]).clone()
     }
 
     /// Two different nodes, in one direction or both.
-    pub fn link(&self, dice: &mut Rng) -> LinkPick {
+    pub fn link(&self, dice: &mut Rng) -> LinkSelector {
         let (a, b) = (self.victim(dice), self.anyone(dice));
         let b = if a == b { self.everyone().into_iter().find(|other| *other != a).unwrap_or(b) } else { b };
-        LinkPick { a, b, one_way: dice.chance(50) }
+        LinkSelector { a, b, one_way: dice.chance(50) }
     }
 }

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use engine::play;
 use engine::script::Script;
-use engine::system::Keep;
+use engine::system::RecordOptions;
 use sim::{Settings, Span};
 
 use super::Hunt;
@@ -27,10 +27,11 @@ impl Found {
     pub fn script(&self, hunt: &Hunt) -> String {
         let bare = self.text(hunt, &[]);
         let parsed = Script::parse(&bare).ok();
-        let played = parsed
-            .and_then(|script| play::play_with(&script, hunt.system, self.plan.settings.clone(), Keep::default()).ok());
+        let played = parsed.and_then(|script| {
+            play::play_with(&script, hunt.system, self.plan.settings.clone(), RecordOptions::default()).ok()
+        });
         let mut violated: Vec<&str> = vec![self.violated.property];
-        let claims = played.map(|played| played.engine.claims()).unwrap_or_default();
+        let claims = played.map(|played| played.engine.properties()).unwrap_or_default();
         for claim in claims {
             if claim.violation.is_some() && !violated.contains(&claim.name) {
                 violated.push(claim.name);
@@ -41,7 +42,7 @@ impl Found {
 
     fn text(&self, hunt: &Hunt, expected: &[&str]) -> String {
         let property = self.violated.property;
-        let claim = hunt.system.says(property).unwrap_or(property);
+        let claim = hunt.system.property_description(property).unwrap_or(property);
         let mut text = format!("# Counterexample: {claim}\n#\n# Violation: {}.\n", self.violated.says);
         let _ = writeln!(text, "# Found by the fuzzer with seed {}, then shrunk.\n", self.seed);
         let _ = writeln!(text, "system {}", hunt.system.name());

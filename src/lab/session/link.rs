@@ -1,6 +1,6 @@
 //! The run at hand as a script: whole, or as a link with the instant on screen and digests of the way to it.
 
-use engine::script::DIGESTS;
+use engine::script::MAX_DIGESTS;
 use sim::Time;
 use text::text;
 use worker_api::frame::Position;
@@ -17,8 +17,10 @@ impl OpenRun {
                 text.push_str(&format!("select {}\n", selection.replace('\n', " ")));
             }
             let here = self.timeline.position();
-            let words: Vec<String> =
-                digests(&mut self.timeline, at, DIGESTS).iter().map(|(digest, _)| format!("{digest:04x}")).collect();
+            let words: Vec<String> = digests(&mut self.timeline, at, MAX_DIGESTS)
+                .iter()
+                .map(|(digest, _)| format!("{digest:04x}"))
+                .collect();
             self.timeline.seek(here, SEEK_BUDGET);
             text.push_str(&format!("digest {}\n", words.join(" ")));
         }
@@ -57,7 +59,7 @@ fn digests(timeline: &mut Timeline, playhead: Position, count: usize) -> Vec<(u1
     (0..count as u64)
         .map(|index| {
             timeline.seek(Position { time: Time(step * index), seq: u32::MAX }, SEEK_BUDGET);
-            (timeline.engine().fingerprint() as u16, timeline.engine().violated().is_some())
+            (timeline.engine().fingerprint() as u16, timeline.engine().first_violated().is_some())
         })
         .collect()
 }

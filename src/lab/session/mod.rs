@@ -6,14 +6,14 @@ mod view;
 
 use std::collections::VecDeque;
 
+use engine::action_text::describe_line;
 use engine::command::Command;
-use engine::deed::deed;
-use engine::play::{self, Played};
-use engine::schedule::{Entry, Schedule};
+use engine::lexer::Lexer;
+use engine::play::{self, Playback};
+use engine::schedule::{Schedule, ScheduleEntry};
 use engine::script::{Condition, Script};
-use engine::system::{self, Keep, System, Systems};
-use engine::words::Line;
-use engine::{Engine, Reached};
+use engine::system::{self, RecordOptions, System, Systems};
+use engine::{Engine, MilestoneCounts};
 use sim::{Span, Time};
 use text::{Text, text};
 use worker_api::frame::Position;
@@ -83,7 +83,7 @@ struct Looking {
     condition: String,
     /// Where the person was.
     from: Position,
-    since: Reached,
+    since: MilestoneCounts,
     violations: usize,
     until: Time,
 }
@@ -160,14 +160,14 @@ fn written(script: &Script, schedule: &Schedule, end: Position) -> Option<Writte
 }
 
 /// What a line of a script expects and is not so. What else is violated shows itself.
-fn failure(played: &Played) -> Option<Text> {
+fn failure(played: &Playback) -> Option<Text> {
     let (line, why) = played.failures.iter().find(|(line, _)| *line > 0)?;
     Some(text!("The expectation on line {line} of the script failed: {why}"))
 }
 
 /// What one gesture did; of several lines the first speaks for all.
 fn deeds(lines: &str) -> Text {
-    let first = deed(lines.lines().next().unwrap_or_default());
+    let first = describe_line(lines.lines().next().unwrap_or_default());
     match lines.lines().count() {
         0 | 1 => first,
         count => text!("{first}, and {more} more", more = count - 1),
@@ -189,13 +189,13 @@ impl OpenRun {
             RunSource::Resume { text, at } => (text, String::new(), Some(at)),
         };
         let script = Script::parse(&text)?;
-        let played = play::play(systems, &script, Keep::default())?;
+        let played = play::play(systems, &script, RecordOptions::default())?;
         let failure = failure(&played);
-        let start = played.system.start(&played.settings, Keep::default());
+        let start = played.system.start(&played.settings, RecordOptions::default());
         let mut branch = Branch::first(script.title.clone(), played.settings, played.schedule.clone(), played.end.time);
-        branch.unfulfilled = played.unfulfilled;
+        branch.unfulfilled = played.liveness_violations;
         branch.written = written(&script, &played.schedule, played.end);
-        branch.tell(played.engine.record(), played.end);
+        branch.tell(played.engine.timeline_data(), played.end);
         let mut open = OpenRun {
             system: played.system,
             timeline: Timeline::new(start, played.schedule),
@@ -227,8 +227,8 @@ impl OpenRun {
             Request::Transcript => {
                 let script = Script::parse(&self.timed_text())?;
                 let (system, settings) = (self.system, self.branch().settings.clone());
-                let played = play::play_with(&script, system, settings, Keep::default())?;
-                return Ok(Some(Reply::Transcript { text: played.file(&script) }));
+                let played = play::play_with(&script, system, settings, RecordOptions::default())?;
+                return Ok(Some(Reply::Transcript { text: played.file_contents(&script) }));
             }
             Request::Link { at, selection } => {
                 let text = self.script_text(Some(at), selection.as_deref());
@@ -334,8 +334,8 @@ impl OpenRun {
                 }
             }
         } else {
-            let story = &self.branch().record.story;
-            let before = story.beats().map(|beat| beat.from).take_while(|from| *from < here.time).last();
+            let story = &self.branch().record.pacing;
+            let before = story.bursts().map(|beat| beat.from).take_while(|from| *from < here.time).last();
             self.timeline.seek(Position::at(before.unwrap_or_default()), SEEK_BUDGET);
         }
         self.moved();
@@ -344,19 +344,19 @@ impl OpenRun {
     fn pace_here(&self) -> Pace {
         let branch = self.branch();
         let known = Time(branch.told.time.0.saturating_sub(1));
-        pace::pace(&self.timeline, &branch.record.story, known)
+        pace::pace(&self.timeline, &branch.record.pacing, known)
     }
 
     /// Runs on until something is marked, be it news or not; where nothing is for a while, it stays.
     fn look_for_mark(&mut self, here: Position) -> bool {
-        let before = self.timeline.engine().record_len();
+        let before = self.timeline.engine().mark_count();
         for _ in 0..SEEK_BUDGET {
             if self.timeline.upcoming().is_none_or(|next| next.time > here.time + QUIET) {
                 break;
             }
             let things = self.timeline.things();
             self.timeline.seek_thing(things + 1);
-            if self.timeline.engine().record_len() > before {
+            if self.timeline.engine().mark_count() > before {
                 return true;
             }
         }
@@ -369,17 +369,18 @@ impl OpenRun {
         let wanted = match condition.as_str() {
             "violation" => None,
             text => {
-                let wanted = Condition::read(text).map_err(|wrong| wrong.at_line(0))?;
-                let checked = self.timeline.engine().check_condition(&wanted);
+                let wanted = Condition::from_text(text).map_err(|wrong| wrong.at_line(0))?;
+                let checked = self.timeline.engine().validate_condition(&wanted);
                 checked.map_err(|(message, hint)| Diagnostic { line: 0, column: 1, message, hint })?;
                 Some(wanted)
             }
         };
-        let broken =
-            |timeline: &Timeline| timeline.engine().claims().iter().filter(|claim| claim.violation.is_some()).count();
+        let broken = |timeline: &Timeline| {
+            timeline.engine().properties().iter().filter(|claim| claim.violation.is_some()).count()
+        };
         let begun = self.looking.take().filter(|looking| looking.condition == condition);
         let looking = begun.unwrap_or_else(|| Looking {
-            since: self.timeline.engine().reached(),
+            since: self.timeline.engine().milestone_counts(),
             violations: broken(&self.timeline),
             from: self.timeline.position(),
             until: self.timeline.position().time + FARTHEST,
@@ -425,7 +426,7 @@ impl OpenRun {
         };
         let (entries, more) = reader.read(until);
         self.reader = Some((self.revision, reader));
-        let messages = self.timeline.engine().messages().iter().map(|name| (*name).to_owned()).collect();
+        let messages = self.timeline.engine().message_names().iter().map(|name| (*name).to_owned()).collect();
         TraceChunk { revision: self.revision, entries, has_more: more, message_names: messages }
     }
 
@@ -436,7 +437,7 @@ impl OpenRun {
     fn hear(&self) -> Reply {
         let record = &self.branch().record;
         let name = |client| self.timeline.engine().node_name(client);
-        let hearing = Box::new(record.testimony.hearing(record.guarantee.as_ref().zip(record.checker), name));
+        let hearing = Box::new(record.client_history.view(record.guarantee.as_ref().zip(record.checker), name));
         Reply::History { revision: self.revision, history: hearing }
     }
 
@@ -466,13 +467,13 @@ impl OpenRun {
 
     /// A branch's run at its very beginning.
     fn start(&self, branch: &Branch, trace: bool) -> Box<dyn Engine> {
-        self.system.start(&branch.settings, Keep { trace, ..Keep::default() })
+        self.system.start(&branch.settings, RecordOptions { trace, ..RecordOptions::default() })
     }
 
     fn parse(&self, line: &str) -> Result<Command, Diagnostic> {
-        let mut words = Line::new(line);
+        let mut words = Lexer::new(line);
         let command = Command::parse(&mut words).map_err(|wrong| wrong.at_line(0))?;
-        let checked = self.timeline.engine().check(&command);
+        let checked = self.timeline.engine().validate_command(&command);
         checked.map_err(|(message, hint)| Diagnostic { line: 0, column: 1, message, hint })?;
         Ok(command)
     }
@@ -483,13 +484,14 @@ impl OpenRun {
         let mut schedule = self.timeline.schedule().clone();
         let is_note = commands.iter().all(|command| matches!(command, Command::Say(_)));
         // Behind everything that was said at that instant already.
-        let places: Vec<u32> = commands.into_iter().map(|command| schedule.insert(Entry { at, command })).collect();
+        let places: Vec<u32> =
+            commands.into_iter().map(|command| schedule.insert(ScheduleEntry { at, command })).collect();
         if is_note {
             self.annotate(schedule, at);
             return Ok(());
         }
         let live = at >= self.branch().known || self.played.contains(&at);
-        let in_place = live && !self.timeline.schedule().goes_on_after(at);
+        let in_place = live && !self.timeline.schedule().has_entries_after(at);
         let done = deeds(lines);
         self.adopt(schedule, at, at, in_place, done.clone());
         let why: Option<Vec<&Text>> = places.iter().map(|&place| self.timeline.ineffective(place)).collect();
@@ -521,7 +523,7 @@ impl OpenRun {
     /// Changes entries of the schedule; the run is told again as far as it was known.
     fn edit(&mut self, changes: &[ScheduleEdit]) -> Result<(), Diagnostic> {
         let gone = || Diagnostic::new("that script line no longer exists", "check the current script");
-        let mut entries: Vec<Option<Entry>> = self.timeline.schedule().iter().cloned().map(Some).collect();
+        let mut entries: Vec<Option<ScheduleEntry>> = self.timeline.schedule().iter().cloned().map(Some).collect();
         let mut take = |place: u32| entries.get_mut(place as usize).and_then(Option::take).ok_or_else(gone);
         let (mut added, mut words) = (Vec::new(), Vec::new());
         let timed = |command: &Command, at: &Time| {
@@ -532,20 +534,20 @@ impl OpenRun {
         for change in changes {
             match change {
                 ScheduleEdit::Remove { entry } => {
-                    let Entry { at, command } = take(*entry)?;
+                    let ScheduleEntry { at, command } = take(*entry)?;
                     touched(at);
                     words.push(text!("without `{line}`", line = Text::verbatim(command.to_string())));
                 }
                 ScheduleEdit::Move { entry, to } => {
-                    let Entry { at, command } = take(*entry)?;
+                    let ScheduleEntry { at, command } = take(*entry)?;
                     touched(at);
                     words.push(timed(&command, to));
-                    added.push(Entry { at: Position::at(*to), command });
+                    added.push(ScheduleEntry { at: Position::at(*to), command });
                 }
                 ScheduleEdit::Insert { at, line } => {
                     let command = self.parse(line)?;
                     words.push(timed(&command, at));
-                    added.push(Entry { at: Position::at(*at), command });
+                    added.push(ScheduleEntry { at: Position::at(*at), command });
                 }
             }
         }
@@ -582,7 +584,7 @@ impl OpenRun {
             }
         }
         let branch = self.branch_mut();
-        branch.tell(ahead.engine().record(), branch.told.max(ahead.engine().position()));
+        branch.tell(ahead.engine().timeline_data(), branch.told.max(ahead.engine().position()));
         self.timeline.learn(ahead);
     }
 
@@ -611,7 +613,7 @@ impl OpenRun {
     fn set(&mut self, lines: &str, again: bool) -> Result<(), Diagnostic> {
         let mut settings = self.branch().settings.clone();
         for line in lines.lines() {
-            system::change(self.system, &mut settings, line)?;
+            system::apply_setting_line(self.system, &mut settings, line)?;
         }
         system::validate(self.system, &settings)?;
         let (seen, told) = (self.timeline.position(), self.branch().told);
@@ -642,7 +644,7 @@ impl OpenRun {
         otherwise: Position,
         notice: &'static str,
     ) -> Result<(), Diagnostic> {
-        let played = play::play(systems, &script, Keep::default())?;
+        let played = play::play(systems, &script, RecordOptions::default())?;
         let failure = failure(&played);
         let to = script.playhead.unwrap_or(otherwise.min(played.end));
         self.remember(self.timeline.position(), words.clone());
@@ -653,10 +655,10 @@ impl OpenRun {
             written,
             settings: played.settings,
             end: played.end.time,
-            unfulfilled: played.unfulfilled,
+            unfulfilled: played.liveness_violations,
             ..self.branch().child(id, words, played.schedule, Position::default())
         };
-        branch.tell(played.engine.record(), played.end);
+        branch.tell(played.engine.timeline_data(), played.end);
         self.branches.push(branch);
         self.reopen(id, to);
         self.notice = failure.or_else(|| Some(notice.into()));

@@ -1,7 +1,7 @@
 //! What a person is shown of the run at hand.
 
-use engine::deed::deed;
-use engine::schedule::Entry;
+use engine::action_text::describe_line;
+use engine::schedule::ScheduleEntry;
 use sim::{NETWORK_OPTIONS, OptionRange, OptionSpec, Time};
 use text::{Text, text};
 use worker_api::{
@@ -30,7 +30,7 @@ impl OpenRun {
         let mut frame = engine.frame();
         for (name, violation) in &self.branch().unfulfilled {
             // Beyond the script's end it may have come right.
-            let lasts = || matches!(engine.judge(name), Some(engine::Promise::Broken(_)));
+            let lasts = || matches!(engine.property_status(name), Some(engine::PropertyStatus::Violated(_)));
             if let Some(claim) = frame.properties.iter_mut().find(|claim| claim.name == *name)
                 && violation.at.time <= here
                 && lasts()
@@ -53,7 +53,7 @@ impl OpenRun {
 
     fn run_card(&self) -> RunInfo {
         let (system, settings) = (self.system, &self.branch().settings);
-        let sizes = engine::system::sizes(system);
+        let sizes = engine::system::size_option_count(system);
         let option = |(place, spec): (usize, &OptionSpec)| OptionView {
             name: spec.name.to_owned(),
             title: spec.title.into(),
@@ -76,7 +76,7 @@ impl OpenRun {
             seed: settings.seed,
             options: system.options().iter().chain(NETWORK_OPTIONS).enumerate().map(option).collect(),
             bugs: system
-                .flaws()
+                .seeded_bugs()
                 .iter()
                 .map(|flaw| SeededBugView {
                     name: flaw.name.to_owned(),
@@ -87,7 +87,7 @@ impl OpenRun {
                 .collect(),
             workloads: system.workloads().iter().map(|(name, does)| ((*name).to_owned(), (*does).into())).collect(),
             sample_input: system.sample_input().to_owned(),
-            milestones: system.milestones().into_iter().map(|name| (name.to_owned(), name.into())).collect(),
+            milestones: system.milestone_names().into_iter().map(|name| (name.to_owned(), name.into())).collect(),
             selection: self.script.selection.clone(),
         }
     }
@@ -102,8 +102,11 @@ impl OpenRun {
         }
         faults.sort_by_key(|bar| bar.from);
         let mut marks = record.marks[newest(record.marks.len())..].to_vec();
-        marks.iter_mut().filter(|mark| mark.kind == MarkKind::Fault).for_each(|mark| mark.text = deed(&mark.text));
-        let mut tenures = record.tenures[newest(record.tenures.len())..].to_vec();
+        marks
+            .iter_mut()
+            .filter(|mark| mark.kind == MarkKind::Fault)
+            .for_each(|mark| mark.text = describe_line(&mark.text));
+        let mut tenures = record.intervals[newest(record.intervals.len())..].to_vec();
         tenures.sort_by_key(|bar| bar.from);
         TimelineView {
             end: branch.end.max(branch.known.time),
@@ -127,8 +130,8 @@ impl OpenRun {
                 .collect(),
             branch: self.current,
             violations: record.violations.clone(),
-            history_len: record.testimony.length(),
-            pacing: thinned(record.story.stretches(branch.told.time)),
+            history_len: record.client_history.event_count(),
+            pacing: thinned(record.pacing.segments(branch.told.time)),
             revision: self.revision,
             unchanged_until: self.kept,
         }
@@ -137,7 +140,7 @@ impl OpenRun {
     /// Which entries of the schedule began and ended a fault.
     fn place(&self, bar: &mut FaultBar) {
         let find = |time: Time, line: &str| {
-            let same = |entry: &Entry| entry.at.time == time && entry.command.to_string() == line;
+            let same = |entry: &ScheduleEntry| entry.at.time == time && entry.command.to_string() == line;
             self.branch().schedule.iter().position(same).map_or(u32::MAX, |place| place as u32)
         };
         bar.entry = find(bar.from, &bar.line);

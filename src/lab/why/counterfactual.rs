@@ -1,7 +1,7 @@
 //! Phrases the result of a re-run: "If n3 had not been isolated at 4s, n1 would still be the leader".
 
-use engine::command::{Command, LinkPick, Pick};
-use engine::words::Line;
+use engine::command::{Command, LinkSelector, NodeSelector};
+use engine::lexer::Lexer;
 use sim::{CrashKind, Span};
 use text::{Text, text};
 use worker_api::why::{Cause, Removal};
@@ -16,7 +16,7 @@ fn condition(cause: &Cause) -> Text {
     if let Removal::Setting(line) = &cause.undo {
         return setting(line);
     }
-    let command = Command::parse(&mut Line::new(&cause.line)).ok();
+    let command = Command::parse(&mut Lexer::new(&cause.line)).ok();
     let line = Text::verbatim(&cause.line);
     let condition = command.as_ref().and_then(negated).unwrap_or_else(|| text!("the script had not run `{line}`"));
     match cause.at {
@@ -39,12 +39,12 @@ fn setting(line: &str) -> Text {
 
 /// Negates the common commands. Returns `None` for the others, and where a node is picked by a role other than leader.
 fn negated(command: &Command) -> Option<Text> {
-    let name = |pick: &Pick| match pick.0.as_str() {
+    let name = |pick: &NodeSelector| match pick.0.as_str() {
         "leader" => Some(text!("the leader")),
-        name => Pick::looks_like_node(name).then(|| Text::data(name)),
+        name => NodeSelector::looks_like_node(name).then(|| Text::data(name)),
     };
     Some(match command {
-        Command::Crash { node, how: CrashKind::Process } => text!("{node} had not crashed", node = name(node)?),
+        Command::Crash { node, kind: CrashKind::Process } => text!("{node} had not crashed", node = name(node)?),
         Command::Crash { node, .. } => text!("{node} had not lost power", node = name(node)?),
         Command::Restart { node } => text!("{node} had not restarted", node = name(node)?),
         Command::RestartWithFlags { node, flags } => {
@@ -58,17 +58,17 @@ fn negated(command: &Command) -> Option<Text> {
         Command::Resume { node } => text!("{node} had not resumed", node = name(node)?),
         Command::Isolate { node } => text!("{node} had not been isolated", node = name(node)?),
         Command::Rejoin { node } => text!("{node} had not been reconnected", node = name(node)?),
-        Command::Cut(LinkPick { a, b, one_way: false }) => {
+        Command::Cut(LinkSelector { a, b, one_way: false }) => {
             text!("the link between {a} and {b} had not been cut", a = name(a)?, b = name(b)?)
         }
-        Command::Cut(LinkPick { a, b, .. }) => {
+        Command::Cut(LinkSelector { a, b, .. }) => {
             text!("the link from {a} to {b} had not been cut", a = name(a)?, b = name(b)?)
         }
         Command::SlowDisk { node, by } if *by > Span::ZERO => {
             text!("the disk of {node} had not slowed down", node = name(node)?)
         }
         Command::Partition(_) => text!("the network had not been partitioned"),
-        Command::Heal => text!("the faults had not been healed"),
+        Command::HealAll => text!("the faults had not been healed"),
         Command::Input { node, text } => {
             text!("{node} had not run `{command}`", node = name(node)?, command = Text::verbatim(text))
         }

@@ -1,6 +1,6 @@
 //! What is asked about: something that can be found again in another run, and compared.
 
-use engine::{Claim, Engine, Promise};
+use engine::{Engine, PropertyReport, PropertyStatus};
 use sim::{Expectation, NodeId, NodeKind, Span, Time};
 use text::{Text, text};
 use worker_api::history::OperationView;
@@ -131,7 +131,7 @@ pub fn told(engine: &dyn Engine, client: NodeId, asked: &str, nth: usize) -> Opt
 
 /// What a client asked, in its order.
 pub fn all_told(engine: &dyn Engine, client: NodeId) -> Vec<OperationView> {
-    let hearing = engine.record().testimony.hearing(None, |id| engine.node_name(id));
+    let hearing = engine.timeline_data().client_history.view(None, |id| engine.node_name(id));
     let is_its = |told: &OperationView| hearing.rows.get(told.row as usize).and_then(|row| row.node) == Some(client);
     hearing.operations.iter().filter(|told| is_its(told)).cloned().collect()
 }
@@ -168,7 +168,7 @@ fn service(engine: &dyn Engine, since: Option<Time>) -> Finding {
     match (frame.stats.leader, frame.outages.first(), frame.stats.leaderless) {
         (Some(id), ..) => {
             let name = engine.node_name(id);
-            let bars = engine.record().leaders;
+            let bars = engine.timeline_data().leaders;
             let bar = bars.iter().rfind(|bar| bar.node == id && bar.to.is_none() && !bar.is_unconfirmed);
             let stays = since.is_some_and(|since| bar.is_some_and(|bar| bar.from <= since));
             let would =
@@ -215,12 +215,12 @@ fn operation(told: &OperationView) -> Finding {
 }
 
 fn claim(engine: &dyn Engine, name: &str) -> Finding {
-    let claims = engine.claims();
+    let claims = engine.properties();
     if let Some(says) = broken(engine, &claims, name) {
         return Finding::quoting("broken", says);
     }
     match claims.iter().find(|claim| claim.violation.is_some()) {
-        Some(Claim { says, .. }) => {
+        Some(PropertyReport { description: says, .. }) => {
             let other = Text::from(*says);
             Finding::new(
                 "kept",
@@ -233,14 +233,14 @@ fn claim(engine: &dyn Engine, name: &str) -> Finding {
 }
 
 /// How a claim is broken by now; of what should be so in the end, whether it is not so here.
-pub fn broken(engine: &dyn Engine, claims: &[Claim], name: &str) -> Option<Text> {
+pub fn broken(engine: &dyn Engine, claims: &[PropertyReport], name: &str) -> Option<Text> {
     let mut claims = claims.iter().filter(|claim| claim.name == name);
     if let Some(violation) = claims.clone().find_map(|claim| claim.violation.as_ref()) {
         return Some(violation.message.clone());
     }
     let claim = claims.next()?;
-    match engine.judge(name).filter(|_| claim.expectation == Expectation::Eventually) {
-        Some(Promise::Broken(says)) => Some(says),
+    match engine.property_status(name).filter(|_| claim.expectation == Expectation::Eventually) {
+        Some(PropertyStatus::Violated(says)) => Some(says),
         _ => None,
     }
 }

@@ -9,7 +9,7 @@ mod story;
 mod suspects;
 
 use engine::Engine;
-use engine::play::Played;
+use engine::play::Playback;
 use engine::schedule::Schedule;
 use sim::{NodeId, NodeKind, Span, Time};
 use text::{Text, text};
@@ -41,13 +41,13 @@ const NAMED: usize = 2;
 /// # Errors
 /// There is nothing of the kind that is asked about.
 pub fn inquire(
-    played: Played,
+    played: Playback,
     at: Option<Position>,
     question: &Question,
     tell: &mut dyn FnMut(&Explanation) -> bool,
 ) -> Result<Explanation, Diagnostic> {
     let at = at.unwrap_or(played.end);
-    let expected: Vec<String> = played.unfulfilled.into_iter().map(|(name, _)| name).collect();
+    let expected: Vec<String> = played.liveness_violations.into_iter().map(|(name, _)| name).collect();
     let mut schedule = Schedule::default();
     // What is done later is no cause, and would blur what comes of this.
     for entry in played.schedule.iter().filter(|entry| entry.at <= at) {
@@ -203,7 +203,7 @@ impl Case {
         match &self.fact {
             Fact::Operation { client, asked, nth } => told(engine, *client, asked, *nth).map_or(0, |told| told.entry),
             Fact::Claim(name) => {
-                let claims = engine.claims();
+                let claims = engine.properties();
                 let broken = claims.iter().find(|claim| claim.name == *name).and_then(|claim| claim.violation.as_ref());
                 let at = broken.map_or(self.at, |violation| violation.at);
                 last(&|line| line.at <= at)
@@ -215,7 +215,7 @@ impl Case {
             }),
             Fact::Service => {
                 let leader = engine
-                    .record()
+                    .timeline_data()
                     .leaders
                     .iter()
                     .rfind(|bar| !bar.is_unconfirmed)
@@ -267,10 +267,10 @@ impl Case {
             && leader != *id
             && frame.nodes.get(usize::from(id.0)).is_some_and(|node| node.kind == NodeKind::Server)
         {
-            let bars = engine.record().leaders;
+            let bars = engine.timeline_data().leaders;
             let since =
                 bars.iter().rfind(|bar| bar.node == leader && !bar.is_unconfirmed).map_or(Time::ZERO, |bar| bar.from);
-            let (name, rule) = (engine.node_name(leader), Text::from(self.inputs.system.leads_by()));
+            let (name, rule) = (engine.node_name(leader), Text::from(self.inputs.system.election_rule()));
             let says =
                 if rule.is_empty() { text!("{name} is the leader") } else { text!("{name} is the leader: {rule}") };
             lacks.push(Blocker { description: says, since });
@@ -286,7 +286,7 @@ impl Case {
         let mut again = self.timeline.from_start(self.inputs.start());
         while let Some(now) = again.step(self.at.time) {
             for (since, outage) in since.iter_mut().zip(&missing) {
-                *since = if again.engine().lacks(outage) { since.or(Some(now)) } else { None };
+                *since = if again.engine().is_outage_active(outage) { since.or(Some(now)) } else { None };
             }
         }
         let lack = |(since, outage): (Option<Time>, Outage)| Blocker {
@@ -308,7 +308,7 @@ impl Case {
     fn scenario(&self) -> Option<(String, Text)> {
         let system = self.inputs.system;
         let scenarios = system.scenarios();
-        let of_flaw = system.flaws().iter().find(|flaw| {
+        let of_flaw = system.seeded_bugs().iter().find(|flaw| {
             let line = format!("flaw {}", flaw.name);
             let decides =
                 |proof: &Counterfactual| proof.is_decisive && proof.without.iter().any(|cause| cause.line == line);
@@ -363,8 +363,8 @@ fn fact_of(
         Question::Operation(id) => operation(engine, id.client, Some(id.number)).ok_or_else(not_asked)?,
         Question::LastOperation(client) => operation(engine, *client, None).ok_or_else(not_asked)?,
         Question::Property(name) => {
-            if !engine.claims().iter().any(|claim| claim.name == name) {
-                let hint = worker_api::did_you_mean(name, inputs.system.claims().into_iter());
+            if !engine.properties().iter().any(|claim| claim.name == name) {
+                let hint = worker_api::did_you_mean(name, inputs.system.property_names().into_iter());
                 return Err(Diagnostic::new(
                     text!("{system} has no property `{name}`", system = Text::verbatim(inputs.system.name())),
                     hint,
@@ -402,7 +402,7 @@ fn operation(engine: &dyn Engine, client: NodeId, number: Option<u64>) -> Option
 
 /// A broken promise before a lost write, that before what is missing, and that before who waits or was refused.
 fn striking(engine: &dyn Engine, expected: &[String]) -> Fact {
-    let claims = engine.claims();
+    let claims = engine.properties();
     let violated = claims.iter().filter_map(|claim| Some((claim.violation.as_ref()?.at, claim)));
     if let Some((_, claim)) = violated.min_by_key(|(at, _)| *at) {
         return Fact::Claim(claim.name.to_owned());

@@ -1,10 +1,10 @@
 //! What could be the cause: what was done before, and what is set otherwise than usual.
 
 use engine::Engine;
+use engine::action_text::describe_line;
 use engine::command::Command;
-use engine::deed::deed;
 use engine::schedule::Schedule;
-use engine::system::{self, Keep, System};
+use engine::system::{self, RecordOptions, System};
 use sim::{NETWORK_OPTIONS, Settings, Span};
 use text::{Text, text};
 use worker_api::frame::Position;
@@ -23,12 +23,12 @@ pub struct Inputs {
 impl Inputs {
     /// The run before anything happens.
     pub fn start(&self) -> Box<dyn Engine> {
-        self.system.start(&self.settings, Keep::default())
+        self.system.start(&self.settings, RecordOptions::default())
     }
 
     /// The run up to an instant, with its trace in words.
     pub fn traced(&self, at: Position) -> Ahead {
-        let start = self.system.start(&self.settings, Keep { trace: true, ..Keep::default() });
+        let start = self.system.start(&self.settings, RecordOptions { trace: true, ..RecordOptions::default() });
         let mut run = Timeline::new(start, self.schedule.clone()).look_ahead();
         while run.step(at.time).is_some() {}
         run
@@ -36,15 +36,16 @@ impl Inputs {
 
     /// What a person would name rather comes first, and of that the newest. `is_client` says who asks for itself.
     pub fn suspects(&self, is_client: &dyn Fn(&str) -> bool) -> Vec<Cause> {
-        let flaws = self.system.flaws().iter().filter(|flaw| self.settings.has_bug(flaw.name)).map(|flaw| Cause {
-            description: flaw.title.into(),
-            line: format!("flaw {}", flaw.name),
-            kind: CauseKind::SeededBug,
-            at: None,
-            undo: Removal::Setting(format!("flaw {} off", flaw.name)),
-        });
+        let flaws =
+            self.system.seeded_bugs().iter().filter(|flaw| self.settings.has_bug(flaw.name)).map(|flaw| Cause {
+                description: flaw.title.into(),
+                line: format!("flaw {}", flaw.name),
+                kind: CauseKind::SeededBug,
+                at: None,
+                undo: Removal::Setting(format!("flaw {} off", flaw.name)),
+            });
         // How many there are of each is the cluster, and no cause.
-        let own = self.system.options().iter().skip(system::sizes(self.system));
+        let own = self.system.options().iter().skip(system::size_option_count(self.system));
         let options = own.chain(NETWORK_OPTIONS).filter(|spec| self.settings.text(spec.name) != spec.default);
         let options = options.map(|spec| Cause {
             description: text!(
@@ -82,7 +83,7 @@ impl Inputs {
             match &cause.undo {
                 Removal::Entry(place) => places.push(*place),
                 // What was read from the settings themselves can be set there.
-                Removal::Setting(line) => drop(system::change(self.system, &mut inputs.settings, line)),
+                Removal::Setting(line) => drop(system::apply_setting_line(self.system, &mut inputs.settings, line)),
             }
         }
         places.sort_unstable();
@@ -103,12 +104,12 @@ fn named(command: &Command, line: &str, is_client: &dyn Fn(&str) -> bool) -> Opt
         Command::Input { node, text } => {
             (CauseKind::Action, text!("{node} runs `{command}`", node = node.0, command = Text::verbatim(text)))
         }
-        Command::Workload { .. } | Command::Rest { .. } => {
+        Command::Workload { .. } | Command::StopWorkload { .. } => {
             (CauseKind::Request, text!("the script runs `{line}`", line = Text::verbatim(line)))
         }
-        Command::Fire { .. } | Command::Persist { .. } => (CauseKind::Scheduling, deed(line)),
+        Command::Fire { .. } | Command::Persist { .. } => (CauseKind::Scheduling, describe_line(line)),
         // It is a cause only where it has gone off.
-        Command::Arm { node, pause, before, nth, .. } => {
+        Command::SetFailpoint { node, pause, before, nth, .. } => {
             let node = Text::verbatim(&node.0);
             let step = Text::verbatim(if *nth > 1 { format!("`{before}` #{nth}") } else { format!("`{before}`") });
             (
@@ -119,18 +120,18 @@ fn named(command: &Command, line: &str, is_client: &dyn Fn(&str) -> bool) -> Opt
         Command::Restart { .. }
         | Command::Resume { .. }
         | Command::Rejoin { .. }
-        | Command::Mend(_)
-        | Command::Unite(_)
-        | Command::Heal
+        | Command::HealLink(_)
+        | Command::HealPartition(_)
+        | Command::HealAll
         | Command::Release(_)
-        | Command::Deliver(_) => (CauseKind::Recovery, deed(line)),
+        | Command::Deliver(_) => (CauseKind::Recovery, describe_line(line)),
         Command::Slow { by: Span::ZERO, .. }
         | Command::SlowDisk { by: Span::ZERO, .. }
         | Command::Lose { percent: 0, .. }
-        | Command::Double { percent: 0, .. }
+        | Command::DuplicateRandomly { percent: 0, .. }
         | Command::SkewClock { ppm: 0, .. }
-        | Command::Narrow { bandwidth: None, .. }
-        | Command::FailDisk { fails: false, .. } => (CauseKind::Recovery, deed(line)),
-        _ => (CauseKind::Action, deed(line)),
+        | Command::LimitBandwidth { bandwidth: None, .. }
+        | Command::FailDisk { fails: false, .. } => (CauseKind::Recovery, describe_line(line)),
+        _ => (CauseKind::Action, describe_line(line)),
     })
 }

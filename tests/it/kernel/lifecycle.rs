@@ -1,9 +1,9 @@
 //! Option validation, start flags and orderly shutdown, from scripts down to the node.
 
 use engine::command::Command;
-use engine::play::{Played, play};
+use engine::play::{Playback, play};
 use engine::script::Script;
-use engine::system::{Entry, Keep, Settings, Systems};
+use engine::system::{RecordOptions, Settings, SystemAdapter, Systems};
 use lab::hunt::Hunt;
 use lab::session::Session;
 use sim::{DisconnectReason, Fault, Health, Time};
@@ -14,14 +14,14 @@ use super::daemon::Daemon;
 use super::puppet::Perceived;
 use super::stage::{Stage, ms, n};
 
-static SYSTEMS: Systems = &[&Entry::<Daemon>::new()];
+static SYSTEMS: Systems = &[&SystemAdapter::<Daemon>::new()];
 
-fn try_play(lines: &str) -> Result<Played, Diagnostic> {
-    play(SYSTEMS, &Script::parse(&format!("system daemon\n{lines}"))?, Keep::default())
+fn try_play(lines: &str) -> Result<Playback, Diagnostic> {
+    play(SYSTEMS, &Script::parse(&format!("system daemon\n{lines}"))?, RecordOptions::default())
 }
 
 #[track_caller]
-fn played(lines: &str) -> Played {
+fn played(lines: &str) -> Playback {
     let played = try_play(lines).expect("a valid script");
     assert!(played.ok(), "{:?}\n{}", played.failures, played.transcript);
     played
@@ -43,7 +43,7 @@ fn stop_is_a_process_crash_by_default() {
 fn a_stopped_node_runs_until_it_exits_and_has_one_fault_bar() {
     let played = played("run 1s\nstop leader\nstop n1\nexpect n1 is not down\nuntil n1 is down\nrun 1s\nrestart n1\n");
     assert!(played.transcript.contains("n1 is already shutting down"), "{}", played.transcript);
-    let bars = played.engine.record().faults;
+    let bars = played.engine.timeline_data().faults;
     let [bar] = &bars[..] else { panic!("{bars:?}") };
     assert_eq!((bar.from, bar.to, bar.heal_command.as_str()), (Time(1_000_000), Some(Time(3_000_000)), "restart n1"));
     assert!(played.engine.narration(10).iter().any(|sentence| sentence.text.contains("n1 exits")));
@@ -58,7 +58,7 @@ fn a_paused_node_shuts_down_after_it_resumes() {
 fn restart_kills_a_node_that_is_still_shutting_down() {
     let played = played("run 1s\nstop n1\nrun 500ms\nrestart n1\nrun 5s\nexpect n1 is not down\n");
     assert!(played.transcript.contains("n1 has not finished shutting down and is killed"), "{}", played.transcript);
-    assert!(played.engine.record().faults.iter().all(|bar| bar.to == Some(Time(1_500_000))));
+    assert!(played.engine.timeline_data().faults.iter().all(|bar| bar.to == Some(Time(1_500_000))));
 }
 
 #[test]

@@ -10,14 +10,14 @@ const COMMON: &str = include_str!("released.txt");
 
 /// A system's released spellings. The tables are parsed on first use, and clones share the result.
 #[derive(Clone)]
-pub struct Released {
+pub struct LegacySpellings {
     tables: &'static [&'static str],
     catalog: Arc<OnceLock<Catalog>>,
 }
 
-impl Released {
-    pub fn new(tables: &'static [&'static str]) -> Released {
-        Released { tables, catalog: Arc::default() }
+impl LegacySpellings {
+    pub fn new(tables: &'static [&'static str]) -> LegacySpellings {
+        LegacySpellings { tables, catalog: Arc::default() }
     }
 
     fn catalog(&self) -> &Catalog {
@@ -61,7 +61,7 @@ mod tests {
 
     #[test]
     fn released_message_names_resolve_to_current_ones() {
-        let released = Released::new(&["Request\nAsk\n", "Ack\nPing\n"]);
+        let released = LegacySpellings::new(&["Request\nAsk\n", "Ack\nPing\n"]);
         let resolve = |written| released.resolve(["Request", "Ack", "Ping"].into_iter(), written);
         assert_eq!([resolve("request"), resolve("Ask"), resolve("ASK")], [Some("Request"); 3]);
         assert_eq!(resolve("ping"), Some("Ping"), "a current name wins");
@@ -70,7 +70,7 @@ mod tests {
 
     #[test]
     fn released_timer_names_are_recognized() {
-        let released = Released::new(&["election timeout\nsilence\n", "lease {id}\nend of {id}\n"]);
+        let released = LegacySpellings::new(&["election timeout\nsilence\n", "lease {id}\nend of {id}\n"]);
         assert!(released.is_timer("election timeout", "silence") && released.is_timer("lease 7", "end of 7"));
         assert!(!released.is_timer("heartbeat", "silence") && !released.is_timer("lease 7", "end of 8"));
     }

@@ -1,11 +1,10 @@
-//! Lines of words with their places: the reading of scripts. A script is lines of words and numbers, nothing nested, so
-//! a grammar would be larger than what it reads.
+//! Splits a script line into words with their columns. Scripts have no nesting, so they need no grammar.
 
 use sim::Span;
 use text::{Text, text};
 use worker_api::{Diagnostic, did_you_mean};
 
-/// A mistake in one line; the line's number is added by whoever knows it.
+/// An error within one line. The caller adds the line number.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Wrong {
     pub column: u32,
@@ -24,39 +23,39 @@ pub fn example(line: &str) -> Text {
     text!("for example: {line}", line = Text::verbatim(line))
 }
 
-/// The longest time that is read: some hundred of these are still far from what a clock holds.
-const LONGEST: Span = Span::seconds(1_000 * 24 * 60 * 60);
+/// The longest accepted duration. Hundreds of them still add up to far less than a clock's range.
+const MAX_DURATION: Span = Span::seconds(1_000 * 24 * 60 * 60);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Word<'a> {
     pub text: &'a str,
-    /// Characters before it, from 1.
+    /// In characters, counted from 1.
     pub column: u32,
 }
 
-/// One line, read from left to right.
+/// A cursor over one line. In the parsing methods, `expected` names the missing word in the error message.
 #[derive(Clone, Debug)]
-pub struct Line<'a> {
-    whole: &'a str,
-    at: usize,
+pub struct Lexer<'a> {
+    line: &'a str,
+    offset: usize,
 }
 
-impl<'a> Line<'a> {
-    pub fn new(whole: &'a str) -> Line<'a> {
-        Line { whole, at: 0 }
+impl<'a> Lexer<'a> {
+    pub fn new(line: &'a str) -> Lexer<'a> {
+        Lexer { line, offset: 0 }
     }
 
-    fn column_of(&self, at: usize) -> u32 {
-        self.whole[..at].chars().count() as u32 + 1
+    fn column_of(&self, offset: usize) -> u32 {
+        self.line[..offset].chars().count() as u32 + 1
     }
 
     fn skip_spaces(&mut self) {
-        let rest = &self.whole[self.at..];
-        self.at += rest.len() - rest.trim_start().len();
+        let rest = &self.line[self.offset..];
+        self.offset += rest.len() - rest.trim_start().len();
     }
 
     fn missing(&self, expected: &'static str) -> Wrong {
-        self.wrong_at_end(text!("expected {expected}", expected = Text::from(expected)), Text::default())
+        self.error_at_end(text!("expected {expected}", expected = Text::from(expected)), Text::default())
     }
 
     pub fn peek(&self) -> Option<Word<'a>> {
@@ -65,17 +64,17 @@ impl<'a> Line<'a> {
 
     pub fn word(&mut self, expected: &'static str) -> Result<Word<'a>, Wrong> {
         self.skip_spaces();
-        let rest = &self.whole[self.at..];
+        let rest = &self.line[self.offset..];
         if rest.is_empty() {
             return Err(self.missing(expected));
         }
         let length = rest.find(char::is_whitespace).unwrap_or(rest.len());
-        let word = Word { text: &rest[..length], column: self.column_of(self.at) };
-        self.at += length;
+        let word = Word { text: &rest[..length], column: self.column_of(self.offset) };
+        self.offset += length;
         Ok(word)
     }
 
-    /// Takes the next word if it is this one.
+    /// Consumes the next word if it equals `text`, ignoring case.
     pub fn skip(&mut self, text: &str) -> bool {
         let mut ahead = self.clone();
         let found = ahead.word("").is_ok_and(|word| word.text.eq_ignore_ascii_case(text));
@@ -86,13 +85,13 @@ impl<'a> Line<'a> {
     }
 
     pub fn is_at_end(&self) -> bool {
-        self.whole[self.at..].trim().is_empty()
+        self.line[self.offset..].trim().is_empty()
     }
 
-    pub fn end(&self) -> Result<(), Wrong> {
+    pub fn expect_end(&self) -> Result<(), Wrong> {
         match self.peek() {
             None => Ok(()),
-            Some(word) => Err(self.wrong(
+            Some(word) => Err(self.error_at(
                 word,
                 text!("unexpected `{word}` after the end of the command", word = word.text),
                 "write one command per line",
@@ -100,21 +99,21 @@ impl<'a> Line<'a> {
         }
     }
 
-    /// Everything that is left, without spaces around it.
+    /// Consumes the rest of the line, trimmed. It must not be empty.
     pub fn rest(&mut self, expected: &'static str) -> Result<&'a str, Wrong> {
         self.skip_spaces();
-        let rest = self.whole[self.at..].trim_end();
+        let rest = self.line[self.offset..].trim_end();
         if rest.is_empty() {
             return Err(self.missing(expected));
         }
-        self.at = self.whole.len();
+        self.offset = self.line.len();
         Ok(rest)
     }
 
-    /// A sentence in double quotes; inside them no double quote.
+    /// Consumes the rest of the line as text in double quotes, which must contain none itself.
     pub fn quoted(&mut self) -> Result<String, Wrong> {
         self.skip_spaces();
-        let column = self.column_of(self.at);
+        let column = self.column_of(self.offset);
         let rest = self.rest("text in double quotes")?;
         match rest.strip_prefix('"').and_then(|rest| rest.strip_suffix('"')) {
             Some(inner) if !inner.contains('"') => Ok(inner.to_owned()),
@@ -131,52 +130,52 @@ impl<'a> Line<'a> {
         self.span_in(word, word.text, "use a number and a unit (us, ms, s, min or h), such as 200ms or 1.5s")
     }
 
-    /// A time in a part of a word; the hint is for what is none.
+    /// Parses `text`, a part of `word`, as a duration. `hint` is for the error if it is malformed.
     pub fn span_in(&self, word: Word<'_>, text: &str, hint: &'static str) -> Result<Span, Wrong> {
         match Span::parse(text) {
-            Some(span) if span > LONGEST => {
-                Err(self.wrong(word, text!("duration `{text}` is too long"), "the maximum is 24000h (1000 days)"))
+            Some(span) if span > MAX_DURATION => {
+                Err(self.error_at(word, text!("duration `{text}` is too long"), "the maximum is 24000h (1000 days)"))
             }
             Some(span) => Ok(span),
-            None => Err(self.wrong(word, text!("invalid duration `{text}`"), hint)),
+            None => Err(self.error_at(word, text!("invalid duration `{text}`"), hint)),
         }
     }
 
-    pub fn number(&mut self, what: &'static str, from: u64, to: u64) -> Result<u64, Wrong> {
-        let word = self.word(what)?;
+    pub fn number(&mut self, expected: &'static str, from: u64, to: u64) -> Result<u64, Wrong> {
+        let word = self.word(expected)?;
         match word.text.parse::<u64>() {
             Ok(n) if (from..=to).contains(&n) => Ok(n),
-            _ => Err(self.wrong(
+            _ => Err(self.error_at(
                 word,
-                text!("expected {what}, found `{word}`", what = Text::from(what), word = word.text),
+                text!("expected {what}, found `{word}`", what = Text::from(expected), word = word.text),
                 text!("use an integer from {from} to {to}"),
             )),
         }
     }
 
-    pub fn wrong(&self, word: Word<'_>, message: impl Into<Text>, hint: impl Into<Text>) -> Wrong {
+    pub fn error_at(&self, word: Word<'_>, message: impl Into<Text>, hint: impl Into<Text>) -> Wrong {
         Wrong { column: word.column, message: message.into(), hint: hint.into() }
     }
 
-    pub fn wrong_maybe(&self, word: Option<Word<'_>>, message: impl Into<Text>, hint: impl Into<Text>) -> Wrong {
+    pub fn error_at_or_end(&self, word: Option<Word<'_>>, message: impl Into<Text>, hint: impl Into<Text>) -> Wrong {
         match word {
-            Some(word) => self.wrong(word, message, hint),
-            None => self.wrong_at_end(message, hint),
+            Some(word) => self.error_at(word, message, hint),
+            None => self.error_at_end(message, hint),
         }
     }
 
-    pub fn wrong_at_end(&self, message: impl Into<Text>, hint: impl Into<Text>) -> Wrong {
-        let column = self.column_of(self.whole.trim_end().len());
+    pub fn error_at_end(&self, message: impl Into<Text>, hint: impl Into<Text>) -> Wrong {
+        let column = self.column_of(self.line.trim_end().len());
         Wrong { column, message: message.into(), hint: hint.into() }
     }
 
-    /// An unknown word, with the nearest known one as the hint.
-    pub fn unknown<'b>(&self, word: Word<'_>, what: &'static str, known: impl Iterator<Item = &'b str>) -> Wrong {
-        self.wrong(word, unknown(what, word.text), did_you_mean(word.text, known))
+    /// The error for an unknown word, with the closest known one as the hint.
+    pub fn unknown_word<'b>(&self, word: Word<'_>, kind: &'static str, known: impl Iterator<Item = &'b str>) -> Wrong {
+        self.error_at(word, unknown_name(kind, word.text), did_you_mean(word.text, known))
     }
 }
 
 /// The error for a name that does not exist; `kind` is a noun such as `command`.
-pub fn unknown(kind: &'static str, name: &str) -> Text {
+pub fn unknown_name(kind: &'static str, name: &str) -> Text {
     text!("unknown {kind} `{name}`", kind = Text::from(kind), name = Text::verbatim(name))
 }

@@ -1,0 +1,366 @@
+//! Builds a [`Frame`] from the protocol's description of itself and the kernel's state.
+
+use describe::reachability::connected_components;
+use describe::{Deadline, Describe, RoleStyle, WaitsFor};
+use litemap::LiteMap;
+use sim::{ConnectionState, Expectation, Health as WorldHealth, LinkFaults, NodeId, NodeKind, World};
+use text::{Text, text};
+use worker_api::frame::{
+    Frame, Health, InFlightMessage, LinkDirection, LinkFrame, LinkState, NodeAction, NodeFrame, PartitionSide,
+    Position, PropertyFrame, PropertyKind, RunStats,
+};
+
+use crate::command::NodeSelector;
+use crate::outage::outages;
+use crate::recorder::OutcomeCounts;
+use crate::run::{Run, is_server};
+use crate::{Engine as _, PropertyReport};
+
+pub(super) fn build_frame<P: Describe>(run: &Run<P>) -> Frame {
+    let world = &run.world;
+    let ids: Vec<NodeId> = world.roster().ids().collect();
+    let stats = run_stats(run, &ids);
+    let nodes: Vec<NodeFrame> = ids.iter().map(|&id| node_frame(world, id, stats.leader)).collect();
+    let waits = P::waits(world);
+    let membership = P::membership(world);
+    Frame {
+        at: Position { time: world.now(), seq: run.recorder.seq },
+        outages: outages(world, &waits),
+        deadlines: deadlines(world, &nodes, &waits),
+        nodes,
+        links: links(world, &ids, !membership.is_empty()),
+        in_flight: in_flight_messages(world, &ids),
+        operations: run.recorder.operations.frames(),
+        node_groups: P::node_groups(world),
+        waits,
+        legend: P::legend(),
+        stats,
+        properties: run.properties().into_iter().map(property_frame).collect(),
+        time_series: P::time_series(world),
+        tables: P::tables(world),
+        membership,
+    }
+}
+
+/// The deadlines that end a current wait: the waiter's own timeouts, and the expiry of a lock that it waits for.
+fn deadlines<P: Describe>(world: &World<P>, nodes: &[NodeFrame], waits: &[WaitsFor]) -> Vec<Deadline> {
+    let mut deadlines = P::deadlines(world);
+    for node in nodes {
+        let holders = node.view.queues.iter().flat_map(|queue| queue.holders.iter().map(move |holder| (queue, holder)));
+        deadlines.extend(holders.filter_map(|(queue, holder)| {
+            let gauge = holder.gauge.as_ref()?;
+            let frees = waits.iter().map(|wait| &wait.description).find(|missing| {
+                missing.rsplit(' ').next().map(|last| last.trim_matches(['"', '`'])) == Some(&queue.resource)
+            });
+            Some(Deadline {
+                node: node.id,
+                action: if gauge.label.contains(&holder.name) {
+                    text!("{timer} expires", timer = gauge.label)
+                } else {
+                    text!("{holder}'s {timer} expires", holder = holder.name, timer = gauge.label)
+                },
+                ends_at: gauge.ends_at,
+                option: Some(P::TTL_OPTION.to_owned()).filter(|option| !option.is_empty()),
+                releases: Some(frees?.clone()),
+            })
+        }));
+    }
+    deadlines.retain(|deadline| {
+        waits.iter().any(|wait| match &deadline.releases {
+            Some(missing) => wait.description == *missing,
+            None => wait.waiter.node == Some(deadline.node),
+        })
+    });
+    deadlines
+}
+
+fn property_frame(property: PropertyReport) -> PropertyFrame {
+    PropertyFrame {
+        name: property.name.to_owned(),
+        description: property.description.into(),
+        kind: match property.expectation {
+            Expectation::Always => PropertyKind::Always,
+            Expectation::Sometimes => PropertyKind::Sometimes,
+            Expectation::Eventually => PropertyKind::Eventually,
+        },
+        times_exercised: property.times_exercised,
+        violation: property.violation,
+        unchecked_reason: property.unchecked_reason,
+    }
+}
+
+fn node_frame<P: Describe>(world: &World<P>, id: NodeId, leader: Option<NodeId>) -> NodeFrame {
+    let mut view = P::node_view(world, id);
+    // A leader without a quorum is shown as unconfirmed.
+    if P::HAS_LEADER && view.role_style == RoleStyle::Leader && leader != Some(id) {
+        view.role_style = RoleStyle::UnconfirmedLeader;
+        if view.detail.is_empty() {
+            view.detail = text!("not backed by a quorum");
+        }
+    }
+    let host = world.host(id);
+    let member = world.roster().get(id);
+    NodeFrame {
+        id,
+        name: member.name.clone(),
+        kind: member.kind,
+        health: match host.health {
+            WorldHealth::Up => Health::Up,
+            WorldHealth::Paused => Health::Paused,
+            WorldHealth::Crashed => Health::Crashed,
+            WorldHealth::PowerLost => Health::PowerLost,
+        },
+        view,
+        clock_offset: host.clock.wall_error_micros(world.now()),
+        clock_drift_ppm: host.clock.ppm,
+        inbox_len: host.inbox_len(),
+        unsynced_records: host.disk.unsynced_count(),
+        actions: node_actions(world, id),
+    }
+}
+
+fn action(label: &'static str, command: String, disabled_reason: Option<Text>, is_primary: bool) -> NodeAction {
+    NodeAction { label: label.into(), command, disabled_reason, is_primary }
+}
+
+fn node_actions<P: Describe>(world: &World<P>, id: NodeId) -> Vec<NodeAction> {
+    let name = world.roster().name(id);
+    let health = world.host(id).health;
+    let down = matches!(health, WorldHealth::Crashed | WorldHealth::PowerLost);
+    let mut actions = if down {
+        vec![action("Restart", format!("restart {name}"), None, true)]
+    } else {
+        vec![action("Crash", format!("crash {name}"), None, true)]
+    };
+    let is_down = down.then(|| text!("{name} is down"));
+    match health {
+        WorldHealth::Paused => actions.push(action("Resume", format!("resume {name}"), None, true)),
+        _ => actions.push(action("Pause", format!("pause {name}"), is_down.clone(), true)),
+    }
+    // A clock jump is a primary action for a node that relies on its clock for a lease.
+    let depends_on_clock = !P::node_view(world, id).beliefs.is_empty();
+    let step_clock = action("Clock jump +1 s", format!("clock {name} +1s"), None, depends_on_clock);
+    if depends_on_clock {
+        actions.push(step_clock.clone());
+    }
+    let is_cut = |other| world.network().faults(id, other).cut;
+    let others = || world.roster().ids().filter(|other| *other != id);
+    let is_isolated = others().all(is_cut);
+    if !is_isolated {
+        actions.push(action("Isolate", format!("isolate {name}"), None, true));
+    }
+    if others().any(is_cut) {
+        actions.push(action("Reconnect", format!("rejoin {name}"), None, is_isolated));
+    }
+    for operator_action in P::node_actions(world, id) {
+        let disabled_reason = is_down.clone().or(operator_action.disabled_reason);
+        actions.push(action(operator_action.label, format!("{name} {}", operator_action.input), disabled_reason, true));
+    }
+    for failpoint in P::failpoints(world, id) {
+        actions.push(action(
+            failpoint.label,
+            format!("{} {name} before {}", failpoint.command, failpoint.before),
+            is_down.clone(),
+            false,
+        ));
+    }
+    if down {
+        for flags in P::START_FLAGS.iter().filter_map(|(example, _)| start_flags(world, id, example)) {
+            let label = text!("Restart with {flags}", flags = Text::verbatim(&flags));
+            actions.push(NodeAction {
+                label,
+                command: format!("restart {name} {flags}"),
+                disabled_reason: None,
+                is_primary: false,
+            });
+        }
+    } else {
+        let is_stopping = world.host(id).is_stopping().then(|| text!("{node} is already shutting down", node = name));
+        actions.push(action("Orderly shutdown", format!("stop {name}"), is_stopping, false));
+    }
+    actions.push(action("Power loss", format!("crash {name} power"), is_down.clone(), false));
+    actions.push(action("Power loss with a torn write", format!("crash {name} torn"), is_down, false));
+    actions.push(if world.host(id).extra_sync_latency().0 > 0 {
+        action("Restore disk speed", format!("slow-disk {name} 0s"), None, false)
+    } else {
+        action("Slow down the disk", format!("slow-disk {name} 200ms"), None, false)
+    });
+    actions.push(if world.host(id).is_disk_failing() {
+        action("Stop disk errors", format!("disk-error {name} off"), None, false)
+    } else {
+        action("Fail disk writes", format!("disk-error {name}"), None, false)
+    });
+    let running_reason = world.node(id).is_some().then(|| text!("crash the node first"));
+    actions.push(action("Wipe the disk", format!("wipe {name}"), running_reason, false));
+    actions.extend(Some(step_clock).filter(|_| !depends_on_clock));
+    let skewed = world.host(id).clock.ppm != 0;
+    let rate = if skewed { 0 } else { 100_000 };
+    let label = if skewed { "Stop clock drift" } else { "Clock drift +10%" };
+    actions.push(action(label, format!("clock {name} rate {rate}ppm"), None, false));
+    actions
+}
+
+/// Adapts the flags of an example in `START_FLAGS` to a node: a list of nodes becomes this node and the running ones of its
+/// kind. Returns `None` if the example is about another kind of node.
+fn start_flags<P: Describe>(world: &World<P>, id: NodeId, example: &str) -> Option<String> {
+    let roster = world.roster();
+    let kind = roster.get(id).kind;
+    let mut words = example.split(' ').skip(1);
+    if !words.next()?.starts_with(kind.letter()) {
+        return None;
+    }
+    let (nodes, mut flags): (Vec<&str>, Vec<&str>) = words.partition(|label| NodeSelector::looks_like_node(label));
+    if !nodes.is_empty() {
+        let survives = |other: &NodeId| *other == id || roster.get(*other).kind == kind && world.node(*other).is_some();
+        flags.extend(roster.ids().filter(survives).map(|other| roster.name(other)));
+    }
+    Some(flags.join(" "))
+}
+
+/// From this many nodes on, a membership protocol's frame has only the faulty links, because there can be thousands.
+const LARGE_CLUSTER_NODES: usize = 26;
+
+fn links<P: Describe>(world: &World<P>, ids: &[NodeId], has_membership: bool) -> Vec<LinkFrame> {
+    let mut links = Vec::new();
+    let is_large_cluster = has_membership && ids.len() >= LARGE_CLUSTER_NODES;
+    for (index, &a) in ids.iter().enumerate() {
+        for &b in &ids[index + 1..] {
+            let faulty = [world.network().faults(a, b), world.network().faults(b, a)]
+                .iter()
+                .any(|faults| *faults != LinkFaults::default());
+            if is_large_cluster && !faulty {
+                continue;
+            }
+            let between_servers = [a, b].iter().all(|id| is_server(world.roster().get(*id).kind));
+            let is_up = [a, b].iter().all(|id| world.host(*id).is_up());
+            let state = match link_state(world, a, b) {
+                LinkState::Idle if between_servers && !is_up => LinkState::Lost,
+                state => state,
+            };
+            if between_servers || state != LinkState::Idle || faulty {
+                links.push(LinkFrame {
+                    a,
+                    b,
+                    state,
+                    a_to_b: link_direction(world, a, b),
+                    b_to_a: link_direction(world, b, a),
+                });
+            }
+        }
+    }
+    links
+}
+
+fn link_state<P: Describe>(world: &World<P>, a: NodeId, b: NodeId) -> LinkState {
+    let mut best = LinkState::Idle;
+    let rank = |state: LinkState| match state {
+        LinkState::Idle => 0,
+        LinkState::Lost => 1,
+        LinkState::HalfOpen => 2,
+        LinkState::Opening => 3,
+        LinkState::Open => 4,
+    };
+    for (channel, here, there) in world.network().channels(a, b) {
+        let state = match (here, there) {
+            (ConnectionState::Open(_), ConnectionState::Open(_)) if world.network().is_blackholed(a, b, channel) => {
+                LinkState::HalfOpen
+            }
+            (ConnectionState::Open(x), ConnectionState::Open(y)) if x == y => LinkState::Open,
+            (ConnectionState::Opening(_), _) | (_, ConnectionState::Opening(_)) => LinkState::Opening,
+            (ConnectionState::Open(_), _) | (_, ConnectionState::Open(_)) => LinkState::HalfOpen,
+            (ConnectionState::Closed, ConnectionState::Closed) => {
+                let lost = world.network().last_disconnect(a, b).or(world.network().last_disconnect(b, a));
+                if lost.is_some() { LinkState::Lost } else { LinkState::Idle }
+            }
+        };
+        if rank(state) > rank(best) {
+            best = state;
+        }
+    }
+    best
+}
+
+fn link_direction<P: Describe>(world: &World<P>, from: NodeId, to: NodeId) -> LinkDirection {
+    let faults = world.network().faults(from, to);
+    LinkDirection {
+        is_cut: faults.cut,
+        stalled: world.network().in_flight(from, to).filter(|packet_id| packet_id.arrives_at.is_none()).count() as u32,
+        extra_delay: faults.extra_delay,
+        loss_percent: faults.loss_percent,
+        duplicate_percent: faults.duplicate_percent,
+        bandwidth: faults.bandwidth,
+        is_held: faults.held,
+    }
+}
+
+fn in_flight_messages<P: Describe>(world: &World<P>, ids: &[NodeId]) -> Vec<InFlightMessage> {
+    let mut messages = Vec::new();
+    for &from in ids {
+        for &to in ids {
+            let mut stalled = 0;
+            let mut names: LiteMap<&str, u32> = LiteMap::new();
+            for message in world.network().in_flight(from, to) {
+                let name = P::MESSAGES[usize::from(P::message_kind(message.body))];
+                let nth = names.entry(name).or_default();
+                *nth += 1;
+                let stalled_index = message.arrives_at.is_none().then(|| {
+                    stalled += 1;
+                    stalled - 1
+                });
+                messages.push(InFlightMessage {
+                    id: message.id.packed(),
+                    from,
+                    to,
+                    sent_at: message.sent_at,
+                    arrives_at: if world.is_held() { None } else { message.arrives_at },
+                    stalled_index,
+                    bytes: message.bytes,
+                    view: P::message_view(world, from, message.body),
+                    script_name: if *nth > 1 { format!("{name} #{nth}") } else { name.to_owned() },
+                    is_held: message.held || world.is_held(),
+                });
+            }
+        }
+    }
+    messages
+}
+
+fn run_stats<P: Describe>(run: &Run<P>, ids: &[NodeId]) -> RunStats {
+    let world = &run.world;
+    let acked_writes = P::acked_writes(world);
+    let operations = &run.recorder.operations;
+    RunStats {
+        leaderless: P::HAS_LEADER.then(|| run.recorder.total_leaderless(world.now())),
+        last_leaderless: run.recorder.last_leaderless_span(world.now()),
+        leader: P::leader(world).map(|(id, _)| id),
+        sides: sides(world, ids, &operations.counts),
+        counted_since: operations.counted_since.clone(),
+        acked_writes: acked_writes.entries,
+        kept_writes: acked_writes.kept,
+        lost_writes: acked_writes.lost,
+        voters: acked_writes.voters,
+        metrics: run.recorder.metric_timers.frames(world.now(), P::metrics(world), &run.recorder.milestone_counts),
+    }
+}
+
+/// Groups the servers by reachability, and sums the outcomes of the operations sent to each group.
+fn sides<P: Describe>(world: &World<P>, ids: &[NodeId], counts: &LiteMap<NodeId, OutcomeCounts>) -> Vec<PartitionSide> {
+    let kind = |id: &NodeId| world.roster().get(*id).kind;
+    let servers: Vec<NodeId> = ids.iter().copied().filter(|id| is_server(kind(id))).collect();
+    let are_connected = |a, b| world.network().is_connected(a, b);
+    let sides = connected_components(&servers, &are_connected);
+    let mut result: Vec<PartitionSide> =
+        sides.into_iter().map(|members| PartitionSide { members, ok: 0, failed: 0, indeterminate: 0 }).collect();
+    for (&target, count) in counts {
+        let is_home =
+            |server: &NodeId| *server == target || kind(&target) == NodeKind::Client && are_connected(target, *server);
+        let home = servers.iter().find(|server| is_home(server));
+        let side = result.iter_mut().find(|side| home.is_some_and(|home| side.members.contains(home)));
+        if let Some(side) = side {
+            side.ok += count.ok;
+            side.failed += count.failed;
+            side.indeterminate += count.indeterminate;
+        }
+    }
+    result
+}
