@@ -3,7 +3,7 @@
 use catalogue::SYSTEMS;
 use engine::command::{Command, NodeSelector};
 use engine::system::{RecordOptions, Settings, System};
-use lab::hunt::Hunt;
+use lab::fuzz::Fuzzer;
 use sim::{Span, Time};
 
 use super::{Clock, Figure, Unit};
@@ -18,7 +18,7 @@ pub fn figures(clock: Clock<'_>) -> Vec<Figure> {
 }
 
 fn runs(clock: Clock<'_>, system: &'static dyn System) -> Figure {
-    let hunt = Hunt { system, settings: Settings::defaults(system.options()), fixed: Vec::new() };
+    let hunt = Fuzzer { system, settings: Settings::defaults(system.options()), fixed_options: Vec::new() };
     let began = clock();
     for seed in 1..=SEEDS {
         std::hint::black_box(hunt.run(seed));

@@ -43,7 +43,7 @@ pub fn long_run(things: u64) -> Timeline {
         }
     };
     let mut timeline = Timeline::new(start, schedule);
-    while timeline.things() < things {
+    while timeline.steps() < things {
         let next = Time(timeline.position().time.0 + 100_000);
         timeline.seek(Position { time: next, seq: u32::MAX }, u64::MAX);
     }
@@ -53,17 +53,17 @@ pub fn long_run(things: u64) -> Timeline {
 fn seeks(clock: Clock<'_>, [run, worst, back]: [&'static str; 3], things: u64) -> Vec<Figure> {
     let began = clock();
     let mut timeline = long_run(things);
-    let each = (clock() - began) * 1_000 / timeline.things();
-    let end = timeline.things();
-    timeline.seek_thing(end);
+    let each = (clock() - began) * 1_000 / timeline.steps();
+    let end = timeline.steps();
+    timeline.seek_step(end);
     let before = clock();
-    timeline.seek_thing(end - 1);
+    timeline.seek_step(end - 1);
     let step_back = (clock() - before) * 1_000;
     let mut slowest = 0;
     for i in 0..40 {
         let to = below(fold(&[7, i]), end);
         let before = clock();
-        timeline.seek_thing(to);
+        timeline.seek_step(to);
         slowest = slowest.max((clock() - before) * 1_000);
     }
     let figure = |name, value| Figure { name, value, unit: Unit::Nanoseconds };
@@ -77,7 +77,7 @@ fn frame(nodes: usize, flights: usize) -> Frame {
         if !timeline.engine().frame().in_flight.is_empty() {
             break;
         }
-        timeline.seek_thing(timeline.things() + 1);
+        timeline.seek_step(timeline.steps() + 1);
     }
     let mut frame = timeline.engine().frame();
     frame.nodes = frame.nodes.iter().cycle().take(nodes).cloned().collect();

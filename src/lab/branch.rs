@@ -1,4 +1,4 @@
-//! A branch is a parent and an edit. Nothing is thrown away but what can be computed again.
+//! A branch of a session: a variant of its parent with an edited schedule or other settings.
 
 use std::fmt::Write as _;
 
@@ -12,121 +12,122 @@ use worker_api::{Mark, MarkKind};
 
 use crate::timeline::Timeline;
 
-/// How the title of a run begins that has other conditions than the one it was made from.
+/// The title prefix of a run whose settings differ from those of its scenario.
 const BASED_ON: &str = "Based on “";
 
 pub struct Branch {
     pub id: u32,
     pub parent: Option<u32>,
-    /// Of the script that it came from.
+    /// The title of the script that the branch derives from.
     pub title: String,
-    /// What made it.
-    pub words: Text,
-    /// What the person calls it, if anything.
+    /// Describes the edit that created the branch.
+    pub label: Text,
+    /// The name that the user gave it; empty if none.
     pub name: String,
-    /// The lines that set other conditions for it than its parent has.
-    pub set: Vec<String>,
-    /// Where it leaves its parent.
+    /// The setting lines in which it differs from its parent.
+    pub setting_lines: Vec<String>,
+    /// The position at which it diverges from its parent.
     pub at: Position,
     pub settings: Settings,
     pub schedule: Schedule,
-    /// Where its script ends, and how far it has been seen.
+    /// The end of its script.
     pub end: Time,
-    pub known: Position,
-    /// The whole run as far as it was computed, which may be ahead of what was seen.
-    pub record: TimelineData,
-    pub told: Position,
-    /// What should be so eventually and is not where the script ends.
-    pub unfulfilled: Vec<(String, Violation)>,
-    pub written: Option<Written>,
+    /// The furthest position that the cursor has reached.
+    pub visited_until: Position,
+    /// The run up to `computed_until`, which may be ahead of `visited_until`.
+    pub timeline_data: TimelineData,
+    pub computed_until: Position,
+    /// The liveness properties that are violated at the end of the script.
+    pub liveness_violations: Vec<(String, Violation)>,
+    pub source_script: Option<SourceScript>,
 }
 
-/// The script that somebody wrote for a branch, with its comments and with what it waits for and expects.
+/// A hand-written script, kept so that exporting preserves its comments, waits and expectations.
 #[derive(Clone)]
-pub struct Written {
+pub struct SourceScript {
     pub source: String,
-    /// What it came to, and when it ended.
+    /// The schedule that playing it produced.
     pub schedule: Schedule,
     pub end: Position,
 }
 
 impl Branch {
-    pub fn first(title: String, settings: Settings, schedule: Schedule, end: Time) -> Branch {
+    pub fn root(title: String, settings: Settings, schedule: Schedule, end: Time) -> Branch {
         Branch {
             id: 0,
             parent: None,
             title,
-            words: text!("original"),
+            label: text!("original"),
             name: String::new(),
-            set: Vec::new(),
+            setting_lines: Vec::new(),
             at: Position::default(),
             settings,
             schedule,
             end,
-            known: Position::default(),
-            record: TimelineData::default(),
-            told: Position::default(),
-            unfulfilled: Vec::new(),
-            written: None,
+            visited_until: Position::default(),
+            timeline_data: TimelineData::default(),
+            computed_until: Position::default(),
+            liveness_violations: Vec::new(),
+            source_script: None,
         }
     }
 
-    pub fn child(&self, id: u32, words: Text, schedule: Schedule, at: Position) -> Branch {
+    pub fn child(&self, id: u32, label: Text, schedule: Schedule, at: Position) -> Branch {
         Branch {
             id,
             parent: Some(self.id),
             title: self.title.clone(),
-            words,
+            label,
             name: String::new(),
-            set: Vec::new(),
+            setting_lines: Vec::new(),
             at,
             settings: self.settings.clone(),
             schedule,
             end: self.end,
-            known: at,
-            record: TimelineData::default(),
-            told: at,
-            unfulfilled: Vec::new(),
-            written: self.written.clone(),
+            visited_until: at,
+            timeline_data: TimelineData::default(),
+            computed_until: at,
+            liveness_violations: Vec::new(),
+            source_script: self.source_script.clone(),
         }
     }
 
-    /// Takes in what the cursor has come to, where that is news.
-    pub fn reached(&mut self, timeline: &Timeline) {
+    /// Extends the visited and computed ranges to the timeline's cursor.
+    pub fn update_from_cursor(&mut self, timeline: &Timeline) {
         let here = timeline.position();
-        self.known = self.known.max(here);
-        if here >= self.told {
-            self.tell(timeline.engine().timeline_data(), here);
+        self.visited_until = self.visited_until.max(here);
+        if here >= self.computed_until {
+            self.set_timeline_data(timeline.engine().timeline_data(), here);
         }
     }
 
-    /// The whole run, up to an instant, with what it left unfulfilled where its script ends.
-    pub fn tell(&mut self, record: TimelineData, to: Position) {
-        (self.record, self.told) = (record, to);
-        for (name, violation) in self.unfulfilled.iter().filter(|(_, violation)| violation.at <= to) {
+    /// Stores the timeline data up to `to`, and adds the liveness violations in that range.
+    pub fn set_timeline_data(&mut self, timeline_data: TimelineData, to: Position) {
+        (self.timeline_data, self.computed_until) = (timeline_data, to);
+        for (name, violation) in self.liveness_violations.iter().filter(|(_, violation)| violation.at <= to) {
             let mark = Mark { at: violation.at, text: violation.message.clone(), kind: MarkKind::Violation };
-            let place = self.record.marks.partition_point(|other| other.at <= mark.at);
-            self.record.marks.insert(place, mark);
-            self.record.violations.push((name.clone(), violation.clone()));
+            let index = self.timeline_data.marks.partition_point(|other| other.at <= mark.at);
+            self.timeline_data.marks.insert(index, mark);
+            self.timeline_data.violations.push((name.clone(), violation.clone()));
         }
     }
 
-    /// Other conditions than its parent's: what is set again takes the place of what was set.
-    pub fn put(&mut self, settings: Settings, lines: &str) {
+    /// Replaces the settings. A line of `lines` supersedes an earlier one for the same setting.
+    pub fn apply_settings(&mut self, settings: Settings, lines: &str) {
         let subject = |line: &str| line.rsplit_once(' ').map_or(line, |(before, _)| before).to_owned();
         for line in lines.lines() {
-            self.set.retain(|other| subject(other) != subject(line));
-            self.set.push(line.to_owned());
+            self.setting_lines.retain(|other| subject(other) != subject(line));
+            self.setting_lines.push(line.to_owned());
         }
-        let said = self.set.iter().map(|line| line.strip_prefix("option ").unwrap_or(line));
-        self.words = Text::verbatim(said.collect::<Vec<_>>().join(", "));
+        let labels = self.setting_lines.iter().map(|line| line.strip_prefix("option ").unwrap_or(line));
+        self.label = Text::verbatim(labels.collect::<Vec<_>>().join(", "));
         self.settings = settings;
-        self.written = None;
-        // A title speaks of the cluster that it was written for.
+        self.source_script = None;
+        // The title describes the original configuration.
         if !self.title.is_empty() && !self.title.starts_with(BASED_ON) {
             self.title = format!("{BASED_ON}{}”", self.title);
         }
-        (self.known, self.told) = (Position::default(), Position::default());
+        (self.visited_until, self.computed_until) = (Position::default(), Position::default());
     }
 
     /// The title for display. `title` itself is a string because it is written to scripts and links.
@@ -137,31 +138,31 @@ impl Branch {
         }
     }
 
-    pub fn forget_after(&mut self, at: Position) {
-        self.known = self.known.min(at);
-        self.told = self.told.min(at);
-        self.unfulfilled.retain(|(_, violation)| violation.at <= at);
+    pub fn invalidate_after(&mut self, at: Position) {
+        self.visited_until = self.visited_until.min(at);
+        self.computed_until = self.computed_until.min(at);
+        self.liveness_violations.retain(|(_, violation)| violation.at <= at);
     }
 
-    /// The branch as a script: as it was written, with what was done after its end; or timed, where it was changed otherwise.
-    pub fn as_written(&self, system: &dyn System) -> String {
-        let since = self.written.as_ref().and_then(|written| {
-            let since = self.schedule.strip_prefix(&written.schedule)?;
-            since.first().is_none_or(|entry| entry.at >= written.end).then_some((written, since))
+    /// Exports the original script plus the commands added after its end. Falls back to a timed script after any other edit.
+    pub fn to_source_script(&self, system: &dyn System) -> String {
+        let appended = self.source_script.as_ref().and_then(|source_script| {
+            let appended = self.schedule.strip_prefix(&source_script.schedule)?;
+            appended.first().is_none_or(|entry| entry.at >= source_script.end).then_some((source_script, appended))
         });
-        let Some((written, since)) = since else { return self.script(system) };
-        let mut text = written.source.trim_end().to_owned() + "\n";
+        let Some((source_script, appended)) = appended else { return self.to_timed_script(system) };
+        let mut text = source_script.source.trim_end().to_owned() + "\n";
         if !self.name.is_empty() {
             text.insert_str(0, &format!("# {}\n\n", self.name));
         }
-        if !since.is_empty() {
-            self.write_acts(&mut text, since, Some(written.end));
+        if !appended.is_empty() {
+            self.write_entries(&mut text, appended, Some(source_script.end));
         }
         text
     }
 
-    /// The branch as a script whose every line has its instant.
-    pub fn script(&self, system: &dyn System) -> String {
+    /// Exports a script in which every command has an explicit time.
+    pub fn to_timed_script(&self, system: &dyn System) -> String {
         let mut text = String::new();
         let title = [&self.name, &self.title]
             .into_iter()
@@ -174,16 +175,16 @@ impl Branch {
                 let _infallible = writeln!(text, "option {} {value}", spec.name);
             }
         }
-        for flaw in self.settings.bugs() {
-            let _infallible = writeln!(text, "flaw {flaw}");
+        for bug in self.settings.bugs() {
+            let _infallible = writeln!(text, "flaw {bug}");
         }
         let _infallible = writeln!(text, "seed {}\n", self.settings.seed);
-        self.write_acts(&mut text, self.schedule.entries(), None);
+        self.write_entries(&mut text, self.schedule.entries(), None);
         text
     }
 
-    /// What was done from `last` on, and what it came to.
-    fn write_acts(&self, text: &mut String, entries: &[ScheduleEntry], mut last: Option<Position>) {
+    /// Writes the entries that follow position `last`, the end time, and an expectation for each known violation.
+    fn write_entries(&self, text: &mut String, entries: &[ScheduleEntry], mut last: Option<Position>) {
         for entry in entries {
             if last != Some(entry.at) {
                 let _infallible = writeln!(text, "at {}", entry.at.to_script());
@@ -191,16 +192,19 @@ impl Branch {
             }
             let _infallible = writeln!(text, "{}", entry.command);
         }
-        let end = Position::at(self.end.max(self.known.time));
-        let judged = self.unfulfilled.iter().map(|(_, violation)| violation.at);
-        let end = judged.filter(|at| at.time == end.time).fold(end, Position::max);
+        let end = Position::at(self.end.max(self.visited_until.time));
+        let violation_positions = self.liveness_violations.iter().map(|(_, violation)| violation.at);
+        let end = violation_positions.filter(|at| at.time == end.time).fold(end, Position::max);
         if last.is_none_or(|last| last < end) {
             let _infallible = writeln!(text, "at {}", end.to_script());
         }
-        // What it is known to violate is no surprise to whoever opens it.
-        let lasts = |broken: &(String, Violation)| broken.1.at == end || !self.unfulfilled.contains(broken);
-        for (claim, _) in self.record.violations.iter().filter(|broken| broken.1.at <= end && lasts(broken)) {
-            let _infallible = writeln!(text, "expect {claim} violated");
+        // Expect the known violations, so that the exported script passes.
+        let is_current =
+            |violation: &(String, Violation)| violation.1.at == end || !self.liveness_violations.contains(violation);
+        for (property, _) in
+            self.timeline_data.violations.iter().filter(|violation| violation.1.at <= end && is_current(violation))
+        {
+            let _infallible = writeln!(text, "expect {property} violated");
         }
     }
 }

@@ -1,56 +1,57 @@
-//! "What differs": two schedules run beside each other to the first entry that is not the same, and on to an instant.
+//! Compares two branches: runs them in lockstep to the first trace entry that differs, and on to a common end time.
 
 use sim::Time;
 use worker_api::TraceLine;
 use worker_api::{BranchComparison, BranchSummary};
 
-use crate::timeline::Ahead;
+use crate::timeline::Replay;
 
-/// What a comparison may carry out on each side.
-const MOST_THINGS: u32 = 100_000;
+/// The work limit per side.
+const MAX_STEPS: u32 = 100_000;
 
-/// Two runs compared up to a time; `begin` gives either from its beginning, with its trace in words or without.
-pub fn compare(begin: &dyn Fn(usize, bool) -> Ahead, until: Time) -> BranchComparison {
-    let [mut left, mut right] = [begin(0, false), begin(1, false)];
-    let mut parted = None;
-    let (mut read, mut things) = (1, 0);
+/// Compares two runs up to `until`. `start(side, trace)` starts a side, with or without the formatted trace.
+pub fn compare_branches(start: &dyn Fn(usize, bool) -> Replay, until: Time) -> BranchComparison {
+    let [mut left, mut right] = [start(0, false), start(1, false)];
+    let mut divergence = None;
+    let (mut read, mut steps) = (1, 0);
     loop {
         let here = [&left, &right].map(|run| run.engine().segment().next_index());
-        while parted.is_none() && read < here[0].min(here[1]) {
+        while divergence.is_none() && read < here[0].min(here[1]) {
             let [a, b] = [&left, &right].map(|run| run.engine().segment().get(read).copied());
-            parted = (a != b).then_some(read);
+            divergence = (a != b).then_some(read);
             read += 1;
         }
-        // Whoever is behind goes on.
+        // Advance the side with the shorter trace.
         let behind = if here[0] <= here[1] { [&mut left, &mut right] } else { [&mut right, &mut left] };
         let [first, second] = behind;
-        if things == MOST_THINGS * 2 || (first.step(until).is_none() && second.step(until).is_none()) {
+        if steps == MAX_STEPS * 2 || (first.step(until).is_none() && second.step(until).is_none()) {
             break;
         }
-        things += 1;
+        steps += 1;
     }
     let [a, b] = [&left, &right].map(|run| run.engine().segment().next_index());
-    let parted = parted.or_else(|| (a != b).then_some(read));
-    let parted = parted.map(|number| [0, 1].map(|side| told(&|trace| begin(side, trace), number, until)));
-    let whole = things < MOST_THINGS * 2;
+    let divergence = divergence.or_else(|| (a != b).then_some(read));
+    let divergence =
+        divergence.map(|number| [0, 1].map(|side| trace_line_at(&|trace| start(side, trace), number, until)));
+    let is_complete = steps < MAX_STEPS * 2;
     BranchComparison {
         until,
-        is_complete: whole,
-        first_divergence: parted,
-        summaries: [balance(&left, until), balance(&right, until)],
+        is_complete,
+        first_divergence: divergence,
+        summaries: [summarize(&left, until), summarize(&right, until)],
         scripts: Default::default(),
     }
 }
 
-/// An entry in words, if there is one of this number by then. Words cost more than going there twice.
-fn told(begin: &dyn Fn(bool) -> Ahead, number: u64, until: Time) -> Option<TraceLine> {
-    let mut run = begin(false);
+/// The formatted entry with this number, if it exists by `until`. Running twice is cheaper than formatting every entry.
+fn trace_line_at(start: &dyn Fn(bool) -> Replay, number: u64, until: Time) -> Option<TraceLine> {
+    let mut run = start(false);
     let mut steps = 0;
     while run.engine().segment().next_index() <= number {
         run.step(until)?;
         steps += 1;
     }
-    let mut run = begin(steps == 0);
+    let mut run = start(steps == 0);
     for _ in 1..steps {
         run.step(until)?;
     }
@@ -61,7 +62,7 @@ fn told(begin: &dyn Fn(bool) -> Ahead, number: u64, until: Time) -> Option<Trace
     run.engine_mut().take_trace().into_iter().find(|line| u64::from(line.number) == number)
 }
 
-fn balance(run: &Ahead, until: Time) -> BranchSummary {
+fn summarize(run: &Replay, until: Time) -> BranchSummary {
     let mut engine = run.engine().fork();
     engine.advance(until);
     let frame = engine.frame();
@@ -78,8 +79,8 @@ fn balance(run: &Ahead, until: Time) -> BranchSummary {
         violated: frame
             .properties
             .iter()
-            .filter(|claim| claim.violation.is_some())
-            .map(|claim| claim.name.clone())
+            .filter(|property| property.violation.is_some())
+            .map(|property| property.name.clone())
             .collect(),
     }
 }

@@ -1,18 +1,22 @@
-//! The instrument: a person's work on runs. It knows a system by its catalogue alone.
+//! The tools that work on runs: interactive sessions, the fuzzer, "Why?" and comparisons.
 //!
-//! In reading order: `timeline` goes anywhere in a run, `branch` and `session` are a person's work on it, `pace` sets the
-//! clock's speed, `reading` tells the trace in words, `sample` runs a schedule under many seeds and `compare` two schedules;
-//! `prospects` says what a mend would bring and `why` what decides; `hunt` draws runs with faults and `shrink` makes what it
-//! found small; `worker` is all that a page asks of an engine, with `hunting` for what takes long.
+//! Everything here sees a system only through [`engine::system::System`], and relies on determinism: the same settings and
+//! schedule always give the same run, so any state can be recomputed instead of stored.
+//!
+//! - [`timeline`] seeks in a run, and [`pace`] sets the playback speed.
+//! - [`session`] holds a user's branches and handles the page's interactive requests.
+//! - [`fuzz`] samples runs with faults, and [`shrink`] minimizes a failing one.
+//! - [`why`] finds causes by re-running without them, and [`comparison`] compares runs.
+//! - [`worker`] dispatches the page's requests to all of these.
 
 mod branch;
 mod compare;
 pub mod comparison;
-pub mod hunt;
-mod hunting;
+pub mod fuzz;
+mod fuzz_requests;
 pub mod pace;
-mod prospects;
-mod reading;
+mod what_if;
+mod trace_reader;
 mod sample;
 pub mod session;
 pub mod shrink;

@@ -1,5 +1,4 @@
-//! "Does it always happen?": the same schedule under many seeds, with flights that take a little more or less each, and
-//! what each run had come to by an instant.
+//! "Does it always happen?": runs one schedule under many seeds with latency jitter, and groups the outcomes.
 
 use std::collections::BTreeMap;
 
@@ -8,106 +7,106 @@ use engine::system::{self, RecordOptions, System};
 use sim::{Settings, Span, Time};
 use worker_api::{SampledOutcome, SeedOutcomes};
 
-use crate::timeline::{Ahead, Timeline};
+use crate::timeline::{Replay, Timeline};
 
-/// What one slice may carry out.
-const MOST_THINGS: u32 = 4_000;
+/// The work limit of one slice.
+const MAX_STEPS: u32 = 4_000;
 
-/// Runs under way, a seed after the other.
-pub struct Sample {
+/// Runs the seeds from 1 upwards, a slice at a time.
+pub struct SeedSampler {
     system: &'static dyn System,
     settings: Settings,
     schedule: Schedule,
     until: Time,
     seeds: u32,
-    done: u32,
-    present: Option<Ahead>,
-    outcomes: BTreeMap<Outcome, (u32, u64)>,
+    completed: u32,
+    current: Option<Replay>,
+    outcomes: BTreeMap<OutcomeKey, (u32, u64)>,
     leaderless: Vec<Span>,
 }
 
-/// What is told apart: what was violated, whether a write was lost, whether a client still waits, who leads.
+/// The features by which outcomes are grouped.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-struct Outcome {
+struct OutcomeKey {
     violated: Vec<String>,
-    lost: bool,
-    waiting: bool,
+    has_lost_write: bool,
+    has_waiter: bool,
     leader: Option<String>,
 }
 
-impl Sample {
+impl SeedSampler {
     pub fn new(
         system: &'static dyn System,
         mut settings: Settings,
         schedule: Schedule,
         until: Time,
         seeds: u32,
-    ) -> Sample {
-        // Without it a seed decides hardly anything.
+    ) -> SeedSampler {
+        // Without jitter, the seed has almost no effect.
         let _known = system::set_option(system, &mut settings, "jitter", "on");
         let (outcomes, leaderless) = (BTreeMap::new(), Vec::new());
-        Sample { system, settings, schedule, until, seeds, done: 0, present: None, outcomes, leaderless }
+        SeedSampler { system, settings, schedule, until, seeds, completed: 0, current: None, outcomes, leaderless }
     }
 
-    /// Carries on with a slice of work.
-    pub fn go_on(&mut self) -> SeedOutcomes {
-        for _ in 0..MOST_THINGS {
-            if self.done == self.seeds {
+    /// Does one slice of work, and returns the outcomes so far.
+    pub fn run_slice(&mut self) -> SeedOutcomes {
+        for _ in 0..MAX_STEPS {
+            if self.completed == self.seeds {
                 break;
             }
-            let run = match &mut self.present {
+            let run = match &mut self.current {
                 Some(run) => run,
                 None => {
-                    self.settings.seed = u64::from(self.done) + 1;
+                    self.settings.seed = u64::from(self.completed) + 1;
                     let start = self.system.start(&self.settings, RecordOptions::default());
-                    self.present.insert(Timeline::new(start, self.schedule.clone()).look_ahead())
+                    self.current.insert(Timeline::new(start, self.schedule.clone()).replay_from_cursor())
                 }
             };
             if run.step(self.until).is_none() {
                 run.engine_mut().advance(self.until);
-                self.conclude();
+                self.finish_seed();
             }
         }
         self.outcomes()
     }
 
-    fn conclude(&mut self) {
-        let Some(run) = self.present.take() else { return };
+    fn finish_seed(&mut self) {
+        let Some(run) = self.current.take() else { return };
         let frame = run.engine().frame();
-        let outcome = Outcome {
+        let outcome = OutcomeKey {
             violated: frame
                 .properties
                 .iter()
-                .filter(|claim| claim.violation.is_some())
-                .map(|claim| claim.name.clone())
+                .filter(|property| property.violation.is_some())
+                .map(|property| property.name.clone())
                 .collect(),
-            lost: frame.stats.lost_writes > 0,
-            waiting: !frame.waits.is_empty(),
+            has_lost_write: frame.stats.lost_writes > 0,
+            has_waiter: !frame.waits.is_empty(),
             leader: frame.stats.leader.map(|id| run.engine().node_name(id)),
         };
         self.outcomes.entry(outcome).or_insert((0, self.settings.seed)).0 += 1;
         if let Some(leaderless) = frame.stats.leaderless {
-            let place = self.leaderless.partition_point(|other| *other < leaderless);
-            self.leaderless.insert(place, leaderless);
+            let index = self.leaderless.partition_point(|other| *other < leaderless);
+            self.leaderless.insert(index, leaderless);
         }
-        self.done += 1;
+        self.completed += 1;
     }
 
     fn outcomes(&self) -> SeedOutcomes {
         let mut outcomes: Vec<SampledOutcome> = self
             .outcomes
             .iter()
-            .map(|(outcome, (times, seed))| SampledOutcome {
+            .map(|(outcome, (count, seed))| SampledOutcome {
                 violated: outcome.violated.clone(),
-                has_lost_write: outcome.lost,
-                has_waiter: outcome.waiting,
+                has_lost_write: outcome.has_lost_write,
+                has_waiter: outcome.has_waiter,
                 leader: outcome.leader.clone(),
-                count: *times,
+                count: *count,
                 seed: *seed,
             })
             .collect();
         outcomes.sort_by_key(|outcome| std::cmp::Reverse(outcome.count));
         let leaderless = self.leaderless.clone();
-        SeedOutcomes { until: self.until, completed: self.done, total: self.seeds, outcomes, leaderless }
+        SeedOutcomes { until: self.until, completed: self.completed, total: self.seeds, outcomes, leaderless }
     }
 }

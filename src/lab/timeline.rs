@@ -1,4 +1,6 @@
-//! A schedule made visible: a cursor that goes anywhere, by checkpoints that are caches and nothing more.
+//! Seeks to any position of a run by replaying its schedule from checkpoints. The checkpoints are only a cache.
+//!
+//! A *step* is one event or one schedule entry.
 
 use std::sync::Arc;
 
@@ -10,34 +12,34 @@ use sim::Time;
 use text::Text;
 use worker_api::frame::Position;
 
-/// Things (events and entries) between checkpoints at first; doubled whenever there would be too many.
-const SPACING: u64 = 4_096;
-const MOST_CHECKPOINTS: usize = 64;
+/// The number of steps between checkpoints. It doubles whenever there would be too many of them.
+const INITIAL_CHECKPOINT_SPACING: u64 = 4_096;
+const MAX_CHECKPOINTS: usize = 64;
 
 pub struct Timeline {
     schedule: Arc<Schedule>,
-    checkpoints: Vec<Moment>,
+    checkpoints: Vec<Snapshot>,
     spacing: u64,
-    cursor: Moment,
-    /// Why entries changed nothing, by their place.
+    cursor: Snapshot,
+    /// Why schedule entries had no effect, by index.
     ineffective: LiteMap<u32, Text>,
 }
 
-/// A run at one instant, and how far its schedule has been carried out.
-struct Moment {
+/// A run at one position, and its progress through the schedule.
+struct Snapshot {
     engine: Box<dyn Engine>,
     next_entry: usize,
-    /// Events and entries so far.
-    things: u64,
+    /// The number of events and entries executed.
+    steps: u64,
 }
 
-impl Clone for Moment {
-    fn clone(&self) -> Moment {
-        Moment { engine: self.engine.fork(), next_entry: self.next_entry, things: self.things }
+impl Clone for Snapshot {
+    fn clone(&self) -> Snapshot {
+        Snapshot { engine: self.engine.fork(), next_entry: self.next_entry, steps: self.steps }
     }
 }
 
-/// What comes next at an instant.
+/// The next step of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Next {
     Entry(Position),
@@ -48,25 +50,25 @@ enum Next {
 
 impl Timeline {
     pub fn new(start: Box<dyn Engine>, schedule: Schedule) -> Timeline {
-        let origin = Moment { engine: start, next_entry: 0, things: 0 };
+        let origin = Snapshot { engine: start, next_entry: 0, steps: 0 };
         Timeline {
             schedule: Arc::new(schedule),
             cursor: origin.clone(),
             checkpoints: vec![origin],
-            spacing: SPACING,
+            spacing: INITIAL_CHECKPOINT_SPACING,
             ineffective: LiteMap::new(),
         }
     }
 
-    /// The same run with another schedule that agrees up to `shared`: what was computed before is kept.
+    /// Returns a timeline for a schedule that is the same before `shared`. Checkpoints before that position are reused.
     #[must_use]
     pub fn branch(&self, schedule: Schedule, shared: Position) -> Timeline {
         let shared_entries = self.schedule.iter().take_while(|entry| entry.at < shared).count() as u32;
-        let before = |moment: &&Moment| moment.engine.position() < shared || moment.things == 0;
-        let checkpoints: Vec<Moment> = self.checkpoints.iter().filter(before).cloned().collect();
+        let is_shared = |snapshot: &&Snapshot| snapshot.engine.position() < shared || snapshot.steps == 0;
+        let checkpoints: Vec<Snapshot> = self.checkpoints.iter().filter(is_shared).cloned().collect();
         let mut ineffective = self.ineffective.clone();
-        ineffective.retain(|place, _| *place < shared_entries);
-        let cursor = if before(&&self.cursor) { Some(self.cursor.clone()) } else { checkpoints.last().cloned() };
+        ineffective.retain(|index, _| *index < shared_entries);
+        let cursor = if is_shared(&&self.cursor) { Some(self.cursor.clone()) } else { checkpoints.last().cloned() };
         Timeline {
             schedule: Arc::new(schedule),
             cursor: cursor.unwrap_or_else(|| self.checkpoints[0].clone()),
@@ -76,10 +78,10 @@ impl Timeline {
         }
     }
 
-    /// Takes in what a look ahead has found to be without effect.
-    pub fn learn(&mut self, ahead: Ahead) {
-        for (entry, why) in ahead.ineffective {
-            self.ineffective.insert(entry, why);
+    /// Adopts the ineffective entries that a replay has found.
+    pub fn merge_ineffective(&mut self, replay: Replay) {
+        for (entry, reason) in replay.ineffective {
+            self.ineffective.insert(entry, reason);
         }
     }
 
@@ -95,15 +97,15 @@ impl Timeline {
         self.cursor.engine.position()
     }
 
-    pub fn things(&self) -> u64 {
-        self.cursor.things
+    pub fn steps(&self) -> u64 {
+        self.cursor.steps
     }
 
     pub fn checkpoint_count(&self) -> usize {
         self.checkpoints.len()
     }
 
-    /// Things between checkpoints: a seek re-executes at most so many.
+    /// The number of steps between checkpoints, which bounds the work of seeking backward.
     pub fn spacing(&self) -> u64 {
         self.spacing
     }
@@ -112,16 +114,16 @@ impl Timeline {
         self.ineffective.get(&entry)
     }
 
-    /// Goes to an instant: everything up to it has happened, nothing after it. False if the budget of things ran out.
+    /// Moves to `to`: all steps up to it are executed, and none after it. Returns false if `budget` steps were not enough.
     pub fn seek(&mut self, to: Position, budget: u64) -> bool {
         if to < self.position() {
-            self.rewind(|moment| moment.engine.position() <= to);
+            self.rewind(|snapshot| snapshot.engine.position() <= to);
         } else {
-            self.skip_ahead(|moment| moment.engine.position() <= to);
+            self.skip_ahead(|snapshot| snapshot.engine.position() <= to);
         }
         for _ in 0..budget {
             match self.next() {
-                Next::Entry(at) | Next::Event(at) if at <= to => self.perform(),
+                Next::Entry(at) | Next::Event(at) if at <= to => self.execute_next(),
                 _ => {
                     self.cursor.engine.advance(to.time);
                     return true;
@@ -131,53 +133,53 @@ impl Timeline {
         false
     }
 
-    /// Goes to where exactly this many things have happened, or to the end of all things.
-    pub fn seek_thing(&mut self, things: u64) {
-        if things < self.cursor.things {
-            self.rewind(|moment| moment.things <= things);
+    /// Moves to the point after exactly this many steps, or to the end of the run.
+    pub fn seek_step(&mut self, steps: u64) {
+        if steps < self.cursor.steps {
+            self.rewind(|snapshot| snapshot.steps <= steps);
         } else {
-            self.skip_ahead(|moment| moment.things <= things);
+            self.skip_ahead(|snapshot| snapshot.steps <= steps);
         }
-        while self.cursor.things < things && self.next() != Next::Nothing {
-            self.perform();
+        while self.cursor.steps < steps && self.next() != Next::Nothing {
+            self.execute_next();
         }
     }
 
-    /// The position of the next thing, if there is one.
-    pub fn upcoming(&self) -> Option<Position> {
+    /// The position of the next step, if there is one.
+    pub fn next_position(&self) -> Option<Position> {
         match self.next() {
             Next::Entry(at) | Next::Event(at) => Some(at),
             Next::Nothing => None,
         }
     }
 
-    /// A copy of the cursor's run that can be carried on without touching the timeline.
-    pub fn look_ahead(&self) -> Ahead {
-        Ahead::new(self.cursor.clone(), &self.schedule)
+    /// Returns a copy of the run at the cursor, which can advance without affecting the timeline.
+    pub fn replay_from_cursor(&self) -> Replay {
+        Replay::new(self.cursor.clone(), &self.schedule)
     }
 
-    /// A run to be carried on from the last checkpoint before an entry of the trace; none before the first of all.
-    pub fn before(&self, number: u32) -> Option<Ahead> {
-        let moment = self.checkpoints.iter().rev().find(|moment| moment.starts_by(number))?.clone();
-        Some(Ahead::new(moment, &self.schedule))
+    /// Returns a replay from the last checkpoint before a trace entry, or `None` if the entry precedes all checkpoints.
+    pub fn replay_before_entry(&self, number: u32) -> Option<Replay> {
+        let snapshot = self.checkpoints.iter().rev().find(|snapshot| snapshot.precedes_entry(number))?.clone();
+        Some(Replay::new(snapshot, &self.schedule))
     }
 
-    /// The same schedule on a run that stands at its very beginning.
-    pub fn from_start(&self, start: Box<dyn Engine>) -> Ahead {
-        let moment = Moment { engine: start, next_entry: 0, things: 0 };
-        Ahead::new(moment, &self.schedule)
+    /// Returns a replay of the schedule on a newly started run.
+    pub fn replay_from_start(&self, start: Box<dyn Engine>) -> Replay {
+        let snapshot = Snapshot { engine: start, next_entry: 0, steps: 0 };
+        Replay::new(snapshot, &self.schedule)
     }
 
-    /// An entry of the trace and the entries it follows from, newest first, as many as asked for.
-    pub fn why(&self, number: u32, most: usize) -> Vec<(u32, CompactEntry)> {
+    /// A trace entry and its chain of causes, newest first.
+    pub fn causal_chain(&self, number: u32, max_len: usize) -> Vec<(u32, CompactEntry)> {
         let mut chain = Vec::new();
-        let mut again: Option<Moment> = None;
+        let mut replayed: Option<Snapshot> = None;
         let mut next = number;
-        while next > 0 && chain.len() < most {
-            let known = self.cursor.entry(next).or_else(|| again.as_ref().and_then(|moment| moment.entry(next)));
+        while next > 0 && chain.len() < max_len {
+            let known = self.cursor.entry(next).or_else(|| replayed.as_ref().and_then(|snapshot| snapshot.entry(next)));
             let Some(entry) = known.or_else(|| {
-                again = self.execute_again(next);
-                again.as_ref().and_then(|moment| moment.entry(next))
+                replayed = self.replay_segment(next);
+                replayed.as_ref().and_then(|snapshot| snapshot.entry(next))
             }) else {
                 break;
             };
@@ -187,25 +189,25 @@ impl Timeline {
         chain
     }
 
-    /// The segment in which an entry lies, computed again from the checkpoint before it.
-    fn execute_again(&self, number: u32) -> Option<Moment> {
-        let mut moment = self.checkpoints.iter().rev().find(|moment| moment.starts_by(number))?.clone();
-        while moment.entry(number).is_none() && moment.things < self.cursor.things {
-            moment.perform(&self.schedule);
+    /// Recomputes the trace segment that contains an entry, from the checkpoint before it.
+    fn replay_segment(&self, number: u32) -> Option<Snapshot> {
+        let mut snapshot = self.checkpoints.iter().rev().find(|snapshot| snapshot.precedes_entry(number))?.clone();
+        while snapshot.entry(number).is_none() && snapshot.steps < self.cursor.steps {
+            snapshot.execute_next(&self.schedule);
         }
-        Some(moment)
+        Some(snapshot)
     }
 
-    fn rewind(&mut self, fits: impl Fn(&Moment) -> bool) {
-        if let Some(moment) = self.checkpoints.iter().rev().find(|moment| fits(moment)) {
-            self.cursor = moment.clone();
+    fn rewind(&mut self, fits: impl Fn(&Snapshot) -> bool) {
+        if let Some(snapshot) = self.checkpoints.iter().rev().find(|snapshot| fits(snapshot)) {
+            self.cursor = snapshot.clone();
         }
     }
 
-    fn skip_ahead(&mut self, fits: impl Fn(&Moment) -> bool) {
-        let ahead = self.checkpoints.iter().rev().find(|moment| fits(moment));
-        if let Some(moment) = ahead.filter(|moment| moment.things > self.cursor.things) {
-            self.cursor = moment.clone();
+    fn skip_ahead(&mut self, fits: impl Fn(&Snapshot) -> bool) {
+        let ahead = self.checkpoints.iter().rev().find(|snapshot| fits(snapshot));
+        if let Some(snapshot) = ahead.filter(|snapshot| snapshot.steps > self.cursor.steps) {
+            self.cursor = snapshot.clone();
         }
     }
 
@@ -213,15 +215,15 @@ impl Timeline {
         self.cursor.next(&self.schedule)
     }
 
-    fn perform(&mut self) {
-        if let Some((entry, why)) = self.cursor.perform(&self.schedule) {
-            self.ineffective.insert(entry, why);
+    fn execute_next(&mut self) {
+        if let Some((entry, reason)) = self.cursor.execute_next(&self.schedule) {
+            self.ineffective.insert(entry, reason);
         }
-        let due = self.checkpoints.last().map_or(0, |last| last.things) + self.spacing;
-        if self.cursor.things >= due {
+        let due = self.checkpoints.last().map_or(0, |last| last.steps) + self.spacing;
+        if self.cursor.steps >= due {
             self.cursor.engine.begin_segment();
             self.checkpoints.push(self.cursor.clone());
-            if self.checkpoints.len() > MOST_CHECKPOINTS {
+            if self.checkpoints.len() > MAX_CHECKPOINTS {
                 self.spacing *= 2;
                 let mut index = 0;
                 self.checkpoints.retain(|_| {
@@ -233,9 +235,9 @@ impl Timeline {
     }
 }
 
-impl Moment {
-    /// An entry of this number is still to come.
-    fn starts_by(&self, number: u32) -> bool {
+impl Snapshot {
+    /// Whether the trace entry with this number is still in the future.
+    fn precedes_entry(&self, number: u32) -> bool {
         self.engine.segment().next_index() <= u64::from(number)
     }
 
@@ -246,8 +248,8 @@ impl Moment {
     fn next(&self, schedule: &Schedule) -> Next {
         let here = self.engine.position();
         let event = self.engine.next_event_time().map(|time| {
-            let k = if time > here.time { 0 } else { here.seq };
-            Position { time: time.max(here.time), seq: k }
+            let seq = if time > here.time { 0 } else { here.seq };
+            Position { time: time.max(here.time), seq }
         });
         match (schedule.get(self.next_entry), event) {
             (Some(entry), event) if event.is_none_or(|event| entry.at <= event) => Next::Entry(entry.at.max(here)),
@@ -256,16 +258,16 @@ impl Moment {
         }
     }
 
-    /// Carries out the next thing; an entry without effect is returned with its reason.
-    fn perform(&mut self, schedule: &Schedule) -> Option<(u32, Text)> {
-        self.things += 1;
+    /// Executes the next step. If it is an entry without effect, returns its index and the reason.
+    fn execute_next(&mut self, schedule: &Schedule) -> Option<(u32, Text)> {
+        self.steps += 1;
         match self.next(schedule) {
             Next::Entry(at) => {
-                let place = self.next_entry;
+                let index = self.next_entry;
                 self.next_entry += 1;
                 self.engine.advance(at.time);
-                let entry = schedule.get(place)?;
-                self.engine.execute(&entry.command).err().map(|none| (place as u32, none.0))
+                let entry = schedule.get(index)?;
+                self.engine.execute(&entry.command).err().map(|no_effect| (index as u32, no_effect.0))
             }
             Next::Event(_) => {
                 self.engine.step();
@@ -276,40 +278,40 @@ impl Moment {
     }
 }
 
-/// A look at what comes, thrown away afterwards.
-pub struct Ahead {
-    moment: Moment,
+/// A temporary, forward-only copy of a run with its schedule.
+pub struct Replay {
+    snapshot: Snapshot,
     schedule: Arc<Schedule>,
     ineffective: LiteMap<u32, Text>,
 }
 
-impl Ahead {
-    fn new(moment: Moment, schedule: &Arc<Schedule>) -> Ahead {
-        Ahead { moment, schedule: Arc::clone(schedule), ineffective: LiteMap::new() }
+impl Replay {
+    fn new(snapshot: Snapshot, schedule: &Arc<Schedule>) -> Replay {
+        Replay { snapshot, schedule: Arc::clone(schedule), ineffective: LiteMap::new() }
     }
 
     pub fn engine(&self) -> &dyn Engine {
-        self.moment.engine.as_ref()
+        self.snapshot.engine.as_ref()
     }
 
     pub fn engine_mut(&mut self) -> &mut dyn Engine {
-        self.moment.engine.as_mut()
+        self.snapshot.engine.as_mut()
     }
 
-    /// When the next thing comes, if ever.
-    pub fn upcoming(&self) -> Option<Time> {
-        match self.moment.next(&self.schedule) {
+    /// The time of the next step, if there is one.
+    pub fn next_time(&self) -> Option<Time> {
+        match self.snapshot.next(&self.schedule) {
             Next::Entry(at) | Next::Event(at) => Some(at.time),
             Next::Nothing => None,
         }
     }
 
-    /// Carries out the next thing if it lies within `until`; gives its time.
+    /// Executes the next step if it is due by `until`, and returns its time.
     pub fn step(&mut self, until: Time) -> Option<Time> {
-        match self.moment.next(&self.schedule) {
+        match self.snapshot.next(&self.schedule) {
             Next::Entry(at) | Next::Event(at) if at.time <= until => {
-                if let Some((entry, why)) = self.moment.perform(&self.schedule) {
-                    self.ineffective.insert(entry, why);
+                if let Some((entry, reason)) = self.snapshot.execute_next(&self.schedule) {
+                    self.ineffective.insert(entry, reason);
                 }
                 Some(at.time)
             }

@@ -1,5 +1,5 @@
-//! All that a page asks of its engines: a person's run, and what takes long and needs none, hunts and causes. Several engines may
-//! work at once; only who runs something keeps anything between requests.
+//! Dispatches the page's requests. Fuzzing and "Why?" are stateless, so several workers can run them in parallel; only the
+//! interactive session keeps state between requests.
 
 use engine::play;
 use engine::script::Script;
@@ -7,24 +7,24 @@ use engine::system::{RecordOptions, Systems};
 use worker_api::why::WhyRequest;
 use worker_api::{Diagnostic, Reply, Request};
 
-use crate::hunting;
+use crate::fuzz_requests;
 use crate::session::Session;
-use crate::why::inquire;
+use crate::why::explain;
 
-/// Tells what is known so far about a cause, and then all.
-fn why(systems: Systems, inquiry: &WhyRequest, tell: &mut dyn FnMut(Reply)) -> Result<Reply, Diagnostic> {
-    let played = play::play(systems, &Script::parse(&inquiry.script)?, RecordOptions::default())?;
-    let answer = inquire(played, inquiry.at, &inquiry.question, &mut |answer| {
-        tell(Reply::WhyProgress(Box::new(answer.clone())));
+/// Answers a "Why?" query, and reports partial results on the way.
+fn answer_why(systems: Systems, request: &WhyRequest, on_progress: &mut dyn FnMut(Reply)) -> Result<Reply, Diagnostic> {
+    let playback = play::play(systems, &Script::parse(&request.script)?, RecordOptions::default())?;
+    let explanation = explain(playback, request.at, &request.question, &mut |explanation| {
+        on_progress(Reply::WhyProgress(Box::new(explanation.clone())));
         true
     });
-    answer.map(|answer| Reply::Explanation(Box::new(answer)))
+    explanation.map(|explanation| Reply::Explanation(Box::new(explanation)))
 }
 
 pub struct Worker {
     session: Session,
     systems: Systems,
-    /// Microseconds since some beginning.
+    /// Monotonic wall-clock time in microseconds.
     clock: Box<dyn Fn() -> u64>,
 }
 
@@ -33,16 +33,16 @@ impl Worker {
         Worker { session: Session::new(systems), systems, clock: Box::new(clock) }
     }
 
-    /// The last of the replies to a request; what is told before it says how far the work has come.
-    pub fn answer(&mut self, request: Request, tell: &mut dyn FnMut(Reply)) -> Reply {
-        let answer = match request {
-            Request::Fuzz { target: quarry, seeds } => hunting::attempt(self.systems, &quarry, seeds, &*self.clock),
-            Request::Shrink { target: quarry, seed } => {
-                hunting::shrink(self.systems, &quarry, seed, &*self.clock, tell)
+    /// Returns the final reply. Long requests report their progress through `on_progress`.
+    pub fn handle(&mut self, request: Request, on_progress: &mut dyn FnMut(Reply)) -> Reply {
+        let result = match request {
+            Request::Fuzz { target, seeds } => fuzz_requests::fuzz_batch(self.systems, &target, seeds, &*self.clock),
+            Request::Shrink { target, seed } => {
+                fuzz_requests::shrink_seed(self.systems, &target, seed, &*self.clock, on_progress)
             }
-            Request::Why { request: inquiry } => why(self.systems, &inquiry, tell),
-            request => return self.session.answer(request),
+            Request::Why { request } => answer_why(self.systems, &request, on_progress),
+            request => return self.session.handle(request),
         };
-        answer.unwrap_or_else(Reply::Error)
+        result.unwrap_or_else(Reply::Error)
     }
 }

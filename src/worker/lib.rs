@@ -28,7 +28,7 @@ pub fn serve_all() {
         Request::File { path } => {
             files::read(&path).map_or_else(|| Reply::Error(unsupported()), |bytes| Reply::File { bytes })
         }
-        request => lab.answer(request, progress),
+        request => lab.handle(request, progress),
     });
 }
 
@@ -36,7 +36,7 @@ pub fn serve_all() {
 pub fn serve_system<P: Describe>() {
     let systems: Systems = const { &[&SystemAdapter::<P>::with_checkers(models::own_checker::<P>)] };
     let mut session = Session::new(systems);
-    listen(move |request, _| session.answer(request));
+    listen(move |request, _| session.handle(request));
 }
 
 /// Answers requests to check a recorded history.
@@ -50,7 +50,7 @@ pub fn serve_recordings() {
 
 fn compare_runs(question: &[u8]) -> ComparisonReply {
     decode(question)
-        .map_or_else(|| ComparisonReply::Error(unsupported()), |question| lab::comparison::answer(SYSTEMS, &question))
+        .map_or_else(|| ComparisonReply::Error(unsupported()), |question| lab::comparison::handle(SYSTEMS, &question))
 }
 
 fn unsupported() -> Diagnostic {

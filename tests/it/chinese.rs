@@ -135,7 +135,7 @@ fn audit_run(audit: &mut Audit, explained: &mut BTreeSet<String>, place: &str, s
     let run = played(place, script).engine;
     let is_long = run.event_count() > MANY;
     let mut session = Session::new(SYSTEMS);
-    let Reply::View(view) = session.answer(Request::Open { source }) else { panic!("{place}") };
+    let Reply::View(view) = session.handle(Request::Open { source }) else { panic!("{place}") };
     let mut timeline = view.timeline;
     if is_long {
         let mut known = BTreeSet::new();
@@ -147,28 +147,28 @@ fn audit_run(audit: &mut Audit, explained: &mut BTreeSet<String>, place: &str, s
         // Just before and just after each mark.
         for to in [Position { seq: at.seq.saturating_sub(1), ..at }, at] {
             if last != to {
-                let reply = session.answer(Request::Seek { to });
+                let reply = session.handle(Request::Seek { to });
                 check(&reply);
                 if let Reply::View(view) = reply
                     && view.frame.outages.first().is_some_and(|outage| is_new(&outage.description))
                 {
-                    check(&session.answer(Request::WhatIfs));
+                    check(&session.handle(Request::WhatIfs));
                 }
             }
             last = to;
         }
     }
-    check(&session.answer(Request::History));
+    check(&session.handle(Request::History));
     if !is_long && script != EVERY_FAULT {
         let nodes = run.frame().nodes.into_iter().filter(|node| is_new(&node.view.label));
         for question in [Question::MostNotable].into_iter().chain(nodes.map(|node| Question::Node(node.id))) {
-            let answer = why::inquire(played(place, script), None, &question, &mut |_| true);
+            let answer = why::explain(played(place, script), None, &question, &mut |_| true);
             check(&Reply::Explanation(Box::new(answer.unwrap_or_else(|problem| panic!("{place}: {problem:?}")))));
         }
     }
     let mut after = 0;
     loop {
-        let part = session.answer(Request::Trace { after });
+        let part = session.handle(Request::Trace { after });
         check(&part);
         let Reply::Trace(part) = part else { panic!("{place}") };
         match part.entries.last() {

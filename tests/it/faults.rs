@@ -11,7 +11,7 @@ use worker_api::{FaultBar, Reply, Request, RunSource, ScheduleEdit, View};
 use crate::command_line::{netsplit, script};
 
 fn view(session: &mut Session, request: Request) -> View {
-    match session.answer(request) {
+    match session.handle(request) {
         Reply::View(view) => *view,
         other => panic!("a view was expected: {other:?}"),
     }

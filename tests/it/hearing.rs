@@ -16,12 +16,12 @@ use worker_api::{Diagnostic, Reply, Request, RunSource};
 fn open(system: &str, name: &str) -> Session {
     let mut session = Session::new(SYSTEMS);
     let source = RunSource::Scenario { system: system.to_owned(), name: name.to_owned() };
-    assert!(matches!(session.answer(Request::Open { source }), Reply::View(_)));
+    assert!(matches!(session.handle(Request::Open { source }), Reply::View(_)));
     session
 }
 
 fn hear(session: &mut Session) -> HistoryView {
-    match session.answer(Request::History) {
+    match session.handle(Request::History) {
         Reply::History { history: hearing, .. } => *hearing,
         other => panic!("{other:?}"),
     }
@@ -61,7 +61,7 @@ fn a_lost_write_makes_a_read_that_cannot_be_placed() {
     assert_eq!(judgement.orders, [[0]]);
     // Its messages are found in the trace: the entry is the client's own, and at the end of the operation.
     let entry = hearing.operations[1].entry;
-    let Reply::Trace(part) = session.answer(Request::Trace { after: entry - 1 }) else { panic!("the trace") };
+    let Reply::Trace(part) = session.handle(Request::Trace { after: entry - 1 }) else { panic!("the trace") };
     assert_eq!((part.entries[0].number, part.entries[0].at), (entry, broken.at));
     assert_eq!(Some(part.entries[0].node), hearing.rows[1].node);
 }
@@ -129,7 +129,7 @@ fn what_threads_are_promised_outlives_their_death_and_not_the_memory() {
         "system mutex\noption processes each\nn1 t1 lock a; work 1s\nn1 t2 lock a\nrun 5ms\nn1 t2 kill\nrun 1ms\n";
     let mut session = Session::new(SYSTEMS);
     assert!(matches!(
-        session.answer(Request::Open { source: RunSource::Script { text: text.to_owned() } }),
+        session.handle(Request::Open { source: RunSource::Script { text: text.to_owned() } }),
         Reply::View(_)
     ));
     assert_eq!(words(&hear(&mut session))[1], "n1 t2 lock a Unknown the process died");
@@ -145,7 +145,7 @@ fn what_another_machine_answers_for_is_not_promised() {
 #[test]
 fn the_timeline_tells_how_much_there_is_to_hear() {
     let mut session = open("replication", "two_primaries");
-    let Reply::View(view) = session.answer(Request::Step { events: 1 }) else { panic!("a view") };
+    let Reply::View(view) = session.handle(Request::Step { events: 1 }) else { panic!("a view") };
     let hearing = hear(&mut session);
     assert!(view.timeline.history_len > 0);
     assert_eq!(hearing.event_count, view.timeline.history_len);

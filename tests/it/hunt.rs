@@ -5,20 +5,20 @@ use std::collections::BTreeMap;
 use catalogue::SYSTEMS;
 use engine::script::Script;
 use engine::system::{self, RecordOptions, Settings, System};
-use lab::hunt::{Found, Hunt};
+use lab::fuzz::{FailingRun, Fuzzer};
 use lab::shrink;
 
 use super::command_line::{json, netsplit};
 
-fn hunt(system: &'static dyn System, flaw: Option<&str>) -> Hunt {
+fn hunt(system: &'static dyn System, flaw: Option<&str>) -> Fuzzer {
     let mut settings = Settings::defaults(system.options());
     if let Some(flaw) = flaw {
         system::set_bug(system, &mut settings, flaw, true).expect("a flaw of the system");
     }
-    Hunt { system, settings, fixed: Vec::new() }
+    Fuzzer { system, settings, fixed_options: Vec::new() }
 }
 
-fn first(hunt: &Hunt, seeds: std::ops::Range<u64>) -> Option<Found> {
+fn first(hunt: &Fuzzer, seeds: std::ops::Range<u64>) -> Option<FailingRun> {
     let seed = seeds.into_iter().find(|seed| hunt.run(*seed).violation.is_some())?;
     let plan = hunt.plan(seed);
     let tried = plan.run(hunt.system);
@@ -31,12 +31,12 @@ fn a_seed_is_the_same_run_every_time() {
         let hunt = hunt(*system, None);
         let told = |seed| {
             let tried = hunt.run(seed);
-            (hunt.plan(seed), tried.events, tried.counts, tried.effective)
+            (hunt.plan(seed), tried.events, tried.is_meaningful, tried.effective)
         };
         for seed in 1..6 {
             assert_eq!(told(seed), told(seed), "{} {seed}", system.name());
         }
-        assert_ne!(hunt.plan(1).cues, hunt.plan(2).cues);
+        assert_ne!(hunt.plan(1).steps, hunt.plan(2).steps);
     }
 }
 
@@ -48,7 +48,7 @@ fn without_a_flaw_nothing_is_violated() {
         for seed in 1..151 {
             let tried = hunt.run(seed);
             assert_eq!(tried.violation, None, "{} {seed}", system.name());
-            counted += u64::from(tried.counts);
+            counted += u64::from(tried.is_meaningful);
         }
         assert!(counted > 50, "{}: only {counted} of 150 runs count", system.name());
     }
@@ -113,7 +113,7 @@ fn flaws_are_found_and_what_is_found_plays() {
             let played = catalogue::play(&script, RecordOptions::default())
                 .unwrap_or_else(|problem| panic!("{problem:?}\n{text}"));
             assert!(played.ok(), "{:?}\n{text}", played.failures);
-            assert!(found.entries() <= 20, "{} entries\n{text}", found.entries());
+            assert!(found.command_count() <= 20, "{} entries\n{text}", found.command_count());
         }
     }
     assert!(missed.is_empty(), "not found within 150 runs: {missed:?}");
@@ -125,7 +125,7 @@ fn what_is_violated_without_the_flaw_as_well_is_no_find() {
     let mut hunt = hunt(catalogue::find("mutex").expect("known"), Some("silence_is_death"));
     for (name, value) in [("machines", "2"), ("locks", "own")] {
         system::set_option(hunt.system, &mut hunt.settings, name, value).expect("allowed");
-        hunt.fixed.push(name.to_owned());
+        hunt.fixed_options.push(name.to_owned());
     }
     assert!((1..200).all(|seed| hunt.run(seed).violation.is_none()));
     hunt.settings.clear_bugs();

@@ -8,7 +8,7 @@ use std::rc::Rc;
 use catalogue::SYSTEMS;
 use engine::script::Script;
 use engine::system::RecordOptions;
-use lab::hunt::Hunt;
+use lab::fuzz::Fuzzer;
 use lab::worker::Worker;
 use worker_api::fuzz::{BatchResult, Counterexample, FuzzTarget};
 use worker_api::seed_queue::SeedQueue;
@@ -28,7 +28,7 @@ fn quarry(system: &str, flaw: &str) -> FuzzTarget {
 fn ask(hunter: &mut Worker, request: &Request, told: &mut Vec<Reply>) -> Reply {
     let carried = |reply: &Reply| decode::<Reply>(&encode(reply)).expect("a reply can be read");
     let request = decode(&encode(request)).expect("a request can be read");
-    let last = hunter.answer(request, &mut |reply| told.push(carried(&reply)));
+    let last = hunter.handle(request, &mut |reply| told.push(carried(&reply)));
     assert!(last.is_final() && !told.iter().any(Reply::is_final));
     carried(&last)
 }
@@ -43,7 +43,7 @@ fn attempt(hunter: &mut Worker, quarry: &FuzzTarget, seeds: Range<u64>) -> Batch
 #[test]
 fn slices_come_to_what_one_search_comes_to() {
     let quarry = quarry("lock_queue", "no_fencing");
-    let hunt = Hunt::of(SYSTEMS, &quarry).expect("it exists");
+    let hunt = Fuzzer::new(SYSTEMS, &quarry).expect("it exists");
     let least = (1..600).find(|seed| hunt.run(*seed).violation.is_some()).expect("one violates a claim");
     // A slice is one run long, a few, or has no end.
     let tallies = [1_000_000, 30_000, 0].map(|microseconds| {
@@ -83,7 +83,7 @@ fn slices_come_to_what_one_search_comes_to() {
 #[test]
 fn a_find_is_made_small_and_opens_shortly_before_the_violation() {
     let quarry = quarry("lock_queue", "no_fencing");
-    let hunt = Hunt::of(SYSTEMS, &quarry).expect("it exists");
+    let hunt = Fuzzer::new(SYSTEMS, &quarry).expect("it exists");
     let seed = (1..600).find(|seed| hunt.run(*seed).violation.is_some()).expect("one violates a claim");
     let mut told = Vec::new();
     let Reply::Shrunk(Some(find)) =

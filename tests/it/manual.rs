@@ -44,7 +44,7 @@ fn its_scripts_play() {
 fn an_old_link_opens() {
     let fragment = "v1.LcrBDcIwDAXQu6f4Egs0ldiEBUxiCUPiWHGittvDgevTu-FxdPjQxkMliOKKKQ1DvGrmqd1o2dSKJ-fPcry7mhScO-UEXxMn0n_8oHQTGsuQgrzy9RIuuG9bC_oC";
     let answer =
-        Session::new(SYSTEMS).answer(Request::Open { source: RunSource::Link { fragment: fragment.to_owned() } });
+        Session::new(SYSTEMS).handle(Request::Open { source: RunSource::Link { fragment: fragment.to_owned() } });
     let Reply::View(view) = answer else { panic!("{answer:?}") };
     assert_eq!((view.run.system.as_str(), view.run.caption.as_str()), ("replication", "Two primaries"));
     assert_eq!((view.frame.at.time.0, view.notice), (500_000, None));

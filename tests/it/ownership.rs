@@ -18,7 +18,7 @@ fn played(system: &str, name: &str) -> (Session, View) {
 }
 
 fn ask(session: &mut Session, request: Request) -> View {
-    match session.answer(request) {
+    match session.handle(request) {
         Reply::View(view) => *view,
         other => panic!("a view was expected: {other:?}"),
     }

@@ -162,8 +162,8 @@ fn a_quoted_value_may_contain_spaces() {
 fn a_quoted_value_survives_a_link() {
     let text = format!("{READY}c1 put x \"a  b\"\nrun 1s\n");
     let mut session = Session::new(catalogue::SYSTEMS);
-    session.answer(Request::Open { source: RunSource::Script { text } });
-    let reply = session.answer(Request::Link { at: Position::at(Time(1_000_000)), selection: None });
+    session.handle(Request::Open { source: RunSource::Script { text } });
+    let reply = session.handle(Request::Link { at: Position::at(Time(1_000_000)), selection: None });
     let Reply::Link { script } = reply else { panic!("{reply:?}") };
     let shared = share::unpack(&share::pack(&script)).expect("unpacks");
     assert!(transcript(&shared).contains("c1 put x \"a  b\" -> ok"), "{shared}");

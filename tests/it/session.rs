@@ -30,7 +30,7 @@ impl Page {
         self.number += 1;
         let sent = encode(&Envelope { id: self.number, body });
         let Envelope { id: number, body } = decode::<Envelope<Request>>(&sent).expect("a request decodes");
-        let answered = encode(&Envelope { id: number, body: self.session.answer(body) });
+        let answered = encode(&Envelope { id: number, body: self.session.handle(body) });
         decode::<Envelope<Reply>>(&answered).expect("a reply decodes").body
     }
 

@@ -42,15 +42,15 @@ fn a_seek_is_the_run() {
         let (mut timeline, end) = recorded(text);
         let (mut fresh, _) = recorded(text);
         timeline.seek(end, u64::MAX);
-        let all = timeline.things();
+        let all = timeline.steps();
         for part in [all / 2, all / 3, 7, all - 1, 0, all] {
-            timeline.seek_thing(part);
+            timeline.seek_step(part);
             fresh = {
                 let (new, _) = recorded(text);
                 drop(fresh);
                 new
             };
-            fresh.seek_thing(part);
+            fresh.seek_step(part);
             assert_eq!(seen(&timeline), seen(&fresh), "{name} at {part} of {all}");
         }
         // By time: there and back again.
@@ -70,14 +70,14 @@ fn a_step_back_undoes_a_step() {
     timeline.seek(Position { time: Time(end.time.0 / 2), seq: 0 }, u64::MAX);
     for _ in 0..50 {
         let before = seen(&timeline);
-        let things = timeline.things();
-        timeline.seek_thing(things + 1);
-        timeline.seek_thing(things);
-        timeline.seek_thing(things + 1);
+        let things = timeline.steps();
+        timeline.seek_step(things + 1);
+        timeline.seek_step(things);
+        timeline.seek_step(things + 1);
         let after = seen(&timeline);
-        timeline.seek_thing(things);
+        timeline.seek_step(things);
         assert_eq!(before.0, seen(&timeline).0);
-        timeline.seek_thing(things + 1);
+        timeline.seek_step(things + 1);
         assert_eq!(after, seen(&timeline));
     }
 }
@@ -107,16 +107,16 @@ fn a_long_run_keeps_few_checkpoints_and_seeks_by_re_executing_little() {
     let name = SYSTEMS[0].name();
     let text = format!("system {name}\nworkload c1 {} every 2ms\n", catalog_workload());
     let (mut timeline, _) = recorded(&text);
-    while timeline.things() < 200_000 {
+    while timeline.steps() < 200_000 {
         let more = timeline.position().time.0 + 1_000_000;
         timeline.seek(Position { time: Time(more), seq: u32::MAX }, u64::MAX);
     }
     assert!(timeline.checkpoint_count() <= 65, "{}", timeline.checkpoint_count());
     // A seek starts at most one spacing before where it goes: 200,000 things over at least 32 checkpoints.
     assert!(timeline.spacing() <= 200_000 / 32, "{}", timeline.spacing());
-    let middle = timeline.things() / 2 + 17;
-    timeline.seek_thing(middle);
-    assert_eq!(timeline.things(), middle);
+    let middle = timeline.steps() / 2 + 17;
+    timeline.seek_step(middle);
+    assert_eq!(timeline.steps(), middle);
 }
 
 #[test]
@@ -155,12 +155,12 @@ fn why_is_walked_across_checkpoints_to_what_a_person_did() {
     let lost =
         timeline.engine().segment().iter().find(|(_, entry)| entry.kind == TraceKind::Crash).map(|(number, _)| number);
     let crash = lost.expect("the crash is in the trace") as u32;
-    while timeline.things() < 30_000 {
+    while timeline.steps() < 30_000 {
         let more = timeline.position().time.0 + 1_000_000;
         timeline.seek(Position { time: Time(more), seq: u32::MAX }, u64::MAX);
     }
     assert!(timeline.checkpoint_count() > 3, "{}", timeline.checkpoint_count());
-    let chain = timeline.why(crash + 1, 50);
+    let chain = timeline.causal_chain(crash + 1, 50);
     assert_eq!(chain[0].0, crash + 1, "an entry long before the last checkpoint is found again");
     assert!(chain.windows(2).all(|pair| pair[0].1.cause == pair[1].0));
     let last = chain.last().expect("a chain has an end").1;

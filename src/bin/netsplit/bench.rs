@@ -6,7 +6,7 @@ use std::time::Instant;
 pub fn bench(events: Option<u64>) -> ExitCode {
     if let Some(events) = events {
         let timeline = bench::long_run(events);
-        let (events, checkpoints, spacing) = (timeline.things(), timeline.checkpoint_count(), timeline.spacing());
+        let (events, checkpoints, spacing) = (timeline.steps(), timeline.checkpoint_count(), timeline.spacing());
         println!("{events} events, {checkpoints} checkpoints, {spacing} events between checkpoints");
     } else {
         let began = Instant::now();

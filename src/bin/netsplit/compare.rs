@@ -60,7 +60,7 @@ pub fn compare(args: &CompareArgs) -> Result<ExitCode, BadInput> {
 fn compare_runs(runs: [&String; 2], scripts: &[String; 2], args: &CompareArgs) -> Result<ExitCode, BadInput> {
     let until = args.until.as_deref().map(|text| duration("until", text)).transpose()?;
     let until = until.map_or(Time::MAX, |until| Time::ZERO + until);
-    let difference = lab::comparison::differ(SYSTEMS, scripts, until);
+    let difference = lab::comparison::diff_runs(SYSTEMS, scripts, until);
     let difference = difference.map_err(|problem| BadInput::of(runs.map(String::as_str).join(" "), problem))?;
     print(&if args.json { format!("{}\n", as_json(&difference)) } else { as_text(&difference, runs) });
     Ok(ExitCode::SUCCESS)
@@ -195,7 +195,9 @@ fn compare_stores(systems: &[String], as_json: bool) -> Result<ExitCode, BadInpu
     let progress = progress_bar(stores.len() as u64, "stores");
     let mut results = Vec::new();
     for (system, store) in progress.wrap_iter(stores.into_iter()) {
-        results.push(lab::comparison::measure(system, store).map_err(|problem| BadInput::of(system.name(), problem))?);
+        results.push(
+            lab::comparison::measure_store(system, store).map_err(|problem| BadInput::of(system.name(), problem))?,
+        );
     }
     drop(progress);
     if as_json {

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use clap::Args;
 use engine::system::Settings;
-use lab::hunt::{Found, Hunt};
+use lab::fuzz::{FailingRun, Fuzzer};
 use lab::shrink;
 use serde_json::json;
 use worker_api::fuzz_stats::FuzzStats;
@@ -47,7 +47,7 @@ pub fn fuzz(args: &FuzzArgs) -> Result<ExitCode, BadInput> {
     args.overrides.apply(system, &mut settings)?;
     let fixed =
         args.overrides.options.iter().filter_map(|option| option.split_once('=')).map(|(name, _)| name.to_owned());
-    let hunt = Hunt { system, settings, fixed: fixed.collect() };
+    let hunt = Fuzzer { system, settings, fixed_options: fixed.collect() };
     let (from, to) = select_shard(args.shard.as_deref(), parse_seeds(&args.seeds)?)?;
     let started = Instant::now();
     let (from, earlier) = match &args.resume {
@@ -81,8 +81,8 @@ pub fn fuzz(args: &FuzzArgs) -> Result<ExitCode, BadInput> {
     if args.json {
         let violation = found.as_ref().map(|found| {
             json!({
-                "property": found.violated.property, "seed": found.seed, "says": found.violated.says,
-                "script": found.script(&hunt), "entries": found.entries(),
+                "property": found.violation.property, "seed": found.seed, "says": found.violation.message,
+                "script": found.script(&hunt), "entries": found.command_count(),
             })
         });
         let flaw: Vec<&str> = hunt.settings.bugs().collect();
@@ -94,7 +94,7 @@ pub fn fuzz(args: &FuzzArgs) -> Result<ExitCode, BadInput> {
         print(&format!("{report}\n"));
     } else {
         let verdict = match &found {
-            Some(found) => styled(BAD, format!("seed {} violates {}", found.seed, found.violated.property)),
+            Some(found) => styled(BAD, format!("seed {} violates {}", found.seed, found.violation.property)),
             None => styled(GOOD, "no property violated"),
         };
         print(&format!("# {runs} runs ({counted} non-trivial) in {seconds:.1} s: {verdict}\n"));
@@ -113,14 +113,20 @@ pub struct FuzzOutcome {
 }
 
 /// Runs the seeds on `jobs` threads until one violates a property. All smaller seeds are run too, so the result is deterministic.
-pub fn run_seeds(hunt: &Hunt, from: u64, to: u64, jobs: u64, progress: &mut dyn FnMut(FuzzCheckpoint)) -> FuzzOutcome {
+pub fn run_seeds(
+    hunt: &Fuzzer,
+    from: u64,
+    to: u64,
+    jobs: u64,
+    progress: &mut dyn FnMut(FuzzCheckpoint),
+) -> FuzzOutcome {
     let shared = Mutex::new(SeedQueue::new(from..to));
     let locked = || shared.lock().unwrap_or_else(PoisonError::into_inner);
     std::thread::scope(|scope| {
         let work = || {
             loop {
                 let Some(seeds) = locked().take(1) else { break };
-                let (tried, tally) = hunt.count(seeds.start);
+                let (tried, tally) = hunt.run_with_stats(seeds.start);
                 locked().record_batch(seeds, tally, tried.violation.is_some());
             }
         };
@@ -141,7 +147,7 @@ pub fn run_seeds(hunt: &Hunt, from: u64, to: u64, jobs: u64, progress: &mut dyn 
 }
 
 /// Shrinks the run of a seed to a minimal counterexample.
-pub fn shrink_seed(hunt: &Hunt, seed: u64) -> Option<Found> {
+pub fn shrink_seed(hunt: &Fuzzer, seed: u64) -> Option<FailingRun> {
     let plan = hunt.plan(seed);
     let tried = plan.run(hunt.system);
     shrink::shrink(hunt.system, seed, plan, tried, &mut |_| true)

@@ -7,7 +7,7 @@ use std::time::Instant;
 use catalogue::SYSTEMS;
 use clap::{Args, value_parser};
 use engine::system::{self, Settings, System};
-use lab::hunt::Hunt;
+use lab::fuzz::Fuzzer;
 
 use crate::error::BadInput;
 use crate::fuzz::{FuzzOutcome, run_seeds, shrink_seed};
@@ -75,7 +75,7 @@ pub fn scorecard(args: &ScorecardArgs) -> Result<ExitCode, BadInput> {
             let _ = writeln!(text, "{line}");
             eprintln!("{}: {line}", system.name());
         }
-        let hunt = Hunt { system, settings: Settings::defaults(system.options()), fixed: Vec::new() };
+        let hunt = Fuzzer { system, settings: Settings::defaults(system.options()), fixed_options: Vec::new() };
         let (outcome, seconds) = timed_run(&hunt, 1, 1 + args.clean, jobs);
         let clean = match outcome.seed {
             None => "no property violated".to_owned(),
@@ -97,7 +97,7 @@ pub fn scorecard(args: &ScorecardArgs) -> Result<ExitCode, BadInput> {
     Ok(if missed { ExitCode::FAILURE } else { ExitCode::SUCCESS })
 }
 
-fn timed_run(hunt: &Hunt, from: u64, to: u64, jobs: u64) -> (FuzzOutcome, f64) {
+fn timed_run(hunt: &Fuzzer, from: u64, to: u64, jobs: u64) -> (FuzzOutcome, f64) {
     let started = Instant::now();
     let progress = progress_bar(to - from, "seeds");
     let outcome = run_seeds(hunt, from, to, jobs, &mut |checkpoint| progress.set_position(checkpoint.runs));
@@ -109,7 +109,7 @@ fn seeded_bug_row(system: &'static dyn System, flaw: &str, args: &ScorecardArgs,
     let mut settings = Settings::defaults(system.options());
     // Cannot fail: the name comes from the system's own list.
     let _infallible = system::set_bug(system, &mut settings, flaw, true);
-    let hunt = Hunt { system, settings, fixed: Vec::new() };
+    let hunt = Fuzzer { system, settings, fixed_options: Vec::new() };
     let (mut runs, mut seconds, mut first, mut found) = (Vec::new(), Vec::new(), None, 0);
     for start in 1..=args.starts {
         let from = start * SEEDS_PER_ATTEMPT;
@@ -126,7 +126,7 @@ fn seeded_bug_row(system: &'static dyn System, flaw: &str, args: &ScorecardArgs,
     let took = seconds[seconds.len() / 2];
     let counterexample = first.and_then(|seed| shrink_seed(&hunt, seed));
     let (property, entries) = counterexample
-        .map_or(("—", "—".to_owned()), |found| (found.violated.property, found.entries().to_string()));
+        .map_or(("—", "—".to_owned()), |found| (found.violation.property, found.command_count().to_string()));
     let missed = if found < args.starts {
         format!(" (missed in {} of {} attempts)", args.starts - found, args.starts)
     } else {

@@ -48,7 +48,7 @@ pub fn why(args: &WhyArgs) -> Result<ExitCode, BadInput> {
     };
     let question = question(args, &played.engine.frame())?;
     let progress = progress_bar(0, "re-runs");
-    let answer = why::inquire(played, at, &question, &mut |answer| {
+    let answer = why::explain(played, at, &question, &mut |answer| {
         progress.set_length(answer.total_runs.into());
         progress.set_position(answer.runs.into());
         true

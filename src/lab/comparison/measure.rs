@@ -1,4 +1,4 @@
-//! What the partition does to a store.
+//! Runs the partition experiment on a store, and measures availability, consistency and convergence.
 
 use std::collections::BTreeSet;
 
@@ -14,159 +14,179 @@ use worker_api::Diagnostic;
 use worker_api::comparison::{Availability, KeyPositions, LinearizabilityResult, StoreReport};
 use worker_api::frame::Position;
 
-use crate::comparison::ages::ages;
-use crate::comparison::partition::{ASKED_FROM, CUT, END, HEALED, TIMED, is_own, partition};
-use crate::comparison::run::{Run, stand_at};
+use crate::comparison::partition::{
+    END_AT, HEAL_AT, LATENCY_PROBE_AT_MS, MEASURE_FROM_MS, PARTITION_AT, is_private_key, partition_experiment,
+};
+use crate::comparison::run::{ScriptRun, advance_and_fork};
+use crate::comparison::staleness::read_staleness;
 
-/// Copies are looked at so often.
-const LOOK: Span = Span::millis(10);
-/// A question without an end is shown when it has waited so long.
-const WAITED: Span = Span::millis(500);
-/// Configurations that the judge may try.
-const EFFORT: u64 = 2_000_000;
+const CONVERGENCE_POLL_INTERVAL: Span = Span::millis(10);
+/// An operation that does not complete during the partition is shown this long after its invocation.
+const PENDING_DISPLAY_DELAY: Span = Span::millis(500);
+/// The checker's work limit.
+const MAX_CONFIGURATIONS: u64 = 2_000_000;
 
+/// Runs the experiment on one store.
+///
 /// # Errors
-/// The store's options or words do not exist.
-pub fn measure(system: &'static dyn System, store: &StoreMode) -> Result<StoreReport, Diagnostic> {
-    let partition = partition(system, store)?;
-    let run = Run::with(system, partition.settings, &Script::parse(&partition.script)?)?;
-    let mut ahead = run.begin();
-    let mut engine = stand_at(&mut ahead, Time(HEALED.0 - 1));
-    let copies = copies(engine.as_ref()) as u32;
-    let mut agreed = None;
-    let mut now = HEALED;
-    while agreed.is_none() && now < END {
-        engine = stand_at(&mut ahead, now);
-        agreed = (self::copies(engine.as_ref()) == 1).then(|| now.since(HEALED));
-        now += LOOK;
+/// The store names an option or a command that its system does not have.
+pub fn measure_store(system: &'static dyn System, store: &StoreMode) -> Result<StoreReport, Diagnostic> {
+    let partition = partition_experiment(system, store)?;
+    let run = ScriptRun::play(system, partition.settings, &Script::parse(&partition.script)?)?;
+    let mut replay = run.replay();
+    let mut engine = advance_and_fork(&mut replay, Time(HEAL_AT.0 - 1));
+    let distinct_replicas = distinct_replicas(engine.as_ref()) as u32;
+    let mut convergence_time = None;
+    let mut now = HEAL_AT;
+    while convergence_time.is_none() && now < END_AT {
+        engine = advance_and_fork(&mut replay, now);
+        convergence_time = (self::distinct_replicas(engine.as_ref()) == 1).then(|| now.since(HEAL_AT));
+        now += CONVERGENCE_POLL_INTERVAL;
     }
-    let engine = stand_at(&mut ahead, END);
-    let statement = engine.timeline_data().client_history.timed_history();
-    let (judged, at) = judged(&statement, |client| engine.node_name(client));
-    let (lost, missed) = lost(&statement);
-    let [larger, smaller] =
-        [false, true].map(|is_smaller| served(&statement, |client| partition.smaller.contains(&client) == is_smaller));
+    let engine = advance_and_fork(&mut replay, END_AT);
+    let timed_history = engine.timeline_data().client_history.timed_history();
+    let (linearizability, at) = check_linearizability(&timed_history, |client| engine.node_name(client));
+    let (lost_writes, first_loss) = lost_writes(&timed_history);
+    let [larger, smaller] = [false, true]
+        .map(|is_smaller| availability(&timed_history, |client| partition.minority.contains(&client) == is_smaller));
     Ok(StoreReport {
         system: system.name().to_owned(),
         title: system.title().into(),
         mode: store.description.into(),
         sides: [larger.0, smaller.0],
-        linearizability: judged,
-        lost_writes: lost,
-        reads: ages(&statement),
-        distinct_replicas: copies,
-        convergence_time: agreed,
-        latency: ["put", "get"].map(|function| latency(&statement, function)),
+        linearizability,
+        lost_writes,
+        reads: read_staleness(&timed_history),
+        distinct_replicas,
+        convergence_time,
+        latency: ["put", "get"].map(|function| latency(&timed_history, function)),
         script: partition.script,
         positions: KeyPositions {
             sides: [larger.1, smaller.1],
             linearizability: at,
-            lost_write: missed,
-            latency: Position::at(Time(TIMED * 1_000)),
-            converged: Position::at(HEALED + agreed.unwrap_or_default()),
+            lost_write: first_loss,
+            latency: Position::at(Time(LATENCY_PROBE_AT_MS * 1_000)),
+            converged: Position::at(HEAL_AT + convergence_time.unwrap_or_default()),
         },
     })
 }
 
-/// How many different copies servers have.
-fn copies(engine: &dyn Engine) -> usize {
+fn distinct_replicas(engine: &dyn Engine) -> usize {
     engine.replica_hashes().into_iter().collect::<BTreeSet<u64>>().len()
 }
 
-/// While the partition lasted, by those on one side; and of writes and of reads the first that was not answered, or else the first.
-fn served(statement: &TimedHistory, is_here: impl Fn(NodeId) -> bool) -> (Availability, [Position; 2]) {
-    let during = Time(ASKED_FROM * 1_000)..HEALED;
-    let mut served = Availability::default();
-    let mut moments = [[None; 2]; 2];
-    for operation in &statement.history.operations {
-        let called = statement.times[operation.called_at as usize];
-        if !during.contains(&called.time) || !client(operation).is_some_and(&is_here) {
+/// One side's operations during the partition, and the positions of its first unsuccessful write and read (or else the
+/// first of each).
+fn availability(timed_history: &TimedHistory, is_on_side: impl Fn(NodeId) -> bool) -> (Availability, [Position; 2]) {
+    let during = Time(MEASURE_FROM_MS * 1_000)..HEAL_AT;
+    let mut availability = Availability::default();
+    let mut positions = [[None; 2]; 2];
+    for operation in &timed_history.history.operations {
+        let called = timed_history.times[operation.called_at as usize];
+        if !during.contains(&called.time) || !client_of(operation).is_some_and(&is_on_side) {
             continue;
         }
-        let is_answered = match operation.outcome {
-            Outcome::Ok { at, .. } => statement.times[at as usize].time < HEALED,
+        let is_ok = match operation.outcome {
+            Outcome::Ok { at, .. } => timed_history.times[at as usize].time < HEAL_AT,
             _ => false,
         };
         let is_read = &*operation.function == "get";
-        let (answered, all) = if is_read { &mut served.reads } else { &mut served.writes };
-        *answered += u32::from(is_answered);
+        let (ok, all) = if is_read { &mut availability.reads } else { &mut availability.writes };
+        *ok += u32::from(is_ok);
         *all += 1;
         let ended = match operation.outcome {
-            Outcome::Ok { at, .. } | Outcome::Failed { at } => Some(statement.times[at as usize]),
+            Outcome::Ok { at, .. } | Outcome::Failed { at } => Some(timed_history.times[at as usize]),
             Outcome::Indeterminate => None,
         };
-        let decided = ended.filter(|ended| ended.time < HEALED).unwrap_or(Position::at(called.time + WAITED));
-        moments[usize::from(is_read)][usize::from(is_answered)].get_or_insert(decided);
+        let decided =
+            ended.filter(|ended| ended.time < HEAL_AT).unwrap_or(Position::at(called.time + PENDING_DISPLAY_DELAY));
+        positions[usize::from(is_read)][usize::from(is_ok)].get_or_insert(decided);
     }
-    (served, moments.map(|[refused, answered]| refused.or(answered).unwrap_or_default()))
+    (availability, positions.map(|[failed, ok]| failed.or(ok).unwrap_or_default()))
 }
 
-/// How long the last of its kind before the partition took.
-fn latency(statement: &TimedHistory, function: &str) -> Option<Span> {
-    let time = |event: u32| statement.times[event as usize].time;
-    let operation =
-        statement.history.operations.iter().rfind(|one| *one.function == *function && time(one.called_at) < CUT)?;
+/// The latency of the last operation with this function before the partition.
+fn latency(timed_history: &TimedHistory, function: &str) -> Option<Span> {
+    let time = |event: u32| timed_history.times[event as usize].time;
+    let operation = timed_history
+        .history
+        .operations
+        .iter()
+        .rfind(|one| *one.function == *function && time(one.called_at) < PARTITION_AT)?;
     let Outcome::Ok { at, .. } = operation.outcome else { return None };
     Some(time(at).since(time(operation.called_at)))
 }
 
-fn client(operation: &Operation) -> Option<NodeId> {
+fn client_of(operation: &Operation) -> Option<NodeId> {
     Some(NodeId(operation.process.as_list()?.first()?.as_int()? as u16))
 }
 
-/// Whether one order of all operations explains what clients saw, and from when on none does.
-fn judged(statement: &TimedHistory, name: impl Fn(NodeId) -> String) -> (LinearizabilityResult, Position) {
-    let TimedHistory { history, times, .. } = statement;
-    let goes_on = &mut |tried| tried < EFFORT;
-    let verdict =
-        models::check(history, ModelKind::KeyValue, &Assumptions::default(), ConsistencyModel::Linearizable, goes_on);
-    let Ok(verdict) = verdict else { return Default::default() };
-    let illegal = verdict.violation.as_ref();
+/// Checks the history, and returns the position of the violation, or else of the healing.
+fn check_linearizability(
+    timed_history: &TimedHistory,
+    name: impl Fn(NodeId) -> String,
+) -> (LinearizabilityResult, Position) {
+    let TimedHistory { history, times, .. } = timed_history;
+    let should_continue = &mut |explored| explored < MAX_CONFIGURATIONS;
+    let report = models::check(
+        history,
+        ModelKind::KeyValue,
+        &Assumptions::default(),
+        ConsistencyModel::Linearizable,
+        should_continue,
+    );
+    let Ok(report) = report else { return Default::default() };
+    let illegal = report.violation.as_ref();
     let at = illegal.and_then(|illegal| times.get(illegal.prefix.saturating_sub(1) as usize)).copied();
-    let against = illegal.map(|illegal| told(&history.operations[illegal.operation as usize], &name));
-    (LinearizabilityResult { verdict: verdict.verdict, failing_operation: against }, at.unwrap_or(Position::at(HEALED)))
+    let failing_operation =
+        illegal.map(|illegal| describe_operation(&history.operations[illegal.operation as usize], &name));
+    (LinearizabilityResult { verdict: report.verdict, failing_operation }, at.unwrap_or(Position::at(HEAL_AT)))
 }
 
-/// `c3: get x, 1`
-fn told(operation: &Operation, name: impl Fn(NodeId) -> String) -> String {
-    let who = client(operation).map(name).unwrap_or_default();
+/// Formats `c3 get x: 1`.
+fn describe_operation(operation: &Operation, name: impl Fn(NodeId) -> String) -> String {
+    let client = client_of(operation).map(name).unwrap_or_default();
     let word = |value: &Value| {
         value.as_name().map_or_else(|| "nil".to_owned(), |name| name.trim_start_matches('/').to_owned())
     };
-    let Some((key, asked)) = operation.input.as_pair() else { return who };
+    let Some((key, argument)) = operation.input.as_pair() else { return client };
     let key = word(key);
     match &operation.outcome {
         Outcome::Ok { value, .. } if &*operation.function == "get" => {
             let seen = value.as_pair().map(|(_, seen)| word(seen)).unwrap_or_default();
-            format!("{who} get {key}: {seen}")
+            format!("{client} get {key}: {seen}")
         }
-        _ => format!("{who} {} {key} {}", operation.function, word(asked)),
+        _ => format!("{client} {} {key} {}", operation.function, word(argument)),
     }
 }
 
-/// Acknowledged writes of keys that one client alone wrote, and that are not there in the end; of how many, and when the first was
-/// missed.
-fn lost(statement: &TimedHistory) -> ((u32, u32), Position) {
-    let operations = &statement.history.operations;
+/// Counts acknowledged writes to private keys as (missing from the final reads, total), and returns the position of the
+/// first read that missed one.
+fn lost_writes(timed_history: &TimedHistory) -> ((u32, u32), Position) {
+    let operations = &timed_history.history.operations;
     let key = |operation: &Operation| operation.input.as_pair().map(|(key, _)| key.clone());
     let (mut lost, mut all, mut first) = (0, 0, None);
-    let is_own = |write: &&Operation| {
-        write.input.as_pair().and_then(|(key, _)| key.as_name()).is_some_and(|key| is_own(key.trim_start_matches('/')))
+    let is_private = |write: &&Operation| {
+        write
+            .input
+            .as_pair()
+            .and_then(|(key, _)| key.as_name())
+            .is_some_and(|key| is_private_key(key.trim_start_matches('/')))
     };
     let acknowledged = |write: &&Operation| &*write.function == "put" && matches!(write.outcome, Outcome::Ok { .. });
-    for write in operations.iter().filter(acknowledged).filter(is_own) {
+    for write in operations.iter().filter(acknowledged).filter(is_private) {
         let Some(read) = operations.iter().rfind(|read| &*read.function == "get" && key(read) == key(write)) else {
             continue;
         };
-        let is_there = match &read.outcome {
+        let is_present = match &read.outcome {
             Outcome::Ok { value, .. } => value.as_pair().is_some_and(|(_, seen)| !seen.is_nil()),
             _ => false,
         };
         all += 1;
-        if !is_there {
+        if !is_present {
             lost += 1;
-            first.get_or_insert(statement.times[read.called_at as usize]);
+            first.get_or_insert(timed_history.times[read.called_at as usize]);
         }
     }
-    ((lost, all), first.unwrap_or(Position::at(END)))
+    ((lost, all), first.unwrap_or(Position::at(END_AT)))
 }

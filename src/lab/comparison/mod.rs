@@ -1,34 +1,31 @@
-//! Runs beside each other: what differs between two, and what one partition does to every store.
-//!
-//! In reading order: `run` plays a script to an instant, `ages` says how old what was read was, `account` what a run had come to,
-//! `difference` where two part; `partition` is the script that all stores go through, and `measure` what comes of it.
+//! Comparisons of runs: the diff of two scripts, and the same partition experiment on every store.
 
-mod account;
-mod ages;
-mod difference;
+mod summary;
+mod staleness;
+mod diff;
 mod measure;
 mod partition;
 mod run;
 
-pub use difference::differ;
+pub use diff::diff_runs;
 use engine::system::{System, Systems};
-pub use measure::measure;
+pub use measure::measure_store;
 use worker_api::comparison::{ComparisonReply, ComparisonRequest};
 
-/// All ways of all systems to keep data, in the order of the menu.
+/// Every store mode of every system, in menu order.
 pub fn stores(systems: Systems) -> impl Iterator<Item = (&'static dyn System, &'static describe::StoreMode)> {
     systems.iter().flat_map(|system| system.stores().iter().map(|store| (*system, store)))
 }
 
-pub fn answer(systems: Systems, question: &ComparisonRequest) -> ComparisonReply {
-    let found = match question {
+pub fn handle(systems: Systems, request: &ComparisonRequest) -> ComparisonReply {
+    let result = match request {
         ComparisonRequest::Diff { scripts, until } => {
-            differ(systems, scripts, *until).map(|found| ComparisonReply::Diff(Box::new(found)))
+            diff_runs(systems, scripts, *until).map(|result| ComparisonReply::Diff(Box::new(result)))
         }
         ComparisonRequest::MeasureStore { store } => {
-            let measured = stores(systems).nth(*store as usize).map(|(system, store)| measure(system, store));
-            measured.transpose().map(|found| ComparisonReply::StoreReport(found.map(Box::new)))
+            let measured = stores(systems).nth(*store as usize).map(|(system, store)| measure_store(system, store));
+            measured.transpose().map(|result| ComparisonReply::StoreReport(result.map(Box::new)))
         }
     };
-    found.unwrap_or_else(ComparisonReply::Error)
+    result.unwrap_or_else(ComparisonReply::Error)
 }

@@ -1,5 +1,5 @@
-//! The partition that every store goes through: five servers are cut into three and two, and whoever leads is among the two; on each
-//! side are two clients, who go on asking. All is an ordinary script.
+//! Generates the script of the partition experiment: five servers split 3/2 with the leader in the minority, and two clients on
+//! each side that keep sending requests.
 
 use std::fmt::Write as _;
 
@@ -8,92 +8,94 @@ use engine::Engine;
 use engine::system::{self, RecordOptions, Settings, System};
 use worker_api::Diagnostic;
 
-/// Even servers that bear ten seconds of silence have a leader by then. A client connects, and is then timed.
-const CONNECTS: u64 = 11_000;
-pub const TIMED: u64 = 12_000;
-/// No round time, at which what servers do every few seconds would come just in time.
-pub const CUT: Time = Time(17_300_000);
-/// An operator has noticed.
-const FAILOVER: u64 = 20_300;
-/// Silence was borne for as long as it is by default, and clients have turned elsewhere: what is asked from now on is measured.
-pub const ASKED_FROM: u64 = 42_300;
+/// By then even servers with a 10 s election timeout have a leader. The first write connects a client; the next is timed.
+const CONNECT_AT_MS: u64 = 11_000;
+pub const LATENCY_PROBE_AT_MS: u64 = 12_000;
+/// Not a round time, so that it does not coincide with the servers' periodic tasks.
+pub const PARTITION_AT: Time = Time(17_300_000);
+/// An operator triggers a manual failover, if the store has one.
+const FAILOVER_AT_MS: u64 = 20_300;
+/// By then the default timeouts have expired, and clients have switched servers.
+pub const MEASURE_FROM_MS: u64 = 42_300;
 const ROUNDS: u64 = 10;
-const ROUND: u64 = 2_000;
-pub const HEALED: Time = Time(67_300_000);
-/// All copies should be the same long before.
-const LOOKED_AFTER: u64 = 105_000;
-const BETWEEN_LOOKS: u64 = 100;
-pub const END: Time = Time(115_000_000);
+const ROUND_MS: u64 = 2_000;
+pub const HEAL_AT: Time = Time(67_300_000);
+/// All replicas should have converged long before.
+const FINAL_READS_AT_MS: u64 = 105_000;
+const FINAL_READ_INTERVAL_MS: u64 = 100;
+pub const END_AT: Time = Time(115_000_000);
 
-const CLIENTS: [&str; 4] = ["a", "b", "c", "d"];
+const CLIENT_LETTERS: [&str; 4] = ["a", "b", "c", "d"];
 
-pub struct Partition {
+pub struct PartitionExperiment {
     pub settings: Settings,
     pub script: String,
-    /// Who is on the smaller side.
-    pub smaller: Vec<NodeId>,
+    /// The servers and clients on the smaller side.
+    pub minority: Vec<NodeId>,
 }
 
+/// Generates the experiment for one store.
+///
 /// # Errors
-/// An option that the store names does not exist.
-pub fn partition(system: &'static dyn System, store: &StoreMode) -> Result<Partition, Diagnostic> {
+/// The store names an option that its system does not have.
+pub fn partition_experiment(system: &'static dyn System, store: &StoreMode) -> Result<PartitionExperiment, Diagnostic> {
     let mut settings = Settings::defaults(system.options());
     for (name, value) in store.options {
         system::set_option(system, &mut settings, name, value)?;
     }
     let mut engine = system.start(&settings, RecordOptions::default());
-    while engine.next_event_time().is_some_and(|next| next <= CUT) && engine.step() {}
-    let (smaller, larger) = sides(engine.as_ref());
+    while engine.next_event_time().is_some_and(|next| next <= PARTITION_AT) && engine.step() {}
+    let (minority, majority) = sides(engine.as_ref());
     let names = |ids: &[NodeId]| ids.iter().map(|id| engine.node_name(*id)).collect::<Vec<_>>().join(" ");
 
-    let manner = if store.description.is_empty() { String::new() } else { format!(", {}", store.description) };
-    let mut text = format!("# {}{manner}: 3/2 network partition\n\nsystem {}\n", system.title(), system.name());
+    let mode = if store.description.is_empty() { String::new() } else { format!(", {}", store.description) };
+    let mut text = format!("# {}{mode}: 3/2 network partition\n\nsystem {}\n", system.title(), system.name());
     for (name, value) in store.options {
         let _infallible = writeln!(text, "option {name} {value}");
     }
     let clients: Vec<String> = clients(engine.as_ref()).map(|id| engine.node_name(id)).collect();
     let mut lines = Vec::new();
-    let mut say = |at: u64, line: String| lines.push((at, line));
-    // What is only there or not must not be there yet, or no read of it could be old.
+    let mut add_line = |at: u64, line: String| lines.push((at, line));
+    // In a store without values, `x` must not exist yet, or no read of it could be stale.
     let (first, key) = (&clients[0], if store.has_values() { "x" } else { "y" });
-    say(CONNECTS, format!("{first} {}", store.write(key, "first")));
-    say(TIMED, format!("{first} {}", store.write(key, "before")));
-    say(TIMED + ROUND, format!("{first} {}", store.read(key, first)));
-    say(CUT.0 / 1_000, format!("partition {} | {}", names(&smaller), names(&larger)));
+    add_line(CONNECT_AT_MS, format!("{first} {}", store.write(key, "first")));
+    add_line(LATENCY_PROBE_AT_MS, format!("{first} {}", store.write(key, "before")));
+    add_line(LATENCY_PROBE_AT_MS + ROUND_MS, format!("{first} {}", store.read(key, first)));
+    add_line(PARTITION_AT.0 / 1_000, format!("partition {} | {}", names(&minority), names(&majority)));
     if !store.failover.is_empty() {
-        say(FAILOVER, format!("{} {}", engine.node_name(larger[0]), store.failover));
+        add_line(FAILOVER_AT_MS, format!("{} {}", engine.node_name(majority[0]), store.failover));
     }
-    // It is on the larger side, and so its writes are taken, if any are.
+    // This client is on the majority side, so its writes succeed if any do.
     let last = &clients[clients.len() - 1];
-    // Each client writes to what all write to, reads that, and writes something that nobody else does.
+    // In each round, a client writes the shared key, reads it, and writes a key of its own.
     for round in 0..ROUNDS {
-        for (place, (client, letter)) in clients.iter().zip(CLIENTS).enumerate() {
-            let at = ASKED_FROM + round * ROUND + place as u64 * 150;
-            let own = format!("{letter}{round}");
-            say(at, format!("{client} {}", store.write("x", &own)));
-            say(at + 700, format!("{client} {}", store.read("x", last)));
-            say(at + 1_300, format!("{client} {}", store.write(&own, "1")));
+        for (index, (client, letter)) in clients.iter().zip(CLIENT_LETTERS).enumerate() {
+            let at = MEASURE_FROM_MS + round * ROUND_MS + index as u64 * 150;
+            let private_key = format!("{letter}{round}");
+            add_line(at, format!("{client} {}", store.write("x", &private_key)));
+            add_line(at + 700, format!("{client} {}", store.read("x", last)));
+            add_line(at + 1_300, format!("{client} {}", store.write(&private_key, "1")));
         }
     }
-    say(HEALED.0 / 1_000, "heal".to_owned());
-    let mut at = LOOKED_AFTER;
-    for (writer, letter) in clients.iter().zip(CLIENTS) {
+    add_line(HEAL_AT.0 / 1_000, "heal".to_owned());
+    let mut at = FINAL_READS_AT_MS;
+    for (writer, letter) in clients.iter().zip(CLIENT_LETTERS) {
         for round in 0..ROUNDS {
-            say(at, format!("{last} {}", store.read(&format!("{letter}{round}"), writer)));
-            at += BETWEEN_LOOKS;
+            add_line(at, format!("{last} {}", store.read(&format!("{letter}{round}"), writer)));
+            at += FINAL_READ_INTERVAL_MS;
         }
     }
-    say(END.0 / 1_000, String::new());
+    add_line(END_AT.0 / 1_000, String::new());
     lines.sort_by_key(|(at, _)| *at);
     for (at, line) in lines {
         let _infallible = writeln!(text, "at {}.{:03}s\n{line}", at / 1_000, at % 1_000);
     }
-    Ok(Partition { settings, script: text, smaller })
+    Ok(PartitionExperiment { settings, script: text, minority })
 }
 
-/// Whether one client alone writes under this key.
-pub fn is_own(key: &str) -> bool {
-    let number = CLIENTS.iter().find_map(|letter| key.strip_prefix(letter));
+/// Whether only one client writes this key.
+pub fn is_private_key(key: &str) -> bool {
+    let number = CLIENT_LETTERS.iter().find_map(|letter| key.strip_prefix(letter));
     number.is_some_and(|number| number.starts_with(|first: char| first.is_ascii_digit()))
 }
 
@@ -102,16 +104,16 @@ fn clients(engine: &dyn Engine) -> impl Iterator<Item = NodeId> {
     nodes.into_iter().filter(|node| node.kind == NodeKind::Client).map(|node| node.id)
 }
 
-/// Whoever leads, its neighbour in the ring and half of the clients; and the others.
+/// Returns the minority (the leader, its successor in the ring and half of the clients) and the majority.
 fn sides(engine: &dyn Engine) -> (Vec<NodeId>, Vec<NodeId>) {
     let frame = engine.frame();
     let servers: Vec<NodeId> =
         frame.nodes.iter().filter(|node| node.kind == NodeKind::Server).map(|node| node.id).collect();
     let leader = frame.stats.leader.unwrap_or(servers[0]);
-    let mut apart = vec![leader];
-    apart.extend(servers.iter().cycle().skip_while(|id| **id != leader).skip(1).take(servers.len().div_ceil(2) - 2));
+    let mut minority = vec![leader];
+    minority.extend(servers.iter().cycle().skip_while(|id| **id != leader).skip(1).take(servers.len().div_ceil(2) - 2));
     let clients: Vec<NodeId> = clients(engine).collect();
-    apart.extend(&clients[..clients.len() / 2]);
-    let others = servers.into_iter().chain(clients).filter(|id| !apart.contains(id)).collect();
-    (apart, others)
+    minority.extend(&clients[..clients.len() / 2]);
+    let others = servers.into_iter().chain(clients).filter(|id| !minority.contains(id)).collect();
+    (minority, others)
 }

@@ -1,6 +1,6 @@
-//! A script's run, up to an instant and standing there.
+//! A played script that can be replayed to any time.
 
-use crate::timeline::{Ahead, Timeline};
+use crate::timeline::{Replay, Timeline};
 use engine::Engine;
 use engine::play;
 use engine::schedule::Schedule;
@@ -9,48 +9,47 @@ use engine::system::{self, RecordOptions, Settings, System, Systems};
 use sim::Time;
 use worker_api::Diagnostic;
 
-/// What a script comes to, ready to be run.
-pub struct Run {
+pub struct ScriptRun {
     pub system: &'static dyn System,
     settings: Settings,
     schedule: Schedule,
-    /// Where it ends by itself.
+    /// The end of the script.
     pub end: Time,
 }
 
-impl Run {
+impl ScriptRun {
     /// # Errors
-    /// The script's first mistake, with its place.
-    pub fn of(systems: Systems, text: &str) -> Result<Run, Diagnostic> {
+    /// The first invalid line of the script.
+    pub fn parse(systems: Systems, text: &str) -> Result<ScriptRun, Diagnostic> {
         let script = Script::parse(text)?;
         let (system, settings) = system::settings(systems, &script)?;
-        Run::with(system, settings, &script)
+        ScriptRun::play(system, settings, &script)
     }
 
     /// # Errors
-    /// What the system does not understand, with its place.
-    pub fn with(system: &'static dyn System, settings: Settings, script: &Script) -> Result<Run, Diagnostic> {
-        let played = play::play_with(
+    /// The first line that the system does not accept.
+    pub fn play(system: &'static dyn System, settings: Settings, script: &Script) -> Result<ScriptRun, Diagnostic> {
+        let playback = play::play_with(
             script,
             system,
             settings.clone(),
             RecordOptions { headless: true, ..RecordOptions::default() },
         )?;
-        Ok(Run { system, settings, schedule: played.schedule, end: played.end.time })
+        Ok(ScriptRun { system, settings, schedule: playback.schedule, end: playback.end.time })
     }
 
-    pub fn begin(&self) -> Ahead {
+    pub fn replay(&self) -> Replay {
         let start = self.system.start(&self.settings, RecordOptions::default());
-        Timeline::new(start, self.schedule.clone()).look_ahead()
+        Timeline::new(start, self.schedule.clone()).replay_from_cursor()
     }
 
-    pub fn at(&self, until: Time) -> Box<dyn Engine> {
-        stand_at(&mut self.begin(), until)
+    pub fn snapshot_at(&self, until: Time) -> Box<dyn Engine> {
+        advance_and_fork(&mut self.replay(), until)
     }
 }
 
-/// Goes on to an instant, and stands there.
-pub fn stand_at(run: &mut Ahead, until: Time) -> Box<dyn Engine> {
+/// Advances the replay to `until`, and returns a copy of its run with the clock at exactly that time.
+pub fn advance_and_fork(run: &mut Replay, until: Time) -> Box<dyn Engine> {
     while run.step(until).is_some() {}
     let mut engine = run.engine().fork();
     engine.advance(until);

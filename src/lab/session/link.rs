@@ -1,4 +1,4 @@
-//! The run at hand as a script: whole, or as a link with the instant on screen and digests of the way to it.
+//! Exports the current branch as a script, and as a link with a playhead and digests of the run up to it.
 
 use engine::script::MAX_DIGESTS;
 use sim::Time;
@@ -10,7 +10,7 @@ use crate::timeline::Timeline;
 
 impl OpenRun {
     pub(super) fn script_text(&mut self, playhead: Option<Position>, selection: Option<&str>) -> String {
-        let mut text = self.branch().script(self.system);
+        let mut text = self.branch().to_timed_script(self.system);
         if let Some(at) = playhead {
             text.push_str(&format!("playhead {}\n", at.to_script()));
             if let Some(selection) = selection.filter(|selection| !selection.trim().is_empty()) {
@@ -27,15 +27,15 @@ impl OpenRun {
         text
     }
 
-    /// The script for a transcript that people read: with the sentences, and when each was so.
-    pub(super) fn timed_text(&mut self) -> String {
+    /// The script for a readable transcript, with notes and times shown.
+    pub(super) fn transcript_script(&mut self) -> String {
         let text = self.script_text(None, None);
         let first = text.find("\nat ").map_or(text.len(), |line| line + 1);
-        let (settings, acts) = text.split_at(first);
-        format!("{settings}show notes times\n{acts}")
+        let (settings, commands) = text.split_at(first);
+        format!("{settings}show notes times\n{commands}")
     }
 
-    /// Tells where a link's run begins to differ from this one, which happens between revisions.
+    /// Sets a notice if the run differs from the link's digests, which can happen between versions.
     pub(super) fn compare_digest(&mut self, playhead: Position) {
         let digest = std::mem::take(&mut self.script.digest);
         if digest.is_empty() {
@@ -53,7 +53,7 @@ impl OpenRun {
     }
 }
 
-/// Sixteen bits of the state at even fractions of the way to an instant, each with whether an invariant is violated by then.
+/// 16-bit fingerprints at evenly spaced times before `playhead`, each with whether an invariant is violated by then.
 fn digests(timeline: &mut Timeline, playhead: Position, count: usize) -> Vec<(u16, bool)> {
     let step = playhead.time.0 / count as u64;
     (0..count as u64)

@@ -1,4 +1,4 @@
-//! What a person is shown of the run at hand.
+//! Builds the [`View`] of the open run.
 
 use engine::action_text::describe_line;
 use engine::schedule::ScheduleEntry;
@@ -11,14 +11,14 @@ use worker_api::{
 
 use super::OpenRun;
 
-/// What of a long run travels to the page.
-const MOST_MARKS: usize = 400;
-const MOST_STRETCHES: u64 = 400;
-const SENTENCES: usize = 8;
+/// Limits on the data sent to the page for a long run.
+const MAX_MARKS: usize = 400;
+const MAX_PACE_SEGMENTS: u64 = 400;
+const MAX_SENTENCES: usize = 8;
 
 impl OpenRun {
     pub(super) fn view(&mut self) -> View {
-        self.branches[self.current as usize].reached(&self.timeline);
+        self.branches[self.current as usize].update_from_cursor(&self.timeline);
         let here = self.timeline.position().time;
         let stale = self.pace.is_none_or(|pace| here >= pace.until);
         let pace = match self.pace {
@@ -28,33 +28,34 @@ impl OpenRun {
         self.pace = Some(pace);
         let engine = self.timeline.engine();
         let mut frame = engine.frame();
-        for (name, violation) in &self.branch().unfulfilled {
-            // Beyond the script's end it may have come right.
-            let lasts = || matches!(engine.property_status(name), Some(engine::PropertyStatus::Violated(_)));
-            if let Some(claim) = frame.properties.iter_mut().find(|claim| claim.name == *name)
+        for (name, violation) in &self.branch().liveness_violations {
+            // The property may have recovered after the end of the script.
+            let is_still_violated =
+                || matches!(engine.property_status(name), Some(engine::PropertyStatus::Violated(_)));
+            if let Some(property) = frame.properties.iter_mut().find(|property| property.name == *name)
                 && violation.at.time <= here
-                && lasts()
+                && is_still_violated()
             {
-                claim.violation = Some(violation.clone());
+                property.violation = Some(violation.clone());
             }
         }
         View {
             frame,
-            run: self.run_card(),
+            run: self.run_info(),
             timeline: self.timeline_view(),
             pace,
             notice: self.notice.clone(),
-            narration: self.timeline.engine().narration(SENTENCES),
+            narration: self.timeline.engine().narration(MAX_SENTENCES),
             schedule: self.schedule_view(),
-            is_seeking_condition: self.looking.is_some(),
-            undo: self.undo.last().map(|undo| undo.done.clone()),
+            is_seeking_condition: self.search.is_some(),
+            undo: self.undo.last().map(|undo| undo.label.clone()),
         }
     }
 
-    fn run_card(&self) -> RunInfo {
+    fn run_info(&self) -> RunInfo {
         let (system, settings) = (self.system, &self.branch().settings);
         let sizes = engine::system::size_option_count(system);
-        let option = |(place, spec): (usize, &OptionSpec)| OptionView {
+        let option = |(index, spec): (usize, &OptionSpec)| OptionView {
             name: spec.name.to_owned(),
             title: spec.title.into(),
             value: settings.text(spec.name).to_owned(),
@@ -66,7 +67,7 @@ impl OpenRun {
                 _ => Vec::new(),
             },
             range: spec.range.description(),
-            is_size: place < sizes,
+            is_size: index < sizes,
         };
         RunInfo {
             system: system.name().to_owned(),
@@ -78,14 +79,18 @@ impl OpenRun {
             bugs: system
                 .seeded_bugs()
                 .iter()
-                .map(|flaw| SeededBugView {
-                    name: flaw.name.to_owned(),
-                    title: flaw.title.into(),
-                    violates: flaw.violates.to_owned(),
-                    is_enabled: settings.has_bug(flaw.name),
+                .map(|bug| SeededBugView {
+                    name: bug.name.to_owned(),
+                    title: bug.title.into(),
+                    violates: bug.violates.to_owned(),
+                    is_enabled: settings.has_bug(bug.name),
                 })
                 .collect(),
-            workloads: system.workloads().iter().map(|(name, does)| ((*name).to_owned(), (*does).into())).collect(),
+            workloads: system
+                .workloads()
+                .iter()
+                .map(|(name, description)| ((*name).to_owned(), (*description).into()))
+                .collect(),
             sample_input: system.sample_input().to_owned(),
             milestones: system.milestone_names().into_iter().map(|name| (name.to_owned(), name.into())).collect(),
             selection: self.script.selection.clone(),
@@ -94,54 +99,54 @@ impl OpenRun {
 
     fn timeline_view(&self) -> TimelineView {
         let branch = self.branch();
-        let record = &branch.record;
-        let newest = |len: usize| len.saturating_sub(MOST_MARKS);
-        let mut faults = record.faults[newest(record.faults.len())..].to_vec();
+        let data = &branch.timeline_data;
+        let newest = |len: usize| len.saturating_sub(MAX_MARKS);
+        let mut faults = data.faults[newest(data.faults.len())..].to_vec();
         for bar in &mut faults {
-            self.place(bar);
+            self.locate_entries(bar);
         }
         faults.sort_by_key(|bar| bar.from);
-        let mut marks = record.marks[newest(record.marks.len())..].to_vec();
+        let mut marks = data.marks[newest(data.marks.len())..].to_vec();
         marks
             .iter_mut()
             .filter(|mark| mark.kind == MarkKind::Fault)
             .for_each(|mark| mark.text = describe_line(&mark.text));
-        let mut tenures = record.intervals[newest(record.intervals.len())..].to_vec();
-        tenures.sort_by_key(|bar| bar.from);
+        let mut intervals = data.intervals[newest(data.intervals.len())..].to_vec();
+        intervals.sort_by_key(|bar| bar.from);
         TimelineView {
-            end: branch.end.max(branch.known.time),
+            end: branch.end.max(branch.visited_until.time),
             marks,
             faults,
-            leaders: record.leaders[newest(record.leaders.len())..].to_vec(),
-            intervals: tenures,
-            arrivals: record.arrivals[newest(record.arrivals.len())..].to_vec(),
-            writes: record.writes[newest(record.writes.len())..].to_vec(),
+            leaders: data.leaders[newest(data.leaders.len())..].to_vec(),
+            intervals,
+            arrivals: data.arrivals[newest(data.arrivals.len())..].to_vec(),
+            writes: data.writes[newest(data.writes.len())..].to_vec(),
             branches: self
                 .branches
                 .iter()
                 .map(|branch| BranchView {
                     id: branch.id,
                     parent: branch.parent,
-                    label: branch.words.clone(),
+                    label: branch.label.clone(),
                     name: branch.name.clone(),
                     at: branch.at.time,
-                    end: branch.end.max(branch.known.time),
+                    end: branch.end.max(branch.visited_until.time),
                 })
                 .collect(),
             branch: self.current,
-            violations: record.violations.clone(),
-            history_len: record.client_history.event_count(),
-            pacing: thinned(record.pacing.segments(branch.told.time)),
+            violations: data.violations.clone(),
+            history_len: data.client_history.event_count(),
+            pacing: merge_short_segments(data.pacing.segments(branch.computed_until.time)),
             revision: self.revision,
-            unchanged_until: self.kept,
+            unchanged_until: self.unchanged_until,
         }
     }
 
-    /// Which entries of the schedule began and ended a fault.
-    fn place(&self, bar: &mut FaultBar) {
+    /// Fills in the indexes of the schedule entries that started and ended a fault.
+    fn locate_entries(&self, bar: &mut FaultBar) {
         let find = |time: Time, line: &str| {
             let same = |entry: &ScheduleEntry| entry.at.time == time && entry.command.to_string() == line;
-            self.branch().schedule.iter().position(same).map_or(u32::MAX, |place| place as u32)
+            self.branch().schedule.iter().position(same).map_or(u32::MAX, |index| index as u32)
         };
         bar.entry = find(bar.from, &bar.line);
 
@@ -153,10 +158,10 @@ impl OpenRun {
     fn schedule_view(&self) -> Vec<ScheduleEntryView> {
         let entries = self.timeline.schedule().iter().enumerate();
         entries
-            .map(|(place, entry)| ScheduleEntryView {
+            .map(|(index, entry)| ScheduleEntryView {
                 at: entry.at,
                 line: entry.command.to_string(),
-                no_effect: self.timeline.ineffective(place as u32).cloned(),
+                no_effect: self.timeline.ineffective(index as u32).cloned(),
             })
             .collect()
     }
@@ -171,19 +176,19 @@ fn choice_label(choice: &str) -> Text {
     }
 }
 
-/// A long story, with what would be too small to see joined to its neighbours.
-fn thinned(stretches: Vec<PaceSegment>) -> Vec<PaceSegment> {
-    let whole: u64 = stretches.iter().map(|stretch| u64::from(stretch.screen_ms)).sum();
-    let least = whole / MOST_STRETCHES;
-    let mut thinned: Vec<PaceSegment> = Vec::new();
-    for stretch in stretches {
-        match thinned.last_mut() {
-            Some(last) if u64::from(last.screen_ms.min(stretch.screen_ms)) < least => {
-                let screen_ms = last.screen_ms.saturating_add(stretch.screen_ms);
-                *last = PaceSegment { until: stretch.until, screen_ms, is_idle: false, is_burst: true };
+/// Merges the segments that would be too small to see with their neighbours.
+fn merge_short_segments(segments: Vec<PaceSegment>) -> Vec<PaceSegment> {
+    let total_ms: u64 = segments.iter().map(|segment| u64::from(segment.screen_ms)).sum();
+    let min_ms = total_ms / MAX_PACE_SEGMENTS;
+    let mut merged: Vec<PaceSegment> = Vec::new();
+    for segment in segments {
+        match merged.last_mut() {
+            Some(last) if u64::from(last.screen_ms.min(segment.screen_ms)) < min_ms => {
+                let screen_ms = last.screen_ms.saturating_add(segment.screen_ms);
+                *last = PaceSegment { until: segment.until, screen_ms, is_idle: false, is_burst: true };
             }
-            _ => thinned.push(stretch),
+            _ => merged.push(segment),
         }
     }
-    thinned
+    merged
 }

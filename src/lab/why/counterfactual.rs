@@ -7,7 +7,7 @@ use text::{Text, text};
 use worker_api::why::{Cause, Removal};
 
 /// Combines the causes that a re-run left out with its outcome, a clause in the conditional.
-pub fn counterfactual(causes: &[&Cause], outcome: &Text) -> Text {
+pub fn describe_counterfactual(causes: &[&Cause], outcome: &Text) -> Text {
     let conditions = Text::join("{first} and {next}", causes.iter().map(|cause| condition(cause)));
     text!("If {conditions}, {outcome}")
 }
@@ -39,7 +39,7 @@ fn setting(line: &str) -> Text {
 
 /// Negates the common commands. Returns `None` for the others, and where a node is picked by a role other than leader.
 fn negated(command: &Command) -> Option<Text> {
-    let name = |pick: &NodeSelector| match pick.0.as_str() {
+    let name = |selector: &NodeSelector| match selector.0.as_str() {
         "leader" => Some(text!("the leader")),
         name => NodeSelector::looks_like_node(name).then(|| Text::data(name)),
     };

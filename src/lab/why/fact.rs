@@ -1,4 +1,4 @@
-//! What is asked about: something that can be found again in another run, and compared.
+//! The facts that "Why?" explains. A fact can be observed again in another run, and the observations compared.
 
 use engine::{Engine, PropertyReport, PropertyStatus};
 use sim::{Expectation, NodeId, NodeKind, Span, Time};
@@ -8,239 +8,250 @@ use worker_api::{TraceKind, TraceLine};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Fact {
-    /// Who leads; where nobody ever does, whether all goes on.
+    /// The identity of the leader or, in a system without leaders, whether any node is blocked.
     Service,
     Node(NodeId),
-    /// The so-manieth time that a client asked this.
+    /// The `nth` time (from 0) that a client sent this request.
     Operation {
         client: NodeId,
-        asked: String,
+        request: String,
         nth: usize,
     },
-    Claim(String),
-    /// Whether a write is lost that was acknowledged.
-    Lost,
-    /// The so-manieth time that this happened at a node.
+    Property(String),
+    /// Whether an acknowledged write is lost.
+    LostWrite,
+    /// The `nth` occurrence (from 0) of a trace event.
     Event {
         event: Event,
         nth: usize,
     },
 }
 
-/// What an entry of the trace says, without the numbers that flights have: those differ between runs.
+/// A trace entry without its packet and operation numbers, which differ between runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Event {
     node: NodeId,
     code: TraceKind,
-    words: String,
+    text: String,
 }
 
 impl Event {
     pub fn of(line: &TraceLine) -> Event {
-        Event { node: line.node, code: line.kind, words: unnumbered(&line.text) }
+        Event { node: line.node, code: line.kind, text: without_numbers(&line.text) }
     }
 
-    pub fn is(&self, line: &TraceLine) -> bool {
-        line.node == self.node && line.kind == self.code && unnumbered(&line.text) == self.words
+    pub fn matches(&self, line: &TraceLine) -> bool {
+        line.node == self.node && line.kind == self.code && without_numbers(&line.text) == self.text
     }
 
     pub fn find<'t>(&self, trace: &'t [TraceLine], nth: usize) -> Option<&'t TraceLine> {
-        trace.iter().filter(|line| self.is(line)).nth(nth)
+        trace.iter().filter(|line| self.matches(line)).nth(nth)
     }
 }
 
-/// How it stands in one run.
+/// The value of a fact in one run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Finding {
-    /// Equal where it comes to the same.
+pub struct Observation {
+    /// Equal for equivalent observations.
     pub key: String,
-    /// How long it took, where it is an operation.
-    pub lasted: Option<Span>,
-    /// It is not over yet.
-    pub is_open: bool,
-    /// Of whom it is said, where that stands apart.
-    pub about: String,
-    pub says: Text,
-    /// The same in the conditional, to follow "If that had not happened,".
-    pub would: Text,
+    /// The latency, if the fact is an operation.
+    pub duration: Option<Span>,
+    /// Whether the operation has not completed yet.
+    pub is_pending: bool,
+    /// The node that `description` is about, if it does not name it.
+    pub subject: String,
+    pub description: Text,
+    /// `description` in the conditional, to follow "If that had not happened,".
+    pub conditional: Text,
 }
 
-/// The key of what cannot be had.
-pub const MISSING: &str = "missing";
+/// The key of an observation that the service is unavailable.
+pub const UNAVAILABLE_KEY: &str = "missing";
 
-/// Slower by less than this is as quick.
-const NOTICEABLE: Span = Span::millis(100);
+/// Smaller differences in latency are ignored.
+const MIN_LATENCY_DIFFERENCE: Span = Span::millis(100);
 
-impl Finding {
-    fn new(key: impl Into<String>, says: Text, would: Text) -> Finding {
-        Finding { key: key.into(), says, would, ..Finding::default() }
+impl Observation {
+    fn new(key: impl Into<String>, description: Text, conditional: Text) -> Observation {
+        Observation { key: key.into(), description, conditional, ..Observation::default() }
     }
 
     /// For a sentence from the engine, which has no conditional form.
-    fn quoting(key: impl Into<String>, says: Text) -> Finding {
-        let would = text!("the result would be: {says}", says = says.lowercased());
-        Finding::new(key, says, would)
+    fn quoting(key: impl Into<String>, description: Text) -> Observation {
+        let conditional = text!("the result would be: {says}", says = description.lowercased());
+        Observation::new(key, description, conditional)
     }
 
-    pub fn is_as(&self, other: &Finding) -> bool {
-        let apart = |one: Span, other: Span| {
+    pub fn is_equivalent(&self, other: &Observation) -> bool {
+        let differ_noticeably = |one: Span, other: Span| {
             let (short, long) = (one.min(other), one.max(other));
-            long.0 > 2 * short.0 && long.0 - short.0 > NOTICEABLE.0
+            long.0 > 2 * short.0 && long.0 - short.0 > MIN_LATENCY_DIFFERENCE.0
         };
-        self.key == other.key && !self.lasted.zip(other.lasted).is_some_and(|(one, other)| apart(one, other))
+        self.key == other.key
+            && !self.duration.zip(other.duration).is_some_and(|(one, other)| differ_noticeably(one, other))
     }
 }
 
 impl Fact {
-    /// How it stands here. What has been so since then stays so.
-    pub fn find(&self, engine: &dyn Engine, since: Option<Time>) -> Finding {
+    /// Observes the fact in a run. A leader that has led since `since` is described as "still" the leader.
+    pub fn observe(&self, engine: &dyn Engine, since: Option<Time>) -> Observation {
         match self {
-            Fact::Service => service(engine, since),
-            Fact::Node(id) => node(engine, *id),
-            Fact::Operation { client, asked, nth } => {
-                told(engine, *client, asked, *nth).as_ref().map_or_else(|| not_invoked(asked), operation)
-            }
-            Fact::Claim(name) => claim(engine, name),
-            Fact::Lost if engine.frame().stats.lost_writes > 0 => Finding::new(
+            Fact::Service => observe_service(engine, since),
+            Fact::Node(id) => observe_node(engine, *id),
+            Fact::Operation { client, request, nth } => find_operation(engine, *client, request, *nth)
+                .as_ref()
+                .map_or_else(|| not_invoked(request), observe_operation),
+            Fact::Property(name) => observe_property(engine, name),
+            Fact::LostWrite if engine.frame().stats.lost_writes > 0 => Observation::new(
                 "lost",
                 text!("an acknowledged write is lost"),
                 text!("an acknowledged write would be lost"),
             ),
-            Fact::Lost => Finding::new("", text!("no write is lost"), text!("no write would be lost")),
+            Fact::LostWrite => Observation::new("", text!("no write is lost"), text!("no write would be lost")),
             Fact::Event { event, nth } => match event.find(engine.trace(), *nth) {
                 Some(line) => {
                     let (node, kind) = (engine.node_name(line.node), Text::from(line.kind.name()));
-                    let says = text!("{node}: {kind} {event}", event = line.text);
-                    Finding::new("there", says, text!("the event would still occur"))
+                    let description = text!("{node}: {kind} {event}", event = line.text);
+                    Observation::new("there", description, text!("the event would still occur"))
                 }
-                None => Finding::new("", text!("the event does not occur"), text!("the event would not occur")),
+                None => Observation::new("", text!("the event does not occur"), text!("the event would not occur")),
             },
         }
     }
 }
 
-/// Words without the numbers that whole runs count.
-fn unnumbered(words: &str) -> String {
-    words.split(' ').filter(|word| !word.starts_with('#')).collect::<Vec<_>>().join(" ")
+/// Removes the `#N` words, which count across the whole run.
+fn without_numbers(text: &str) -> String {
+    text.split(' ').filter(|word| !word.starts_with('#')).collect::<Vec<_>>().join(" ")
 }
 
-/// The so-manieth time that a client asked this.
-pub fn told(engine: &dyn Engine, client: NodeId, asked: &str, nth: usize) -> Option<OperationView> {
-    all_told(engine, client).into_iter().filter(|told| told.request == asked).nth(nth)
+/// The `nth` operation (from 0) of a client with this request.
+pub fn find_operation(engine: &dyn Engine, client: NodeId, request: &str, nth: usize) -> Option<OperationView> {
+    client_operations(engine, client).into_iter().filter(|view| view.request == request).nth(nth)
 }
 
-/// What a client asked, in its order.
-pub fn all_told(engine: &dyn Engine, client: NodeId) -> Vec<OperationView> {
-    let hearing = engine.timeline_data().client_history.view(None, |id| engine.node_name(id));
-    let is_its = |told: &OperationView| hearing.rows.get(told.row as usize).and_then(|row| row.node) == Some(client);
-    hearing.operations.iter().filter(|told| is_its(told)).cloned().collect()
+/// A client's operations, in invocation order.
+pub fn client_operations(engine: &dyn Engine, client: NodeId) -> Vec<OperationView> {
+    let history = engine.timeline_data().client_history.view(None, |id| engine.node_name(id));
+    let is_of_client =
+        |view: &OperationView| history.rows.get(view.row as usize).and_then(|row| row.node) == Some(client);
+    history.operations.iter().filter(|view| is_of_client(view)).cloned().collect()
 }
 
-/// What it waits for tells more than the part that it plays.
-fn node(engine: &dyn Engine, id: NodeId) -> Finding {
+/// Prefers an outage or a wait of the node to its role, as the more informative.
+fn observe_node(engine: &dyn Engine, id: NodeId) -> Observation {
     let frame = engine.frame();
     let Some(node) = frame.nodes.get(usize::from(id.0)) else {
-        return Finding::new("", text!("the node does not exist"), text!("the node would not exist"));
+        return Observation::new("", text!("the node does not exist"), text!("the node would not exist"));
     };
     let name = &node.name;
     if node.health.is_down() {
-        return Finding::new("down", text!("{name} is down"), text!("{name} would be down"));
+        return Observation::new("down", text!("{name} is down"), text!("{name} would be down"));
     }
     if let Some(outage) = frame.outages.iter().find(|outage| outage.waiter == Some(id)) {
-        return Finding::quoting(&*outage.missing, outage.description.clone());
+        return Observation::quoting(&*outage.missing, outage.description.clone());
     }
     let wait = frame.waits.iter().find(|wait| wait.waiter.node == Some(id)).filter(|_| node.kind == NodeKind::Client);
     if let Some(wait) = wait {
-        let would = text!("{name} would be waiting for {what}", what = wait.description);
-        return Finding::new(&*wait.description, waiting_for(name, &wait.description), would);
+        let conditional = text!("{name} would be waiting for {what}", what = wait.description);
+        return Observation::new(&*wait.description, waiting_for(name, &wait.description), conditional);
     }
     let state = &node.view.label;
-    let would = text!("the state of {name} would be “{state}”");
-    Finding { about: name.clone(), ..Finding::new(&**state, state.clone(), would) }
+    let conditional = text!("the state of {name} would be “{state}”");
+    Observation { subject: name.clone(), ..Observation::new(&**state, state.clone(), conditional) }
 }
 
-pub fn waiting_for(who: &str, what: &Text) -> Text {
-    text!("{who} is waiting for {what}")
+pub fn waiting_for(waiter: &str, missing: &Text) -> Text {
+    text!("{waiter} is waiting for {missing}")
 }
 
-fn service(engine: &dyn Engine, since: Option<Time>) -> Finding {
+fn observe_service(engine: &dyn Engine, since: Option<Time>) -> Observation {
     let frame = engine.frame();
     match (frame.stats.leader, frame.outages.first(), frame.stats.leaderless) {
         (Some(id), ..) => {
             let name = engine.node_name(id);
             let bars = engine.timeline_data().leaders;
             let bar = bars.iter().rfind(|bar| bar.node == id && bar.to.is_none() && !bar.is_unconfirmed);
-            let stays = since.is_some_and(|since| bar.is_some_and(|bar| bar.from <= since));
-            let would =
-                if stays { text!("{name} would still be the leader") } else { text!("{name} would be the leader") };
-            Finding::new(&name, text!("{name} is the leader"), would)
+            let is_unchanged = since.is_some_and(|since| bar.is_some_and(|bar| bar.from <= since));
+            let conditional = if is_unchanged {
+                text!("{name} would still be the leader")
+            } else {
+                text!("{name} would be the leader")
+            };
+            Observation::new(&name, text!("{name} is the leader"), conditional)
         }
-        (None, Some(outage), _) => Finding::quoting(MISSING, outage.description.clone()),
-        (None, None, Some(_)) => Finding::new(MISSING, text!("there is no leader"), text!("there would be no leader")),
-        (None, None, None) => Finding::new("", text!("no node is blocked"), text!("no node would be blocked")),
+        (None, Some(outage), _) => Observation::quoting(UNAVAILABLE_KEY, outage.description.clone()),
+        (None, None, Some(_)) => {
+            Observation::new(UNAVAILABLE_KEY, text!("there is no leader"), text!("there would be no leader"))
+        }
+        (None, None, None) => Observation::new("", text!("no node is blocked"), text!("no node would be blocked")),
     }
 }
 
-fn not_invoked(asked: &str) -> Finding {
-    let asked = Text::verbatim(asked);
-    Finding::new("", text!("`{asked}` was not invoked"), text!("`{asked}` would not have been invoked"))
+fn not_invoked(request: &str) -> Observation {
+    let request = Text::verbatim(request);
+    Observation::new("", text!("`{request}` was not invoked"), text!("`{request}` would not have been invoked"))
 }
 
-fn operation(told: &OperationView) -> Finding {
+fn observe_operation(view: &OperationView) -> Observation {
     use worker_api::frame::Outcome;
-    let OperationView { request: asked, response: answered, outcome, invoked_at: called, completed_at: ended, .. } =
-        told;
-    let lasted = ended.map(|ended| ended.time.since(called.time));
-    let asked = Text::verbatim(asked);
-    let (says, would) = match (outcome, lasted.filter(|lasted| *lasted >= NOTICEABLE)) {
-        (Outcome::Pending, _) => (text!("`{asked}` has no response yet"), text!("`{asked}` would get no response")),
-        (Outcome::Ok, Some(lasted)) => (
-            text!("`{asked}` returned “{answered}” after {lasted}"),
-            text!("`{asked}` would return “{answered}” after {lasted}"),
+    let OperationView { request, response, outcome, invoked_at, completed_at, .. } = view;
+    let duration = completed_at.map(|completed_at| completed_at.time.since(invoked_at.time));
+    let request = Text::verbatim(request);
+    let (description, conditional) = match (outcome, duration.filter(|duration| *duration >= MIN_LATENCY_DIFFERENCE)) {
+        (Outcome::Pending, _) => (text!("`{request}` has no response yet"), text!("`{request}` would get no response")),
+        (Outcome::Ok, Some(duration)) => (
+            text!("`{request}` returned “{response}” after {duration}"),
+            text!("`{request}` would return “{response}” after {duration}"),
         ),
-        (Outcome::Ok, None) => (text!("`{asked}` returned “{answered}”"), text!("`{asked}` would return “{answered}”")),
-        (Outcome::Failed, _) => (text!("`{asked}` failed ({answered})"), text!("`{asked}` would fail ({answered})")),
-        (Outcome::Indeterminate, _) => {
-            (text!("`{asked}` is indeterminate ({answered})"), text!("`{asked}` would be indeterminate ({answered})"))
+        (Outcome::Ok, None) => {
+            (text!("`{request}` returned “{response}”"), text!("`{request}` would return “{response}”"))
         }
+        (Outcome::Failed, _) => {
+            (text!("`{request}` failed ({response})"), text!("`{request}` would fail ({response})"))
+        }
+        (Outcome::Indeterminate, _) => (
+            text!("`{request}` is indeterminate ({response})"),
+            text!("`{request}` would be indeterminate ({response})"),
+        ),
     };
-    Finding {
-        key: format!("{outcome:?} {}", unnumbered(answered)),
-        lasted,
-        is_open: *outcome == Outcome::Pending,
-        about: String::new(),
-        says,
-        would,
+    Observation {
+        key: format!("{outcome:?} {}", without_numbers(response)),
+        duration,
+        is_pending: *outcome == Outcome::Pending,
+        subject: String::new(),
+        description,
+        conditional,
     }
 }
 
-fn claim(engine: &dyn Engine, name: &str) -> Finding {
-    let claims = engine.properties();
-    if let Some(says) = broken(engine, &claims, name) {
-        return Finding::quoting("broken", says);
+fn observe_property(engine: &dyn Engine, name: &str) -> Observation {
+    let properties = engine.properties();
+    if let Some(description) = violation_message(engine, &properties, name) {
+        return Observation::quoting("broken", description);
     }
-    match claims.iter().find(|claim| claim.violation.is_some()) {
-        Some(PropertyReport { description: says, .. }) => {
-            let other = Text::from(*says);
-            Finding::new(
+    match properties.iter().find(|property| property.violation.is_some()) {
+        Some(PropertyReport { description, .. }) => {
+            let other = Text::from(*description);
+            Observation::new(
                 "kept",
                 text!("a different property is violated: “{other}”"),
                 text!("a different property would be violated: “{other}”"),
             )
         }
-        None => Finding::new("kept", text!("no property is violated"), text!("no property would be violated")),
+        None => Observation::new("kept", text!("no property is violated"), text!("no property would be violated")),
     }
 }
 
-/// How a claim is broken by now; of what should be so in the end, whether it is not so here.
-pub fn broken(engine: &dyn Engine, claims: &[PropertyReport], name: &str) -> Option<Text> {
-    let mut claims = claims.iter().filter(|claim| claim.name == name);
-    if let Some(violation) = claims.clone().find_map(|claim| claim.violation.as_ref()) {
+/// The message of the property's violation so far or, for a liveness property, of its failure in the current state.
+pub fn violation_message(engine: &dyn Engine, properties: &[PropertyReport], name: &str) -> Option<Text> {
+    let mut properties = properties.iter().filter(|property| property.name == name);
+    if let Some(violation) = properties.clone().find_map(|property| property.violation.as_ref()) {
         return Some(violation.message.clone());
     }
-    let claim = claims.next()?;
-    match engine.property_status(name).filter(|_| claim.expectation == Expectation::Eventually) {
-        Some(PropertyStatus::Violated(says)) => Some(says),
+    let property = properties.next()?;
+    match engine.property_status(name).filter(|_| property.expectation == Expectation::Eventually) {
+        Some(PropertyStatus::Violated(description)) => Some(description),
         _ => None,
     }
 }

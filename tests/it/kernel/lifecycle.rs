@@ -4,7 +4,7 @@ use engine::command::Command;
 use engine::play::{Playback, play};
 use engine::script::Script;
 use engine::system::{RecordOptions, Settings, SystemAdapter, Systems};
-use lab::hunt::Hunt;
+use lab::fuzz::Fuzzer;
 use lab::session::Session;
 use sim::{DisconnectReason, Fault, Health, Time};
 use worker_api::why::Question;
@@ -99,14 +99,14 @@ fn options_are_validated_together_and_the_error_points_at_a_line() {
 fn a_session_keeps_its_run_when_a_setting_is_refused() {
     let mut session = Session::new(SYSTEMS);
     let text = "system daemon\nrun 1s\nforget n1 all\nstop n1\nrun 2s\nrestart n1 --peers n1\n".to_owned();
-    assert!(matches!(session.answer(Request::Open { source: RunSource::Script { text } }), Reply::View(_)));
-    let link = |session: &mut Session| match session.answer(Request::Link { at: Default::default(), selection: None }) {
+    assert!(matches!(session.handle(Request::Open { source: RunSource::Script { text } }), Reply::View(_)));
+    let link = |session: &mut Session| match session.handle(Request::Link { at: Default::default(), selection: None }) {
         Reply::Link { script } => script,
         other => panic!("{other:?}"),
     };
     let before = link(&mut session);
     assert!(["forget n1 all\n", "stop n1\n", "restart n1 --peers n1\n"].iter().all(|line| before.contains(line)));
-    let reply = session.answer(Request::Configure { line: "option timeout 50ms".to_owned(), amend: false });
+    let reply = session.handle(Request::Configure { line: "option timeout 50ms".to_owned(), amend: false });
     assert!(matches!(reply, Reply::Error(_)), "{reply:?}");
     assert_eq!(link(&mut session), before);
 }
@@ -114,7 +114,7 @@ fn a_session_keeps_its_run_when_a_setting_is_refused() {
 #[test]
 fn why_names_the_shutdown_and_tries_no_invalid_configuration() {
     let played = played("option heartbeat 10ms\noption timeout 50ms\nrun 1s\nstop n1\nrun 2s\n");
-    let answer = lab::why::inquire(played, None, &Question::Service, &mut |_| true).expect("an answer");
+    let answer = lab::why::explain(played, None, &Question::Service, &mut |_| true).expect("an answer");
     assert!(
         answer.counterfactuals[0].description.starts_with("If n1 had not been shut down at 1s"),
         "{:?}",
@@ -130,10 +130,10 @@ fn why_names_the_shutdown_and_tries_no_invalid_configuration() {
 #[test]
 fn the_fuzzer_injects_the_optional_faults_and_draws_only_valid_settings() {
     let system = SYSTEMS[0];
-    let hunt = Hunt { system, settings: Settings::defaults(system.options()), fixed: Vec::new() };
+    let hunt = Fuzzer { system, settings: Settings::defaults(system.options()), fixed_options: Vec::new() };
     let plans: Vec<_> = (0..100).map(|seed| hunt.plan(seed)).collect();
     assert!(plans.iter().all(|plan| system.validate(&plan.settings).is_ok()));
-    let commands = || plans.iter().flat_map(|plan| &plan.cues).map(|cue| &cue.command);
+    let commands = || plans.iter().flat_map(|plan| &plan.steps).map(|cue| &cue.command);
     assert!(commands().any(|command| matches!(command, Command::Stop { .. })));
     assert!(commands().any(|command| matches!(command, Command::Forget { .. })));
 }

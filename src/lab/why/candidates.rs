@@ -1,4 +1,4 @@
-//! What could be the cause: what was done before, and what is set otherwise than usual.
+//! The candidate causes of a fact: earlier commands, non-default options and seeded bugs.
 
 use engine::Engine;
 use engine::action_text::describe_line;
@@ -10,41 +10,40 @@ use text::{Text, text};
 use worker_api::frame::Position;
 use worker_api::why::{Cause, CauseKind, Removal};
 
-use crate::timeline::{Ahead, Timeline};
+use crate::timeline::{Replay, Timeline};
 
-/// A run's only inputs.
+/// Everything that determines a run.
 #[derive(Clone)]
-pub struct Inputs {
+pub struct RunInputs {
     pub system: &'static dyn System,
     pub settings: Settings,
     pub schedule: Schedule,
 }
 
-impl Inputs {
-    /// The run before anything happens.
+impl RunInputs {
+    /// Boots a new run.
     pub fn start(&self) -> Box<dyn Engine> {
         self.system.start(&self.settings, RecordOptions::default())
     }
 
-    /// The run up to an instant, with its trace in words.
-    pub fn traced(&self, at: Position) -> Ahead {
+    /// Replays to `at`, with the formatted trace.
+    pub fn replay_with_trace(&self, at: Position) -> Replay {
         let start = self.system.start(&self.settings, RecordOptions { trace: true, ..RecordOptions::default() });
-        let mut run = Timeline::new(start, self.schedule.clone()).look_ahead();
+        let mut run = Timeline::new(start, self.schedule.clone()).replay_from_cursor();
         while run.step(at.time).is_some() {}
         run
     }
 
-    /// What a person would name rather comes first, and of that the newest. `is_client` says who asks for itself.
-    pub fn suspects(&self, is_client: &dyn Fn(&str) -> bool) -> Vec<Cause> {
-        let flaws =
-            self.system.seeded_bugs().iter().filter(|flaw| self.settings.has_bug(flaw.name)).map(|flaw| Cause {
-                description: flaw.title.into(),
-                line: format!("flaw {}", flaw.name),
-                kind: CauseKind::SeededBug,
-                at: None,
-                undo: Removal::Setting(format!("flaw {} off", flaw.name)),
-            });
-        // How many there are of each is the cluster, and no cause.
+    /// The candidates by rank, and within a kind newest first. `is_client` tells requests from operator commands.
+    pub fn candidates(&self, is_client: &dyn Fn(&str) -> bool) -> Vec<Cause> {
+        let bugs = self.system.seeded_bugs().iter().filter(|bug| self.settings.has_bug(bug.name)).map(|bug| Cause {
+            description: bug.title.into(),
+            line: format!("flaw {}", bug.name),
+            kind: CauseKind::SeededBug,
+            at: None,
+            undo: Removal::Setting(format!("flaw {} off", bug.name)),
+        });
+        // The numbers of nodes define the cluster, and are not causes.
         let own = self.system.options().iter().skip(system::size_option_count(self.system));
         let options = own.chain(NETWORK_OPTIONS).filter(|spec| self.settings.text(spec.name) != spec.default);
         let options = options.map(|spec| Cause {
@@ -58,44 +57,44 @@ impl Inputs {
             at: None,
             undo: Removal::Setting(format!("option {} {}", spec.name, spec.default)),
         });
-        let acts = self.schedule.entries().iter().enumerate().rev();
-        let acts = acts.filter_map(|(place, entry)| {
+        let commands = self.schedule.entries().iter().enumerate().rev();
+        let commands = commands.filter_map(|(index, entry)| {
             let line = entry.command.to_string();
-            let (kind, words) = named(&entry.command, &line, is_client)?;
-            Some(Cause { description: words, line, kind, at: Some(entry.at.time), undo: Removal::Entry(place as u32) })
+            let (kind, description) = classify(&entry.command, &line, is_client)?;
+            Some(Cause { description, line, kind, at: Some(entry.at.time), undo: Removal::Entry(index as u32) })
         });
-        let mut suspects: Vec<Cause> = flaws.chain(options).chain(acts).collect();
-        suspects.retain(|cause| cause.kind != CauseKind::Setting || self.starts_without(&[cause]));
-        suspects.sort_by_key(|cause| cause.kind);
-        suspects
+        let mut candidates: Vec<Cause> = bugs.chain(options).chain(commands).collect();
+        candidates.retain(|cause| cause.kind != CauseKind::Setting || self.is_valid_without(&[cause]));
+        candidates.sort_by_key(|cause| cause.kind);
+        candidates
     }
 
     /// Whether the product accepts the configuration that is left without these causes.
-    pub fn starts_without(&self, causes: &[&Cause]) -> bool {
+    pub fn is_valid_without(&self, causes: &[&Cause]) -> bool {
         self.system.validate(&self.without(causes).settings).is_ok()
     }
 
-    /// The same without these.
-    pub fn without(&self, causes: &[&Cause]) -> Inputs {
+    /// These inputs with `causes` removed.
+    pub fn without(&self, causes: &[&Cause]) -> RunInputs {
         let mut inputs = self.clone();
-        let mut places: Vec<u32> = Vec::new();
+        let mut indexes: Vec<u32> = Vec::new();
         for cause in causes {
             match &cause.undo {
-                Removal::Entry(place) => places.push(*place),
-                // What was read from the settings themselves can be set there.
+                Removal::Entry(index) => indexes.push(*index),
+                // The line was generated from valid settings, so it cannot fail.
                 Removal::Setting(line) => drop(system::apply_setting_line(self.system, &mut inputs.settings, line)),
             }
         }
-        places.sort_unstable();
-        for place in places.into_iter().rev() {
-            inputs.schedule.remove(place);
+        indexes.sort_unstable();
+        for index in indexes.into_iter().rev() {
+            inputs.schedule.remove(index);
         }
         inputs
     }
 }
 
-/// What was done, as a cause; none for what only speaks.
-fn named(command: &Command, line: &str, is_client: &dyn Fn(&str) -> bool) -> Option<(CauseKind, Text)> {
+/// A command's kind and description as a cause; `None` for a caption.
+fn classify(command: &Command, line: &str, is_client: &dyn Fn(&str) -> bool) -> Option<(CauseKind, Text)> {
     Some(match command {
         Command::Say(_) => return None,
         Command::Input { node, text } if is_client(&node.0) => {
@@ -108,7 +107,7 @@ fn named(command: &Command, line: &str, is_client: &dyn Fn(&str) -> bool) -> Opt
             (CauseKind::Request, text!("the script runs `{line}`", line = Text::verbatim(line)))
         }
         Command::Fire { .. } | Command::Persist { .. } => (CauseKind::Scheduling, describe_line(line)),
-        // It is a cause only where it has gone off.
+        // A failpoint is a cause only if it triggered, so describe its effect.
         Command::SetFailpoint { node, pause, before, nth, .. } => {
             let node = Text::verbatim(&node.0);
             let step = Text::verbatim(if *nth > 1 { format!("`{before}` #{nth}") } else { format!("`{before}`") });

@@ -1,0 +1,193 @@
+//! A sampled run before its execution. Running the same plan again gives the same result.
+
+use std::collections::BTreeSet;
+
+use engine::command::Command;
+use engine::system::{RecordOptions, System};
+use engine::{Engine, MilestoneCounts, PropertyReport};
+use sim::{Expectation, Settings, Span, Time};
+use text::Text;
+use worker_api::TraceKind;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Plan {
+    pub settings: Settings,
+    pub steps: Vec<PlanStep>,
+    /// How long the run continues after the last step.
+    pub tail: Span,
+    /// Whether the plan heals its faults, so that liveness properties must hold by its end.
+    pub heals: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PlanStep {
+    /// The time since the previous step. With zero, no event happens in between.
+    pub gap: Span,
+    pub command: Command,
+    pub kind: StepKind,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum StepKind {
+    /// A client request or an operator command.
+    Request,
+    Fault,
+    /// Heals one fault during the fault phase.
+    Recovery,
+    /// Part of the healing phase, which ends all faults.
+    Healing,
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct RunResult {
+    pub violation: Option<FuzzViolation>,
+    /// Whether the run had a successful operation, then a fault, then a successful operation after healing.
+    pub is_meaningful: bool,
+    pub events: u64,
+    /// For each step of the plan, whether it had an effect.
+    pub effective: Vec<bool>,
+    pub milestone_counts: MilestoneCounts,
+    /// The kinds of the messages that were delivered.
+    pub delivered_kinds: BTreeSet<u8>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FuzzViolation {
+    pub property: &'static str,
+    pub message: Text,
+    /// Distinguishes an invariant from a liveness property.
+    pub expectation: Expectation,
+    pub at: Time,
+    pub steps_executed: usize,
+}
+
+/// A longer run is abandoned, and is not meaningful.
+const MAX_EVENTS: u64 = 2_000_000;
+const LIVENESS_CHECK_INTERVAL: Span = Span::seconds(5);
+
+impl Plan {
+    /// Runs until a property is violated, or until all liveness properties hold after healing.
+    ///
+    /// With seeded bugs enabled, a violation counts only if it disappears with the bugs off.
+    pub fn run(&self, system: &'static dyn System) -> RunResult {
+        let mut result = self.run_once(system);
+        let Some(violation) = result.violation.as_ref().filter(|_| self.settings.bugs().next().is_some()) else {
+            return result;
+        };
+        let mut without_bugs = self.clone();
+        without_bugs.settings.clear_bugs();
+        let other = without_bugs.run_once(system).violation;
+        if other.is_some_and(|other| other.property == violation.property) {
+            result.violation = None;
+        }
+        result
+    }
+
+    fn run_once(&self, system: &'static dyn System) -> RunResult {
+        let mut engine = system.start(&self.settings, RecordOptions { headless: true, ..RecordOptions::default() });
+        let mut result = RunResult { effective: vec![false; self.steps.len()], ..RunResult::default() };
+        let (mut has_fault_after_ok, mut ok_before_healing) = (false, 0);
+        for (index, step) in self.steps.iter().enumerate() {
+            if step.gap > Span::ZERO && !run_for(engine.as_mut(), step.gap) {
+                return result.with_violation(engine.as_ref(), index);
+            }
+            if engine.validate_command(&step.command).is_err() {
+                continue;
+            }
+            if step.kind == StepKind::Healing {
+                ok_before_healing = engine.ok_count();
+            }
+            result.effective[index] = engine.execute(&step.command).is_ok();
+            has_fault_after_ok |= result.effective[index] && step.kind == StepKind::Fault && engine.ok_count() > 0;
+            if engine.first_violated().is_some() {
+                return result.with_violation(engine.as_ref(), index + 1);
+            }
+        }
+        let mut remaining = self.tail;
+        while remaining > Span::ZERO {
+            let slice = if self.heals { remaining.min(LIVENESS_CHECK_INTERVAL) } else { remaining };
+            remaining = Span(remaining.0 - slice.0);
+            if !run_for(engine.as_mut(), slice) {
+                return result.with_violation(engine.as_ref(), self.steps.len());
+            }
+            if self.heals && violated_liveness(engine.as_ref()).is_none() {
+                break;
+            }
+        }
+        if let Some((property, violation)) = engine.check_history() {
+            let at = violation.at.time;
+            let mut elapsed = Time::ZERO;
+            let before = self.steps.iter().take_while(|step| {
+                elapsed += step.gap;
+                elapsed <= at
+            });
+            let steps = before.count();
+            result.violation = Some(FuzzViolation {
+                property,
+                message: violation.message,
+                expectation: Expectation::Always,
+                at,
+                steps_executed: steps,
+            });
+            return result.with_coverage(engine.as_ref());
+        }
+        result.is_meaningful = has_fault_after_ok && self.heals && engine.ok_count() > ok_before_healing;
+        if self.heals {
+            result.violation = violated_liveness(engine.as_ref()).map(|(property, message)| FuzzViolation {
+                property,
+                message,
+                expectation: Expectation::Eventually,
+                at: engine.position().time,
+                steps_executed: self.steps.len(),
+            });
+        }
+        result.with_coverage(engine.as_ref())
+    }
+}
+
+impl RunResult {
+    fn with_coverage(mut self, engine: &dyn Engine) -> RunResult {
+        self.events = engine.event_count();
+        self.milestone_counts = engine.milestone_counts();
+        let entries = engine.segment().iter().map(|(_, entry)| entry);
+        self.delivered_kinds =
+            entries.filter(|entry| entry.kind == TraceKind::Deliver).map(|entry| entry.subtype).collect();
+        self
+    }
+
+    fn with_violation(mut self, engine: &dyn Engine, steps: usize) -> RunResult {
+        let found = engine.properties().into_iter().find(|property| Some(property.name) == engine.first_violated());
+        self.violation = found.and_then(|PropertyReport { name: property, expectation, violation, .. }| {
+            let violation = violation?;
+            Some(FuzzViolation {
+                property,
+                message: violation.message,
+                expectation,
+                at: violation.at.time,
+                steps_executed: steps,
+            })
+        });
+        self.with_coverage(engine)
+    }
+}
+
+/// Returns false if an invariant is violated or the event limit is exceeded.
+fn run_for(engine: &mut dyn Engine, span: Span) -> bool {
+    let until = engine.position().time + span;
+    while engine.next_event_time().is_some_and(|next| next <= until) {
+        if !engine.step() || engine.first_violated().is_some() || engine.event_count() > MAX_EVENTS {
+            return false;
+        }
+    }
+    engine.advance(until);
+    true
+}
+
+/// The name and message of the first liveness property that does not hold now.
+fn violated_liveness(engine: &dyn Engine) -> Option<(&'static str, Text)> {
+    let liveness = engine.properties().into_iter().filter(|property| property.expectation == Expectation::Eventually);
+    liveness.into_iter().find_map(|PropertyReport { name, .. }| match engine.property_status(name) {
+        Some(engine::PropertyStatus::Violated(message)) => Some((name, message)),
+        _ => None,
+    })
+}
