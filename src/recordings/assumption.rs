@@ -11,7 +11,7 @@ const RECHECK_STATES: u64 = 200_000;
 
 /// The assumptions under which a verdict was reached, where different ones give a different verdict or none.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Assumption {
+pub struct DecisiveAssumption {
     pub initial: Value,
     pub nil_reads: NilReads,
     /// The flag that selects the alternative.
@@ -20,7 +20,7 @@ pub struct Assumption {
     pub alternative: Verdict,
 }
 
-impl Assumption {
+impl DecisiveAssumption {
     /// A clause to put next to the verdict.
     pub fn clause(&self) -> Text {
         let initial = &self.initial;
@@ -46,18 +46,18 @@ impl Assumption {
 }
 
 /// Returns `None` if the verdict is the same under the other convention, or if the user chose the assumption.
-pub(crate) fn decisive(
+pub(crate) fn find_decisive(
     ParsedHistory { history, format, .. }: &ParsedHistory,
     kind: ModelKind,
     overrides: &Overrides,
-    premises: &Assumptions,
-    verdict: &CheckReport,
+    assumptions: &Assumptions,
+    report: &CheckReport,
     keep_going: &mut dyn FnMut(u64) -> bool,
-) -> Option<Assumption> {
-    let nil_reads = NilReads::of(premises);
-    let initial = premises.initial.clone().unwrap_or_default();
-    let needs_no_assumption = verdict.verdict == Verdict::Holds && nil_reads == NilReads::Empty && initial.is_nil();
-    if !initial::is_register(kind) || verdict.verdict == Verdict::Unknown || needs_no_assumption {
+) -> Option<DecisiveAssumption> {
+    let nil_reads = NilReads::of(assumptions);
+    let initial = assumptions.initial.clone().unwrap_or_default();
+    let needs_no_assumption = report.verdict == Verdict::Holds && nil_reads == NilReads::Empty && initial.is_nil();
+    if !initial::is_register(kind) || report.verdict == Verdict::Unknown || needs_no_assumption {
         return None;
     }
     let mut alternatives = Vec::new();
@@ -67,19 +67,24 @@ pub(crate) fn decisive(
         alternatives.push((flag, Overrides { nil_reads: Some(other), ..overrides.clone() }));
     }
     if overrides.initial.is_none()
-        && verdict.verdict == Verdict::Holds
+        && report.verdict == Verdict::Holds
         && initial::evidence(history) == Some(Evidence::ZeroRead)
     {
         alternatives.push(("--initial nil".to_owned(), Overrides { initial: Some(Value::Nil), ..overrides.clone() }));
     }
-    let budget = RECHECK_STATES + 4 * verdict.explored;
+    let budget = RECHECK_STATES + 4 * report.explored;
     alternatives.into_iter().find_map(|(flag, overrides)| {
-        let other = initial::premises(*format, kind, &overrides, history);
-        if other.initial == premises.initial && !initial::has_nil_read(history) && kind != ModelKind::MultiRegister {
+        let other = initial::infer_assumptions(*format, kind, &overrides, history);
+        if other.initial == assumptions.initial && !initial::has_nil_read(history) && kind != ModelKind::MultiRegister {
             return None;
         }
         let mut within_budget = |explored| explored < budget && keep_going(explored);
-        let alternative = crate::judge(history, kind, &other, &mut within_budget).ok()?.verdict;
-        (alternative != verdict.verdict).then(|| Assumption { initial: initial.clone(), nil_reads, flag, alternative })
+        let alternative = crate::check_history(history, kind, &other, &mut within_budget).ok()?.verdict;
+        (alternative != report.verdict).then(|| DecisiveAssumption {
+            initial: initial.clone(),
+            nil_reads,
+            flag,
+            alternative,
+        })
     })
 }

@@ -18,7 +18,7 @@ pub(super) struct RawEntry {
     pub value: Option<Value>,
     /// `None` if the entry has an index, which then defines the order even if clocks step back.
     pub time: Option<i64>,
-    pub place: SourcePosition,
+    pub position: SourcePosition,
 }
 
 struct Call {
@@ -36,7 +36,7 @@ pub(super) struct PendingCalls {
 impl PendingCalls {
     /// Completes an entry. Returns `None` if neither it nor its invocation has a function, and it is not a transaction.
     pub fn entry(&mut self, raw_entry: RawEntry) -> Option<HistoryEntry> {
-        let RawEntry { process, phase, function, key, value, time, place } = raw_entry;
+        let RawEntry { process, phase, function, key, value, time, position } = raw_entry;
         let call = if phase == Phase::Invoke { None } else { self.open.remove(&process) };
         let function = match function {
             Some(function) if function.bytes().any(|byte| byte.is_ascii_uppercase()) => {
@@ -60,7 +60,7 @@ impl PendingCalls {
             Some(key) => Value::list([key, value]),
             None => value,
         };
-        Some(HistoryEntry { process, phase, function, value, time, position: place })
+        Some(HistoryEntry { process, phase, function, value, time, position })
     }
 }
 
@@ -76,8 +76,8 @@ fn normalize_cas(function: &str, value: Value) -> Value {
 
 /// The result of a transaction whose completion has no value: its writes, without the reads.
 fn without_reads(argument: &Value) -> Value {
-    let is_read = |part: &&Value| matches!(micro_operation(part), Some(("r" | "read", ..)));
-    Value::list(argument.as_list().unwrap_or_default().iter().filter(|part| !is_read(part)).cloned())
+    let is_read = |micro_op: &&Value| matches!(micro_operation(micro_op), Some(("r" | "read", ..)));
+    Value::list(argument.as_list().unwrap_or_default().iter().filter(|micro_op| !is_read(micro_op)).cloned())
 }
 
 /// If several entries share a line, makes diagnostics refer to entries by number.
@@ -87,6 +87,6 @@ pub(super) fn number_entries(entries: &mut [HistoryEntry], numbers: &[u32]) {
     }
 }
 
-pub(super) fn no_function(place: SourcePosition, hint: Text) -> Complaint {
-    Complaint::new(place, "missing function: neither this entry nor its invocation has one", hint)
+pub(super) fn no_function(position: SourcePosition, hint: Text) -> Complaint {
+    Complaint::new(position, "missing function: neither this entry nor its invocation has one", hint)
 }

@@ -21,7 +21,7 @@ fn entry_hint() -> Text {
 
 pub(super) fn parse(text: &str) -> Result<Events, Complaint> {
     let text = normalize_clojure(text);
-    let mut forms = Forms { text: &text, at: 0, place: SourcePosition::START, open: None, is_nested: false };
+    let mut forms = Forms { text: &text, at: 0, position: SourcePosition::START, open: None, is_nested: false };
     forms.enter_history();
     let mut events = Events::default();
     let mut calls = PendingCalls::default();
@@ -29,11 +29,11 @@ pub(super) fn parse(text: &str) -> Result<Events, Complaint> {
     let mut number = 0;
     loop {
         number += 1;
-        let (form, place) = match forms.next() {
+        let (form, position) = match forms.next() {
             Ok(Some(next)) => next,
             Ok(None) => return Ok(events),
             Err(_) if forms.skip_nemesis_entry() => continue,
-            Err(_) if number == 1 && is_results_file(&text) => return Err(results_file_error(forms.place)),
+            Err(_) if number == 1 && is_results_file(&text) => return Err(results_file_error(forms.position)),
             Err(diagnostic) => return Err(diagnostic),
         };
         let mut form = &form;
@@ -41,20 +41,20 @@ pub(super) fn parse(text: &str) -> Result<Events, Complaint> {
             form = inside;
         }
         let Edn::Map(_) = form else {
-            return Err(Complaint::new(place, "expected an operation map", entry_hint()));
+            return Err(Complaint::new(position, "expected an operation map", entry_hint()));
         };
         if number == 1 && form.get(&Edn::key("process")).is_none() {
             if form.get(&Edn::key("valid?")).is_some() {
-                return Err(results_file_error(place));
+                return Err(results_file_error(position));
             }
             if form.get(&Edn::key("type")).is_none() && form.get(&Edn::key("f")).is_none() {
                 // A metadata map may precede the history.
                 continue;
             }
         }
-        let process = form.get(&Edn::key("process")).map(|process| read_value(process, place, 0)).transpose()?;
+        let process = form.get(&Edn::key("process")).map(|process| read_value(process, position, 0)).transpose()?;
         if process.as_ref().is_some_and(is_nemesis) {
-            events.nemesis_events.extend(nemesis_event(form, place, events.entries.len() as u32));
+            events.nemesis_events.extend(nemesis_event(form, position, events.entries.len() as u32));
             continue;
         }
         if let Some(Edn::Int(index)) = form.get(&Edn::key("index")) {
@@ -63,13 +63,13 @@ pub(super) fn parse(text: &str) -> Result<Events, Complaint> {
                     "entries are out of order: :index {index} follows :index {last}",
                     last = last_index.unwrap_or(0)
                 );
-                return Err(Complaint::new(place, message, "entries must be sorted by :index"));
+                return Err(Complaint::new(position, message, "entries must be sorted by :index"));
             }
             last_index = Some(*index);
         }
-        let raw_entry = raw_entry(form, process, place)?;
+        let raw_entry = raw_entry(form, process, position)?;
         events.numbers.push(number);
-        events.entries.push(calls.entry(raw_entry).ok_or_else(|| no_function(place, entry_hint()))?);
+        events.entries.push(calls.entry(raw_entry).ok_or_else(|| no_function(position, entry_hint()))?);
     }
 }
 
@@ -78,9 +78,9 @@ fn is_results_file(text: &str) -> bool {
     text.trim_start().starts_with('{') && text.contains(":valid?")
 }
 
-fn results_file_error(place: SourcePosition) -> Complaint {
+fn results_file_error(position: SourcePosition) -> Complaint {
     let message = "this is the output of Jepsen's checkers (results.edn), not a history";
-    Complaint::new(place, message, "use history.edn from the same directory")
+    Complaint::new(position, message, "use history.edn from the same directory")
 }
 
 /// Parses the first value of the text, and ignores the rest.
@@ -96,58 +96,58 @@ pub(super) fn only_value(text: &str) -> Result<Value, Complaint> {
     let (_, rest) = edn::read(&normalized).map_err(|error| diagnostic(&error, SourcePosition::START))?;
     let rest = rest.trim_start();
     if !rest.is_empty() {
-        let place = SourcePosition::START.after(&normalized[..normalized.len() - rest.len()]);
-        return Err(Complaint::new(place, "found more than one value", "put several values in brackets: [1 2]"));
+        let position = SourcePosition::START.after(&normalized[..normalized.len() - rest.len()]);
+        return Err(Complaint::new(position, "found more than one value", "put several values in brackets: [1 2]"));
     }
     value(text)
 }
 
-fn raw_entry(form: &Edn, process: Option<Value>, place: SourcePosition) -> Result<RawEntry, Complaint> {
+fn raw_entry(form: &Edn, process: Option<Value>, position: SourcePosition) -> Result<RawEntry, Complaint> {
     let field = |name: &'static str| form.get(&Edn::key(name));
-    let missing =
-        |name: &str| Complaint::new(place, text!("missing field :{name}", name = Text::verbatim(name)), entry_hint());
+    let missing = |name: &str| {
+        Complaint::new(position, text!("missing field :{name}", name = Text::verbatim(name)), entry_hint())
+    };
     let process = process.ok_or_else(|| missing("process"))?;
     let phase = match field("type").ok_or_else(|| missing("type"))? {
-        Edn::Key(name) | Edn::Str(name) | Edn::Symbol(name) => {
-            Phase::from_name(name).ok_or_else(|| Complaint::new(place, text!("unknown type :{name}"), entry_hint()))?
-        }
-        _ => return Err(Complaint::new(place, ":type must be a keyword", entry_hint())),
+        Edn::Key(name) | Edn::Str(name) | Edn::Symbol(name) => Phase::from_name(name)
+            .ok_or_else(|| Complaint::new(position, text!("unknown type :{name}"), entry_hint()))?,
+        _ => return Err(Complaint::new(position, ":type must be a keyword", entry_hint())),
     };
     let function = match field("f") {
         None | Some(Edn::Nil) => None,
         Some(Edn::Key(name) | Edn::Str(name) | Edn::Symbol(name)) => Some(name.as_ref().into()),
-        Some(_) => return Err(Complaint::new(place, ":f must be a keyword", entry_hint())),
+        Some(_) => return Err(Complaint::new(position, ":f must be a keyword", entry_hint())),
     };
     let value = match field("value") {
-        Some(value) if matches!(phase, Phase::Invoke | Phase::Ok) => Some(read_value(value, place, 0)?),
+        Some(value) if matches!(phase, Phase::Invoke | Phase::Ok) => Some(read_value(value, position, 0)?),
         _ => None,
     };
-    let key = field("key").map(|key| read_value(key, place, 0)).transpose()?;
+    let key = field("key").map(|key| read_value(key, position, 0)).transpose()?;
     let time = match (field("index"), field("time")) {
         (None, Some(Edn::Int(time))) => Some(*time),
         _ => None,
     };
-    Ok(RawEntry { process, phase, function, key, value, time, place })
+    Ok(RawEntry { process, phase, function, key, value, time, position })
 }
 
-fn nemesis_event(form: &Edn, place: SourcePosition, at: u32) -> Option<NemesisEvent> {
+fn nemesis_event(form: &Edn, position: SourcePosition, at: u32) -> Option<NemesisEvent> {
     let function = match form.get(&Edn::key("f"))? {
         Edn::Key(name) | Edn::Str(name) | Edn::Symbol(name) => name.to_string(),
         other => other.to_string(),
     };
-    let value = form.get(&Edn::key("value")).and_then(|value| read_value(value, place, 0).ok()).unwrap_or_default();
-    Some(NemesisEvent { function, value, at, line: place.line })
+    let value = form.get(&Edn::key("value")).and_then(|value| read_value(value, position, 0).ok()).unwrap_or_default();
+    Some(NemesisEvent { function, value, at, line: position.line })
 }
 
 pub(super) fn is_nemesis(process: &Value) -> bool {
     process.as_name().is_some_and(|name| name.trim_start_matches(':').starts_with("nemesis"))
 }
 
-fn read_value(form: &Edn, place: SourcePosition, depth: u32) -> Result<Value, Complaint> {
+fn read_value(form: &Edn, position: SourcePosition, depth: u32) -> Result<Value, Complaint> {
     if depth > MAX_DEPTH {
-        return Err(Complaint::new(place, "value is nested too deeply", "use flatter values"));
+        return Err(Complaint::new(position, "value is nested too deeply", "use flatter values"));
     }
-    let inside = |form: &Edn| read_value(form, place, depth + 1);
+    let inside = |form: &Edn| read_value(form, position, depth + 1);
     Ok(match form {
         Edn::Nil => Value::Nil,
         Edn::Bool(boolean) => Value::Bool(*boolean),
@@ -170,7 +170,7 @@ fn read_value(form: &Edn, place: SourcePosition, depth: u32) -> Result<Value, Co
 struct Forms<'t> {
     text: &'t str,
     at: usize,
-    place: SourcePosition,
+    position: SourcePosition,
     open: Option<(char, SourcePosition)>,
     /// The history is nested in a larger map, whose remainder is ignored.
     is_nested: bool,
@@ -195,11 +195,11 @@ impl<'t> Forms<'t> {
             let Some(first) = rest.chars().next() else {
                 return match self.open {
                     None => Ok(None),
-                    Some((bracket, place)) => Err(Complaint::new(
-                        self.place,
+                    Some((bracket, position)) => Err(Complaint::new(
+                        self.position,
                         text!(
                             "unexpected end of input: the `{bracket}` on line {line} is not closed",
-                            line = place.line
+                            line = position.line
                         ),
                         "is the file truncated?",
                     )),
@@ -210,7 +210,7 @@ impl<'t> Forms<'t> {
                 (',', _) => self.advance(1),
                 (space, _) if space.is_whitespace() => self.advance(space.len_utf8()),
                 ('[' | '(', None) => {
-                    self.open = Some((first, self.place));
+                    self.open = Some((first, self.position));
                     self.advance(1);
                 }
                 (']', Some(('[', _))) | (')', Some(('(', _))) => {
@@ -218,10 +218,10 @@ impl<'t> Forms<'t> {
                     self.advance(if self.is_nested { rest.len() } else { 1 });
                 }
                 _ => {
-                    let place = self.place;
-                    let (form, after) = edn::read(rest).map_err(|error| diagnostic(&error, place))?;
+                    let position = self.position;
+                    let (form, after) = edn::read(rest).map_err(|error| diagnostic(&error, position))?;
                     self.advance(rest.len() - after.len());
-                    return Ok(Some((form, place)));
+                    return Ok(Some((form, position)));
                 }
             }
         }
@@ -248,7 +248,7 @@ impl<'t> Forms<'t> {
     }
 
     fn advance(&mut self, bytes: usize) {
-        self.place = self.place.after(&self.text[self.at..self.at + bytes]);
+        self.position = self.position.after(&self.text[self.at..self.at + bytes]);
         self.at += bytes;
     }
 }
@@ -257,7 +257,7 @@ fn diagnostic(error: &Error, start: SourcePosition) -> Complaint {
     let line = error.line.map_or(0, |line| line as u32 - 1);
     let column = error.column.map_or(0, |column| column as u32 - 1);
     let column = if line == 0 { start.column + column } else { column + 1 };
-    let place = SourcePosition { line: start.line + line, column, entry: 0 };
+    let position = SourcePosition { line: start.line + line, column, entry: 0 };
     let (message, hint) = match &error.code {
         Code::UnexpectedEOF => (text!("unexpected end of input"), text!("is the file truncated?")),
         Code::UnmatchedDelimiter(bracket) => {
@@ -274,7 +274,7 @@ fn diagnostic(error: &Error, start: SourcePosition) -> Complaint {
         Code::InvalidChar => (text!("invalid character literal"), example(r"\a \newline \u0041")),
         _ => (text!("invalid EDN"), text!("check for a missing or extra bracket or quote before it")),
     };
-    Complaint::new(place, message, hint)
+    Complaint::new(position, message, hint)
 }
 
 /// Rewrites syntax that Clojure prints but `clojure_reader` rejects: `\b`, `\f` and `\u0041` in strings, integers with the

@@ -15,7 +15,7 @@ const MAX_DECOMPRESSED_BYTES: u64 = if usize::BITS < 64 { 1 << 27 } else { 1 << 
 ///
 /// # Errors
 /// The first line that is not UTF-8, or why the file cannot be decompressed.
-pub fn decoded(bytes: Vec<u8>) -> Result<String, Diagnostic> {
+pub fn decode(bytes: Vec<u8>) -> Result<String, Diagnostic> {
     let bytes = if bytes.starts_with(&[0x1f, 0x8b]) { decompress(&bytes)? } else { bytes };
     if let Some(text) = decode_utf16(&bytes) {
         return Ok(replace_lone_cr(text.into()).into_owned());
@@ -59,20 +59,20 @@ mod tests {
     use flate2::Compression;
     use flate2::write::GzEncoder;
 
-    use super::decoded;
+    use super::decode;
 
     #[test]
     fn gzip_is_decompressed() {
         let mut encoder = GzEncoder::new(Vec::new(), Compression::fast());
         encoder.write_all("é\n".as_bytes()).expect("in memory");
         let compressed = encoder.finish().expect("in memory");
-        assert_eq!(decoded(compressed.clone()), Ok("é\n".to_owned()));
+        assert_eq!(decode(compressed.clone()), Ok("é\n".to_owned()));
         assert_eq!(
-            decoded([&compressed[..], &compressed[..]].concat()),
+            decode([&compressed[..], &compressed[..]].concat()),
             Ok("é\né\n".to_owned()),
             "concatenated members"
         );
-        let half = decoded(compressed[..compressed.len() / 2].to_vec()).expect_err("half of it is missing");
+        let half = decode(compressed[..compressed.len() / 2].to_vec()).expect_err("half of it is missing");
         assert!(half.message.contains("decompress") && !half.hint.is_empty(), "{half:?}");
     }
 }

@@ -26,8 +26,8 @@ pub enum NilReads {
 }
 
 impl NilReads {
-    pub fn of(premises: &Assumptions) -> NilReads {
-        if premises.ignores_nil_reads { NilReads::Unknown } else { NilReads::Empty }
+    pub fn of(assumptions: &Assumptions) -> NilReads {
+        if assumptions.ignores_nil_reads { NilReads::Unknown } else { NilReads::Empty }
     }
 
     /// The value of `--nil-reads`.
@@ -50,7 +50,12 @@ pub(crate) fn is_register(kind: ModelKind) -> bool {
     matches!(kind, ModelKind::Register | ModelKind::CasRegister | ModelKind::MultiRegister)
 }
 
-pub(crate) fn premises(format: Format, kind: ModelKind, overrides: &Overrides, history: &History) -> Assumptions {
+pub(crate) fn infer_assumptions(
+    format: Format,
+    kind: ModelKind,
+    overrides: &Overrides,
+    history: &History,
+) -> Assumptions {
     let Overrides { initial, nil_reads } = overrides;
     if !is_register(kind) {
         return Assumptions { initial: initial.clone(), ..Assumptions::default() };
@@ -107,8 +112,8 @@ fn uses_zero(history: &History) -> bool {
     history.operations.iter().any(|operation| {
         let result = if let Outcome::Ok { value, .. } = &operation.outcome { Some(value) } else { None };
         result.into_iter().chain([&operation.input]).any(|value| match (value.as_list(), value.as_pair()) {
-            (Some(parts), _) if is_transaction(value) => {
-                parts.iter().filter_map(micro_operation).any(|(.., value)| *value == ZERO)
+            (Some(micro_ops), _) if is_transaction(value) => {
+                micro_ops.iter().filter_map(micro_operation).any(|(.., value)| *value == ZERO)
             }
             (_, Some((_key, value))) if is_keyed => has_zero(value),
             _ => has_zero(value),
@@ -194,12 +199,12 @@ fn accesses(operation: &Operation, is_keyed: bool) -> Vec<(&Value, Access<'_>)> 
         Outcome::Failed { .. } => return Vec::new(),
     };
     if &*operation.function == "txn" || is_transaction(argument) {
-        let (at, parts) = result.map_or((None, argument), |(at, value)| (Some(at), value));
-        let access = |part| {
-            let (function, key, value) = micro_operation(part)?;
+        let (at, micro_ops) = result.map_or((None, argument), |(at, value)| (Some(at), value));
+        let access = |micro_op| {
+            let (function, key, value) = micro_operation(micro_op)?;
             Some((key, if is_read(function) { Access::Read(at?, value) } else { Access::Write(value) }))
         };
-        return parts.as_list().unwrap_or_default().iter().filter_map(access).collect();
+        return micro_ops.as_list().unwrap_or_default().iter().filter_map(access).collect();
     }
     let split_key = |value| if is_keyed { Value::as_pair(value) } else { Some((NO_KEY, value)) };
     if is_read(&operation.function) {

@@ -46,14 +46,14 @@ struct Interval {
     result: Option<Value>,
     call: Instant,
     returned: Option<Instant>,
-    place: SourcePosition,
+    position: SourcePosition,
     number: u32,
 }
 
 impl Interval {
-    fn read(json: &Json, place: SourcePosition, number: u32) -> Result<Interval, Complaint> {
-        let error = |message: Text| Complaint::new(place, message, entry_hint());
-        let read = |json: Option<&Json>| json.map(|json| value(json, place)).transpose();
+    fn read(json: &Json, position: SourcePosition, number: u32) -> Result<Interval, Complaint> {
+        let error = |message: Text| Complaint::new(position, message, entry_hint());
+        let read = |json: Option<&Json>| json.map(|json| value(json, position)).transpose();
         let time = |names: &[&str]| {
             let field = first_field(json, names);
             field.map(|time| instant(time).ok_or_else(|| error(text!("invalid time {time}")))).transpose()
@@ -79,7 +79,7 @@ impl Interval {
             result: read(result)?,
             call,
             returned,
-            place,
+            position,
             number,
         })
     }
@@ -88,7 +88,7 @@ impl Interval {
 /// Splits the operations into events, ordered by time. Operations that meet at one instant are concurrent, unless they belong to
 /// the same process.
 pub(super) fn parse(objects: &[(Json, SourcePosition)]) -> Result<Events, Complaint> {
-    let intervals = objects.iter().zip(1..).map(|((json, place), number)| Interval::read(json, *place, number));
+    let intervals = objects.iter().zip(1..).map(|((json, position), number)| Interval::read(json, *position, number));
     let mut operations = intervals.collect::<Result<Vec<_>, _>>()?;
     operations.sort_by_key(|operation| (operation.call, operation.returned.unwrap_or(Instant::MAX)));
     let mut last: BTreeMap<&Value, (Instant, u32)> = BTreeMap::new();
@@ -114,13 +114,13 @@ pub(super) fn parse(objects: &[(Json, SourcePosition)]) -> Result<Events, Compla
     timeline.sort_by_key(|(at, ..)| *at);
     let (mut events, mut calls) = (Events::default(), PendingCalls::default());
     for (_, phase, operation) in timeline {
-        let Interval { process, function, key, argument, result, place, number, .. } = operation;
+        let Interval { process, function, key, argument, result, position, number, .. } = operation;
         let value = if phase == Phase::Invoke { argument } else { result };
         let function = if phase == Phase::Invoke { function.clone() } else { None };
         let (process, key, value) = (process.clone(), key.clone(), value.clone());
-        let raw_entry = RawEntry { process, phase, function, key, value, time: None, place: *place };
+        let raw_entry = RawEntry { process, phase, function, key, value, time: None, position: *position };
         events.numbers.push(*number);
-        events.entries.push(calls.entry(raw_entry).ok_or_else(|| no_function(*place, entry_hint()))?);
+        events.entries.push(calls.entry(raw_entry).ok_or_else(|| no_function(*position, entry_hint()))?);
     }
     restore_numeric_keys(&mut events);
     Ok(events)

@@ -78,12 +78,12 @@ pub(super) fn parse(text: &str) -> Result<Events, Complaint> {
     let mut calls = PendingCalls::default();
     let has_logger = text.lines().any(|line| parse_head(line).is_some_and(|head| head.has_logger(line)));
     for (line, number) in text.lines().zip(1..) {
-        let place = |at: usize| SourcePosition { line: number, ..SourcePosition::START.after(&line[..at]) };
+        let position = |at: usize| SourcePosition { line: number, ..SourcePosition::START.after(&line[..at]) };
         let Some(head) = parse_head(line) else {
             if let Some((_, rest)) = line.split_once("jepsen.util")
                 && words(rest).nth(1).is_some_and(|(_, word)| is_client(word))
             {
-                return Err(Complaint::new(place(line.len()), "incomplete line: missing type", LINE_HINT));
+                return Err(Complaint::new(position(line.len()), "incomplete line: missing type", LINE_HINT));
             }
             continue;
         };
@@ -95,35 +95,35 @@ pub(super) fn parse(text: &str) -> Result<Events, Complaint> {
             events.nemesis_events.extend(nemesis_event(&line[after..], number, events.entries.len() as u32));
             continue;
         }
-        let process = process
-            .parse()
-            .map_err(|_| Complaint::new(place(at), text!("invalid process {process}"), "a process id is an integer"))?;
+        let process = process.parse().map_err(|_| {
+            Complaint::new(position(at), text!("invalid process {process}"), "a process id is an integer")
+        })?;
         let rest = &line[after..];
         let Some((at, function)) = words(rest).next() else {
-            return Err(Complaint::new(place(line.len()), "incomplete line: missing function", LINE_HINT));
+            return Err(Complaint::new(position(line.len()), "incomplete line: missing function", LINE_HINT));
         };
         // A transaction may have nil as its function, or none.
         let (name, length) = match function.strip_prefix(':') {
             Some(name) if !name.is_empty() => (Some(name), function.len()),
             _ if function == "nil" => (None, function.len()),
             _ if function.starts_with("[[") => (None, 0),
-            _ => return Err(Complaint::new(place(after + at), text!("invalid function {function}"), LINE_HINT)),
+            _ => return Err(Complaint::new(position(after + at), text!("invalid function {function}"), LINE_HINT)),
         };
         let from = after + at + length;
         let value = if matches!(phase, Phase::Fail | Phase::Info) {
             Value::Nil
         } else if line[from..].trim().is_empty() {
-            return Err(Complaint::new(place(line.len()), "incomplete line: missing value", LINE_HINT));
+            return Err(Complaint::new(position(line.len()), "incomplete line: missing value", LINE_HINT));
         } else {
-            edn::value(&line[from..]).map_err(|complaint| {
-                let column = place(from).column + complaint.position.column.saturating_sub(1);
-                Complaint { position: SourcePosition { line: number, column, entry: 0 }, ..complaint }
+            edn::value(&line[from..]).map_err(|diagnostic| {
+                let column = position(from).column + diagnostic.position.column.saturating_sub(1);
+                Complaint { position: SourcePosition { line: number, column, entry: 0 }, ..diagnostic }
             })?
         };
         let process = Value::Int(process);
         let (function, value) = (name.map(Into::into), Some(value));
-        let raw_entry = RawEntry { process, phase, function, key: None, value, time: None, place: place(0) };
-        events.entries.push(calls.entry(raw_entry).ok_or_else(|| no_function(place(0), LINE_HINT.into()))?);
+        let raw_entry = RawEntry { process, phase, function, key: None, value, time: None, position: position(0) };
+        events.entries.push(calls.entry(raw_entry).ok_or_else(|| no_function(position(0), LINE_HINT.into()))?);
         events.numbers.push(number);
     }
     Ok(events)

@@ -29,38 +29,38 @@ type Objects = Vec<(Json, SourcePosition)>;
 fn syntax_error(error: &serde_json::Error, start: SourcePosition) -> Complaint {
     let column = error.column() as u32;
     let column = if error.line() == 1 { start.column - 1 + column } else { column };
-    let place = SourcePosition { line: start.line + error.line() as u32 - 1, column, entry: 0 };
+    let position = SourcePosition { line: start.line + error.line() as u32 - 1, column, entry: 0 };
     let message = if error.is_eof() { "unexpected end of input" } else { "invalid JSON" };
-    Complaint::new(place, message, line_hint())
+    Complaint::new(position, message, line_hint())
 }
 
 fn by_line(text: &str) -> Result<Objects, Complaint> {
     let mut objects = Objects::new();
     for (line, number) in text.lines().zip(1..).filter(|(line, _)| !line.trim().is_empty()) {
-        let place = SourcePosition { line: number, ..SourcePosition::START };
+        let position = SourcePosition { line: number, ..SourcePosition::START };
         match serde_json::from_str(line) {
-            Ok(json) => objects.push((json, place)),
+            Ok(json) => objects.push((json, position)),
             Err(_) if nemesis::is_nemesis(line) => {}
-            Err(error) => return Err(syntax_error(&error, place)),
+            Err(error) => return Err(syntax_error(&error, position)),
         }
     }
     Ok(objects)
 }
 
 /// Parses objects separated by whitespace, commas or brackets. `place` is the position of `text` in the file.
-fn concatenated(text: &str, mut place: SourcePosition) -> Result<Objects, Complaint> {
+fn concatenated(text: &str, mut position: SourcePosition) -> Result<Objects, Complaint> {
     let (mut objects, mut rest) = (Objects::new(), text);
     loop {
         let next = rest.trim_start_matches(|c: char| c.is_whitespace() || [',', '[', ']'].contains(&c));
-        place = place.after(&rest[..rest.len() - next.len()]);
+        position = position.after(&rest[..rest.len() - next.len()]);
         let mut stream = serde_json::Deserializer::from_str(next).into_iter();
         match stream.next() {
             None => return Ok(objects),
-            Some(Ok(json)) => objects.push((json, place)),
-            Some(Err(error)) => return Err(syntax_error(&error, place)),
+            Some(Ok(json)) => objects.push((json, position)),
+            Some(Err(error)) => return Err(syntax_error(&error, position)),
         }
         let consumed = stream.byte_offset();
-        place = place.after(&next[..consumed]);
+        position = position.after(&next[..consumed]);
         rest = &next[consumed..];
     }
 }
@@ -117,10 +117,10 @@ pub(super) fn parse(text: &str) -> Result<Events, Complaint> {
     let mut events = Events::default();
     let mut calls = PendingCalls::default();
     let mut now = None;
-    for ((json, place), number) in objects.iter().zip(1..) {
-        let (field, place) = (|name: &str| field(json, name), *place);
-        let missing = |name: &str| Complaint::new(place, missing_field(name), line_hint());
-        let read = |json: &Json| value(json, place);
+    for ((json, position), number) in objects.iter().zip(1..) {
+        let (field, position) = (|name: &str| field(json, name), *position);
+        let missing = |name: &str| Complaint::new(position, missing_field(name), line_hint());
+        let read = |json: &Json| value(json, position);
         let process = read(field("process").ok_or_else(|| missing("process"))?)?;
         if is_nemesis(&process) {
             let function =
@@ -130,13 +130,13 @@ pub(super) fn parse(text: &str) -> Result<Events, Complaint> {
                 function,
                 value,
                 at,
-                line: place.line,
+                line: position.line,
             }));
             continue;
         }
         let phase = field("type").and_then(Json::as_str).ok_or_else(|| missing("type"))?;
         let phase = Phase::from_name(phase.trim().trim_start_matches(':'))
-            .ok_or_else(|| Complaint::new(place, text!("unknown type `{phase}`"), line_hint()))?;
+            .ok_or_else(|| Complaint::new(position, text!("unknown type `{phase}`"), line_hint()))?;
         let function = field("f").and_then(Json::as_str).map(|function| function.trim().trim_start_matches(':').into());
         let (key, payload) = (field("key").map(read).transpose()?, field("value").map(read).transpose()?);
         let time = if field("index").is_some() { None } else { field("time").and_then(Json::as_i64) };
@@ -145,12 +145,12 @@ pub(super) fn parse(text: &str) -> Result<Events, Complaint> {
         {
             let message = text!("time goes backwards, from {before} to {time}");
             let hint = "lines must be in chronological order; if the clocks differ, number the lines with `index`";
-            return Err(Complaint::new(place, message, hint));
+            return Err(Complaint::new(position, message, hint));
         }
         now = time.or(now);
-        let raw_entry = RawEntry { process, phase, function, key, value: payload, time, place };
+        let raw_entry = RawEntry { process, phase, function, key, value: payload, time, position };
         events.numbers.push(number);
-        events.entries.push(calls.entry(raw_entry).ok_or_else(|| no_function(place, line_hint()))?);
+        events.entries.push(calls.entry(raw_entry).ok_or_else(|| no_function(position, line_hint()))?);
     }
     restore_numeric_keys(&mut events);
     Ok(events)
@@ -201,7 +201,7 @@ fn with_numeric_keys(value: &Value, strings: &BTreeSet<Value>) -> Option<Value> 
 /// 2^53: from here on, an f64 cannot represent every integer.
 const MAX_EXACT_INTEGER: f64 = 9_007_199_254_740_992.0;
 
-pub(super) fn value(json: &Json, place: SourcePosition) -> Result<Value, Complaint> {
+pub(super) fn value(json: &Json, position: SourcePosition) -> Result<Value, Complaint> {
     Ok(match json {
         Json::Null => Value::Nil,
         Json::Bool(boolean) => Value::Bool(*boolean),
@@ -209,7 +209,7 @@ pub(super) fn value(json: &Json, place: SourcePosition) -> Result<Value, Complai
             if number.is_f64() && number.as_f64().is_some_and(|number| number.abs() >= MAX_EXACT_INTEGER) =>
         {
             let message = text!("{number} cannot be represented exactly");
-            return Err(Complaint::new(place, message, "quote numbers that exceed 64 bits"));
+            return Err(Complaint::new(position, message, "quote numbers that exceed 64 bits"));
         }
         Json::Number(number) => {
             // Some tools write 50 as 50.0.
@@ -218,9 +218,11 @@ pub(super) fn value(json: &Json, place: SourcePosition) -> Result<Value, Complai
             integer.map_or_else(|| Value::Symbol(number.to_string().into()), Value::Int)
         }
         Json::String(text) => Value::text(text),
-        Json::Array(items) => Value::list(items.iter().map(|item| value(item, place)).collect::<Result<Vec<_>, _>>()?),
+        Json::Array(items) => {
+            Value::list(items.iter().map(|item| value(item, position)).collect::<Result<Vec<_>, _>>()?)
+        }
         Json::Object(fields) => {
-            let fields = fields.iter().map(|(name, field)| Ok((Value::text(name), value(field, place)?)));
+            let fields = fields.iter().map(|(name, field)| Ok((Value::text(name), value(field, position)?)));
             Value::map(fields.collect::<Result<Vec<_>, Complaint>>()?)
         }
     })

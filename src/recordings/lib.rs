@@ -1,5 +1,7 @@
-//! Parses histories recorded from real systems, and checks them against a model ([`judging`]). There are four formats, detected
-//! from the content unless one is given.
+//! Parses histories recorded from real systems ([`parse`]), and checks them against a model ([`mod@file`]). Invalid input
+//! never panics: it gives a diagnostic with a position and a hint.
+//!
+//! There are four formats, detected from the content unless one is given.
 //!
 //! - `jepsen-edn`: the histories of Jepsen and Knossos. A vector, list or sequence of maps such as
 //!   `{:process 0, :type :invoke, :f :write, :value 3}`; the types are `:invoke`, `:ok`, `:fail` and `:info`. If every value is
@@ -28,12 +30,12 @@ mod calls;
 mod drain;
 mod edn;
 mod encoding;
-mod guess;
+mod infer_model;
 mod initial;
 mod intervals;
 mod jepsen_log;
 mod json_lines;
-pub mod judging;
+pub mod file;
 mod nemesis;
 mod notes;
 mod transaction;
@@ -56,9 +58,9 @@ use worker_api::Diagnostic;
 use worker_api::history::CheckOptions;
 pub use worker_api::history::Format;
 
-pub use self::assumption::Assumption;
-pub use self::encoding::decoded;
-pub use self::guess::guess_model;
+pub use self::assumption::DecisiveAssumption;
+pub use self::encoding::decode;
+pub use self::infer_model::infer_model;
 pub use self::initial::NilReads;
 use self::initial::Overrides;
 pub use self::nemesis::Fault;
@@ -110,7 +112,7 @@ pub struct ParsedHistory {
 ///
 /// # Errors
 /// The first error in the text, or that it has neither an operation nor a fault.
-pub fn read(text: &str, format: Option<Format>) -> Result<ParsedHistory, Diagnostic> {
+pub fn parse(text: &str, format: Option<Format>) -> Result<ParsedHistory, Diagnostic> {
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     let text = &*encoding::replace_lone_cr(text.into());
     // An error about the whole file points at its first non-blank line.
@@ -150,9 +152,9 @@ pub fn read(text: &str, format: Option<Format>) -> Result<ParsedHistory, Diagnos
     Ok(ParsedHistory { history, faults: nemesis::faults(&nemesis_events), format })
 }
 
-/// Returns the assumptions for [`judge`]: `initial` if it is given, and otherwise those inferred from the history.
-pub fn premises(format: Format, kind: ModelKind, initial: Option<Value>, history: &History) -> Assumptions {
-    initial::premises(format, kind, &Overrides { initial, nil_reads: None }, history)
+/// Returns the assumptions for [`check_history`]: `initial` if it is given, and otherwise those inferred from the history.
+pub fn infer_assumptions(format: Format, kind: ModelKind, initial: Option<Value>, history: &History) -> Assumptions {
+    initial::infer_assumptions(format, kind, &Overrides { initial, nil_reads: None }, history)
 }
 
 /// Checks whether a history is linearizable. `keep_going` is called periodically with the number of states explored; returning
@@ -160,24 +162,24 @@ pub fn premises(format: Format, kind: ModelKind, initial: Option<Value>, history
 ///
 /// # Errors
 /// The first operation that the model does not support.
-pub fn judge(
+pub fn check_history(
     history: &History,
     kind: ModelKind,
-    premises: &Assumptions,
+    assumptions: &Assumptions,
     keep_going: &mut dyn FnMut(u64) -> bool,
 ) -> Result<CheckReport, Diagnostic> {
-    models::check(history, kind, premises, ConsistencyModel::Linearizable, keep_going).map_err(problem)
+    models::check(history, kind, assumptions, ConsistencyModel::Linearizable, keep_going).map_err(problem)
 }
 
 /// Looks up the model and the format by name.
 ///
 /// # Errors
-/// There is no such model or format.
-pub fn resolve_names(terms: &CheckOptions) -> Result<(Option<ModelKind>, Option<Format>), Diagnostic> {
-    let kind = terms.model.as_deref().map(|name| {
+/// The model or format is unknown.
+pub fn resolve_names(options: &CheckOptions) -> Result<(Option<ModelKind>, Option<Format>), Diagnostic> {
+    let kind = options.model.as_deref().map(|name| {
         ModelKind::from_name(name).ok_or_else(|| Diagnostic::new(text!("unknown model `{name}`"), model_hint()))
     });
-    let format = terms.format.as_deref().map(|name| {
+    let format = options.format.as_deref().map(|name| {
         let format = Format::ALL.into_iter().find(|format| format.name() == name);
         format.ok_or_else(|| Diagnostic::new(text!("unknown format `{name}`"), format_hint()))
     });
@@ -224,8 +226,8 @@ pub fn parse_initial(text: &str, kind: ModelKind) -> Result<Value, Diagnostic> {
         _ => {}
     }
     // Checking an empty history lets the model validate the value.
-    let premises = Assumptions { initial: Some(value.clone()), ..Assumptions::default() };
-    let empty = judge(&History::default(), kind, &premises, &mut |_| true);
+    let assumptions = Assumptions { initial: Some(value.clone()), ..Assumptions::default() };
+    let empty = check_history(&History::default(), kind, &assumptions, &mut |_| true);
     empty.map_err(|Diagnostic { message, hint, .. }| invalid(message, hint))?;
     Ok(value)
 }
@@ -241,12 +243,12 @@ pub fn default_initial(format: Format, kind: ModelKind, history: &History) -> Op
         ModelKind::Bank => None,
         ModelKind::KeyValue | ModelKind::ListAppend => Some(Value::map([])),
         ModelKind::Queue | ModelKind::Set => Some(Value::list([])),
-        _ => Some(premises(format, kind, None, history).initial.unwrap_or_default()),
+        _ => Some(infer_assumptions(format, kind, None, history).initial.unwrap_or_default()),
     }
 }
 
 /// Converts a checker's diagnostic to the type that the page and the command line display.
-pub fn problem(complaint: Complaint) -> Diagnostic {
-    let Complaint { position: place, message, hint } = complaint;
-    Diagnostic { line: place.line, column: place.column, message, hint }
+pub fn problem(diagnostic: Complaint) -> Diagnostic {
+    let Complaint { position, message, hint } = diagnostic;
+    Diagnostic { line: position.line, column: position.column, message, hint }
 }

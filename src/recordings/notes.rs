@@ -5,23 +5,23 @@ use checkers::report::CheckReport;
 use text::{Text, text};
 
 use crate::initial::{self, NilReads, Overrides};
-use crate::{Assumption, Assumptions, History, ModelKind};
+use crate::{Assumptions, DecisiveAssumption, History, ModelKind};
 
 pub(crate) fn notes(
     history: &History,
     kind: ModelKind,
     overrides: &Overrides,
-    premises: &Assumptions,
-    verdict: &CheckReport,
-    assumption: Option<&Assumption>,
+    assumptions: &Assumptions,
+    report: &CheckReport,
+    assumption: Option<&DecisiveAssumption>,
 ) -> Vec<Text> {
-    let mut notes: Vec<Text> = assumption.map(Assumption::note).into_iter().collect();
+    let mut notes: Vec<Text> = assumption.map(DecisiveAssumption::note).into_iter().collect();
     notes.extend(vacuity_warning(history, kind).map(Text::from));
     if overrides.initial.is_none() {
         if assumption.is_none() && overrides.nil_reads.is_none() {
-            notes.extend(inferred_convention(history, kind, premises));
+            notes.extend(inferred_convention(history, kind, assumptions));
         }
-        notes.extend(initial_value_hint(history, kind, verdict));
+        notes.extend(initial_value_hint(history, kind, report));
     }
     notes
 }
@@ -41,12 +41,12 @@ fn vacuity_warning(history: &History, kind: ModelKind) -> Option<&'static str> {
 }
 
 /// Names the convention for registers, if any operation observes the initial value or reads nil.
-fn inferred_convention(history: &History, kind: ModelKind, premises: &Assumptions) -> Option<Text> {
+fn inferred_convention(history: &History, kind: ModelKind, assumptions: &Assumptions) -> Option<Text> {
     if !initial::is_register(kind) || !initial::has_nil_read(history) && initial::evidence(history).is_none() {
         return None;
     }
-    let start = premises.initial.clone().unwrap_or_default();
-    Some(match NilReads::of(premises) {
+    let start = assumptions.initial.clone().unwrap_or_default();
+    Some(match NilReads::of(assumptions) {
         NilReads::Unknown => text!(
             "inferred from the history: the initial value is {start}, and a read of nil means that the value is unknown"
         ),
@@ -57,11 +57,11 @@ fn inferred_convention(history: &History, kind: ModelKind, premises: &Assumption
 }
 
 /// Suggests `--initial` if the illegal operation read a value that was never written.
-fn initial_value_hint(history: &History, kind: ModelKind, verdict: &CheckReport) -> Option<Text> {
+fn initial_value_hint(history: &History, kind: ModelKind, report: &CheckReport) -> Option<Text> {
     if !initial::is_register(kind) && kind != ModelKind::KeyValue {
         return None;
     }
-    let operation = &history.operations[verdict.violation.as_ref()?.operation as usize];
+    let operation = &history.operations[report.violation.as_ref()?.operation as usize];
     let before = initial::suggestion(history, operation)?;
     Some(text!("the value read was never written; if it is the initial value, pass --initial '{before}'"))
 }

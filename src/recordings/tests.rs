@@ -5,9 +5,9 @@ use proptest::sample::select;
 use proptest::test_runner::RngSeed;
 use worker_api::history::CheckOptions;
 
-use crate::judging::{CheckReport, check};
+use crate::file::{FileReport, check_file_with};
 use crate::{
-    Format, History, ModelKind, NilReads, Recorded, Value, Verdict, decoded, default_initial, parse_initial, read,
+    Format, History, ModelKind, NilReads, Recorded, Value, Verdict, decode, default_initial, parse, parse_initial,
     resolve_names,
 };
 
@@ -35,17 +35,18 @@ fn sequential(operations: &str, format: Format) -> String {
     render(&events.collect::<Vec<_>>(), format, "\n")
 }
 
-fn report(text: &str, model: Option<&str>, initial: Option<&str>, nil_reads: Option<NilReads>) -> CheckReport {
-    let terms = CheckOptions { model: model.map(str::to_owned), format: None, initial: initial.map(str::to_owned) };
-    check(text, &terms, nil_reads, &mut |_, _| true).unwrap_or_else(|problem| panic!("{text}\n{problem:?}"))
+fn check_text(text: &str, model: Option<&str>, initial: Option<&str>, nil_reads: Option<NilReads>) -> FileReport {
+    let options = CheckOptions { model: model.map(str::to_owned), format: None, initial: initial.map(str::to_owned) };
+    check_file_with(text, &options, nil_reads, &mut |_, _| true)
+        .unwrap_or_else(|diagnostic| panic!("{text}\n{diagnostic:?}"))
 }
 
 #[test]
 fn a_lost_write_is_found_in_every_format() {
     for operations in ["write 4; read nil", "write [0 4]; read [0 nil]", "write 4; cas [4 5]; read nil"] {
         for format in [Format::JepsenEdn, Format::JepsenLog, Format::JsonLines] {
-            let report = report(&sequential(operations, format), None, None, None);
-            assert_eq!(report.verdict.verdict, Verdict::Violated, "{operations} as {format:?}");
+            let file = check_text(&sequential(operations, format), None, None, None);
+            assert_eq!(file.report.verdict, Verdict::Violated, "{operations} as {format:?}");
         }
     }
 }
@@ -54,7 +55,7 @@ fn a_lost_write_is_found_in_every_format() {
 fn a_verdict_that_depends_on_the_convention_names_the_flag() {
     use NilReads::{Empty, Unknown};
     use Verdict::{Holds, Violated};
-    for (operations, initial, nil_reads, ruling, flag) in [
+    for (operations, initial, nil_reads, verdict, flag) in [
         ("write 4; read nil", None, None, Violated, Some("--nil-reads unknown")),
         ("write 4; read nil", None, Some(Unknown), Holds, None),
         ("write 4; read nil", Some("0"), None, Holds, Some("--nil-reads empty")),
@@ -70,10 +71,10 @@ fn a_verdict_that_depends_on_the_convention_names_the_flag() {
         ("write 0; write 4; read 4", None, None, Holds, None),
         ("write 0; write 4; read 0", None, None, Violated, None),
     ] {
-        let report = report(&sequential(operations, Format::JepsenEdn), None, initial, nil_reads);
-        let found = report.assumption.as_ref().map(|assumption| assumption.flag.as_str());
-        assert_eq!((report.verdict.verdict, found), (ruling, flag), "{operations}, {initial:?}, {nil_reads:?}");
-        assert!(flag.is_none_or(|flag| report.notes[0].contains(flag)), "{:?}", report.notes);
+        let file = check_text(&sequential(operations, Format::JepsenEdn), None, initial, nil_reads);
+        let found = file.assumption.as_ref().map(|assumption| assumption.flag.as_str());
+        assert_eq!((file.report.verdict, found), (verdict, flag), "{operations}, {initial:?}, {nil_reads:?}");
+        assert!(flag.is_none_or(|flag| file.notes[0].contains(flag)), "{:?}", file.notes);
     }
 }
 
@@ -86,19 +87,19 @@ fn a_list_of_micro_operations_is_a_transaction() {
         (Format::JepsenLog, ":txn", "nil"),
         (Format::JsonLines, r#""f": "txn", "#, ""),
     ];
-    for (operations, kind, ruling) in [
+    for (operations, kind, verdict) in [
         (r#"txn [["w" 1 8] ["w" 2 9]]; txn [["r" 2 9]]"#, ModelKind::MultiRegister, Verdict::Holds),
         (r#"txn [["w" 1 8] ["w" 2 9]]; txn [["r" 2 8]]"#, ModelKind::MultiRegister, Verdict::Violated),
         (r#"txn [["append" 1 8]]; txn [["r" 1 [8]]]"#, ModelKind::ListAppend, Verdict::Holds),
     ] {
         for (format, function, replacement) in spellings {
             let text = sequential(operations, format).replace(function, replacement);
-            let report = report(&text, None, None, None);
-            assert_eq!((report.kind, report.verdict.verdict), (kind, ruling), "{text}");
+            let file = check_text(&text, None, None, None);
+            assert_eq!((file.kind, file.report.verdict), (kind, verdict), "{text}");
         }
     }
     for text in ["{:process 0, :type :invoke, :value [1 2]}", "0 :invoke nil [1 2]"] {
-        assert!(read(text, None).is_err_and(|problem| problem.message.contains("missing function")), "{text}");
+        assert!(parse(text, None).is_err_and(|diagnostic| diagnostic.message.contains("missing function")), "{text}");
     }
 }
 
@@ -110,17 +111,17 @@ fn a_history_of_only_faults_passes_with_a_warning() {
         r#"{"process": "nemesis", "type": "info", "f": "kill"}"#,
     ] {
         for model in ModelKind::ALL.map(|kind| Some(kind.name())).into_iter().chain([None]) {
-            let report = report(text, model, None, None);
-            assert_eq!((report.verdict.verdict, report.parsed.faults.len()), (Verdict::Holds, 1), "{text} {model:?}");
-            assert!(matches!(&report.notes[..], [note] if note.contains("no client operation")), "{:?}", report.notes);
+            let file = check_text(text, model, None, None);
+            assert_eq!((file.report.verdict, file.parsed.faults.len()), (Verdict::Holds, 1), "{text} {model:?}");
+            assert!(matches!(&file.notes[..], [note] if note.contains("no client operation")), "{:?}", file.notes);
         }
     }
 }
 
 #[test]
 fn a_lone_cr_ends_a_line() {
-    assert_eq!(decoded(b"a\rb\r\nc\n".to_vec()), Ok("a\nb\nc\n".to_owned()));
-    assert_eq!(decoded(b"a\rb\r\n\xe9".to_vec()).map_err(|problem| problem.line), Err(3));
+    assert_eq!(decode(b"a\rb\r\nc\n".to_vec()), Ok("a\nb\nc\n".to_owned()));
+    assert_eq!(decode(b"a\rb\r\n\xe9".to_vec()).map_err(|diagnostic| diagnostic.line), Err(3));
 }
 
 #[test]
@@ -145,9 +146,9 @@ fn initial_values_are_parsed_and_validated() {
         (ModelKind::Bank, "7", 1, "account balances"),
         (ModelKind::FencedLock, "99", 1, "cannot start with 99"),
     ] {
-        let problem = parse_initial(text, kind).expect_err(text);
-        assert!(problem.message.contains(message) && !problem.hint.is_empty(), "{text}: {problem:?}");
-        assert_eq!((problem.line, problem.column), (1, column), "{text}");
+        let diagnostic = parse_initial(text, kind).expect_err(text);
+        assert!(diagnostic.message.contains(message) && !diagnostic.hint.is_empty(), "{text}: {diagnostic:?}");
+        assert_eq!((diagnostic.line, diagnostic.column), (1, column), "{text}");
     }
 }
 
@@ -165,21 +166,21 @@ fn the_default_initial_value_can_be_passed_explicitly() {
 fn a_markdown_code_fence_is_ignored() {
     let entry = r#"{"process": 0, "type": "invoke", "f": "read"}"#;
     for text in [format!("```json\n{entry}\n```\n"), format!("```\n[{entry}]\n```"), format!("{entry}\n")] {
-        let parsed = read(&text, None).unwrap_or_else(|problem| panic!("{text}: {problem:?}"));
+        let parsed = parse(&text, None).unwrap_or_else(|diagnostic| panic!("{text}: {diagnostic:?}"));
         assert_eq!(parsed.history.operations.len(), 1, "{text}");
     }
 }
 
 #[test]
 fn an_unknown_model_or_format_lists_the_known_ones() {
-    let terms = |model: &str, format: &str| CheckOptions {
+    let options = |model: &str, format: &str| CheckOptions {
         model: Some(model.to_owned()),
         format: Some(format.to_owned()),
         initial: None,
     };
-    assert_eq!(resolve_names(&terms("kv", "jsonl")), Ok((Some(ModelKind::KeyValue), Some(Format::JsonLines))));
-    assert!(resolve_names(&terms("kv", "xml")).is_err_and(|problem| problem.hint.contains("jepsen-log")));
-    assert!(resolve_names(&terms("tree", "jsonl")).is_err_and(|problem| problem.hint.contains("mutex")));
+    assert_eq!(resolve_names(&options("kv", "jsonl")), Ok((Some(ModelKind::KeyValue), Some(Format::JsonLines))));
+    assert!(resolve_names(&options("kv", "xml")).is_err_and(|diagnostic| diagnostic.hint.contains("jepsen-log")));
+    assert!(resolve_names(&options("tree", "jsonl")).is_err_and(|diagnostic| diagnostic.hint.contains("mutex")));
     assert_eq!(resolve_names(&CheckOptions::default()), Ok((None, None)));
 }
 
@@ -220,7 +221,7 @@ proptest! {
         bom in select(&["", "\u{feff}"][..]),
         trailer in select(&["", "\n"][..]),
     ) {
-        let parsed = read(&format!("{bom}{}{trailer}", render(&events, format, newline)), None).expect("it is valid");
+        let parsed = parse(&format!("{bom}{}{trailer}", render(&events, format, newline)), None).expect("it is valid");
         prop_assert_eq!((parsed.format, parsed.history.events as usize), (format, events.len()));
         prop_assert_eq!(parsed.history.operations.len(), events.iter().filter(|event| event.1 == "invoke").count());
         for operation in &parsed.history.operations {
@@ -252,9 +253,9 @@ proptest! {
             chars.splice(at..chars.len().min(at + removed), inserted.chars());
         }
         let text: String = chars.into_iter().collect();
-        if let Err(problem) = check(&text, &CheckOptions::default(), None, &mut |_, explored| explored < 10_000) {
-            prop_assert!(!problem.hint.is_empty(), "{:?}", problem);
-            prop_assert!(problem.line as usize <= text.split(['\n', '\r']).count(), "{:?}", problem);
+        if let Err(diagnostic) = check_file_with(&text, &CheckOptions::default(), None, &mut |_, explored| explored < 10_000) {
+            prop_assert!(!diagnostic.hint.is_empty(), "{:?}", diagnostic);
+            prop_assert!(diagnostic.line as usize <= text.split(['\n', '\r']).count(), "{:?}", diagnostic);
         }
     }
 }

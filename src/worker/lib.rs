@@ -12,7 +12,7 @@ use describe::Describe;
 use engine::system::{SystemAdapter, Systems};
 use lab::session::Session;
 use lab::worker::Worker;
-use recordings::judging::judge;
+use recordings::file::handle_request;
 use text::Text;
 use worker_api::comparison::ComparisonReply;
 use worker_api::{Diagnostic, Reply, Request, decode, encode};
@@ -24,7 +24,9 @@ pub fn serve_all() {
     let (mut lab, clock) = (Worker::new(SYSTEMS, clock()), clock());
     listen(move |request, progress| match request {
         Request::CompareRuns { request: question } => Reply::RunComparison { reply: encode(&compare_runs(&question)) },
-        Request::CheckRecording { recording } => judge(recording, &clock, progress).unwrap_or_else(Reply::Error),
+        Request::CheckRecording { recording } => {
+            handle_request(recording, &clock, progress).unwrap_or_else(Reply::Error)
+        }
         Request::File { path } => {
             files::read(&path).map_or_else(|| Reply::Error(unsupported()), |bytes| Reply::File { bytes })
         }
@@ -43,7 +45,9 @@ pub fn serve_system<P: Describe>() {
 pub fn serve_recordings() {
     let clock = clock();
     listen(move |request, progress| match request {
-        Request::CheckRecording { recording } => judge(recording, &clock, progress).unwrap_or_else(Reply::Error),
+        Request::CheckRecording { recording } => {
+            handle_request(recording, &clock, progress).unwrap_or_else(Reply::Error)
+        }
         _ => Reply::Error(unsupported()),
     });
 }

@@ -14,8 +14,8 @@ use engine::system::{self, RecordOptions, System};
 use lab::session::Session;
 use lab::why;
 use proc_macro2::{TokenStream, TokenTree};
-use recordings::decoded;
-use recordings::judging::examine;
+use recordings::decode;
+use recordings::file::check_file;
 use serde::Serialize;
 use text::template::{literals, placeholders};
 use text::{Catalog, Text, TextPart};
@@ -399,7 +399,7 @@ fn errors_in_recorded_histories_are_translated() {
     for (bytes, model, initial) in wrong {
         let terms = CheckOptions { model: some(model), format: None, initial: some(initial) };
         let input = format!("{} {model} {initial}", String::from_utf8_lossy(&bytes));
-        let Err(problem) = decoded(bytes).and_then(|text| examine(&text, &terms, &mut |_, _| true)) else {
+        let Err(problem) = decode(bytes).and_then(|text| check_file(&text, &terms, &mut |_, _| true)) else {
             panic!("no error for {input:?}");
         };
         audit.check(&problem, &format!("{input:?}"), &input.split(|char: char| !char.is_alphanumeric()).collect());

@@ -7,7 +7,7 @@ use std::path::Path;
 
 use catalogue::SYSTEMS;
 use lab::session::Session;
-use recordings::judging;
+use recordings::file;
 use worker_api::frame::Outcome;
 use worker_api::history::{CheckOptions, CheckView, CheckedRecording, HistoryView, Recording, Verdict};
 use worker_api::{Diagnostic, Reply, Request, RunSource};
@@ -170,7 +170,7 @@ fn judge_by(
     let clock = || now.replace(now.get() + microseconds);
     let mut told = Vec::new();
     let recording = Recording { bytes: text.into_bytes(), options: terms };
-    let answer = match judging::judge(recording, &clock, &mut |reply| told.push(reply)) {
+    let answer = match file::handle_request(recording, &clock, &mut |reply| told.push(reply)) {
         Ok(Reply::CheckedRecording(judged)) => Ok(*judged),
         Err(problem) => Err(problem),
         other => panic!("{other:?}"),

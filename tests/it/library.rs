@@ -11,9 +11,10 @@ fn our_register_is_linearizable() {
         {"process": 0, "type": "ok", "f": "write", "value": 3}
         {"process": 1, "type": "ok", "f": "read", "value": 3}
     "#;
-    let account = recordings::read(recorded, None).expect("it is a history");
-    let premises = recordings::premises(account.format, Kind::Register, None, &account.history);
-    let verdict = recordings::judge(&account.history, Kind::Register, &premises, &mut |_| true).expect("understood");
+    let account = recordings::parse(recorded, None).expect("it is a history");
+    let premises = recordings::infer_assumptions(account.format, Kind::Register, None, &account.history);
+    let verdict =
+        recordings::check_history(&account.history, Kind::Register, &premises, &mut |_| true).expect("understood");
     assert_eq!(verdict.verdict, Verdict::Holds);
 }
 

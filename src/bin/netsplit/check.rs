@@ -6,7 +6,7 @@ use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
 use clap::{Args, ValueEnum};
-use recordings::judging::CheckReport;
+use recordings::file::FileReport;
 use recordings::{Conflict, Fault, History, HistoryViolation, NilReads, ParsedHistory, Verdict};
 use serde_json::{Value as Json, json};
 use worker_api::history::CheckOptions;
@@ -58,7 +58,7 @@ pub fn check(args: &CheckArgs) -> Result<ExitCode, BadInput> {
         // Report an error in the flag as such, not as a position in the file.
         recordings::parse_initial(text, kind).map_err(|problem| BadInput::of(format!("--initial {text}"), problem))?;
     }
-    let text = recordings::decoded(read_bytes(&args.file)?).map_err(bad)?;
+    let text = recordings::decode(read_bytes(&args.file)?).map_err(bad)?;
 
     let start = Instant::now();
     let limit = Duration::from_secs(args.limit);
@@ -71,11 +71,17 @@ pub fn check(args: &CheckArgs) -> Result<ExitCode, BadInput> {
         NilReadsArg::Empty => NilReads::Empty,
         NilReadsArg::Unknown => NilReads::Unknown,
     });
-    let report = recordings::judging::check(&text, &terms, nil_reads, &mut keep_going);
+    let report = recordings::file::check_file_with(&text, &terms, nil_reads, &mut keep_going);
     drop(progress);
     let report = report.map_err(|problem| BadInput::in_file(&args.file, &text, problem))?;
-    let CheckReport { parsed: ParsedHistory { history, faults, format }, kind, verdict, conflict, assumption, notes } =
-        report;
+    let FileReport {
+        parsed: ParsedHistory { history, faults, format },
+        kind,
+        report: verdict,
+        conflict,
+        assumption,
+        notes,
+    } = report;
     let seconds = start.elapsed().as_secs_f64();
     let (label, style) = match verdict.verdict {
         Verdict::Holds => ("linearizable", GOOD),

@@ -118,10 +118,10 @@ pub fn read_input(argument: &str) -> Result<Input, BadInput> {
 /// Reads a text file in any encoding that `check` accepts, with lines that end in LF or CRLF.
 pub fn read_text(path: &str) -> Result<String, BadInput> {
     let bytes = std::fs::read(path).map_err(|error| BadInput::io("read", path, &error))?;
-    recordings::decoded(bytes.clone()).or_else(|problem| {
+    recordings::decode(bytes.clone()).or_else(|problem| {
         // Java's properties files are ISO 8859-1.
         let lossy = String::from_utf8_lossy(&bytes).into_owned();
-        let text = recordings::decoded(lossy.into_bytes()).ok().filter(|text| ZooCfg::parse(text).is_some());
+        let text = recordings::decode(lossy.into_bytes()).ok().filter(|text| ZooCfg::parse(text).is_some());
         text.ok_or_else(|| BadInput::of(path, problem))
     })
 }

@@ -5,7 +5,7 @@ use checkers::history::{History, HistoryEntry, Phase};
 use checkers::models::{self, Assumptions, ConsistencyModel, ModelKind};
 use checkers::report::Verdict;
 use checkers::value::Value;
-use recordings::judging::examine;
+use recordings::file::check_file;
 use worker_api::history::CheckOptions;
 
 /// A line is `process: parts`, called and answered at once; `process( parts` is called alone, `process) parts` answered, and
@@ -39,10 +39,10 @@ fn run(lines: &[&str]) -> String {
 
 /// The anomaly's name, and the operations that form it.
 fn anomaly(text: &str) -> Option<(String, Vec<u32>)> {
-    let examined = examine(text, &CheckOptions::default(), &mut |_, _| true)
+    let examined = check_file(text, &CheckOptions::default(), &mut |_, _| true)
         .unwrap_or_else(|problem| panic!("{problem:?}\n{text}"));
-    let anomaly = examined.verdict.violation.and_then(|illegal| illegal.anomaly);
-    assert_eq!(anomaly.is_some(), examined.verdict.verdict == Verdict::Violated, "{text}");
+    let anomaly = examined.report.violation.and_then(|illegal| illegal.anomaly);
+    assert_eq!(anomaly.is_some(), examined.report.verdict == Verdict::Violated, "{text}");
     let mut operations: Vec<u32> =
         anomaly.iter().flat_map(|anomaly| &anomaly.steps).map(|step| step.operation).collect();
     operations.sort_unstable();

@@ -7,8 +7,8 @@ use recordings::{Format, ParsedHistory};
 use worker_api::Diagnostic;
 
 fn judge(text: &str, kind: ModelKind) -> Result<(Verdict, Format), Diagnostic> {
-    let ParsedHistory { history, format, .. } = recordings::read(text, None)?;
-    let premises = recordings::premises(format, kind, None, &history);
+    let ParsedHistory { history, format, .. } = recordings::parse(text, None)?;
+    let premises = recordings::infer_assumptions(format, kind, None, &history);
     let verdict = models::check(&history, kind, &premises, ConsistencyModel::Linearizable, &mut |_| true);
     Ok((verdict.map_err(recordings::problem)?.verdict, format))
 }
@@ -274,7 +274,7 @@ fn a_nemesis_makes_no_mistakes() {
         (json(r#"{"process": "nemesis", "type": 5, "f": ["a"]}"#), 1),
         (json(r#"{"process": "nemesis", "f": "#), 0),
     ] {
-        let account = recordings::read(&text, None).unwrap_or_else(|problem| panic!("{text}\n{problem:?}"));
+        let account = recordings::parse(&text, None).unwrap_or_else(|problem| panic!("{text}\n{problem:?}"));
         assert_eq!((account.history.operations.len(), account.faults.len()), (1, faults), "{text}");
     }
 }
@@ -309,8 +309,8 @@ fn damaged_recordings() {
                 }
             }
             let text = String::from_utf8_lossy(&mutant);
-            if let Ok(ParsedHistory { history, format, .. }) = recordings::read(&text, None) {
-                let premises = recordings::premises(format, kind, None, &history);
+            if let Ok(ParsedHistory { history, format, .. }) = recordings::parse(&text, None) {
+                let premises = recordings::infer_assumptions(format, kind, None, &history);
                 let _judged = models::check(&history, kind, &premises, ConsistencyModel::Linearizable, &mut |tried| {
                     tried < 10_000
                 });
@@ -324,7 +324,7 @@ fn some_shells_write_wide_letters() {
     let wide = |mark: u16, bytes: fn(u16) -> [u8; 2]| -> Vec<u8> {
         std::iter::once(mark).chain("é\n".encode_utf16()).flat_map(bytes).collect()
     };
-    assert_eq!(recordings::decoded(wide(0xfeff, u16::to_le_bytes)), Ok("é\n".to_owned()));
-    assert_eq!(recordings::decoded(wide(0xfeff, u16::to_be_bytes)), Ok("é\n".to_owned()));
-    assert_eq!(recordings::decoded(b"a\nb\n\xe9".to_vec()).map_err(|problem| problem.line), Err(3));
+    assert_eq!(recordings::decode(wide(0xfeff, u16::to_le_bytes)), Ok("é\n".to_owned()));
+    assert_eq!(recordings::decode(wide(0xfeff, u16::to_be_bytes)), Ok("é\n".to_owned()));
+    assert_eq!(recordings::decode(b"a\nb\n\xe9".to_vec()).map_err(|problem| problem.line), Err(3));
 }

@@ -10,8 +10,8 @@ use crate::command_line::{json, netsplit};
 fn judge(file: &str, kind: ModelKind, initial: Option<Value>) -> (CheckReport, Format) {
     let path = format!("{}/tests/data/histories/{file}", env!("CARGO_MANIFEST_DIR"));
     let text = std::fs::read_to_string(&path).expect(file);
-    let ParsedHistory { history, format, .. } = recordings::read(&text, None).expect(file);
-    let premises = recordings::premises(format, kind, initial, &history);
+    let ParsedHistory { history, format, .. } = recordings::parse(&text, None).expect(file);
+    let premises = recordings::infer_assumptions(format, kind, initial, &history);
     (models::check(&history, kind, &premises, ConsistencyModel::Linearizable, &mut |_| true).expect(file), format)
 }
 
@@ -69,7 +69,7 @@ fn a_lock_of_etcd() {
 #[track_caller]
 fn check_faults(file: &str, expected: &[(&str, u32, Option<u32>)]) {
     let path = format!("{}/tests/data/histories/{file}", env!("CARGO_MANIFEST_DIR"));
-    let account = recordings::read(&std::fs::read_to_string(&path).expect(file), None).expect(file);
+    let account = recordings::parse(&std::fs::read_to_string(&path).expect(file), None).expect(file);
     let faults: Vec<_> =
         account.faults.iter().map(|fault| (fault.description.as_str(), fault.from, fault.to)).collect();
     assert_eq!(faults, expected, "{file}");

@@ -7,8 +7,8 @@ use recordings::{Format, ParsedHistory};
 #[track_caller]
 fn check(kind: ModelKind, property: ConsistencyModel, ruling: Verdict, lines: &[&str]) {
     let ParsedHistory { history, format, .. } =
-        recordings::read(&lines.join("\n"), Some(Format::JepsenLog)).expect("a history");
-    let premises = recordings::premises(format, kind, None, &history);
+        recordings::parse(&lines.join("\n"), Some(Format::JepsenLog)).expect("a history");
+    let premises = recordings::infer_assumptions(format, kind, None, &history);
     let verdict = models::check(&history, kind, &premises, property, &mut |_| true).expect("understood");
     assert_eq!(verdict.verdict, ruling, "{lines:#?}");
 }

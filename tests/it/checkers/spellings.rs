@@ -2,24 +2,24 @@
 
 use checkers::generator::XorShift;
 use checkers::report::Verdict;
-use recordings::judging::{CheckReport, examine};
+use recordings::file::{FileReport, check_file};
 use worker_api::Diagnostic;
 use worker_api::history::CheckOptions;
 
-fn judge(text: &str, model: &str) -> Result<CheckReport, Diagnostic> {
+fn judge(text: &str, model: &str) -> Result<FileReport, Diagnostic> {
     judge_from(text, model, None)
 }
 
-fn judge_from(text: &str, model: &str, initial: Option<&str>) -> Result<CheckReport, Diagnostic> {
+fn judge_from(text: &str, model: &str, initial: Option<&str>) -> Result<FileReport, Diagnostic> {
     let terms = CheckOptions { model: Some(model.to_owned()), format: None, initial: initial.map(str::to_owned) };
-    examine(text, &terms, &mut |_, _| true)
+    check_file(text, &terms, &mut |_, _| true)
 }
 
 #[track_caller]
-fn check(text: &str, model: &str, ruling: Verdict, operations: usize) -> CheckReport {
+fn check(text: &str, model: &str, ruling: Verdict, operations: usize) -> FileReport {
     let examined = judge(text, model).unwrap_or_else(|problem| panic!("{text}\n{problem:?}"));
     let count = examined.parsed.history.operations.len();
-    assert_eq!((examined.verdict.verdict, count), (ruling, operations), "{text}");
+    assert_eq!((examined.report.verdict, count), (ruling, operations), "{text}");
     examined
 }
 
@@ -109,7 +109,7 @@ fn a_run_has_one_verdict_in_all_spellings() {
             format!("{{\"nodes\": 3, \"history\": [\n{}\n], \"seed\": 5}}", json.join(",\n")),
         ];
         let rulings = texts.map(|text| {
-            judge(&text, "register").unwrap_or_else(|problem| panic!("{text}\n{problem:?}")).verdict.verdict
+            judge(&text, "register").unwrap_or_else(|problem| panic!("{text}\n{problem:?}")).report.verdict
         });
         assert!(rulings.iter().all(|ruling| *ruling == rulings[0]), "seed {seed}: {rulings:?}\n{}", edn.join("\n"));
         *(if rulings[0] == Verdict::Holds { &mut legal } else { &mut illegal }) += 1;
@@ -208,11 +208,11 @@ fn what_was_there_before_can_be_said_by_key() {
     let cold = check(run, "cas-register", Verdict::Violated, 3);
     let hint = cold.notes.iter().find_map(|note| note.split_once("--initial '")).expect("a hint").1;
     let warm = judge_from(run, "cas-register", Some(hint.trim_end_matches('\''))).expect("as it was said");
-    assert_eq!(warm.verdict.verdict, Verdict::Holds, "{hint}");
+    assert_eq!(warm.report.verdict, Verdict::Holds, "{hint}");
     let warm = judge_from(run, "cas-register", Some("{a \"old\"}")).expect("in other words");
-    assert_eq!(warm.verdict.verdict, Verdict::Holds);
+    assert_eq!(warm.report.verdict, Verdict::Holds);
     let other = judge_from(run, "cas-register", Some("{:a \"older\"}")).expect("a value");
-    assert_eq!(other.verdict.verdict, Verdict::Violated);
+    assert_eq!(other.report.verdict, Verdict::Violated);
 }
 
 #[test]
@@ -244,7 +244,7 @@ fn what_is_no_history_is_called_by_its_name() {
         assert!(problem.message.contains("results.edn") && problem.hint.contains("history.edn"), "{problem:?}");
     }
     let dance = r#"{"process":0,"type":"invoke","f":"dance"}"#;
-    let problem = examine(dance, &CheckOptions::default(), &mut |_, _| true).err().expect("no model");
+    let problem = check_file(dance, &CheckOptions::default(), &mut |_, _| true).err().expect("no model");
     assert_eq!(problem.message, "no model supports the function `dance`");
     assert!(problem.hint.contains("list-append") && problem.hint.contains("set"), "{problem:?}");
 }

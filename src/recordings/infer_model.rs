@@ -4,7 +4,7 @@ use super::transaction::is_transaction;
 use super::{History, ModelKind, Value};
 
 /// Returns the most specific model that the functions suggest, or `None` if none is known. An empty history fits any model.
-pub fn guess_model(history: &History) -> Option<ModelKind> {
+pub fn infer_model(history: &History) -> Option<ModelKind> {
     let any = |names: &[&str]| history.operations.iter().any(|operation| names.contains(&&*operation.function));
     let has_keys = history.operations.iter().all(|operation| operation.input.as_pair().is_some());
     let transactions = || {
@@ -14,9 +14,9 @@ pub fn guess_model(history: &History) -> Option<ModelKind> {
         })
     };
     let appends = transactions().any(|operation| {
-        let parts = operation.input.as_list().unwrap_or_default();
-        let function = |part: &Value| part.as_list()?.first()?.as_name().map(|name| name.ends_with("append"));
-        parts.iter().any(|part| function(part) == Some(true))
+        let micro_ops = operation.input.as_list().unwrap_or_default();
+        let function = |micro_op: &Value| micro_op.as_list()?.first()?.as_name().map(|name| name.ends_with("append"));
+        micro_ops.iter().any(|micro_op| function(micro_op) == Some(true))
     });
     Some(if appends {
         ModelKind::ListAppend
@@ -43,7 +43,7 @@ pub fn guess_model(history: &History) -> Option<ModelKind> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{Format, ModelKind, guess_model, read};
+    use super::super::{Format, ModelKind, infer_model, parse};
 
     #[test]
     fn the_model_is_inferred_from_the_functions() {
@@ -63,8 +63,8 @@ mod tests {
             ("dance", "null", None),
         ] {
             let line = format!(r#"{{"process": 0, "type": "invoke", "f": "{function}", "value": {value}}}"#);
-            let history = read(&line, Some(Format::JsonLines)).expect("a history").history;
-            assert_eq!(guess_model(&history), model, "{function}");
+            let history = parse(&line, Some(Format::JsonLines)).expect("a history").history;
+            assert_eq!(infer_model(&history), model, "{function}");
         }
     }
 }

@@ -14,21 +14,21 @@ use worker_api::{Diagnostic, FaultBar, Reply};
 
 use crate::initial::{self, Overrides};
 use crate::notes::notes;
-use crate::{Assumption, Fault, History, ModelKind, NilReads, ParsedHistory, Recorded, Value, assumption};
+use crate::{DecisiveAssumption, Fault, History, ModelKind, NilReads, ParsedHistory, Recorded, Value, assumption};
 
 /// On the page, the verdict is "unknown" after this long.
 const TIME_LIMIT_MICROS: u64 = 60_000_000;
 const PROGRESS_INTERVAL_MICROS: u64 = 200_000;
 
 /// The result of checking a file.
-pub struct CheckReport {
+pub struct FileReport {
     pub parsed: ParsedHistory,
     pub kind: ModelKind,
-    pub verdict: CheckReport,
+    pub report: CheckReport,
     /// The operations that certainly conflict with the one that cannot be linearized.
     pub conflict: Option<Conflict>,
     /// Set if the verdict depends on an inferred initial value or meaning of nil.
-    pub assumption: Option<Assumption>,
+    pub assumption: Option<DecisiveAssumption>,
     /// Warnings and hints to show with the verdict.
     pub notes: Vec<Text>,
 }
@@ -37,29 +37,29 @@ pub struct CheckReport {
 /// returning false ends the search.
 ///
 /// # Errors
-/// The first error in the text or in `terms`.
-pub fn examine(
+/// The first error in the text or in `options`.
+pub fn check_file(
     text: &str,
-    terms: &CheckOptions,
+    options: &CheckOptions,
     keep_going: &mut dyn FnMut(u32, u64) -> bool,
-) -> Result<CheckReport, Diagnostic> {
-    check(text, terms, None, keep_going)
+) -> Result<FileReport, Diagnostic> {
+    check_file_with(text, options, None, keep_going)
 }
 
-/// Like [`examine`], with the meaning of a read of nil given instead of inferred.
+/// Like [`check_file`], with the meaning of a read of nil given instead of inferred.
 ///
 /// # Errors
-/// As [`examine`], or `nil_reads` is given for a model other than a register.
-pub fn check(
+/// As [`check_file`], or `nil_reads` is given for a model other than a register.
+pub fn check_file_with(
     text: &str,
-    terms: &CheckOptions,
+    options: &CheckOptions,
     nil_reads: Option<NilReads>,
     keep_going: &mut dyn FnMut(u32, u64) -> bool,
-) -> Result<CheckReport, Diagnostic> {
-    let (kind, format) = crate::resolve_names(terms)?;
-    let parsed = crate::read(text, format)?;
+) -> Result<FileReport, Diagnostic> {
+    let (kind, format) = crate::resolve_names(options)?;
+    let parsed = crate::parse(text, format)?;
     let ParsedHistory { history, format, .. } = &parsed;
-    let kind = kind.or_else(|| crate::guess_model(history)).ok_or_else(|| no_model_error(history))?;
+    let kind = kind.or_else(|| crate::infer_model(history)).ok_or_else(|| no_model_error(history))?;
     if nil_reads.is_some() && !initial::is_register(kind) {
         return Err(Diagnostic::new(
             text!("--nil-reads does not apply to the model {model}", model = Text::verbatim(kind.name())),
@@ -67,20 +67,23 @@ pub fn check(
         ));
     }
     let initial =
-        terms.initial.as_deref().map(|text| crate::parse_initial(text, kind)).transpose().map_err(|problem| {
-            Diagnostic { message: text!("invalid initial value: {message}", message = problem.message), ..problem }
+        options.initial.as_deref().map(|text| crate::parse_initial(text, kind)).transpose().map_err(|diagnostic| {
+            Diagnostic {
+                message: text!("invalid initial value: {message}", message = diagnostic.message),
+                ..diagnostic
+            }
         })?;
     let overrides = Overrides { initial, nil_reads };
-    let premises = initial::premises(*format, kind, &overrides, history);
+    let assumptions = initial::infer_assumptions(*format, kind, &overrides, history);
     let operations = history.operations.len() as u32;
-    let verdict = crate::judge(history, kind, &premises, &mut |explored| keep_going(operations, explored))?;
-    let mut keep_going = |more| keep_going(operations, verdict.explored + more);
-    let illegal = verdict.violation.as_ref();
+    let report = crate::check_history(history, kind, &assumptions, &mut |explored| keep_going(operations, explored))?;
+    let mut keep_going = |more| keep_going(operations, report.explored + more);
+    let violation = report.violation.as_ref();
     let conflict =
-        illegal.and_then(|illegal| models::find_conflict(history, kind, &premises, illegal, &mut keep_going));
-    let assumption = assumption::decisive(&parsed, kind, &overrides, &premises, &verdict, &mut keep_going);
-    let notes = notes(history, kind, &overrides, &premises, &verdict, assumption.as_ref());
-    Ok(CheckReport { parsed, kind, verdict, conflict, assumption, notes })
+        violation.and_then(|violation| models::find_conflict(history, kind, &assumptions, violation, &mut keep_going));
+    let assumption = assumption::find_decisive(&parsed, kind, &overrides, &assumptions, &report, &mut keep_going);
+    let notes = notes(history, kind, &overrides, &assumptions, &report, assumption.as_ref());
+    Ok(FileReport { parsed, kind, report, conflict, assumption, notes })
 }
 
 fn no_model_error(history: &History) -> Diagnostic {
@@ -91,12 +94,16 @@ fn no_model_error(history: &History) -> Diagnostic {
 /// Answers the page's request to check a file. `clock` returns microseconds; `send` gets progress reports.
 ///
 /// # Errors
-/// The file cannot be decoded, or as [`examine`].
-pub fn judge(recording: Recording, clock: &dyn Fn() -> u64, send: &mut dyn FnMut(Reply)) -> Result<Reply, Diagnostic> {
+/// The file cannot be decoded, or as [`check_file`].
+pub fn handle_request(
+    recording: Recording,
+    clock: &dyn Fn() -> u64,
+    send: &mut dyn FnMut(Reply),
+) -> Result<Reply, Diagnostic> {
     let start = clock();
-    let text = crate::decoded(recording.bytes)?;
+    let text = crate::decode(recording.bytes)?;
     let mut last_progress = start;
-    let report = examine(&text, &recording.options, &mut |operations, explored| {
+    let report = check_file(&text, &recording.options, &mut |operations, explored| {
         let now = clock();
         if now - last_progress >= PROGRESS_INTERVAL_MICROS {
             last_progress = now;
@@ -104,18 +111,25 @@ pub fn judge(recording: Recording, clock: &dyn Fn() -> u64, send: &mut dyn FnMut
         }
         now - start < TIME_LIMIT_MICROS
     })?;
-    let CheckReport { parsed: ParsedHistory { history, faults, format }, kind, verdict, conflict, notes, .. } = report;
+    let FileReport {
+        parsed: ParsedHistory { history, faults, format },
+        kind,
+        report: check_report,
+        conflict,
+        notes,
+        ..
+    } = report;
     // A history need not have timestamps, so its time axis counts events.
     let end = |prefix: u32| Some(event_position(prefix.saturating_sub(1)));
-    let judgement = CheckView {
+    let verdict_view = CheckView {
         conflict,
-        ..CheckView::from_report(verdict, kind, ConsistencyModel::Linearizable, end, |operation| operation)
+        ..CheckView::from_report(check_report, kind, ConsistencyModel::Linearizable, end, |operation| operation)
     };
     let faults = faults.into_iter().map(fault_bar).collect();
-    let hearing = HistoryView { check: Some(judgement), faults, ..history_view(&history) };
+    let view = HistoryView { check: Some(verdict_view), faults, ..history_view(&history) };
     let initial = crate::default_initial(format, kind, &history).map(|value| value.to_string()).unwrap_or_default();
     let (format, micros) = (format.name().to_owned(), clock() - start);
-    Ok(Reply::CheckedRecording(Box::new(CheckedRecording { history: hearing, format, initial, notes, micros })))
+    Ok(Reply::CheckedRecording(Box::new(CheckedRecording { history: view, format, initial, notes, micros })))
 }
 
 fn event_position(event: u32) -> Position {
@@ -142,33 +156,33 @@ fn history_view(history: &History) -> HistoryView {
     for (row, index) in (0..).zip(processes.values_mut()) {
         *index = row;
     }
-    let are_numbered = history.operations.first().is_some_and(|operation| operation.position.entry > 0);
+    let uses_entry_numbers = history.operations.first().is_some_and(|operation| operation.position.entry > 0);
     let operation_view = |operation: &crate::Operation| {
-        let (outcome, ended, answered) = match &operation.outcome {
+        let (outcome, ended, response) = match &operation.outcome {
             Recorded::Ok { at, value } if *value == operation.input => (Outcome::Ok, Some(*at), String::new()),
             Recorded::Ok { at, value } => (Outcome::Ok, Some(*at), value.to_string()),
             Recorded::Failed { at } => (Outcome::Failed, Some(*at), String::new()),
             Recorded::Indeterminate => (Outcome::Indeterminate, None, String::new()),
         };
-        let asked = match &operation.input {
+        let request = match &operation.input {
             Value::Nil => operation.function.to_string(),
             value => format!("{} {value}", operation.function),
         };
-        let (called, ended) = (event_position(operation.called_at), ended.map(event_position));
+        let (invoked_at, completed_at) = (event_position(operation.called_at), ended.map(event_position));
         OperationView {
             row: processes[&operation.process],
-            request: asked,
-            response: Text::verbatim(answered),
+            request,
+            response: Text::verbatim(response),
             outcome,
-            invoked_at: called,
-            completed_at: ended,
-            entry: if are_numbered { operation.position.entry } else { operation.position.line },
+            invoked_at,
+            completed_at,
+            entry: if uses_entry_numbers { operation.position.entry } else { operation.position.line },
         }
     };
     HistoryView {
         operations: history.operations.iter().map(operation_view).collect(),
         rows: processes.keys().map(|process| HistoryRow { name: process.to_string(), node: None }).collect(),
-        uses_entry_numbers: are_numbered,
+        uses_entry_numbers,
         event_count: u64::from(history.events),
         ..HistoryView::default()
     }
@@ -197,18 +211,19 @@ mod tests {
     }
 
     fn conflict(model: &str, initial: Option<&str>, lines: &[&str]) -> String {
-        let terms = CheckOptions { model: Some(model.to_owned()), format: None, initial: initial.map(str::to_owned) };
+        let options = CheckOptions { model: Some(model.to_owned()), format: None, initial: initial.map(str::to_owned) };
         let text = history(lines);
-        let report = examine(&text, &terms, &mut |_, _| true).unwrap_or_else(|problem| panic!("{problem:?}\n{text}"));
-        assert!(report.verdict.violation.is_some(), "{text}");
-        let says = report.conflict.map(|conflict| conflict.messages).unwrap_or_default();
+        let report =
+            check_file(&text, &options, &mut |_, _| true).unwrap_or_else(|diagnostic| panic!("{diagnostic:?}\n{text}"));
+        assert!(report.report.violation.is_some(), "{text}");
+        let messages = report.conflict.map(|conflict| conflict.messages).unwrap_or_default();
         let chinese = Catalog::parse(include_str!("../checkers/chinese.txt"));
-        for says in &says {
-            let translation = says.translate(&chinese);
+        for messages in &messages {
+            let translation = messages.translate(&chinese);
             let has_english = ["process", "line", "held", "had", "the "].iter().any(|word| translation.contains(word));
-            assert!(*says != translation && !has_english, "{says} => {translation}");
+            assert!(*messages != translation && !has_english, "{messages} => {translation}");
         }
-        says.join("; ")
+        messages.join("; ")
     }
 
     #[test]
