@@ -23,7 +23,7 @@ fn options(text: &str, dynamic: Option<&str>) -> String {
 fn a_typical_file_becomes_a_script() {
     assert_eq!(options(TYPICAL, None), "voters=3 observers=1 tick_time=2000ms init_limit=10 sync_limit=5 purge=on");
     let Cluster { script, ignored, notes, .. } = import(TYPICAL, None).expect("it is valid");
-    let ignored: Vec<_> = ignored.iter().map(|it| (it.line, it.key.as_str())).collect();
+    let ignored: Vec<_> = ignored.iter().map(|line| (line.line, line.key.as_str())).collect();
     assert_eq!((ignored, notes), (vec![(5, "dataDir"), (6, "clientPort")], vec![]));
     assert!(script.contains("# Ignored settings: dataDir, clientPort.\n\nsystem zab\noption voters 3\n"), "{script}");
 }
@@ -53,7 +53,7 @@ fn the_dynamic_file_lists_the_servers() {
     let dynamic = "server.7=a:1:2:participant;0.0.0.0:3\rserver.8=b:1:2\rserver.9=c:1:2:observer;3\rweight.7=2\r";
     assert_eq!(options(RECONFIGURABLE, Some(dynamic)), "voters=2 observers=1 tick_time=500ms");
     let ignored = import(RECONFIGURABLE, Some(dynamic)).expect("it is valid").ignored;
-    assert_eq!(ignored.iter().map(|it| (it.file, it.line)).collect::<Vec<_>>(), [(ConfigFile::Dynamic, 4)]);
+    assert_eq!(ignored.iter().map(|line| (line.file, line.line)).collect::<Vec<_>>(), [(ConfigFile::Dynamic, 4)]);
 }
 
 #[test]
@@ -68,8 +68,8 @@ fn an_unusable_server_list_is_an_error() {
         ("server.1=a:1:2:observer", None, Static, 1, "every server is an observer"),
     ] {
         let error = import(text, dynamic).expect_err(message);
-        assert_eq!((error.file, error.problem.line), (file, line), "{error:?}");
-        assert!(error.problem.message.contains(message) && !error.problem.hint.is_empty(), "{error:?}");
+        assert_eq!((error.file, error.diagnostic.line), (file, line), "{error:?}");
+        assert!(error.diagnostic.message.contains(message) && !error.diagnostic.hint.is_empty(), "{error:?}");
     }
 }
 
@@ -141,7 +141,7 @@ proptest! {
                 let commands = script.split(['\n', '\r']).filter(|line| !line.is_empty() && !line.starts_with('#'));
                 prop_assert_eq!(commands.count(), options.len() + 4, "{}", script);
             }
-            Some(Err(error)) => prop_assert!(!error.problem.hint.is_empty()),
+            Some(Err(error)) => prop_assert!(!error.diagnostic.hint.is_empty()),
             None => {}
         }
     }

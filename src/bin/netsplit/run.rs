@@ -133,12 +133,13 @@ pub fn import_zoo_cfg(path: &str, text: &str) -> Result<Option<Imported>, BadInp
         |file| find_dynamic_file(Path::new(path), file).map_err(|problem| BadInput::in_file(path, text, problem));
     let dynamic_path = config.dynamic_file().map(locate).transpose()?;
     let dynamic_text = dynamic_path.as_deref().map(read_text).transpose()?;
-    let cluster = config.cluster(dynamic_text.as_deref()).map_err(|ConfigError { file, problem }| {
-        match (file, dynamic_path.as_ref().zip(dynamic_text.as_ref())) {
-            (ConfigFile::Dynamic, Some((path, text))) => BadInput::in_file(path, text, problem),
-            _ => BadInput::in_file(path, text, problem),
-        }
-    })?;
+    let cluster =
+        config.cluster(dynamic_text.as_deref()).map_err(|ConfigError { file, diagnostic: problem }| {
+            match (file, dynamic_path.as_ref().zip(dynamic_text.as_ref())) {
+                (ConfigFile::Dynamic, Some((path, text))) => BadInput::in_file(path, text, problem),
+                _ => BadInput::in_file(path, text, problem),
+            }
+        })?;
     Ok(Some(Imported { cluster, dynamic_path }))
 }
 

@@ -101,7 +101,7 @@ pub async fn script_in(file: &File) -> Option<Result<String, Diagnostic>> {
 fn script(bytes: &[u8]) -> Option<Result<String, Diagnostic>> {
     let text = decode(bytes);
     match ZooCfg::parse(&text) {
-        Some(config) => Some(config.cluster(None).map(|cluster| cluster.script).map_err(|error| error.problem)),
+        Some(config) => Some(config.cluster(None).map(|cluster| cluster.script).map_err(|error| error.diagnostic)),
         None => names_system(&text).then_some(Ok(text)),
     }
 }
