@@ -1,5 +1,7 @@
-//! The systems, in the order of the menu. Command line, menu, links, searches and tests follow from this list: the one place
-//! where they are named together.
+//! The list of all systems, in menu order.
+//!
+//! This is the only crate that depends on every protocol. The command line, the menu, links, search and the integration tests
+//! all derive from [`SYSTEMS`], so a system is registered by one line here.
 
 use describe::Describe;
 use engine::play::{self, Playback};
@@ -36,11 +38,11 @@ systems! {
     lock_service::LockService,
 }
 
-/// The system and the scenario that a newcomer sees first: there is a leader to crash, and an election to watch.
+/// The system and scenario of a first visit: it has a leader to crash and an election to watch.
 pub const OPENING: (&str, &str) = ("zab", "opening");
 
-/// Scenarios that are worth seeing beside each other: settings of one system, or the same done to two.
-pub const PAIRS: [[&str; 2]; 9] = [
+/// Pairs of scenarios to offer side by side: one system with two settings, or the same fault in two systems.
+pub const SIDE_BY_SIDE: [[&str; 2]; 9] = [
     ["etcd/deposed_by_a_guest", "etcd/guest_asks_first"],
     ["zookeeper/third_cut_off", "nacos/third_cut_off"],
     ["etcd/long_pause", "consul/paused_holder"],
@@ -52,35 +54,41 @@ pub const PAIRS: [[&str; 2]; 9] = [
     ["etcd/retry_storm", "etcd/retry_budget"],
 ];
 
+/// Looks up a system by name.
+///
 /// # Errors
-/// The nearest name as a hint.
+/// The name is unknown. The hint suggests a similar one.
 pub fn find(name: &str) -> Result<&'static dyn System, Diagnostic> {
     system::find(SYSTEMS, name)
 }
 
-/// # Errors
-/// The nearest name as a hint.
-#[cfg(not(target_family = "wasm"))]
-pub fn searched(name: &str) -> Result<&'static dyn system::ModelCheck, Diagnostic> {
-    let found = SEARCHES.iter().copied().find(|search| search.name() == name);
-    found.ok_or_else(|| worker_api::system_name::unknown_system(name, SEARCHES.iter().map(|search| search.name())))
-}
-
-/// The system that a script runs, and the settings it asks for.
+/// Like [`find`], with access to the system's model checker.
 ///
 /// # Errors
-/// The place of the first option, flaw or system that does not exist.
+/// The name is unknown. The hint suggests a similar one.
+#[cfg(not(target_family = "wasm"))]
+pub fn find_model_checker(name: &str) -> Result<&'static dyn system::ModelCheck, Diagnostic> {
+    let found = SEARCHES.iter().copied().find(|system| system.name() == name);
+    found.ok_or_else(|| worker_api::system_name::unknown_system(name, SEARCHES.iter().map(|system| system.name())))
+}
+
+/// Returns the system and the settings that a script selects.
+///
+/// # Errors
+/// The first system, option or seeded bug that is unknown or invalid.
 pub fn settings(script: &Script) -> Result<(&'static dyn System, Settings), Diagnostic> {
     system::settings(SYSTEMS, script)
 }
 
-/// What each system says in Chinese, by its name.
+/// Each system's name and Chinese table.
 pub fn chinese() -> impl Iterator<Item = (&'static str, String)> {
     CHINESE.iter().map(|(name, tables)| (*name, tables.join("\n")))
 }
 
+/// Plays a script to its end. Failed expectations are reported in the result.
+///
 /// # Errors
-/// The first mistake in the script, with its place.
-pub fn play(script: &Script, keep: RecordOptions) -> Result<Playback, Diagnostic> {
-    play::play(SYSTEMS, script, keep)
+/// The first invalid line of the script.
+pub fn play(script: &Script, options: RecordOptions) -> Result<Playback, Diagnostic> {
+    play::play(SYSTEMS, script, options)
 }

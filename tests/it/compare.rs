@@ -26,7 +26,7 @@ fn two_runs_are_told_apart() {
 
 #[test]
 fn what_is_shown_side_by_side_is_there() {
-    for name in catalogue::PAIRS.as_flattened() {
+    for name in catalogue::SIDE_BY_SIDE.as_flattened() {
         let (system, scenario) = name.split_once('/').expect("a system and its scenario");
         let system = catalogue::find(system).unwrap_or_else(|problem| panic!("{name}: {problem:?}"));
         assert!(system.scenarios().iter().any(|(known, _)| *known == scenario), "{name}");

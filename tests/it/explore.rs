@@ -1,11 +1,11 @@
 //! Searches of every system, each remembered step held to what the kernel makes of it, and their counts.
 
-use catalogue::{SYSTEMS, searched};
+use catalogue::{SYSTEMS, find_model_checker};
 use engine::model_check::{Limits, ModelCheckReport};
 use engine::system::{System, model_check_settings};
 
 fn search(system: &dyn System, options: &[(&str, &str)], limits: &Limits) -> ModelCheckReport {
-    let system = searched(system.name()).expect("it is there");
+    let system = find_model_checker(system.name()).expect("it is there");
     let settings = model_check_settings(system, options).expect("known options");
     system.model_check(&settings, limits, 1, &mut |_| {})
 }
@@ -55,7 +55,7 @@ fn the_report_is_the_same_for_any_number_of_threads() {
                 verify_steps: true,
                 ..Limits::default()
             };
-            let system = searched(system.name()).expect("it is there");
+            let system = find_model_checker(system.name()).expect("it is there");
             let mut settings = model_check_settings(system, &[("delivery", delivery)]).expect("known options");
             if let Some(flaw) = flaw {
                 settings.set_bug(flaw, true);

@@ -1,7 +1,7 @@
 //! The generated parts of index.html are committed, so that trunk needs no native build. These tests keep them current:
 //! `UPDATE_EXPECT=1 cargo test --test it generated` rewrites them.
 
-use catalogue::{OPENING, PAIRS, SYSTEMS};
+use catalogue::{OPENING, SIDE_BY_SIDE, SYSTEMS};
 use engine::script::Script;
 use engine::system::{self, RecordOptions};
 use expect_test::expect_file;
@@ -23,7 +23,7 @@ fn the_site_element_lists_the_catalogue() {
     let element = format!(
         "<div id=\"site\" hidden data-opening=\"{system}/{scenario}\" data-systems=\"{}\" data-pairs=\"{}\"></div>\n",
         systems.join(" "),
-        PAIRS.map(|[left, right]| format!("{left}~{right}")).join(" ")
+        SIDE_BY_SIDE.map(|[left, right]| format!("{left}~{right}")).join(" ")
     );
     expect_file!["../../static/generated/site.html"].assert_eq(&element);
 }

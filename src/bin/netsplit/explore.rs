@@ -66,7 +66,7 @@ enum Network {
 
 pub fn explore(args: &ExploreArgs) -> Result<ExitCode, BadInput> {
     let bad = |problem| BadInput::of(&args.system, problem);
-    let system = catalogue::searched(&args.system).map_err(bad)?;
+    let system = catalogue::find_model_checker(&args.system).map_err(bad)?;
     let network = args.network.map(|network| match network {
         Network::Fifo => ("delivery", "fifo"),
         Network::Unordered => ("delivery", "unordered"),
