@@ -53,10 +53,10 @@ pub fn read(path: &str) -> Option<Vec<u8>> {
 fn menus() -> (Vec<SystemInfo>, Vec<SystemInfo>) {
     let common = COMMON_CHINESE.join("\n");
     let both = SYSTEMS.iter().zip(chinese()).map(|(system, (_, table))| {
-        let card = system::system_info(*system);
+        let info = system::system_info(*system);
         // Translating to English as well drops the templates, which the menu does not need.
-        let mut english = translated(&card, &Rc::default());
-        let mut chinese = translated(&card, &Rc::new(Catalog::parse(&format!("{common}\n{table}"))));
+        let mut english = translated(&info, &Rc::default());
+        let mut chinese = translated(&info, &Rc::new(Catalog::parse(&format!("{common}\n{table}"))));
         for (english, chinese) in english.scenarios.iter_mut().zip(&mut chinese.scenarios) {
             english.search_terms = search_terms(chinese);
             chinese.search_terms = search_terms(english);

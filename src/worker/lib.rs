@@ -23,7 +23,7 @@ use scope::{clock, listen};
 pub fn serve_all() {
     let (mut lab, clock) = (Worker::new(SYSTEMS, clock()), clock());
     listen(move |request, progress| match request {
-        Request::CompareRuns { request: question } => Reply::RunComparison { reply: encode(&compare_runs(&question)) },
+        Request::CompareRuns { request } => Reply::RunComparison { reply: encode(&compare_runs(&request)) },
         Request::CheckRecording { recording } => {
             handle_request(recording, &clock, progress).unwrap_or_else(Reply::Error)
         }
@@ -52,9 +52,9 @@ pub fn serve_recordings() {
     });
 }
 
-fn compare_runs(question: &[u8]) -> ComparisonReply {
-    decode(question)
-        .map_or_else(|| ComparisonReply::Error(unsupported()), |question| lab::comparison::handle(SYSTEMS, &question))
+fn compare_runs(request: &[u8]) -> ComparisonReply {
+    decode(request)
+        .map_or_else(|| ComparisonReply::Error(unsupported()), |request| lab::comparison::handle(SYSTEMS, &request))
 }
 
 fn unsupported() -> Diagnostic {
