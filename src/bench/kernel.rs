@@ -1,33 +1,33 @@
-//! The kernel alone: a ball to and fro, with and without somebody who looks, and what a copy of a world costs.
+//! The kernel alone: message rates with and without an observer, and the cost of cloning a world.
 
 use sim::{Action, NETWORK_OPTIONS, Observer, Protocol, QueuedEvent, Settings, TraceEntry, TraceEvent, World};
 
-use super::volley::{Datagrams, PatientStreams, Streams, Style, Volley};
-use super::{Clock, Figure, Unit, time};
+use super::ping_pong::{Datagrams, PingPong, Streams, StreamsWithTimer, Variant};
+use super::{Clock, Measurement, Unit, best_time_ns};
 
-pub(super) fn figures(clock: Clock<'_>) -> Vec<Figure> {
+pub(super) fn measurements(clock: Clock<'_>) -> Vec<Measurement> {
     vec![
-        rally::<Streams>(clock, "streams, 2 nodes", "2", &mut ()),
-        rally::<Streams>(clock, "streams, 2 nodes, trace on", "2", &mut Tape::default()),
-        rally::<Streams>(clock, "streams, 50 nodes", "50", &mut ()),
-        rally::<Streams>(clock, "streams, 50 nodes, trace on", "50", &mut Tape::default()),
-        rally::<Datagrams>(clock, "datagrams, 2 nodes", "2", &mut ()),
-        rally::<PatientStreams>(clock, "streams and a timer, 2 nodes", "2", &mut ()),
-        copy(clock, "clone a world, 5 nodes, 50 in flight", ("5", "17")),
-        copy(clock, "clone a world, 50 nodes, 1000 in flight", ("50", "40")),
-        fork(clock, "clone and 10 messages, 5 nodes", ("5", "17")),
-        fork(clock, "clone and 10 messages, 50 nodes", ("50", "40")),
+        message_rate::<Streams>(clock, "streams, 2 nodes", "2", &mut ()),
+        message_rate::<Streams>(clock, "streams, 2 nodes, trace on", "2", &mut TraceBuffer::default()),
+        message_rate::<Streams>(clock, "streams, 50 nodes", "50", &mut ()),
+        message_rate::<Streams>(clock, "streams, 50 nodes, trace on", "50", &mut TraceBuffer::default()),
+        message_rate::<Datagrams>(clock, "datagrams, 2 nodes", "2", &mut ()),
+        message_rate::<StreamsWithTimer>(clock, "streams and a timer, 2 nodes", "2", &mut ()),
+        clone_time(clock, "clone a world, 5 nodes, 50 in flight", ("5", "17")),
+        clone_time(clock, "clone a world, 50 nodes, 1000 in flight", ("50", "40")),
+        clone_and_run_time(clock, "clone and 10 messages, 5 nodes", ("5", "17")),
+        clone_and_run_time(clock, "clone and 10 messages, 50 nodes", ("50", "40")),
     ]
 }
 
-/// The trace as it is kept: short entries, in pieces that do not grow.
+/// Records compact entries in a bounded buffer, as the engine does.
 #[derive(Default)]
-struct Tape {
-    entries: Vec<TapeEntry>,
+struct TraceBuffer {
+    entries: Vec<CompactEntry>,
 }
 
 #[expect(dead_code, reason = "written to be read by whoever asks, which is nobody here")]
-struct TapeEntry {
+struct CompactEntry {
     time: u64,
     subject: u64,
     cause: u32,
@@ -35,36 +35,36 @@ struct TapeEntry {
     kind: u8,
 }
 
-const PIECE: usize = 1 << 16;
+const BUFFER_CAPACITY: usize = 1 << 16;
 
-impl<P: Protocol> Observer<P> for Tape {
+impl<P: Protocol> Observer<P> for TraceBuffer {
     const READS_NOTES: bool = true;
 
     fn observe(&mut self, entry: TraceEntry<'_, P>) {
         let (kind, subject) = match entry.event {
-            TraceEvent::Sent { packet_id: flight, .. } => (0, flight.packed()),
-            TraceEvent::Delivered { packet_id: flight, .. } => (1, flight.packed()),
+            TraceEvent::Sent { packet_id, .. } => (0, packet_id.packed()),
+            TraceEvent::Delivered { packet_id, .. } => (1, packet_id.packed()),
             _ => (2, 0),
         };
-        if self.entries.len() == PIECE {
+        if self.entries.len() == BUFFER_CAPACITY {
             self.entries.clear();
         }
         let (time, cause, node) = (entry.time.0, entry.cause, entry.node.0);
-        self.entries.push(TapeEntry { time, subject, cause, node, kind });
+        self.entries.push(CompactEntry { time, subject, cause, node, kind });
     }
 }
 
-fn world<S: Style>(players: &str, balls: &str, observer: &mut impl Observer<Volley<S>>) -> World<Volley<S>> {
-    let specs = Volley::<S>::options();
+fn world<S: Variant>(nodes: &str, pings: &str, observer: &mut impl Observer<PingPong<S>>) -> World<PingPong<S>> {
+    let specs = PingPong::<S>::options();
     let mut settings = Settings::defaults(specs);
-    for (name, value) in [("players", players), ("balls", balls), ("connections", "given")] {
+    for (name, value) in [("players", nodes), ("balls", pings), ("connections", "given")] {
         let spec = NETWORK_OPTIONS.iter().chain(specs).find(|spec| spec.name == name).expect("a known option");
         settings.set(spec, value).expect("a fitting value");
     }
     World::new(&settings, observer)
 }
 
-fn deliver<S: Style>(world: &mut World<Volley<S>>, messages: u32, observer: &mut impl Observer<Volley<S>>) {
+fn deliver<S: Variant>(world: &mut World<PingPong<S>>, messages: u32, observer: &mut impl Observer<PingPong<S>>) {
     let mut delivered = 0;
     while delivered < messages {
         let action = world.pop_event().expect("a ball is in the air");
@@ -73,38 +73,38 @@ fn deliver<S: Style>(world: &mut World<Volley<S>>, messages: u32, observer: &mut
     }
 }
 
-fn rally<S: Style>(
+fn message_rate<S: Variant>(
     clock: Clock<'_>,
     name: &'static str,
-    players: &str,
-    observer: &mut impl Observer<Volley<S>>,
-) -> Figure {
-    let mut world = world::<S>(players, "1", observer);
-    let nanoseconds = time(clock, 20_000, |messages| deliver(&mut world, messages, observer));
-    Figure { name, value: 1_000_000_000 / nanoseconds.max(1), unit: Unit::MessagesPerSecond }
+    nodes: &str,
+    observer: &mut impl Observer<PingPong<S>>,
+) -> Measurement {
+    let mut world = world::<S>(nodes, "1", observer);
+    let nanoseconds = best_time_ns(clock, 20_000, |messages| deliver(&mut world, messages, observer));
+    Measurement { name, value: 1_000_000_000 / nanoseconds.max(1), unit: Unit::MessagesPerSecond }
 }
 
-fn warm((players, balls): (&str, &str)) -> World<Volley<Streams>> {
-    let mut world = world::<Streams>(players, balls, &mut ());
+fn warmed_up((nodes, pings): (&str, &str)) -> World<PingPong<Streams>> {
+    let mut world = world::<Streams>(nodes, pings, &mut ());
     deliver(&mut world, 10_000, &mut ());
     world
 }
 
-fn copy(clock: Clock<'_>, name: &'static str, size: (&str, &str)) -> Figure {
-    let world = warm(size);
-    let value = time(clock, 100, |copies| (0..copies).for_each(|_| drop(std::hint::black_box(world.clone()))));
-    Figure { name, value, unit: Unit::Nanoseconds }
+fn clone_time(clock: Clock<'_>, name: &'static str, size: (&str, &str)) -> Measurement {
+    let world = warmed_up(size);
+    let value = best_time_ns(clock, 100, |copies| (0..copies).for_each(|_| drop(std::hint::black_box(world.clone()))));
+    Measurement { name, value, unit: Unit::Nanoseconds }
 }
 
-/// What is shared is copied when it changes.
-fn fork(clock: Clock<'_>, name: &'static str, size: (&str, &str)) -> Figure {
-    let world = warm(size);
-    let value = time(clock, 100, |forks| {
+/// Includes the copy-on-write cost of the first changes to a clone.
+fn clone_and_run_time(clock: Clock<'_>, name: &'static str, size: (&str, &str)) -> Measurement {
+    let world = warmed_up(size);
+    let value = best_time_ns(clock, 100, |forks| {
         for _ in 0..forks {
             deliver(&mut world.clone(), 10, &mut ());
         }
     });
-    Figure { name, value, unit: Unit::Nanoseconds }
+    Measurement { name, value, unit: Unit::Nanoseconds }
 }
 
 #[cfg(test)]
@@ -112,12 +112,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_ball_is_kept_in_the_air() {
-        let mut tape = Tape::default();
-        let mut world = world::<PatientStreams>("5", "17", &mut tape);
-        deliver(&mut world, 1_000, &mut tape);
+    fn the_number_of_messages_in_flight_is_constant() {
+        let mut trace = TraceBuffer::default();
+        let mut world = world::<StreamsWithTimer>("5", "17", &mut trace);
+        deliver(&mut world, 1_000, &mut trace);
         assert_eq!(world.in_flight().count(), 3 * 17);
-        let delivered = tape.entries.iter().filter(|entry| entry.kind == 1).count();
+        let delivered = trace.entries.iter().filter(|entry| entry.kind == 1).count();
         assert_eq!(delivered, 1_000);
     }
 }

@@ -1,23 +1,25 @@
-//! How fast the engines are here: the same measurements natively and in a browser, by a clock that the caller brings.
+//! Benchmarks that run natively and in a browser.
+//!
+//! [`measurements`] runs them all and returns a [`Measurement`] for each. The crate never reads the time itself: the
+//! caller passes a [`Clock`].
 
 mod engines;
-mod hunt;
-mod judging;
+mod fuzzing;
+mod checking;
 mod kernel;
-mod live;
-mod travel;
-mod volley;
+mod live_checking;
+mod seeking;
+mod ping_pong;
 
 use std::fmt;
 
-pub use travel::long_run;
+pub use seeking::long_run;
 
-/// Microseconds since some beginning.
+/// Returns monotonic time in microseconds.
 pub type Clock<'a> = &'a dyn Fn() -> u64;
 
-/// One number and what it is of.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Figure {
+pub struct Measurement {
     pub name: &'static str,
     pub value: u64,
     pub unit: Unit,
@@ -29,44 +31,43 @@ pub enum Unit {
     PerSecond,
     Times,
     Nanoseconds,
-    /// Microseconds on a world's clock.
+    /// Simulated microseconds.
     VirtualTime,
     Bytes,
     RunsPerSecond,
 }
 
-pub fn figures(clock: Clock<'_>) -> Vec<Figure> {
-    let mut figures = kernel::figures(clock);
-    figures.extend(travel::figures(clock));
-    figures.extend(engines::figures(clock));
-    figures.extend(hunt::figures(clock));
-    figures.extend(judging::figures(clock));
-    figures.extend(live::figures(clock));
-    figures
+pub fn measurements(clock: Clock<'_>) -> Vec<Measurement> {
+    let mut measurements = kernel::measurements(clock);
+    measurements.extend(seeking::measurements(clock));
+    measurements.extend(engines::measurements(clock));
+    measurements.extend(fuzzing::measurements(clock));
+    measurements.extend(checking::measurements(clock));
+    measurements.extend(live_checking::measurements(clock));
+    measurements
 }
 
-/// Does something `batch` times over until the clock has moved enough, several times; the best is nearest to what the
-/// machine can do, as others use it too. In nanoseconds for one.
-fn time(clock: Clock<'_>, batch: u32, mut batch_of: impl FnMut(u32)) -> u64 {
+/// Returns the nanoseconds per iteration in the fastest of several rounds, which other load on the machine affects least.
+fn best_time_ns(clock: Clock<'_>, batch: u32, mut run_batch: impl FnMut(u32)) -> u64 {
     const ROUNDS: u32 = 5;
-    const ROUND: u64 = 200_000;
-    batch_of(batch);
+    const ROUND_MICROS: u64 = 200_000;
+    run_batch(batch);
     let mut best = u64::MAX;
     for _ in 0..ROUNDS {
-        let began = clock();
+        let started = clock();
         let mut done = 0;
-        let mut took = 0;
-        while took < ROUND {
-            batch_of(batch);
+        let mut elapsed = 0;
+        while elapsed < ROUND_MICROS {
+            run_batch(batch);
             done += u64::from(batch);
-            took = clock() - began;
+            elapsed = clock() - started;
         }
-        best = best.min(took * 1_000_000 / done);
+        best = best.min(elapsed * 1_000_000 / done);
     }
     best.div_ceil(1_000)
 }
 
-impl fmt::Display for Figure {
+impl fmt::Display for Measurement {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let value = self.value;
         match self.unit {

@@ -10,7 +10,7 @@ pub fn bench(events: Option<u64>) -> ExitCode {
         println!("{events} events, {checkpoints} checkpoints, {spacing} events between checkpoints");
     } else {
         let began = Instant::now();
-        for figure in bench::figures(&|| began.elapsed().as_micros() as u64) {
+        for figure in bench::measurements(&|| began.elapsed().as_micros() as u64) {
             println!("{figure}");
         }
     }

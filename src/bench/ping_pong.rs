@@ -1,14 +1,14 @@
-//! The smallest protocol with something to do: neighbours who send a ball to and fro.
+//! A minimal protocol for measuring the kernel: pairs of nodes bounce messages back and forth.
 
 use sim::{
     BootInfo, Context, Event, Milestone, NodeId, NodeKind, OptionRange, OptionSpec, Property, Protocol, ProtocolTypes,
     Roster, Route, SeededBug, Settings, Span, StateValue,
 };
 
-/// What a hit asks of the world beside the ball.
-pub trait Style: StateValue + Copy {
-    /// A timer is set again with each hit.
-    const PATIENT: bool;
+/// Selects the kernel features that a benchmark uses.
+pub trait Variant: StateValue + Copy {
+    /// Whether each received message also resets a timer.
+    const RESETS_TIMER: bool;
     const ROUTE: Route;
 }
 
@@ -17,25 +17,25 @@ pub struct Streams;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Datagrams;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct PatientStreams;
+pub struct StreamsWithTimer;
 
-impl Style for Streams {
-    const PATIENT: bool = false;
+impl Variant for Streams {
+    const RESETS_TIMER: bool = false;
     const ROUTE: Route = Route::Stream(0);
 }
 
-impl Style for Datagrams {
-    const PATIENT: bool = false;
+impl Variant for Datagrams {
+    const RESETS_TIMER: bool = false;
     const ROUTE: Route = Route::Datagram;
 }
 
-impl Style for PatientStreams {
-    const PATIENT: bool = true;
+impl Variant for StreamsWithTimer {
+    const RESETS_TIMER: bool = true;
     const ROUTE: Route = Route::Stream(0);
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Volley<S>(S);
+pub struct PingPong<S>(S);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Ball {
@@ -44,13 +44,13 @@ pub struct Ball {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Player {
+pub struct Node {
     hits: u64,
-    /// Whom this player serves, and how many balls.
-    serves: Option<(NodeId, u32)>,
+    /// The peer to which this node sends the first messages, and their number.
+    initiates: Option<(NodeId, u32)>,
 }
 
-impl<S: Style> ProtocolTypes for Volley<S> {
+impl<S: Variant> ProtocolTypes for PingPong<S> {
     type Message = Ball;
     type Timer = ();
     type Record = ();
@@ -73,7 +73,7 @@ impl<S: Style> ProtocolTypes for Volley<S> {
     }
 }
 
-impl<S: Style> Protocol for Volley<S> {
+impl<S: Variant> Protocol for PingPong<S> {
     const NAME: &'static str = "volley";
     const TITLE: &'static str = "Volley";
     const SUMMARY: &'static str = "Neighbours send a ball to and fro.";
@@ -81,9 +81,9 @@ impl<S: Style> Protocol for Volley<S> {
     const WORKLOADS: &'static [(&'static str, &'static str)] = &[];
 
     type Role = ();
-    /// How many players, and how many balls each pair has.
+    /// The number of nodes, and of messages in flight per pair.
     type Config = (u16, u32);
-    type Node = Player;
+    type Node = Node;
     type Stable = ();
     type Ghost = ();
 
@@ -122,36 +122,36 @@ impl<S: Style> Protocol for Volley<S> {
         (settings.number("players") as u16, settings.number("balls") as u32)
     }
 
-    fn roster((players, _): &(u16, u32)) -> Roster<()> {
+    fn roster((nodes, _): &(u16, u32)) -> Roster<()> {
         let mut roster = Roster::default();
-        for _ in 0..*players {
+        for _ in 0..*nodes {
             roster.add(NodeKind::Server, ());
         }
         roster
     }
 
-    /// The players of a pair are next to one another; where their number is odd, the last plays against the first.
-    fn boot(setup: BootInfo<'_, Self>, (): &(), ctx: &mut Context<'_, Self>) -> Player {
-        let (players, balls) = *setup.config;
-        let serves = ctx.me().0.is_multiple_of(2).then_some((NodeId((ctx.me().0 + 1) % players), balls));
-        if let Some((peer, _)) = serves {
+    /// Pairs consecutive nodes. With an odd number of nodes, the last is paired with the first.
+    fn boot(setup: BootInfo<'_, Self>, (): &(), ctx: &mut Context<'_, Self>) -> Node {
+        let (nodes, pings) = *setup.config;
+        let initiates = ctx.me().0.is_multiple_of(2).then_some((NodeId((ctx.me().0 + 1) % nodes), pings));
+        if let Some((peer, _)) = initiates {
             ctx.connect(peer, 0);
         }
-        Player { hits: 0, serves }
+        Node { hits: 0, initiates }
     }
 
-    fn step(node: &mut Player, event: Event<Self>, ctx: &mut Context<'_, Self>) {
+    fn step(node: &mut Node, event: Event<Self>, ctx: &mut Context<'_, Self>) {
         match event {
             Event::Message { from, body: Ball { number, hits } } => {
                 node.hits += 1;
                 ctx.send(from, Ball { number, hits: hits + 1 });
-                if S::PATIENT {
+                if S::RESETS_TIMER {
                     ctx.set_timer((), Span::seconds(1));
                 }
             }
             Event::Connected { peer, .. } => {
-                let served = node.serves.filter(|(other, _)| *other == peer);
-                for number in 0..served.map_or(0, |(_, balls)| balls) {
+                let initiated = node.initiates.filter(|(other, _)| *other == peer);
+                for number in 0..initiated.map_or(0, |(_, pings)| pings) {
                     ctx.send(peer, Ball { number, hits: 0 });
                 }
             }
